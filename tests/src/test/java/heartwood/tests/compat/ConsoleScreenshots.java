@@ -1,16 +1,21 @@
 package heartwood.tests.compat;
 
 import heartwood.tests.process.Await;
+import heartwood.tests.process.RawConnection;
 import heartwood.tests.rig.Certificates;
 import heartwood.tests.rig.LocalCluster;
 import heartwood.testsupport.Installed;
 import heartwood.tools.certs.CertificateAuthority;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -20,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 class ConsoleScreenshots {
   private static final Duration BOUND = Duration.ofMinutes(2);
-  private static final Duration LOAD = Duration.ofSeconds(30);
+  private static final Duration LOAD = Duration.ofSeconds(85);
   private static final String TOKEN = "open-sesame";
 
   private final Path folder = Path.of(System.getProperty("screenshots.dir", "target/screenshots"));
@@ -59,18 +64,20 @@ class ConsoleScreenshots {
       browser.enter("#login-token", TOKEN);
       browser.awaitText("#who", "ada");
 
-      Instant end = Instant.now().plus(LOAD);
-      Await.until(
-          "the end of the load",
-          BOUND,
-          () -> {
-            cluster.call(1, "SET", "order:" + System.nanoTime(), "paid");
-            return Instant.now().isAfter(end);
-          });
-      report(cluster, Duration.ZERO, "RAFT", "ARCHIVED", "1");
-      browser.awaitText("#title", "Healthy");
-      browser.awaitText("#safeguards", " old");
-      saveAll(browser, "healthy");
+      // The load goes on during the pictures, because the figures are those of the last second.
+      ScheduledExecutorService load = Executors.newSingleThreadScheduledExecutor();
+      try (RawConnection client = cluster.connect(cluster.awaitLeader())) {
+        load.scheduleAtFixedRate(() -> writeOrder(client), 0, 10, TimeUnit.MILLISECONDS);
+        Instant end = Instant.now().plus(LOAD);
+        Await.until("full charts", BOUND, () -> Instant.now().isAfter(end));
+        report(cluster, Duration.ZERO, "RAFT", "ARCHIVED", "1");
+        browser.awaitText("#title", "Healthy");
+        browser.awaitText("#safeguards", " old");
+        browser.evaluate("(document.activeElement.blur(), true)");
+        saveAll(browser, "healthy");
+      } finally {
+        load.shutdownNow();
+      }
       browser.click("#to-raft");
       save(browser, "raft", 1400, "light");
       browser.click("#to-overview");
@@ -84,6 +91,14 @@ class ConsoleScreenshots {
       browser.awaitText("#warnings", "is full");
       browser.awaitText("#title", "no node to spare");
       saveAll(browser, "ailing");
+    }
+  }
+
+  private static void writeOrder(RawConnection client) {
+    try {
+      client.call("SET", "order:" + System.nanoTime(), "paid");
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
   }
 
