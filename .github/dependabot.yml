@@ -1,7 +1,7 @@
 version: 2
 updates:
   - package-ecosystem: maven
-    directory: /
+    directories: [/, /docs/examples]
     schedule:
       interval: weekly
     groups:
@@ -12,7 +12,7 @@ updates:
       - dependency-name: com.google.errorprone:*
       - dependency-name: com.uber.nullaway:*
   - package-ecosystem: npm
-    directories: [/.ci/lint, /tests/src/test/js]
+    directories: [/.ci/lint, /tests/src/test/js, /docs/examples]
     schedule:
       interval: monthly
     groups:

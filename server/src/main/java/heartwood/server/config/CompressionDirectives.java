@@ -11,7 +11,5 @@ public interface CompressionDirectives {
   Directive<String> PEER_COMPRESSION =
       COMPRESSION_GROUP
           .live("peer-compression", choice("off", LZ4), "off")
-          .help(
-              "Compresses the entries and snapshots that this node sends to its peers, from cluster"
-                  + " version 3 on.");
+          .help("Compresses the entries and snapshots that this node sends to its peers.");
 }

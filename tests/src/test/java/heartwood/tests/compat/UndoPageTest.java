@@ -40,7 +40,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 class UndoPageTest {
   private static final Duration BOUND = Duration.ofMinutes(3);
-  private static final String STEP_INDENT = " ".repeat(7);
   private static final int CENTS = 5;
 
   @AutoClose private final LocalCluster cluster = LocalCluster.of(1);
@@ -160,25 +159,21 @@ class UndoPageTest {
 
   /** Runs the script twice, because the page allows that. */
   private String runRecipe(long flush) throws IOException {
-    String page = Files.readString(DocPages.root().resolve("docs/undo.md"));
-    String[] parts = page.substring(page.indexOf("## A flush under traffic")).split("```(js)?", -1);
-    Files.writeString(directory.resolve("requeue.js"), parts[1]);
+    String page = DocPages.section("undo.md", "## A flush under traffic, with a job queue");
+    Files.writeString(directory.resolve("requeue.js"), DocPages.codeBlocks(page, "js").get(0));
     StringBuilder output = new StringBuilder();
-    for (String line : parts[0].lines().toList()) {
-      if (line.startsWith(STEP_INDENT)) {
-        String step =
-            line.replace("48213", "BEFORE")
-                .replace("48214", "FLUSH")
-                .replaceAll("\\b6379\\b", "" + port)
-                .replace("BEFORE", "" + (flush - 1))
-                .replace("FLUSH", "" + flush);
-        if (step.contains("HINCRBY")) {
-          String before =
-              requireNonNull(conflicts().get("ledger")).at("/before/content/0").asText();
-          step = step.replaceFirst("\\d+$", before);
-        }
-        output.append(shell("y\n", step.contains("requeue.js") ? step + " && " + step : step));
+    for (String line : DocPages.codeBlocks(page, "sh")) {
+      String step =
+          line.replace("48213", "BEFORE")
+              .replace("48214", "FLUSH")
+              .replaceAll("\\b6379\\b", "" + port)
+              .replace("BEFORE", "" + (flush - 1))
+              .replace("FLUSH", "" + flush);
+      if (step.contains("HINCRBY")) {
+        String before = requireNonNull(conflicts().get("ledger")).at("/before/content/0").asText();
+        step = step.replaceFirst("\\d+$", before);
       }
+      output.append(shell("y\n", step.contains("requeue.js") ? step + " && " + step : step));
     }
     return output.toString();
   }

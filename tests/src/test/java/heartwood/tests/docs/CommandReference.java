@@ -30,10 +30,16 @@ final class CommandReference {
     return text.toString();
   }
 
+  static String name(CommandDescription command) {
+    return command.name().replace('|', ' ').toUpperCase(Locale.ROOT);
+  }
+
+  static String syntax(CommandDescription command) {
+    return (name(command) + " " + SyntaxText.of(command.arguments())).strip();
+  }
+
   private static void appendRow(CommandDescription command, StringBuilder text) {
-    String name = command.name().replace('|', ' ').toUpperCase(Locale.ROOT);
-    String syntax = SyntaxText.of(command.arguments());
-    String call = syntax.isEmpty() ? name : name + " " + syntax;
+    String call = syntax(command);
     text.append("| `").append(call.replace("|", "\\|")).append("` | ").append(command.summary());
     if (command.deprecatedSince() != null) {
       text.append(" Deprecated: use ").append(command.replacedBy()).append('.');

@@ -2,13 +2,21 @@ package heartwood.tests.docs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import heartwood.server.command.CommandTable;
+import heartwood.server.command.spec.CommandDescription;
+import heartwood.server.command.spec.CommandFile;
 import heartwood.server.config.ConfigHelp;
+import heartwood.server.report.NodeReport;
 import java.io.IOException;
-import java.nio.file.Files;
+import java.lang.reflect.ParameterizedType;
+import java.lang.reflect.RecordComponent;
+import java.lang.reflect.Type;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.StringTokenizer;
 import org.junit.jupiter.api.Test;
 
-/** The generated parts are what the code says, see {@link DocPages}. */
+/** The reference pages say what the code says. For their generated parts, see {@link DocPages}. */
 class ReferencePagesTest {
   private static final String NAME = "ReferencePagesTest";
 
@@ -28,8 +36,63 @@ class ReferencePagesTest {
   }
 
   @Test
+  void eachCommandOfOurOwnHasAFullEntry() throws IOException {
+    String page = "heartwood-commands.md";
+    List<CommandDescription> own =
+        CommandTable.GROUPS.stream()
+            .filter(group -> !group.equals("json")) // Redis has these as a module.
+            .flatMap(group -> CommandFile.read(group).stream())
+            .filter(CommandDescription::isOwn)
+            .toList();
+
+    assertThat(own).isNotEmpty();
+    for (CommandDescription command : own) {
+      String name = CommandReference.name(command);
+      if (command.ownName().equals("help")) {
+        assertThat(DocPages.read(page)).contains("`" + name + "`");
+      } else if (!command.summary().startsWith("A container")) {
+        assertThat(DocPages.section(page, "### " + name))
+            .contains("`" + CommandReference.syntax(command) + "`")
+            .contains("**Reply:**", "**Errors:**", "**Cost:**", "```");
+      }
+    }
+  }
+
+  @Test
+  void theStatusPageHasExactlyTheFieldsOfTheReport() throws IOException {
+    String table = DocPages.section("status-api.md", "## Fields of the status");
+    List<String> documented = new ArrayList<>();
+    String parent = "";
+    for (String row : table.lines().filter(line -> line.contains("| `")).toList()) {
+      String[] cells = row.replaceAll("[` ]", "").split("\\|", -1);
+      parent = row.startsWith("| `") ? "." + cells[1] : parent;
+      for (String field : cells[2].split(",", -1)) {
+        documented.add(parent + "." + field);
+      }
+    }
+
+    assertThat(documented).containsExactlyInAnyOrderElementsOf(paths("", NodeReport.class));
+  }
+
+  /** The paths to all plain values of a type, such as {@code .members[].node}. */
+  private static List<String> paths(String path, Type type) {
+    Class<?> element =
+        (Class<?>)
+            (type instanceof ParameterizedType list ? list.getActualTypeArguments()[0] : type);
+    if (!element.isRecord()) {
+      return List.of(path);
+    }
+    String parent = path + (element.equals(type) ? "." : "[].");
+    List<String> paths = new ArrayList<>();
+    for (RecordComponent field : element.getRecordComponents()) {
+      paths.addAll(paths(parent + field.getName(), field.getGenericType()));
+    }
+    return paths;
+  }
+
+  @Test
   void thePerformancePageHasAtMost1500Words() throws IOException {
-    String page = Files.readString(DocPages.directory().resolve("performance.md"));
+    String page = DocPages.read("performance.md");
 
     assertThat(new StringTokenizer(page).countTokens()).isLessThanOrEqualTo(1500);
   }

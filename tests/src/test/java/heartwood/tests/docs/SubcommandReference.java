@@ -62,8 +62,8 @@ final class SubcommandReference {
     page.append(text(command.usageMessage().description()));
     page.append(links.isEmpty() ? "" : " Further options: " + String.join(", ", links) + ".");
     page.append('\n').append(table(rows));
-    String footer = indented(command.usageMessage().footer());
-    page.append(footer.isEmpty() ? "" : "\n" + footer);
+    String footer = keepLines(command.usageMessage().footer());
+    page.append(footer.isEmpty() ? "" : "\n```text\n" + footer + "```\n");
   }
 
   private static @Nullable String topicOf(ArgSpec argument) {
@@ -96,11 +96,11 @@ final class SubcommandReference {
   }
 
   /** A footer has examples and aligned columns, so it keeps its lines. */
-  private static String indented(String[] lines) {
+  private static String keepLines(String[] lines) {
     return String.join("\n", lines)
         .strip()
         .lines()
-        .map(line -> ("    " + line).stripTrailing() + "\n")
+        .map(line -> line.stripTrailing() + "\n")
         .collect(joining());
   }
 }

@@ -33,7 +33,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 class SecuredClusterPageTest {
   private static final Duration BOUND = Duration.ofMinutes(4);
-  private static final String STEP_INDENT = " ".repeat(7);
 
   private final Path directory;
   private final Path output;
@@ -67,11 +66,9 @@ class SecuredClusterPageTest {
   void stepsLeadFromRedisToASecuredClusterWhoseArchiveRestores() throws Exception {
     Installed.requireLoopback("127.0.0.11", "127.0.0.12", "127.0.0.13");
     Installed.require("redis-cli");
+    String steps = DocPages.section("secured-cluster.md", "## The steps");
     List<String> commands =
-        Files.readAllLines(DocPages.root().resolve("docs/secured-cluster.md")).stream()
-            .filter(line -> line.startsWith(STEP_INDENT))
-            .map(String::strip)
-            .toList();
+        DocPages.codeBlocks(steps, "sh").stream().flatMap(String::lines).toList();
     assertThat(commands.stream().map(line -> line.split(" ", 3)[1]).distinct())
         .hasSizeLessThanOrEqualTo(6);
     int port = FreePorts.find(4).get(0);
