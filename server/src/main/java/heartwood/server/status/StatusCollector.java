@@ -9,7 +9,6 @@ import heartwood.raft.node.NodeStatus;
 import heartwood.raft.node.RaftNode;
 import heartwood.server.config.Directives;
 import heartwood.server.fault.Faults;
-import heartwood.server.keyspace.RevisionGaps;
 import heartwood.server.leadership.Leadership;
 import heartwood.server.leadership.LeadershipView;
 import heartwood.server.replication.LogClock;
@@ -72,8 +71,8 @@ public final class StatusCollector implements NodeReporter {
   private volatile NodeReport.@Nullable DiskForecast diskForecast;
   private volatile @Nullable List<NodeReport.Warning> warnings;
 
-  /** The revision at the last sample. Confined to the sampling thread. */
-  private long sampledRevision;
+  /** The writes up to the last sample; -1 before the first. Confined to the sampling thread. */
+  private long sampledWriteCount = -1;
 
   /** The raft status at the last sample. The raft loop creates a new object each tick. */
   private volatile @Nullable NodeStatus sampledStatus;
@@ -310,11 +309,9 @@ public final class StatusCollector implements NodeReporter {
             .min()
             .orElse(-1);
     long applyQueue = Math.max(0, raft.commitIndex() - raft.appliedIndex());
-    long revision = statistics.storage().revision();
-    boolean isCountable =
-        sampledRevision != 0 && revision - sampledRevision < RevisionGaps.MIN_LENGTH;
-    long writes = isCountable ? Math.max(0, revision - sampledRevision) : 0;
-    sampledRevision = revision;
+    long writeCount = keyspace.writeCount();
+    long writes = sampledWriteCount < 0 ? 0 : writeCount - sampledWriteCount;
+    sampledWriteCount = writeCount;
     return new Load(
         statistics.traffic().commandsPerSecond(),
         writes,

@@ -18,6 +18,7 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 import java.util.Iterator;
+import java.util.List;
 import java.util.stream.Stream;
 import org.json.JSONObject;
 import org.junit.jupiter.api.AfterEach;
@@ -65,6 +66,31 @@ class AdminPortTest {
     JSONObject member = status.getJSONArray("members").getJSONObject(0);
     assertThat(member.getInt("adminPort")).isEqualTo(port);
     assertThat(status.getJSONObject("health").getString("title")).isEqualTo("Healthy. n1 leads.");
+  }
+
+  @Test
+  void loadCountsEachWriteOnce() {
+    start();
+    long before = sampledWrites();
+
+    for (int i = 0; i < 20; i++) {
+      cluster.call(1, "SET", "key", "value");
+    }
+
+    assertThat(sampledWrites() - before).isEqualTo(20);
+  }
+
+  /** Waits for a sample that began after this call, and returns the sum of all samples. */
+  private long sampledWrites() {
+    int count = writesBySecond().size();
+    Await.until("two more samples", BOUND, () -> writesBySecond().size() >= count + 2);
+    return writesBySecond().stream().mapToLong(writes -> ((Number) writes).longValue()).sum();
+  }
+
+  private List<Object> writesBySecond() {
+    String past =
+        http.sendAsync(request("/v1/past").build(), BodyHandlers.ofString()).join().body();
+    return new JSONObject(past).getJSONArray("writes").toList();
   }
 
   @Test

@@ -16,7 +16,7 @@ public final class RevisionGaps {
   public static final RevisionGaps NONE = new RevisionGaps(List.of());
 
   private static final int MIN_LENGTH_BITS = 40;
-  public static final long MIN_LENGTH = 1L << MIN_LENGTH_BITS;
+  private static final long MIN_LENGTH = 1L << MIN_LENGTH_BITS;
   private static final int GAP_BYTES = 2 * Long.BYTES;
 
   /**

@@ -10,6 +10,7 @@ import heartwood.storage.version.VersionedStore;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
 
 /** Figures about the keyspace, for INFO. The apply thread updates them, and any thread may read. */
@@ -19,6 +20,7 @@ public final class KeyspaceStatistics {
   private final TtlSampler ttlSampler = new TtlSampler();
   private volatile List<KeyspaceSizes> sizes = List.of();
   private volatile Map<Integer, Long> averageTtls = Map.of();
+  private final LongAdder writeCount = new LongAdder();
   private volatile long scriptCount;
   private volatile int authorCount;
   private volatile boolean isImporting;
@@ -57,6 +59,15 @@ public final class KeyspaceStatistics {
   /** Whether an import was running after the last entry. */
   public boolean isImporting() {
     return isImporting;
+  }
+
+  /** The logged commands that this node has applied since its start. */
+  public long writeCount() {
+    return writeCount.sum();
+  }
+
+  void countWrites(int count) {
+    writeCount.add(count);
   }
 
   void countKeys() {
