@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -35,13 +36,14 @@ final class SnapshotIdFile {
   static void write(Path snapshot, SnapshotId id) {
     StateDirectory.writeDurably(
         snapshot.resolve(NAME),
-        "1 %d %d %d %d %016x\n"
-            .formatted(
-                id.node().number(),
-                id.lastIncludedIndex(),
-                id.lastIncludedTerm(),
-                id.byteCount(),
-                id.digest()));
+        String.format(
+            Locale.ROOT,
+            "1 %d %d %d %d %016x\n",
+            id.node().number(),
+            id.lastIncludedIndex(),
+            id.lastIncludedTerm(),
+            id.byteCount(),
+            id.digest()));
   }
 
   /** Reads the id. Null if the file is missing, incomplete, or comes from a later version. */
