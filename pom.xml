@@ -319,6 +319,11 @@
           <!-- Test classes run side by side, in processes of their own: they know nothing of each other. -->
           <forkCount>${test.forks}</forkCount>
           <argLine>${jvm.opens} ${jvm.extra} ${test.jvm} ${test.stack} -Xmx1g</argLine>
+          <!-- Tests expect the C library's errors in English, and clients without the user's password. -->
+          <environmentVariables>
+            <LANGUAGE>en</LANGUAGE>
+          </environmentVariables>
+          <excludedEnvironmentVariables>REDISCLI_AUTH,VALKEYCLI_AUTH,HEARTWOOD_ADMIN_TOKEN</excludedEnvironmentVariables>
           <trimStackTrace>false</trimStackTrace>
           <properties>
             <!-- A test that hangs shows the stacks of all threads, and is interrupted. -->

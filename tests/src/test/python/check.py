@@ -87,6 +87,7 @@ def main(words: list[str]) -> int:
     if not names:
         print(f"There is no check {words[0]}. Run tests/check to list them.", file=sys.stderr)
         return 2
+    os.environ.pop("REDISCLI_AUTH", None)  # The tools would send it to servers without a password.
     for number in signal.SIGINT, signal.SIGTERM, signal.SIGHUP:
         signal.signal(number, lambda *_: sys.exit("interrupted"))  # The rig cleans up then too.
     results = [passes(name, words[len(names):]) for name in names]

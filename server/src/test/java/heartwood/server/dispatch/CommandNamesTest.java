@@ -28,7 +28,7 @@ class CommandNamesTest {
     DataCommands.register(table);
     List<String> literals = new ArrayList<>();
     try (Stream<Path> files = Files.walk(SOURCES)) {
-      for (Path file : files.filter(Files::isRegularFile).toList()) {
+      for (Path file : files.filter(each -> each.toString().endsWith(".java")).toList()) {
         LITERAL.matcher(Files.readString(file)).results().forEach(m -> literals.add(m.group(1)));
       }
     }

@@ -3,6 +3,7 @@ package heartwood.storage.version;
 import static heartwood.storage.TestKinds.KINDS;
 import static heartwood.storage.version.RowText.applied;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import heartwood.storage.WriteTxn;
 import heartwood.storage.lmdb.LmdbOptions;
@@ -42,7 +43,8 @@ class FileGrowthTest {
   }
 
   @Test
-  void aCheckpointReusesThePagesThatItsEarlierSlicesReplaced() {
+  void aCheckpointReusesThePagesThatItsEarlierSlicesReplaced(@TempDir Path scratch) {
+    requireSmallPages(scratch);
     writeAllRows(1);
     store.checkpoint();
     long tableBytes = tables.bytesOf(VersionedStore.CURRENT_TABLE);
@@ -77,7 +79,9 @@ class FileGrowthTest {
   /** As the elements of new collections, which the row with the next object id follows. */
   @ParameterizedTest
   @CsvSource({"16, 16, 0.8", "100, 100, 0.85", "300, 300, 0.8", "700, 700, 0.75", "10, 100, 0.8"})
-  void ascendingRowsBeforeAStoredRowFillTheirPages(int minBytes, int maxBytes, double fill) {
+  void ascendingRowsBeforeAStoredRowFillTheirPages(
+      int minBytes, int maxBytes, double fill, @TempDir Path scratch) {
+    requireSmallPages(scratch);
     store.close();
     tables = LmdbTables.open(directory, LmdbOptions.forState());
     store = VersionedStore.open(tables, KINDS, 64 << 20, () -> Long.MAX_VALUE); // Large slices.
@@ -104,6 +108,13 @@ class FileGrowthTest {
     close();
     open();
     assertThat(NumberedRows.scan(store.read(), 0, count, true, count + 1)).hasSize(count);
+  }
+
+  /** LMDB takes the system's page size, and an empty file has two pages. */
+  private static void requireSmallPages(Path scratch) {
+    try (LmdbTables empty = LmdbTables.open(scratch, LmdbOptions.forState())) {
+      assumeTrue(empty.usedBytes() == 2 * 4096, "needs pages of 4 KB");
+    }
   }
 
   private void writeAllRows(long revision) {

@@ -241,7 +241,7 @@ class ArchitectureTest {
     List<String> found = new ArrayList<>();
     for (String module : List.of("server", "server/engine", "server/embedded", "tools", "tests")) {
       try (Stream<Path> files = Files.walk(DocPages.root().resolve(module + "/src/main/java"))) {
-        for (Path file : files.filter(Files::isRegularFile).toList()) {
+        for (Path file : files.filter(each -> each.toString().endsWith(".java")).toList()) {
           comparison
               .matcher(Files.readString(file))
               .results()

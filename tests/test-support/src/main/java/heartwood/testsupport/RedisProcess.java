@@ -24,7 +24,8 @@ public final class RedisProcess implements AutoCloseable {
   private final Process process;
 
   private RedisProcess(RealServer server, String... flags) throws IOException {
-    List<String> command = new ArrayList<>(List.of(server.program()));
+    // SORT ALPHA and Lua compare strings by the locale.
+    List<String> command = new ArrayList<>(List.of("env", "LC_ALL=C", server.program()));
     command.addAll(List.of("--unixsocket", socket().toString()));
     command.addAll(
         server == RealServer.KVROCKS // With a socket and no address, it opens no port.
