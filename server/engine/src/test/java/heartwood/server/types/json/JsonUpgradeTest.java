@@ -3,6 +3,7 @@ package heartwood.server.types.json;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.resp.RespVersion;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -64,6 +65,15 @@ class JsonUpgradeTest {
   void integersInArraysMayBeUnsigned(
       String document, String command, String old, String corrected) {
     check(document, "JSON.NUM" + command, old, corrected);
+  }
+
+  @Test
+  void aFilterTellsLargeIntegersApart() {
+    check(
+        "[18446744073709551614,18446744073709551615]",
+        "JSON.DEL k $[?(@==18446744073709551614)]",
+        "nil",
+        "[18446744073709551615]");
   }
 
   @ParameterizedTest

@@ -52,8 +52,7 @@ interface Condition {
       List<JsonValue> lefts = left.valuesAt(current, search, Search.ALL);
       List<JsonValue> rights = right.valuesAt(current, search, Search.ALL);
       boolean hasPair =
-          search.any(
-              lefts, a -> search.any(rights, b -> comparison.isDecidedBy(a, b, search.meter())));
+          search.any(lefts, a -> search.any(rights, b -> comparison.isDecidedBy(a, b, search)));
       return hasPair != (comparison == Comparison.NOT_EQUAL);
     };
   }
@@ -108,14 +107,14 @@ interface Condition {
     }
 
     /** Whether a pair makes the comparison true, or makes {@code !=} false. */
-    boolean isDecidedBy(JsonValue left, JsonValue right, JsonMeter meter) {
+    boolean isDecidedBy(JsonValue left, JsonValue right, Search search) {
       if (left.kind().isContainer()) {
         return (this == EQUAL || this == NOT_EQUAL) && left.isSame(right);
       }
       if (left.kind() != right.kind() && !(left.kind().isNumber() && right.kind().isNumber())) {
         return false;
       }
-      int order = order(left, right, meter);
+      int order = order(left, right, search);
       return switch (this) {
         case LESS_OR_EQUAL -> order <= 0;
         case GREATER_OR_EQUAL -> order >= 0;
@@ -125,19 +124,26 @@ interface Condition {
       };
     }
 
-    private static int order(JsonValue left, JsonValue right, JsonMeter meter) {
+    private static int order(JsonValue left, JsonValue right, Search search) {
       if (left.kind() == JsonKind.INTEGER && right.kind() == JsonKind.INTEGER) {
         return Long.compare(left.asLong(), right.asLong());
+      }
+      if (isInteger(left) && isInteger(right) && !search.hasOldFilters()) {
+        return left.asBigInteger().compareTo(right.asBigInteger());
       }
       return switch (left.kind()) {
         case NULL -> 0;
         case BOOLEAN -> Boolean.compare(left.asBoolean(), right.asBoolean());
         case STRING -> {
-          meter.steps((long) left.size() + right.size());
+          search.meter().steps((long) left.size() + right.size());
           yield Arrays.compareUnsigned(left.asString(), right.asString());
         }
         default -> Double.compare(left.asDouble() + 0.0, right.asDouble() + 0.0); // -0.0 is 0.0.
       };
+    }
+
+    private static boolean isInteger(JsonValue value) {
+      return value.kind() == JsonKind.INTEGER || value.isUnsigned();
     }
   }
 }

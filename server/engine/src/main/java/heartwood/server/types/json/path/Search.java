@@ -18,8 +18,9 @@ import java.util.function.Predicate;
  * One evaluation of a path, depth first. Each level of its recursion is a level of the document, so
  * a long path does not deepen it.
  *
- * <p>The old filters, before cluster version 5, have two faults: a path with several matches counts
- * as missing, and a filter also tests a scalar itself. Old entries need both, and the same steps.
+ * <p>The old filters, before cluster version 5, have three faults: a path with several matches
+ * counts as missing, a filter also tests a scalar itself, and integers from 2^63 on are compared as
+ * doubles. Old entries need these, and the same steps.
  */
 final class Search {
   static final int STEPS_A_VALUE = 30;
@@ -49,6 +50,10 @@ final class Search {
     this.maxMatches = maxMatches;
     this.hasOldFilters = hasOldFilters;
     this.meter = meter;
+  }
+
+  boolean hasOldFilters() {
+    return hasOldFilters;
   }
 
   JsonMeter meter() {
