@@ -146,7 +146,7 @@ class Cluster:
         first, _, third = self.nodes
         self.replace(third, self.new)
         for release, leader in ('old', first), ('new', third):
-            count = 0
+            count, first_revision = 0, leader.call('TIMELINE', 'NOW')[0]
             for path in sorted(CONVERSATIONS.rglob('*.script')):
                 lines = inline_commands(path)
                 make_leader(self.nodes, leader)
@@ -155,7 +155,7 @@ class Cluster:
                     assert b'the-end\r\n' in connection.makefile('rb'), path
                 await_equal_digests(self.nodes)
                 count += len(lines)
-            assert count > 0
+            assert leader.call('TIMELINE', 'NOW')[0] - first_revision > count / 4 > 0, 'too few commands were logged'
             leader.call('FLUSHALL')
             print(f'equal digests after {count} commands to a leader of the {release} release')
         self.replace(third, self.old)
