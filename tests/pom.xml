@@ -14,6 +14,7 @@
   <properties>
     <!-- Classes run side by side in one process, see junit-platform.properties. -->
     <test.forks>1</test.forks>
+    <build.start>${maven.build.timestamp}</build.start>
   </properties>
 
   <dependencies>
@@ -110,8 +111,8 @@
               <mainClass>heartwood.testsupport.SkipReport</mainClass>
               <classpathScope>test</classpathScope>
               <arguments>
-                <argument>${project.parent.basedir}</argument>
-                <argument>${maven.build.timestamp}</argument>
+                <argument>${project.basedir}/..</argument>
+                <argument>${build.start}</argument>
                 <argument>${excludedGroups}</argument>
               </arguments>
             </configuration>
