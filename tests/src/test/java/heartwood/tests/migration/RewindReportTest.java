@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import heartwood.resp.Reply;
+import heartwood.server.version.ClusterVersion;
 import heartwood.tests.process.Await;
 import heartwood.tests.rig.LocalCluster;
 import heartwood.tests.rig.Replied;
@@ -224,7 +225,7 @@ class RewindReportTest extends MigrationRig {
           .containsSubsequence("Changed 1 keys", "leave 1 key damaged", "\"b\"", "incomplete");
 
       old.stop(1);
-      old.start(1, "--cluster-version-max", "4");
+      old.start(1, "--cluster-version-max", "" + ClusterVersion.LATEST);
       old.awaitVersion();
       assertThat(run(line + " --by default").expect(0))
           .containsSubsequence("(no author)", "writes to 2 keys have no author", "incomplete")

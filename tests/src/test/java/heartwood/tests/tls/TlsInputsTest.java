@@ -132,9 +132,11 @@ class TlsInputsTest {
         assertThatThrownBy(() -> client.call("PING")).isInstanceOf(UncheckedIOException.class);
       }
       log.await("connection refused port=clients .*needs tls-provider jdk .P-521");
-      assertThat(renew(plain, "p521")).isEqualTo("OK");
-      assertThat(withCertificate(plain, "node").call("PING")).isEqualTo("PONG");
-      assertThat(renew(plain, "ed25519")).contains("Ed25519").contains("tls-provider jdk");
+      for (String name : List.of("p521", "ed25519")) {
+        assertThat(renew(plain, name)).isEqualTo("OK");
+        assertThat(withCertificate(plain, "node").call("PING")).isEqualTo("PONG");
+      }
+      assertThat(renew(plain, "pss")).contains("PSS").contains("tls-provider jdk");
 
       plain.call("CONFIG", "SET", "tls-provider", "jdk");
 
