@@ -119,7 +119,9 @@ class RealRedisTest {
 
   @AfterAll
   static void stopRedis() {
-    redis.close();
+    if (redis != null) {
+      redis.close();
+    }
   }
 
   @BeforeEach
