@@ -58,10 +58,8 @@
     <lettuce.version>7.9.0.RELEASE</lettuce.version>
     <bucket4j.version>8.19.0</bucket4j.version>
     <blockhound.version>1.0.18.RELEASE</blockhound.version>
-    <errorprone>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -Xep:MissingSummary:OFF -Xep:EscapedEntity:OFF -Xep:ArrayRecordComponent:OFF -Xep:FutureReturnValueIgnored:OFF</errorprone>
-    <!-- Error Prone makes the compiler four times slower, so it checks the tests only with -Plong. -->
-    <errorprone.tests>-proc:none</errorprone.tests>
-    <lint>-Xlint:all,-processing,-serial,-options${lint.extra}</lint>
+    <!-- Error Prone makes the compiler four times slower, so only the profile "long" turns it on. -->
+    <errorprone>-proc:none</errorprone>
     <lint.extra></lint.extra>
     <!-- While writing: -Dwarnings.fail=-Xdiags:verbose shows all warnings at once. -->
     <warnings.fail>-Werror</warnings.fail>
@@ -387,7 +385,7 @@
       <properties>
         <excludedGroups>nothing</excludedGroups>
         <test.long>true</test.long>
-        <errorprone.tests>${errorprone}</errorprone.tests>
+        <errorprone>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -Xep:MissingSummary:OFF -Xep:EscapedEntity:OFF -Xep:ArrayRecordComponent:OFF -Xep:FutureReturnValueIgnored:OFF</errorprone>
       </properties>
     </profile>
     <profile>
@@ -416,7 +414,7 @@
               <compilerArgs>
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>--should-stop=ifError=FLOW</arg>
-                <arg>${lint}</arg>
+                <arg>-Xlint:all,-processing,-serial,-options${lint.extra}</arg>
                 <arg>${warnings.fail}</arg>
                 <arg>${errorprone}</arg>
               </compilerArgs>
@@ -433,20 +431,6 @@
                 </path>
               </annotationProcessorPaths>
             </configuration>
-            <executions>
-              <execution>
-                <id>default-testCompile</id>
-                <configuration>
-                  <compilerArgs>
-                    <arg>-XDcompilePolicy=simple</arg>
-                    <arg>--should-stop=ifError=FLOW</arg>
-                    <arg>${lint}</arg>
-                    <arg>${warnings.fail}</arg>
-                    <arg>${errorprone.tests}</arg>
-                  </compilerArgs>
-                </configuration>
-              </execution>
-            </executions>
           </plugin>
           <plugin>
             <groupId>com.diffplug.spotless</groupId>
