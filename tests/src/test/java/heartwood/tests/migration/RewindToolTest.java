@@ -27,6 +27,7 @@ import org.junit.jupiter.api.Test;
  * -Dmigration.minutes=10}.
  */
 @Tag("slow")
+@Tag("long")
 class RewindToolTest {
   private static final int KEYS = Integer.getInteger("rewind.keys", 3000);
   private static final int MEMBERS = Integer.getInteger("rewind.members", 20_000);

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 
 /** Clocks that are wrong, both ways, of one node and of all. */
 @Tag("slow")
+@Tag("long")
 class ClockTest {
   private static final Duration HOUR = Duration.ofHours(1);
   private static final Duration DAY = Duration.ofDays(1);

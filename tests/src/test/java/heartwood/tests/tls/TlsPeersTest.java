@@ -34,6 +34,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The certificates that a node accepts from its peers when it requires TLS. */
 @Tag("slow")
+@Tag("long")
 class TlsPeersTest {
   private static final Duration BOUND = Duration.ofMinutes(2);
   private static final String REFUSED = "connection refused port=peers host=127.0.0.1 reason=.*";

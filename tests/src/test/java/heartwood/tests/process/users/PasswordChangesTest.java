@@ -32,6 +32,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * opened it.
  */
 @Tag("slow")
+@Tag("long")
 class PasswordChangesTest {
   private static final Duration BOUND = Duration.ofMinutes(1);
   private static final int NODES = 3;
