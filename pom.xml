@@ -299,7 +299,8 @@
       <plugin>
         <groupId>com.diffplug.spotless</groupId>
         <artifactId>spotless-maven-plugin</artifactId>
-        <version>3.12.0</version>
+        <!-- On JDK 25, version 3.12 refuses the last formatter that runs on JDK 17. -->
+        <version>3.0.0</version>
         <configuration>
           <java>
             <googleJavaFormat>
