@@ -29,12 +29,12 @@ public final class EncodedReply {
     return Long.parseLong(line());
   }
 
-  /** Whether the reply is an array, and not the null array. */
   /** The length in bytes. */
   public int length() {
     return end - begin;
   }
 
+  /** Whether the reply is an array, and not the null array. */
   public boolean isArray() {
     return bytes[begin] == '*' && bytes[begin + 1] != '-';
   }
