@@ -37,7 +37,7 @@ class RdbFuzzTest implements FileVisitor, ValueVisitor {
     Sample.ALL.forEach(sample -> corpus.add(sample.file()));
     corpus.addAll(List.of(RdbFileTest.ALL_OPCODES, RdbFileTest.UNSUPPORTED));
     for (byte[] file : corpus) {
-      Events.ofFile(file); // Loads classes, which allocates.
+      Events.ofFile(file); // Each is readable before its mutation.
     }
     int readCount = 0;
 
@@ -50,6 +50,10 @@ class RdbFuzzTest implements FileVisitor, ValueVisitor {
       Arrays.fill(file, Math.max(9, file.length - 8), file.length, (byte) 0);
       try {
         readCount += isReadable(file) ? 1 : 0;
+        // Only a second read counts, because the first may load classes.
+        long before = THREADS.getCurrentThreadAllocatedBytes();
+        isReadable(file);
+        requireSmall(THREADS.getCurrentThreadAllocatedBytes() - before);
       } catch (RuntimeException | Error e) {
         throw new AssertionError("seed " + SEED + ", file " + HexFormat.of().formatHex(file), e);
       }
@@ -59,7 +63,6 @@ class RdbFuzzTest implements FileVisitor, ValueVisitor {
   }
 
   private boolean isReadable(byte[] file) {
-    long before = THREADS.getCurrentThreadAllocatedBytes();
     try {
       RdbFile.read(new ByteArrayInputStream(file), file.length, MemoryLimit.NONE, this);
       return true;
@@ -68,8 +71,6 @@ class RdbFuzzTest implements FileVisitor, ValueVisitor {
         throw new AssertionError("the offset is outside the file", e);
       }
       return false;
-    } finally {
-      requireSmall(THREADS.getCurrentThreadAllocatedBytes() - before);
     }
   }
 

@@ -153,7 +153,10 @@ class WriteOnceTest {
       leaving.send("ECHO", "x".repeat(10_000));
       leaving.send("INCR", "n");
       leaving.flush();
-      cluster.call(leader, "BLPOP", "nothing", "1"); // The client's timeout.
+      // The client's timeout. A node counts a stall as one tick, so one long wait is not enough.
+      for (int i = 0; i < 8; i++) {
+        cluster.call(leader, "BLPOP", "nothing", "0.15");
+      }
 
       leaving.endOutput();
 
