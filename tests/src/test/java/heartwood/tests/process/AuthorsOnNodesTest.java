@@ -41,9 +41,10 @@ class AuthorsOnNodesTest {
       for (int i = 0; i < CONNECTIONS / ROUNDS; i += AT_ONCE) {
         writeWithNewNames(follower, "round-" + round + "-" + i + "-");
       }
-      assertThat(info(follower, "history_authors"))
-          .isBetween(
-              Math.min(CONNECTIONS / ROUNDS, AuthorTable.MAX_NAMES / 2), AuthorTable.MAX_NAMES);
+      int least = Math.min(CONNECTIONS / ROUNDS, AuthorTable.MAX_NAMES / 2);
+      Await.until(
+          "the follower has applied", BOUND, () -> info(follower, "history_authors") >= least);
+      assertThat(info(follower, "history_authors")).isBetween(least, AuthorTable.MAX_NAMES);
       report(follower, "after " + (round + 1L) * CONNECTIONS / ROUNDS + " connections");
 
       IntStream.rangeClosed(1, 3).forEach(node -> cluster.clock(node).advance(Duration.ofDays(2)));
