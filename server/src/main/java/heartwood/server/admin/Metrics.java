@@ -189,6 +189,10 @@ final class Metrics {
         "Clients that exceeded login-timeout or login-buffer-limit",
         statistics.limitCounts().loginDisconnections());
     text.counter(
+        "evicted_clients_total",
+        "Clients that were disconnected to free the memory of their requests",
+        statistics.limitCounts().evictedClients());
+    text.counter(
         "rate_limited_commands_total",
         "Commands that waited because of user-rate-limit",
         statistics.limitCounts().delayedCommands());

@@ -45,6 +45,9 @@ final class ClientLine {
     put(line, "resp", state.version().number());
     put(line, "lib-name", state.libraryName());
     put(line, "lib-ver", state.libraryVersion());
+    put(line, "tot-net-in", state.totals().readBytes());
+    put(line, "tot-net-out", state.totals().writtenBytes());
+    put(line, "tot-cmds", state.totals().commandCount());
     Moment frozenAt = state.frozenAt();
     if (frozenAt instanceof Moment.Resolved at) {
       put(line, "asof", "@" + at.revision());

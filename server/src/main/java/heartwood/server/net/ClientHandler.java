@@ -12,9 +12,11 @@ import io.netty.buffer.CompositeByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
+import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * Reads requests from a client's socket and dispatches them. Confined to the event loop.
@@ -40,11 +42,18 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
   /** A client that closes after this many ticks without traffic has timed out: 0.2 to 0.3 s. */
   private static final int GIVE_UP_TICKS = 3;
 
+  /** While memory is scarce, a client has this long for each 64 KB of its request. */
+  private static final int MAX_STALLED_TICKS = 20;
+
+  /** While memory is scarce, a large request may wait this long to be dispatched. */
+  private static final int MAX_HELD_TICKS = 600;
+
   private final ClientServer server;
   private final LoopContext context;
   private final PortKind portKind;
   private final RespDecoder decoder;
   private final ClientPace pace;
+  private final RequestMemory.Share memory;
   private @Nullable SocketClient client;
   private @Nullable ChannelHandlerContext handlerContext;
   private @Nullable ByteBuf unread;
@@ -63,11 +72,15 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
   /** When the client last sent something or got a reply, by {@link LoopContext#tickCount}. */
   private long lastTrafficTick;
 
+  /** When the request at the head of the buffer began, or last grew by 64 KB. */
+  private long lastProgressTick;
+
   ClientHandler(ClientServer server, LoopContext context, PortKind portKind, FrameLimits limits) {
     this.server = server;
     this.context = context;
     this.portKind = portKind;
     this.pace = new ClientPace(server, context.loop(), portKind, this::resume);
+    this.memory = server.requestMemory().new Share(this::onMemoryGranted);
     this.decoder = new RespDecoder(limits, false);
   }
 
@@ -89,6 +102,12 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
       }
       gone.onLeft();
     }
+    dropInput();
+  }
+
+  private void dropInput() {
+    memory.tryHold(0);
+    memory.endReservation();
     ByteBuf rest = unread;
     unread = null;
     if (rest != null) {
@@ -105,6 +124,12 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
     SocketClient from = client;
     if (from != null) {
       from.onSent(rest == null);
+      from.state().totals().onRead(bytes.readableBytes());
+    }
+    if (rest == null
+        || rest.readableBytes() % RequestMemory.SMALL_BYTES + bytes.readableBytes()
+            >= RequestMemory.SMALL_BYTES) {
+      lastProgressTick = lastTrafficTick;
     }
     if (rest == null) {
       unread = bytes;
@@ -183,7 +208,10 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
 
   @Override
   public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-    logger.debug("client connection failed client={}", ctx.channel().remoteAddress(), cause);
+    logger
+        .atLevel(cause instanceof Error ? Level.WARN : Level.DEBUG)
+        .setCause(cause)
+        .log("client connection failed client={}", ctx.channel().remoteAddress());
     ctx.close();
   }
 
@@ -198,9 +226,37 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
     }
   }
 
-  /** Whether a request is held. */
+  /** Whether a request is held, or waits for memory. */
   boolean isHeld() {
-    return isHeld;
+    return isHeld || memory.isWaiting();
+  }
+
+  /** Any thread. */
+  private void onMemoryGranted() {
+    try {
+      context
+          .loop()
+          .execute(
+              () -> {
+                if (handlerContext != null) {
+                  adjustReading(handlerContext);
+                }
+              });
+    } catch (RejectedExecutionException e) {
+      logger.debug("client not resumed, its loop has stopped", e);
+    }
+  }
+
+  /** Disconnects the client if it holds memory that others need, and makes no progress. */
+  void requireProgress() {
+    if (client == null || handlerContext == null || unread == null || memory.isWaiting()) {
+      return;
+    }
+    adjustReading(handlerContext); // Its wait for memory may just have ended.
+    long ticks = context.tickCount() - lastProgressTick;
+    if (isHeld ? memory.hasReserved() && ticks > MAX_HELD_TICKS : ticks > MAX_STALLED_TICKS) {
+      client.evict("its request has stalled while memory is scarce");
+    }
   }
 
   ClientPace pace() {
@@ -240,6 +296,9 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
           isHeld = true;
         } else {
           pace.onTaken();
+          memory.endReservation();
+          from.state().totals().onCommand();
+          lastProgressTick = context.tickCount();
         }
       }
     } catch (ProtocolException e) {
@@ -257,12 +316,29 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
     }
     from.onRequest(server.nowMillis(), in.readableBytes());
     if (from.isClosing() || !in.isReadable()) {
-      in.release();
-      unread = null;
-    } else if (!isHeld) { // Behind a held request, AUTH may be waiting with a whole pipeline.
-      from.limitBeforeLogin(in.readableBytes());
+      dropInput();
+    } else {
+      keepInput(ctx, from, in);
     }
     adjustReading(ctx);
+  }
+
+  private void keepInput(ChannelHandlerContext ctx, SocketClient from, ByteBuf in) {
+    if (!isHeld) { // Behind a held request, AUTH may be waiting with a whole pipeline.
+      from.limitBeforeLogin(in.readableBytes());
+      memory.reserve((long) in.readableBytes() + decoder.bytesWanted());
+    }
+    ByteBuf kept = in;
+    if (in.readerIndex() > Math.max(RequestMemory.SMALL_BYTES, in.readableBytes())) {
+      // Frees the memory of earlier requests, whose reservation has ended.
+      kept = ctx.alloc().directBuffer(in.readableBytes()).writeBytes(in);
+      unread = kept;
+      in.release();
+    }
+    if (!memory.tryHold(kept.capacity())) {
+      from.evict("the requests of all clients use too much memory");
+      dropInput();
+    }
   }
 
   private boolean take(ChannelHandlerContext ctx, SocketClient from, Request request) {
@@ -291,9 +367,12 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
 
   private void adjustReading(ChannelHandlerContext ctx) {
     ByteBuf rest = unread;
-    boolean reads = !isHeld || rest == null || rest.readableBytes() < MAX_READ_AHEAD_BYTES;
+    boolean reads =
+        !memory.isWaiting()
+            && (!isHeld || rest == null || rest.readableBytes() < MAX_READ_AHEAD_BYTES);
     if (ctx.channel().config().isAutoRead() != reads) {
       lastTrafficTick = context.tickCount(); // The end of the input may have waited unread.
+      lastProgressTick = lastTrafficTick;
       ctx.channel().config().setAutoRead(reads);
     }
   }

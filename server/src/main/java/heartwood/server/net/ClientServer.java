@@ -25,6 +25,8 @@ import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
+import io.netty.channel.RecvByteBufAllocator;
+import io.netty.channel.ServerChannelRecvByteBufAllocator;
 import io.netty.channel.WriteBufferWaterMark;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
@@ -35,7 +37,6 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -44,6 +45,9 @@ import org.jspecify.annotations.Nullable;
 final class ClientServer implements ClientRegistry {
   private static final WriteBufferWaterMark WATER_MARK =
       new WriteBufferWaterMark(512 * 1024, 1024 * 1024);
+
+  /** Few enough that Raft, which may share the loop, does not wait long. */
+  private static final int ACCEPTS_PER_TURN = 64;
 
   private final Sockets sockets;
   private final NodeTls tls;
@@ -56,7 +60,7 @@ final class ClientServer implements ClientRegistry {
   private final TrafficCounters statistics;
   private final SlowReaders slowReaders;
   private final Map<Long, SocketClient> clients = new ConcurrentSkipListMap<>();
-  private final AtomicLong lastClientId;
+  private final ClientQuota quota;
 
   /** Clients that have closed their sending side and still wait for replies. */
   private final Set<SocketClient> leaving = ConcurrentHashMap.newKeySet();
@@ -66,8 +70,6 @@ final class ClientServer implements ClientRegistry {
 
   /**
    * @param contexts finds the context of a channel's event loop
-   * @param lastClientId shared by all services, because the leader tells a node's clients apart by
-   *     their ids alone
    */
   ClientServer(
       Sockets sockets,
@@ -80,7 +82,7 @@ final class ClientServer implements ClientRegistry {
       TrackingTable trackingTable,
       TrafficCounters statistics,
       ReplyMemory replyMemory,
-      AtomicLong lastClientId) {
+      ClientQuota quota) {
     this.sockets = sockets;
     this.tls = tls;
     this.loops = loops;
@@ -91,13 +93,17 @@ final class ClientServer implements ClientRegistry {
     this.trackingTable = trackingTable;
     this.statistics = statistics;
     this.slowReaders = new SlowReaders(replyMemory);
-    this.lastClientId = lastClientId;
+    this.quota = quota;
     rates = new UserRates(config.get(Directives.USER_RATE_LIMIT));
     config.onChange(changed -> followRates());
   }
 
   private synchronized void followRates() {
     rates = rates.following(config.get(Directives.USER_RATE_LIMIT));
+  }
+
+  RequestMemory requestMemory() {
+    return quota.requestMemory();
   }
 
   UserRates rates() {
@@ -149,8 +155,14 @@ final class ClientServer implements ClientRegistry {
   }
 
   private ServerBootstrap bootstrap(PortKind portKind) {
+    // With epoll, Netty takes each accept for a short read, and would stop after the first.
+    RecvByteBufAllocator batches =
+        new ServerChannelRecvByteBufAllocator()
+            .respectMaybeMoreData(false)
+            .maxMessagesPerRead(ACCEPTS_PER_TURN);
     return new ServerBootstrap()
         .group(loops)
+        .option(ChannelOption.RECVBUF_ALLOCATOR, batches)
         .option(ChannelOption.SO_BACKLOG, config.get(Directives.TCP_BACKLOG))
         .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true)
         .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, WATER_MARK)
@@ -191,7 +203,8 @@ final class ClientServer implements ClientRegistry {
             config.current(), from.getAddress(), !logins(accepted).isOpen())) {
       return "-" + NetworkRules.PROTECTED_MODE_DENIED + "\r\n";
     }
-    return clients.size() >= config.get(Directives.MAXCLIENTS) || !OpenFiles.hasRoom(clients.size())
+    return clients.size() >= config.get(Directives.MAXCLIENTS)
+            || !OpenFiles.hasRoom(quota.connectionCount().get())
         ? "-ERR max number of clients reached\r\n"
         : null;
   }
@@ -224,7 +237,8 @@ final class ClientServer implements ClientRegistry {
   SocketClient accept(
       Channel channel, LoopContext context, PortKind portKind, ClientHandler handler) {
     statistics.connections.increment();
-    long id = lastClientId.incrementAndGet();
+    quota.connectionCount().incrementAndGet();
+    long id = quota.lastId().incrementAndGet();
     SocketClient client = new SocketClient(id, channel, context, portKind, handler, this);
     logins(channel).greet(client.state());
     clients.put(id, client);
@@ -244,7 +258,11 @@ final class ClientServer implements ClientRegistry {
     long idleMillis = TimeUnit.SECONDS.toMillis(config.get(Directives.TIMEOUT));
     rates.dropIdle(System.nanoTime());
     long loginMillis = TimeUnit.SECONDS.toMillis(config.get(Directives.LOGIN_TIMEOUT));
+    boolean isMemoryScarce = requestMemory().isScarce();
     for (SocketClient client : clients.values()) {
+      if (isMemoryScarce && client.queryBytes() > 0) {
+        client.requireProgress();
+      }
       if (loginMillis > 0 && nowMillis - client.createdMillis() > loginMillis) {
         client.requireLogin();
       }
@@ -271,6 +289,7 @@ final class ClientServer implements ClientRegistry {
   }
 
   void forget(SocketClient client) {
+    quota.connectionCount().decrementAndGet();
     clients.remove(client.id());
     leaving.remove(client);
   }

@@ -14,6 +14,7 @@ import heartwood.server.config.ListenAddress;
 import heartwood.server.config.LiveConfig;
 import heartwood.server.config.NetworkRules;
 import heartwood.server.config.ServerConfig;
+import heartwood.server.config.Sizing;
 import heartwood.server.config.TlsDirectives;
 import heartwood.server.dispatch.CommandEngine;
 import heartwood.server.dispatch.LoopDispatcher;
@@ -50,7 +51,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -192,7 +192,7 @@ public final class NodeNetwork {
           new LoopContext(loop, dispatcher, forwarder, replies.replyMemory(), tracer);
       contexts.put(loop, context);
     }
-    AtomicLong lastClientId = new AtomicLong();
+    ClientQuota quota = ClientQuota.of(Sizing.of(config.current()).directBytes());
     Function<ClientService, ClientServer> serverOf =
         service ->
             new ClientServer(
@@ -206,7 +206,7 @@ public final class NodeNetwork {
                 engine.trackingTable(),
                 traffic,
                 replies.replyMemory(),
-                lastClientId);
+                quota);
     clients = serverOf.apply(new ClientService(table, engine.exchange().registry()));
     sentinelClients = serverOf.apply(sentinel);
     peerServer =

@@ -269,6 +269,7 @@ final class SocketClient extends NettyClient implements Connection, Monitor {
   void send(byte[] bytes, int offset, int length, int count) {
     server.statistics().writtenBytes.add(length);
     server.statistics().commands.add(count);
+    state.totals().onWritten(length);
     handler.pace().onSent(state, length);
     if (!isFlushListed) {
       isFlushListed = true;
@@ -362,6 +363,24 @@ final class SocketClient extends NettyClient implements Connection, Monitor {
       server.statistics().disconnectionsBeforeLogin.increment();
       cut(reason);
     }
+  }
+
+  /** See {@link ClientHandler#requireProgress}. Any thread. */
+  void requireProgress() {
+    loop().execute(handler::requireProgress);
+  }
+
+  /** Disconnects the client because its requests use memory that other clients need. */
+  void evict(String reason) {
+    isClosing = true; // Input that still arrives begins in the middle of a request.
+    server.statistics().evictedClients.increment();
+    logger.warn(
+        "client evicted client={} user={} requestBytes={} reason=\"{}\"",
+        address,
+        user(),
+        queryBytes,
+        reason);
+    channel.close();
   }
 
   /** Disconnects the client because its unread replies use memory that other clients need. */

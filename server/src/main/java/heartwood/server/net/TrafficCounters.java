@@ -13,6 +13,9 @@ public final class TrafficCounters {
   /** Clients that exceeded the limits for those that have not logged in. */
   public final LongAdder disconnectionsBeforeLogin = new LongAdder();
 
+  /** Clients that were disconnected to free the memory of their requests. */
+  public final LongAdder evictedClients = new LongAdder();
+
   /** Commands that had to wait for the rate of their user. */
   public final LongAdder delayedCommands = new LongAdder();
 
@@ -27,6 +30,7 @@ public final class TrafficCounters {
     rejectedConnections.reset();
     disconnectionsByOutputLimit.reset();
     disconnectionsBeforeLogin.reset();
+    evictedClients.reset();
     delayedCommands.reset();
     readBytes.reset();
     writtenBytes.reset();

@@ -170,7 +170,8 @@ public interface NodeStatistics {
    *     login-buffer-limit}
    * @param delayedCommands commands that waited because of {@code user-rate-limit}
    */
-  record LimitCounts(long dataBytes, long loginDisconnections, long delayedCommands) {}
+  record LimitCounts(
+      long dataBytes, long loginDisconnections, long evictedClients, long delayedCommands) {}
 
   /** The entries and snapshots that this node has sent to peers, before and after compression. */
   record ReplicationBytes(long plain, long sent) {}

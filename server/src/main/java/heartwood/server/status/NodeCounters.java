@@ -247,6 +247,7 @@ public final class NodeCounters implements NodeStatistics {
     return new LimitCounts(
         dataBytes.getAsLong(),
         traffic.disconnectionsBeforeLogin.sum(),
+        traffic.evictedClients.sum(),
         traffic.delayedCommands.sum());
   }
 

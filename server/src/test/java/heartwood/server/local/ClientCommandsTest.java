@@ -29,7 +29,8 @@ class ClientCommandsTest {
             "id=1 addr=127.0.0.1:50001 laddr=127.0.0.1:7001 fd=-1 name=me age=5 idle=5 flags=rT"
                 + " db=0 sub=0 psub=0 ssub=0 multi=-1 watch=0 qbuf=7 qbuf-free=0 argv-mem=0"
                 + " multi-mem=0 obl=0 oll=0 omem=0 tot-mem=7 events=r cmd=client|list user=default"
-                + " redir=-1 resp=2 lib-name=jedis lib-ver=7.0");
+                + " redir=-1 resp=2 lib-name=jedis lib-ver=7.0"
+                + " tot-net-in=0 tot-net-out=0 tot-cmds=0");
     assertThat(list).contains("\nid=2 ").contains(" flags=N ").contains(" cmd=NULL ");
     node.send(first, "HELLO 3");
     assertThat(node.send(first, "CLIENT INFO")).startsWith("=").contains("\r\ntxt:id=1 ");

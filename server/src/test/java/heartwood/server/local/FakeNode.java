@@ -337,7 +337,7 @@ public final class FakeNode
 
   @Override
   public LimitCounts limitCounts() {
-    return new LimitCounts(1 << 19, 3, 4);
+    return new LimitCounts(1 << 19, 3, 0, 4);
   }
 
   @Override

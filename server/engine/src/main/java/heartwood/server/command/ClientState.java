@@ -24,6 +24,7 @@ public final class ClientState {
     SKIP
   }
 
+  private final Totals totals = new Totals();
   private final Subscriptions subscriptions = new Subscriptions();
   private final Tracking tracking = new Tracking();
   private volatile RespVersion version = RespVersion.RESP2;
@@ -297,5 +298,40 @@ public final class ClientState {
     frozenAt = null;
     name = "";
     replyMode = ReplyMode.ON;
+  }
+
+  public Totals totals() {
+    return totals;
+  }
+
+  /** The client's traffic since it connected. Other threads may read slightly older values. */
+  public static final class Totals {
+    private long readBytes;
+    private long writtenBytes;
+    private long commandCount;
+
+    public void onRead(int bytes) {
+      readBytes += bytes;
+    }
+
+    public void onWritten(int bytes) {
+      writtenBytes += bytes;
+    }
+
+    public void onCommand() {
+      commandCount++;
+    }
+
+    public long readBytes() {
+      return readBytes;
+    }
+
+    public long writtenBytes() {
+      return writtenBytes;
+    }
+
+    public long commandCount() {
+      return commandCount;
+    }
   }
 }

@@ -70,6 +70,17 @@ class LimitsTest {
   }
 
   @Test
+  void clientListHasTheTotalsOfEachClient() throws IOException {
+    try (RawConnection client = cluster.connect(1)) {
+      client.call("SET", "k", "v");
+      client.call("GET", "k");
+
+      assertThat(Replied.text(ask("CLIENT", "LIST")))
+          .contains(" tot-net-in=47 tot-net-out=12 tot-cmds=2\n");
+    }
+  }
+
+  @Test
   void aboveTheQuotaOnlyReadsAndDeletesWorkUntilSpaceIsFreed() throws IOException {
     set("history-retention", "0");
     admin.call("SET", "large", "x".repeat(3 << 20));

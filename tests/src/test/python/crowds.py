@@ -1,0 +1,142 @@
+"""Many clients at once: slow uploads to a small node, and a storm of new connections."""
+import contextlib
+import os
+import resource
+import selectors
+import socket
+import ssl
+import statistics
+import time
+from collections.abc import Iterator
+from concurrent.futures import ThreadPoolExecutor
+from typing import Optional
+
+from rig import BOUND_SECONDS, HOST, Rig, Skipped, expect_speed, require
+from rig.servers import Server, leader_of, start_cluster, start_server
+
+MEGABYTE = 1 << 20
+RETRY_SECONDS = 5
+SPARE_FILES = 1000
+
+
+def allow_files(count: int) -> None:
+    _, hard = resource.getrlimit(resource.RLIMIT_NOFILE)
+    if 0 <= hard < count + SPARE_FILES:
+        raise Skipped(f"it needs ulimit -n {count + SPARE_FILES}")
+    resource.setrlimit(resource.RLIMIT_NOFILE, (count + SPARE_FILES if hard < 0 else hard, hard))
+
+
+def seconds_of(server: Server, *command: object) -> float:
+    began = time.monotonic()
+    server.call(*command)
+    return time.monotonic() - began
+
+
+def uploads(rig: Rig) -> None:
+    rig.parse()
+    allow_files(5000)
+    node = start_server(rig, "node", program=["env", "HEARTWOOD_MEMORY=512m", *rig.heartwood, "server"])
+    value = os.urandom(MEGABYTE)
+
+    def upload(client: socket.socket) -> bytes:
+        client.sendall(b"*2\r\n$6\r\nEXISTS\r\n$%d\r\n%s\r\n" % (len(value), value))
+        return client.recv(200)
+
+    with ThreadPoolExecutor(400) as pool:
+        assert all(pool.map(upload, node.sockets(400))), "a client that sent at full speed was disconnected"
+    print("400 clients have sent 1 MB each, and all got a reply")
+
+    for count, announced, sent in (400, MEGABYTE, MEGABYTE // 2), (4000, 60_000, 59_000):
+        clients = node.sockets(count)
+        for client in clients:
+            client.setblocking(False)
+            with contextlib.suppress(OSError):  # The node may stop reading, or disconnect the client.
+                client.sendall(b"*3\r\n$3\r\nSET\r\n$1\r\nk\r\n$%d\r\n%s" % (announced, value[:sent]))
+        small = max(seconds_of(node, "SET", "small", number) for number in range(100))
+        began = time.monotonic()
+        node.await_reply("SET", "large", value)
+        print(f"{count} clients stall after {sent} of {announced} bytes: the slowest small SET took {small:.2f} s, "
+              f"one of 1 MB {time.monotonic() - began:.0f} s; {node.info('evicted_clients')} clients evicted so far")
+        expect_speed(small < RETRY_SECONDS, "a small SET waited for the uploads")
+        for client in clients:
+            client.close()
+
+
+def first_request(client: socket.socket) -> Iterator[None]:
+    """Yields whenever it needs more input. Raises OSError if the server refuses the client."""
+    is_sent = False
+    while True:
+        with contextlib.suppress(BlockingIOError, ssl.SSLWantReadError):
+            is_sent = is_sent or client.send(b"EXISTS any\r\n") > 0
+            if client.recv(200) != b":0\r\n":
+                raise ConnectionError
+            return
+        yield
+
+
+def wave(port: int, count: int, tls: Optional[ssl.SSLContext]) -> list[socket.socket]:
+    """Opens all connections at once. Returns those that were served in time, and closes the others."""
+    served: list[socket.socket] = []
+    with selectors.DefaultSelector() as selector:
+        for _ in range(count):
+            client = socket.socket()
+            client.setblocking(False)
+            client.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+            client.connect_ex((HOST, port))
+            selector.register(client, selectors.EVENT_WRITE, (client, None))
+        deadline = time.monotonic() + RETRY_SECONDS
+        while len(served) < count and time.monotonic() < deadline:
+            for key, _ in selector.select(0.1):
+                client, steps = selector.unregister(key.fileobj).data
+                try:
+                    if steps is None:
+                        client = tls.wrap_socket(client, do_handshake_on_connect=False) if tls else client
+                        steps = first_request(client)
+                    next(steps)
+                    selector.register(client, selectors.EVENT_READ, (client, steps))
+                except StopIteration:
+                    served.append(client)
+                except OSError:
+                    client.close()
+        for key in selector.get_map().values():
+            key.data[0].close()
+    return served
+
+
+def storm_seconds(server: Server, count: int, tls: Optional[ssl.SSLContext] = None) -> float:
+    began = time.monotonic()
+    served: list[socket.socket] = []
+    try:
+        while len(served) < count:
+            assert time.monotonic() - began < BOUND_SECONDS, "the clients were not all served"
+            served += wave(server.port, count - len(served), tls)
+            print(f"  {len(served)} served after {time.monotonic() - began:.1f} s")
+        return time.monotonic() - began
+    finally:
+        for client in served:
+            client.close()
+        server.await_reply()
+        server.rig.until("the clients have left", lambda: server.info("connected_clients") < 10)
+
+
+def reconnects(rig: Rig) -> None:
+    rig.option("--clients", 10_000, "that connect at once")
+    rig.option("--rounds", 3, "in plaintext, interleaved with Redis")
+    options = rig.parse()
+    require("redis-server")
+    allow_files(options.clients)
+    nodes = start_cluster(rig, "cluster", 3, "--tls")
+    leader = nodes[leader_of(nodes)]
+    leader.call("CONFIG", "SET", "tls-clients", "allow", "maxclients", options.clients + 10)
+    redis = start_server(rig, "redis", "--save", "", "--maxclients", options.clients + 10, program=["redis-server"])
+    term = leader.info("raft_term")
+
+    rounds = [[storm_seconds(server, options.clients) for server in (leader, redis)] for _ in range(options.rounds)]
+    ours, theirs = (statistics.median(seconds) for seconds in zip(*rounds))
+    print(f"plaintext: Heartwood {ours:.1f} s, Redis {theirs:.1f} s, ratio {ours / theirs:.2f}")
+    assert leader.info("raft_term") == term, "the plaintext clients caused an election"
+    tls = ssl.create_default_context(cafile=leader.login["ssl_ca_certs"])
+    tls.check_hostname = False
+    print(f"TLS: Heartwood {storm_seconds(leader, options.clients, tls):.1f} s")
+    assert leader.info("raft_term") == term, "the TLS clients caused an election"
+    expect_speed(ours <= 3 * theirs, "Heartwood took more than three times as long as Redis")
