@@ -285,7 +285,7 @@ final class ClusterInvariants {
 
   private boolean holdsDurably(NodeId id, long index, long term) {
     SimDisk disk = nodes.get(id.number() - 1).disk();
-    return index <= disk.baseIndex() || disk.holds(index, term);
+    return index <= disk.baseIndex() || disk.holds(index, term) || disk.hasLost(index, term);
   }
 
   void onEntry(SimNode node, LogEntry entry, long prevTerm) {

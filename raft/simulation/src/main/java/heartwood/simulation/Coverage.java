@@ -30,6 +30,8 @@ public final class Coverage {
           "crash after install",
           "disk stall",
           "disk wiped",
+          "log lost its end",
+          "log lost its end in a change of members",
           "membership: add done",
           "membership: add unknown",
           "membership: joint",

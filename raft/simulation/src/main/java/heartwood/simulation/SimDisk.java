@@ -7,6 +7,7 @@ import heartwood.raft.log.LogStore;
 import heartwood.raft.log.MemoryLog;
 import heartwood.raft.log.TermStart;
 import heartwood.raft.message.LogEntry;
+import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -36,6 +37,11 @@ public final class SimDisk implements LogStore {
   private MemoryLog log;
   private final Observer observer;
 
+  /** The log as it was before each loss. */
+  private final List<MemoryLog> beforeLosses = new ArrayList<>();
+
+  private long suspectTerm;
+
   SimDisk(MemoryLog log, Observer observer) {
     this.log = log;
     this.observer = observer;
@@ -46,7 +52,46 @@ public final class SimDisk implements LogStore {
     log = log.restart();
   }
 
+  /** Loses the entries after an index; all, and the base too, if the index is before the base. */
+  void loseAfter(long index) {
+    MemoryLog rest = new MemoryLog(log.identity());
+    if (index >= log.baseIndex()) {
+      rest.reset(log.baseIndex(), log.baseTerm());
+    }
+    List<LogEntry> kept =
+        index > log.baseIndex()
+            ? log.read(log.baseIndex() + 1, index, Integer.MAX_VALUE)
+            : List.of();
+    HardState old = log.hardState();
+    long commitIndex = Math.min(old.commitIndex(), index);
+    rest.write(new LogBatch(kept, new HardState(old.currentTerm(), old.votedFor(), commitIndex)));
+    suspectTerm = old.currentTerm();
+    beforeLosses.add(log);
+    log = rest;
+  }
+
+  /** Whether the entry was durable before a loss. A leader may still count its acknowledgement. */
+  boolean hasLost(long index, long term) {
+    return beforeLosses.stream()
+        .anyMatch(old -> index <= old.baseIndex() || holds(old, index, term));
+  }
+
+  @Override
+  public long suspectTerm() {
+    return suspectTerm;
+  }
+
+  private void maybeEndSuspicion() {
+    if (log.termAt(log.lastIndex()) > suspectTerm) {
+      suspectTerm = 0;
+    }
+  }
+
   boolean holds(long index, long term) {
+    return holds(log, index, term);
+  }
+
+  private static boolean holds(MemoryLog log, long index, long term) {
     return index >= log.baseIndex() && index <= log.lastIndex() && log.termAt(index) == term;
   }
 
@@ -64,6 +109,7 @@ public final class SimDisk implements LogStore {
       log.failNextWrite(MemoryLog.Fault.FULL);
     }
     log.write(batch);
+    maybeEndSuspicion();
     for (LogEntry entry : batch.entries()) {
       observer.onDurable(entry, log.termAt(entry.index() - 1));
     }
@@ -111,6 +157,7 @@ public final class SimDisk implements LogStore {
       throw new SimCrash();
     }
     log.reset(index, term);
+    maybeEndSuspicion();
     if (fate != Fate.DONE) {
       throw new SimCrash();
     }

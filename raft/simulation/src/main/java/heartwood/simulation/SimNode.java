@@ -214,6 +214,7 @@ public final class SimNode implements SimDisk.Observer, NodeListener {
     if (random.chance(plan.further().stateLostChance())) {
       simulation.maybeLoseState(this);
     }
+    simulation.logLosses().onCrash(this);
   }
 
   private void die() {

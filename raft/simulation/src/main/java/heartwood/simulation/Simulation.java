@@ -47,15 +47,13 @@ public final class Simulation implements SeededRun {
   private final List<Workload.User> users = new ArrayList<>();
   private final Set<SimNode> deadForGood = new HashSet<>();
 
-  /** The nodes that will lose their state, if the others can manage without it. */
-  private final Set<SimNode> withoutState = new HashSet<>();
-
   /** The nodes that run but stay cut off, in one way or another, until the end. */
   private final Set<SimNode> broken = new HashSet<>();
 
   private final SimNetwork network;
   private final ClusterInvariants invariants;
   private final AimedFaults aimed;
+  private final LogLosses logLosses;
   private boolean isCalm;
   private long steps;
   private long lastOperationId;
@@ -74,6 +72,7 @@ public final class Simulation implements SeededRun {
     this.workload = mode.workload(this, random);
     this.plan = FaultPlan.draw(random);
     this.trace = new Trace(events, out);
+    this.logLosses = new LogLosses(this);
     Configuration configuration = configuration();
     int memberCount = configuration.members().size();
     this.network = new SimNetwork(this, memberCount + plan.spareCount());
@@ -329,10 +328,7 @@ public final class Simulation implements SeededRun {
    * to elect a leader.
    */
   void maybeLoseState(SimNode victim) {
-    withoutState.add(victim);
-    boolean isEnough = isMajorityHealthy();
-    withoutState.remove(victim);
-    if (isEnough && !isCalm) {
+    if (canSpare(victim) && !isCalm) {
       coverage.hit("state lost");
       victim.loseState();
     }
@@ -369,12 +365,18 @@ public final class Simulation implements SeededRun {
     }
   }
 
+  /** Whether the other nodes can elect a leader without this one. */
+  boolean canSpare(SimNode victim) {
+    return HealthyQuorum.remains(
+        invariants.possibleConfigurations(), nodes, node -> node != victim && canLeadForGood(node));
+  }
+
   private boolean isMajorityHealthy() {
     return HealthyQuorum.remains(invariants.possibleConfigurations(), nodes, this::canLeadForGood);
   }
 
   private boolean canLeadForGood(SimNode node) {
-    return isHealthyForGood(node) && !node.server().isStateLost() && !withoutState.contains(node);
+    return isHealthyForGood(node) && !node.server().isStateLost() && node.disk().suspectTerm() == 0;
   }
 
   private boolean isHealthyForGood(SimNode node) {
@@ -398,7 +400,9 @@ public final class Simulation implements SeededRun {
     }
     for (SimNode node : nodes) {
       boolean isMember = leader.configuration().isMember(node.id());
-      if (isMember && isHealthyForGood(node) && node.server().appliedIndex() < index) {
+      if (isMember
+          && isHealthyForGood(node)
+          && (node.server().appliedIndex() < index || node.disk().suspectTerm() > 0)) {
         return false;
       }
     }
@@ -486,6 +490,10 @@ public final class Simulation implements SeededRun {
 
   List<SimNode> nodes() {
     return nodes;
+  }
+
+  LogLosses logLosses() {
+    return logLosses;
   }
 
   AimedFaults aimed() {

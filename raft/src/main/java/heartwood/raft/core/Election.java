@@ -133,6 +133,7 @@ final class Election {
     // A vote counts only once it is durable. So a node with a stalled disk does not promise one.
     boolean granted =
         termIsOpen
+            && !state.suspicion().holds()
             && !(request.preVote() && state.disk().isStalled())
             && (request.preVote() || state.leader() == null || state.isLedBy(from))
             && state.log().isUpToDate(request.lastLogIndex(), request.lastLogTerm());
@@ -158,6 +159,7 @@ final class Election {
   boolean mustBreakDeadlock(RequestVote request) {
     return elapsedTicks >= TIMEOUTS_LEFT_TO_VOTERS * deadlineTicks
         && !state.mayCampaign()
+        && !state.suspicion().holds()
         && !state.configuration().voters().isEmpty()
         && state.disk().mayLead()
         && !state.log().isUpToDate(request.lastLogIndex(), request.lastLogTerm());

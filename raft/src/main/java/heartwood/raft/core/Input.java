@@ -92,6 +92,9 @@ public sealed interface Input {
    */
   record LogDamaged(long fromIndex) implements Input {}
 
+  /** This node's log may have lost entries that it acknowledged in this term or an earlier one. */
+  record LogSuspect(long term) implements Input {}
+
   /** A damaged entry of this node's log has been repaired. */
   record EntryRepaired(LogEntry entry) implements Input {}
 

@@ -21,6 +21,7 @@ import heartwood.raft.message.Message.RequestVoteReply;
 import heartwood.raft.message.Message.SnapshotChunk;
 import heartwood.raft.message.Message.SnapshotWanted;
 import heartwood.raft.message.Message.StateDigest;
+import heartwood.raft.message.Message.TermWanted;
 import heartwood.raft.message.Message.TimeRequest;
 import heartwood.raft.message.Message.TimeoutNow;
 import heartwood.raft.message.NodeId;
@@ -104,7 +105,9 @@ public final class MessageRules {
     if (message instanceof RequestVote request) {
       return objection(request);
     }
-    if (message instanceof RequestVoteReply || message instanceof ReadIndexRequest) {
+    if (message instanceof RequestVoteReply
+        || message instanceof ReadIndexRequest
+        || message instanceof TermWanted) {
       return null;
     }
     if (message instanceof ReadIndexReply reply) {
@@ -225,7 +228,7 @@ public final class MessageRules {
   }
 
   private static boolean isHeld(RaftCore receiver, long commitIndex) {
-    return commitIndex >= 0 && commitIndex <= receiver.lastIndex();
+    return commitIndex >= 0 && (commitIndex <= receiver.lastIndex() || receiver.isSuspect());
   }
 
   private static @Nullable String objection(

@@ -16,6 +16,7 @@ import heartwood.raft.message.Message.ReadIndexRequest;
 import heartwood.raft.message.Message.RequestVote;
 import heartwood.raft.message.Message.RequestVoteReply;
 import heartwood.raft.message.Message.SnapshotWanted;
+import heartwood.raft.message.Message.TermWanted;
 import heartwood.raft.message.Message.TimeoutNow;
 import heartwood.raft.message.NodeId;
 import heartwood.raft.message.SnapshotId;
@@ -38,6 +39,7 @@ import org.jspecify.annotations.Nullable;
  *   §7   snapshots     Snapshots                       offered, pulled, installed
  *   thesis §3.10       Transfer                        leadership transfer
  *   thesis §6.4        LeaderReads, ForwardedReads     reads without a log entry
+ *   damaged logs       Suspicion                       no votes until the log is complete again
  * </pre>
  *
  * <p>The parts know the state, the {@link Outbox} that collects effects, and the parts above them,
@@ -101,6 +103,7 @@ public final class RaftCore {
   public List<Effect> step(Input input) {
     outbox.begin();
     dispatch(input);
+    state.suspicion().maybeEnd(state.log(), state.durableIndex());
     if (state.isLeader()) {
       if (leaderLog.maybeAdvanceCommitIndex()) {
         heartbeats.onCommitAdvanced();
@@ -159,6 +162,9 @@ public final class RaftCore {
       state.disk().setStalled(stalled.isStalled());
     } else if (input instanceof Input.LogDamaged damaged) {
       followerLog.onDamaged(damaged.fromIndex());
+    } else if (input instanceof Input.LogSuspect suspect) {
+      state.suspicion().begin(suspect.term());
+      becomeFollower(state.currentTerm(), null, "the log may have lost its end");
     } else if (input instanceof Input.EntryRepaired repaired) {
       if (membership.onEntryRepaired(repaired.entry())) {
         onConfigurationChanged();
@@ -194,7 +200,13 @@ public final class RaftCore {
       }
       return;
     }
-    if (message instanceof RequestVoteReply reply) {
+    if (state.suspicion().covers(message.term())) {
+      if (isFromLeader(message)) {
+        outbox.send(from, new TermWanted(state.currentTerm()));
+      }
+    } else if (message instanceof TermWanted) {
+      onTermWanted(from);
+    } else if (message instanceof RequestVoteReply reply) {
       onRequestVoteReply(from, reply);
     } else if (message instanceof AppendEntries append) {
       followLeader(from);
@@ -233,7 +245,7 @@ public final class RaftCore {
   /** A single voter starts an election at once, because there can be no other leader. */
   private void onStart() {
     boolean isAlone = state.configuration().isVoter(self()) && state.peers().isEmpty();
-    if (isAlone && state.disk().mayLead()) {
+    if (isAlone && state.mayCampaign() && state.disk().mayLead()) {
       campaign(true, false, "the only member");
     } else if (state.currentTerm() > 0) {
       election.onRestart();
@@ -301,6 +313,15 @@ public final class RaftCore {
     election.onRequestVote(from, request);
     if (election.mustBreakDeadlock(request)) {
       campaign(true, false, "no voter wins, and " + from + " has an older log");
+    }
+  }
+
+  /** The leader hands over to itself, so that the voters need not wait for an election timeout. */
+  private void onTermWanted(NodeId from) {
+    if (followers.of(from) != null && !transfer.isUnderWay() && state.disk().mayLead()) {
+      String why = from + " may have lost the end of its log";
+      becomeFollower(state.currentTerm(), null, why);
+      campaign(false, true, why);
     }
   }
 
@@ -533,6 +554,13 @@ public final class RaftCore {
 
   public boolean isLeader() {
     return state.isLeader();
+  }
+
+  /**
+   * Whether the log may lack entries that this node acknowledged. If so, the node does not vote.
+   */
+  public boolean isSuspect() {
+    return state.suspicion().holds();
   }
 
   /** The leader of the current term, if known. */

@@ -60,6 +60,7 @@ final class RaftState {
   private @Nullable NodeId leader;
 
   private final OwnDisk disk = new OwnDisk();
+  private final Suspicion suspicion = new Suspicion();
 
   RaftState(
       NodeId self,
@@ -104,6 +105,10 @@ final class RaftState {
 
   OwnDisk disk() {
     return disk;
+  }
+
+  Suspicion suspicion() {
+    return suspicion;
   }
 
   // ---- Term and vote ----
@@ -212,6 +217,9 @@ final class RaftState {
    * vote does not count (thesis §4.2.2).
    */
   boolean mayCampaign() {
+    if (suspicion.holds()) {
+      return false;
+    }
     return configuration().isVoter(self) || configurations.at(commitIndex).isVoter(self);
   }
 
@@ -230,6 +238,7 @@ final class RaftState {
         + role
         + (" term=" + currentTerm + " vote=" + votedFor + " leader=" + leader + " ")
         + log.describe()
+        + (suspicion.holds() ? " suspect" : "")
         + (" durable=" + durableIndex + " commit=" + commitIndex + " applied=" + appliedIndex);
   }
 }

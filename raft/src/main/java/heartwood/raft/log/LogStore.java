@@ -90,6 +90,24 @@ public interface LogStore extends AutoCloseable {
    */
   void repair(LogEntry entry);
 
+  /**
+   * If the log may have lost entries, the last term in which the node can have acknowledged them;
+   * otherwise 0. The store keeps the mark at least until it holds an entry of a later term.
+   */
+  default long suspectTerm() {
+    return 0;
+  }
+
+  /**
+   * Sets {@link #suspectTerm}, because a leader has shown that entries are lost. Any thread; does
+   * not block, so the mark becomes durable a little later.
+   *
+   * @return false if the store cannot keep the mark, or the other nodes could not repair the log
+   */
+  default boolean tryMarkSuspect(long term) {
+    return false;
+  }
+
   /** The bytes of all entries in the log: payloads and overhead. */
   long sizeBytes();
 

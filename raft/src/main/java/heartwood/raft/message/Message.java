@@ -103,6 +103,12 @@ public sealed interface Message {
   record TimeoutNow(long term) implements Message {}
 
   /**
+   * A follower may have lost entries that it acknowledged in this term. It asks the leader to stand
+   * again, because it can only follow the leader of a later term.
+   */
+  record TermWanted(long term) implements Message {}
+
+  /**
    * A follower asks its leader for an index at which its waiting reads are linearizable (thesis
    * §6.4).
    *

@@ -16,6 +16,7 @@ import heartwood.raft.message.Message.RequestVoteReply;
 import heartwood.raft.message.Message.SnapshotChunk;
 import heartwood.raft.message.Message.SnapshotWanted;
 import heartwood.raft.message.Message.StateDigest;
+import heartwood.raft.message.Message.TermWanted;
 import heartwood.raft.message.Message.TimeRequest;
 import heartwood.raft.message.Message.TimeoutNow;
 import java.nio.BufferUnderflowException;
@@ -59,6 +60,7 @@ public final class MessageCodec {
   private static final byte PULL_ENTRIES = 16;
   private static final byte PULLED_ENTRIES = 17;
   private static final byte SNAPSHOT_WANTED = 18;
+  private static final byte TERM_WANTED = 19;
 
   private MessageCodec() {}
 
@@ -123,6 +125,8 @@ public final class MessageCodec {
       encodeSnapshot(install.snapshot(), head(target, INSTALL_SNAPSHOT, message));
     } else if (message instanceof TimeoutNow) {
       head(target, TIMEOUT_NOW, message);
+    } else if (message instanceof TermWanted) {
+      head(target, TERM_WANTED, message);
     } else if (message instanceof StateDigest state) {
       head(target, STATE_DIGEST, message)
           .putLong(state.index())
@@ -223,6 +227,7 @@ public final class MessageCodec {
       case HEARTBEAT_REPLY -> new HeartbeatReply(term, source.getLong());
       case INSTALL_SNAPSHOT -> new InstallSnapshot(term, decodeSnapshot(source));
       case TIMEOUT_NOW -> new TimeoutNow(term);
+      case TERM_WANTED -> new TermWanted(term);
       case PULL_SNAPSHOT ->
           new PullSnapshot(term, decodeSnapshot(source), source.getLong(), source.getInt());
       case SNAPSHOT_CHUNK -> decodeSnapshotChunk(term, source);
@@ -234,7 +239,7 @@ public final class MessageCodec {
       case PULL_ENTRIES -> new PullEntries(term, source.getLong(), source.getLong());
       case PULLED_ENTRIES -> decodePulledEntries(term, source);
       case SNAPSHOT_WANTED -> new SnapshotWanted(term, source.getLong(), source.getLong());
-      default -> throw new MalformedException("message type: " + type + " (expected: 1..18)");
+      default -> throw new MalformedException("message type: " + type + " (expected: 1..19)");
     };
   }
 

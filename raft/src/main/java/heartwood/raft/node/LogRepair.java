@@ -1,6 +1,7 @@
 package heartwood.raft.node;
 
 import heartwood.raft.core.Input;
+import heartwood.raft.core.RaftCore;
 import heartwood.raft.log.LogException;
 import heartwood.raft.message.LogEntry;
 import heartwood.raft.message.Member;
@@ -89,6 +90,21 @@ final class LogRepair {
           damage.getMessage());
       found(List.of(damage.index()));
       scan();
+    }
+  }
+
+  /**
+   * Notices a loss that the store took for a torn write. A heartbeat's commit index is at most what
+   * this node has acknowledged, so a shorter log has lost entries.
+   */
+  void maybeSuspect(Message message) {
+    RaftCore core = node.core();
+    if (message instanceof Message.Heartbeat heartbeat
+        && heartbeat.leaderCommit() > core.lastIndex()
+        && heartbeat.term() == core.currentTerm()
+        && !core.isLeader()
+        && node.log().tryMarkSuspect(heartbeat.term())) {
+      node.step(new Input.LogSuspect(heartbeat.term()));
     }
   }
 

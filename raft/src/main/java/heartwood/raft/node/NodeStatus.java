@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  *     otherwise 0
  * @param damagedEntries the number of entries of this node's log that are being repaired
  * @param isStateLost whether the node has no state until a snapshot is installed
+ * @param isSuspect whether the log may lack entries that the node acknowledged
  */
 public record NodeStatus(
     Role role,
@@ -29,7 +30,36 @@ public record NodeStatus(
     Map<NodeId, Long> matchIndexes,
     int diskStalledTicks,
     int damagedEntries,
-    boolean isStateLost) {
+    boolean isStateLost,
+    boolean isSuspect) {
+
+  /** The status of a node that is no suspect. */
+  public NodeStatus(
+      Role role,
+      long term,
+      @Nullable NodeId leader,
+      long baseIndex,
+      long commitIndex,
+      long lastIndex,
+      Configuration configuration,
+      Map<NodeId, Long> matchIndexes,
+      int diskStalledTicks,
+      int damagedEntries,
+      boolean isStateLost) {
+    this(
+        role,
+        term,
+        leader,
+        baseIndex,
+        commitIndex,
+        lastIndex,
+        configuration,
+        matchIndexes,
+        diskStalledTicks,
+        damagedEntries,
+        isStateLost,
+        false);
+  }
 
   /** The current status, from the core and from what the node knows about its disk. */
   static NodeStatus of(RaftCore core, int stalledTicks, int damagedCount, boolean isStateLost) {
@@ -51,6 +81,7 @@ public record NodeStatus(
         matchIndexes,
         stalledTicks,
         damagedCount,
-        isStateLost);
+        isStateLost,
+        core.isSuspect());
   }
 }

@@ -163,6 +163,9 @@ public final class RaftNode {
       logger.warn("state lost, waiting for a snapshot node={}", self);
       step(new Input.StateLost());
     }
+    if (log.suspectTerm() > 0) {
+      step(new Input.LogSuspect(log.suspectTerm()));
+    }
     step(new Input.Start());
     snapshotSource.start();
   }
@@ -217,6 +220,7 @@ public final class RaftNode {
   }
 
   public void receive(NodeId from, Message message) {
+    repair.maybeSuspect(message);
     if (hasFailed || refused.refuses(from, message) || repair.receive(from, message)) {
       return;
     }

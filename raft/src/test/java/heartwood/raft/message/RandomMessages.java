@@ -7,7 +7,7 @@ import java.util.List;
 
 /** Generates messages of every type with random fields, from a seed. */
 public final class RandomMessages {
-  private static final int TYPES = 18;
+  private static final int TYPES = 19;
 
   private final SplitMix64 random;
 
@@ -42,6 +42,7 @@ public final class RandomMessages {
       case 14 -> new Message.PullEntries(term, random.nextLong(), random.nextLong());
       case 15 -> pulledEntries(term);
       case 16 -> new Message.SnapshotWanted(term, random.nextLong(), random.nextLong());
+      case 17 -> new Message.TermWanted(term);
       default ->
           new Message.SnapshotChunk(
               term, snapshot(), random.nextLong(), flag() ? null : bytes(300));

@@ -53,6 +53,17 @@ final class CoreMutants {
             QUORUM,
             "count(voters, yes) > voters.size() / 2",
             "count(voters, yes) >= voters.size() / 2"),
+        core(
+            "a suspect votes",
+            ELECTION,
+            "termIsOpen\n            && !state.suspicion().holds()",
+            "termIsOpen"),
+        core("a suspect stands", STATE, "if (suspicion.holds()) {", "if (false) {"),
+        core(
+            "a suspect is cleared in its own term",
+            RAFT + "core/Suspicion.java",
+            "(durableIndex) > suspectTerm",
+            "(durableIndex) >= suspectTerm"),
         // Replication.
         core(
             "leaves the entry before unchecked",
