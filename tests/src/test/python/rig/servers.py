@@ -97,9 +97,9 @@ class Member(Node):
 
     def __init__(self, rig: Rig, number: int) -> None:
         super().__init__(rig, f"n{number}")
-        self.number, redirect_port, self.peer_port = number, next(rig.ports), next(rig.ports)
-        self.address = f"{number}@{HOST}:{redirect_port}:{self.port}:{self.peer_port}:0"
-        self.flags = ["--port", redirect_port, "--proxy-port", self.port]
+        self.number, self.redirect_port, self.peer_port = number, next(rig.ports), next(rig.ports)
+        self.address = f"{number}@{HOST}:{self.redirect_port}:{self.port}:{self.peer_port}:0"
+        self.flags = ["--port", self.redirect_port, "--proxy-port", self.port]
 
     def enrol(self, members: Sequence[Member], how: str, *flags: object) -> None:
         """Adds the flags with which it founds a cluster ("bootstrap"), or waits to be added ("join")."""

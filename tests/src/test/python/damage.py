@@ -1,0 +1,230 @@
+"""Damages the files of one of three nodes, round after round. The cluster must lose nothing, and repair the node.
+
+The check knows nothing about the files except their pages. Its only help is to restart a node that has failed, as
+systemd does. A seed decides one cluster: its bad node, its writes and the faults of its rounds.
+"""
+from __future__ import annotations
+
+import contextlib
+import os
+import random
+import shutil
+import time
+from collections.abc import Callable
+from pathlib import Path
+from typing import Any
+
+import redis
+
+from rig import Failed, Rig, run
+from rig.servers import Member, Server, three_members
+
+PAGE = 4096
+HEADER_BYTES = 16
+BRANCH_FLAGS = b"\1\0"  # At offset 10 of an LMDB page.
+FAULTS = ["bit", "header-bit", "branch-bit", "zeroed-page", "other-page", "older-page", "truncated", "deleted"]
+MODES = ["running", "stopped", "crashed"]
+KEYS = 3000
+MAX_RESTARTS = 5
+USAGE_EXIT_CODE = 2  # The unit restarts a node after any other failure.
+EXEMPT_SECONDS = 1.5  # Damage to the last second of a crashed node's journal looks like a torn write.
+FLAGS = ["--scrub-interval", 2, "--checkpoint-idle-seconds", 1, "--busy-poll-us", 0, "--leader-wait-ms", 1000]
+
+
+def contents(directory: Path) -> dict[Path, bytes]:
+    found = {}
+    for folder, _, names in os.walk(directory):
+        for path in (Path(folder, name) for name in names):
+            with contextlib.suppress(FileNotFoundError):
+                found[path] = path.read_bytes()
+    return dict(sorted(found.items()))
+
+
+def harm(path: Path, now: bytes, older: bytes, fault: str, chance: random.Random) -> str | None:
+    """Returns what it has done, or None if the file has no place for this fault."""
+    if fault == "deleted":
+        path.unlink()
+        return fault
+    pages = {at: now[at:at + PAGE] for at in range(0, len(now), PAGE) if now[at:at + PAGE].strip(b"\0")}
+    changed = [at for at, page in pages.items() if at < len(older) and older[at:at + PAGE] != page]
+    places = {"older-page": changed, "branch-bit": [at for at, page in pages.items() if page[10:12] == BRANCH_FLAGS]}
+    # Recent pages are the most likely to be in use.
+    offsets = places.get(fault, changed if changed and chance.random() < 0.5 else list(pages))
+    if not offsets:
+        return None
+    at = chance.choice(offsets)
+    page = pages[at]
+    if fault == "truncated":
+        at += chance.choice([0, chance.randrange(len(page))])
+        os.truncate(path, at)
+        return f"truncated at {at}"
+    if fault.endswith("bit"):
+        used = [offset for offset, byte in enumerate(page) if byte]
+        at += chance.randrange(min(HEADER_BYTES, len(page))) if fault == "header-bit" else chance.choice(used)
+        new = bytes([now[at] ^ 1 << chance.randrange(8)])
+    else:
+        new = {"zeroed-page": bytes(len(page)), "other-page": chance.choice(list(pages.values())),
+               "older-page": older[at:at + PAGE]}[fault]
+    if new == page:
+        return None
+    with open(path, "r+b") as file:
+        file.seek(at)
+        file.write(new)
+    return f"{fault} at {at}"
+
+
+class Cluster:
+    """Three nodes, and what they must hold. The rig fails the check if an intact node exits."""
+
+    def __init__(self, rig: Rig, seed: int) -> None:
+        self.rig, self.chance, self.nodes = rig, random.Random(seed), three_members(rig, *FLAGS)
+        self.bad = self.chance.choice(self.nodes)
+        self.intact = [node for node in self.nodes if node is not self.bad]
+        self.restarts = 0
+        self.model: dict[str, bytes] = {}
+        self.start(*self.nodes)
+        self.intact[0].await_reply()
+        self.intact[0].await_version()
+        self.write(self.intact[0], KEYS)
+        self.first_revision, self.first_model = self.intact[0].call("TIMELINE", "NOW")[0], dict(self.model)
+        self.await_repair()
+
+    def start(self, *nodes: Member) -> None:
+        for node in nodes:
+            node.start()
+            node.process.is_watched = node is not self.bad
+
+    def until(self, what: str, condition: Callable[[], object]) -> None:
+        def supervised() -> object:
+            if self.bad.process in self.rig.processes and (code := self.bad.process.poll()) is not None:
+                assert code not in (0, USAGE_EXIT_CODE), f"systemd would not restart after exit code {code}"
+                self.restarts += 1
+                assert self.restarts <= MAX_RESTARTS, "the damaged node is in a crash loop"
+                self.bad.process.kill()
+                self.start(self.bad)
+            with contextlib.suppress(redis.RedisError):
+                return condition()
+            return False
+
+        self.rig.until(what, supervised, 0.1)
+
+    def wait(self, seconds: float) -> None:
+        end = time.monotonic() + seconds
+        self.until("the end of a pause", lambda: time.monotonic() > end)
+
+    def write(self, node: Member, count: int) -> None:
+        """Overwrites keys, in entries of 50. Large values fill the journal, so that entries move to LMDB."""
+        keys = [f"{{k}}{number}" for number in self.chance.sample(range(KEYS), count)]
+        for first in range(0, count, 50):
+            values = {key: self.chance.randbytes(self.chance.choices([20, 200, 20_000], [50, 50, 1])[0])
+                      for key in keys[first:first + 50]}
+            words = [word for pair in values.items() for word in pair]
+            self.until("an acknowledged write", lambda: node.call("MSET", *words))
+            self.model |= values
+
+    def make_leader(self, wanted: Member) -> None:
+        def leads() -> bool:
+            for node in self.nodes:
+                if node.info("raft_role") == "leader":
+                    if node is wanted:
+                        return True
+                    node.call("RAFT", "TRANSFER", wanted.name)
+            return False
+
+        self.until(f"{wanted.name} leads", leads)
+
+    def holds_all(self, node: Member) -> bool:
+        """Reads the node's own state, now and at the first revision."""
+        client: Any = Server(self.rig, node.redirect_port).client(single_connection_client=True)
+        try:
+            client.readonly()
+            current = client.mget(list(self.model))
+            first = client.execute_command("AT", f"@{self.first_revision}", "MGET", *self.first_model)
+        finally:
+            client.connection_pool.disconnect()
+        lost = sum(a != b for a, b in zip(current + first, [*self.model.values(), *self.first_model.values()]))
+        assert not lost or node is self.bad, f"intact {node.name} has lost {lost} acknowledged writes"
+        return not lost
+
+    def await_repair(self) -> None:
+        def are_equal() -> bool:
+            infos = [node.call("INFO", "raft") for node in self.nodes]
+            return len({(info["raft_applied_index"], info["raft_state_digest"]) for info in infos}) == 1
+
+        self.until("a write", lambda: self.intact[0].call("SET", "fence", 1))
+        self.until("three equal nodes that hold all writes", lambda: are_equal() and all(map(self.holds_all, self.nodes)))
+
+    def damage(self, older: dict[Path, bytes], faults: list[str], pattern: str) -> str:
+        now = {path: data for path, data in contents(self.bad.directory).items() if path.match(pattern)}
+        weights = [8 if len(data) > 4 * PAGE and "lock" not in path.name else 1 for path, data in now.items()]
+        for _ in range(1000 if now else 0):
+            path = self.chance.choices(list(now), weights)[0]
+            with contextlib.suppress(FileNotFoundError):
+                if done := harm(path, now[path], older.get(path, b""), self.chance.choice(faults), self.chance):
+                    return f"{path.relative_to(self.rig.directory)} {done}"
+        raise Failed(f"no file {pattern} has a place for these faults")
+
+    def round(self, mode: str, faults: list[str], pattern: str) -> None:
+        current, lagging = self.chance.sample(self.intact, 2)
+        leads, is_behind = self.chance.random() < 0.5, self.chance.random() < 0.4
+        self.restarts = 0
+        older = contents(self.bad.directory)
+        self.make_leader(self.bad if leads else current)
+        if is_behind:
+            lagging.process.kill()
+        self.write(current, self.chance.choice([200, 200, KEYS]))
+        if mode == "stopped":
+            self.bad.process.terminate()
+            self.bad.process.wait(60)
+        else:
+            self.wait(EXEMPT_SECONDS)
+        if mode != "running":
+            self.bad.process.kill()
+        print(f"{mode} {'leader' if leads else 'follower'}{', one behind' if is_behind else ''}: "
+              f"{self.damage(older, faults, pattern)}")
+        if mode == "running":
+            if not is_behind:
+                self.write(current, 200)
+                self.await_repair()
+            self.wait(EXEMPT_SECONDS)
+            self.bad.process.kill()  # Some damage shows only at a start.
+        if is_behind:
+            # Only the damaged node and the lagging one are left. They must not elect a leader that lacks writes.
+            current.process.kill()
+            self.start(self.bad, lagging)
+            self.until("both answer", lambda: self.bad.call("PING") and lagging.call("PING"))
+            self.wait(1)
+            self.start(current)
+        else:
+            self.start(self.bad)
+        self.await_repair()
+
+    def finish(self) -> None:
+        """The repaired node can lead, and all files are sound."""
+        self.restarts = 0
+        self.wait(3)  # A scrub.
+        self.make_leader(self.bad)
+        self.await_repair()
+        for node in self.nodes:
+            node.process.stop()
+        for node in self.nodes:
+            run(*self.rig.heartwood, "verify", "--dir", node.directory)
+        for node in self.nodes:
+            shutil.rmtree(node.directory)
+            node.process.log.unlink()
+
+
+def damage(rig: Rig) -> None:
+    rig.option("--seed", 1, "of the first cluster")
+    rig.option("--clusters", 20, "one after another")
+    rig.option("--rounds", 15, "for each cluster")
+    rig.option("--faults", FAULTS, "what happens to a file", choices=FAULTS, metavar="FAULT")
+    rig.option("--modes", MODES, "of the node at that moment", choices=MODES)
+    rig.option("--files", "*", "a pattern for the files to damage")
+    options = rig.parse()
+    for seed in range(options.seed, options.seed + options.clusters):
+        cluster = Cluster(rig, seed)
+        for number in range(1, options.rounds + 1):
+            print(f"seed {seed}, round {number}", end=": ")
+            cluster.round(cluster.chance.choice(options.modes), options.faults, options.files)
+        cluster.finish()
