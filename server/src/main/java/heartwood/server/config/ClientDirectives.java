@@ -57,7 +57,7 @@ public interface ClientDirectives {
           .help("Permissions of the Unix socket, such as 770; 0: as the umask allows.");
   Directive<Integer> TCP_BACKLOG =
       CLIENT_GROUP
-          .atStart("tcp-backlog", integer(1, 65_535), "511")
+          .atStart("tcp-backlog", integer(1, 65_535), "4096")
           .help("Maximum number of connections that wait to be accepted.");
   Directive<Integer> TCP_KEEPALIVE =
       CLIENT_GROUP

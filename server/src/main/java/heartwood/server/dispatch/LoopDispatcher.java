@@ -52,6 +52,9 @@ import java.util.List;
  * Their replies still wait for their turn.
  */
 public final class LoopDispatcher implements Dispatcher {
+  /** Each client may have such a read pending, even if the memory for commands is used up. */
+  private static final int SMALL_READ_BYTES = 1024;
+
   private final LoopThreads threads;
   private final CommandTable table;
   private final CommandObserver observer;
@@ -281,6 +284,10 @@ public final class LoopDispatcher implements Dispatcher {
     }
     if (spec.isWrite() && pendingBytes.isFull()) {
       return reject(client, spec, ErrorReplies.OVERLOADED);
+    }
+    if (pendingBytes.isFull() && CommandBatch.commandBytes(request) > SMALL_READ_BYTES) {
+      held.holdForRetry(client);
+      return Outcome.HELD;
     }
     Leadership present = leadership.present();
     if (present.isSelf()) {

@@ -47,7 +47,7 @@ final class ClientServer implements ClientRegistry {
       new WriteBufferWaterMark(512 * 1024, 1024 * 1024);
 
   /** Few enough that Raft, which may share the loop, does not wait long. */
-  private static final int ACCEPTS_PER_TURN = 64;
+  private static final int ACCEPTS_PER_TURN = 256;
 
   private final Sockets sockets;
   private final NodeTls tls;
@@ -162,6 +162,8 @@ final class ClientServer implements ClientRegistry {
             .maxMessagesPerRead(ACCEPTS_PER_TURN);
     return new ServerBootstrap()
         .group(loops)
+        .attr(Sockets.OF_CLIENTS, true)
+        .childAttr(Sockets.OF_CLIENTS, true)
         .option(ChannelOption.RECVBUF_ALLOCATOR, batches)
         .option(ChannelOption.SO_BACKLOG, config.get(Directives.TCP_BACKLOG))
         .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true)

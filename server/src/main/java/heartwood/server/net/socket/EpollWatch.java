@@ -1,13 +1,17 @@
 package heartwood.server.net.socket;
 
+import io.netty.channel.Channel;
+import io.netty.channel.IoEvent;
 import io.netty.channel.IoHandle;
 import io.netty.channel.IoHandler;
 import io.netty.channel.IoHandlerContext;
 import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.IoOps;
 import io.netty.channel.IoRegistration;
+import io.netty.channel.epoll.EpollIoHandle;
 import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.epoll.EpollIoOps;
+import io.netty.channel.unix.FileDescriptor;
 import java.time.Duration;
 
 /**
@@ -19,7 +23,8 @@ import java.time.Duration;
  * That happens to a client that has closed its sending side and is still being answered. So such a
  * socket waits for errors instead, which epoll always reports.
  *
- * <p>It also asks {@link BusyPoll} before it sleeps.
+ * <p>It also asks {@link BusyPoll} before it sleeps, and {@link ClientRounds} before it serves a
+ * client.
  */
 final class EpollWatch implements IoHandler {
   private static final IoHandlerContext WITHOUT_WAITING =
@@ -42,6 +47,7 @@ final class EpollWatch implements IoHandler {
 
   private final IoHandler epoll;
   private final BusyPoll busyPoll;
+  private final ClientRounds rounds = new ClientRounds(System::nanoTime);
 
   /** The number of events that the last poll handled. */
   private int handled;
@@ -66,6 +72,7 @@ final class EpollWatch implements IoHandler {
   public int run(IoHandlerContext context) {
     boolean hasWork = context.canBlock() && busyPoll.poll(() -> findsWork(context));
     if (!hasWork) {
+      rounds.beginTurn();
       handled = epoll.run(context);
     }
     busyPoll.onEvents(handled);
@@ -73,6 +80,7 @@ final class EpollWatch implements IoHandler {
   }
 
   private boolean findsWork(IoHandlerContext context) {
+    rounds.beginTurn();
     handled = epoll.run(WITHOUT_WAITING);
     return handled > 0 || !context.canBlock();
   }
@@ -89,7 +97,12 @@ final class EpollWatch implements IoHandler {
 
   @Override
   public IoRegistration register(IoHandle handle) throws Exception {
-    return new Registration(epoll.register(handle));
+    boolean isClient =
+        handle instanceof Channel.Unsafe socket
+            && socket.voidPromise().channel().hasAttr(Sockets.OF_CLIENTS);
+    return new Registration(
+        epoll.register(
+            isClient ? new ClientHandle((EpollIoHandle) handle, rounds.new Client()) : handle));
   }
 
   @Override
@@ -100,6 +113,37 @@ final class EpollWatch implements IoHandler {
   @Override
   public boolean isCompatible(Class<? extends IoHandle> handleType) {
     return epoll.isCompatible(handleType);
+  }
+
+  @SuppressWarnings("try") // Netty declares close so.
+  private record ClientHandle(EpollIoHandle socket, ClientRounds.Client client)
+      implements EpollIoHandle {
+    @Override
+    public void handle(IoRegistration registration, IoEvent event) {
+      if (client.tryServe()) {
+        socket.handle(registration, event);
+      }
+    }
+
+    @Override
+    public FileDescriptor fd() {
+      return socket.fd();
+    }
+
+    @Override
+    public void registered() {
+      socket.registered();
+    }
+
+    @Override
+    public void unregistered() {
+      socket.unregistered();
+    }
+
+    @Override
+    public void close() throws Exception {
+      socket.close();
+    }
   }
 
   private static final class Registration implements IoRegistration {

@@ -25,6 +25,7 @@ import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.channel.unix.DomainSocketAddress;
 import io.netty.channel.unix.IntegerUnixChannelOption;
+import io.netty.util.AttributeKey;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.net.Inet4Address;
@@ -52,6 +53,9 @@ public record Sockets(
    * keep-alive interval.
    */
   private static final int KEEPALIVE_PROBES = 3;
+
+  /** Marks the sockets and ports of clients, which must not delay peers and timers for long. */
+  public static final AttributeKey<Boolean> OF_CLIENTS = AttributeKey.valueOf("ofClients");
 
   /** The greatest value that Linux accepts. */
   private static final int MAX_KEEPALIVE_SECONDS = 32_767;
