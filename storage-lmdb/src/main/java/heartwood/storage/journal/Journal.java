@@ -38,8 +38,8 @@ import org.jspecify.annotations.Nullable;
  * <p>The caller may also keep a full file, and read parts of its records later. Such files are not
  * overwritten, and have no records for {@link #recover}.
  *
- * <p>Like every write-ahead log, the journal cannot tell a last record that was damaged on disk
- * from one that was never finished.
+ * <p>The journal alone cannot tell a lost end from a record that was never finished. For that, the
+ * caller keeps the number of a synced record elsewhere: see {@link #recoverIntact}.
  *
  * <p>A power failure may garble the whole sector that is being written. So each record is written
  * to 4 KB pages of its own, and a write never touches the owner or an earlier record. Recovery
@@ -61,7 +61,7 @@ public final class Journal implements AutoCloseable {
   /** The file that is being written; null before the first {@link #turn}. */
   private @Nullable JournalWriter file;
 
-  private int number = -1;
+  private volatile int number = -1;
   private int position;
   private int bodyPosition;
   private long lastSequence;
@@ -85,10 +85,32 @@ public final class Journal implements AutoCloseable {
   /**
    * Opens a journal. Call {@link #recover} and {@link #turn} before the first write.
    *
-   * @throws StorageException.Corrupt when a file is missing or belongs to another directory
+   * @throws StorageException.Corrupt when a file is missing, has the wrong size, or belongs to
+   *     another directory
    */
   public static Journal open(Path directory, long owner) {
     return new Journal(new JournalFiles(directory, owner), owner);
+  }
+
+  /**
+   * Replaces missing, short and unreadable files, so that the journal opens. Keeps what can be
+   * read.
+   */
+  public static void restoreFiles(Path directory, long owner, int fileBytes) {
+    JournalFiles.restore(directory, owner, fileBytes);
+  }
+
+  /**
+   * Any thread.
+   *
+   * @throws StorageException.Corrupt when the file that is being written was deleted or truncated
+   */
+  public void requireCurrentFile() {
+    int current = number;
+    // After a turn, the file may have been deleted as a spare one.
+    if (!files.hasFullSize(current) && current == number) {
+      throw new StorageException.Corrupt("journal: file " + current + " was deleted or truncated");
+    }
   }
 
   // ---- Writing ----
@@ -196,6 +218,14 @@ public final class Journal implements AutoCloseable {
     return sequence;
   }
 
+  /**
+   * Takes a sequence number for a change that the caller saves elsewhere, with all earlier records.
+   * If that change is lost, recovery finds a gap.
+   */
+  public long skip() {
+    return ++lastSequence;
+  }
+
   /** Where the body of the last record begins in its file. */
   public int bodyPosition() {
     return bodyPosition;
@@ -226,26 +256,44 @@ public final class Journal implements AutoCloseable {
    * @throws StorageException.Corrupt when a record that was durable is missing or damaged
    */
   public long recover(long safeSequence, Set<Integer> kept, Consumer<ByteBuffer> bodies) {
+    String loss = recoverIntact(safeSequence, 0, kept, bodies);
+    if (loss != null) {
+      throw new StorageException.Corrupt(loss);
+    }
+    return lastSequence;
+  }
+
+  /**
+   * Like {@link #recover(long, Set, Consumer)}, but stops at a lost record. {@link #lastSequence}
+   * is then above all records that remain, so they never return.
+   *
+   * @param syncedSequence the records up to this one are known to have been durable
+   * @return what is lost, or null
+   */
+  public @Nullable String recoverIntact(
+      long safeSequence, long syncedSequence, Set<Integer> kept, Consumer<ByteBuffer> bodies) {
     List<Found> found = new ArrayList<>();
     for (int each : files.except(kept)) {
       scan(each, safeSequence, found);
     }
     found.sort(Comparator.comparingLong(record -> record.sequence));
     long expected = safeSequence + 1;
+    long last = Math.max(safeSequence, syncedSequence);
     for (Found record : found) {
-      if (record.sequence != expected) {
-        throw new StorageException.Corrupt(
-            "journal: record "
-                + expected
-                + " is missing or damaged, but the later record "
-                + record.sequence
-                + " exists");
+      last = Math.max(last, record.sequence);
+      if (record.sequence == expected) {
+        expected++;
+        bodies.accept(record.body);
       }
-      expected++;
-      bodies.accept(record.body);
     }
-    lastSequence = expected;
-    return lastSequence;
+    lastSequence = last + 1;
+    return expected > last
+        ? null
+        : "journal: record "
+            + expected
+            + " is missing or damaged, but the records up to "
+            + last
+            + " were written";
   }
 
   /**
@@ -268,7 +316,7 @@ public final class Journal implements AutoCloseable {
         // Keep reading until the buffer is full.
       }
     } catch (IOException e) {
-      throw new UncheckedIOException(e);
+      throw JournalFiles.unreadable("journal: file " + scanned, e);
     }
     int at = BLOCK_BYTES;
     while (at + HEADER_BYTES <= bytes.limit()) {

@@ -6,7 +6,9 @@ import heartwood.storage.StorageException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.nio.channels.ClosedChannelException;
 import java.nio.channels.FileChannel;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.OpenOption;
 import java.nio.file.Path;
@@ -65,6 +67,17 @@ final class JournalFiles {
       }
     }
     this.fileBytes = Math.toIntExact(path(directory, 0).toFile().length());
+    for (int number : numbers) {
+      if (!hasFullSize(number)) {
+        throw new StorageException.Corrupt(
+            String.format(
+                "%s: %d bytes, but %s0 has %d: a file was truncated",
+                path(directory, number),
+                path(directory, number).toFile().length(),
+                PREFIX,
+                fileBytes));
+      }
+    }
     this.writeBuffer = JournalWriter.newBuffer(fileBytes);
     boolean isPaged = fileBytes >= MIN_PAGED_FILE_BYTES && fileBytes % PAGE_BYTES == 0;
     this.unitBytes = isPaged ? PAGE_BYTES : BLOCK_BYTES;
@@ -75,11 +88,64 @@ final class JournalFiles {
     try (FileChannel file = FileChannel.open(path, StandardOpenOption.READ)) {
       ByteBuffer block = ByteBuffer.allocate(BLOCK_BYTES);
       if (file.read(block, 0) < BLOCK_BYTES || block.getLong(0) != owner) {
-        throw new StorageException.Corrupt(path + ": belongs to another data directory");
+        throw new StorageException.Corrupt(
+            path + ": is damaged, or belongs to another data directory");
+      }
+    } catch (IOException e) {
+      throw unreadable(path.toString(), e);
+    }
+  }
+
+  /**
+   * A failed read is damage. A failure to open the file, for example without permission, is not.
+   */
+  static RuntimeException unreadable(String file, IOException e) {
+    return isDamage(e)
+        ? new StorageException.Corrupt(file + " cannot be read: " + e.getMessage())
+        : new UncheckedIOException(e);
+  }
+
+  private static boolean isDamage(IOException e) {
+    return !(e instanceof FileSystemException || e instanceof ClosedChannelException);
+  }
+
+  boolean hasFullSize(int number) {
+    return path(directory, number).toFile().length() == fileBytes;
+  }
+
+  /** See {@link Journal#restoreFiles}. */
+  static void restore(Path directory, long owner, int fileBytes) {
+    try {
+      for (Path path : Directories.list(directory)) {
+        if (NAME.matcher(path.getFileName().toString()).matches()) {
+          restoreFile(path, owner, fileBytes);
+        }
+      }
+      for (int number = 0; number < ALWAYS_THERE; number++) {
+        if (!Files.exists(path(directory, number))) {
+          create(directory, number, owner, fileBytes);
+        }
       }
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+  }
+
+  private static void restoreFile(Path path, long owner, int fileBytes) throws IOException {
+    ByteBuffer bytes = ByteBuffer.allocate(fileBytes);
+    try (FileChannel file = FileChannel.open(path, StandardOpenOption.READ)) {
+      while (bytes.hasRemaining() && file.read(bytes) > 0) {
+        // Keep reading until the buffer is full.
+      }
+      if (file.size() == fileBytes && bytes.getLong(0) == owner) {
+        return;
+      }
+    } catch (IOException e) {
+      if (!isDamage(e)) {
+        throw e;
+      }
+    }
+    replace(path, bytes.clear().putLong(0, owner), fileBytes);
   }
 
   /** Creates the files that always exist. Replaces those of an unfinished creation. */
@@ -96,16 +162,21 @@ final class JournalFiles {
   /** Creates a file, durably and with its full size. */
   private static void create(Path directory, int number, long owner, int fileBytes)
       throws IOException {
-    Path unfinished = directory.resolve(PREFIX + number + UNFINISHED);
+    replace(path(directory, number), firstBlock(owner), fileBytes);
+  }
+
+  /** Writes a file that begins with some bytes, and has zeros after them. */
+  private static void replace(Path path, ByteBuffer head, int fileBytes) throws IOException {
+    Path unfinished = path.resolveSibling(path.getFileName() + UNFINISHED);
     try (FileChannel file =
         PrivateFiles.open(
             unfinished,
             StandardOpenOption.CREATE,
             StandardOpenOption.TRUNCATE_EXISTING,
             StandardOpenOption.WRITE)) {
-      writeFully(file, firstBlock(owner), 0);
+      writeFully(file, head, 0);
       ByteBuffer zeros = ByteBuffer.allocate(1 << 16);
-      for (long at = BLOCK_BYTES; at < fileBytes; at += zeros.limit()) {
+      for (long at = head.limit(); at < fileBytes; at += zeros.limit()) {
         zeros.clear().limit((int) Math.min(zeros.capacity(), fileBytes - at));
         writeFully(file, zeros, at);
       }
@@ -114,7 +185,7 @@ final class JournalFiles {
       Files.deleteIfExists(unfinished); // The disk may be full, so free the space.
       throw e;
     }
-    Directories.rename(unfinished, path(directory, number));
+    Directories.rename(unfinished, path);
   }
 
   static void writeFully(FileChannel file, ByteBuffer bytes, long at) throws IOException {

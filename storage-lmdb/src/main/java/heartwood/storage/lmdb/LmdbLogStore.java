@@ -14,11 +14,16 @@ import heartwood.storage.FileRoom;
 import heartwood.storage.journal.Journal;
 import heartwood.storage.journal.JournalReader;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.OptionalLong;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
@@ -33,16 +38,25 @@ import java.util.function.Consumer;
  *
  * <p>LMDB stores the number of the last journal record that it includes. The next start reads the
  * later records from the journal. So a stop has nothing to move, and does not differ from a crash.
+ * A {@link SyncMark} tells a journal that has lost records from one that ends with a torn write.
  *
  * <p>Thread-safe. Writers queue for a monitor: usually the log thread, but other threads may
  * compact the log or bind a peer. Readers never wait for a write to the disk.
  */
 public final class LmdbLogStore implements LogStore, PeerBindings {
 
+  /**
+   * How often the synced position is recorded. With its fsyncs, the mark lags by under a second.
+   */
+  private static final long MARK_MILLIS = 750;
+
   private final LogTable table;
   private final Journal journal;
   private final LogTail tail;
   private final LogMover mover;
+  private final SyncMarker marker;
+  private final List<Path> damagedMarks;
+  private final ScheduledExecutorService timer;
 
   /** Whether the journal's files may be kept. */
   private volatile BooleanSupplier mayKeep = () -> false;
@@ -61,12 +75,21 @@ public final class LmdbLogStore implements LogStore, PeerBindings {
   /** Held by the running compaction. A write never waits for it. */
   private final Object compaction = new Object();
 
-  private LmdbLogStore(LogTable table, Journal journal) {
+  private LmdbLogStore(LogTable table, Journal journal, SyncMarkFiles marks, SyncMark mark) {
     this.table = table;
     this.journal = journal;
     this.view = table.view();
     this.tail = new LogTail(view.state().lastIndex() + 1);
     this.mover = new LogMover(table, journal, this);
+    this.marker = new SyncMarker(marks, mark);
+    this.damagedMarks = marks.damaged();
+    this.timer =
+        Executors.newSingleThreadScheduledExecutor(
+            task -> {
+              Thread thread = new Thread(task, table.identity().nodeId() + "-log-marker");
+              thread.setDaemon(true);
+              return thread;
+            });
   }
 
   /**
@@ -130,17 +153,36 @@ public final class LmdbLogStore implements LogStore, PeerBindings {
    *
    * @param check throws when the log is not the expected one; then the log is unchanged
    * @throws LogException.WrongDirectory when it is missing or in use
+   * @throws LogException.Corrupt when it is damaged: see {@link LogSalvage}
    */
   public static LmdbLogStore open(
       Path directory, Consumer<NodeIdentity> check, LmdbOptions options) {
+    return open(directory, check, options, false);
+  }
+
+  static LmdbLogStore open(
+      Path directory, Consumer<NodeIdentity> check, LmdbOptions options, boolean isSalvage) {
     LogTable table = LogTable.open(directory, options);
     Journal journal = null;
     try {
       check.accept(table.identity());
       long owner = table.identity().incarnation();
       journal = LogMeta.asLogFault(() -> Journal.open(directory, owner));
-      LmdbLogStore log = new LmdbLogStore(table, journal);
-      log.recover();
+      SyncMarkFiles marks = new SyncMarkFiles(directory);
+      SyncMark mark =
+          Objects.requireNonNullElse(
+              marks.found(), SyncMark.initial(table.identity(), journal.fileBytes()));
+      if (!mark.identity().equals(table.identity())) {
+        throw new LogException.WrongDirectory(
+            directory + ": its SYNCED files belong to another log");
+      }
+      if (journal.fileBytes() != mark.journalFileBytes()) {
+        throw new LogException.Corrupt(directory + ": the journal's files have the wrong size");
+      }
+      LmdbLogStore log = new LmdbLogStore(table, journal, marks, mark);
+      log.recover(mark, isSalvage);
+      log.timer.scheduleWithFixedDelay(
+          log::onTimer, MARK_MILLIS, MARK_MILLIS, TimeUnit.MILLISECONDS);
       log.mover.deleteSpareFiles();
       return log;
     } catch (RuntimeException e) {
@@ -180,23 +222,80 @@ public final class LmdbLogStore implements LogStore, PeerBindings {
   }
 
   /** Moves the entries of the journal to LMDB. */
-  private void recover() {
+  private void recover(SyncMark mark, boolean isSalvage) {
     long moved = view.state().journalSequence();
-    long sequence =
+    Consumer<ByteBuffer> replay =
+        body -> {
+          LogBatch batch = LogRecord.decode(body);
+          remember(batch, JournaledEntry.toCopy(batch.entries()));
+        };
+    String loss =
         LogMeta.asLogFault(
-            () ->
-                journal.recover(
-                    moved,
-                    table.files().numbers(),
-                    body -> {
-                      LogBatch batch = LogRecord.decode(body);
-                      remember(batch, JournaledEntry.toCopy(batch.entries()));
-                    }));
-    table.write(dirtyEntries(), hardState(), sequence);
+            () -> journal.recoverIntact(moved, mark.sequence(), table.files().numbers(), replay));
+    if (loss != null && !isSalvage) {
+      throw new LogException.Corrupt(loss);
+    }
+    HardState found = hardState();
+    if (found.currentTerm() < mark.currentTerm()
+        || (found.currentTerm() == mark.currentTerm() && found.votedFor() == null)) {
+      view =
+          view.withHardState(
+              new HardState(mark.currentTerm(), mark.votedFor(), found.commitIndex()));
+    }
+    table.write(dirtyEntries(), hardState(), journal.lastSequence());
     turnJournal();
     tail.clear(lastIndex() + 1);
     dirtyFrom = Long.MAX_VALUE;
     isDirty = false;
+    markSynced();
+    marker.maybeWrite();
+  }
+
+  private void markSynced() {
+    try {
+      marker.onSynced(journal.lastSequence(), view);
+    } catch (RuntimeException e) {
+      throw table.poisoned(e);
+    }
+  }
+
+  /** Writes to a deleted or truncated file still succeed, so the timer also looks at the files. */
+  private void onTimer() {
+    synchronized (timer) {
+      try {
+        if (!timer.isShutdown()) {
+          marker.maybeWrite();
+          journal.requireCurrentFile();
+          table.requireFile();
+        }
+      } catch (RuntimeException e) {
+        table.poisoned(e);
+      }
+    }
+  }
+
+  /**
+   * Sets whether the other nodes can repair this log: they form a majority, and all know how to
+   * treat a suspect. The answer is stored, because a damaged log may be the only other record of
+   * it.
+   */
+  public void setRepairable(boolean isRepairable) {
+    marker.setRepairable(isRepairable);
+  }
+
+  /** The copies of the sync mark that were torn, damaged or missing. Opening has rewritten them. */
+  public List<Path> damagedMarks() {
+    return damagedMarks;
+  }
+
+  @Override
+  public long suspectTerm() {
+    return marker.suspectTerm();
+  }
+
+  @Override
+  public boolean tryMarkSuspect(long term) {
+    return marker.tryMarkSuspect(term);
   }
 
   /** Sets whether the disk is nearly full. While it is, the journal keeps only two spare files. */
@@ -311,10 +410,10 @@ public final class LmdbLogStore implements LogStore, PeerBindings {
     if (bytes > Integer.MAX_VALUE || !journal.fits((int) bytes)) {
       flush();
       LogView next = viewWith(batch);
-      table.write(
-          JournaledEntry.toCopy(batch.entries()), batch.hardState(), journal.lastSequence());
+      table.write(JournaledEntry.toCopy(batch.entries()), batch.hardState(), journal.skip());
       tail.clear(next.state().lastIndex() + 1);
       view = next;
+      markSynced();
       return;
     }
     if (!journal.hasRoom((int) bytes)) {
@@ -322,6 +421,7 @@ public final class LmdbLogStore implements LogStore, PeerBindings {
     }
     append(batch);
     remember(batch, LogRecord.places(batch, journal.number(), journal.bodyPosition(), keepRule));
+    markSynced();
   }
 
   private void append(LogBatch batch) {
@@ -444,11 +544,12 @@ public final class LmdbLogStore implements LogStore, PeerBindings {
   public synchronized void reset(long index, long term) {
     table.requireHealthy();
     awaitMoved();
-    table.reset(index, term, hardState(), journal.lastSequence());
+    table.reset(index, term, hardState(), journal.skip());
     view = table.view();
     tail.clear(index + 1);
     dirtyFrom = Long.MAX_VALUE;
     isDirty = false;
+    markSynced();
     mover.deleteSpareFiles();
   }
 
@@ -478,6 +579,10 @@ public final class LmdbLogStore implements LogStore, PeerBindings {
   @Override
   public synchronized void close() {
     mover.close();
+    synchronized (timer) {
+      onTimer();
+      timer.shutdown();
+    }
     table.close();
     journal.close();
   }

@@ -34,7 +34,7 @@ import java.util.zip.CRC32C;
 final class LogRow {
   private static final byte COPIED = 1;
   private static final byte IN_JOURNAL = 2;
-  private static final int HEADER_BYTES = 24;
+  static final int HEADER_BYTES = 24;
   private static final int PLACE_BYTES = 12;
 
   /** The bytes before the payload that the checksum covers: key and header without the CRC. */
@@ -97,8 +97,7 @@ final class LogRow {
     long term = row.getLong(at + 8);
     long chain = row.getLong(at + 16);
     if (version != COPIED && version != IN_JOURNAL) {
-      throw new LogException(
-          "entry " + index + ": format version " + version + " (expected: 1 or 2)");
+      throw corrupt(index, "format version " + version + " (expected: 1 or 2)");
     }
     byte[] payload = payload(index, row, journal);
     if (row.getShort(at + 2) != 0 || crc != crc(version, index, kind, term, chain, payload)) {

@@ -68,6 +68,9 @@ final class LogTable implements AutoCloseable {
   /** Set once a write has failed, here or in the journal. Then all later writes fail. */
   private volatile @Nullable LogException poison;
 
+  /** The size that {@link #requireFile} last saw. */
+  private long fileBytes;
+
   /** A read transaction and a key buffer, used by one thread at a time. */
   private record Reader(Txn<ByteBuffer> txn, ByteBuffer key) {}
 
@@ -83,6 +86,7 @@ final class LogTable implements AutoCloseable {
       this.files = meta.files(txn, GROUP);
       this.lastChain = checkedLastChain(txn);
     }
+    requireFile();
   }
 
   /** Makes the tables in an empty directory. */
@@ -104,19 +108,32 @@ final class LogTable implements AutoCloseable {
    */
   static LogTable open(Path directory, LmdbOptions options) {
     if (!Files.exists(directory.resolve("data.mdb"))) {
-      throw new LogException.WrongDirectory(directory + ": holds no log");
+      throw Files.exists(directory.resolve("journal-0"))
+          ? new LogException.Corrupt(directory.resolve("data.mdb") + ": missing")
+          : new LogException.WrongDirectory(directory + ": holds no log");
     }
+    // A damaged page could crash LMDB, or hide entries that the node has acknowledged.
+    LmdbLogStore.readThrough(directory);
     LmdbEnvironment environment = openEnvironment(directory, options);
     try {
       return new LogTable(environment);
     } catch (RuntimeException e) {
       environment.close();
-      throw e;
+      throw e instanceof LmdbException fault ? asLogFault(fault) : e;
     }
   }
 
   private static LmdbEnvironment openEnvironment(Path directory, LmdbOptions options) {
     return LogMeta.asLogFault(() -> LmdbEnvironment.open(directory, options));
+  }
+
+  private static LogException asLogFault(LmdbException e) {
+    boolean isDamage =
+        e instanceof Dbi.IncompatibleException
+            || LmdbEnvironment.translated(e, "log") instanceof StorageException.Corrupt;
+    return isDamage
+        ? new LogException.Corrupt("log: " + e.getMessage())
+        : new LogException("log: read failed: " + e.getMessage(), e);
   }
 
   private long checkedLastChain(Txn<ByteBuffer> txn) {
@@ -130,11 +147,31 @@ final class LogTable implements AutoCloseable {
       return state.baseChain();
     }
     try (Cursor<ByteBuffer> cursor = log.openCursor(txn)) {
-      if (!cursor.last() || cursor.key().getLong(0) != state.lastIndex()) {
-        throw LogRow.corrupt(state.lastIndex(), "missing");
+      for (long index = state.baseIndex() + 1; index <= state.lastIndex(); index++) {
+        requireRow(cursor.next(), cursor, index);
       }
       return LogRow.chainOf(cursor.val());
     }
+  }
+
+  /** A missing row means a damaged tree, which a copy of the entry cannot repair. */
+  private static void requireRow(boolean found, Cursor<ByteBuffer> cursor, long index) {
+    if (!found
+        || cursor.key().remaining() != Long.BYTES
+        || cursor.key().getLong(0) != index
+        || cursor.val().remaining() < LogRow.HEADER_BYTES) {
+      throw new LogException.Corrupt("entry " + index + ": missing");
+    }
+  }
+
+  /** Throws if LMDB's file was deleted or has shrunk since the last call. One thread at a time. */
+  void requireFile() {
+    Path file = environment.directory().resolve(DataFileCheck.FILE_NAME);
+    long bytes = file.toFile().length();
+    if (bytes < fileBytes) {
+      throw new LogException.Corrupt(file + " was deleted or truncated");
+    }
+    fileBytes = bytes;
   }
 
   FileRoom room() {
@@ -173,9 +210,7 @@ final class LogTable implements AutoCloseable {
     try (Cursor<ByteBuffer> cursor = log.openCursor(reader.txn)) {
       boolean found = cursor.get(keyOf(reader.key, fromIndex), GetOp.MDB_SET_RANGE);
       for (long index = fromIndex; index <= Math.min(toIndex, state.lastIndex()); index++) {
-        if (!found || cursor.key().getLong(0) != index) {
-          throw LogRow.corrupt(index, "missing");
-        }
+        requireRow(found, cursor, index);
         ByteBuffer row = cursor.val();
         bytes += LogRow.payloadBytes(row);
         if (bytes > maxBytes && !entries.isEmpty()) {
@@ -231,7 +266,7 @@ final class LogTable implements AutoCloseable {
         idleReaders.add(reader);
       }
     } catch (LmdbException e) {
-      throw new LogException("log: read failed: " + e.getMessage(), e);
+      throw asLogFault(e);
     } finally {
       environment.leave();
     }
@@ -447,7 +482,14 @@ final class LogTable implements AutoCloseable {
   LogException poisoned(Throwable failure) {
     Throwable cause =
         failure instanceof LmdbException e ? LmdbEnvironment.translated(e, "log") : failure;
+    if (cause instanceof StorageException.Corrupt) {
+      // As a cause, the storage's exception would be taken for damage to the state.
+      cause = new LogException.Corrupt(String.valueOf(cause.getMessage()));
+    }
     poison = new LogException.Poisoned("an earlier write failed: " + cause.getMessage(), cause);
+    if (cause instanceof LogException.Corrupt damage) {
+      return damage;
+    }
     return cause instanceof StorageException.Full
         ? new LogException.Full("log: no space left: " + cause.getMessage(), cause)
         : new LogException("log: write failed: " + cause.getMessage(), cause);

@@ -165,7 +165,7 @@ class JournalTest {
 
     assertThatThrownBy(() -> recovered(1))
         .isInstanceOf(StorageException.Corrupt.class)
-        .hasMessageContaining("record 3 is missing or damaged, but the later record 4 exists");
+        .hasMessageContaining("record 3 is missing or damaged, but the records up to 4 were written");
   }
 
   @Test
