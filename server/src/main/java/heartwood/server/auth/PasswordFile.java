@@ -9,9 +9,15 @@ import heartwood.server.users.PasswordHash;
 import heartwood.storage.Directories;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,7 +28,11 @@ import org.jspecify.annotations.Nullable;
  *   number millis node
  *   requirepass of that change: sha256:… or an empty line
  *   requirepass of the configuration when this was written, in the same form
+ *   generation CRC-32C        counts the writes; older releases ignore this line, and omit it
  * </pre>
+ *
+ * <p>{@code PASSWORD.copy} is written second, and stands in for a damaged, outdated or missing
+ * file. Otherwise the node would be open until it hears from a peer, or would spread a wrong hash.
  */
 public final class PasswordFile {
   /**
@@ -31,7 +41,19 @@ public final class PasswordFile {
    */
   record Content(PasswordChange change, String configured) {}
 
+  /**
+   * @param generation 0 if an older release wrote the file
+   */
+  private record Stored(Content content, long generation) {}
+
+  private static final String HASH = "(sha256:[0-9a-f]{64}|)\n";
+  private static final Pattern FORMAT =
+      Pattern.compile("(\\d+) (-?\\d+) (\\d+)\n" + HASH + HASH + "(?:(\\d+) [0-9a-f]+\n)?");
+
   private final Path directory;
+  private long generation;
+  private boolean isIncomplete;
+  private @Nullable Path damaged;
 
   PasswordFile(Path directory) {
     this.directory = directory;
@@ -39,42 +61,92 @@ public final class PasswordFile {
 
   /** Reads the last change. Returns null if there is no file. */
   @Nullable Content read() {
-    Path file = file();
-    if (!Files.exists(file)) {
+    Stored first = read(file());
+    Stored second = read(copy());
+    Stored newest = first == null || (second != null && isNewer(second, first)) ? second : first;
+    if (newest == null) {
+      if (Files.exists(file()) || Files.exists(copy())) {
+        // A damaged file must not open the node to clients without a password.
+        throw new UnusableDirectoryException(
+            file()
+                + " is damaged: remove it and its copy, and the node starts with the requirepass of its configuration until the other nodes tell it the cluster's");
+      }
       return null;
     }
+    generation = Math.max(newest.generation(), second == null ? 0 : second.generation());
+    isIncomplete = !Objects.equals(first, second);
+    if (!newest.equals(first)) {
+      damaged = file();
+    } else if (second == null && Files.exists(copy())) {
+      damaged = copy();
+    }
+    return newest.content();
+  }
+
+  private static boolean isNewer(Stored second, Stored first) {
+    return first.generation() == 0
+        ? second.content().change().number() > first.content().change().number()
+        : second.generation() > first.generation();
+  }
+
+  /** Returns null if the file is missing or damaged. */
+  private static @Nullable Stored read(Path file) {
     try {
-      List<String> lines = Files.readAllLines(file);
-      String[] head = lines.get(0).split(" ", -1);
-      return new Content(
+      String text = Files.readString(file);
+      Matcher parts = FORMAT.matcher(text);
+      if (!parts.matches()) {
+        return null;
+      }
+      PasswordChange change =
           new PasswordChange(
-              Long.parseLong(head[0]),
-              Long.parseLong(head[1]),
-              Integer.parseInt(head[2]),
-              lines.get(1)),
-          lines.get(2));
-    } catch (IOException e) {
+              Long.parseLong(parts.group(1)),
+              Long.parseLong(parts.group(2)),
+              Integer.parseInt(parts.group(3)),
+              parts.group(4));
+      Content content = new Content(change, parts.group(5));
+      if (parts.group(6) == null) {
+        return new Stored(content, 0);
+      }
+      Stored stored = new Stored(content, Long.parseLong(parts.group(6)));
+      return text.lines().toList().equals(lines(stored)) ? stored : null;
+    } catch (AccessDeniedException e) {
       throw new UncheckedIOException(e);
-    } catch (NumberFormatException | IndexOutOfBoundsException e) {
-      // A damaged file must not open the node to clients without a password.
-      throw new UnusableDirectoryException(
-          file
-              + " is damaged: remove it, and the node starts with the requirepass of its configuration"
-              + " until the other nodes tell it the cluster's",
-          e);
+    } catch (IOException | NumberFormatException e) {
+      return null;
     }
   }
 
-  /** Writes the file. It is durable on return. */
+  /** Whether {@link #read} found that the two files differ, so that they must be written again. */
+  boolean isIncomplete() {
+    return isIncomplete;
+  }
+
+  /** The file that {@link #read} found in a state that no crash explains, or null. */
+  @Nullable Path damaged() {
+    return damaged;
+  }
+
+  /** Writes both files. They are durable on return. */
   void write(Content content) throws IOException {
-    PasswordChange change = content.change();
-    ConfigFile.replace(
-        file(),
-        List.of(
+    List<String> lines = lines(new Stored(content, ++generation));
+    for (Path each : List.of(file(), copy())) {
+      ConfigFile.replace(each, lines);
+      Directories.sync(directory);
+    }
+  }
+
+  private static List<String> lines(Stored stored) {
+    PasswordChange change = stored.content().change();
+    String text =
+        String.join(
+            "\n",
             change.number() + " " + change.millis() + " " + change.node(),
             change.requirepass(),
-            content.configured()));
-    Directories.sync(directory);
+            stored.content().configured(),
+            stored.generation() + " ");
+    CRC32C crc = new CRC32C();
+    crc.update(text.getBytes(StandardCharsets.UTF_8));
+    return (text + Long.toHexString(crc.getValue())).lines().toList();
   }
 
   /**
@@ -90,6 +162,10 @@ public final class PasswordFile {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+  }
+
+  private Path copy() {
+    return directory.resolve("PASSWORD.copy");
   }
 
   private Path file() {

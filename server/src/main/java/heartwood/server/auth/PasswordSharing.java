@@ -131,7 +131,7 @@ public final class PasswordSharing implements SharedPassword, AutoCloseable {
     if (isEdited) {
       present = edited();
     }
-    if (isEdited || kept == null) {
+    if (isEdited || kept == null || file.isIncomplete()) {
       keep(); // Peers receive it when they connect.
     }
     enforce();
@@ -158,6 +158,11 @@ public final class PasswordSharing implements SharedPassword, AutoCloseable {
         "configured requirepass has changed since the last start, applying it to all nodes node={}",
         self);
     return next(configured);
+  }
+
+  /** The damaged password file that the start has rewritten from the other one, or null. */
+  public @Nullable Path repairedFile() {
+    return file.damaged();
   }
 
   /** The change that this node uses now. Any thread. */

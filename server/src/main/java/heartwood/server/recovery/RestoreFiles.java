@@ -17,7 +17,7 @@ import java.util.Set;
 final class RestoreFiles implements AutoCloseable {
   /** What a restore moves into the directory, in this order. */
   private static final List<String> RESULTS =
-      List.of("state", "METERED", "PASSWORD", "recoveries.txt", "log");
+      List.of("state", "METERED", "PASSWORD", "PASSWORD.copy", "recoveries.txt", "log");
 
   /** What an empty volume may contain. */
   private static final Set<String> IGNORED = Set.of("lost+found", RecoveryMark.RESTORING);

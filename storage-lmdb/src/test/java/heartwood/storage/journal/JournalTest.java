@@ -165,7 +165,8 @@ class JournalTest {
 
     assertThatThrownBy(() -> recovered(1))
         .isInstanceOf(StorageException.Corrupt.class)
-        .hasMessageContaining("record 3 is missing or damaged, but the records up to 4 were written");
+        .hasMessageContaining(
+            "record 3 is missing or damaged, but the records up to 4 were written");
   }
 
   @Test
