@@ -1,5 +1,6 @@
 package heartwood.server;
 
+import heartwood.raft.core.Quorum;
 import heartwood.raft.core.Role;
 import heartwood.raft.message.Configuration;
 import heartwood.raft.message.Member;
@@ -376,8 +377,18 @@ final class NodeCore {
     notifications.tick();
     network.tick();
     backups.tick(network.clients());
+    noteWhetherLogIsRepairable();
     contacts.refresh(network.transport()::isConnected);
     transfer.giveWay(diskSpace.isLow());
+  }
+
+  /** An older version says nothing, because the state may be lost or still replaying its log. */
+  private void noteWhetherLogIsRepairable() {
+    if (engine.state().applied().has(Feature.SUSPECT_LOGS)) {
+      data.log()
+          .setRepairable(
+              Quorum.agrees(node.core().configuration(), voter -> !voter.equals(self.id())));
+    }
   }
 
   /**

@@ -162,7 +162,8 @@ final class LogRepair {
           new LogException.Corrupt(
               "entry "
                   + fromIndex
-                  + " of the log is damaged, and there is no other member to get it from",
+                  + " of the log is damaged, and there is no other member to get it from."
+                  + " Restore a backup, or keep the entries before it with heartwood recover --salvage",
               fromIndex));
     }
   }

@@ -14,6 +14,8 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The file {@code FOUNDING}: the incarnation of a directory without a log, and the founding records
@@ -24,6 +26,8 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  */
 public final class FoundingFile {
+  private static final Logger logger = LoggerFactory.getLogger(FoundingFile.class);
+
   private final Path directory;
   private final Path file;
 
@@ -32,7 +36,10 @@ public final class FoundingFile {
     this.file = directory.resolve("FOUNDING");
   }
 
-  /** Returns null if the directory has prepared nothing. */
+  /**
+   * Returns null if the directory has prepared nothing. A damaged file counts as a lost disk: the
+   * node has no log yet, and begins again with another incarnation.
+   */
   public Answer.@Nullable Empty read() {
     if (!Files.exists(file)) {
       return null;
@@ -44,17 +51,17 @@ public final class FoundingFile {
           && ProbeFormat.decodeAnswer(bytes) instanceof Answer.Empty state) {
         return state;
       }
-      throw damaged();
+      return damaged();
     } catch (IllegalArgumentException | MalformedException | CharacterCodingException e) {
-      throw damaged();
+      return damaged();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
   }
 
-  private UnusableDirectoryException damaged() {
-    return new UnusableDirectoryException(
-        file + " is damaged: remove it, and the node starts as an empty one.");
+  private Answer.@Nullable Empty damaged() {
+    logger.warn("damaged founding record ignored, starting as an empty node file={}", file);
+    return null;
   }
 
   /** Writes the file, and creates the directory if necessary. Both are durable on return. */

@@ -25,6 +25,7 @@ import heartwood.storage.FileRoom;
 import heartwood.storage.StorageException;
 import heartwood.storage.lmdb.LmdbLogStore;
 import heartwood.storage.lmdb.LmdbOptions;
+import heartwood.storage.lmdb.LogSalvage;
 import heartwood.storage.snapshot.LogVerdict;
 import heartwood.storage.snapshot.LostState;
 import heartwood.storage.version.VersionedStore;
@@ -238,7 +239,6 @@ public final class NodeData {
         logger.warn(
             "last process crashed or ended during its start, checking the whole log and state dir={}",
             directory);
-        LmdbLogStore.readThrough(directory.resolve("log"));
       }
       log =
           LmdbLogStore.open(
@@ -246,17 +246,36 @@ public final class NodeData {
               identity -> requireOurs(config, directory, identity),
               logOptions(config));
     } catch (LogException.Corrupt damage) {
+      log = salvageLog(config, directory, damage);
+    }
+    return open(config, directory, log.identity(), log, mark);
+  }
+
+  /**
+   * Keeps what is intact, if the other nodes can supply the rest. Until then, this one abstains.
+   */
+  private static LmdbLogStore salvageLog(
+      ServerConfig config, Path directory, LogException.Corrupt damage) {
+    LogSalvage salvage = LogSalvage.of(directory.resolve("log"), logOptions(config));
+    if (salvage == null || !salvage.isRepairable()) {
       throw new UnusableDirectoryException(
           "dir "
               + directory
               + ": the log cannot be read ("
               + damage.getMessage()
-              + "). The votes of this node and the entries that it acknowledged are lost with the"
-              + " log, so it must not start again with its old id. "
+              + "). Acknowledged writes may be missing, and no other nodes can repair this log, so"
+              + " the node does not start. If it is the only node, "
+              + (salvage == null ? "" : "keep what is intact with heartwood recover --salvage, or ")
+              + "restore a backup. Otherwise replace it. "
               + replacement(config),
           damage);
     }
-    return open(config, directory, log.identity(), log, mark);
+    requireOurs(config, directory, salvage.identity());
+    logger.error(
+        "log damaged, abstaining until the leader has repaired it dir={} damage=\"{}\"",
+        directory,
+        damage.getMessage());
+    return salvage.open();
   }
 
   /** Tells the operator how to replace this node. */

@@ -10,7 +10,6 @@ import heartwood.server.directory.NodeData;
 import heartwood.storage.FileFault;
 import heartwood.storage.StorageException;
 import heartwood.storage.lmdb.LmdbLogStore;
-import heartwood.storage.lmdb.LmdbOptions;
 import heartwood.storage.lmdb.LmdbTables;
 import heartwood.storage.snapshot.StateDirectory;
 import heartwood.storage.version.StateCheck;
@@ -50,7 +49,8 @@ public final class DataCheck {
               + " has no node's data: name the node's configuration file, or its directory with"
               + " --dir");
     }
-    try (LmdbLogStore log = openLog(directory.resolve("log"), NodeData.logOptions(config))) {
+    try (LmdbLogStore log =
+        LmdbLogStore.open(directory.resolve("log"), NodeData.logOptions(config))) {
       NodeIdentity identity = log.identity();
       told.accept(
           String.format(
@@ -66,12 +66,13 @@ public final class DataCheck {
     }
   }
 
-  private static LmdbLogStore openLog(Path path, LmdbOptions options) {
-    LmdbLogStore.readThrough(path);
-    return LmdbLogStore.open(path, options);
-  }
-
   private static boolean checkLog(LmdbLogStore log, Consumer<String> told) {
+    log.damagedMarks()
+        .forEach(file -> told.accept("log: " + file + " was torn or damaged, and is rewritten"));
+    if (log.suspectTerm() > 0) {
+      told.accept("log: damaged earlier, and its leader has not finished the repair");
+      return false;
+    }
     long index = log.baseIndex() + 1;
     try {
       while (index <= log.lastIndex()) {

@@ -51,7 +51,19 @@ final class NewRecovery implements Recovery {
   /** The last index that is kept. Invariant: not below the applied index. */
   private final long lastIndex;
 
-  private NewRecovery(RecoveryFiles files, ServerConfig config, Applied applied, LmdbLogStore log) {
+  private final boolean maySalvage;
+
+  /** Why the log may lack acknowledged entries, or null. */
+  private final @Nullable String loss;
+
+  private NewRecovery(
+      RecoveryFiles files,
+      ServerConfig config,
+      Applied applied,
+      SurvivingLog survivor,
+      boolean maySalvage) {
+    LmdbLogStore log = survivor.store();
+    this.maySalvage = maySalvage;
     this.files = files;
     this.config = config;
     this.identity = log.identity();
@@ -76,7 +88,9 @@ final class NewRecovery implements Recovery {
                   + " restore a backup.",
               files.directory(), applied.index(), log.baseIndex()));
     }
-    this.lastIndex = verdict == LogVerdict.KEEP ? log.lastIndex() : applied.index();
+    long intactIndex = maySalvage ? survivor.lastIntactIndex(applied.index()) : log.lastIndex();
+    this.lastIndex = verdict == LogVerdict.KEEP ? intactIndex : applied.index();
+    this.loss = survivor.loss(intactIndex);
     this.before = configurationOf(applied, log, lastIndex);
   }
 
@@ -84,10 +98,11 @@ final class NewRecovery implements Recovery {
    * Reads a node's data. Makes only the changes that a normal start makes, and changes no log
    * entry.
    */
-  static NewRecovery of(ServerConfig config, RecoveryFiles files) {
+  static NewRecovery of(ServerConfig config, RecoveryFiles files, boolean maySalvage) {
     Applied applied = appliedOf(config, files);
-    try (LmdbLogStore log = LmdbLogStore.open(files.log(), NodeData.logOptions(config))) {
-      return new NewRecovery(files, config, applied, log);
+    try (SurvivingLog log =
+        SurvivingLog.open(files.log(), NodeData.logOptions(config), maySalvage)) {
+      return new NewRecovery(files, config, applied, log, maySalvage);
     }
   }
 
@@ -125,7 +140,7 @@ final class NewRecovery implements Recovery {
             identity.nodeId(),
             identity.clusterId(),
             new TreeSet<>(before.voters())),
-        verdict == LogVerdict.KEEP ? planOfTheLog() : planWithoutTheLog(),
+        planOfTheLog(),
         String.format(
             "%s becomes the only member of a new cluster, %s. No node of the old one can come"
                 + " back. Make sure that none of them runs: otherwise there are two clusters, and"
@@ -150,6 +165,14 @@ final class NewRecovery implements Recovery {
   }
 
   private String planOfTheLog() {
+    if (loss != null) {
+      return String.format(
+          "Its log is damaged (%s). The entries up to %d are kept, committed or not. Later writes are LOST, even acknowledged ones. Prefer a node with an intact log that reaches further.",
+          loss, lastIndex);
+    }
+    if (verdict != LogVerdict.KEEP) {
+      return planWithoutTheLog();
+    }
     return String.format(
         "Its log ends with entry %d. The node does not know whether the last %d were committed."
             + " All are kept, so writes that were never committed may take effect. Later entries"
@@ -195,7 +218,9 @@ final class NewRecovery implements Recovery {
     long term = Math.max(hardState.currentTerm(), applied.term()) + 1;
     long index = lastIndex + 1;
     List<LogEntry> founding = foundingEntries(index, term);
-    try (LmdbLogStore old = LmdbLogStore.open(files.log(), NodeData.logOptions(config))) {
+    try (SurvivingLog survivor =
+        SurvivingLog.open(files.log(), NodeData.logOptions(config), maySalvage)) {
+      LmdbLogStore old = survivor.store();
       requireAsFound(old);
       try (LmdbLogStore fresh =
           LmdbLogStore.create(files.recovered(), renewed, NodeData.logOptions(config))) {

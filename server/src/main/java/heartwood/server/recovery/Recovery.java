@@ -1,6 +1,7 @@
 package heartwood.server.recovery;
 
 import heartwood.raft.log.LogException;
+import heartwood.raft.log.NodeIdentity;
 import heartwood.server.StartException;
 import heartwood.server.config.Directives;
 import heartwood.server.config.ServerConfig;
@@ -9,6 +10,7 @@ import heartwood.server.directory.RecoveryMark;
 import heartwood.server.founding.ClusterIds;
 import heartwood.storage.StorageException;
 import heartwood.storage.lmdb.LmdbLogStore;
+import heartwood.storage.lmdb.LogSalvage;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -37,18 +39,28 @@ public sealed interface Recovery permits NewRecovery, InterruptedRecovery {
    * @throws StartException if the node is running, or its data cannot start a cluster
    */
   static Recovery of(ServerConfig config) {
+    return of(config, false);
+  }
+
+  /**
+   * @param maySalvage whether to keep the intact part of a damaged log, instead of refusing it
+   */
+  static Recovery of(ServerConfig config, boolean maySalvage) {
     RecoveryFiles files =
         new RecoveryFiles(Path.of(config.get(Directives.DIR)).toAbsolutePath().normalize());
     try {
       RecoveryMark begun = files.cutShort(config.get(Directives.CLUSTER_ID));
-      return begun == null ? NewRecovery.of(config, files) : new InterruptedRecovery(files, begun);
+      return begun == null
+          ? NewRecovery.of(config, files, maySalvage)
+          : new InterruptedRecovery(files, begun);
     } catch (LogException.Corrupt e) {
       throw new StartException(
           "dir "
               + files.directory()
               + ": "
               + e.getMessage()
-              + ". Recover from another node that survived, or restore a backup.",
+              + ". Recover from another node that survived, or restore a backup."
+              + (maySalvage ? "" : " With --salvage, the entries before the damage are kept."),
           e);
     } catch (LogException | StorageException | UncheckedIOException e) {
       throw files.told(e);
@@ -70,12 +82,23 @@ public sealed interface Recovery permits NewRecovery, InterruptedRecovery {
       if (!NodeData.exists(config)) {
         return false;
       }
-      try (LmdbLogStore log = LmdbLogStore.open(files.log(), NodeData.logOptions(config))) {
-        long clusterId = log.identity().clusterId();
-        return !ClusterIds.haveSameName(clusterId, NodeData.clusterId(newClusterId));
-      }
+      long clusterId = identityOf(files, config).clusterId();
+      return !ClusterIds.haveSameName(clusterId, NodeData.clusterId(newClusterId));
     } catch (LogException | StorageException | UncheckedIOException e) {
       throw files.told(e);
+    }
+  }
+
+  /** A damaged log is no reason to fail: the node's start may repair it. */
+  private static NodeIdentity identityOf(RecoveryFiles files, ServerConfig config) {
+    try (LmdbLogStore log = LmdbLogStore.open(files.log(), NodeData.logOptions(config))) {
+      return log.identity();
+    } catch (LogException.Corrupt damage) {
+      LogSalvage salvage = LogSalvage.of(files.log(), NodeData.logOptions(config));
+      if (salvage == null) {
+        throw damage;
+      }
+      return salvage.identity();
     }
   }
 

@@ -212,6 +212,16 @@ public final class NodeProbe {
   public LogStore log(LogStore log) {
     return new LogStore() {
       @Override
+      public long suspectTerm() {
+        return log.suspectTerm();
+      }
+
+      @Override
+      public boolean tryMarkSuspect(long term) {
+        return log.tryMarkSuspect(term);
+      }
+
+      @Override
       public void write(LogBatch batch) {
         long beginNanos = System.nanoTime();
         log.write(batch);

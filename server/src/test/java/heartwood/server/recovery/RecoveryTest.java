@@ -31,6 +31,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Node 2 of three survives. A process that died is modelled by taking the last steps back, in the
@@ -71,6 +73,30 @@ class RecoveryTest {
   }
 
   // ---- What becomes of the log ----
+
+  @ParameterizedTest
+  @CsvSource({"journal-0, 8", "journal-1, 9", "data.mdb, 5"})
+  void damagedLogIsRefusedUntilItIsSalvaged(String lostFile, long keptIndex) throws Exception {
+    state(5, 1);
+    log(0, 0, 1, 9);
+    Files.delete(directory.resolve("log").resolve(lostFile));
+
+    assertThatThrownBy(() -> NodeData.open(config)).hasMessageContaining("recover --salvage");
+    assertThatThrownBy(() -> Recovery.of(config)).hasMessageContaining("--salvage");
+    assertThat(DataCheck.run(config, line -> {})).isFalse();
+    assertThat(Recovery.isNeeded(config, "old")).isFalse();
+    Recovery recovery = Recovery.of(config, true);
+    assertThat(recovery.plan("new"))
+        .anyMatch(line -> line.contains("entries up to " + keptIndex + " are kept"));
+    recovery.carryOut("new");
+
+    try (LmdbLogStore log = openLog("log")) {
+      assertThat(log.lastIndex()).isEqualTo(keptIndex + 2);
+      assertThat(log.suspectTerm()).isZero();
+    }
+    assertThat(names()).containsExactly("log", "log-before-recovery", "recoveries.txt", "state");
+    NodeData.open(configOf("new")).close();
+  }
 
   @Test
   void unappliedEntriesAreKept() throws Exception {

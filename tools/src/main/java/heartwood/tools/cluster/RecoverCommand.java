@@ -59,6 +59,11 @@ public final class RecoverCommand implements Callable<Integer> {
   private boolean isSure;
 
   @Option(
+      names = "--salvage",
+      description = "Accept a damaged log. The writes after the damage are lost.")
+  private boolean maySalvage;
+
+  @Option(
       names = "--if-needed",
       description =
           "For every start of a container. Do nothing if the node has no data, or belongs to the"
@@ -173,7 +178,7 @@ public final class RecoverCommand implements Callable<Integer> {
    * @return the name of the new cluster
    */
   private String recover(ServerConfig config, @Nullable String wanted) {
-    Recovery recovery = Recovery.of(config);
+    Recovery recovery = Recovery.of(config, maySalvage);
     String begun = recovery.begunAs();
     String unasked = begun == null ? generatedName() : begun;
     String name = wanted == null ? unasked : wanted;

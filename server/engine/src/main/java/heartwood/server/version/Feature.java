@@ -171,6 +171,9 @@ public enum Feature {
   /** Arithmetic on an integer in a JSON array is exact up to 2^64 - 1. */
   UNSIGNED_JSON_ARITHMETIC(5),
 
+  /** A node with a damaged log starts as a suspect, and asks its leader for a new term. */
+  SUSPECT_LOGS(5),
+
   /** The importer's JSON.DEL can keep a root that it empties. */
   IMPORTED_EMPTY_ROOTS(5);
 
