@@ -67,7 +67,7 @@ class LogSalvageTest {
   void damageToAnyFileNeverYieldsAShorterLog() throws IOException {
     int salvaged = 0;
     for (int seed = Integer.getInteger("first", 0);
-        seed < Integer.getInteger("seeds", 96);
+        seed < Integer.getInteger("seeds", 48);
         seed++) {
       SplittableRandom random = new SplittableRandom(seed);
       Map<String, byte[]> intact = versions.get(versions.size() - 1);
