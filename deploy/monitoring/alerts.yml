@@ -99,6 +99,19 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} has {{ $value }} committed entries to apply: reads wait."
           action: "Look for slow commands with SLOWLOG GET."
+      # The cluster follows after five minutes, so this alert must not wait.
+      - alert: HeartwoodClockJump
+        expr: heartwood_clock_jump_held_seconds > 0
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.instance }} sees the clocks {{ $value | humanizeDuration }} ahead. Keys and history expire five minutes after the jump."
+          action: "If the date is wrong, correct it or stop the nodes now. If it is right, wait, or run RAFT CONFIRMTIME."
+      - alert: HeartwoodInternalErrors
+        expr: increase(heartwood_internal_errors_total[1h]) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: "Commands have failed on {{ $labels.instance }} because of a bug."
+          action: "The ERROR lines of the node's log name the command. Avoid it, and report the bug."
       - alert: HeartwoodClockOff
         expr: abs(heartwood_clock_offset_seconds) > 0.25
         for: 5m

@@ -22,6 +22,7 @@ record GossipExchange(
     ServerConfig config = core.config.current();
     return new PeerGossip(
         core.clock.millis(),
+        core.engine.logClock().establishedMillis(),
         password.told(),
         config.get(Directives.CLUSTER_VERSION_MAX),
         clusterState.failedMembers(),
@@ -35,6 +36,7 @@ record GossipExchange(
   }
 
   void receive(NodeId from, PeerGossip gossip) {
+    core.engine.logClock().heardLogTime(gossip.logMillis());
     core.engine.onGossip(from, gossip.clockMillis(), gossip.clusterVersion(), gossip.budgetBytes());
     sentinel.heard(from, gossip);
     users.heard(from, gossip.users());

@@ -32,6 +32,11 @@ public record NodeControl(ServerNode node) {
             >= core.config.get(Directives.CLUSTER_VERSION_MAX);
   }
 
+  /** Lets the log's time follow a large jump of the clocks, if the node holds one. */
+  public void confirmTime() {
+    node.core().engine.logClock().tryConfirmJump();
+  }
+
   /** The log's time at this node, in milliseconds since 1970. */
   public long logMillis() {
     return node.core().engine.logClock().millis();

@@ -33,6 +33,7 @@ import heartwood.server.export.NodeExports;
 import heartwood.server.founding.ProbeResponder;
 import heartwood.server.keyspace.settings.SharedLimit;
 import heartwood.server.leadership.LeadershipTransfer;
+import heartwood.server.local.ConfirmTimeCommand;
 import heartwood.server.local.DefragCommand;
 import heartwood.server.local.TrackingCommands;
 import heartwood.server.net.ClientService;
@@ -174,7 +175,7 @@ final class NodeCore {
             engine.logins(),
             diskSpace,
             config,
-            clock);
+            engine.logClock()::cappedWallTime);
     node.setLogHold(backups);
     transfer = new LeadershipTransfer(self.id(), node, engine.leadership(), raftLoop);
     exports = newExports();
@@ -302,6 +303,7 @@ final class NodeCore {
     PubSubCommands.register(table, engine.exchange().registry());
     BackupCommands.register(table, backups);
     DefragCommand.register(table, defrag::tryBegin);
+    ConfirmTimeCommand.register(table, engine.logClock()::tryConfirmJump);
     TrackingCommands.register(table, engine.trackingTable(), network.clients());
   }
 

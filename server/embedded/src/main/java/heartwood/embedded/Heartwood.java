@@ -133,7 +133,10 @@ public final class Heartwood implements AutoCloseable {
     clock.advance(step);
     await(
         "the new time",
-        () -> nodes.stream().allMatch(node -> node.control().logMillis() >= wantedMillis));
+        () -> {
+          nodes.forEach(node -> node.control().confirmTime());
+          return nodes.stream().allMatch(node -> node.control().logMillis() >= wantedMillis);
+        });
   }
 
   /** Stops the nodes, waits for their threads, and deletes their data. May be called again. */

@@ -46,6 +46,10 @@ class HeartwoodTest {
 
       assertThat(jedis.mget("hour", "day")).containsExactly(null, "b");
       assertThat(jedis.ttl("day")).isLessThan(86_400 - 3600);
+
+      heartwood.advanceTime(Duration.ofDays(400));
+
+      assertThat(jedis.get("day")).isNull();
     }
   }
 

@@ -110,6 +110,10 @@ final class Metrics {
         "clock_offset_seconds",
         "How far the wall clock is ahead of the log's time",
         raft.clockOffsetMillis() / 1000.0);
+    text.gauge(
+        "clock_jump_held_seconds",
+        "The jump of the voters' clocks that the log's time does not follow yet",
+        raft.heldJumpMillis() / 1000.0);
     text.counters("raft_reads_total", "Linearizable reads, by method");
     text.sample(raft.reads().rounds(), "way", "round");
     text.sample(raft.reads().leased(), "way", "lease");
@@ -218,6 +222,10 @@ final class Metrics {
   }
 
   private void commands(MetricsText text) {
+    text.counter(
+        "internal_errors_total",
+        "Commands that have failed on this node because of a bug",
+        statistics.internalErrors());
     List<CommandStatistics> commands = statistics.executedCommands();
     text.histograms("command_duration_seconds", "Duration of commands on this node, by name");
     for (CommandStatistics command : commands) {

@@ -17,7 +17,7 @@ import heartwood.server.replication.apply.ReplicatedKeyspace;
 import heartwood.server.report.BackupStatus;
 import heartwood.server.threads.Daemons;
 import heartwood.storage.Applied;
-import java.time.Clock;
+import java.time.InstantSource;
 import java.util.HashSet;
 import java.util.Objects;
 import java.util.Set;
@@ -46,7 +46,9 @@ public final class BackupService implements Backups, LogHold {
   private final Logins logins;
   private final DiskSpace diskSpace;
   private final LiveConfig config;
-  private final Clock clock;
+
+  /** Must not follow a wrong date: the archiver deletes old backups by this time. */
+  private final InstantSource clock;
 
   /** The queues are short, because a connection has at most one task. */
   private final ExecutorService copier;
@@ -70,7 +72,7 @@ public final class BackupService implements Backups, LogHold {
       Logins logins,
       DiskSpace diskSpace,
       LiveConfig config,
-      Clock clock) {
+      InstantSource clock) {
     this.data = data;
     this.node = node;
     this.raftLoop = raftLoop;

@@ -17,6 +17,7 @@ import heartwood.server.dispatch.client.ErrorReplies;
 import heartwood.server.dispatch.client.Outcome;
 import heartwood.server.keyspace.Rights;
 import java.util.List;
+import java.util.concurrent.atomic.LongAdder;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -31,18 +32,21 @@ final class LocalCommands {
   private final LocalReplies localReplies;
   private final HeldClients held;
   private final HistoryReadPath historyReads;
+  private final LongAdder internalErrors;
 
   LocalCommands(
       Users users,
       SlotRules slots,
       LocalReplies localReplies,
       HeldClients held,
-      HistoryReadPath historyReads) {
+      HistoryReadPath historyReads,
+      LongAdder internalErrors) {
     this.users = users;
     this.slots = slots;
     this.localReplies = localReplies;
     this.held = held;
     this.historyReads = historyReads;
+    this.internalErrors = internalErrors;
   }
 
   /** Runs a command and sends its reply, after resolving the moment that it names. */
@@ -131,6 +135,7 @@ final class LocalCommands {
       return false;
     } catch (RuntimeException e) {
       logger.error("command failed command={}", spec, e);
+      internalErrors.increment();
       localReplies.begin(client).error(ErrorReplies.INTERNAL);
     }
     client.state().resolved(null);

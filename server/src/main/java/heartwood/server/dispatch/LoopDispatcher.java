@@ -127,7 +127,14 @@ public final class LoopDispatcher implements Dispatcher {
         new FeedPath(
             routes, observer, leaderWait, engine.trackingTable(), threads, localReplies, held);
     sliced = new SlicedPath(table, engine::jobLimits, routes, threads);
-    local = new LocalCommands(logins.users(), slots, localReplies, held, historyReads);
+    local =
+        new LocalCommands(
+            logins.users(),
+            slots,
+            localReplies,
+            held,
+            historyReads,
+            engine.counters().internalErrors);
     ExecPath exec = new ExecPath(table, localReplies, local, tracking, this::route);
     transactions =
         new TransactionPath(

@@ -10,6 +10,7 @@ import heartwood.server.keyspace.limit.MemoryBounds;
 import heartwood.server.types.DataTypes;
 import heartwood.storage.Applied;
 import heartwood.storage.version.VersionedStore;
+import java.util.concurrent.atomic.LongAdder;
 
 /**
  * The present state, on which commands run. Confined to the apply thread, except {@link #store}.
@@ -26,15 +27,18 @@ public final class CurrentState {
 
   private volatile VersionedStore store;
   private final Users users;
+  private final LongAdder internalErrors;
   private Keyspace keyspace = new Keyspace(DataTypes.ALL);
-  private CommandExecutor executor = new CommandExecutor(keyspace);
+  private CommandExecutor executor;
   private boolean isInitialized;
   private long revision;
   private long stampMillis;
 
-  public CurrentState(VersionedStore store, Users users) {
+  public CurrentState(VersionedStore store, Users users, LongAdder internalErrors) {
     this.users = users;
     this.store = store;
+    this.internalErrors = internalErrors;
+    this.executor = new CommandExecutor(keyspace, internalErrors);
   }
 
   /** Loads another store, and returns its applied index and stamp. */
@@ -43,7 +47,7 @@ public final class CurrentState {
     keyspace = new Keyspace(DataTypes.ALL);
     keyspace.budget().limitRows(MAX_SHORT_ROWS);
     keyspace.meter().afford(MemoryBounds.AFFORDABLE_BUDGET_BYTES);
-    executor = new CommandExecutor(keyspace);
+    executor = new CommandExecutor(keyspace, internalErrors);
     loadKeyspace();
     users.load(newStore.read());
     Applied stored = newStore.applied();
@@ -88,6 +92,11 @@ public final class CurrentState {
 
   public CommandExecutor executor() {
     return executor;
+  }
+
+  /** The counter for the executors of other views of this state. */
+  public LongAdder internalErrors() {
+    return internalErrors;
   }
 
   /** Whether the databases exist: the first entry of the kind COMMANDS creates them. */

@@ -2,6 +2,7 @@ package heartwood.server.replication;
 
 import heartwood.raft.message.NodeId;
 import heartwood.raft.node.NodeClock;
+import java.time.Instant;
 import java.util.Map;
 import java.util.Set;
 import org.slf4j.Logger;
@@ -25,9 +26,12 @@ import org.slf4j.LoggerFactory;
  *   <li>While the node knows the clocks of fewer than a majority (it has just started, or peers run
  *       an older version), log time follows its own clock forward. When the node learns the other
  *       clocks, it gives up that time, unless an entry was stamped with it.
+ *   <li>A jump of more than a day is held: see {@link JumpHold}. It is measured from the latest log
+ *       time of any node. So a restarted node joins the hold of its peers, and all nodes follow
+ *       when one has. If no node has a log time yet, the cluster is starting, and nothing is held.
  * </ul>
  *
- * A cluster of one is its own majority: its log time follows its clock forward, as in Redis.
+ * A cluster of one is its own majority.
  */
 public final class LogClock {
   private static final Logger logger = LoggerFactory.getLogger(LogClock.class);
@@ -43,14 +47,26 @@ public final class LogClock {
   /** Real time per millisecond of log time while the log is ahead. */
   private static final long SLOW_NANOS_PER_MILLI = 1_050_000;
 
+  /** While a jump is held, the clock of a peer counts for so long after its last message. */
+  private static final long MAX_SILENT_MILLIS = 60_000;
+
   private final NodeId self;
   private final NodeClock clock;
   private final VoterClocks voters;
+  private final JumpHold hold = new JumpHold();
 
   /** Log time at {@link #sinceNanos}. Invariant: no stamp that was applied here is later. */
   private long millis;
 
   private long sinceNanos;
+
+  /** The latest log time that a peer has sent. */
+  private long peerMillis;
+
+  /** Whether log time is more than a stored stamp: a majority's clocks or a peer have given it. */
+  private boolean isEstablished;
+
+  private boolean wasHeld;
   private boolean wasOff;
   private boolean hasWarned;
 
@@ -68,7 +84,19 @@ public final class LogClock {
 
   /** Called when a peer has sent the time of its wall clock. */
   public synchronized void heard(NodeId peer, long wallMillis) {
-    voters.heard(peer, wallMillis - clock.monotonicNanos() / NANOS_PER_MILLI);
+    voters.heard(peer, wallMillis, monotonicMillis());
+  }
+
+  /** Called with a peer's {@link #establishedMillis}, before its wall clock is {@link #heard}. */
+  public synchronized void heardLogTime(long logMillis) {
+    peerMillis = Math.max(peerMillis, logMillis);
+    isEstablished |= logMillis > 0;
+  }
+
+  /** The log time to send to peers; 0 if this node has just started, and does not know it. */
+  public synchronized long establishedMillis() {
+    runOn();
+    return isEstablished ? Math.max(millis, peerMillis) : 0;
   }
 
   /**
@@ -84,8 +112,28 @@ public final class LogClock {
 
   /** The log's time now. */
   public synchronized long millis() {
+    return runOn();
+  }
+
+  /** The jump of a majority's clocks that log time does not follow yet; 0 if there is none. */
+  public synchronized long heldJumpMillis() {
     runOn();
-    return voters.isMajorityKnown() ? millis : Math.max(millis, clock.wallMillis());
+    return voters.isMajorityKnown() ? hold.heldMillis() : 0;
+  }
+
+  /** Follows the held jump at once. Returns false if there is none. */
+  public synchronized boolean tryConfirmJump() {
+    long jumpMillis = heldJumpMillis();
+    if (jumpMillis > 0) {
+      set(millis + jumpMillis);
+      hold.update(0, monotonicMillis());
+    }
+    return jumpMillis > 0;
+  }
+
+  /** The wall clock, but not later than log time. A wrong date does not move it forward. */
+  public synchronized Instant cappedWallTime() {
+    return Instant.ofEpochMilli(Math.min(clock.wallMillis(), millis()));
   }
 
   /** How far this node's wall clock is ahead of the log's time; negative if it is slower. */
@@ -117,22 +165,38 @@ public final class LogClock {
    */
   public synchronized void refresh() {
     long offsetMillis = offsetMillis();
-    boolean isOff = isOff(offsetMillis);
+    long jumpMillis = heldJumpMillis();
+    if (jumpMillis > 0 && !wasHeld) {
+      logger.warn(
+          "clock jump held, correct the clocks or run RAFT CONFIRMTIME node={} jumpMs={} holdMs={}",
+          self,
+          jumpMillis,
+          JumpHold.HOLD_MILLIS);
+    } else if (jumpMillis == 0 && wasHeld) {
+      logger.info(
+          "clock jump no longer held node={} logTime={}", self, Instant.ofEpochMilli(millis));
+    }
+    wasHeld = jumpMillis > 0;
+    boolean isOff = isOff(offsetMillis) && !wasHeld;
     if (isOff && wasOff && !hasWarned) {
       logger.warn(
           "clock differs from the cluster and is ignored node={} offsetMs={}", self, offsetMillis);
       hasWarned = true;
-    } else if (!isOff && hasWarned) {
+    } else if (!isOff(offsetMillis) && hasWarned) {
       logger.info("clock agrees with the cluster again node={} offsetMs={}", self, offsetMillis);
       hasWarned = false;
     }
     wasOff = isOff;
   }
 
-  private void runOn() {
+  /** Moves log time on, and returns it. */
+  private long runOn() {
     long nanos = clock.monotonicNanos();
     long ownMillis = clock.wallMillis();
     long monotonicMillis = nanos / NANOS_PER_MILLI;
+    if (hold.heldMillis() > 0) { // The clock of a silent peer may have been corrected since.
+      voters.forgetHeardBefore(monotonicMillis - MAX_SILENT_MILLIS);
+    }
     long atLeast = ownMillis;
     long atMost = ownMillis;
     if (voters.isMajorityKnown()) {
@@ -151,9 +215,26 @@ public final class LogClock {
     } else {
       set(atMost);
     }
-    if (millis < atLeast && voters.isMajorityKnown()) {
-      set(atLeast);
+    return jumpTo(atLeast, monotonicMillis);
+  }
+
+  /** Follows the clocks forward, unless their jump is held. Returns the log's time. */
+  private long jumpTo(long clocksMillis, long monotonicMillis) {
+    hold.update(isEstablished ? clocksMillis - Math.max(millis, peerMillis) : 0, monotonicMillis);
+    if (hold.heldMillis() > 0) {
+      if (millis < peerMillis) {
+        set(peerMillis);
+      }
+      return millis;
     }
+    if (voters.isMajorityKnown()) {
+      isEstablished = true;
+      if (millis < clocksMillis) {
+        set(clocksMillis);
+        hold.update(0, monotonicMillis);
+      }
+    }
+    return Math.max(millis, clocksMillis);
   }
 
   /** The node's own clock if it agrees with that of the voters. Otherwise the voters' clock. */

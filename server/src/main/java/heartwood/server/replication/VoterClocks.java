@@ -24,6 +24,10 @@ final class VoterClocks {
 
   private final NodeId self;
   private final Map<NodeId, Long> distances = new HashMap<>();
+
+  /** When each of the {@link #distances} was heard, by the monotonic clock. */
+  private final Map<NodeId, Long> heardMillis = new HashMap<>();
+
   private Set<NodeId> voters = Set.of();
 
   private boolean isMajorityKnown;
@@ -50,15 +54,21 @@ final class VoterClocks {
     }
     voters = Set.copyOf(newVoters);
     distances.keySet().retainAll(voters);
+    heardMillis.keySet().retainAll(voters);
     count();
   }
 
-  /**
-   * @param distanceMillis from this machine's monotonic clock to the peer's wall clock
-   */
-  void heard(NodeId peer, long distanceMillis) {
+  void heard(NodeId peer, long wallMillis, long monotonicMillis) {
     if (voters.contains(peer) && !peer.equals(self)) {
-      distances.put(peer, distanceMillis);
+      distances.put(peer, wallMillis - monotonicMillis);
+      heardMillis.put(peer, monotonicMillis);
+      count();
+    }
+  }
+
+  void forgetHeardBefore(long monotonicMillis) {
+    if (heardMillis.values().removeIf(heard -> heard < monotonicMillis)) {
+      distances.keySet().retainAll(heardMillis.keySet());
       count();
     }
   }

@@ -52,6 +52,9 @@ public interface NodeStatistics {
   /** Like {@link #errors}, without the errors that the leader has sent. */
   Map<String, Long> executedErrors();
 
+  /** How many commands have failed on this node because of a bug, since its start. */
+  long internalErrors();
+
   Blocking blocking();
 
   /** How many scripts the cluster knows. */

@@ -18,6 +18,7 @@ package heartwood.server.report;
  * @param budgetBytes the memory that one command may hold, as the log has set it
  * @param clockOffsetMillis how far the node's wall clock is ahead of the log's time; negative if it
  *     is behind
+ * @param heldJumpMillis the jump of the voters' clocks that the log's time does not follow yet
  * @param recoveryPointMillis the node has every write that was acknowledged before this time; 0 if
  *     it has no data
  * @param replicationLagMillis the age of that time
@@ -42,6 +43,7 @@ public record RaftStatus(
     int clusterVersion,
     long budgetBytes,
     long clockOffsetMillis,
+    long heldJumpMillis,
     long recoveryPointMillis,
     long replicationLagMillis,
     Reads reads) {

@@ -363,6 +363,7 @@ public final class ClusterState implements ClusterView {
         state.rules(),
         keyspace.applied().budgetBytes(),
         logClock.offsetMillis(),
+        logClock.heldJumpMillis(),
         recoveryMillis,
         Math.max(0, nowMillis - recoveryMillis),
         reads());

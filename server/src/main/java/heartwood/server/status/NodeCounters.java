@@ -133,6 +133,11 @@ public final class NodeCounters implements NodeStatistics {
   }
 
   @Override
+  public long internalErrors() {
+    return keyspace.internalErrors.sum();
+  }
+
+  @Override
   public TlsStatus tls() {
     return network.tls().status();
   }

@@ -44,6 +44,7 @@ final class Warnings {
   record Facts(
       long diskStalledMillis,
       long clockOffsetMillis,
+      long heldJumpMillis,
       long replicationLagMillis,
       int clusterVersion,
       boolean isDamaged,
@@ -60,6 +61,7 @@ final class Warnings {
       return new Facts(
           raft.diskStalledMillis(),
           raft.clockOffsetMillis(),
+          raft.heldJumpMillis(),
           raft.replicationLagMillis(),
           raft.clusterVersion(),
           raft.damagedEntries() > 0 || statistics.scrub().damagedRows() > 0,
@@ -214,7 +216,17 @@ final class Warnings {
           node + " has more than 1,000 committed entries to apply, so its reads wait.",
           "Look for slow commands with SLOWLOG GET.");
     }
-    if (LogClock.isOff(facts.clockOffsetMillis()) && lasts("clock", LASTING_SECONDS)) {
+    if (facts.heldJumpMillis() > 0) {
+      warn(
+          "ClockJump",
+          CRITICAL,
+          null,
+          "The clocks have jumped "
+              + span(facts.heldJumpMillis())
+              + " ahead. The cluster follows after five minutes, and then expires keys and history.",
+          "If the date is wrong, correct it or stop the nodes now. If it is right, wait, or run"
+              + " RAFT CONFIRMTIME.");
+    } else if (LogClock.isOff(facts.clockOffsetMillis()) && lasts("clock", LASTING_SECONDS)) {
       warn(
           "ClockOff",
           WARNING,

@@ -84,6 +84,7 @@ class LongReadsTest {
     assertThat(heard.get(3)).startsWith(isOfSize(MANY - 1)).doesNotContain(" v0 ");
     assertThat(heard.get(4)).isEqualTo(":" + (MANY - 1));
     assertThat(heard.get(5)).startsWith("-ERR internal error");
+    assertThat(rig.engine.counters().internalErrors.sum()).isEqualTo(1);
     assertThat(heard.get(6)).isEqualTo("$1 1");
   }
 

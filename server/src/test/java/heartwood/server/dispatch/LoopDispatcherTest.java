@@ -449,5 +449,6 @@ class LoopDispatcherTest {
     rig.settle();
 
     assertThat(client.heard).containsExactly("+OK", "-ERR internal error", "$1 1");
+    assertThat(rig.engine.counters().internalErrors.sum()).isEqualTo(1);
   }
 }

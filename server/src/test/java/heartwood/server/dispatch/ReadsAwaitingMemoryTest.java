@@ -31,6 +31,7 @@ class ReadsAwaitingMemoryTest {
     assertThat(client.heard).hasSize(5);
     assertThat(client.heard.get(0)).isEqualTo("$1 1");
     assertThat(client.heard.get(1)).startsWith("-ERR internal error");
+    assertThat(rig.engine.counters().internalErrors.sum()).isEqualTo(1);
     assertThat(client.heard.get(2)).isEqualTo(":1");
     assertThat(client.heard.get(3)).startsWith("-ERR unknown command 'NO'");
     assertThat(client.heard.get(4)).isEqualTo("$1 1");

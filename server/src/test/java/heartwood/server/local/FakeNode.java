@@ -121,6 +121,7 @@ public final class FakeNode
     TrackingCommands.register(table, new TrackingTable(() -> 0, MAX_LISTENER_BYTES), this);
     BackupCommands.register(table, new FakeBackups());
     DefragCommand.register(table, () -> true);
+    ConfirmTimeCommand.register(table, () -> true);
     NodeCommands.register(table, ports);
     PubSubCommands.registerSubscribing(sentinelTable, new SubscriberRegistry());
     NodeCommands.registerAtSentinel(sentinelTable, ports, this);
@@ -265,6 +266,7 @@ public final class FakeNode
         1,
         256 << 20,
         -3,
+        0,
         1_700_000_000_000L,
         250,
         new RaftStatus.Reads("lease", 5, 90, 7, 1));
@@ -283,6 +285,11 @@ public final class FakeNode
   @Override
   public Traffic traffic() {
     return new Traffic(11, 1, 2, 1234, 56, 7000, 8000, 1.5, 2.25, 30, 4, 20, 5, 6, 1);
+  }
+
+  @Override
+  public long internalErrors() {
+    return 0;
   }
 
   @Override

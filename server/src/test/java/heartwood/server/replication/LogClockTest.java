@@ -11,6 +11,7 @@ class LogClockTest {
   private static final long NOON = 1_700_000_000_000L;
   private static final long SECOND = 1000;
   private static final long DAY = 24 * 3600 * SECOND;
+  private static final long YEAR = 365 * DAY;
   private static final NodeId SELF = new NodeId(1);
   private static final NodeId SECOND_NODE = new NodeId(2);
   private static final NodeId THIRD_NODE = new NodeId(3);
@@ -162,6 +163,126 @@ class LogClockTest {
     wallMillis -= DAY;
     pass(20 * SECOND);
     assertThat(clock.millis()).isBetween(NOON + DAY + 19 * SECOND, NOON + DAY + 20 * SECOND);
+  }
+
+  @Test
+  void briefWrongDateOfAllClocksChangesNothing() {
+    jumpAllClocks();
+    pass(4 * SECOND);
+    assertThat(clock.millis()).isEqualTo(NOON + 4 * SECOND);
+    assertThat(clock.heldJumpMillis()).isEqualTo(YEAR);
+    assertThat(clock.cappedWallTime().toEpochMilli()).isEqualTo(NOON + 4 * SECOND);
+
+    wallMillis -= YEAR;
+    passHearing(600);
+
+    assertThat(clock.millis()).isEqualTo(NOON + 604 * SECOND);
+    assertThat(clock.tryConfirmJump()).isFalse();
+  }
+
+  @Test
+  void jumpIsFollowedAfterFiveMinutes() {
+    jumpAllClocks();
+
+    passHearing(299);
+    assertThat(clock.millis()).isEqualTo(wallMillis - YEAR);
+    passHearing(1);
+
+    assertThat(clock.millis()).isEqualTo(wallMillis);
+  }
+
+  @Test
+  void furtherJumpWaitsItsOwnFiveMinutes() {
+    jumpAllClocks();
+    passHearing(299);
+
+    wallMillis += YEAR;
+    passHearing(299);
+
+    assertThat(clock.heldJumpMillis()).isEqualTo(2 * YEAR);
+  }
+
+  @Test
+  void suspendedSingleNodeHoldsEachJumpAndThenFollowsIt() {
+    clock.follow(Set.of(SELF));
+    clock.millis();
+
+    for (int i = 0; i < 2; i++) {
+      wallMillis += 3 * DAY;
+      assertThat(clock.millis()).isEqualTo(wallMillis - 3 * DAY);
+      pass(300 * SECOND);
+      assertThat(clock.millis()).isEqualTo(wallMillis);
+    }
+  }
+
+  @Test
+  void confirmedJumpIsFollowedAtOnce() {
+    jumpAllClocks();
+
+    assertThat(clock.tryConfirmJump()).isTrue();
+
+    assertThat(clock.establishedMillis()).isEqualTo(NOON + YEAR);
+  }
+
+  @Test
+  void holdEndsWhenAPeerHasFollowed() {
+    jumpAllClocks();
+
+    clock.heardLogTime(NOON + YEAR);
+
+    assertThat(clock.millis()).isEqualTo(NOON + YEAR);
+  }
+
+  @Test
+  void restartedNodeJoinsTheHoldOfItsPeers() {
+    followThree();
+    clock.reached(NOON - 30 * DAY);
+    wallMillis += YEAR;
+    assertThat(clock.establishedMillis()).isZero();
+
+    clock.heardLogTime(NOON);
+    assertThat(clock.millis()).as("before it knows a majority").isEqualTo(NOON);
+    hear(wallMillis, wallMillis);
+
+    assertThat(clock.millis()).isEqualTo(NOON);
+  }
+
+  @Test
+  void clusterThatWasOffForAMonthFollowsItsClocksAtOnce() {
+    followThree();
+    clock.reached(NOON - 30 * DAY);
+
+    clock.heardLogTime(0);
+    hear(NOON, NOON);
+
+    assertThat(clock.millis()).isEqualTo(NOON);
+  }
+
+  @Test
+  void lastClocksOfSilentPeersDoNotMakeAJumpLast() {
+    jumpAllClocks();
+
+    wallMillis -= YEAR;
+    pass(600 * SECOND);
+
+    assertThat(clock.millis()).isEqualTo(wallMillis);
+  }
+
+  private void jumpAllClocks() {
+    followThree();
+    hear(NOON, NOON);
+    clock.millis();
+    wallMillis += YEAR;
+    hear(wallMillis, wallMillis);
+    assertThat(clock.millis()).isEqualTo(NOON);
+  }
+
+  private void passHearing(int seconds) {
+    for (int i = 0; i < seconds; i++) {
+      pass(SECOND);
+      hear(wallMillis, wallMillis);
+      clock.refresh();
+    }
   }
 
   private void followThree() {

@@ -35,6 +35,7 @@ class WarningsTest {
     long applyQueue = 1000;
     long stalledMillis = 1000;
     long clockOffsetMillis;
+    long heldJumpMillis;
     long replicationLagMillis = 30_000;
     int clusterVersion = ClusterVersion.LATEST;
     boolean isDamaged;
@@ -72,6 +73,7 @@ class WarningsTest {
           new Warnings.Facts(
               stalledMillis,
               clockOffsetMillis,
+              heldJumpMillis,
               replicationLagMillis,
               clusterVersion,
               isDamaged,
@@ -106,6 +108,8 @@ class WarningsTest {
     assertWarns("FollowerBehind WARNING n2", node -> node.peerBehind++);
     assertWarns("ApplyQueue WARNING n1", node -> node.applyQueue++);
     assertWarns("ClockOff WARNING n1", node -> node.clockOffsetMillis = -MINUTE);
+    assertWarns(
+        "ClockJump CRITICAL null", node -> node.clockOffsetMillis = node.heldJumpMillis = 2 * DAY);
     assertWarns("ManyLeaderChanges WARNING null", node -> node.leaderChanges++);
     assertWarns("CertificateExpiring WARNING n1", node -> node.expiresMillis--);
     assertWarns("CertificateExpiring CRITICAL n1", node -> node.expiresMillis = NOW - 1);

@@ -79,6 +79,7 @@ final class KeyspaceProcess {
       Simulation simulation,
       Function<NodeId, @Nullable KeyspaceProcess> processes,
       SimNode node,
+      WrongDate wrongDate,
       SimThreads threads,
       VersionedStore store,
       long seed,
@@ -98,7 +99,7 @@ final class KeyspaceProcess {
             new SimReplies(threads.apply(), seed),
             new CommandObserver(
                 new SlowLog(new LiveConfig(ServerConfig.defaults(), null), Clock.systemUTC())),
-            NodeClock.of(node::monotonicNanos, node::clockMillis),
+            NodeClock.of(node::monotonicNanos, () -> wrongDate.clockMillis(node)),
             new EngineThreads(
                 threads.loop(),
                 task -> threads.apply().execute(() -> runOrCrash(task)),

@@ -12,6 +12,7 @@ import heartwood.raft.message.SnapshotId;
 import heartwood.raft.node.DigestRing;
 import heartwood.raft.node.Proposal;
 import heartwood.raft.node.RaftNode;
+import heartwood.server.dispatch.CommandEngine;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.job.Jobs;
 import heartwood.server.replication.apply.ReplicatedKeyspace;
@@ -151,6 +152,7 @@ final class KeyspaceServer extends SimSnapshots implements SimServer {
             simulation,
             peer -> workload.server(peer).process(),
             node,
+            workload.wrongDate(),
             newThreads,
             store,
             random.nextLong(),
@@ -163,6 +165,7 @@ final class KeyspaceServer extends SimSnapshots implements SimServer {
   @Override
   public void attach(RaftNode raft) {
     running().attach(raft);
+    workload.wrongDate().classify(running());
   }
 
   @Override
@@ -231,6 +234,7 @@ final class KeyspaceServer extends SimSnapshots implements SimServer {
     KeyspaceProcess present = process;
     if (present != null) {
       present.engine().onConfigurationChanged(configuration);
+      workload.wrongDate().classify(present);
     }
   }
 
@@ -242,7 +246,17 @@ final class KeyspaceServer extends SimSnapshots implements SimServer {
   @Override
   public void heardClock(NodeId peer, long wallMillis) {
     KeyspaceServer sender = workload.server(peer);
-    running().engine().onGossip(peer, wallMillis, sender.maxClusterVersion, sender.maxBudgetBytes);
+    WrongDate wrongDate = workload.wrongDate();
+    CommandEngine engine = running().engine();
+    if (sender.process != null) {
+      engine.logClock().heardLogTime(sender.process.engine().logClock().establishedMillis());
+    }
+    engine.onGossip(
+        peer,
+        wallMillis + wrongDate.aheadMillis(),
+        sender.maxClusterVersion,
+        sender.maxBudgetBytes);
+    wrongDate.onHeard(running(), sender.process);
   }
 
   @Override
@@ -309,6 +323,7 @@ final class KeyspaceServer extends SimSnapshots implements SimServer {
     }
     history.onApplied(node, entry, state());
     workload.onApplied(state());
+    workload.wrongDate().onApplied(node, state().stampMillis());
   }
 
   private boolean hasAbandonedJob() {

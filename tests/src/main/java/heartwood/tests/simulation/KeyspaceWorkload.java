@@ -64,6 +64,7 @@ final class KeyspaceWorkload implements Workload {
   private final KeyspaceHistory history = new KeyspaceHistory();
   private final ExpiryChecker expiries = new ExpiryChecker();
   private final ReplyOrderChecker replyFit = new ReplyOrderChecker();
+  private final WrongDate wrongDate;
   private final QueueRequests queues;
 
   private final RewindRequests rewinds;
@@ -110,6 +111,7 @@ final class KeyspaceWorkload implements Workload {
   KeyspaceWorkload(Simulation simulation, SimRandom random) {
     this.simulation = simulation;
     this.random = random;
+    this.wrongDate = new WrongDate(simulation);
     this.queues = new QueueRequests(random, this::newValue);
     this.rewinds = new RewindRequests(random, this::newValue);
     this.hasRewinds = (simulation.seed() & 1) == 1;
@@ -123,6 +125,10 @@ final class KeyspaceWorkload implements Workload {
 
   private String newValue() {
     return KeyspaceRequest.value(++lastValueId);
+  }
+
+  WrongDate wrongDate() {
+    return wrongDate;
   }
 
   KeyspaceServer server(NodeId node) {

@@ -6,6 +6,7 @@ import heartwood.resp.Reply;
 import heartwood.tests.rig.LocalCluster;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -86,6 +87,33 @@ class ClockTest {
     assertThat(isPresent(1, "hours")).isFalse();
     assertThat(cluster.integer(1, "TTL", "days")).isBetween(1L, days);
     assertThat(clockOffsetMillis(1)).isBetween(-DAY.toMillis(), -HOUR.toMillis());
+  }
+
+  @Test
+  void wrongDateIsHeldAcrossARestartAndANewLeaderUntilItIsConfirmed() {
+    cluster.awaitVersion();
+    cluster.call(1, "SET", "hours", "x", "EX", "7200");
+    setAllClocks(DAY.multipliedBy(365));
+
+    int restarted = cluster.awaitLeader();
+    cluster.stop(restarted);
+    cluster.start(restarted);
+    Await.until("the restarted node leads", BOUND, () -> leadsAfterTransfer(restarted));
+    long inAnHour = Instant.now().plus(HOUR).getEpochSecond();
+    cluster.call(restarted, "SET", "dated", "x", "EXAT", Long.toString(inAnHour));
+    assertThat(cluster.integer(restarted, "EXISTS", "hours", "dated")).isEqualTo(2);
+
+    cluster.call(cluster.follower(), "RAFT", "CONFIRMTIME");
+    awaitAbsent("hours");
+  }
+
+  private boolean leadsAfterTransfer(int node) {
+    try (RawConnection connection = cluster.connect(node)) {
+      connection.call("RAFT", "TRANSFER", Integer.toString(node));
+    } catch (IOException e) {
+      return false;
+    }
+    return cluster.awaitLeader() == node;
   }
 
   @Test

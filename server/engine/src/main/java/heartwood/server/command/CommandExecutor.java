@@ -10,6 +10,7 @@ import heartwood.server.keyspace.limit.LongReadException;
 import heartwood.storage.ReadTxn;
 import heartwood.storage.StorageException;
 import heartwood.storage.WriteTxn;
+import java.util.concurrent.atomic.LongAdder;
 
 /**
  * Runs commands on a keyspace. Each command takes effect as a whole or not at all, and always gets
@@ -24,15 +25,23 @@ import heartwood.storage.WriteTxn;
  */
 public final class CommandExecutor {
   private final Keyspace keyspace;
-  private long internalErrors;
+  private final LongAdder internalErrors;
 
   public CommandExecutor(Keyspace keyspace) {
+    this(keyspace, new LongAdder());
+  }
+
+  /**
+   * @param internalErrors the counter that all executors of a node share
+   */
+  public CommandExecutor(Keyspace keyspace, LongAdder internalErrors) {
     this.keyspace = keyspace;
+    this.internalErrors = internalErrors;
   }
 
   /** The number of commands that have failed because of a bug. */
   public long internalErrors() {
-    return internalErrors;
+    return internalErrors.sum();
   }
 
   /** Runs one command as a revision of its own, and commits or closes the transaction. */
@@ -96,7 +105,7 @@ public final class CommandExecutor {
       return false;
     }
     if (!isSound) {
-      internalErrors++;
+      internalErrors.increment();
     }
     return isSound;
   }

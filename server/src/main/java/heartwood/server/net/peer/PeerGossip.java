@@ -50,9 +50,12 @@ import org.jspecify.annotations.Nullable;
  *   type 13 LINE      like PASSWORD, with number 0: the password comes from a configuration
  *   type 20 PROGRESS  term(8) millis(8) lastIndex(8), and for each member node(4) matchIndex(8)
  *                     silentMillis(8); missing if the sender does not lead, or runs release 0.2.0
+ *   type 30 LOG_TIME  millis(8)  the sender's log time; missing if it has just started, or its
+ *                     release holds no clock jumps
  * </pre>
  *
  * @param clockMillis the sender's wall clock
+ * @param logMillis the sender's log time; 0 if it is unknown
  * @param password the last change that the sender has on disk
  * @param clusterVersion the highest cluster version that the sender accepts: see {@link
  *     ClusterVersion}
@@ -65,6 +68,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record PeerGossip(
     long clockMillis,
+    long logMillis,
     @Nullable PasswordChange password,
     int clusterVersion,
     @Nullable FailedMembers failed,
@@ -88,6 +92,7 @@ public record PeerGossip(
   private static final short LINE = 13;
   private static final short PROGRESS = 20;
 
+  private static final short LOG_TIME = 30;
   private static final int HEAD_BYTES = 4;
   private static final int CHANGE_BYTES = 20;
   private static final int HASH_BYTES = 32;
@@ -106,6 +111,7 @@ public record PeerGossip(
                 + Short.BYTES
                 + CHANGE_BYTES
                 + HASH_BYTES
+                + (logMillis == 0 ? 0 : HEAD_BYTES + Long.BYTES)
                 + (backups.equals(BackupStatus.NONE) ? 0 : HEAD_BYTES + BACKUP_BYTES)
                 + (failed == null ? 0 : HEAD_BYTES + failedBytes)
                 + (progress == null ? 0 : HEAD_BYTES + progressBytes)
@@ -115,6 +121,9 @@ public record PeerGossip(
                 + (master == null ? 0 : HEAD_BYTES + MASTER_BYTES));
     body.putShort(CLOCK).putShort((short) Long.BYTES).putLong(clockMillis);
     body.putShort(VERSION).putShort((short) Short.BYTES).putShort((short) clusterVersion);
+    if (logMillis != 0) {
+      body.putShort(LOG_TIME).putShort((short) Long.BYTES).putLong(logMillis);
+    }
     if (budgetBytes != 0) {
       body.putShort(BUDGET).putShort((short) Long.BYTES).putLong(budgetBytes);
     }
@@ -165,6 +174,7 @@ public record PeerGossip(
    */
   public static PeerGossip decode(ByteBuffer body) {
     Long clockMillis = null;
+    long logMillis = 0;
     PasswordChange password = null;
     int clusterVersion = 0;
     FailedMembers failed = null;
@@ -183,6 +193,8 @@ public record PeerGossip(
         body.position(body.position() + length);
         if (type == CLOCK) {
           clockMillis = value.getLong();
+        } else if (type == LOG_TIME) {
+          logMillis = value.getLong();
         } else if (type == PASSWORD || type == LINE) {
           password = decodePassword(value, type == LINE);
         } else if (type == VERSION) {
@@ -213,6 +225,7 @@ public record PeerGossip(
     }
     return new PeerGossip(
         clockMillis,
+        logMillis,
         password,
         clusterVersion,
         failed,

@@ -121,7 +121,7 @@ public final class ReplicatedKeyspace implements StateMachine {
     this.retry = new BlockedRetry(table);
     this.replies = new BatchReplies(replies, observer, table);
     this.counters = counters;
-    this.state = new CurrentState(store, new Users(table));
+    this.state = new CurrentState(store, new Users(table), counters.internalErrors);
     this.reads =
         new Reads(state, table, this.replies, counters, clockMillis, timeIsWanted, readers);
     this.forwardOutcomes = new ForwardOutcomes(state, reads);

@@ -45,7 +45,7 @@ final class BatchReads {
   private final LongReads longReads;
   private final ReadsAwaitingMemory awaitingMemory;
   private final Arguments arguments = new Arguments();
-  private final HistoryReader historyReader = new HistoryReader();
+  private final HistoryReader historyReader;
   private final SplitMix64 readSeeds;
   private @Nullable PubSubRequests pubSubRequests;
 
@@ -56,6 +56,7 @@ final class BatchReads {
       LongReads longReads,
       LongSupplier clockMillis) {
     this.state = state;
+    this.historyReader = new HistoryReader(state.internalErrors());
     this.replies = replies;
     this.counters = counters;
     this.clockMillis = clockMillis;

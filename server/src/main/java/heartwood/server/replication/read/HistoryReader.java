@@ -16,6 +16,7 @@ import heartwood.server.replication.CurrentState;
 import heartwood.server.types.DataTypes;
 import heartwood.storage.Past;
 import heartwood.storage.ReadTxn;
+import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,9 +28,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class HistoryReader {
   private final Keyspace keyspace = new Keyspace(DataTypes.ALL);
-  private final CommandExecutor executor = new CommandExecutor(keyspace);
+  private final CommandExecutor executor;
 
-  HistoryReader() {
+  HistoryReader(LongAdder internalErrors) {
+    executor = new CommandExecutor(keyspace, internalErrors);
     keyspace.budget().limitRows(CurrentState.MAX_SHORT_ROWS);
   }
 

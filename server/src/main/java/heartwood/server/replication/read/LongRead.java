@@ -114,7 +114,7 @@ final class LongRead {
               .as(context.rights().inHistory());
     }
     read.budget().watchSteps(limit);
-    CommandExecutor executor = new CommandExecutor(read);
+    CommandExecutor executor = new CommandExecutor(read, snapshot.internalErrors());
     executor.read(
         (args, keyspace, target) -> {
           awaitRoom(isFull);

@@ -114,7 +114,7 @@ final class PreparedReads {
     Keyspace keyspace = snapshot.keyspace();
     keyspace.budget().limitRows(CurrentState.MAX_SHORT_ROWS);
     snapshot.rows().reportValuesTo(this::onLoaded);
-    CommandExecutor executor = new CommandExecutor(keyspace);
+    CommandExecutor executor = new CommandExecutor(keyspace, snapshot.internalErrors());
     SplitMix64 seeds = new SplitMix64(context.seed());
     Arguments arguments = new Arguments();
     byte[] bytes = batch.sideBytes();

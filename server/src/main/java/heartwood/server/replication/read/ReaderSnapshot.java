@@ -6,6 +6,7 @@ import heartwood.server.types.DataTypes;
 import heartwood.storage.version.StoreSnapshot;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.LongAdder;
 
 /**
  * The state between two revisions, which the apply thread opens for a reader thread. Confined to
@@ -13,6 +14,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
  */
 final class ReaderSnapshot implements AutoCloseable {
   private final StoreSnapshot rows;
+  private final LongAdder internalErrors;
   private final Keyspace keyspace = new Keyspace(DataTypes.ALL);
   private final AtomicBoolean isTaken = new AtomicBoolean();
   private final CountDownLatch closed = new CountDownLatch(1);
@@ -22,6 +24,7 @@ final class ReaderSnapshot implements AutoCloseable {
    */
   ReaderSnapshot(CurrentState state, StoreSnapshot rows) {
     this.rows = rows;
+    this.internalErrors = state.internalErrors();
     keyspace.loadSnapshot(state.keyspace(), rows, rows.past());
   }
 
@@ -31,6 +34,10 @@ final class ReaderSnapshot implements AutoCloseable {
 
   Keyspace keyspace() {
     return keyspace;
+  }
+
+  LongAdder internalErrors() {
+    return internalErrors;
   }
 
   /**

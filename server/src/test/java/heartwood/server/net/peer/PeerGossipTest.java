@@ -23,6 +23,7 @@ class PeerGossipTest {
   private static final PeerGossip NEWS =
       new PeerGossip(
           1_700_000_000_000L,
+          0,
           new PasswordChange(3, 1_600_000_000_000L, 2, hashed("secret")),
           1,
           null,
@@ -39,6 +40,7 @@ class PeerGossipTest {
     PeerGossip withoutPassword =
         new PeerGossip(
             7,
+            0,
             new PasswordChange(4, 5, 6, ""),
             1,
             null,
@@ -50,7 +52,8 @@ class PeerGossipTest {
             BackupStatus.NONE,
             null);
     PeerGossip neverChanged =
-        new PeerGossip(8, null, 0, null, 0, null, 0, 0, UserProgress.NONE, BackupStatus.NONE, null);
+        new PeerGossip(
+            8, 1L << 41, null, 0, null, 0, null, 0, 0, UserProgress.NONE, BackupStatus.NONE, null);
 
     assertThat(PeerGossip.decode(NEWS.encode())).isEqualTo(NEWS);
     assertThat(PeerGossip.decode(withoutPassword.encode())).isEqualTo(withoutPassword);
@@ -62,6 +65,7 @@ class PeerGossipTest {
     PeerGossip allWell =
         new PeerGossip(
             7,
+            0,
             null,
             1,
             new FailedMembers(3, Set.of()),
@@ -75,6 +79,7 @@ class PeerGossipTest {
     PeerGossip twoFailed =
         new PeerGossip(
             7,
+            0,
             null,
             1,
             new FailedMembers(1L << 40, Set.of(new NodeId(2), new NodeId(70_000))),
@@ -114,7 +119,7 @@ class PeerGossipTest {
     byte[] whole = NEWS.encode().array();
     int withoutPassword =
         new PeerGossip(
-                7, null, 0, null, 26_379, null, 1, 0, UserProgress.NONE, BackupStatus.NONE, null)
+                7, 0, null, 0, null, 26_379, null, 1, 0, UserProgress.NONE, BackupStatus.NONE, null)
             .encode()
             .remaining();
     int withoutSentinel = withoutPassword - 6;

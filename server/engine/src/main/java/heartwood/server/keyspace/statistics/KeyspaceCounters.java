@@ -16,6 +16,10 @@ public final class KeyspaceCounters {
   public final LongAdder expiredFields = new LongAdder();
   public final LongAdder checkpointWaits = new LongAdder();
   public final LongAdder checkpointWaitNanos = new LongAdder();
+
+  /** Commands that have failed because of a bug. Never reset, so that an alert sees them. */
+  public final LongAdder internalErrors = new LongAdder();
+
   private final BusiestKeys busiestKeys = new BusiestKeys();
 
   /** Called after a read that looked up keys. */

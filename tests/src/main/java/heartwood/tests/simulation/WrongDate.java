@@ -1,0 +1,80 @@
+package heartwood.tests.simulation;
+
+import static heartwood.simulation.SimulationFailure.require;
+
+import heartwood.simulation.SimNode;
+import heartwood.simulation.Simulation;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sets all clocks a year ahead for some seconds, with two seeds in seven, and checks that no entry
+ * gets that date. Only a cold start may follow it: one in which a process learns the clocks of a
+ * majority before it hears of any process that knew the right date. Confined to the simulation.
+ */
+final class WrongDate {
+  private static final long YEAR_MILLIS = TimeUnit.DAYS.toMillis(365);
+  private static final long BEGIN_MICROS = 1_000_000;
+  private static final long END_MICROS = 5_000_000;
+
+  private final Simulation simulation;
+
+  /** The processes that knew the right date, or have heard from one that did. */
+  private final Set<KeyspaceProcess> informed = new HashSet<>();
+
+  private boolean hadColdStart;
+
+  WrongDate(Simulation simulation) {
+    this.simulation = simulation;
+  }
+
+  /** The wall clock of a node. */
+  long clockMillis(SimNode node) {
+    return node.clockMillis() + aheadMillis();
+  }
+
+  long aheadMillis() {
+    return hasBegun() && simulation.events().nowMicros() < END_MICROS ? YEAR_MILLIS : 0;
+  }
+
+  private boolean hasBegun() {
+    return Math.floorMod(simulation.seed(), 7) < 2
+        && simulation.events().nowMicros() >= BEGIN_MICROS;
+  }
+
+  /**
+   * @param sender null if it has died since
+   */
+  void onHeard(KeyspaceProcess receiver, @Nullable KeyspaceProcess sender) {
+    if (sender != null) {
+      classify(sender);
+      if (informed.contains(sender) && informed.add(receiver) && aheadMillis() > 0) {
+        simulation.coverage().hit("wrong date: hold adopted");
+      }
+    }
+    classify(receiver);
+  }
+
+  /** To be called whenever a process may have learned the clocks of a majority. */
+  void classify(KeyspaceProcess process) {
+    if (informed.contains(process) || process.engine().logClock().establishedMillis() == 0) {
+      return;
+    }
+    if (hasBegun()) {
+      hadColdStart = true;
+    } else {
+      informed.add(process);
+    }
+  }
+
+  void onApplied(SimNode node, long stampMillis) {
+    if (hasBegun() && !hadColdStart) {
+      simulation.coverage().hit("wrong date: entry checked");
+      require(
+          stampMillis < node.clockMillis() + YEAR_MILLIS / 2,
+          () -> node.id() + " applies no entry with the wrong date");
+    }
+  }
+}
