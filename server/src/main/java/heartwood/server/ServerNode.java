@@ -21,6 +21,7 @@ import heartwood.server.founding.ClusterIds;
 import heartwood.server.local.NodeCommands;
 import heartwood.server.local.NodeServices;
 import heartwood.server.net.peer.PeerGossip;
+import heartwood.server.replication.apply.FailedEntry;
 import heartwood.server.start.CannotStartException;
 import heartwood.server.start.FirstStart;
 import heartwood.server.start.PortGuide;
@@ -420,7 +421,15 @@ public final class ServerNode implements AutoCloseable {
       }
     }
     data.close();
-    if (hasFailed) {
+    FailedEntry entry = core.engine.state().failedEntry();
+    if (entry != null) {
+      logger.error(
+          "node stopped at an entry, see heartwood recover --skip-entry if all nodes do node={} index={} command={} reason=\"{}\"",
+          data.identity().nodeId(),
+          entry.index(),
+          entry.command(),
+          entry.reason());
+    } else if (hasFailed) {
       logger.error(
           "node stopped after a failure node={} reason=\"{}\"",
           data.identity().nodeId(),

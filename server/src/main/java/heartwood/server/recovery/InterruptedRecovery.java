@@ -1,7 +1,9 @@
 package heartwood.server.recovery;
 
 import heartwood.server.StartException;
+import heartwood.server.config.ServerConfig;
 import heartwood.server.directory.RecoveryMark;
+import heartwood.server.report.HotKeys.Options;
 import java.io.UncheckedIOException;
 import java.util.List;
 
@@ -12,10 +14,20 @@ import java.util.List;
 final class InterruptedRecovery implements Recovery {
   private final RecoveryFiles files;
   private final RecoveryMark mark;
+  private final ServerConfig config;
+  private final Options options;
 
-  InterruptedRecovery(RecoveryFiles files, RecoveryMark mark) {
+  InterruptedRecovery(
+      RecoveryFiles files, RecoveryMark mark, ServerConfig config, Options options) {
+    if (!mark.line().endsWith(SkippedEntries.note(options.skippedIndexes()))) {
+      throw new StartException(
+          "an earlier recovery is not finished. Finish it without --skip-entry, and then recover again. It did: "
+              + mark.line());
+    }
     this.files = files;
     this.mark = mark;
+    this.config = config;
+    this.options = options;
   }
 
   @Override
@@ -32,17 +44,21 @@ final class InterruptedRecovery implements Recovery {
                 + " configuration does not name that cluster yet.",
             files.directory(), mark.clusterName()),
         String.format("It did: %s.", mark.line()),
-        "This run only does the steps that are left.");
+        "This run only does the steps that are left."
+            + (options.resetsTime()
+                ? " If log time is still ahead, it goes back, and all history and pins are dropped."
+                : ""));
   }
 
   @Override
-  public void carryOut(String newClusterId) {
+  public List<String> carryOut(String newClusterId) {
     requireSameName(newClusterId);
     try {
       files.finish(mark);
     } catch (UncheckedIOException e) {
       throw files.told(e);
     }
+    return options.resetsTime() ? TimeReset.run(config, files) : List.of();
   }
 
   private void requireSameName(String newClusterId) {

@@ -17,6 +17,7 @@ import heartwood.server.directory.NodeData;
 import heartwood.server.directory.RecoveryMark;
 import heartwood.server.founding.ClusterIds;
 import heartwood.server.replication.EntryFormat;
+import heartwood.server.report.HotKeys.Options;
 import heartwood.server.version.Feature;
 import heartwood.storage.Applied;
 import heartwood.storage.StorageException;
@@ -27,8 +28,10 @@ import heartwood.storage.snapshot.StateDirectory;
 import heartwood.storage.version.VersionedStore;
 import java.io.UncheckedIOException;
 import java.security.SecureRandom;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** A recovery that begins from the first step. Confined to one thread. */
@@ -39,7 +42,7 @@ final class NewRecovery implements Recovery {
   private final ServerConfig config;
   private final NodeIdentity identity;
   private final Applied applied;
-  private final Configuration before;
+  private Configuration before;
   private final HardState hardState;
 
   /** The last index of the log when the recovery was planned. */
@@ -51,7 +54,11 @@ final class NewRecovery implements Recovery {
   /** The last index that is kept. Invariant: not below the applied index. */
   private final long lastIndex;
 
-  private final boolean maySalvage;
+  private final Options options;
+  private final SkippedEntries skipped;
+
+  /** The log time after the last entry that is kept. */
+  private long stampMillis;
 
   /** Why the log may lack acknowledged entries, or null. */
   private final @Nullable String loss;
@@ -61,9 +68,10 @@ final class NewRecovery implements Recovery {
       ServerConfig config,
       Applied applied,
       SurvivingLog survivor,
-      boolean maySalvage) {
+      Options options) {
     LmdbLogStore log = survivor.store();
-    this.maySalvage = maySalvage;
+    this.options = options;
+    this.skipped = new SkippedEntries(options.skippedIndexes());
     this.files = files;
     this.config = config;
     this.identity = log.identity();
@@ -88,35 +96,44 @@ final class NewRecovery implements Recovery {
                   + " restore a backup.",
               files.directory(), applied.index(), log.baseIndex()));
     }
-    long intactIndex = maySalvage ? survivor.lastIntactIndex(applied.index()) : log.lastIndex();
+    long intactIndex =
+        options.maySalvage() ? survivor.lastIntactIndex(applied.index()) : log.lastIndex();
     this.lastIndex = verdict == LogVerdict.KEEP ? intactIndex : applied.index();
     this.loss = survivor.loss(intactIndex);
-    this.before = configurationOf(applied, log, lastIndex);
+    this.before = ConfigurationCodec.decode(applied.configuration());
+    this.stampMillis = applied.stamp();
+    forEachEntry(log, applied.index(), lastIndex, entry -> examine(skipped.filter(entry)));
+    skipped.requireAllFound(applied.index(), lastIndex);
   }
 
   /**
    * Reads a node's data. Makes only the changes that a normal start makes, and changes no log
    * entry.
    */
-  static NewRecovery of(ServerConfig config, RecoveryFiles files, boolean maySalvage) {
+  static NewRecovery of(ServerConfig config, RecoveryFiles files, Options options) {
     Applied applied = appliedOf(config, files);
     try (SurvivingLog log =
-        SurvivingLog.open(files.log(), NodeData.logOptions(config), maySalvage)) {
-      return new NewRecovery(files, config, applied, log, maySalvage);
+        SurvivingLog.open(files.log(), NodeData.logOptions(config), options.maySalvage())) {
+      return new NewRecovery(files, config, applied, log, options);
     }
   }
 
-  private static Configuration configurationOf(Applied applied, LogStore log, long lastIndex) {
-    Configuration last = ConfigurationCodec.decode(applied.configuration());
-    for (long index = applied.index() + 1; index <= lastIndex; ) {
+  private void examine(LogEntry entry) {
+    if (entry.kind() == EntryKind.CONFIGURATION) {
+      before = ConfigurationCodec.decode(entry.payload());
+    } else if (entry.kind() == EntryKind.COMMANDS && options.resetsTime()) {
+      stampMillis = Math.max(stampMillis, EntryFormat.stampMillis(entry.payload()));
+    }
+  }
+
+  static void forEachEntry(
+      LogStore log, long afterIndex, long lastIndex, Consumer<LogEntry> action) {
+    for (long index = afterIndex + 1; index <= lastIndex; ) {
       for (LogEntry entry : log.read(index, lastIndex, COPY_BYTES)) {
-        if (entry.kind() == EntryKind.CONFIGURATION) {
-          last = ConfigurationCodec.decode(entry.payload());
-        }
+        action.accept(entry);
         index = entry.index() + 1;
       }
     }
-    return last;
   }
 
   private static Applied appliedOf(ServerConfig config, RecoveryFiles files) {
@@ -133,6 +150,15 @@ final class NewRecovery implements Recovery {
 
   @Override
   public List<String> plan(String newClusterId) {
+    List<String> lines = new ArrayList<>(planOfTheCluster(newClusterId));
+    lines.addAll(skipped.lines());
+    if (options.resetsTime()) {
+      lines.add(TimeReset.plan(stampMillis));
+    }
+    return lines;
+  }
+
+  private List<String> planOfTheCluster(String newClusterId) {
     return List.of(
         String.format(
             "%s holds %s of cluster %016x, whose voters were %s.",
@@ -193,7 +219,7 @@ final class NewRecovery implements Recovery {
   }
 
   @Override
-  public void carryOut(String newClusterId) {
+  public List<String> carryOut(String newClusterId) {
     long newId = NodeData.clusterId(newClusterId);
     if (ClusterIds.haveSameName(newId, identity.clusterId())) {
       throw new StartException("the new cluster needs a name that differs from the old one");
@@ -204,12 +230,14 @@ final class NewRecovery implements Recovery {
     try {
       files.removeUnfinished();
       write(newId);
-      RecoveryMark mark = new RecoveryMark(newClusterId, line(newClusterId, newId));
+      RecoveryMark mark =
+          new RecoveryMark(newClusterId, line(newClusterId, newId) + skipped.note());
       mark.write(files.recovered());
       files.finish(mark);
     } catch (LogException | StorageException | UncheckedIOException e) {
       throw files.told(e);
     }
+    return options.resetsTime() ? TimeReset.run(config, files) : List.of();
   }
 
   private void write(long newId) {
@@ -219,7 +247,7 @@ final class NewRecovery implements Recovery {
     long index = lastIndex + 1;
     List<LogEntry> founding = foundingEntries(index, term);
     try (SurvivingLog survivor =
-        SurvivingLog.open(files.log(), NodeData.logOptions(config), maySalvage)) {
+        SurvivingLog.open(files.log(), NodeData.logOptions(config), options.maySalvage())) {
       LmdbLogStore old = survivor.store();
       requireAsFound(old);
       try (LmdbLogStore fresh =
@@ -227,7 +255,8 @@ final class NewRecovery implements Recovery {
         fresh.reset(applied.index(), applied.term());
         HardState meanwhile = new HardState(term, null, applied.index());
         for (long next = applied.index() + 1; next < index; next = fresh.lastIndex() + 1) {
-          fresh.write(new LogBatch(old.read(next, index - 1, COPY_BYTES), meanwhile));
+          List<LogEntry> entries = old.read(next, index - 1, COPY_BYTES);
+          fresh.write(new LogBatch(entries.stream().map(skipped::filter).toList(), meanwhile));
         }
         fresh.write(new LogBatch(founding, new HardState(term, null, lastIndex + founding.size())));
       }

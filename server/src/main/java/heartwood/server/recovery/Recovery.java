@@ -14,6 +14,7 @@ import heartwood.storage.lmdb.LogSalvage;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,26 +34,32 @@ import org.jspecify.annotations.Nullable;
  */
 public sealed interface Recovery permits NewRecovery, InterruptedRecovery {
   /**
+   * What a recovery may give up.
+   *
+   * @param maySalvage whether to keep the intact part of a damaged log, instead of refusing it
+   * @param skippedIndexes the entries to leave out
+   * @param resetsTime whether to set log time back to this machine's clock, without the history
+   */
+  record Options(boolean maySalvage, Set<Long> skippedIndexes, boolean resetsTime) {}
+
+  /**
    * Reads a node's data. Makes only the changes that a normal start makes, and changes no log
    * entry.
    *
    * @throws StartException if the node is running, or its data cannot start a cluster
    */
   static Recovery of(ServerConfig config) {
-    return of(config, false);
+    return of(config, new Options(false, Set.of(), false));
   }
 
-  /**
-   * @param maySalvage whether to keep the intact part of a damaged log, instead of refusing it
-   */
-  static Recovery of(ServerConfig config, boolean maySalvage) {
+  static Recovery of(ServerConfig config, Options options) {
     RecoveryFiles files =
         new RecoveryFiles(Path.of(config.get(Directives.DIR)).toAbsolutePath().normalize());
     try {
       RecoveryMark begun = files.cutShort(config.get(Directives.CLUSTER_ID));
       return begun == null
-          ? NewRecovery.of(config, files, maySalvage)
-          : new InterruptedRecovery(files, begun);
+          ? NewRecovery.of(config, files, options)
+          : new InterruptedRecovery(files, begun, config, options);
     } catch (LogException.Corrupt e) {
       throw new StartException(
           "dir "
@@ -60,7 +67,9 @@ public sealed interface Recovery permits NewRecovery, InterruptedRecovery {
               + ": "
               + e.getMessage()
               + ". Recover from another node that survived, or restore a backup."
-              + (maySalvage ? "" : " With --salvage, the entries before the damage are kept."),
+              + (options.maySalvage()
+                  ? ""
+                  : " With --salvage, the entries before the damage are kept."),
           e);
     } catch (LogException | StorageException | UncheckedIOException e) {
       throw files.told(e);
@@ -121,7 +130,8 @@ public sealed interface Recovery permits NewRecovery, InterruptedRecovery {
    *
    * @param newClusterId the new cluster's name, which the node's configuration must contain from
    *     now on
+   * @return what the operator must know in addition to the plan
    * @throws StartException if the recovery is impossible, or impossible under this name
    */
-  void carryOut(String newClusterId);
+  List<String> carryOut(String newClusterId);
 }

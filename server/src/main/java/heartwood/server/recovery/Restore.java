@@ -32,6 +32,7 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -54,6 +55,8 @@ public final class Restore implements AutoCloseable {
    * @param isRewound whether only the keys are of that moment, and the rest is of a later backup
    * @param isPinned false if the cluster keeps no history, or has too many pins
    * @param omissions what the history lacks of that moment, in lines for the user
+   * @param skipped the entries that were left out, likewise
+   * @param stampMillis the log time of the restored state
    */
   public record Result(
       Timeline.Point moment,
@@ -61,7 +64,9 @@ public final class Restore implements AutoCloseable {
       long expiredKeys,
       boolean isRewound,
       boolean isPinned,
-      List<String> omissions) {}
+      List<String> omissions,
+      List<String> skipped,
+      long stampMillis) {}
 
   private final ServerConfig config;
   private final RestoredCluster cluster;
@@ -97,8 +102,8 @@ public final class Restore implements AutoCloseable {
    *
    * @param moment where the replay ends: a revision, a time, or now
    */
-  public RestoredState open(Moment moment) {
-    state = new RestoredState(directory.openTables(), moment);
+  public RestoredState open(Moment moment, Set<Long> skippedIndexes) {
+    state = new RestoredState(directory.openTables(), moment, skippedIndexes);
     return state;
   }
 
@@ -159,10 +164,11 @@ public final class Restore implements AutoCloseable {
     new RecoveryFiles(files.work())
         .note(
             String.format(
-                "RESTORE revision %d of cluster %s as cluster %s",
+                "RESTORE revision %d of cluster %s as cluster %s%s",
                 moment.revision(),
                 ClusterIds.text(oldClusterId),
-                ClusterIds.text(cluster.identity().clusterId())));
+                ClusterIds.text(cluster.identity().clusterId()),
+                restored.skipped().note()));
     files.publish();
     return result;
   }
@@ -187,7 +193,9 @@ public final class Restore implements AutoCloseable {
         keys - liveKeys,
         restored.beginsTooLate(),
         isPinned,
-        settled.omissions());
+        settled.omissions(),
+        restored.skipped().lines(),
+        stampMillis);
   }
 
   private static long keyCount(VersionedStore store, long millis) {

@@ -9,8 +9,10 @@ import heartwood.server.config.LiveConfig;
 import heartwood.server.config.ServerConfig;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.RevisionGaps;
+import heartwood.server.keyspace.limit.HeapTooSmallException;
 import heartwood.server.keyspace.limit.MemoryBounds;
 import heartwood.server.replication.EntryFormat;
+import heartwood.server.replication.apply.FailedEntry;
 import heartwood.server.replication.apply.Replay;
 import heartwood.server.report.CommandObserver;
 import heartwood.server.report.SlowLog;
@@ -20,6 +22,7 @@ import heartwood.storage.lmdb.LmdbTables;
 import heartwood.storage.version.VersionedStore;
 import java.time.Clock;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,6 +40,8 @@ public final class RestoredState {
   private final VersionedStore store;
   private final Replay replay;
   private final Moment moment;
+  private final SkippedEntries skipped;
+  private final long baseIndex;
   private final long lastRevision;
   private final long lastMillis;
   private boolean hasPassedTime;
@@ -48,7 +53,7 @@ public final class RestoredState {
    * @param tables owned by this object from now on
    * @param moment a revision, a time, or now for the end of the log
    */
-  RestoredState(LmdbTables tables, Moment moment) {
+  RestoredState(LmdbTables tables, Moment moment, Set<Long> skippedIndexes) {
     long overlayBytes =
         Math.min(VersionedStore.DEFAULT_OVERLAY_BYTES, MemoryBounds.MAX_OVERLAY_BYTES);
     try {
@@ -60,6 +65,8 @@ public final class RestoredState {
     SlowLog unused = new SlowLog(new LiveConfig(ServerConfig.defaults(), null), Clock.systemUTC());
     replay = new Replay(store, ReplayCommands.table(), new CommandObserver(unused));
     this.moment = moment;
+    skipped = new SkippedEntries(skippedIndexes);
+    baseIndex = store.applied().index();
     lastRevision = moment instanceof Moment.Revision asked ? asked.revision() : Long.MAX_VALUE;
     lastMillis = moment instanceof Moment.Time time ? time.millis() : Long.MAX_VALUE;
     hasPassedTime = store.applied().stamp() > lastMillis;
@@ -78,7 +85,7 @@ public final class RestoredState {
   /**
    * Applies as much of an entry as lies before the moment. Ignores an entry that the state has.
    *
-   * @throws StartException if entries are missing before it
+   * @throws StartException if entries are missing before it, or it cannot be applied
    */
   public void apply(LogEntry entry) {
     long nextIndex = applied().index() + 1;
@@ -89,6 +96,23 @@ public final class RestoredState {
       throw new StartException(
           "entries " + nextIndex + " to " + (entry.index() - 1) + " are missing");
     }
+    LogEntry kept = skipped.filter(entry);
+    try {
+      applyUnlessLater(kept);
+    } catch (RuntimeException | StackOverflowError | AssertionError e) {
+      FailedEntry failed = replay.failedEntry();
+      if (failed == null || e instanceof HeapTooSmallException) {
+        throw e;
+      }
+      throw new StartException(
+          String.format(
+              "entry %d cannot be applied (command: %s): %s. To go on without it, use --skip-entry %d.",
+              failed.index(), failed.command(), failed.reason(), failed.index()),
+          e);
+    }
+  }
+
+  private void applyUnlessLater(LogEntry entry) {
     if (entry.kind() == EntryKind.COMMANDS) {
       EntryFormat.requireIntact(entry.payload());
       hasPassedTime = EntryFormat.stampMillis(entry.payload()) > lastMillis;
@@ -100,11 +124,12 @@ public final class RestoredState {
 
   /**
    * Says how the state differs from what the node had after an entry. Null if it does not, or if
-   * the replay has ended earlier or began later.
+   * the replay has ended earlier, began later, or has skipped an entry.
    */
   public @Nullable String differenceFrom(long index, long revision, long digest) {
     Applied applied = applied();
-    if (applied.index() > index
+    if (hasSkipped()
+        || applied.index() > index
         || (hasReachedMoment() && applied.index() < index)
         || revision > lastRevision
         || (applied.index() == index
@@ -115,6 +140,19 @@ public final class RestoredState {
     return String.format(
         "the replay gave entry %d, revision %d, digest %016x (expected: %d, %d, %016x)",
         applied.index(), applied.revision(), applied.digest(), index, revision, digest);
+  }
+
+  /** Whether an entry was left out, so that the digests of the source no longer apply. */
+  public boolean hasSkipped() {
+    return skipped.hasSkipped();
+  }
+
+  SkippedEntries skipped() {
+    return skipped;
+  }
+
+  Replay replay() {
+    return replay;
   }
 
   boolean endsAtTime() {
@@ -131,6 +169,7 @@ public final class RestoredState {
    * @param beginCluster runs before a rewind, whose writes must not take the revisions of lost ones
    */
   Settled settle(boolean mayMissKeys, Runnable beginCluster) {
+    skipped.requireAllFound(baseIndex, applied().index());
     if (!beginsTooLate) {
       requireOutsideGaps();
       long revision = Math.min(applied().revision(), lastRevision);

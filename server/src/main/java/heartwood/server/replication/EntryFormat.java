@@ -3,6 +3,7 @@ package heartwood.server.replication;
 import heartwood.raft.message.MalformedException;
 import heartwood.server.version.ClusterVersion;
 import heartwood.server.version.Feature;
+import java.util.Arrays;
 import java.util.zip.CRC32C;
 
 /**
@@ -100,6 +101,25 @@ public final class EntryFormat {
     byte[] payload = new byte[HEADER_BYTES];
     seal(payload, NEW_INCARNATION, Feature.NEW_INCARNATION.since(), 0, seed, 0);
     return payload;
+  }
+
+  /**
+   * A copy of an entry that does not sweep, and has one command several times instead of its own.
+   */
+  public static byte[] replaceCommands(byte[] payload, byte[] command, int count) {
+    int offset = commandsOffset(payload);
+    byte[] copy = Arrays.copyOf(payload, offset + count * command.length);
+    for (int i = 0; i < count; i++) {
+      System.arraycopy(command, 0, copy, offset + i * command.length, command.length);
+    }
+    seal(
+        copy,
+        payload[1] & ~(SWEEP | NAMES),
+        version(payload),
+        stampMillis(payload),
+        seed(payload),
+        count);
+    return copy;
   }
 
   public static boolean renewsIncarnation(byte[] payload) {

@@ -29,6 +29,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -85,7 +86,7 @@ class RecoveryTest {
     assertThatThrownBy(() -> Recovery.of(config)).hasMessageContaining("--salvage");
     assertThat(DataCheck.run(config, line -> {})).isFalse();
     assertThat(Recovery.isNeeded(config, "old")).isFalse();
-    Recovery recovery = Recovery.of(config, true);
+    Recovery recovery = Recovery.of(config, new Recovery.Options(true, Set.of(), false));
     assertThat(recovery.plan("new"))
         .anyMatch(line -> line.contains("entries up to " + keptIndex + " are kept"));
     recovery.carryOut("new");

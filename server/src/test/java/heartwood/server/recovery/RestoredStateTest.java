@@ -14,6 +14,7 @@ import heartwood.storage.lmdb.LmdbOptions;
 import heartwood.storage.lmdb.LmdbTables;
 import heartwood.storage.version.VersionedStore;
 import java.nio.file.Path;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -23,7 +24,7 @@ class RestoredStateTest {
     writeEmptyState(directory);
     RestoredState state =
         new RestoredState(
-            LmdbTables.open(directory, LmdbOptions.forState()), new Moment.Revision(50));
+            LmdbTables.open(directory, LmdbOptions.forState()), new Moment.Revision(50), Set.of());
     try {
       state.apply(new LogEntry(2, 2, EntryKind.COMMANDS, EntryFormat.newIncarnation(7)));
 

@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -89,6 +90,7 @@ public final class BackupCheck implements Callable<Integer> {
               storage,
               config,
               new Moment.Now(),
+              Set.of(),
               Objects.requireNonNull(spec).commandLine().getErr(),
               restore -> restore.check(System.currentTimeMillis())));
     } finally {

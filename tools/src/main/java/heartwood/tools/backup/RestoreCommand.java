@@ -19,6 +19,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -41,6 +43,8 @@ import picocli.CommandLine.Spec;
       "HEARTWOOD_ variables count as part of the node's configuration."
     })
 public final class RestoreCommand implements Callable<Integer> {
+  private static final long MAX_SKEW_MILLIS = 60_000;
+
   @Spec private @Nullable CommandSpec spec;
 
   @Parameters(
@@ -74,6 +78,13 @@ public final class RestoreCommand implements Callable<Integer> {
   private boolean mayMissKeys;
 
   @Option(
+      names = "--skip-entry",
+      paramLabel = "INDEX",
+      description =
+          "Leave out a log entry that cannot be applied. Its commands are named. May be repeated.")
+  private Set<Long> skippedIndexes = new TreeSet<>();
+
+  @Option(
       names = "--if-needed",
       description =
           "For every start of a container. Do nothing if this node, or another of the cluster-peers, has data. Waits for their answers.")
@@ -95,6 +106,7 @@ public final class RestoreCommand implements Callable<Integer> {
               storage,
               config,
               moment,
+              skippedIndexes,
               Objects.requireNonNull(spec).commandLine().getErr(),
               restore -> restore.found(System.currentTimeMillis(), mayMissKeys));
       print(restore(restorer, storage), config, arguments);
@@ -188,6 +200,14 @@ public final class RestoreCommand implements Callable<Integer> {
     if (!result.omissions().isEmpty()) {
       out.println("Left out, because the history does not have them:");
       result.omissions().forEach(line -> out.println("  " + line));
+    }
+    if (!result.skipped().isEmpty()) {
+      result.skipped().forEach(out::println);
+      out.println("The later entries were applied, but their digests could not be compared.");
+    }
+    if (result.stampMillis() > System.currentTimeMillis() + MAX_SKEW_MILLIS) {
+      out.println(
+          "Its log time is ahead of this machine's clock. To set it back, run heartwood recover --reset-time.");
     }
     out.println(("To start the node: heartwood server " + String.join(" ", arguments)).strip());
   }

@@ -37,6 +37,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.StringJoiner;
 import java.util.concurrent.atomic.AtomicReference;
@@ -60,6 +61,7 @@ final class Restorer {
   private final Storage storage;
   private final ServerConfig config;
   private final Moment moment;
+  private final Set<Long> skippedIndexes;
   private final PrintWriter err;
   private final Function<Restore, Restore.Result> lastStep;
 
@@ -73,11 +75,13 @@ final class Restorer {
       Storage storage,
       ServerConfig config,
       Moment moment,
+      Set<Long> skippedIndexes,
       PrintWriter err,
       Function<Restore, Restore.Result> lastStep) {
     this.storage = storage;
     this.config = config;
     this.moment = moment;
+    this.skippedIndexes = skippedIndexes;
     this.err = err;
     this.lastStep = lastStep;
   }
@@ -313,7 +317,7 @@ final class Restorer {
     }
     try (Restore restore = new Restore(config, manifest.clusterId())) {
       unpack(base, restore);
-      RestoredState state = restore.open(until);
+      RestoredState state = restore.open(until, skippedIndexes);
       long logBytes =
           Files.size(restore.scratchFile()) + segments.stream().mapToLong(ArchiveFile::bytes).sum();
       try (Progress progress = Progress.begin("replaying the log", logBytes)) {
@@ -375,6 +379,7 @@ final class Restorer {
     Applied before = state.applied();
     OptionalLong afterDigest = segment.manifest().afterDigest();
     if (afterDigest.isPresent()
+        && !state.hasSkipped()
         && before.index() == file.afterIndex()
         && before.digest() != afterDigest.getAsLong()) {
       throw seam(file, segment, before);

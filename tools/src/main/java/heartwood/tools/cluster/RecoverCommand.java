@@ -17,6 +17,8 @@ import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -29,7 +31,7 @@ import picocli.CommandLine.Parameters;
     name = "recover",
     description =
         "Creates a new cluster from one surviving node, if the majority of the old cluster is lost"
-            + " for good.",
+            + " for good, an entry stops all nodes, or its time is ahead.",
     mixinStandardHelpOptions = true,
     footer = {
       "",
@@ -62,6 +64,19 @@ public final class RecoverCommand implements Callable<Integer> {
       names = "--salvage",
       description = "Accept a damaged log. The writes after the damage are lost.")
   private boolean maySalvage;
+
+  @Option(
+      names = "--skip-entry",
+      paramLabel = "INDEX",
+      description =
+          "Leave out a log entry that cannot be applied. Its commands are named. May be repeated.")
+  private Set<Long> skippedIndexes = new TreeSet<>();
+
+  @Option(
+      names = "--reset-time",
+      description =
+          "Set the cluster's time back to this machine's clock. Drops all history and pins.")
+  private boolean resetsTime;
 
   @Option(
       names = "--if-needed",
@@ -178,7 +193,8 @@ public final class RecoverCommand implements Callable<Integer> {
    * @return the name of the new cluster
    */
   private String recover(ServerConfig config, @Nullable String wanted) {
-    Recovery recovery = Recovery.of(config, maySalvage);
+    Recovery recovery =
+        Recovery.of(config, new Recovery.Options(maySalvage, skippedIndexes, resetsTime));
     String begun = recovery.begunAs();
     String unasked = begun == null ? generatedName() : begun;
     String name = wanted == null ? unasked : wanted;
@@ -189,7 +205,7 @@ public final class RecoverCommand implements Callable<Integer> {
     if (!isSure && !confirms(name)) {
       throw Failure.failed("cancelled. Nothing was changed.");
     }
-    recovery.carryOut(name);
+    recovery.carryOut(name).forEach(System.out::println);
     return name;
   }
 

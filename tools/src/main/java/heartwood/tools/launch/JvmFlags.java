@@ -79,7 +79,7 @@ public final class JvmFlags {
     return switch (command) {
       case "server", "demo" ->
           ofNode(NodeSize.of(Machine.detect(), 1, () -> isMetered(arguments)), nodeFlags());
-      case "restore", "verify" -> ofTool(LESS_INLINING + " " + replayHeap(), "");
+      case "recover", "restore", "verify" -> ofTool(LESS_INLINING + " " + replayHeap(), "");
       case "simulate" -> ofTool("", "");
       case "chaos" -> ofTool(LESS_INLINING, CHAOS_HEAP + nodeFlags());
       case "bench" -> ofTool(LESS_INLINING, nodeFlags());

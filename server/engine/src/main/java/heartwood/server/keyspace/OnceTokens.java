@@ -69,7 +69,12 @@ public final class OnceTokens {
 
   /** Stores the floor before the retention changes, so that a longer one cannot lower it. */
   public static void keepFloor(Keyspace keyspace) {
-    keyspace.writer().putRow(HEAD, row(count(keyspace.reads()), floorMillis(keyspace)));
+    resetFloor(keyspace, floorMillis(keyspace));
+  }
+
+  /** Stores a floor. Only a recovery that sets the time back may lower it. */
+  public static void resetFloor(Keyspace keyspace, long floorMillis) {
+    keyspace.writer().putRow(HEAD, row(count(keyspace.reads()), floorMillis));
   }
 
   /** The number of stored tokens, including expired ones that are not swept yet. */

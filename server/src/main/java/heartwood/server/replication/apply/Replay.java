@@ -50,6 +50,16 @@ public final class Replay {
     state.captureReplies(resp2, resp3);
   }
 
+  /** The entry for which {@link #apply} has thrown, unless the disk was the cause. */
+  public @Nullable FailedEntry failedEntry() {
+    return state.failedEntry();
+  }
+
+  /** Whether a sweep entry would remove something at the state's time. */
+  public boolean wantsSweep() {
+    return state.sweeper().wantsSweep();
+  }
+
   /** Must be called after other code has written to the store. */
   public void reload() {
     state.load(state.store());

@@ -42,6 +42,7 @@ import heartwood.server.replication.read.Readers;
 import heartwood.server.replication.read.Reads;
 import heartwood.server.report.CommandObserver;
 import heartwood.storage.Applied;
+import heartwood.storage.StorageException;
 import heartwood.storage.WriteTxn;
 import heartwood.storage.version.VersionedStore;
 import java.lang.management.ManagementFactory;
@@ -100,6 +101,11 @@ public final class ReplicatedKeyspace implements StateMachine {
   private final Set<ScheduledRetry> served = new HashSet<>();
 
   private byte[] configuration;
+
+  /** The logged command that is running, or null. */
+  private @Nullable CommandSpec running;
+
+  private volatile @Nullable FailedEntry failedEntry;
 
   /** No command gets a later revision: see {@link #applyUpTo}. */
   private long lastRevision = Long.MAX_VALUE;
@@ -242,8 +248,24 @@ public final class ReplicatedKeyspace implements StateMachine {
     return forwardOutcomes;
   }
 
+  /** The entry that could not be applied, unless the disk was the cause. Any thread. */
+  public @Nullable FailedEntry failedEntry() {
+    return failedEntry;
+  }
+
   @Override
   public void apply(LogEntry entry, @Nullable Proposal proposal) {
+    try {
+      applyEntry(entry, proposal);
+    } catch (RuntimeException | Error e) {
+      if (!(e instanceof StorageException)) {
+        failedEntry = FailedEntry.of(entry.index(), running, e);
+      }
+      throw e;
+    }
+  }
+
+  private void applyEntry(LogEntry entry, @Nullable Proposal proposal) {
     awaitRoom();
     LongSupplier replayClock = replayClock();
     long began = replayClock.getAsLong();
@@ -475,6 +497,7 @@ public final class ReplicatedKeyspace implements StateMachine {
     if (spec == null) {
       throw new MalformedException("command id " + id + " is unknown to this version");
     }
+    running = spec;
     boolean isRetry = BlockedRetry.is(spec);
     ReplySink kept = null;
     if (isRetry && BlockedRetry.isFence(arguments)) {
@@ -511,6 +534,7 @@ public final class ReplicatedKeyspace implements StateMachine {
     listeners.followFlags();
     listeners.reportDestructiveWrites(user);
     reads.onChanged();
+    running = null;
     return end;
   }
 

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class OnceExecutor {
   /** How far the time of a token may be ahead of the log's. */
-  private static final long MAX_AHEAD_MILLIS = 60_000;
+  public static final long MAX_AHEAD_MILLIS = 60_000;
 
   /**
    * The replies of one entry are in memory together, and no budget covers them. Beyond this size,

@@ -102,7 +102,7 @@ public final class Pins {
     return isThere;
   }
 
-  private void removeExpired() {
+  public void removeExpired() {
     for (Pin pin : all(keyspace.reads(), Long.MIN_VALUE)) {
       if (pin.expiry() <= keyspace.context().stampMillis()) {
         keyspace.writer().deleteRow(rawKey(pin.name()));

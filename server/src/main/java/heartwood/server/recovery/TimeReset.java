@@ -1,0 +1,169 @@
+package heartwood.server.recovery;
+
+import heartwood.raft.log.LogException;
+import heartwood.raft.message.EntryKind;
+import heartwood.server.StartException;
+import heartwood.server.command.Moment;
+import heartwood.server.command.Timeline;
+import heartwood.server.command.once.OnceExecutor;
+import heartwood.server.command.script.ScriptThread;
+import heartwood.server.config.ServerConfig;
+import heartwood.server.directory.NodeData;
+import heartwood.server.keyspace.CommandContext;
+import heartwood.server.keyspace.Keyspace;
+import heartwood.server.keyspace.OnceTokens;
+import heartwood.server.keyspace.history.Pins;
+import heartwood.server.keyspace.job.Jobs;
+import heartwood.server.replication.EntryFormat;
+import heartwood.server.types.DataTypes;
+import heartwood.server.version.Feature;
+import heartwood.storage.Applied;
+import heartwood.storage.StorageException;
+import heartwood.storage.lmdb.LmdbLogStore;
+import heartwood.storage.lmdb.LmdbTables;
+import heartwood.storage.snapshot.LogVerdict;
+import heartwood.storage.snapshot.StateDirectory;
+import heartwood.storage.version.StampReset;
+import heartwood.storage.version.VersionedStore;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/**
+ * Sets the log time of a recovered node back to this machine's clock. Confined to one thread.
+ *
+ * <p>It applies the log, and removes what must not outlive the old time. Only then does one
+ * transaction change the time, so the state is valid wherever a run is interrupted. The state ends
+ * up ahead of the log, so nodes that join get a snapshot.
+ */
+final class TimeReset {
+  private final RestoredState state;
+  private final VersionedStore store;
+  private final List<String> report;
+
+  private TimeReset(RestoredState state, List<String> report) {
+    this.state = state;
+    this.store = state.store();
+    this.report = report;
+  }
+
+  /**
+   * @throws StartException if log time is not ahead
+   */
+  static String plan(long stampMillis) {
+    long nowMillis = System.currentTimeMillis();
+    if (stampMillis <= nowMillis) {
+      throw new StartException(notAhead(stampMillis, nowMillis));
+    }
+    return String.format(
+        "Log time goes back from %s to this machine's clock, %s. All history and all pins are dropped. Expired keys do not return.",
+        Timeline.iso(stampMillis), Timeline.iso(nowMillis));
+  }
+
+  private static String notAhead(long stampMillis, long nowMillis) {
+    return String.format(
+        "No time to reset: log time, %s, is not ahead of this machine's clock, %s.",
+        Timeline.iso(stampMillis), Timeline.iso(nowMillis));
+  }
+
+  /** Returns what it has done, in lines for the user. Durable on return. */
+  static List<String> run(ServerConfig config, RecoveryFiles files) {
+    List<String> report = new ArrayList<>();
+    try (LmdbLogStore log = LmdbLogStore.open(files.log(), NodeData.logOptions(config));
+        StateDirectory directory =
+            StateDirectory.open(files.state(), NodeData.stateOptions(config))) {
+      ScriptThread.run(() -> run(log, directory, files, report));
+    } catch (LogException | StorageException | UncheckedIOException e) {
+      throw files.told(e);
+    } catch (StartException e) {
+      throw new StartException(
+          "the time was not reset. Finish this recovery without --reset-time, and then recover again. Reason: "
+              + e.getMessage(),
+          e);
+    }
+    return report;
+  }
+
+  private static void run(
+      LmdbLogStore log, StateDirectory directory, RecoveryFiles files, List<String> report) {
+    long nowMillis = System.currentTimeMillis();
+    RestoredState state = new RestoredState(directory.openTables(), new Moment.Now(), Set.of());
+    try (VersionedStore store = state.store()) {
+      NewRecovery.forEachEntry(log, store.applied().index(), log.lastIndex(), state::apply);
+      if (store.applied().stamp() <= nowMillis) {
+        report.add(notAhead(store.applied().stamp(), nowMillis));
+        return;
+      }
+      new TimeReset(state, report).prepare(nowMillis);
+      store.checkpoint();
+    }
+    LogVerdict.reconcile(state.applied(), log);
+    try (LmdbTables tables = directory.openTables()) {
+      StampReset.run(tables, nowMillis);
+    }
+    String change =
+        "from " + Timeline.iso(state.applied().stamp()) + " to " + Timeline.iso(nowMillis);
+    files.note("RESET TIME " + change);
+    report.add(0, "Log time went back " + change + ". History begins there.");
+  }
+
+  private void prepare(long nowMillis) {
+    sweep(); // A key that has expired but is still stored would come back.
+    while (Jobs.hasAbandoned(store.read(), Long.MAX_VALUE)) {
+      write(keyspace -> Jobs.sweep(keyspace.writes(), Long.MAX_VALUE));
+    }
+    write(this::dropPins);
+    write(keyspace -> lowerTokenFloor(keyspace, nowMillis));
+    store.raiseHorizon(Long.MAX_VALUE);
+    sweep(); // The authors of the dropped history have leases in the old time.
+    report.addAll(TimesAhead.find(store, nowMillis));
+  }
+
+  private void sweep() {
+    byte[] payload = new byte[EntryFormat.HEADER_BYTES];
+    EntryFormat.seal(payload, EntryFormat.SWEEP, store.rules(), 0, 0, 0);
+    do {
+      state.append(store.applied().term(), EntryKind.COMMANDS, payload);
+    } while (state.replay().wantsSweep());
+  }
+
+  private void dropPins(Keyspace keyspace) {
+    Pins pins = new Pins(keyspace);
+    pins.removeExpired();
+    for (Pins.Pin pin : pins.all()) {
+      pins.remove(pin.name());
+      report.add("The pin #" + pin.name() + " was dropped.");
+    }
+  }
+
+  /** The floor stays above every token that a client with a correct clock can have used. */
+  private void lowerTokenFloor(Keyspace keyspace, long nowMillis) {
+    if (keyspace.has(Feature.ONCE)) {
+      long floorMillis =
+          Math.min(OnceTokens.floorMillis(keyspace), nowMillis + OnceExecutor.MAX_AHEAD_MILLIS);
+      OnceTokens.resetFloor(keyspace, floorMillis);
+      report.add(
+          "ONCE refuses tokens from before "
+              + Timeline.iso(floorMillis)
+              + ". Later tokens that stay stored: "
+              + OnceTokens.count(keyspace.reads()));
+    }
+  }
+
+  /** Writes one revision, as an entry of its own. */
+  private void write(Consumer<Keyspace> change) {
+    Applied at = store.applied();
+    long revision = at.revision() + 1;
+    Keyspace keyspace = new Keyspace(DataTypes.ALL);
+    keyspace.load(store);
+    keyspace.begin(store.write(revision), new CommandContext(at.stamp(), 0, revision));
+    change.accept(keyspace);
+    keyspace.commit();
+    store.applied(
+        new Applied(
+            at.index() + 1, at.term(), revision, at.stamp(), store.digest(), at.configuration()));
+    state.replay().reload();
+  }
+}

@@ -1,0 +1,69 @@
+package heartwood.server.recovery;
+
+import heartwood.server.command.Timeline;
+import heartwood.server.keyspace.CommandContext;
+import heartwood.server.keyspace.KeyEntry;
+import heartwood.server.keyspace.Keyspace;
+import heartwood.server.types.DataTypes;
+import heartwood.server.types.stream.StreamValue;
+import heartwood.storage.Applied;
+import heartwood.storage.version.VersionedStore;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Finds the times in the data that stay ahead after a {@link TimeReset}. They are not changed: a
+ * deadline does not say whether it was counted from the wrong date, and clients have seen the ids.
+ * Confined to one thread.
+ */
+final class TimesAhead {
+  private final Keyspace keyspace = new Keyspace(DataTypes.ALL);
+  private final KeyList expiring = new KeyList();
+  private final KeyList streams = new KeyList();
+  private final long nowMillis;
+
+  private TimesAhead(long nowMillis) {
+    this.nowMillis = nowMillis;
+  }
+
+  /** Reads all keys of a state that still has the old time. Returns lines for the user. */
+  static List<String> find(VersionedStore store, long nowMillis) {
+    return new TimesAhead(nowMillis).scan(store);
+  }
+
+  private List<String> scan(VersionedStore store) {
+    Applied at = store.applied();
+    keyspace.load(store);
+    keyspace.begin(store.read(), new CommandContext(at.stamp(), 0, at.revision()));
+    for (int database = 0; database < keyspace.databases().count(); database++) {
+      keyspace.databases().select(database);
+      keyspace.scan().all((key, type) -> check(keyspace.find(key)));
+    }
+    List<String> lines = new ArrayList<>();
+    lines.addAll(
+        expiring.lines(
+            "keys, or fields of them, expire only after "
+                + Timeline.iso(at.stamp())
+                + ". Set their TTLs again:"));
+    lines.addAll(streams.lines("streams have ids or delivery times in the future:"));
+    return lines;
+  }
+
+  private void check(KeyEntry entry) {
+    int database = keyspace.databases().selected();
+    if (entry.expiry() != KeyEntry.NO_EXPIRY || entry.expiringElements() > 0) {
+      expiring.add(database, entry.key);
+    }
+    if (keyspace.value(entry) instanceof StreamValue stream && isAhead(stream)) {
+      streams.add(database, entry.key);
+    }
+  }
+
+  private boolean isAhead(StreamValue stream) {
+    return stream.lastId().millis() > nowMillis
+        || stream.groups().stream()
+            .flatMap(group -> group.consumers().stream())
+            .anyMatch(
+                consumer -> consumer.pendingCount() > 0 && consumer.activeMillis() > nowMillis);
+  }
+}
