@@ -91,7 +91,10 @@ def wave(port: int, count: int, tls: Optional[ssl.SSLContext]) -> list[socket.so
             selector.register(client, selectors.EVENT_WRITE, (client, None))
         deadline = waited_seconds() + RETRY_SECONDS
         while len(served) < count and waited_seconds() < deadline:
-            for key, _ in selector.select(0.1):
+            ready = [key for key, _ in selector.select(0.1)]
+            if tls:  # Begun handshakes go first. This one thread would let them time out.
+                ready = sorted(ready, key=lambda key: key.data[1] is None)[:1000]
+            for key in ready:
                 client, steps = selector.unregister(key.fileobj).data
                 try:
                     if steps is None:
@@ -116,12 +119,26 @@ def storm_seconds(server: Server, count: int, tls: Optional[ssl.SSLContext] = No
             assert time.monotonic() - began < BOUND_SECONDS, "the clients were not all served"
             served += wave(server.port, count - len(served), tls)
             print(f"  {len(served)} served after {time.monotonic() - began:.1f} s")
-        return time.monotonic() - began
+        seconds = time.monotonic() - began
     finally:
         for client in served:
             client.close()
-        server.await_reply()
-        server.rig.until("the clients have left", lambda: server.info("connected_clients") < 10)
+    server.await_reply()
+    server.rig.until("the clients have left", lambda: server.info("connected_clients") < 10)
+    return seconds
+
+
+def abandon_handshakes(server: Server, count: int, tls: ssl.SSLContext) -> None:
+    """Sends one ClientHello on all connections, far faster than the server can answer. They give up after a second."""
+    output = ssl.MemoryBIO()
+    with contextlib.suppress(ssl.SSLWantReadError):
+        tls.wrap_bio(ssl.MemoryBIO(), output).do_handshake()
+    hello, clients = output.read(), server.sockets(count)
+    for client in clients:
+        client.send(hello)
+    time.sleep(1)
+    for client in clients:
+        client.close()
 
 
 def reconnects(rig: Rig) -> None:
@@ -142,6 +159,7 @@ def reconnects(rig: Rig) -> None:
     assert leader.info("raft_term") == term, "the plaintext clients caused an election"
     tls = ssl.create_default_context(cafile=leader.login["ssl_ca_certs"])
     tls.check_hostname = False
+    abandon_handshakes(leader, options.clients, tls)
     print(f"TLS: Heartwood {storm_seconds(leader, options.clients, tls):.1f} s")
     assert leader.info("raft_term") == term, "the TLS clients caused an election"
     expect_speed(ours <= 3 * theirs, "Heartwood took more than three times as long as Redis")
