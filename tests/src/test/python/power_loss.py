@@ -11,6 +11,7 @@ import itertools
 import os
 import pathlib
 import random
+import re
 import shutil
 import signal
 import struct
@@ -162,6 +163,9 @@ class Writes:
             assert node.call("MGET", *group) == list(group.values()), f"the keys of write {number} differ"
         # A node with peers would replace a damaged state without a word to its clients.
         assert not self.machine.has("n*/**/damaged-*"), "a state was damaged"
+        for log in self.machine.rig.directory.glob("n?.log"):
+            alarms = re.findall(r".*(?:damaged|may have lost).*", log.read_text())
+            assert not alarms, f"a power loss was taken for damage: {alarms[0]}"
 
 
 def filled_node(machine: Machine) -> tuple[Member, Writes]:
@@ -205,6 +209,32 @@ def founding(machine: Machine) -> Iterator[object]:
         writes.require_in(nodes[1])
         assert has_had_leader(), "the log does not show a leader"
         yield not was_founded and f"no leader yet, with {' '.join(sorted(files))}"
+
+
+def journal(machine: Machine) -> Iterator[object]:
+    """All three nodes lose their power during writes, and every second time during an election too."""
+    nodes, writes = [machine.node(number) for number in (1, 2, 3)], Writes(machine)
+    for node in nodes:
+        node.enrol(nodes, "bootstrap")
+        node.start()
+    nodes[0].await_reply()
+    nodes[0].await_version()
+    for has_election in itertools.cycle([False, True]):
+        before = len(writes.acknowledged)
+        with writes.running(nodes[0]):
+            machine.rig.until("a write", lambda: len(writes.acknowledged) > before)
+            time.sleep(random.uniform(0, 2))
+            for node in nodes:
+                if has_election and node.info("raft_role") == "leader":
+                    node.process.terminate()  # It hands over.
+                    time.sleep(random.uniform(0, 0.05))
+                    break
+            machine.cut()
+        for node in nodes:
+            node.start()
+        for node in nodes:
+            writes.require_in(node)
+        yield f"after {len(writes.acknowledged) - before} writes"
 
 
 def checkpoint(machine: Machine) -> Iterator[object]:
@@ -326,7 +356,7 @@ def restore(machine: Machine) -> Iterator[object]:
         yield files and f"the command was running, with {' '.join(sorted(files))}"
 
 
-PHASES = {phase.__name__: phase for phase in (founding, checkpoint, snapshot, defrag, backup, restore)}
+PHASES = {phase.__name__: phase for phase in (founding, journal, checkpoint, snapshot, defrag, backup, restore)}
 
 
 def run_phase(machine: Machine, name: str, wanted: int) -> int:

@@ -22,6 +22,7 @@ import heartwood.server.config.Sizing;
 import heartwood.server.directory.CheckpointSchedule;
 import heartwood.server.directory.DataQuota;
 import heartwood.server.directory.DiskSpace;
+import heartwood.server.directory.LogScrub;
 import heartwood.server.directory.NodeData;
 import heartwood.server.directory.RedisFiles;
 import heartwood.server.directory.StateDefrag;
@@ -234,6 +235,14 @@ final class NodeCore {
         this::onStateFailure);
   }
 
+  private LogScrub newLogScrub() {
+    return new LogScrub(
+        data.log(),
+        () -> config.get(Directives.SCRUB_INTERVAL),
+        System::nanoTime,
+        damage -> raftLoop.execute(() -> node.foundDamage(damage)));
+  }
+
   private CommandEngine newEngine(NodeClock nodeClock, long seed) {
     return new CommandEngine(
         self.id(),
@@ -328,6 +337,7 @@ final class NodeCore {
     diskSpace.repeat(checkpoints::refresh);
     diskSpace.repeat(defrag::refresh);
     diskSpace.repeat(data.files()::refresh);
+    diskSpace.repeat(newLogScrub()::step);
     scrub.start();
     awaitVersionIfAlone();
     network.listen(self, config.current());

@@ -330,7 +330,7 @@ public final class RaftNode {
   }
 
   /** Handles damage found by a read of the log. */
-  void foundDamage(LogException.Corrupt damage) {
+  public void foundDamage(LogException.Corrupt damage) {
     repair.onDamage(damage);
   }
 
