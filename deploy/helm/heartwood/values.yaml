@@ -110,6 +110,8 @@ restore:
   from: ""
   # A revision or a time. Empty: the end.
   at: ""
+  # More options of heartwood restore, such as --skip-entry=1000.
+  options: []
   # A ServiceAccount whose role may read the bucket. The nodes have it while restore.from is set.
   # Empty: archive.serviceAccountName.
   serviceAccountName: ""
@@ -117,6 +119,8 @@ restore:
 recover:
   # The pod whose volume has survived, such as db-heartwood-2. It founds the cluster that clusterId names, once.
   from: ""
+  # More options of heartwood recover, such as --skip-entry=1000 or --reset-time.
+  options: []
 
 # For archive and restore.
 s3:

@@ -173,7 +173,7 @@ spec:
             - -c
             - '[ "$HEARTWOOD_CLUSTER_SELF" != {{ $survivor }} ] || exec /opt/heartwood/bin/heartwood "$@"'
             - sh
-          args: [recover, --if-needed, --yes, {{ printf "--new-cluster-id=%s" .Values.clusterId | quote }}]
+          args: [recover, --if-needed, --yes, {{ printf "--new-cluster-id=%s" .Values.clusterId | quote }}{{ range .Values.recover.options }}, {{ quote . }}{{ end }}]
         {{- else }}
         - name: restore
           {{- include "heartwood.s3Container" . | nindent 10 }}
@@ -187,6 +187,9 @@ spec:
             - {{ .Values.restore.from | quote }}
             - --if-needed
             - {{ printf "--at=%s" (.Values.restore.at | default "now") | quote }}
+            {{- range .Values.restore.options }}
+            - {{ quote . }}
+            {{- end }}
             {{- include "heartwood.s3Options" . | nindent 12 }}
         {{- end }}
           env: *env

@@ -24,7 +24,7 @@ public final class EntryBlock {
 
   private EntryBlock() {}
 
-  static byte[] encode(List<LogEntry> entries) {
+  public static byte[] encode(List<LogEntry> entries) {
     int bytes = HEADER_BYTES;
     for (LogEntry entry : entries) {
       bytes += ENTRY_HEADER_BYTES + entry.payload().length;

@@ -3,12 +3,19 @@ package heartwood.tools.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import heartwood.raft.log.HardState;
+import heartwood.raft.log.LogBatch;
+import heartwood.raft.message.EntryKind;
+import heartwood.raft.message.LogEntry;
 import heartwood.resp.Reply;
 import heartwood.server.ServerNode;
 import heartwood.server.StartException;
 import heartwood.server.config.ConfigReader;
 import heartwood.server.config.Directives;
 import heartwood.server.recovery.Recovery;
+import heartwood.storage.lmdb.LmdbLogStore;
+import heartwood.storage.lmdb.LmdbOptions;
+import heartwood.tools.backup.PlantedEntry;
 import heartwood.tools.client.RedisClient;
 import heartwood.tools.console.ExitCode;
 import java.io.BufferedReader;
@@ -17,7 +24,10 @@ import java.io.StringReader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -90,6 +100,73 @@ class RecoverCommandTest {
     assertThat(incarnation(three, 5)).isEqualTo(newIncarnation);
     assertThat(new Membership(three).isVoter(1)).isFalse();
     new LocalCluster(three).stop();
+  }
+
+  @Test
+  void clusterGoesOnWithoutAFatalEntryAndAWrongDate() throws Exception {
+    new LocalCluster(files).start();
+    call(files, 1, "SET", "before", "1");
+    assertThat(call(files, 1, "WAIT", "2", "100000")).isEqualTo(new Reply.IntegerReply(2));
+    new LocalCluster(files).stop();
+    long nextYear = Instant.now().plus(Duration.ofDays(365)).toEpochMilli();
+    long index =
+        commitEverywhere(
+            PlantedEntry.fatal("SET", "bad", "secret"),
+            PlantedEntry.of(nextYear, "SET", "after", "1"));
+
+    files.nodes().forEach(node -> NodeProcess.start(files, node, false));
+    for (NodeFiles node : files.nodes()) {
+      for (ProcessHandle process : NodeProcess.of(node).stream().toList()) {
+        process.onExit().get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+      }
+      assertThat(NodeProcess.lastLines(node, 1)).contains("index=" + index + " command=set");
+      assertThat(node.log()).content().doesNotContain("secret");
+    }
+    String dir = "--dir=" + directory;
+    assertThat(recover(dir, "--node=2", "--yes", "--skip-entry=99999")).isEqualTo(ExitCode.FAILED);
+    assertThat(recover(dir, "--node=2", "--yes", "--skip-entry=" + index, "--reset-time"))
+        .isEqualTo(ExitCode.OK);
+    new LocalCluster(ClusterFiles.open(directory)).start();
+    new LocalCluster(ClusterFiles.open(directory)).add();
+    new LocalCluster(ClusterFiles.open(directory)).add();
+
+    ClusterFiles three = ClusterFiles.open(directory);
+    new LocalCluster(three).kill(2);
+    call(
+        three,
+        5,
+        "SET",
+        "dated",
+        "1",
+        "EXAT",
+        Long.toString(Instant.now().getEpochSecond() + 3600));
+    assertThat(call(three, 5, "EXISTS", "before", "after", "dated"))
+        .isEqualTo(new Reply.IntegerReply(3));
+    assertThat(call(three, 5, "EXISTS", "bad")).isEqualTo(new Reply.IntegerReply(0));
+    assertThat(three.node(2).data().resolve("recoveries.txt"))
+        .content()
+        .contains("without the entries [" + index + "]");
+    new LocalCluster(three).stop();
+  }
+
+  /** Commits two entries in the logs of the stopped nodes, and returns the first one's index. */
+  private long commitEverywhere(byte[] first, byte[] second) {
+    long index = 1000;
+    long term = 1000;
+    for (NodeFiles node : files.nodes()) {
+      try (LmdbLogStore log = LmdbLogStore.open(node.data().resolve("log"), LmdbOptions.forLog())) {
+        List<LogEntry> entries = new ArrayList<>();
+        for (long next = log.lastIndex() + 1;
+            next < index;
+            next++) { // The logs may differ in length.
+          entries.add(new LogEntry(next, term, EntryKind.NOOP, new byte[0]));
+        }
+        entries.add(new LogEntry(index, term, EntryKind.COMMANDS, first));
+        entries.add(new LogEntry(index + 1, term, EntryKind.COMMANDS, second));
+        log.write(new LogBatch(entries, new HardState(term, null, index + 1)));
+      }
+    }
+    return index;
   }
 
   @Test
