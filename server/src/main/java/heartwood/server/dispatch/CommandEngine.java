@@ -35,6 +35,7 @@ import heartwood.server.pubsub.MessageExchange;
 import heartwood.server.replication.LogClock;
 import heartwood.server.replication.Replies;
 import heartwood.server.replication.SliceQueue;
+import heartwood.server.replication.StepBudget;
 import heartwood.server.replication.apply.ReplicatedKeyspace;
 import heartwood.server.replication.read.Readers;
 import heartwood.server.report.CommandObserver;
@@ -151,6 +152,7 @@ public final class CommandEngine {
     completion = new BatchCompletion(state.reads(), replies, observer, leadership);
     writes =
         new WritePath(
+            threads.raftLoop(),
             threads.apply(),
             logClock::millis,
             () -> state.store().isFull(),
@@ -230,6 +232,11 @@ public final class CommandEngine {
   /** Sets the limits of the jobs that this node begins as the leader. Any thread. */
   public void limitJobs(JobLimits limits) {
     jobLimits = limits;
+  }
+
+  /** Sets the step budget of this node's entries. No command may be pending. */
+  public void limitSteps(StepBudget budget) {
+    writes.limitSteps(budget);
   }
 
   /** Makes the dispatcher for an event loop. */

@@ -20,10 +20,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Operations of many clients, in the order in which the node executes and answers them.
  *
- * <p>One event loop fills a batch, hands it over and never changes it again. The write bytes
- * contain the writes exactly as the log will store them. The side bytes contain what other nodes do
- * not need: the reads, and answers that are already known. Parallel arrays save an object per
- * operation.
+ * <p>One event loop fills a batch, hands it over and never changes its operations again. The write
+ * bytes contain the writes exactly as the log will store them. The side bytes contain what other
+ * nodes do not need: the reads, and answers that are already known. Parallel arrays save an object
+ * per operation.
  *
  * <p>The write bytes begin with room for an entry's header. So a single large command is copied
  * only once, and the array becomes the entry's payload.
@@ -103,6 +103,35 @@ public final class CommandBatch {
   /** The write of a client for which this batch has one step; null for an ordinary batch. */
   private @Nullable SlicedWrite sliced;
 
+  /** What the leader expects the operations to cost. Belongs to the raft loop. */
+  private long estimatedSteps;
+
+  /** What each executed write has cost, unless it is quick; null if there is no such write. */
+  private int @Nullable [] steps;
+
+  public long estimatedSteps() {
+    return estimatedSteps;
+  }
+
+  public void estimatedSteps(long estimate) {
+    estimatedSteps = estimate;
+  }
+
+  /** Records what a write has cost. Called on the apply thread. */
+  public void onExecuted(int operation, long usedSteps) {
+    if (!spec(operation).isQuick()) {
+      if (steps == null) {
+        steps = new int[count];
+      }
+      steps[operation] = (int) Math.max(1, Math.min(Integer.MAX_VALUE, usedSteps));
+    }
+  }
+
+  /** What an operation has cost; 0 unless it is an executed write that is not quick. */
+  public int steps(int operation) {
+    return steps == null ? 0 : steps[operation];
+  }
+
   /** The term in which the writes may be executed. A later leader rejects them. */
   public long term() {
     return term;
@@ -142,16 +171,102 @@ public final class CommandBatch {
       bytes += EntryNames.encode(names).length; // So that the array can still become the payload.
     }
     writeBytes = withRoom(writeBytes, writeEnd, bytes);
-    SpanIds trace = client.nextTrace();
+    addTrace(client.nextTrace());
+    add(client, WRITE, spec, writeEnd);
+    writeEnd = encode(spec, client.database(), user, ticket, request, writeBytes, writeEnd);
+    writeCount++;
+  }
+
+  private void addTrace(@Nullable SpanIds trace) {
     if (trace != null) {
       if (traces == null) {
         traces = new HashMap<>();
       }
       traces.put(count, trace);
     }
-    add(client, WRITE, spec, writeEnd);
-    writeEnd = encode(spec, client.database(), user, ticket, request, writeBytes, writeEnd);
-    writeCount++;
+  }
+
+  /** A new batch with some of the operations. */
+  public CommandBatch copyOfRange(int from, int to) {
+    CommandBatch copy = new CommandBatch();
+    Cursor cursor = new Cursor(this);
+    while (cursor.operation < from) {
+      cursor.skip();
+    }
+    while (cursor.operation < to) {
+      cursor.copyTo(copy);
+    }
+    return copy;
+  }
+
+  /** Whether this is a step of a sliced write or one large command, which must not be copied. */
+  public boolean staysWhole() {
+    return sliced != null || (count == 1 && bytes() >= LARGE_BYTES);
+  }
+
+  /** Walks over a batch to copy its operations into other batches. It never asks their clients. */
+  public static final class Cursor {
+    private final CommandBatch batch;
+    private int operation;
+    private int writeCount;
+
+    public Cursor(CommandBatch batch) {
+      this.batch = batch;
+    }
+
+    public CommandBatch batch() {
+      return batch;
+    }
+
+    public int operation() {
+      return operation;
+    }
+
+    public boolean isAtEnd() {
+      return operation == batch.count;
+    }
+
+    /** Adds the current operation to a batch of the same term, and moves on. */
+    public void copyTo(CommandBatch target) {
+      if (batch.isWrite(operation)) {
+        target.addName(batch.names.get(writeCount));
+      }
+      target.addCopy(batch, operation);
+      skip();
+    }
+
+    private void skip() {
+      writeCount += batch.isWrite(operation++) ? 1 : 0;
+    }
+  }
+
+  private void addCopy(CommandBatch source, int operation) {
+    makeRoomForOperation();
+    int from = source.offsets[operation];
+    if (source.isWrite(operation)) {
+      int length = source.writeEnd(operation) - from;
+      writeBytes = withRoom(writeBytes, writeEnd, length);
+      System.arraycopy(source.writeBytes, from, writeBytes, writeEnd, length);
+      offsets[count] = writeEnd;
+      writeEnd += length;
+      writeCount++;
+    } else {
+      int length = source.sideEnd(operation) - from;
+      sideBytes = withRoom(sideBytes, sideLength, length);
+      System.arraycopy(source.sideBytes, from, sideBytes, sideLength, length);
+      offsets[count] = sideLength;
+      sideLength += length;
+    }
+    if (count == 0) {
+      term = source.term;
+      begunNanos = source.begunNanos;
+    }
+    addTrace(source.trace(operation));
+    clients[count] = source.clients[operation];
+    kinds[count] = source.kinds[operation];
+    specs[count] = source.specs[operation];
+    databases[count] = source.databases[operation];
+    count++;
   }
 
   private void addName(String name) {
@@ -462,7 +577,7 @@ public final class CommandBatch {
     return (long) maxLoggedBytes() + sideLength;
   }
 
-  private void add(Client client, byte kind, @Nullable CommandSpec spec, int offset) {
+  private void makeRoomForOperation() {
     if (count == kinds.length) {
       int larger = count * 2;
       clients = Arrays.copyOf(clients, larger);
@@ -471,6 +586,10 @@ public final class CommandBatch {
       databases = Arrays.copyOf(databases, larger);
       offsets = Arrays.copyOf(offsets, larger);
     }
+  }
+
+  private void add(Client client, byte kind, @Nullable CommandSpec spec, int offset) {
+    makeRoomForOperation();
     if (count == 0) {
       begunNanos = System.nanoTime();
     }

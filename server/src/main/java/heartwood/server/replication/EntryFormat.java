@@ -13,7 +13,8 @@ import java.util.zip.CRC32C;
  *    0  format     1   1, or 2 if the version is above 0
  *    1  flags      1   1: delete expired keys after the commands; 2: set the budget;
  *                      4: take a new incarnation and a gap of revisions from the seed;
- *                      8: the names of clients follow the commands
+ *                      8: the names of clients follow the commands; 16: resume after a cut;
+ *                      the top three bits: the scale of the {@link StepBudget}, or 0 for none
  *    2  version    2   the cluster version by which the entry is applied
  *    4  stamp      8   milliseconds since 1970 by the leader's clock
  *   12  seed       8   seed for the random numbers of the commands
@@ -41,6 +42,11 @@ public final class EntryFormat {
 
   /** A client of the entry's commands has a name. Since cluster version 4. */
   static final int NAMES = 8;
+
+  /** The entry ends a cut: see {@code EntrySteps}. Since cluster version 5. */
+  public static final int RESUME = 16;
+
+  private static final int STEP_BUDGET_SHIFT = 5;
 
   /** The format of entries that the first releases can apply. */
   private static final byte FIRST_FORMAT = 1;
@@ -124,6 +130,21 @@ public final class EntryFormat {
 
   public static boolean renewsIncarnation(byte[] payload) {
     return (payload[1] & NEW_INCARNATION) != 0;
+  }
+
+  public static boolean resumes(byte[] payload) {
+    return (payload[1] & RESUME) != 0;
+  }
+
+  /** The flags that give an entry a step budget. Since cluster version 5. */
+  public static int flagsOf(StepBudget budget) {
+    return budget.scale() << STEP_BUDGET_SHIFT;
+  }
+
+  /** The steps after which the entry cuts the log. */
+  public static long budgetSteps(byte[] payload) {
+    int scale = Byte.toUnsignedInt(payload[1]) >> STEP_BUDGET_SHIFT;
+    return scale == 0 ? Long.MAX_VALUE : StepBudget.stepsOf(scale);
   }
 
   static boolean hasNames(byte[] payload) {

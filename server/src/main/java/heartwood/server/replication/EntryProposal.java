@@ -8,6 +8,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Several batches that become one entry, and the reads that are executed with it. The raft loop
@@ -57,6 +58,12 @@ public final class EntryProposal implements Proposal {
   private final long madeNanos = System.nanoTime();
   private Outcome outcome = Outcome.OPEN;
   private boolean wasCommitted;
+
+  /** Written before {@link #isApplied}. */
+  private @Nullable Cut cut;
+
+  private volatile boolean isApplied;
+  private Consumer<EntryProposal> onApplied = entry -> {};
 
   /** Creates a proposal that retries no blocked commands. */
   public EntryProposal(
@@ -218,6 +225,49 @@ public final class EntryProposal implements Proposal {
 
   public List<CommandBatch> batches() {
     return batches;
+  }
+
+  /** Whether the entry has operations or retries of clients. */
+  public boolean hasClients() {
+    return !batches.isEmpty() || !tries.isEmpty();
+  }
+
+  /** The term in which the clients' commands may be executed; 0 if there are none. */
+  public long term() {
+    if (!batches.isEmpty()) {
+      return batches.get(0).term();
+    }
+    return tries.isEmpty() ? 0 : tries.get(0).clients().get(0).batch().term();
+  }
+
+  /** Sets the listener for {@link #applied}, before the entry is committed. */
+  public void onApplied(Consumer<EntryProposal> listener) {
+    onApplied = listener;
+  }
+
+  /**
+   * Hands the entry back to the raft loop, after its replies.
+   *
+   * @param found null unless the log is cut after this entry
+   */
+  public void applied(@Nullable Cut found) {
+    cut = found;
+    isApplied = true;
+    onApplied.accept(this);
+  }
+
+  public boolean isApplied() {
+    return isApplied;
+  }
+
+  /** Null unless the entry is applied, and the log was cut then. */
+  public @Nullable Cut cut() {
+    return isApplied ? cut : null;
+  }
+
+  /** The batches of an applied entry, without the operations that it has skipped. */
+  public List<CommandBatch> executedBatches() {
+    return cut == null ? batches : cut.executed();
   }
 
   /** The time when the batches became an entry, by {@link System#nanoTime}. */

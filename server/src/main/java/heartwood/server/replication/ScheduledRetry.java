@@ -20,6 +20,9 @@ public interface ScheduledRetry {
    */
   void tried(boolean isDone);
 
+  /** The log was cut, so the retry may not have run. Replaces {@link #tried}. Raft loop. */
+  void skipped();
+
   /**
    * The entry has failed. Raft loop.
    *

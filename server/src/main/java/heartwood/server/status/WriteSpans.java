@@ -98,7 +98,7 @@ final class WriteSpans {
   void onApplied(LogEntry entry, EntryProposal proposal, long beginNanos, long endNanos) {
     Stage apply = new Stage("apply", beginNanos, endNanos, Map.of());
     CommandBatch oldest = null;
-    for (CommandBatch batch : proposal.batches()) {
+    for (CommandBatch batch : proposal.executedBatches()) {
       for (int i = 0; batch.hasTraces() && i < batch.count(); i++) {
         SpanIds ids = batch.trace(i);
         if (ids != null) {

@@ -20,7 +20,7 @@ final class WriteStages {
   private final DurationMeter apply = new DurationMeter();
 
   void onApplied(EntryProposal entry, long beginNanos, long endNanos) {
-    for (CommandBatch batch : entry.batches()) {
+    for (CommandBatch batch : entry.executedBatches()) {
       int writes = batch.writeCount();
       if (writes > 0) {
         queue.record(entry.madeNanos() - batch.begunNanos(), writes);

@@ -61,6 +61,11 @@ class BlockedRetryTest {
     }
 
     @Override
+    public void skipped() {
+      throw new AssertionError("these entries have no step budget");
+    }
+
+    @Override
     public void failed(boolean isUnknown) {
       throw new AssertionError("the entry was applied");
     }

@@ -2,7 +2,6 @@ package heartwood.tests.simulation;
 
 import static heartwood.simulation.SimulationFailure.require;
 
-import heartwood.raft.message.EntryKind;
 import heartwood.raft.message.LogEntry;
 import heartwood.server.command.Arguments;
 import heartwood.server.replication.CommandHeader;
@@ -44,21 +43,25 @@ final class KeyspaceHistory {
   /** The last entry that any node has begun to apply. */
   private long lastBegun;
 
+  /** How many commands of that entry any node has executed. */
+  private int executedCount;
+
   long lastIndex() {
     return applied.size();
   }
 
   /**
-   * A node begins to apply an entry, so the entry is committed. Clients may get replies to its
-   * first commands before the last is executed, and the node may die in between.
+   * A node has executed the first commands of an entry, so the entry is committed. Clients may get
+   * replies to its first commands before the last is executed, and the node may die in between.
    */
-  void onBegun(LogEntry entry) {
-    if (entry.index() <= lastBegun) {
-      return;
+  void onExecuted(LogEntry entry, int count) {
+    if (entry.index() > lastBegun) {
+      lastBegun = entry.index();
+      executedCount = 0;
     }
-    lastBegun = entry.index();
-    if (entry.kind() == EntryKind.COMMANDS) {
-      readValues(entry);
+    if (entry.index() == lastBegun && count > executedCount) {
+      readValues(entry, executedCount, count);
+      executedCount = count;
     }
   }
 
@@ -95,11 +98,14 @@ final class KeyspaceHistory {
    * Records the values that an entry writes. Each value is written by only one command, as its last
    * argument. In a transaction, every command ends with the value.
    */
-  private void readValues(LogEntry entry) {
+  private void readValues(LogEntry entry, int from, int to) {
     byte[] payload = entry.payload();
     int offset = EntryFormat.HEADER_BYTES;
-    for (int left = EntryFormat.commandCount(payload); left > 0; left--) {
+    for (int command = 0; command < to; command++) {
       offset = arguments.decode(payload, CommandHeader.argumentsOffset(payload, offset));
+      if (command < from) {
+        continue;
+      }
       Set<String> values = new TreeSet<>();
       for (int i = 2; i < arguments.count(); i++) {
         String text = arguments.text(i);

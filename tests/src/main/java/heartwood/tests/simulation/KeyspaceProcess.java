@@ -20,6 +20,7 @@ import heartwood.server.net.BoundedCapture;
 import heartwood.server.net.ReplyBuffer;
 import heartwood.server.net.forward.Forwarder;
 import heartwood.server.replication.CommandBatch;
+import heartwood.server.replication.StepBudget;
 import heartwood.server.replication.apply.Origin;
 import heartwood.server.replication.apply.ReplicatedKeyspace;
 import heartwood.server.replication.read.Readers.Policy;
@@ -122,6 +123,10 @@ final class KeyspaceProcess {
               throw new SimulationFailure(node.id() + " cannot read its state", failure);
             });
     engine.limitJobs(RewindRequests.LIMITS);
+    if (Math.floorMod(simulation.seed(), 7) < 3) {
+      // Budgets of one command, of a few and of a few dozen make cuts and turns common.
+      engine.limitSteps(new StepBudget(1 + Math.floorMod(seed, 3)));
+    }
     links = new SimLinks(simulation, this, processes, leaderWaitMillis);
     Origin origin = engine.state().forwardOutcomes().newOrigin(seed, new BoundedCapture());
     forwarder = new Forwarder(engine, clientLoop, origin, links);

@@ -165,6 +165,9 @@ final class KeyspaceServer extends SimSnapshots implements SimServer {
   @Override
   public void attach(RaftNode raft) {
     running().attach(raft);
+    if (state().isCut()) {
+      simulation.coverage().hit("cut: at a start");
+    }
     workload.wrongDate().classify(running());
   }
 
@@ -315,9 +318,15 @@ final class KeyspaceServer extends SimSnapshots implements SimServer {
     require(
         entry.index() == appliedIndex() + 1,
         () -> node.id() + " applies " + entry + " after " + appliedIndex());
-    history.onBegun(entry);
     boolean hadAbandoned = hasAbandonedJob();
-    state().apply(entry, proposal);
+    try {
+      state().apply(entry, proposal);
+    } finally {
+      history.onExecuted(entry, state().executedCount());
+    }
+    if (state().isCut()) {
+      simulation.coverage().hit("cut: after an entry");
+    }
     if (hadAbandoned && !hasAbandonedJob()) {
       simulation.coverage().hit("rewind: abandoned job swept");
     }
@@ -398,6 +407,9 @@ final class KeyspaceServer extends SimSnapshots implements SimServer {
     nextFault = null;
     VersionedStore store = openStore();
     state().load(store);
+    if (state().isCut()) {
+      simulation.coverage().hit("cut: in a snapshot");
+    }
     running().links().onSnapshot();
     history.requireAgrees(node, state());
     node.onInstalled(snapshot);

@@ -6,6 +6,7 @@ import heartwood.server.keyspace.author.AuthorTable;
 import heartwood.server.keyspace.event.CallListener;
 import heartwood.server.keyspace.event.DestructiveWrites;
 import heartwood.server.keyspace.event.KeyspaceChanges;
+import heartwood.server.keyspace.limit.EntrySteps;
 import heartwood.server.keyspace.limit.ReadBudget;
 import heartwood.server.keyspace.settings.HistorySettings;
 import heartwood.server.version.Feature;
@@ -57,6 +58,7 @@ public final class Keyspace {
   private final KeyWriter writer = new KeyWriter(this);
   private final ReadBudget budget = new ReadBudget();
   private final RevisionMeter meter = new RevisionMeter();
+  private final EntrySteps steps = new EntrySteps();
   private final CommandClock clock = new CommandClock();
   private final CommandRandom random = new CommandRandom();
   private final KeyspaceEvents events = new KeyspaceEvents(this);
@@ -122,6 +124,7 @@ public final class Keyspace {
   public boolean load(Store store) {
     boolean isInitialized = load(store.read());
     scripts.load(store.read());
+    steps.load(store.read());
     past = store.past();
     clusterVersion = store::rules;
     return isInitialized;
@@ -199,6 +202,7 @@ public final class Keyspace {
     clock.begin(commandContext);
     random.begin(commandContext);
     budget.begin(writeTxn != null);
+    steps.beginCommand();
     writer.begin();
     foundCount = 0;
     missedCount = 0;
@@ -296,6 +300,7 @@ public final class Keyspace {
    */
   public void endEntry(WriteTxn txn, int sweepRows, long horizon) {
     meter.endEntry();
+    steps.write(txn);
     KeyspaceState ended = state();
     ended.nextObjectId().write(txn, KeyLayout.COUNTER_NEXT_OBJECT);
     ended.namespaces().writeCounts(txn);
@@ -362,6 +367,15 @@ public final class Keyspace {
 
   public ReadBudget budget() {
     return budget;
+  }
+
+  public EntrySteps steps() {
+    return steps;
+  }
+
+  /** Charges the entry for the logged command that has just ended, and returns its steps. */
+  public long chargeSteps() {
+    return steps.endCommand(budget.visitedRows(), writer.writeCount(), writer.writtenBytes());
   }
 
   public RevisionMeter meter() {

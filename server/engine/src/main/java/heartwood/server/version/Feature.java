@@ -168,6 +168,9 @@ public enum Feature {
   /** A JSON filter tests every match of its paths, and selects only children. */
   CORRECTED_JSON_FILTERS(5),
 
+  /** An entry has a budget of steps, after which further commands are skipped. */
+  STEP_BUDGET(5),
+
   /** Arithmetic on an integer in a JSON array is exact up to 2^64 - 1. */
   UNSIGNED_JSON_ARITHMETIC(5),
 

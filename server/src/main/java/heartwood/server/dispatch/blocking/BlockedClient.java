@@ -91,6 +91,11 @@ final class BlockedClient extends Waiter implements ScheduledRetry {
   }
 
   @Override
+  public void skipped() {
+    owner.skipped(this);
+  }
+
+  @Override
   public void failed(boolean isUnknown) {
     owner.failed(this, isUnknown);
   }

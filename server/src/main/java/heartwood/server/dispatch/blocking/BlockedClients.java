@@ -212,6 +212,12 @@ public final class BlockedClients extends Waiters<BlockedClient> implements Writ
     }
   }
 
+  /** The next entry retries the client first. Its timeout waits, or it might hide an element. */
+  void skipped(BlockedClient blocked) {
+    blocked.isInEntry = false;
+    due.add(blocked);
+  }
+
   private void onTried(BlockedClient blocked, boolean isDone) {
     blocked.isInEntry = false;
     blocked.isFirst = false;

@@ -32,7 +32,10 @@ public abstract class DispatchedClient implements Client {
   /** The flags of the script that the held command calls; null if they were not needed. */
   public @Nullable ScriptLookup scriptLookup;
 
-  private boolean hasGivenUp;
+  private volatile boolean hasGivenUp;
+
+  /** Whether the leader has dropped a command, so that no later one may run. Raft loop only. */
+  public boolean isDropped;
 
   /** Belongs to the apply thread. */
   private long lastReadIndex;
@@ -230,6 +233,11 @@ public abstract class DispatchedClient implements Client {
     } else if (!hasBegunCommand()) {
       connection().closeAfterReply();
     }
+  }
+
+  /** Whether the client has disconnected or stopped waiting. Any thread. */
+  public final boolean hasLeft() {
+    return hasGivenUp || isGone();
   }
 
   /** Releases everything that is charged to a client that has disconnected. */

@@ -79,19 +79,27 @@ public final class BatchCompletion {
     }
     replies.flush(); // Replies to earlier commands must arrive first.
     for (CommandBatch batch : batches) {
-      if (batch.count() > 0) { // A batch comes from one event loop.
-        ((DispatchedClient) batch.client(0)).loop().execute(() -> takeBack(batch));
+      for (int from = 0, to = 1; to <= batch.count(); to++) {
+        if (to == batch.count() || batch.client(to) != batch.client(from)) {
+          handToLoop(batch, from, to);
+          from = to;
+        }
       }
     }
   }
 
-  /** On the event loop. */
-  private static void takeBack(CommandBatch batch) {
-    for (int i = 0; i < batch.count(); i++) {
-      DispatchedClient client = (DispatchedClient) batch.client(i);
-      if (!client.isForwarded()) {
-        client.takeBack(UnexecutedCommand.of(batch, i));
-      }
+  /** Returns operations of one client. A batch may have clients of several event loops. */
+  private static void handToLoop(CommandBatch batch, int from, int to) {
+    DispatchedClient client = (DispatchedClient) batch.client(from);
+    if (!client.isForwarded()) {
+      client
+          .loop()
+          .execute(
+              () -> {
+                for (int i = from; i < to; i++) {
+                  client.takeBack(UnexecutedCommand.of(batch, i));
+                }
+              });
     }
   }
 

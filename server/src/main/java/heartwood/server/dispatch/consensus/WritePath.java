@@ -3,17 +3,23 @@ package heartwood.server.dispatch.consensus;
 import heartwood.raft.core.SplitMix64;
 import heartwood.raft.node.RaftNode;
 import heartwood.server.command.SlicedRewind;
+import heartwood.server.dispatch.turns.WriteQueue;
 import heartwood.server.replication.CommandBatch;
+import heartwood.server.replication.Cut;
 import heartwood.server.replication.EntryFormat;
 import heartwood.server.replication.EntryProposal;
 import heartwood.server.replication.EntryProposal.Outcome;
 import heartwood.server.replication.EntryProposal.Tries;
+import heartwood.server.replication.StepBudget;
+import heartwood.server.version.Feature;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -22,16 +28,20 @@ import org.jspecify.annotations.Nullable;
  * Turns batches into entries of the log, and keeps the order of their answers. Confined to the raft
  * loop.
  *
- * <p>There is no timer: when the log is ready for the next entry, everything that has arrived
- * becomes that entry. Reads that were sent after unanswered writes join the last entry that is
- * still open, or get an entry of their own. A round of heartbeats would prove as much as an entry,
- * but it may take longer than the client's next write, which would then be answered first.
+ * <p>There is no timer: when the log is ready for the next entry, everything that the {@link
+ * WriteQueue} has admitted becomes that entry. Reads that were sent after unanswered writes join
+ * the last entry that is still open, or get an entry of their own. A round of heartbeats would
+ * prove as much as an entry, but it may take longer than the client's next write, which would then
+ * be answered first.
  *
  * <p>Failures keep the order too. The failure of an entry is reported only when every earlier entry
- * is committed or has failed. An entry is proposed only when the log has room for it, so only a
- * lost leadership can make one entry fail and a later one succeed. And commands sent to the leader
- * of one term are never executed by the leader of another. So when a command of a client fails, no
+ * is applied or has failed. An entry is proposed only when the log has room for it, so only a lost
+ * leadership can make one entry fail and a later one succeed. And commands sent to the leader of
+ * one term are never executed by the leader of another. So when a command of a client fails, no
  * later command of that client is executed before the failed one is sent again.
+ *
+ * <p>Commands that were skipped after a {@link Cut} go back to the queue while their term lasts.
+ * After that they are reported as not executed, in their place among the failures.
  */
 public final class WritePath {
   /** The retries of blocked commands, which entries carry beside their own commands. */
@@ -52,6 +62,7 @@ public final class WritePath {
   /** No more batches are added to an entry of this size. */
   public static final int MAX_ENTRY_BYTES = 256 * 1024;
 
+  private final Executor raftLoop;
   private final Executor apply;
   private final LongSupplier clockMillis;
   private final BooleanSupplier isStateFull;
@@ -59,10 +70,22 @@ public final class WritePath {
   private final BatchCompletion completion;
   private final SplitMix64 seeds;
 
-  private final ArrayDeque<CommandBatch> open = new ArrayDeque<>();
+  private WriteQueue queue;
 
-  /** Proposed entries whose outcome is not known yet, in order. */
+  /** The term of the queue's batches; 0 while this node does not lead. */
+  private long queueTerm;
+
+  /** Proposed entries whose clients may still need a report, in order. */
   private final ArrayDeque<EntryProposal> proposed = new ArrayDeque<>();
+
+  private final Consumer<EntryProposal> onRequeued = proposed::remove;
+  private final Consumer<EntryProposal> onApplied = this::maybeWake;
+
+  /**
+   * Whether an applied entry must wake the raft loop. Usually the loop finds out at its next
+   * proposal, which saves a thread switch.
+   */
+  private volatile boolean isAwaitingApply;
 
   private @Nullable EntryProposal lastSweep;
   private @Nullable EntryProposal lastTime;
@@ -81,12 +104,14 @@ public final class WritePath {
    */
   @SuppressWarnings("NullAway") // attachTo() is called before any other method.
   public WritePath(
+      Executor raftLoop,
       Executor apply,
       LongSupplier clockMillis,
       BooleanSupplier isStateFull,
       IntSupplier clusterVersion,
       BatchCompletion completion,
       long seed) {
+    this.raftLoop = raftLoop;
     this.apply = apply;
     this.clockMillis = clockMillis;
     this.isStateFull = isStateFull;
@@ -95,6 +120,14 @@ public final class WritePath {
     this.seeds = new SplitMix64(seed);
     this.node = null;
     this.blocked = null;
+    limitSteps(StepBudget.DEFAULT);
+  }
+
+  /** Sets the step budget of this node's entries. No command may be pending. */
+  public void limitSteps(StepBudget budget) {
+    queue =
+        new WriteQueue(
+            budget, () -> Feature.STEP_BUDGET.isIn(clusterVersion.getAsInt()), this::drop);
   }
 
   /**
@@ -108,20 +141,28 @@ public final class WritePath {
 
   /** Takes a batch of an event loop: writes, and commands that must stay behind them. */
   public void submit(CommandBatch batch) {
-    if (batch.sliced() != null && batch.client(0).isFenced()) {
-      giveBack(batch); // A step may arrive after the fence, since it does not pass the dispatcher.
-      return;
+    advance();
+    if (isOver(batch.term())) {
+      giveBack(batch);
+    } else if (batch.sliced() != null && batch.client(0).isFenced()) {
+      drop(List.of(batch)); // A step may arrive after the fence: it does not pass the dispatcher.
+    } else {
+      enqueue(batch);
     }
+    maybePropose();
+  }
+
+  private void enqueue(CommandBatch batch) {
     EntryProposal last = proposed.peekLast();
     // A committed entry can still be in the list behind an orphan, but its batches are being
     // applied.
-    boolean rides = batch.writeCount() == 0 && open.isEmpty() && !isOver(batch);
+    boolean rides = batch.writeCount() == 0 && queue.mayAttach();
     if (rides && last != null && last.outcome() == Outcome.OPEN) {
       last.attach(batch);
+      queue.onProposed(last);
       return;
     }
-    open.addLast(batch);
-    maybePropose();
+    queue.add(batch);
   }
 
   /** The clock from which entries get their time. */
@@ -177,44 +218,67 @@ public final class WritePath {
     return lastSweep != null && lastSweep.outcome() == Outcome.OPEN;
   }
 
-  /** Proposes the open batches, if the log can take an entry soon and the state has room. */
+  /** Proposes the admitted batches, if the log can take an entry soon and the state has room. */
   public void maybePropose() {
     if (isProposing) {
       return; // A proposal that is rejected at once calls this method again.
     }
     isProposing = true;
     try {
-      while (!open.isEmpty()) {
-        if (isOver(open.getFirst())) {
-          giveBack(open.removeFirst());
-          continue;
-        }
-        if (!node.hasProposalSlot() || isStateFull.getAsBoolean()) {
-          return;
-        }
-        int count = nextEntryCount();
-        if (count == 0) {
-          return;
-        }
-        proposeCommands(take(count));
-      }
-      if (blocked.isEntryDue()
-          && node.hasProposalSlot()
-          && !isStateFull.getAsBoolean()
-          && nextEntryHasRoomFor(EntryFormat.HEADER_BYTES)) {
-        proposeCommands(List.of());
-      }
+      isAwaitingApply = true; // Set first, so that an entry that ends meanwhile is not missed.
+      do {
+        advance();
+      } while (tryProposeCommands());
+      isAwaitingApply = queue.hasTurns() || !queue.mayPropose() || !node.isLeader();
     } finally {
       isProposing = false;
     }
+  }
+
+  /** Called on the apply thread. */
+  private void maybeWake(EntryProposal applied) {
+    if (isAwaitingApply || applied.cut() != null) {
+      raftLoop.execute(this::maybePropose);
+    }
+  }
+
+  /** Follows a change of the term, and the entries that were applied. */
+  private void advance() {
+    long term = node.isLeader() ? node.core().currentTerm() : 0;
+    if (term != queueTerm) {
+      queueTerm = term;
+      queue.endTerm().forEach(this::giveBack);
+    }
+    queue.advance(onRequeued);
+    tellEnded();
+  }
+
+  private boolean tryProposeCommands() {
+    boolean hasBatches = !queue.admitted().isEmpty();
+    // Retries wait for the next round. Their own entries could keep it from ever beginning.
+    boolean isDue = hasBatches || (blocked.isEntryDue() && !queue.hasTurns());
+    if (!isDue || !queue.mayPropose() || !node.hasProposalSlot() || isStateFull.getAsBoolean()) {
+      return false;
+    }
+    int count = nextEntryCount();
+    if (count < 0) {
+      return false;
+    }
+    proposeCommands(take(count));
+    return hasBatches;
   }
 
   /**
    * Whether the leader that a batch was sent to has lost its leadership. This node may lead again,
    * but later commands of the same clients must not be executed before those that failed.
    */
-  private boolean isOver(CommandBatch batch) {
-    return batch.term() > 0 && !(node.isLeader() && node.core().currentTerm() == batch.term());
+  private boolean isOver(long term) {
+    return term > 0 && !(node.isLeader() && node.core().currentTerm() == term);
+  }
+
+  /** Ends operations of clients that have left, and have none in an entry. */
+  private void drop(List<CommandBatch> batches) {
+    apply.execute(() -> completion.giveBack(batches));
   }
 
   /** The failure is reported after the proposed entries, since some of them may still succeed. */
@@ -225,20 +289,22 @@ public final class WritePath {
     never.notExecuted();
   }
 
-  /** How many of the open batches fit into the next entry; 0 while the log has no room for one. */
+  /** How many admitted batches fit into the next entry; -1 while the log has no room for it. */
   private int nextEntryCount() {
     int count = 0;
     long bytes = 0;
+    long steps = 0;
     long payloadBytes = EntryFormat.HEADER_BYTES;
-    for (CommandBatch batch : open) {
-      if (isOver(batch) || (count > 0 && mustBeginEntry(batch, bytes))) {
+    for (CommandBatch batch : queue.admitted()) {
+      steps += batch.estimatedSteps();
+      if (count > 0 && (mustBeginEntry(batch, bytes) || steps > queue.budget().admittedSteps())) {
         break;
       }
       bytes += batch.bytes();
       payloadBytes += batch.maxLoggedBytes();
       count++;
     }
-    return nextEntryHasRoomFor(payloadBytes) ? count : 0;
+    return nextEntryHasRoomFor(payloadBytes) ? count : -1;
   }
 
   /**
@@ -258,14 +324,16 @@ public final class WritePath {
   private List<CommandBatch> take(int count) {
     List<CommandBatch> batches = new ArrayList<>(count);
     for (int i = 0; i < count; i++) {
-      batches.add(open.removeFirst());
+      batches.add(queue.admitted().removeFirst());
     }
     return batches;
   }
 
   private void proposeCommands(List<CommandBatch> batches) {
-    propose(
-        batches, blocked.triesFor(batches), 0, clusterVersion.getAsInt(), clockMillis.getAsLong());
+    int version = clusterVersion.getAsInt();
+    int flags = Feature.STEP_BUDGET.isIn(version) ? EntryFormat.flagsOf(queue.budget()) : 0;
+    flags |= queue.mustResume() ? EntryFormat.RESUME : 0;
+    propose(batches, blocked.triesFor(batches), flags, version, clockMillis.getAsLong());
   }
 
   private EntryProposal propose(List<CommandBatch> batches, int flags, long stampMillis) {
@@ -286,13 +354,17 @@ public final class WritePath {
 
   private EntryProposal propose(EntryProposal proposal) {
     proposed.addLast(proposal);
+    proposal.onApplied(onApplied);
+    if (proposal.hasClients()) {
+      queue.onProposed(proposal);
+    }
     node.propose(proposal);
     return proposal;
   }
 
   /** Whether the outcome of any proposed entry is still unknown. */
   public boolean hasOpenEntries() {
-    return !proposed.isEmpty();
+    return proposed.stream().anyMatch(each -> each.outcome() == Outcome.OPEN);
   }
 
   /**
@@ -311,33 +383,67 @@ public final class WritePath {
   }
 
   private void onFate(EntryProposal proposal) {
-    if (proposal.hasFailedAfterCommit()) {
+    if (proposal.hasFailedAfterCommit() && followsCut(proposal)) {
+      proposal.followUps().forEach(apply::execute);
+      proposal.applied(Cut.after(0, proposal, Set.of()));
+    } else if (proposal.hasFailedAfterCommit()) {
       // Report this at once, even if an entry from an earlier term is still open ahead of it,
       // because later entries are already being applied and answered.
       tellUnknown(proposal);
     }
-    while (!proposed.isEmpty() && proposed.getFirst().outcome() != Outcome.OPEN) {
+    if (proposal.outcome() != Outcome.COMMITTED) {
+      isAwaitingApply = true; // Its report may wait for an earlier entry.
+    }
+    tellEnded();
+  }
+
+  /** Whether all nodes skip a committed entry, because its term has a cut that was not resumed. */
+  private boolean followsCut(EntryProposal entry) {
+    return entry.hasClients()
+        && (entry.term() == endedTerm
+            || proposed.stream()
+                .takeWhile(each -> each != entry)
+                .anyMatch(each -> each.cut() != null && each.term() == entry.term()));
+  }
+
+  private void tellEnded() {
+    while (!proposed.isEmpty() && hasEnded(proposed.getFirst())) {
       EntryProposal done = proposed.removeFirst();
-      if (done.outcome() != Outcome.COMMITTED && !done.hasFailedAfterCommit()) {
+      Cut cut = done.cut();
+      if (cut != null) {
+        endedTerm = Math.max(endedTerm, done.term());
+        cut.unserved().forEach(each -> each.failed(false));
+        apply.execute(() -> completion.giveBack(cut.skipped()));
+      } else if (done.outcome() != Outcome.COMMITTED && !done.hasFailedAfterCommit()) {
         tell(done);
       }
     }
   }
 
+  private boolean hasEnded(EntryProposal entry) {
+    if (entry.isApplied()) {
+      return entry.cut() == null || isOver(entry.term());
+    }
+    return entry.outcome() == Outcome.COMMITTED
+        ? !entry.hasClients()
+        : entry.outcome() != Outcome.OPEN;
+  }
+
   /**
    * When another leader's entry has replaced an entry, it has also replaced all later entries of
-   * the same term, whether or not this node has seen that (Raft §5.3, log matching).
+   * the same term, whether or not this node has seen that (Raft §5.3, log matching). Likewise, the
+   * entries after a cut are skipped, whether or not they are committed.
    */
   private void tell(EntryProposal failed) {
     List<CommandBatch> batches = failed.batches();
-    long term = batches.isEmpty() ? 0 : batches.get(0).term();
+    long term = failed.term();
     if (failed.outcome() == Outcome.UNKNOWN && (term == 0 || term != endedTerm)) {
       tellUnknown(failed);
       return;
     }
     endTries(failed, false);
-    if (!batches.isEmpty() && isOver(batches.get(0))) {
-      endedTerm = term;
+    if (!batches.isEmpty() && isOver(term)) {
+      endedTerm = Math.max(endedTerm, term);
       apply.execute(() -> completion.giveBack(batches));
     } else {
       apply.execute(() -> completion.notExecuted(batches));

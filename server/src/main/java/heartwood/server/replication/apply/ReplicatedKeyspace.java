@@ -32,6 +32,7 @@ import heartwood.server.replication.BatchReplies;
 import heartwood.server.replication.CommandBatch;
 import heartwood.server.replication.CommandHeader;
 import heartwood.server.replication.CurrentState;
+import heartwood.server.replication.Cut;
 import heartwood.server.replication.EntryFormat;
 import heartwood.server.replication.EntryNames;
 import heartwood.server.replication.EntryProposal;
@@ -60,8 +61,11 @@ import org.slf4j.LoggerFactory;
  * The state machine: runs the commands of each entry on the keyspace, and the reads between them.
  * Confined to the apply thread, except {@link #durableIndex} and the methods that say "any thread".
  *
- * <p>Every command in the log gets one revision, even if it changes nothing. So revisions are the
+ * <p>Every executed command gets one revision, even if it changes nothing. So revisions are the
  * same on every node. Time is the stamp of the last entry, never the clock.
+ *
+ * <p>While the log is cut (see {@code EntrySteps}), commands are skipped and leave no trace. The
+ * retries that follow a write still run with it.
  */
 public final class ReplicatedKeyspace implements StateMachine {
   private static final Logger logger = LoggerFactory.getLogger(ReplicatedKeyspace.class);
@@ -93,6 +97,15 @@ public final class ReplicatedKeyspace implements StateMachine {
 
   /** How many writes of clients the present entry has applied. */
   private int writeCount;
+
+  /** How many logged commands the present entry has executed, with the retries. */
+  private int executedCount;
+
+  /** How many operations of its batches the present entry has answered. */
+  private int operationCount;
+
+  /** What the last logged command has cost. */
+  private long lastSteps;
 
   /** The names of the present entry's clients. */
   private final EntryNames names = new EntryNames();
@@ -266,6 +279,7 @@ public final class ReplicatedKeyspace implements StateMachine {
   }
 
   private void applyEntry(LogEntry entry, @Nullable Proposal proposal) {
+    executedCount = 0;
     awaitRoom();
     LongSupplier replayClock = replayClock();
     long began = replayClock.getAsLong();
@@ -295,9 +309,29 @@ public final class ReplicatedKeyspace implements StateMachine {
     forwardOutcomes.onApplied(entry.term());
     replies.flush();
     if (proposal != null) {
-      ((EntryProposal) proposal).blocked().forEach(each -> each.tried(served.contains(each)));
-      ((EntryProposal) proposal).followUps().forEach(Runnable::run);
+      handBack((EntryProposal) proposal);
     }
+  }
+
+  private void handBack(EntryProposal proposal) {
+    Cut cut = isCut() && proposal.hasClients() ? Cut.after(operationCount, proposal, served) : null;
+    for (ScheduledRetry each : proposal.blocked()) {
+      if (cut == null || served.contains(each)) {
+        each.tried(served.contains(each));
+      }
+    }
+    proposal.followUps().forEach(Runnable::run);
+    proposal.applied(cut);
+  }
+
+  /** Whether commands are skipped until the leader resumes. */
+  public boolean isCut() {
+    return state.keyspace().steps().isCut();
+  }
+
+  /** How many of the last entry's commands were executed. They are its first ones. */
+  public int executedCount() {
+    return executedCount;
   }
 
   /**
@@ -371,31 +405,46 @@ public final class ReplicatedKeyspace implements StateMachine {
     int commandsEnd = names.beginEntry(payload);
     retry.beginEntry();
     once.beginEntry();
+    keyspace
+        .steps()
+        .beginEntry(entry.term(), EntryFormat.budgetSteps(payload), EntryFormat.resumes(payload));
     if (proposal == null) {
       int count = EntryFormat.commandCount(payload);
       for (int i = 0; i < count && state.revision() < lastRevision; i++) {
+        if (isCut() && (i == 0 || !isRetry(payload, offset))) {
+          break;
+        }
         offset = write(payload, offset, seed, silent);
       }
     } else {
       writeCount = 0;
+      operationCount = 0;
       served.clear();
-      offset = tryBlocked(proposal, payload, offset, seed);
+      if (!isCut()) {
+        offset = tryBlocked(proposal, payload, offset, seed);
+      }
       for (CommandBatch batch : proposal.batches()) {
         offset = applyBatch(proposal, batch, payload, offset, seed);
       }
     }
     boolean isStopped = state.revision() >= lastRevision;
-    if (offset != commandsEnd && !isStopped) {
+    if (offset != commandsEnd && !isStopped && !isCut()) {
       throw new MalformedException(
           "entry " + entry + ": commands end at " + offset + " (expected: " + commandsEnd + ")");
     }
     long storedItems = keyspace.writer().storedItemCount() - storedBefore;
     sweeper.endEntry(EntryFormat.isSweep(payload) && !isStopped, storedItems, seed, lastRevision);
     applied.setSharedLimits(SharedLimit.Values.read(state.store().read()));
-    statistics.countWrites(EntryFormat.commandCount(payload));
+    statistics.countWrites(executedCount);
     counters.onExpired(
         keyspace.writer().expiredKeyCount() - expiredBefore,
         keyspace.writer().expiredFieldCount() - expiredFieldsBefore);
+  }
+
+  private boolean isRetry(byte[] payload, int offset) {
+    arguments.decode(payload, CommandHeader.argumentsOffset(payload, offset));
+    return BlockedRetry.is(table.requireId(CommandHeader.commandId(payload, offset)))
+        && !BlockedRetry.isFence(arguments);
   }
 
   private void setBudget(long bytes) {
@@ -448,7 +497,8 @@ public final class ReplicatedKeyspace implements StateMachine {
   private int applyBatch(
       EntryProposal proposal, CommandBatch batch, byte[] payload, int start, long seed) {
     int offset = start;
-    for (int i = 0; i < batch.count(); i++) {
+    for (int i = 0; i < batch.count() && !isCut(); i++) {
+      operationCount++;
       if (!batch.isWrite(i)) {
         if (batch.isRead(i)) {
           reads.executeOne(batch, i);
@@ -460,6 +510,7 @@ public final class ReplicatedKeyspace implements StateMachine {
         long begin = System.nanoTime();
         ReplySink reply = replies.begin(batch, i);
         offset = write(payload, offset, seed, reply);
+        batch.onExecuted(i, lastSteps);
         SlicedWrite sliced = batch.sliced();
         if (sliced == null) {
           replies.end(batch, i, arguments, begin);
@@ -525,6 +576,8 @@ public final class ReplicatedKeyspace implements StateMachine {
             state.store().write(revision, spec.id()),
             new CommandContext(state.stampMillis(), seed, revision).as(rights).by(author),
             kept == null ? sink : kept);
+    lastSteps = state.keyspace().chargeSteps();
+    executedCount++;
     if (kept != null) {
       forwardOutcomes.endWrite(spec, !isRetry || retry.isDone());
     }

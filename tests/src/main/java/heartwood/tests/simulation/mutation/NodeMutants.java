@@ -51,10 +51,10 @@ final class NodeMutants {
         node(
             "a read is overtaken by a later write",
             WRITE_PATH,
-            "open.addLast(batch);",
+            "queue.add(batch);",
             "if (rides) { apply.execute(() -> completion.read(batch,"
                 + " heartwood.server.replication.read.Reads.Mode.LEADER)); return; }"
-                + " open.addLast(batch);"),
+                + " queue.add(batch);"),
         node(
             "a refusal overtakes an answer",
             PROPOSALS,
@@ -92,6 +92,27 @@ final class NodeMutants {
             "if (proposal == null) {",
             "if (proposal == null && EntryFormat.commandCount(payload) > 3) {"
                 + " offset = payload.length; } else if (proposal == null) {"),
+        // The step budget.
+        node(
+            "cut: forgotten at a start",
+            ENGINE + "keyspace/Keyspace.java",
+            "    steps.write(txn);\n",
+            ""),
+        node(
+            "cut: ends with its entry",
+            ENGINE + "keyspace/limit/EntrySteps.java",
+            "if (resumes || cutTerm != term) {",
+            "if (isCut()) {"),
+        node(
+            "cut: separates a write from its retries",
+            STATE,
+            "if (isCut() && (i == 0 || !isRetry(payload, offset))) {",
+            "if (isCut()) {"),
+        node(
+            "cut: skipped commands go behind later ones",
+            SERVER + "dispatch/turns/WriteQueue.java",
+            "turns.addFirst(skipped);",
+            "skipped.forEach(turns::addLast);"),
         // Queues.
         node(
             "serves a waiting client twice",

@@ -61,5 +61,7 @@ final class FixedBudget implements ScriptBudget {
   public void onReplyError(int length) {}
 
   @Override
-  public void close() {}
+  public void close() {
+    keyspace.steps().onScript(meter.stepsUsed());
+  }
 }

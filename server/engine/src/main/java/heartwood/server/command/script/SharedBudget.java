@@ -122,5 +122,6 @@ final class SharedBudget implements ScriptBudget, RevisionMeter.ScriptMemory {
   @Override
   public void close() {
     revision.setScript(null);
+    keyspace.steps().onScript(meter.stepsUsed());
   }
 }

@@ -1,0 +1,83 @@
+package heartwood.server.keyspace.limit;
+
+import heartwood.storage.ReadTxn;
+import heartwood.storage.Row;
+import heartwood.storage.WriteTxn;
+import java.nio.ByteBuffer;
+
+/**
+ * Counts the steps of an entry's logged commands, and remembers whether the log is cut. Confined to
+ * the thread of its keyspace.
+ *
+ * <p>An entry that passes its step budget <em>cuts</em> the log. All later commands are skipped,
+ * until an entry resumes or a new term begins. The cut is stored, because a restart, a snapshot or
+ * a backup may fall between the two.
+ *
+ * <p>Invariant: the steps are the same on every node. A change of a cost needs a cluster version.
+ */
+public final class EntrySteps {
+  private static final int STEPS_A_ROW = 100;
+  private static final int WRITTEN_BYTES_A_STEP = 32;
+
+  /** Among the COUNTER rows of {@code KeyLayout}. Its value is {@code format(1) term(8)}. */
+  private static final byte[] CUT_KEY = {0x42, 4};
+
+  private static final byte FORMAT = 1;
+
+  /** The term in which the log is cut, or 0. Persistent. */
+  private long cutTerm;
+
+  private long storedCutTerm;
+  private long term;
+  private long stepsLeft;
+  private long scriptSteps;
+
+  public void load(ReadTxn txn) {
+    Row row = txn.get(CUT_KEY);
+    cutTerm = row == null ? 0 : row.value().getLong(row.value().position() + 1);
+    storedCutTerm = cutTerm;
+  }
+
+  /** Stores the cut, if the entry has changed it. */
+  public void write(WriteTxn txn) {
+    if (cutTerm != storedCutTerm) {
+      txn.put(CUT_KEY, ByteBuffer.allocate(1 + Long.BYTES).put(FORMAT).putLong(cutTerm).array());
+      storedCutTerm = cutTerm;
+    }
+  }
+
+  public void beginEntry(long entryTerm, long budgetSteps, boolean resumes) {
+    term = entryTerm;
+    stepsLeft = budgetSteps;
+    if (resumes || cutTerm != term) {
+      cutTerm = 0;
+    }
+  }
+
+  /** Whether further commands must be skipped. */
+  public boolean isCut() {
+    return cutTerm != 0;
+  }
+
+  public void beginCommand() {
+    scriptSteps = 0;
+  }
+
+  /** Counts a script of the current command. */
+  public void onScript(long steps) {
+    scriptSteps += steps;
+  }
+
+  /** Charges for the logged command that was just committed or discarded. Returns its steps. */
+  public long endCommand(long visitedRows, long writtenRows, long writtenBytes) {
+    // A command announces its rows from a client's count, which may have any size.
+    long visited = Math.max(0, Math.min(Integer.MAX_VALUE, visitedRows));
+    long rowSteps = STEPS_A_ROW * (visited + writtenRows) + writtenBytes / WRITTEN_BYTES_A_STEP;
+    long steps = Math.max(scriptSteps, rowSteps); // A script's steps include its rows.
+    stepsLeft -= steps;
+    if (stepsLeft < 0) {
+      cutTerm = term;
+    }
+    return steps;
+  }
+}

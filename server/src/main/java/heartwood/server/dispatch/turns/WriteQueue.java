@@ -1,0 +1,228 @@
+package heartwood.server.dispatch.turns;
+
+import static java.util.Objects.requireNonNull;
+
+import heartwood.server.dispatch.client.DispatchedClient;
+import heartwood.server.replication.CommandBatch;
+import heartwood.server.replication.Cut;
+import heartwood.server.replication.EntryProposal;
+import heartwood.server.replication.EntryProposal.Outcome;
+import heartwood.server.replication.ScheduledRetry;
+import heartwood.server.replication.StepBudget;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+
+/**
+ * Decides which batches the leader may log next, so that the log holds little unapplied work.
+ * Confined to the raft loop.
+ *
+ * <pre>
+ *   add ──────────────► admitted ──► unapplied entries ──► executed
+ *    │ too much work       ▲               │
+ *    └───────► turns ──────┘ a round       │ skipped after a cut
+ *                ▲─────────────────────────┘
+ * </pre>
+ *
+ * <p>Invariants:
+ *
+ * <ol>
+ *   <li>All batches and entries belong to one term.
+ *   <li>A client's operations are in its order: in entries, then admitted, then in the turns.
+ *   <li>A round begins, and a cut ends, only while no entry with clients is unapplied. So the
+ *       leader knows all that was skipped, and what the last round has cost.
+ * </ol>
+ */
+public final class WriteQueue {
+  /** Bounds the work if the estimates are too low, but no entry passes its budget. */
+  private static final int MAX_COMMITTED_ENTRIES = 8;
+
+  private final StepBudget budget;
+  private final CostEstimates estimates;
+  private final Turns turns;
+  private final Consumer<List<CommandBatch>> onDropped;
+  private final ArrayDeque<CommandBatch> admitted = new ArrayDeque<>();
+
+  /** The proposed entries with clients that are neither applied nor failed, in order. */
+  private final List<EntryProposal> unapplied = new ArrayList<>();
+
+  /** The applied entries from the one that has cut the log on. */
+  private final List<EntryProposal> cut = new ArrayList<>();
+
+  /** The estimates of the admitted batches and of the unapplied entries. */
+  private long pendingSteps;
+
+  private boolean mustResume;
+
+  /**
+   * @param canCut whether entries have a step budget
+   * @param onDropped gets operations that will never run, because their clients have left
+   */
+  public WriteQueue(
+      StepBudget budget, BooleanSupplier canCut, Consumer<List<CommandBatch>> onDropped) {
+    this.budget = budget;
+    this.estimates = new CostEstimates(budget, canCut);
+    this.turns = new Turns(budget, estimates);
+    this.onDropped = onDropped;
+  }
+
+  public StepBudget budget() {
+    return budget;
+  }
+
+  public void add(CommandBatch batch) {
+    long steps = 0;
+    boolean mustWait = !turns.isEmpty();
+    for (int i = 0; i < batch.count() && !mustWait; i++) {
+      steps += estimates.of(batch, i);
+      mustWait = ((DispatchedClient) batch.client(i)).isDropped;
+    }
+    if (mustWait || pendingSteps + steps > budget.admittedSteps()) {
+      turns.addLast(batch);
+    } else {
+      batch.estimatedSteps(steps);
+      pendingSteps += steps;
+      admitted.addLast(batch);
+    }
+  }
+
+  /** The batches for the next entries. The caller removes those that it proposes. */
+  public ArrayDeque<CommandBatch> admitted() {
+    return admitted;
+  }
+
+  /** Whether reads may join the last entry without overtaking an operation of their clients. */
+  public boolean mayAttach() {
+    return admitted.isEmpty() && turns.isEmpty() && cut.isEmpty() && !mustResume;
+  }
+
+  /** Whether the log may take another entry with clients. */
+  public boolean mayPropose() {
+    return cut.isEmpty()
+        && (unapplied.size() < MAX_COMMITTED_ENTRIES
+            || unapplied.get(MAX_COMMITTED_ENTRIES - 1).outcome() == Outcome.OPEN);
+  }
+
+  /** Whether operations wait for a round. */
+  public boolean hasTurns() {
+    return !turns.isEmpty();
+  }
+
+  /** Whether the next entry with clients must end a cut. */
+  public boolean mustResume() {
+    return mustResume;
+  }
+
+  /** An entry with clients is proposed, or reads have joined the last entry. */
+  public void onProposed(EntryProposal entry) {
+    mustResume = false;
+    if (unapplied.isEmpty() || unapplied.get(unapplied.size() - 1) != entry) {
+      unapplied.add(entry);
+    }
+  }
+
+  /**
+   * Learns from the entries that have ended, and admits the next round if it is due.
+   *
+   * @param onRequeued gets each entry of a cut, once its skipped operations wait here again
+   */
+  public void advance(Consumer<EntryProposal> onRequeued) {
+    while (!unapplied.isEmpty() && hasEnded(unapplied.get(0))) {
+      onEnded(unapplied.remove(0));
+    }
+    if (!cut.isEmpty() && unapplied.isEmpty()) {
+      requeueSkipped();
+      cut.forEach(onRequeued);
+      cut.clear();
+    }
+    if (!turns.isEmpty() && unapplied.isEmpty() && admitted.isEmpty()) {
+      admitRound();
+    }
+  }
+
+  private static boolean hasEnded(EntryProposal entry) {
+    return entry.isApplied()
+        || (entry.outcome() != Outcome.OPEN && entry.outcome() != Outcome.COMMITTED);
+  }
+
+  private void onEnded(EntryProposal entry) {
+    long estimatedSteps = estimateOf(entry.batches());
+    pendingSteps -= estimatedSteps;
+    long steps = 0;
+    for (CommandBatch batch : entry.batches()) {
+      steps += learnFrom(batch);
+    }
+    if (entry.cut() != null) {
+      cut.add(entry);
+    } else if (steps > 2 * estimatedSteps + budget.admittedSteps() / 4) {
+      revokeAdmitted(); // Their estimates may be as wrong.
+    } else if (turns.isEmpty() && admitted.isEmpty()) {
+      turns.forgetUsers();
+    }
+  }
+
+  private long learnFrom(CommandBatch batch) {
+    long sum = 0;
+    for (int i = 0; i < batch.count(); i++) {
+      int steps = batch.steps(i);
+      if (steps > 0) {
+        estimates.learn(batch, i);
+      }
+      if (steps > budget.costlySteps()) {
+        turns.onCostly((DispatchedClient) batch.client(i), steps);
+      }
+      sum += steps;
+    }
+    return sum;
+  }
+
+  private void requeueSkipped() {
+    revokeAdmitted();
+    List<CommandBatch> skipped = new ArrayList<>();
+    for (EntryProposal entry : cut) {
+      Cut parts = requireNonNull(entry.cut());
+      skipped.addAll(parts.skipped());
+      parts.unserved().forEach(ScheduledRetry::skipped);
+    }
+    turns.addFirst(skipped);
+    mustResume = true;
+  }
+
+  private void revokeAdmitted() {
+    pendingSteps -= estimateOf(admitted);
+    turns.addFirst(admitted);
+    admitted.clear();
+  }
+
+  private void admitRound() {
+    List<CommandBatch> dropped = new ArrayList<>();
+    turns.takeRound(admitted, dropped);
+    pendingSteps += estimateOf(admitted);
+    if (!dropped.isEmpty()) {
+      onDropped.accept(dropped);
+    }
+  }
+
+  private static long estimateOf(Collection<CommandBatch> batches) {
+    long steps = 0;
+    for (CommandBatch batch : batches) {
+      steps += batch.estimatedSteps();
+    }
+    return steps;
+  }
+
+  /** Forgets the term's entries, and returns the operations that are in none. */
+  public List<CommandBatch> endTerm() {
+    List<CommandBatch> unlogged = new ArrayList<>(admitted);
+    turns.drainTo(unlogged);
+    admitted.clear();
+    unapplied.clear();
+    cut.clear();
+    pendingSteps = 0;
+    mustResume = false;
+    return unlogged;
+  }
+}
