@@ -24,6 +24,7 @@ GROUPS = {
         "reconnects": ("crowds", "10,000 clients connect at once, beside Redis and with TLS"),
         "backup": ("backup", "backup and restore under load"),
         "standby": ("standby", "a learner behind a slow link, and its promotion"),
+        "runaway": ("runaway", "endless scripts of one user must not occupy the cluster"),
         "frameworks": ("frameworks", "Celery, RQ and Sidekiq while leaders are killed"),
         "redisson": ("java_clients", "Redisson's Bloom filter and bit set"),
         "differential": ("java_clients", "random commands, whose replies must equal those of redis-server"),
