@@ -1,6 +1,7 @@
 package heartwood.storage;
 
 import java.nio.ByteBuffer;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /** The reads that readers and writers share. Confined to one thread at a time. */
@@ -16,6 +17,11 @@ public interface TablesView extends AutoCloseable {
 
   /** Opens a cursor that is not positioned on a row yet. Close it before this view. */
   TableCursor cursor(Table table);
+
+  /** How many rows a table should have, if the store counts them apart from the rows. */
+  default OptionalLong rowCount(Table table) {
+    return OptionalLong.empty();
+  }
 
   @Override
   void close();

@@ -13,6 +13,7 @@ final class CheckedCursor implements TableCursor {
   private final Table table;
   private final TableCursor cursor;
   private final RowChecksum checksum;
+  private final KeyOrder order = new KeyOrder();
 
   /** Whether the present row has been checked. */
   private boolean isChecked;
@@ -35,42 +36,49 @@ final class CheckedCursor implements TableCursor {
   @Override
   public boolean first() {
     moved();
+    order.onJump();
     return cursor.first();
   }
 
   @Override
   public boolean last() {
     moved();
+    order.onJump();
     return cursor.last();
   }
 
   @Override
   public boolean seek(ByteBuffer key) {
     moved();
+    order.onSeek(key, 1);
     return cursor.seek(key);
   }
 
   @Override
   public boolean seekBefore(ByteBuffer key) {
     moved();
+    order.onSeek(key, -1);
     return cursor.seekBefore(key);
   }
 
   @Override
   public boolean next() {
     moved();
+    order.onStep(1);
     return cursor.next();
   }
 
   @Override
   public boolean previous() {
     moved();
+    order.onStep(-1);
     return cursor.previous();
   }
 
   @Override
   public void readAhead(long bytes, int bytesOfEach) {
     moved();
+    order.onJump();
     cursor.readAhead(bytes, bytesOfEach);
   }
 
@@ -96,6 +104,7 @@ final class CheckedCursor implements TableCursor {
   private ByteBuffer checked(ByteBuffer key) {
     ByteBuffer row = cursor.value();
     checksum.require(table, key, row);
+    order.require(table, key);
     isChecked = true;
     return RowChecksum.valueOf(row);
   }

@@ -3,16 +3,20 @@ package heartwood.storage.checked;
 import heartwood.storage.Table;
 import heartwood.storage.TableCursor;
 import heartwood.storage.TablesReader;
+import heartwood.storage.TablesView;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /** A read transaction that checks what it reads. Confined to one thread at a time. */
-final class CheckedReader implements TablesReader {
+final class CheckedReader implements TablesReader, CheckedView {
+  private final CheckedTables tables;
   private final TablesReader reader;
   private final RowChecksum checksum = new RowChecksum();
 
-  CheckedReader(TablesReader reader) {
+  CheckedReader(CheckedTables tables, TablesReader reader) {
+    this.tables = tables;
     this.reader = reader;
   }
 
@@ -24,6 +28,21 @@ final class CheckedReader implements TablesReader {
     }
     checksum.require(table, key, row);
     return RowChecksum.valueOf(row);
+  }
+
+  @Override
+  public OptionalLong rowCount(Table table) {
+    return reader.rowCount(table);
+  }
+
+  @Override
+  public TablesView plain() {
+    return reader;
+  }
+
+  @Override
+  public @Nullable StoredSums sums() {
+    return tables.sumsIn(reader);
   }
 
   @Override

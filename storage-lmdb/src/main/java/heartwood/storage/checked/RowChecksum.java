@@ -1,5 +1,6 @@
 package heartwood.storage.checked;
 
+import heartwood.storage.Hash64;
 import heartwood.storage.StorageException;
 import heartwood.storage.Table;
 import java.nio.ByteBuffer;
@@ -63,5 +64,13 @@ final class RowChecksum {
   /** Limits the buffer of a row to its value. */
   static ByteBuffer valueOf(ByteBuffer row) {
     return row.limit(row.limit() - BYTES);
+  }
+
+  /**
+   * A row's share of its table's sum. It is derived from the checksum, which covers the key too.
+   */
+  static long hashOf(ByteBuffer row) {
+    int length = row.remaining();
+    return length < BYTES ? 0 : Hash64.mix(Hash64.mix(row.getInt(row.limit() - BYTES), length), 0);
   }
 }

@@ -2,20 +2,22 @@ package heartwood.storage.checked;
 
 import heartwood.storage.StorageException;
 import heartwood.storage.Table;
-import heartwood.storage.TableCursor;
 import heartwood.storage.Tables;
 import heartwood.storage.TablesReader;
+import heartwood.storage.TablesView;
 import java.nio.ByteBuffer;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Checks all rows of all tables, one slice at a time. Each slice reads one commit, so that the walk
  * does not keep LMDB from reusing pages for long. The walk does not see rows that are written to a
- * table after it has passed them.
+ * table after it has passed them. A walk from {@link CheckedTables#walk} also compares each table
+ * with its count and its sum.
  *
  * <p>Confined to one thread.
  */
@@ -30,23 +32,36 @@ public final class RowWalk {
   private static final int ROW_BYTES = 16;
 
   private final Tables tables;
+  private final @Nullable CheckedTables owner;
   private final Consumer<StorageException.DamagedRow> onDamage;
   private final RowChecksum checksum = new RowChecksum();
   private final List<String> names;
   private final Map<String, Long> rowsByTable = new TreeMap<>();
 
-  /** The table being checked, and the key of its next row. */
+  /** The table being checked, and the sum of the rows passed; null between two tables. */
   private int nameAt;
 
-  private byte[] next = {};
+  private @Nullable TableSum sum;
+  private boolean hasFoundDamage;
+  private long nextLookBytes;
   private long rows;
   private long bytes;
 
   /**
+   * A walk that checks checksums and order only, so anyone may write meanwhile.
+   *
    * @param tables the plain tables, whose values include the checksums
    * @param onDamage called for each damaged row; if it throws, the walk stops at that row
    */
   public RowWalk(Tables tables, Consumer<StorageException.DamagedRow> onDamage) {
+    this(tables, null, onDamage);
+  }
+
+  RowWalk(
+      Tables tables,
+      @Nullable CheckedTables owner,
+      Consumer<StorageException.DamagedRow> onDamage) {
+    this.owner = owner;
     this.tables = tables;
     this.onDamage = onDamage;
     this.names = tables.names();
@@ -56,7 +71,7 @@ public final class RowWalk {
   public static Map<String, Long> all(
       Tables tables, Consumer<StorageException.DamagedRow> onDamage) {
     RowWalk walk = new RowWalk(tables, onDamage);
-    while (walk.step(Long.MAX_VALUE, Long.MAX_VALUE)) {}
+    walk.finish();
     return walk.rowsByTable();
   }
 
@@ -71,45 +86,80 @@ public final class RowWalk {
       return false;
     }
     Table table = tables.open(names.get(nameAt));
-    try (TablesReader reader = tables.read();
-        TableCursor cursor = reader.cursor(table)) {
-      if (!walk(table, cursor, maxBytes, maxNanos)) {
+    if (owner != null) {
+      owner.turn.lock();
+    }
+    try (TablesReader reader = tables.read()) {
+      TableSum present = sum != null ? sum : begin(table);
+      walk(reader, table, present, maxBytes, maxNanos);
+      if (present.isWhole()) {
+        abandon();
+        if (owner != null && !hasFoundDamage) {
+          present.requireComplete(reader, table, owner.newestSumsIn(reader));
+        }
         nameAt++;
-        next = new byte[0];
+      }
+    } finally {
+      if (owner != null) {
+        owner.turn.unlock();
       }
     }
     return nameAt < names.size();
   }
 
-  /** False at the end of the table. */
-  private boolean walk(Table table, TableCursor cursor, long maxBytes, long maxNanos) {
-    long began = System.nanoTime();
-    long from = bytes;
-    long lookAt = from + BYTES_PER_LOOK;
-    boolean isOn = next.length == 0 ? cursor.first() : cursor.seek(ByteBuffer.wrap(next));
-    for (; isOn; isOn = cursor.next()) {
-      ByteBuffer key = cursor.key();
-      if (bytes - from >= maxBytes || (bytes >= lookAt && System.nanoTime() - began >= maxNanos)) {
-        next = copyOf(key);
-        return true;
-      }
-      lookAt = bytes >= lookAt ? bytes + BYTES_PER_LOOK : lookAt;
-      ByteBuffer row = cursor.value();
-      if (!checksum.holds(key, row)) {
-        next = copyOf(key);
-        onDamage.accept(new StorageException.DamagedRow(table.name(), key));
-      }
-      rows++;
-      bytes += key.remaining() + row.remaining() + ROW_BYTES;
-      rowsByTable.merge(table.name(), 1L, Long::sum);
-    }
-    return false;
+  /** Checks all remaining rows. */
+  public void finish() {
+    while (step(Long.MAX_VALUE, Long.MAX_VALUE)) {}
   }
 
-  private static byte[] copyOf(ByteBuffer key) {
-    byte[] copy = new byte[key.remaining()];
-    key.get(key.position(), copy);
-    return copy;
+  private TableSum begin(Table table) {
+    TableSum begun = new TableSum(table.name());
+    sum = begun;
+    if (owner != null) {
+      owner.walks.add(begun);
+    }
+    return begun;
+  }
+
+  /** Spares writers the work for a walk that will not continue. */
+  public void abandon() {
+    if (owner != null) {
+      owner.walks.remove(sum);
+    }
+    sum = null;
+  }
+
+  private void walk(TablesView view, Table table, TableSum present, long maxBytes, long maxNanos) {
+    long began = System.nanoTime();
+    long bytesBefore = bytes;
+    long rowsBefore = rows;
+    nextLookBytes = bytes + BYTES_PER_LOOK;
+    present.walk(
+        view,
+        table,
+        (key, row) -> {
+          if (bytes - bytesBefore >= maxBytes || isLate(began, maxNanos)) {
+            return false;
+          }
+          if (!checksum.holds(ByteBuffer.wrap(key), row)) {
+            hasFoundDamage = true;
+            onDamage.accept(new StorageException.DamagedRow(table.name(), ByteBuffer.wrap(key)));
+          }
+          rows++;
+          bytes += key.length + row.remaining() + ROW_BYTES;
+          return true;
+        });
+    if (rows > rowsBefore) {
+      rowsByTable.merge(table.name(), rows - rowsBefore, Long::sum);
+    }
+  }
+
+  private boolean isLate(long beganNanos, long maxNanos) {
+    if (bytes < nextLookBytes) {
+      return false;
+    }
+    nextLookBytes = bytes + BYTES_PER_LOOK;
+    return System.nanoTime() - beganNanos >= maxNanos;
   }
 
   /** The number of rows checked so far. */

@@ -4,6 +4,7 @@ import heartwood.storage.TableCursor;
 import heartwood.storage.Tables;
 import heartwood.storage.TablesView;
 import heartwood.storage.TablesWriter;
+import heartwood.storage.checked.TableCheck;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -151,6 +152,15 @@ public final class HistoryWriter {
       }
     }
     return null;
+  }
+
+  /** Throws if that run lacks rows or has stale ones. */
+  public void checkUnfinished(TablesView view) {
+    int slot = UnfinishedRun.slot(view, runTables.list());
+    new TableCheck(runTables.list()).finish(view);
+    if (slot >= 0) {
+      new TableCheck(runTables.slot(slot)).finish(view);
+    }
   }
 
   /** Drops the run of the interrupted checkpoint. */

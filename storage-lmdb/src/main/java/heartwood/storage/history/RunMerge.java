@@ -3,6 +3,7 @@ package heartwood.storage.history;
 import heartwood.storage.Table;
 import heartwood.storage.TablesView;
 import heartwood.storage.TablesWriter;
+import heartwood.storage.checked.TableCheck;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -13,6 +14,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class RunMerge {
   private final List<Table> sources;
+
+  /** They follow the merge, so they read pages that are in memory. */
+  private final List<TableCheck> checks;
+
   private final RunWriter target;
   private final long horizon;
   private final FloorSource floors;
@@ -29,6 +34,7 @@ final class RunMerge {
    */
   RunMerge(List<Table> sources, RunWriter target, long horizon, FloorSource floors) {
     this.sources = List.copyOf(sources);
+    this.checks = sources.stream().map(TableCheck::new).toList();
     this.target = target;
     this.horizon = horizon;
     this.floors = floors;
@@ -61,12 +67,14 @@ final class RunMerge {
         }
         readBytes += version.storedBytes();
         if (readBytes() >= until) {
+          checks.forEach(check -> check.advance(writer, key));
           return false;
         }
         if (!cursor.next()) {
           cursors.remove(at).close();
         }
       }
+      checks.forEach(check -> check.finish(writer));
       return true;
     } finally {
       cursors.forEach(RunCursor::close);

@@ -11,6 +11,7 @@ import java.nio.channels.ClosedChannelException;
 import java.nio.channels.FileChannel;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayDeque;
@@ -36,55 +37,62 @@ import java.util.Deque;
  *
  * <p>The file may be shorter than its last page number suggests, because LMDB never writes a page
  * that was allocated and freed in one transaction. The table of free pages lists such pages, so the
- * check reads it first. If it does not list all missing pages, the check follows all tables to find
- * out whether a missing page is in use. An instance holds the state of one check.
+ * check reads it first. If it does not list all missing pages, a {@link PageCheck} follows all
+ * tables to find out whether a missing page is in use. An instance holds the state of one check.
  */
 final class DataFileCheck {
   static final String FILE_NAME = "data.mdb";
 
   private static final int MAGIC = 0xBEEFC0DE;
+  private static final int VERSION = 1;
+  private static final int META = 0x08;
   static final int HEADER_BYTES = 16;
   static final int TABLE_BYTES = 48;
-  private static final int META_TABLES = HEADER_BYTES + 24;
+  static final int META_TABLES = HEADER_BYTES + 24;
   private static final int META_END = META_TABLES + 2 * TABLE_BYTES + 16;
-  private static final long NO_PAGE = -1;
 
   static final int BRANCH = 0x01;
-  private static final int LEAF = 0x02;
-  private static final int NODE_IS_OVERFLOW = 0x01;
-  private static final int NODE_IS_TABLE = 0x02;
-
-  private static final int READ_BYTES = 1 << 20;
+  static final int NODE_IS_OVERFLOW = 0x01;
+  static final int NODE_IS_TABLE = 0x02;
 
   private final Path path;
   private final FileChannel file;
   private final long fileBytes;
-  private final boolean readsValues;
-  private final Deque<Long> pages = new ArrayDeque<>();
   private int pageBytes;
 
-  private DataFileCheck(Path path, FileChannel file, boolean readsValues) throws IOException {
+  private DataFileCheck(Path path, FileChannel file) throws IOException {
     this.path = path;
     this.file = file;
     this.fileBytes = file.size();
-    this.readsValues = readsValues;
   }
 
   /**
-   * Checks the file of an environment that no process has open. A missing or empty file is sound. A
-   * file that is not LMDB's is left for LMDB to report.
+   * Checks the file of an environment that no process has open. A missing or empty file is sound.
    *
    * @param readsAll whether to read every page in use. Otherwise only the length is checked, which
    *     takes two short reads unless the file is shorter than its last page number suggests
    * @throws StorageException.Corrupt when a page in use is missing or cannot be read
    */
   static void run(Path directory, boolean readsAll) {
-    Path path = directory.resolve(FILE_NAME);
-    if (!Files.exists(path)) {
-      return;
+    if (Files.exists(directory.resolve(FILE_NAME))
+        && read(
+            directory,
+            file -> file.read(0, 1).hasRemaining() && (readsAll || file.mayLackPages()))) {
+      new PageCheck(directory).step(Long.MAX_VALUE, Long.MAX_VALUE);
     }
+  }
+
+  interface Reading {
+    boolean of(DataFileCheck file) throws IOException;
+  }
+
+  /** Opens the file for one reading, and returns its result. */
+  static boolean read(Path directory, Reading reading) {
+    Path path = directory.resolve(FILE_NAME);
     try (FileChannel file = FileChannel.open(path, StandardOpenOption.READ)) {
-      new DataFileCheck(path, file, readsAll).run();
+      return reading.of(new DataFileCheck(path, file));
+    } catch (NoSuchFileException e) {
+      throw new StorageException.Corrupt(path + " is missing");
     } catch (FileSystemException | ClosedChannelException e) {
       throw new StorageException(path + " cannot be opened: " + FileFault.told(e), e);
     } catch (IOException e) {
@@ -92,39 +100,49 @@ final class DataFileCheck {
     }
   }
 
-  private void run() throws IOException {
+  private boolean mayLackPages() throws IOException {
+    ByteBuffer meta = newestMeta();
+    long missing = lastPageOf(meta) + 1 - pageCount();
+    return missing > 0 && freePagesFrom(pageCount(), meta) != missing;
+  }
+
+  /** Checks both meta pages, learns the page size, and returns the one that counts. */
+  ByteBuffer newestMeta() throws IOException {
     ByteBuffer first = read(0, META_END);
-    if (!isMeta(first)) {
-      return;
+    pageBytes = isMeta(first) ? first.getInt(META_TABLES) : 0;
+    ByteBuffer second = read(Math.max(0, pageBytes), META_END);
+    if (pageBytes < META_END || !isMeta(second) || second.getInt(META_TABLES) != pageBytes) {
+      throw damaged("it does not begin with two meta pages of LMDB");
     }
-    pageBytes = first.getInt(META_TABLES);
-    ByteBuffer second = read(pageBytes, META_END);
-    if (!isMeta(second)) {
-      return;
+    // Commits alternate between the two pages. A new file has 0 in both.
+    long even = txnOf(first);
+    long odd = txnOf(second);
+    if (even % 2 != 0 || (Math.abs(even - odd) != 1 && (even | odd) != 0)) {
+      throw damaged("its meta pages have the commits " + even + " and " + odd);
     }
-    ByteBuffer meta = txnOf(second) > txnOf(first) ? second : first;
-    long lastPage = meta.getLong(META_END - 16);
-    long pagesInFile = fileBytes / pageBytes;
-    if (!readsValues
-        && (pagesInFile > lastPage
-            || freePagesFrom(pagesInFile, meta) == lastPage + 1 - pagesInFile)) {
-      return;
-    }
-    addTable(meta, META_TABLES);
-    addTable(meta, META_TABLES + TABLE_BYTES);
-    for (long seen = 0; !pages.isEmpty(); seen++) {
-      if (seen > lastPage) {
-        throw damaged("its pages refer to each other in a loop");
-      }
-      follow(pages.pop());
-    }
+    return odd > even ? second : first;
+  }
+
+  int pageBytes() {
+    return pageBytes;
+  }
+
+  long pageCount() {
+    return fileBytes / pageBytes;
+  }
+
+  static long lastPageOf(ByteBuffer meta) {
+    return meta.getLong(META_END - 16);
   }
 
   private static boolean isMeta(ByteBuffer page) {
-    return page.remaining() == META_END && page.getInt(HEADER_BYTES) == MAGIC;
+    return page.remaining() == META_END
+        && (page.getShort(10) & META) != 0
+        && page.getInt(HEADER_BYTES) == MAGIC
+        && page.getInt(HEADER_BYTES + 4) == VERSION;
   }
 
-  private static long txnOf(ByteBuffer meta) {
+  static long txnOf(ByteBuffer meta) {
     return meta.getLong(META_END - 8);
   }
 
@@ -139,7 +157,10 @@ final class DataFileCheck {
     Deque<Long> table = new ArrayDeque<>();
     table.push(meta.getLong(META_TABLES + TABLE_BYTES - 8));
     try {
-      while (!table.isEmpty()) {
+      for (long seen = 0; !table.isEmpty(); seen++) {
+        if (seen + table.size() > pageCount()) {
+          return -1; // Its pages refer to each other in a loop.
+        }
         long number = table.pop();
         ByteBuffer page = read(Math.max(0, number) * pageBytes, number < 0 ? 0 : pageBytes);
         int nodeCount = page.hasRemaining() ? nodeCount(page) : 0;
@@ -152,7 +173,7 @@ final class DataFileCheck {
           }
         }
       }
-    } catch (IndexOutOfBoundsException | BufferUnderflowException e) {
+    } catch (IndexOutOfBoundsException | BufferUnderflowException | IllegalArgumentException e) {
       return -1; // The caller will check page by page.
     }
     return free;
@@ -170,7 +191,8 @@ final class DataFileCheck {
     int length = page.getInt(node);
     int value = node + 8 + (page.getShort(node + 6) & 0xFFFF);
     if ((page.getShort(node + 4) & NODE_IS_OVERFLOW) != 0) {
-      return read(page.getLong(value) * pageBytes + HEADER_BYTES, length).asLongBuffer();
+      return read(page.getLong(value) * pageBytes + HEADER_BYTES, (int) Math.min(length, fileBytes))
+          .asLongBuffer();
     }
     return page.slice(value, length).order(ByteOrder.nativeOrder()).asLongBuffer();
   }
@@ -183,57 +205,8 @@ final class DataFileCheck {
     return ((page.getShort(node + 4) & 0xFFFFL) << 32) | (page.getInt(node) & 0xFFFFFFFFL);
   }
 
-  private void addTable(ByteBuffer page, int at) {
-    addPage(page.getLong(at + TABLE_BYTES - 8));
-  }
-
-  private void addPage(long number) {
-    if (number != NO_PAGE) {
-      pages.push(number);
-    }
-  }
-
-  private void follow(long number) throws IOException {
-    requireInFile(number, 1);
-    ByteBuffer page = read(number * pageBytes, pageBytes);
-    int flags = page.getShort(10);
-    boolean isBranch = (flags & BRANCH) != 0;
-    if (page.getLong(0) != number || isBranch == ((flags & LEAF) != 0)) {
-      throw damaged("page " + number + " is damaged");
-    }
-    try {
-      for (int i = nodeCount(page) - 1;
-          i >= 0;
-          i--) { // In reverse, so that the first child is popped first.
-        int node = page.getShort(HEADER_BYTES + 2 * i) & 0xFFFF;
-        if (isBranch) {
-          addPage(childOf(page, node));
-        } else {
-          followValue(page, node);
-        }
-      }
-    } catch (IndexOutOfBoundsException e) {
-      throw damaged("page " + number + " is damaged");
-    }
-  }
-
-  private void followValue(ByteBuffer page, int node) throws IOException {
-    int flags = page.getShort(node + 4);
-    int value = node + 8 + (page.getShort(node + 6) & 0xFFFF);
-    if ((flags & NODE_IS_OVERFLOW) != 0) {
-      long first = page.getLong(value);
-      long bytes = HEADER_BYTES + (page.getInt(node) & 0xFFFFFFFFL);
-      requireInFile(first, (bytes + pageBytes - 1) / pageBytes);
-      for (long at = 0; readsValues && at < bytes; at += READ_BYTES) {
-        read(first * pageBytes + at, (int) Math.min(READ_BYTES, bytes - at));
-      }
-    } else if ((flags & NODE_IS_TABLE) != 0) {
-      addTable(page, value);
-    }
-  }
-
-  private void requireInFile(long firstPage, long count) {
-    if (firstPage < 0 || firstPage + count > fileBytes / pageBytes) {
+  void requireInFile(long firstPage, long count) {
+    if (firstPage < 0 || firstPage > pageCount() - count) {
       throw damaged(
           "it has "
               + fileBytes
@@ -245,16 +218,18 @@ final class DataFileCheck {
     }
   }
 
-  private StorageException.Corrupt damaged(String what) {
+  StorageException.Corrupt damaged(String what) {
     return new StorageException.Corrupt(path + " is damaged: " + what);
   }
 
-  private ByteBuffer read(long from, int length) throws IOException {
+  ByteBuffer read(long from, int length) throws IOException {
     ByteBuffer bytes = ByteBuffer.allocate(length).order(ByteOrder.nativeOrder());
     try {
       while (bytes.hasRemaining() && file.read(bytes, from + bytes.position()) >= 0) {
         // Keep reading until the buffer is full.
       }
+    } catch (ClosedChannelException interrupted) {
+      throw interrupted;
     } catch (IOException e) {
       throw new IOException("at byte " + from + ": " + e.getMessage(), e);
     }

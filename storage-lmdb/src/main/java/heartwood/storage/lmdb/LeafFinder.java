@@ -6,7 +6,6 @@ import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 import org.lmdbjava.Cursor;
-import org.lmdbjava.Env;
 import org.lmdbjava.Txn;
 
 /**
@@ -47,15 +46,15 @@ final class LeafFinder {
    * @param txn a read transaction, whose pages are all in the map
    */
   static @Nullable LeafFinder of(
-      Env<ByteBuffer> env, Txn<ByteBuffer> txn, LmdbTables.LmdbTable table, int systemPageBytes) {
-    int pageBytes = env.stat().pageSize;
+      LmdbEnvironment file, Txn<ByteBuffer> txn, LmdbTables.LmdbTable table, int systemPageBytes) {
+    int pageBytes = file.env().stat().pageSize;
     if (pageBytes > systemPageBytes) {
       return null; // The file comes from another system, and its pages may not be aligned here.
     }
     ByteBuffer name =
         new KeyBuffer().of(ByteBuffer.wrap(table.name().getBytes(StandardCharsets.UTF_8)));
     // The unnamed table has a record for each other table.
-    ByteBuffer record = env.openDbi(txn, null, null, false).get(txn, name);
+    ByteBuffer record = file.catalog().get(txn, name);
     if (record == null || record.remaining() != DataFileCheck.TABLE_BYTES) {
       return null;
     }
@@ -71,15 +70,15 @@ final class LeafFinder {
     return new LeafFinder(
         mapAddress,
         pageBytes,
-        env.info().lastPageNumber,
+        file.env().info().lastPageNumber,
         fields.getLong(DataFileCheck.TABLE_BYTES - Long.BYTES),
         fields.getShort(DEPTH_OFFSET));
   }
 
   /** The address of the file's first page, or {@link #UNKNOWN}. It is good only for hints. */
-  static long mapAddress(Env<ByteBuffer> env, Txn<ByteBuffer> txn, int systemPageBytes) {
-    int pageBytes = env.stat().pageSize;
-    try (Cursor<ByteBuffer> names = env.openDbi(txn, null, null, false).openCursor(txn)) {
+  static long mapAddress(LmdbEnvironment file, Txn<ByteBuffer> txn, int systemPageBytes) {
+    int pageBytes = file.env().stat().pageSize;
+    try (Cursor<ByteBuffer> names = file.catalog().openCursor(txn)) {
       return pageBytes <= systemPageBytes && names.first()
           ? mapAddress(names.key(), pageBytes)
           : UNKNOWN;

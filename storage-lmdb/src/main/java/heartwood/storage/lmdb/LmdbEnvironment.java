@@ -16,6 +16,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import org.lmdbjava.CopyFlags;
+import org.lmdbjava.Cursor;
 import org.lmdbjava.Dbi;
 import org.lmdbjava.DbiFlags;
 import org.lmdbjava.Env;
@@ -49,12 +50,17 @@ final class LmdbEnvironment implements AutoCloseable {
   private final Path directory;
   private final DirectoryLock lock;
   private final Env<ByteBuffer> env;
+
+  /** The unnamed table, which lists the others. LMDB forbids opening tables concurrently. */
+  private final Dbi<ByteBuffer> catalog;
+
   private boolean isClosed;
 
   private LmdbEnvironment(Path directory, DirectoryLock lock, Env<ByteBuffer> env) {
     this.directory = directory;
     this.lock = lock;
     this.env = env;
+    this.catalog = env.openDbi((byte[]) null);
   }
 
   /** Opens the environment of an existing directory; LMDB makes the files of an empty one. */
@@ -110,6 +116,10 @@ final class LmdbEnvironment implements AutoCloseable {
     return env;
   }
 
+  Dbi<ByteBuffer> catalog() {
+    return catalog;
+  }
+
   Path directory() {
     return directory;
   }
@@ -124,7 +134,17 @@ final class LmdbEnvironment implements AutoCloseable {
 
   List<String> tableNames() {
     List<String> names = new ArrayList<>();
-    env.getDbiNames().forEach(name -> names.add(new String(name, StandardCharsets.UTF_8)));
+    enter();
+    try (Txn<ByteBuffer> txn = env.txnRead();
+        Cursor<ByteBuffer> rows = catalog.openCursor(txn)) {
+      for (boolean isOn = rows.first(); isOn; isOn = rows.next()) {
+        names.add(StandardCharsets.UTF_8.decode(rows.key().duplicate()).toString());
+      }
+    } catch (LmdbException e) {
+      throw translated(e, "list the tables");
+    } finally {
+      leave();
+    }
     return names;
   }
 
@@ -167,7 +187,7 @@ final class LmdbEnvironment implements AutoCloseable {
 
   private long mapAddress(ReadAhead pages) {
     try (Txn<ByteBuffer> txn = env.txnRead()) {
-      return LeafFinder.mapAddress(env, txn, pages.pageBytes());
+      return LeafFinder.mapAddress(this, txn, pages.pageBytes());
     }
   }
 
@@ -277,6 +297,8 @@ final class LmdbEnvironment implements AutoCloseable {
     if (e instanceof LmdbNativeException.PageCorruptedException
         || e instanceof LmdbNativeException.PageNotFoundException
         || e instanceof LmdbNativeException.PanicException
+        || e instanceof Cursor.FullException
+        || e instanceof Dbi.IncompatibleException
         || e instanceof Env.FileInvalidException) {
       return new StorageException.Corrupt(what + ": " + e.getMessage());
     }

@@ -5,10 +5,10 @@ import heartwood.storage.TableCursor;
 import heartwood.storage.TablesReader;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.lmdbjava.Cursor;
-import org.lmdbjava.Env;
 import org.lmdbjava.LmdbException;
 import org.lmdbjava.Txn;
 
@@ -17,7 +17,7 @@ final class LmdbReader implements TablesReader {
   /** The native memory of a reader, which the next one can use again. */
   record Parts(Txn<ByteBuffer> txn, KeyBuffer keyBuffer) {}
 
-  private final Env<ByteBuffer> env;
+  private final LmdbEnvironment env;
   private final Txn<ByteBuffer> txn;
   private final Consumer<Parts> onClose;
   private final KeyBuffer keyBuffer;
@@ -34,7 +34,7 @@ final class LmdbReader implements TablesReader {
   private @Nullable Table idleCursorTable;
   private boolean isClosed;
 
-  LmdbReader(Env<ByteBuffer> env, Parts parts, Consumer<Parts> onClose) {
+  LmdbReader(LmdbEnvironment env, Parts parts, Consumer<Parts> onClose) {
     this.env = env;
     this.txn = parts.txn();
     this.keyBuffer = parts.keyBuffer();
@@ -56,6 +56,19 @@ final class LmdbReader implements TablesReader {
       return value == null ? null : value.asReadOnlyBuffer();
     } catch (LmdbException e) {
       throw LmdbEnvironment.translated(e, "get from " + table.name());
+    }
+  }
+
+  @Override
+  public OptionalLong rowCount(Table table) {
+    return rowCount(txn(), table);
+  }
+
+  static OptionalLong rowCount(Txn<ByteBuffer> txn, Table table) {
+    try {
+      return OptionalLong.of(((LmdbTables.LmdbTable) table).dbi().stat(txn).entries);
+    } catch (LmdbException e) {
+      throw LmdbEnvironment.translated(e, "count " + table.name());
     }
   }
 

@@ -59,7 +59,7 @@ public final class LmdbTables implements Tables {
    * the disk cannot read a mapped page, the process ends. Takes time in proportion to the file's
    * size.
    *
-   * @throws StorageException.Corrupt when a page is missing or cannot be read
+   * @throws StorageException.Corrupt when a page is damaged, is missing or cannot be read
    */
   public static void readThrough(Path directory) {
     DataFileCheck.run(directory, true);
@@ -85,7 +85,7 @@ public final class LmdbTables implements Tables {
   public TablesReader read() {
     environment.enter();
     try {
-      LmdbReader reader = new LmdbReader(environment.env(), beginReading(), this::readerClosed);
+      LmdbReader reader = new LmdbReader(environment, beginReading(), this::readerClosed);
       openTxns.incrementAndGet();
       return reader;
     } catch (LmdbException e) {
@@ -149,6 +149,11 @@ public final class LmdbTables implements Tables {
    */
   public boolean load(long offset, int bytes) {
     return environment.load(offset, bytes, new ReadAhead());
+  }
+
+  /** Begins a check of the file's pages. */
+  public PageCheck pageCheck() {
+    return new PageCheck(environment.directory());
   }
 
   /** An upper limit for the bytes of a copy; 0 once the tables are closing. Never blocks. */

@@ -5,6 +5,7 @@ import heartwood.storage.TableCursor;
 import heartwood.storage.TablesWriter;
 import java.nio.ByteBuffer;
 import java.util.IdentityHashMap;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 import org.lmdbjava.Cursor;
 import org.lmdbjava.GetOp;
@@ -44,6 +45,12 @@ final class LmdbWriter implements TablesWriter {
     } catch (LmdbException e) {
       throw LmdbEnvironment.translated(e, "get from " + table.name());
     }
+  }
+
+  @Override
+  public OptionalLong rowCount(Table table) {
+    requireOpen();
+    return LmdbReader.rowCount(txn, table);
   }
 
   @Override

@@ -11,6 +11,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.ReentrantLock;
@@ -213,6 +214,11 @@ public final class MovableTables implements Tables {
     }
 
     @Override
+    public OptionalLong rowCount(Table table) {
+      return reader.rowCount(file.of(table));
+    }
+
+    @Override
     public TableCursor cursor(Table table) {
       return reader.cursor(file.of(table));
     }
@@ -264,6 +270,11 @@ public final class MovableTables implements Tables {
     @Override
     public @Nullable ByteBuffer get(Table table, ByteBuffer key) {
       return writer.get(file.of(table), key);
+    }
+
+    @Override
+    public OptionalLong rowCount(Table table) {
+      return writer.rowCount(file.of(table));
     }
 
     @Override

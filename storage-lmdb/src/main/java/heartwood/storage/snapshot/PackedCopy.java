@@ -5,7 +5,6 @@ import heartwood.storage.TableCursor;
 import heartwood.storage.Tables;
 import heartwood.storage.TablesReader;
 import heartwood.storage.TablesWriter;
-import heartwood.storage.checked.CheckedTables;
 import java.nio.ByteBuffer;
 
 /**
@@ -17,8 +16,8 @@ final class PackedCopy {
   /** A transaction holds its pages in memory until it commits. */
   private static final long SLICE_BYTES = 16 << 20;
 
-  /** LMDB's header and pointer, and the checksum. */
-  private static final int ROW_OVERHEAD_BYTES = 15;
+  /** LMDB's header and pointer. */
+  private static final int ROW_OVERHEAD_BYTES = 11;
 
   private final Tables from;
   private final Tables to;
@@ -29,12 +28,14 @@ final class PackedCopy {
    * @param to plain, empty tables
    */
   PackedCopy(Tables from, Tables to, DefragProgress progress) {
-    this.from = new CheckedTables(from);
-    this.to = new CheckedTables(to);
+    this.from = from;
+    this.to = to;
     this.progress = progress;
   }
 
-  /** Durable on return. Throws at the first damaged row, or if the work is cancelled. */
+  /**
+   * Durable on return. Copies checksums and sums as they are, so the caller must check the copy.
+   */
   void run() {
     for (String name : from.names()) {
       Table source = from.open(name);

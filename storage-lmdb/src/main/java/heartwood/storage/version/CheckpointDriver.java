@@ -4,9 +4,9 @@ import heartwood.storage.Applied;
 import heartwood.storage.RowKinds;
 import heartwood.storage.StorageException;
 import heartwood.storage.Table;
-import heartwood.storage.Tables;
 import heartwood.storage.TablesReader;
 import heartwood.storage.TablesWriter;
+import heartwood.storage.checked.CheckedTables;
 import heartwood.storage.history.ChangeList;
 import heartwood.storage.history.HistoryStats;
 import heartwood.storage.history.HistoryWriter;
@@ -40,16 +40,20 @@ final class CheckpointDriver {
   /** The first rules under which the list of changes has {@link RowKinds#shorten short} keys. */
   private static final int SHORT_KEYS_RULES = 4;
 
+  /** The first rules under which the tables have sums. */
+  private static final int SUMS_RULES = 5;
+
   private static final long MERGE_STEP_BYTES = 1 << 20;
 
   /** For the simulation: small steps give it more places to crash in between. */
   private static final long STEPPED_MERGE_BYTES = 16 << 10;
 
-  private final Tables tables;
+  private final CheckedTables tables;
   private final HistoryWriter history;
   private final CheckpointWriter.Target target;
   private final CheckpointWriter.SliceSize sliceSize;
   private final SliceReadAhead readAhead;
+  private final long stepBytes;
   private final LongSupplier durableLogIndex;
 
   /** The last checkpoint passed to {@link #begin}, or null. Written by the apply thread. */
@@ -84,7 +88,7 @@ final class CheckpointDriver {
    * in the tables.
    */
   CheckpointDriver(
-      Tables tables,
+      CheckedTables tables,
       RunTables runTables,
       ChangeList changeList,
       StampList stampList,
@@ -93,16 +97,12 @@ final class CheckpointDriver {
       LongSupplier durableLogIndex,
       Preloader preloader) {
     this.tables = tables;
+    this.stepBytes = isStepped ? STEPPED_MERGE_BYTES : MERGE_STEP_BYTES;
     this.durableLogIndex = durableLogIndex;
     this.sliceSize =
         isStepped ? CheckpointWriter.SliceSize.STEPPED : CheckpointWriter.SliceSize.USUAL;
     Table current = tables.open(VersionedStore.CURRENT_TABLE);
-    this.history =
-        new HistoryWriter(
-            tables,
-            runTables,
-            new FloorTable(current, kinds),
-            isStepped ? STEPPED_MERGE_BYTES : MERGE_STEP_BYTES);
+    this.history = new HistoryWriter(tables, runTables, new FloorTable(current, kinds), stepBytes);
     Table meta = tables.open("meta");
     this.target =
         new CheckpointWriter.Target(
@@ -115,7 +115,7 @@ final class CheckpointDriver {
       onDurableRules(MetaRows.rules(reader, meta));
     }
     readFloors();
-    this.wantsMerge = history.wantsMerge();
+    this.wantsMerge = hasBackgroundWork();
   }
 
   /**
@@ -187,6 +187,10 @@ final class CheckpointDriver {
     readAhead.beforeSlice(view -> present.nextKeys());
     try (TablesWriter writer = tables.write()) {
       boolean isLast = present.writeSlice(writer);
+      if (isLast && present.checkpoint().rules() >= SUMS_RULES) {
+        // This commit also stores the format, so no release that ignores the sums can follow it.
+        tables.extendSums(writer, stepBytes);
+      }
       writer.commit();
       return isLast;
     }
@@ -196,7 +200,7 @@ final class CheckpointDriver {
     durable = written.applied();
     durableHorizon = written.history().horizon();
     onDurableRules(written.rules());
-    wantsMerge = history.wantsMerge();
+    wantsMerge = hasBackgroundWork();
     tablesVersion.incrementAndGet();
     written.markWritten();
     checkpointCount.incrementAndGet();
@@ -206,15 +210,18 @@ final class CheckpointDriver {
     return wantsMerge && failure == null;
   }
 
-  /** Does one short merge step; durable on return. False if there was nothing to do. */
+  /**
+   * Does one short step of a merge, or else of the first sums; durable on return. False if there
+   * was nothing to do.
+   */
   boolean maybeMerge() {
     if (slices != null) {
       return false;
     }
     boolean merged;
     try {
-      merged = history.mergeStep(durableHorizon);
-      wantsMerge = history.wantsMerge();
+      merged = history.mergeStep(durableHorizon) || maybeExtendSums();
+      wantsMerge = hasBackgroundWork();
     } catch (RuntimeException | Error e) {
       failure = e;
       throw e;
@@ -223,6 +230,21 @@ final class CheckpointDriver {
       tablesVersion.incrementAndGet();
     }
     return merged;
+  }
+
+  private boolean hasBackgroundWork() {
+    return history.wantsMerge() || tables.areSumsUnfinished();
+  }
+
+  private boolean maybeExtendSums() {
+    if (!tables.areSumsUnfinished()) {
+      return false;
+    }
+    try (TablesWriter writer = tables.write()) {
+      tables.extendSums(writer, stepBytes);
+      writer.commit();
+    }
+    return true;
   }
 
   /** Whether merging should continue without pauses. Checkpoint thread. */

@@ -70,14 +70,14 @@ public record StateCheck(
     Map<String, Long> damaged = new TreeMap<>();
     List<StorageException.DamagedRow> found = new ArrayList<>(1);
     RowWalk walk =
-        new RowWalk(
-            unchecked,
-            damage -> {
-              damaged.merge(damage.table(), 1L, Long::sum);
-              if (found.isEmpty()) {
-                found.add(damage);
-              }
-            });
+        new CheckedTables(unchecked)
+            .walk(
+                damage -> {
+                  damaged.merge(damage.table(), 1L, Long::sum);
+                  if (found.isEmpty()) {
+                    found.add(damage);
+                  }
+                });
     long reported = 0;
     while (walk.step(SLICE_BYTES, Long.MAX_VALUE)) {
       if (walk.rows() - reported >= ROWS_PER_REPORT) {

@@ -5,6 +5,7 @@ import heartwood.storage.TableCursor;
 import heartwood.storage.Tables;
 import heartwood.storage.TablesView;
 import heartwood.storage.TablesWriter;
+import heartwood.storage.checked.TableCheck;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -77,5 +78,10 @@ final class UndoTable {
     try (TableCursor rows = view.cursor(table)) {
       return !rows.first();
     }
+  }
+
+  /** Throws if the table lacks rows or has stale ones. */
+  void check(TablesView view) {
+    new TableCheck(table).finish(view);
   }
 }

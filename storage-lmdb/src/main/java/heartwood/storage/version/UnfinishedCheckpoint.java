@@ -70,6 +70,9 @@ final class UnfinishedCheckpoint {
         new SliceReadAhead(tables, target.current(), rows, preloader),
         (view, from, visitor) -> target.undo().forEach(view, from, rows, visitor));
     try (TablesWriter writer = tables.write()) {
+      // Once these tables are dropped, nothing would show that a row was not restored.
+      target.history().checkUnfinished(writer);
+      target.undo().check(writer);
       target.history().forgetUnfinished(writer);
       target.undo().clear(writer);
       target.changes().truncate(writer, revision);

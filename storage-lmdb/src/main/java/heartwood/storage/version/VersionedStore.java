@@ -15,6 +15,7 @@ import heartwood.storage.TablesReader;
 import heartwood.storage.TablesWriter;
 import heartwood.storage.WriteTxn;
 import heartwood.storage.checked.CheckedTables;
+import heartwood.storage.checked.RowWalk;
 import heartwood.storage.history.ChangeList;
 import heartwood.storage.history.HistoryStats;
 import heartwood.storage.history.Run;
@@ -59,7 +60,7 @@ public final class VersionedStore implements Store {
 
   private static final Applied NOTHING = new Applied(0, 0, 0, 0, 0, new byte[0]);
 
-  private final Tables tables;
+  private final CheckedTables tables;
   private final Table current;
   private final Table meta;
   private final RunTables runTables;
@@ -726,6 +727,11 @@ public final class VersionedStore implements Store {
     return isExempt || now.checkpoint == null || !isCheckpointPending()
         ? 0
         : OverlayLimits.delayNanos(usedShare(now), now.checkpoint.done());
+  }
+
+  /** Begins a check of all stored rows, which may run beside checkpoints. Any thread. */
+  public RowWalk walkRows() {
+    return tables.walk();
   }
 
   /** The size of this node's history. Any thread. */
