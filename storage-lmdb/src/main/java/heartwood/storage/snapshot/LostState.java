@@ -53,6 +53,8 @@ public final class LostState {
           Directories.rename(child, StateDirectory.unusedName(directory, PREFIX + name));
         }
       }
+      // If the marked state was missing, the placeholder may have got its name.
+      Directories.delete(directory.resolve(StateDirectory.DAMAGED));
       StateDirectory.writePointer(directory, String.valueOf(lost.getFileName()));
     } finally {
       lock.close();

@@ -5,6 +5,7 @@ import heartwood.raft.message.SnapshotId;
 import heartwood.storage.Directories;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Locale;
@@ -50,7 +51,9 @@ final class SnapshotIdFile {
   static @Nullable SnapshotId read(Path snapshot) {
     Path file = snapshot.resolve(NAME);
     try {
-      return Files.isRegularFile(file) ? parse(Files.readString(file)) : null;
+      return Files.isRegularFile(file)
+          ? parse(Files.readString(file, StandardCharsets.ISO_8859_1))
+          : null;
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

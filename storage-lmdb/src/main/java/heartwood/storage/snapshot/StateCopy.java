@@ -2,6 +2,7 @@ package heartwood.storage.snapshot;
 
 import heartwood.storage.Directories;
 import heartwood.storage.StorageException;
+import heartwood.storage.checked.CheckedTables;
 import heartwood.storage.checked.RowWalk;
 import heartwood.storage.lmdb.LmdbOptions;
 import heartwood.storage.lmdb.LmdbTables;
@@ -33,15 +34,11 @@ public final class StateCopy implements AutoCloseable {
 
   StateCopy(Path directory, LmdbOptions options) throws IOException {
     this.directory = directory;
+    LmdbTables.readThrough(directory);
     tables = LmdbTables.open(directory, options);
     try {
       index = VersionedStore.appliedOf(tables).index();
-      walk =
-          new RowWalk(
-              tables,
-              damage -> {
-                throw damage;
-              });
+      walk = new CheckedTables(tables).walk();
       channel = FileChannel.open(directory.resolve(StateDirectory.DATA_FILE));
       byteCount = channel.size();
     } catch (IOException | RuntimeException e) {

@@ -7,14 +7,17 @@ import heartwood.storage.Directories;
 import heartwood.storage.DirectoryLock;
 import heartwood.storage.PrivateFiles;
 import heartwood.storage.StorageException;
+import heartwood.storage.checked.CheckedTables;
 import heartwood.storage.checked.RowWalk;
 import heartwood.storage.lmdb.LmdbOptions;
 import heartwood.storage.lmdb.LmdbTables;
+import heartwood.storage.lmdb.PageCheck;
 import heartwood.storage.version.VersionedStore;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -37,7 +40,7 @@ public final class StateDirectory implements AutoCloseable {
   private static final String CONDEMNED = "CONDEMNED";
 
   /** This file names the state that has damaged rows, and says what was found. */
-  private static final String DAMAGED = "DAMAGED";
+  static final String DAMAGED = "DAMAGED";
 
   static final String POINTER = "CURRENT";
 
@@ -150,7 +153,7 @@ public final class StateDirectory implements AutoCloseable {
       if (!Files.exists(mark)) {
         return Optional.empty();
       }
-      String[] lines = Files.readString(mark).split("\n", 2);
+      String[] lines = new String(Files.readAllBytes(mark), StandardCharsets.UTF_8).split("\n", 2);
       boolean isOfAnother =
           lines.length == 2 && !lines[0].equals(String.valueOf(current.getFileName()));
       if (isOfAnother) {
@@ -323,13 +326,11 @@ public final class StateDirectory implements AutoCloseable {
       Directories.create(copy);
       progress.onCopyBegun(copy.resolve(DATA_FILE), bytes);
       opened = LmdbTables.open(copy, options);
+      for (PageCheck pages = file.pageCheck(); pages.step(CHECK_STEP_BYTES, Long.MAX_VALUE); ) {
+        progress.requireNotCancelled();
+      }
       new PackedCopy(file, opened, progress).run();
-      RowWalk walk =
-          new RowWalk(
-              opened,
-              damage -> {
-                throw damage;
-              });
+      RowWalk walk = new CheckedTables(opened).walk();
       do {
         progress.requireNotCancelled();
         progress.onChecked(walk.bytes());
@@ -345,7 +346,7 @@ public final class StateDirectory implements AutoCloseable {
     }
   }
 
-  /** Checksums do not detect a missing row, but LMDB counts the rows of each table. */
+  /** The source may have no sums yet, but LMDB counts the rows of each table. */
   private static void requireAllRows(LmdbTables file, Map<String, Long> copiedRows) {
     for (String name : file.names()) {
       long copied = copiedRows.getOrDefault(name, 0L);
@@ -358,13 +359,10 @@ public final class StateDirectory implements AutoCloseable {
   }
 
   private Applied checked(Path state) {
+    LmdbTables.readThrough(state);
     try (LmdbTables tables = LmdbTables.open(state, options)) {
       Applied applied = VersionedStore.appliedOf(tables);
-      RowWalk.all(
-          tables,
-          damage -> {
-            throw damage;
-          });
+      new CheckedTables(tables).walk().finish();
       return applied;
     }
   }
@@ -529,7 +527,7 @@ public final class StateDirectory implements AutoCloseable {
       throw new StorageException.WrongDirectory(directory + ": contains no state");
     }
     try {
-      String name = Files.readString(pointer);
+      String name = Files.readString(pointer, StandardCharsets.ISO_8859_1);
       if (!name.matches("state-[0-9]+(-[0-9]+)?\n")) {
         throw new StorageException.Corrupt(pointer + ": does not name a state");
       }
