@@ -9,6 +9,7 @@ import heartwood.raft.message.NodeId;
 import heartwood.raft.node.NodeClock;
 import heartwood.raft.node.NodeExecutors;
 import heartwood.raft.node.NodeListener;
+import heartwood.raft.node.NodeStatus;
 import heartwood.raft.node.RaftNode;
 import heartwood.server.backup.BackupCommands;
 import heartwood.server.backup.BackupService;
@@ -44,6 +45,7 @@ import heartwood.server.net.peer.PeerGossip;
 import heartwood.server.net.socket.Sockets;
 import heartwood.server.report.CommandObserver;
 import heartwood.server.report.LatencyEvents;
+import heartwood.server.report.Repairs;
 import heartwood.server.report.SlowLog;
 import heartwood.server.status.NodeParts;
 import heartwood.server.status.NodeProbe;
@@ -53,6 +55,7 @@ import heartwood.server.trace.Tracer;
 import heartwood.server.types.DataCommands;
 import heartwood.server.version.ClusterVersion;
 import heartwood.server.version.Feature;
+import heartwood.storage.DiskFault;
 import java.time.Clock;
 import java.util.Set;
 import java.util.TreeSet;
@@ -91,6 +94,7 @@ final class NodeCore {
   final DiskSpace diskSpace;
   final DataQuota quota;
   final StateScrub scrub;
+  final Repairs repairs;
   final StateDefrag defrag;
   final CheckpointSchedule checkpoints;
   final CommandEngine engine;
@@ -150,6 +154,7 @@ final class NodeCore {
     diskSpace = newDiskSpace(name);
     quota = newQuota();
     scrub = newScrub(name);
+    repairs = new Repairs(name, DiskFault.nameOf(data.directory()));
     DataCommands.register(table);
     NodeClock nodeClock = NodeClock.of(System::nanoTime, clock::millis);
     long seed = System.nanoTime() ^ data.identity().incarnation();
@@ -222,6 +227,7 @@ final class NodeCore {
         diskSpace::disk,
         BuildInfo.CURRENT.version(),
         clock,
+        data.files()::check,
         this::onStateFailure);
   }
 
@@ -326,6 +332,7 @@ final class NodeCore {
     await(threads.apply(), notifications::open);
     await(threads.raft(), () -> follow(node.core().configuration()));
     await(threads.raft(), node::start);
+    await(threads.raft(), this::observeRepairs);
     await(threads.apply(), engine.state().statistics()::sample);
     if (engine.state().statistics().sizes().stream().allMatch(size -> size.keys() == 0)) {
       RedisFiles.warnAbout(data.directory());
@@ -338,7 +345,7 @@ final class NodeCore {
     diskSpace.repeat(defrag::refresh);
     diskSpace.repeat(data.files()::refresh);
     diskSpace.repeat(newLogScrub()::step);
-    scrub.start();
+    scrub.start(data::noteSound);
     awaitVersionIfAlone();
     network.listen(self, config.current());
   }
@@ -390,8 +397,15 @@ final class NodeCore {
     network.tick();
     backups.tick(network.clients());
     noteWhetherLogIsRepairable();
+    observeRepairs();
     contacts.refresh(network.transport()::isConnected);
     transfer.giveWay(diskSpace.isLow());
+  }
+
+  private void observeRepairs() {
+    NodeStatus status = node.status();
+    repairs.observe("state", status.isStateLost());
+    repairs.observe("log", status.isSuspect() || status.damagedEntries() > 0);
   }
 
   /** An older version says nothing, because the state may be lost or still replaying its log. */
@@ -511,6 +525,11 @@ final class NodeCore {
     @Override
     public void onProposalSlot() {
       engine.onProposalSlot();
+    }
+
+    @Override
+    public void checkState(Runnable onSound) {
+      scrub.checkNow(() -> raftLoop.execute(onSound));
     }
 
     @Override

@@ -51,6 +51,7 @@ final class Observability {
             core.checkpoints::logLimitBytes,
             core.diskSpace::disk,
             core.scrub::present,
+            core.repairs,
             core.defrag::present,
             core.backups::status);
     faults = new Faults(config.get(Directives.DEV), name, network.faults(), core::askForVotes);

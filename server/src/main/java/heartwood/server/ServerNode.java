@@ -113,7 +113,9 @@ public final class ServerNode implements AutoCloseable {
     } catch (RuntimeException | Error e) {
       boolean isDamaged = false;
       try {
-        isDamaged = data.noteDamage(e);
+        isDamaged =
+            !(e instanceof StartException || e instanceof CannotStartException)
+                && data.noteDamage(e);
       } catch (RuntimeException unnoted) {
         e.addSuppressed(unnoted);
       }

@@ -108,4 +108,13 @@ public final class DiskFault {
       return Long.MAX_VALUE;
     }
   }
+
+  /** Names a directory and the device that holds it, as in "/data on /dev/sdb1". */
+  public static String nameOf(Path directory) {
+    try {
+      return directory + " on " + Files.getFileStore(directory).name();
+    } catch (IOException e) {
+      return directory.toString();
+    }
+  }
 }

@@ -9,6 +9,7 @@ import heartwood.raft.message.NodeId;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -24,6 +25,10 @@ import org.slf4j.LoggerFactory;
  * different digest at the same index, this node fails. If no majority agrees, there is no way to
  * tell which state is correct, and all nodes continue.
  *
+ * <p>A node checks its own stored state before it answers or counts a digest that differs. So a
+ * damaged node is repaired instead of condemned. And damaged nodes cannot outvote an intact one:
+ * only the leader's regular digest is sent unchecked, and one node is no majority.
+ *
  * <p>Confined to the raft loop.
  */
 final class DivergenceCheck {
@@ -32,7 +37,11 @@ final class DivergenceCheck {
   /** The minimum time between two log messages about differing states without a majority. */
   private static final int QUIET_TICKS = 60_000;
 
+  /** After this many intervals without a mismatch, the next one needs a new check. */
+  private static final int CHECKED_INTERVALS = 5;
+
   private final RaftNode node;
+  private final NodeListener listener;
   private final DigestRing digests;
   private final Transport transport;
   private final int intervalTicks;
@@ -49,8 +58,20 @@ final class DivergenceCheck {
 
   private final Map<NodeId, Long> others = new HashMap<>();
 
-  DivergenceCheck(RaftNode node, DigestRing digests, Transport transport, int intervalTicks) {
+  /** The digests that wait for the check of the own state. Not empty while that runs. */
+  private final Map<NodeId, StateDigest> deferred = new TreeMap<>();
+
+  /** For how many more intervals the last check counts. */
+  private int checkedIntervals;
+
+  DivergenceCheck(
+      RaftNode node,
+      NodeListener listener,
+      DigestRing digests,
+      Transport transport,
+      int intervalTicks) {
     this.node = node;
+    this.listener = listener;
     this.digests = digests;
     this.transport = transport;
     this.intervalTicks = intervalTicks;
@@ -68,6 +89,7 @@ final class DivergenceCheck {
       return;
     }
     ticks = 0;
+    checkedIntervals = Math.max(0, checkedIntervals - 1);
     if (node.isLeader()) {
       long index = digests.lastIndex();
       digests.at(index).ifPresent(digest -> sendToAll(index, digest, false));
@@ -92,6 +114,14 @@ final class DivergenceCheck {
       return; // Too old, or before a snapshot. The leader will send a later one.
     }
     long own = known.getAsLong();
+    if (own != received.digest()) {
+      maybeWarn(from, received, own);
+      if (checkedIntervals == 0) {
+        defer(from, received);
+        return;
+      }
+      checkedIntervals = CHECKED_INTERVALS;
+    }
     if (received.isQuestion()) {
       send(from, received.index(), own, false);
     }
@@ -101,7 +131,6 @@ final class DivergenceCheck {
       }
       disputedIndex = received.index();
       others.clear();
-      maybeWarn(from, received, own);
       sendToAll(received.index(), own, true);
     }
     others.put(from, received.digest());
@@ -120,6 +149,20 @@ final class DivergenceCheck {
                   + Long.toHexString(received.digest())
                   + ")"));
     }
+  }
+
+  private void defer(NodeId from, StateDigest received) {
+    boolean isChecking = !deferred.isEmpty();
+    deferred.put(from, received);
+    if (!isChecking) {
+      listener.checkState(this::onSound);
+    }
+  }
+
+  private void onSound() {
+    checkedIntervals = CHECKED_INTERVALS;
+    deferred.forEach(this::compare);
+    deferred.clear();
   }
 
   /** A question or its reply may be lost, above all while a restarted node connects. */

@@ -20,6 +20,17 @@ public interface NodeListener {
    */
   default void onTimeRequest() {}
 
+  /**
+   * This node's digest differs from another's, so its stored state should be checked for damage.
+   * Until then, the node takes no side.
+   *
+   * @param onSound to be run on the raft loop if the state is sound. Otherwise call {@link
+   *     RaftNode#fail}
+   */
+  default void checkState(Runnable onSound) {
+    onSound.run();
+  }
+
   /** The node has failed: its disk failed, or an invariant was violated. It does nothing more. */
   void onFailure(Throwable failure);
 }

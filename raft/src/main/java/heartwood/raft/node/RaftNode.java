@@ -136,7 +136,8 @@ public final class RaftNode {
         new LogCompaction(
             this, log, stateMachine, snapshotSource, executors, options.maxLogBytes());
     this.divergence =
-        new DivergenceCheck(this, stateMachine.digests(), transport, options.digestIntervalTicks());
+        new DivergenceCheck(
+            this, listener, stateMachine.digests(), transport, options.digestIntervalTicks());
     this.repair = new LogRepair(this, transport, executors, maxAppendBytes);
     this.applier =
         new Applier(stateMachine, sender::entries, executors, repair::onDamage, this::fail);

@@ -292,6 +292,10 @@ final class Metrics {
         history.checkpointWaitMillis() / 1000.0);
     text.gauge(
         "scrub_damaged_rows", "Damaged rows found by the scrub", statistics.scrub().damagedRows());
+    text.counter(
+        "repairs_total",
+        "Repairs of the state or the log that this process has begun",
+        statistics.repairs().count());
     text.gauge(
         "backup_last_timestamp_seconds",
         "When the cluster's last backup was completed; 0 if there was none",

@@ -70,6 +70,9 @@ public final class NodeData {
   private final Configuration configuration;
   private final RunningMark mark;
 
+  /** Whether the node has failed, and unnoticed damage may be the reason. */
+  private volatile boolean isInDoubt;
+
   private NodeData(
       Path directory, NodeIdentity identity, LmdbLogStore log, StateFiles files, RunningMark mark) {
     this.directory = directory;
@@ -375,7 +378,7 @@ public final class NodeData {
         StateFiles.readThrough(path, stateOptions(config));
         mark.enter(RunningMark.Phase.STARTING);
       }
-      return openFiles(config, path, log);
+      return openUsableFiles(config, path, log);
     } catch (StorageException.Condemned wrong) {
       throw wrong;
     } catch (StorageException.Corrupt damage) {
@@ -388,6 +391,28 @@ public final class NodeData {
       LostState.setAside(path, stateOptions(config), ConfigurationCodec.encode(Configuration.NONE));
       return openFiles(config, path, log);
     }
+  }
+
+  private static StateFiles openUsableFiles(ServerConfig config, Path path, LmdbLogStore log) {
+    StateFiles files;
+    try {
+      files = openFiles(config, path, log);
+    } catch (StorageException.Corrupt | StorageException.Full explained) {
+      throw explained;
+    } catch (RuntimeException | InternalError e) {
+      StateFiles.readThrough(path, stateOptions(config)); // A damaged page can cause any exception.
+      throw e;
+    }
+    Applied applied = files.store().applied();
+    if (!applied.isLost() && applied.index() < log.baseIndex()) {
+      files.close();
+      throw new StorageException.Corrupt(
+          "the log begins after entry "
+              + log.baseIndex()
+              + ", but the state ends at entry "
+              + applied.index());
+    }
+    return files;
   }
 
   private static StateFiles openFiles(ServerConfig config, Path path, LmdbLogStore log) {
@@ -511,6 +536,11 @@ public final class NodeData {
 
   /** Called when log and state are open and the log is replayed. */
   public void noteServing() {
+    mark.enterServing();
+  }
+
+  /** Called when a scrub has found no damage. */
+  public void noteSound() {
     mark.enter(RunningMark.Phase.SERVING);
   }
 
@@ -549,6 +579,7 @@ public final class NodeData {
         return true;
       }
     }
+    isInDoubt = DiskFault.told(directory, failure) == null;
     return false;
   }
 
@@ -570,7 +601,11 @@ public final class NodeData {
     MeteredMark.update(directory, files.store());
     files.close();
     log.close();
-    mark.remove();
+    if (isInDoubt) {
+      mark.enter(RunningMark.Phase.FAILED);
+    } else {
+      mark.remove();
+    }
   }
 
   /**

@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.util.Locale;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -22,11 +23,12 @@ import org.slf4j.LoggerFactory;
  *   dir/RUNNING    "4711 starting\n": process id and phase; empty if an older version wrote it
  * </pre>
  *
- * <p>If the disk cannot read a page of a mapped file, the process crashes, and crashes again at
- * every start. So if the last process crashed while it started, or the JVM has left a crash report,
- * the files are read completely before they are mapped: see {@link #isCheckWanted}. This may take
- * minutes. If the process is killed during this time, the next start skips the check. Confined to
- * one thread.
+ * <p>A damaged or unreadable page can crash the process, and crash it again after every start.
+ * LMDB's abort() leaves no more trace than a kill. So after any crash the scrub begins at once. If
+ * the process ends again before that has passed, the next one checks the state before it maps it:
+ * see {@link #isCheckWanted}. So it does after a crash report of the JVM, a crash during the start,
+ * or an unexplained failure. This may take minutes. If the process is killed during this time, the
+ * next start skips the check. Confined to one thread at a time.
  */
 final class RunningMark {
   private static final Logger logger = LoggerFactory.getLogger(RunningMark.class);
@@ -36,7 +38,11 @@ final class RunningMark {
     CHECKING,
     /** The process opens the files and replays the log. */
     STARTING,
-    SERVING
+    /** The process serves after a crash, and nothing has checked the state since. */
+    UNCHECKED,
+    SERVING,
+    /** The process has stopped for a reason that damage may explain. */
+    FAILED
   }
 
   private final Path file;
@@ -54,7 +60,7 @@ final class RunningMark {
     Path file = directory.resolve("RUNNING");
     try {
       String found = Files.exists(file) ? read(file) : null;
-      boolean isCheckWanted = found != null && (diedStarting(found) || hasCrashed(file, found));
+      boolean isCheckWanted = found != null && (endedInDoubt(found) || hasCrashed(file, found));
       RunningMark mark = new RunningMark(file, found, isCheckWanted);
       mark.enter(isCheckWanted ? Phase.CHECKING : Phase.STARTING);
       if (found == null) {
@@ -74,8 +80,9 @@ final class RunningMark {
     return text.matches("\\d+ [a-z]+") ? text : "";
   }
 
-  private static boolean diedStarting(String found) {
-    return found.endsWith(" " + Phase.STARTING.name().toLowerCase(Locale.ROOT));
+  private static boolean endedInDoubt(String found) {
+    return Stream.of(Phase.STARTING, Phase.UNCHECKED, Phase.FAILED)
+        .anyMatch(phase -> found.endsWith(" " + phase.name().toLowerCase(Locale.ROOT)));
   }
 
   /** Whether the JVM has left a crash report at the default location. */
@@ -104,6 +111,10 @@ final class RunningMark {
   /** Records the phase of this process. */
   void enter(Phase phase) {
     write(ProcessHandle.current().pid() + " " + phase.name().toLowerCase(Locale.ROOT));
+  }
+
+  void enterServing() {
+    enter(wasThere() && !isCheckWanted ? Phase.UNCHECKED : Phase.SERVING);
   }
 
   /** Restores the old file, for a process that opened nothing. */

@@ -8,7 +8,7 @@ import heartwood.storage.Applied;
 import heartwood.storage.DiskFault;
 import heartwood.storage.FileRoom;
 import heartwood.storage.StorageException;
-import heartwood.storage.checked.RowWalk;
+import heartwood.storage.checked.CheckedTables;
 import heartwood.storage.lmdb.LmdbOptions;
 import heartwood.storage.lmdb.LmdbTables;
 import heartwood.storage.snapshot.DefragProgress;
@@ -20,6 +20,8 @@ import heartwood.storage.snapshot.StateDirectory;
 import heartwood.storage.version.VersionedStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -29,6 +31,9 @@ import org.jspecify.annotations.Nullable;
  * each other. Each may take as long as copying and reading the whole state.
  */
 public final class StateFiles implements AutoCloseable {
+  private static final long CHECK_STEP_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+  private static final long CHECK_PAUSE_NANOS = TimeUnit.MICROSECONDS.toNanos(100);
+
   private final StateDirectory directory;
   private final OverlaySize overlaySize;
   private final LongSupplier durableLogIndex;
@@ -45,8 +50,7 @@ public final class StateFiles implements AutoCloseable {
    */
   private boolean isStoreOpen = true;
 
-  /** The current check of all rows, or null. */
-  private @Nullable RowWalk scrub;
+  private final StateWalk scrub = new StateWalk();
 
   private StateFiles(
       StateDirectory directory,
@@ -158,6 +162,10 @@ public final class StateFiles implements AutoCloseable {
     try (StateDirectory directory = StateDirectory.open(path, options)) {
       try {
         directory.readThrough();
+        try (LmdbTables tables = directory.openTables()) {
+          VersionedStore.appliedOf(tables); // Refuses another format, which would look like damage.
+          new CheckedTables(tables).walk().finish();
+        }
       } catch (StorageException.Corrupt damage) {
         directory.markDamaged(String.valueOf(damage.getMessage()));
         throw damage;
@@ -236,27 +244,37 @@ public final class StateFiles implements AutoCloseable {
    * Continues the check of all rows for a while, or starts again if the state was replaced. Returns
    * null if there is no state.
    *
-   * @throws StorageException.DamagedRow if a row is damaged
+   * @throws StorageException.Corrupt if the state is damaged
    */
-  synchronized @Nullable ScrubStep scrub(long maxBytes, long maxNanos) {
-    if (!isStoreOpen) {
-      return null;
+  @Nullable ScrubStep scrub(long maxBytes, long maxNanos) {
+    return step(scrub, maxBytes, maxNanos);
+  }
+
+  private synchronized @Nullable ScrubStep step(StateWalk walk, long maxBytes, long maxNanos) {
+    return isStoreOpen ? walk.step(tables, store, maxBytes, maxNanos) : null;
+  }
+
+  /**
+   * Checks the whole state at full speed, while it is in use.
+   *
+   * @param beforeStep may throw to end the check
+   * @throws StorageException.Corrupt if the state is damaged
+   */
+  public void check(Runnable beforeStep) {
+    StateWalk walk = new StateWalk();
+    try {
+      ScrubStep done;
+      do {
+        LockSupport.parkNanos(CHECK_PAUSE_NANOS); // The monitor is not fair.
+        beforeStep.run();
+        done = step(walk, Long.MAX_VALUE, CHECK_STEP_NANOS);
+        if (done == null) {
+          throw new StorageException("the state is closed");
+        }
+      } while (!done.isLast());
+    } finally {
+      walk.abandon();
     }
-    RowWalk walk = scrub;
-    if (walk == null) {
-      walk =
-          new RowWalk(
-              tables,
-              damage -> {
-                throw damage;
-              });
-      scrub = walk;
-    }
-    boolean goesOn = walk.step(maxBytes, maxNanos);
-    if (!goesOn) {
-      scrub = null;
-    }
-    return new ScrubStep(walk.rows(), walk.bytes(), !goesOn);
   }
 
   /**
@@ -297,7 +315,7 @@ public final class StateFiles implements AutoCloseable {
    */
   synchronized VersionedStore replace(IncomingSnapshot incoming) {
     isStoreOpen = false;
-    scrub = null;
+
     store.close();
     try {
       directory.install(incoming);

@@ -4,8 +4,10 @@ import heartwood.server.directory.StateFiles.ScrubStep;
 import heartwood.server.report.NodeStatistics.Scrub;
 import heartwood.server.threads.Daemons;
 import heartwood.storage.StorageException;
-import java.util.concurrent.Executors;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -13,11 +15,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Checks every row of the state at regular intervals. Without this check, damage in rows that
- * clients never read could stay unnoticed until no other node has a good copy. It runs slowly, in
- * short slices, on its own thread.
+ * Checks every page and row of the state at regular intervals. Without this check, damage in rows
+ * that clients never read could stay unnoticed until no other node has a good copy. It runs slowly,
+ * in short slices, on its own thread.
  *
- * <p>A damaged row stops the node. Any thread may read the progress.
+ * <p>Damage stops the node. Any thread may read the progress.
  */
 public final class StateScrub implements AutoCloseable {
   private static final Logger logger = LoggerFactory.getLogger(StateScrub.class);
@@ -61,6 +63,7 @@ public final class StateScrub implements AutoCloseable {
   private long beganNanos;
   private long reportedNanos;
   private boolean hasBegun;
+  private Runnable onPass = () -> {};
 
   private volatile Scrub present = new Scrub(false, 0, 0, 0, 0, 0, 0, 0);
 
@@ -83,10 +86,16 @@ public final class StateScrub implements AutoCloseable {
     this.intervalSeconds = intervalSeconds;
     this.clockMillis = clockMillis;
     this.onFailure = onFailure;
-    this.thread = Executors.newSingleThreadScheduledExecutor(Daemons.named(node + "-scrub"));
+    this.thread =
+        new ScheduledThreadPoolExecutor(
+            1, Daemons.named(node + "-scrub"), new ThreadPoolExecutor.DiscardPolicy());
   }
 
-  public void start() {
+  /**
+   * @param afterPass called on the scrub thread whenever a pass has found no damage
+   */
+  public void start(Runnable afterPass) {
+    onPass = afterPass;
     next(0);
   }
 
@@ -115,10 +124,7 @@ public final class StateScrub implements AutoCloseable {
     try {
       done = files.scrub(SLICE_BYTES, SLICE_NANOS);
     } catch (RuntimeException | Error failure) {
-      if (failure instanceof StorageException.Corrupt) {
-        present = present.damaged();
-      }
-      onFailure.accept(failure);
+      fail(failure);
       return;
     }
     if (done == null) {
@@ -129,6 +135,34 @@ public final class StateScrub implements AutoCloseable {
     long read = Math.max(0, done.bytes() - bytesBefore);
     long pause = TimeUnit.SECONDS.toNanos(read) / BYTES_PER_SECOND - (System.nanoTime() - now);
     next(Math.max(MIN_PAUSE_NANOS, pause));
+  }
+
+  /** Checks the whole state at full speed, and calls back on the scrub thread if it is sound. */
+  public void checkNow(Runnable onSound) {
+    thread.execute(
+        () -> {
+          try {
+            files.check(this::requireOpen);
+            onSound.run();
+          } catch (RuntimeException | Error failure) {
+            fail(failure);
+          }
+        });
+  }
+
+  private void requireOpen() {
+    if (thread.isShutdown()) {
+      throw new CancellationException();
+    }
+  }
+
+  private void fail(Throwable failure) {
+    if (failure instanceof StorageException.Corrupt) {
+      present = present.damaged();
+    } else if (thread.isShutdown()) {
+      return; // Closing has interrupted a read.
+    }
+    onFailure.accept(failure);
   }
 
   private boolean isDue(long now) {
@@ -143,6 +177,7 @@ public final class StateScrub implements AutoCloseable {
     long now = System.nanoTime();
     long millis = TimeUnit.NANOSECONDS.toMillis(now - beganNanos);
     if (done.isLast()) {
+      onPass.run();
       present = present.ended(done.rows(), clockMillis.getAsLong(), millis);
       logger.info(
           "state scrub finished, no damage node={} rows={} durationMs={}",

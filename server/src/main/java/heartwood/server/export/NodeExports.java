@@ -70,6 +70,7 @@ public final class NodeExports implements Exports, AutoCloseable {
   private long lastSaveMillis;
 
   /**
+   * @param checkState throws if the state is damaged; runs its argument between its steps
    * @param onDamage stops the node, because its state cannot be read
    */
   public NodeExports(
@@ -79,12 +80,14 @@ public final class NodeExports implements Exports, AutoCloseable {
       Supplier<Disk> disk,
       String version,
       Clock clock,
+      Consumer<Runnable> checkState,
       Consumer<Throwable> onDamage) {
     this.directory = directory;
     this.clock = clock;
     this.onDamage = onDamage;
     parts =
-        new Staging.Parts(state, apply, disk, version, new Semaphore(1, true), () -> isStopping);
+        new Staging.Parts(
+            state, apply, disk, version, new Semaphore(1, true), () -> isStopping, checkState);
     lastSaveMillis = clock.millis();
     Directories.delete(directory.resolve(PARTIAL_FILE)); // A crash may have left it.
   }

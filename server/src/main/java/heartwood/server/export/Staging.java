@@ -9,6 +9,7 @@ import heartwood.server.replication.apply.ReplicatedKeyspace;
 import heartwood.server.replication.read.StateView;
 import heartwood.server.report.NodeStatistics.Disk;
 import heartwood.storage.FileFault;
+import heartwood.storage.version.VersionedStore;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -40,6 +41,7 @@ final class Staging {
    * @param apply the apply thread
    * @param turn held while a snapshot is open, since each may keep two overlays in memory
    * @param isStopping whether the node is stopping
+   * @param checkState throws if the state is damaged; runs its argument between its steps
    */
   record Parts(
       ReplicatedKeyspace state,
@@ -47,7 +49,8 @@ final class Staging {
       Supplier<Disk> disk,
       String version,
       Semaphore turn,
-      BooleanSupplier isStopping) {}
+      BooleanSupplier isStopping,
+      Consumer<Runnable> checkState) {}
 
   private static final long POLL_MILLIS = 10;
   private static final long REPORT_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
@@ -82,6 +85,17 @@ final class Staging {
    */
   long writeTo(FileChannel file) throws IOException, InterruptedException {
     awaitRevision();
+    VersionedStore source = parts.state().store();
+    long keyCount = writeFromView(file);
+    // A scan does not notice missing rows. The sums still show them afterwards.
+    parts.checkState().accept(this::check);
+    if (parts.state().store() != source) {
+      throw new CommandException("ERR a snapshot has replaced this node's state: try again");
+    }
+    return keyCount;
+  }
+
+  private long writeFromView(FileChannel file) throws IOException, InterruptedException {
     while (!parts.turn().tryAcquire(POLL_MILLIS, TimeUnit.MILLISECONDS)) {
       check();
     }

@@ -31,6 +31,8 @@ public interface NodeStatistics {
 
   Scrub scrub();
 
+  Repairs repairs();
+
   Defrag defrag();
 
   BackupStatus backups();

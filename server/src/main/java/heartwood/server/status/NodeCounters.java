@@ -14,6 +14,7 @@ import heartwood.server.replication.apply.ReplicatedKeyspace;
 import heartwood.server.report.BackupStatus;
 import heartwood.server.report.CommandObserver;
 import heartwood.server.report.NodeStatistics;
+import heartwood.server.report.Repairs;
 import heartwood.server.report.TlsStatus;
 import heartwood.server.tracking.TrackingTable;
 import heartwood.storage.history.HistoryStats;
@@ -52,6 +53,7 @@ public final class NodeCounters implements NodeStatistics {
   private final LongSupplier logLimitBytes;
   private final Supplier<Disk> disk;
   private final Supplier<Scrub> scrub;
+  private final Repairs repairs;
   private final Supplier<Defrag> defrag;
   private final Supplier<BackupStatus> backups;
   private final boolean startedWithoutState;
@@ -74,6 +76,7 @@ public final class NodeCounters implements NodeStatistics {
       LongSupplier logLimitBytes,
       Supplier<Disk> disk,
       Supplier<Scrub> scrub,
+      Repairs repairs,
       Supplier<Defrag> defrag,
       Supplier<BackupStatus> backups) {
     this.network = network;
@@ -83,6 +86,7 @@ public final class NodeCounters implements NodeStatistics {
     this.logLimitBytes = logLimitBytes;
     this.disk = disk;
     this.scrub = scrub;
+    this.repairs = repairs;
     this.defrag = defrag;
     this.backups = backups;
     engine = parts.engine();
@@ -278,6 +282,11 @@ public final class NodeCounters implements NodeStatistics {
   @Override
   public Defrag defrag() {
     return defrag.get();
+  }
+
+  @Override
+  public Repairs repairs() {
+    return repairs;
   }
 
   @Override

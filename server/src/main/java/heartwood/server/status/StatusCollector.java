@@ -114,6 +114,7 @@ public final class StatusCollector implements NodeReporter {
     parts.engine().state().listeners().onUndo(events::onUndo);
     leadership.onChange(this::onLeadership);
     faults.onFault(events::onFault);
+    statistics.repairs().onEvent(text -> events.add("repair", text));
   }
 
   /** Adds an event about the password. Any thread. */

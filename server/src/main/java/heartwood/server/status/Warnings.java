@@ -18,6 +18,7 @@ import heartwood.server.report.NodeReport.Warning;
 import heartwood.server.report.NodeReport.Warning.Severity;
 import heartwood.server.report.NodeStatistics;
 import heartwood.server.report.RaftStatus;
+import heartwood.server.report.Repairs;
 import heartwood.server.version.ClusterVersion;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -48,7 +49,7 @@ final class Warnings {
       long replicationLagMillis,
       int clusterVersion,
       boolean isDamaged,
-      boolean startedWithoutState,
+      Repairs repairs,
       boolean hasTlsReloadFailed,
       long dataBytes,
       long maxDataBytes,
@@ -65,7 +66,7 @@ final class Warnings {
           raft.replicationLagMillis(),
           raft.clusterVersion(),
           raft.damagedEntries() > 0 || statistics.scrub().damagedRows() > 0,
-          statistics.startedWithoutState(),
+          statistics.repairs(),
           !statistics.tls().reloadError().isEmpty(),
           statistics.limitCounts().dataBytes(),
           statistics.sharedLimits().get(SharedLimit.MAX_DATA_BYTES),
@@ -91,6 +92,8 @@ final class Warnings {
 
   /** Damage is repaired at once, so its warning stays until this second. */
   private long damageEndSecond;
+
+  private long seenRepairs;
 
   /** Must be called once a second. Returns the warnings, the most urgent first. */
   List<Warning> check(NodeReport report, Facts facts) {
@@ -163,7 +166,9 @@ final class Warnings {
           "Writes to the log of " + node + " often take over " + SLOW_SYNC_MILLIS + " ms.",
           "Give the log a faster disk, or one of its own.");
     }
-    if (facts.isDamaged() || (second == 0 && facts.startedWithoutState())) {
+    Repairs repairs = facts.repairs();
+    if (facts.isDamaged() || repairs.isRunning() || repairs.count() > seenRepairs) {
+      seenRepairs = repairs.count();
       damageEndSecond = second + HOUR_SECONDS;
     }
     if (second < damageEndSecond) {
@@ -171,7 +176,7 @@ final class Warnings {
           "Damage",
           CRITICAL,
           node,
-          node + " has found damaged or missing data on its disk.",
+          node + " has found damaged or missing data in " + repairs.disk() + ".",
           "Read its log, and replace the disk if it is faulty. The node repairs its data from"
               + " the others.");
     }

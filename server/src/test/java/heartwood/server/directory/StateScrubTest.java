@@ -74,7 +74,7 @@ class StateScrubTest {
               return NOW;
             },
             failures::add);
-    scrub.start();
+    scrub.start(() -> {});
     return scrub;
   }
 

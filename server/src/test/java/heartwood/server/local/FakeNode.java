@@ -31,6 +31,7 @@ import heartwood.server.report.ClusterView;
 import heartwood.server.report.CommandObserver;
 import heartwood.server.report.NodeStatistics;
 import heartwood.server.report.RaftStatus;
+import heartwood.server.report.Repairs;
 import heartwood.server.report.SentinelView;
 import heartwood.server.report.SlowLog;
 import heartwood.server.report.TlsStatus;
@@ -367,6 +368,11 @@ public final class FakeNode
   @Override
   public BackupStatus backups() {
     return new BackupStatus(NOW_MILLIS - 3_600_000, NOW_MILLIS - 4000, 90);
+  }
+
+  @Override
+  public Repairs repairs() {
+    return new Repairs("n1", "/data on /dev/sdb1");
   }
 
   @Override

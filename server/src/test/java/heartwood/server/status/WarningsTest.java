@@ -7,6 +7,7 @@ import heartwood.server.report.NodeReport.DiskForecast;
 import heartwood.server.report.NodeReport.Health;
 import heartwood.server.report.NodeReport.Percentiles;
 import heartwood.server.report.NodeReport.Warning;
+import heartwood.server.report.Repairs;
 import heartwood.server.version.ClusterVersion;
 import java.util.List;
 import java.util.function.Consumer;
@@ -39,7 +40,7 @@ class WarningsTest {
     long replicationLagMillis = 30_000;
     int clusterVersion = ClusterVersion.LATEST;
     boolean isDamaged;
-    boolean startedWithoutState;
+    final Repairs repairs = new Repairs("n1", "/data on /dev/sdb1");
     boolean hasTlsReloadFailed;
     long dataBytes = 90;
     boolean isHistoryFull;
@@ -77,7 +78,7 @@ class WarningsTest {
               replicationLagMillis,
               clusterVersion,
               isDamaged,
-              startedWithoutState,
+              repairs,
               hasTlsReloadFailed,
               dataBytes,
               100,
@@ -104,7 +105,7 @@ class WarningsTest {
     assertWarns("DiskFillingUp WARNING n1", node -> node.forecast = new DiskForecast(DAY, 7 * DAY));
     assertWarns("DiskStalled CRITICAL n1", node -> node.stalledMillis++);
     assertWarns("SlowDisk WARNING n1", node -> node.slowSyncSeconds++);
-    assertWarns("Damage CRITICAL n1", node -> node.startedWithoutState = true);
+    assertWarns("Damage CRITICAL n1", node -> node.repairs.observe("log", true));
     assertWarns("FollowerBehind WARNING n2", node -> node.peerBehind++);
     assertWarns("ApplyQueue WARNING n1", node -> node.applyQueue++);
     assertWarns("ClockOff WARNING n1", node -> node.clockOffsetMillis = -MINUTE);

@@ -78,9 +78,12 @@ final class TreePage {
   /** An integer key is returned in big endian, so that all keys compare as bytes. */
   byte[] key(int i) {
     int at = node(i) + NODE_HEADER_BYTES;
-    return hasIntegerKeys
-        ? ByteBuffer.allocate(Long.BYTES).putLong(page.getLong(at)).array()
-        : Arrays.copyOfRange(page.array(), at, at + keyBytes(i));
+    if (hasIntegerKeys) {
+      return ByteBuffer.allocate(Long.BYTES).putLong(page.getLong(at)).array();
+    }
+    byte[] key = new byte[keyBytes(i)];
+    page.get(at, key);
+    return key;
   }
 
   long child(int i) {

@@ -118,7 +118,7 @@ class CheckpointPaceTest {
   void checkpointPauseEndsWhenWorkBecomesUrgent() {
     Tables unchecked = new MemoryTables();
     VersionedStore.initialize(unchecked, new Applied(0, 0, 0, 0, 0, new byte[0]));
-    Tables tables = new CheckedTables(unchecked);
+    CheckedTables tables = new CheckedTables(unchecked);
     CheckpointDriver driver =
         new CheckpointDriver(
             tables,
