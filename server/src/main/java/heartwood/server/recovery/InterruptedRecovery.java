@@ -21,7 +21,7 @@ final class InterruptedRecovery implements Recovery {
       RecoveryFiles files, RecoveryMark mark, ServerConfig config, Options options) {
     if (!mark.line().endsWith(SkippedEntries.note(options.skippedIndexes()))) {
       throw new StartException(
-          "an earlier recovery is not finished. Finish it without --skip-entry, and then recover again. It did: "
+          "an earlier recovery is not finished. Finish it without --skip-entry and --reset-time, and then recover again. It did: "
               + mark.line());
     }
     this.files = files;
@@ -58,7 +58,7 @@ final class InterruptedRecovery implements Recovery {
     } catch (UncheckedIOException e) {
       throw files.told(e);
     }
-    return options.resetsTime() ? TimeReset.run(config, files) : List.of();
+    return RecoveredLog.maybeApply(config, files, options);
   }
 
   private void requireSameName(String newClusterId) {

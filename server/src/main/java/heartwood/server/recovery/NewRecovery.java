@@ -237,7 +237,7 @@ final class NewRecovery implements Recovery {
     } catch (LogException | StorageException | UncheckedIOException e) {
       throw files.told(e);
     }
-    return options.resetsTime() ? TimeReset.run(config, files) : List.of();
+    return RecoveredLog.maybeApply(config, files, options);
   }
 
   private void write(long newId) {

@@ -194,7 +194,7 @@ public final class Restore implements AutoCloseable {
         restored.beginsTooLate(),
         isPinned,
         settled.omissions(),
-        restored.skipped().lines(),
+        restored.skipReport(),
         stampMillis);
   }
 

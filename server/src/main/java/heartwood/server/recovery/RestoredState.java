@@ -23,6 +23,7 @@ import heartwood.storage.version.VersionedStore;
 import java.time.Clock;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,6 +42,7 @@ public final class RestoredState {
   private final Replay replay;
   private final Moment moment;
   private final SkippedEntries skipped;
+  private final MovedCuts cuts;
   private final long baseIndex;
   private final long lastRevision;
   private final long lastMillis;
@@ -66,6 +68,7 @@ public final class RestoredState {
     replay = new Replay(store, ReplayCommands.table(), new CommandObserver(unused));
     this.moment = moment;
     skipped = new SkippedEntries(skippedIndexes);
+    cuts = new MovedCuts(skippedIndexes);
     baseIndex = store.applied().index();
     lastRevision = moment instanceof Moment.Revision asked ? asked.revision() : Long.MAX_VALUE;
     lastMillis = moment instanceof Moment.Time time ? time.millis() : Long.MAX_VALUE;
@@ -119,6 +122,7 @@ public final class RestoredState {
     }
     if (!hasPassedTime) {
       replay.apply(entry, lastRevision);
+      cuts.onApplied(entry, replay.isCut());
     }
   }
 
@@ -149,6 +153,11 @@ public final class RestoredState {
 
   SkippedEntries skipped() {
     return skipped;
+  }
+
+  /** What was left out, and what that may have changed, in lines for the user. */
+  List<String> skipReport() {
+    return Stream.concat(skipped.lines().stream(), cuts.lines().stream()).toList();
   }
 
   Replay replay() {

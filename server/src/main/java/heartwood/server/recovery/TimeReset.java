@@ -1,14 +1,9 @@
 package heartwood.server.recovery;
 
-import heartwood.raft.log.LogException;
 import heartwood.raft.message.EntryKind;
 import heartwood.server.StartException;
-import heartwood.server.command.Moment;
 import heartwood.server.command.Timeline;
 import heartwood.server.command.once.OnceExecutor;
-import heartwood.server.command.script.ScriptThread;
-import heartwood.server.config.ServerConfig;
-import heartwood.server.directory.NodeData;
 import heartwood.server.keyspace.CommandContext;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.OnceTokens;
@@ -18,24 +13,16 @@ import heartwood.server.replication.EntryFormat;
 import heartwood.server.types.DataTypes;
 import heartwood.server.version.Feature;
 import heartwood.storage.Applied;
-import heartwood.storage.StorageException;
-import heartwood.storage.lmdb.LmdbLogStore;
-import heartwood.storage.lmdb.LmdbTables;
-import heartwood.storage.snapshot.LogVerdict;
-import heartwood.storage.snapshot.StateDirectory;
 import heartwood.storage.version.StampReset;
 import heartwood.storage.version.VersionedStore;
-import java.io.UncheckedIOException;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Sets the log time of a recovered node back to this machine's clock. Confined to one thread.
+ * Prepares a state for an earlier log time. Confined to one thread.
  *
- * <p>It applies the log, and removes what must not outlive the old time. Only then does one
- * transaction change the time, so the state is valid wherever a run is interrupted. The state ends
+ * <p>It removes what must not outlive the old time. Only then does one transaction ({@link
+ * StampReset}) change the time, so the state is valid wherever a run is interrupted. The state ends
  * up ahead of the log, so nodes that join get a snapshot.
  */
 final class TimeReset {
@@ -43,7 +30,10 @@ final class TimeReset {
   private final VersionedStore store;
   private final List<String> report;
 
-  private TimeReset(RestoredState state, List<String> report) {
+  /**
+   * @param report receives lines for the user
+   */
+  TimeReset(RestoredState state, List<String> report) {
     this.state = state;
     this.store = state.store();
     this.report = report;
@@ -68,48 +58,12 @@ final class TimeReset {
         Timeline.iso(stampMillis), Timeline.iso(nowMillis));
   }
 
-  /** Returns what it has done, in lines for the user. Durable on return. */
-  static List<String> run(ServerConfig config, RecoveryFiles files) {
-    List<String> report = new ArrayList<>();
-    try (LmdbLogStore log = LmdbLogStore.open(files.log(), NodeData.logOptions(config));
-        StateDirectory directory =
-            StateDirectory.open(files.state(), NodeData.stateOptions(config))) {
-      ScriptThread.run(() -> run(log, directory, files, report));
-    } catch (LogException | StorageException | UncheckedIOException e) {
-      throw files.told(e);
-    } catch (StartException e) {
-      throw new StartException(
-          "the time was not reset. Finish this recovery without --reset-time, and then recover again. Reason: "
-              + e.getMessage(),
-          e);
+  /** Returns false, and changes nothing, if log time is not ahead. */
+  boolean tryPrepare(long nowMillis) {
+    if (store.applied().stamp() <= nowMillis) {
+      report.add(notAhead(store.applied().stamp(), nowMillis));
+      return false;
     }
-    return report;
-  }
-
-  private static void run(
-      LmdbLogStore log, StateDirectory directory, RecoveryFiles files, List<String> report) {
-    long nowMillis = System.currentTimeMillis();
-    RestoredState state = new RestoredState(directory.openTables(), new Moment.Now(), Set.of());
-    try (VersionedStore store = state.store()) {
-      NewRecovery.forEachEntry(log, store.applied().index(), log.lastIndex(), state::apply);
-      if (store.applied().stamp() <= nowMillis) {
-        report.add(notAhead(store.applied().stamp(), nowMillis));
-        return;
-      }
-      new TimeReset(state, report).prepare(nowMillis);
-      store.checkpoint();
-    }
-    LogVerdict.reconcile(state.applied(), log);
-    try (LmdbTables tables = directory.openTables()) {
-      StampReset.run(tables, nowMillis);
-    }
-    String change =
-        "from " + Timeline.iso(state.applied().stamp()) + " to " + Timeline.iso(nowMillis);
-    files.note("RESET TIME " + change);
-    report.add(0, "Log time went back " + change + ". History begins there.");
-  }
-
-  private void prepare(long nowMillis) {
     sweep(); // A key that has expired but is still stored would come back.
     while (Jobs.hasAbandoned(store.read(), Long.MAX_VALUE)) {
       write(keyspace -> Jobs.sweep(keyspace.writes(), Long.MAX_VALUE));
@@ -119,6 +73,7 @@ final class TimeReset {
     store.raiseHorizon(Long.MAX_VALUE);
     sweep(); // The authors of the dropped history have leases in the old time.
     report.addAll(TimesAhead.find(store, nowMillis));
+    return true;
   }
 
   private void sweep() {

@@ -55,6 +55,11 @@ public final class Replay {
     return state.failedEntry();
   }
 
+  /** Whether the step budget has cut the log. */
+  public boolean isCut() {
+    return state.isCut();
+  }
+
   /** Whether a sweep entry would remove something at the state's time. */
   public boolean wantsSweep() {
     return state.sweeper().wantsSweep();

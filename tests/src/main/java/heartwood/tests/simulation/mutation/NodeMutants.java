@@ -26,6 +26,11 @@ final class NodeMutants {
     return List.of(
         // Time.
         node(
+            "a restarted node ignores the hold of a clock jump",
+            SERVER + "replication/LogClock.java",
+            "isEstablished |= logMillis > 0;",
+            ""),
+        node(
             "expires by the local clock",
             STATE,
             "state.store().write(revision, spec.id()),\n"
