@@ -34,6 +34,7 @@ import java.nio.file.Path;
 import java.time.Clock;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -224,6 +225,7 @@ public final class ServerNode implements AutoCloseable {
         observability.status::onPasswordEvent);
     core.start();
     password.onStarted();
+    reportRewrittenFiles();
     observability.admin.open();
     ScheduledExecutorService raftLoop = core.threads.raft();
     ScheduledExecutorService clientLoops = core.threads.clients();
@@ -253,6 +255,13 @@ public final class ServerNode implements AutoCloseable {
             sentinelPort(),
             core.network.replicaPort())
         .forEach((port, clients) -> logger.info("port open port={} clients=\"{}\"", port, clients));
+  }
+
+  private void reportRewrittenFiles() {
+    Optional.ofNullable(password.repairedFile()).ifPresent(core.repairs::noteRewritten);
+    if (!data.wasInterrupted()) { // A power loss may tear one copy of the sync mark.
+      data.log().damagedMarks().forEach(core.repairs::noteRewritten);
+    }
   }
 
   private void tick() {

@@ -274,7 +274,7 @@ public final class NodeData {
           damage);
     }
     requireOurs(config, directory, salvage.identity());
-    logger.error(
+    logger.warn(
         "log damaged, abstaining until the leader has repaired it dir={} damage=\"{}\"",
         directory,
         damage.getMessage());

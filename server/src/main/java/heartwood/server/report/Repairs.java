@@ -1,5 +1,6 @@
 package heartwood.server.report;
 
+import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -45,6 +46,13 @@ public final class Repairs {
       logger.info("repair finished node={} part=\"{}\"", node, part);
       events.accept(node + " has repaired its " + part);
     }
+  }
+
+  /** Notes a file that the start has rewritten from its other copy. */
+  public void noteRewritten(Path file) {
+    String part = "file " + file.getFileName();
+    observe(part, true);
+    observe(part, false);
   }
 
   public synchronized long count() {

@@ -186,7 +186,7 @@ class LogSalvageTest {
     int length = Math.min(PAGE, bytes.length);
     int page = PAGE * random.nextInt(bytes.length / length);
     switch (fault) {
-      case BIT -> bytes[page + random.nextInt(length)] ^= (byte) (1 << random.nextInt(8));
+      case BIT -> bytes[usedOffset(bytes, page, random)] ^= (byte) (1 << random.nextInt(8));
       case HEADER_BIT ->
           bytes[page + random.nextInt(Math.min(length, page < 2 * PAGE ? 152 : 24))] ^=
               (byte) (1 << random.nextInt(8));
@@ -205,6 +205,15 @@ class LogSalvageTest {
       }
     }
     Files.write(file, bytes);
+  }
+
+  /** Prefers a byte that is not zero, because most pages are nearly empty. */
+  private static int usedOffset(byte[] bytes, int page, SplittableRandom random) {
+    return random
+        .ints(200, page, Math.min(page + PAGE, bytes.length))
+        .filter(offset -> bytes[offset] != 0)
+        .findFirst()
+        .orElse(page);
   }
 
   private Map<String, byte[]> files() throws IOException {

@@ -3,6 +3,7 @@ package heartwood.tests.process.disk;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.resp.Reply;
+import heartwood.storage.Directories;
 import heartwood.storage.lmdb.LmdbLogStore;
 import heartwood.storage.lmdb.LmdbOptions;
 import heartwood.tests.process.ClusterRig;
@@ -12,6 +13,8 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -55,6 +58,68 @@ class DamagedLogTest {
     }
     rig.restart(victim);
     rig.awaitAllAnswering();
+  }
+
+  @Test
+  void nodeThatLostItsJournalElectsNoLaggingNode() throws IOException {
+    ClusterRig rig = cluster.rig();
+    rig.awaitVersion();
+    rig.requireEqualDigests();
+    rig.kill(3);
+    write(rig, 1, "only-on-two-nodes");
+    rig.terminate(2);
+    rig.kill(1);
+    Files.write(rig.dataDirectory(2).resolve("log/journal-0"), new byte[0]);
+
+    rig.restart(2);
+    rig.restart(3);
+    rig.awaitAllAnswering();
+    assertThat(rig.log(2)).contains("repair started");
+    try (RawConnection client = rig.connectProxy(3)) {
+      assertThat(client.call("GET", "only-on-two-nodes")).isInstanceOf(Reply.SimpleError.class);
+    }
+
+    rig.restart(1);
+    rig.awaitAllAnswering();
+    rig.requireEqualDigests();
+    try (RawConnection client = rig.connectProxy(2)) {
+      rig.awaitServing(client);
+      assertThat(client.call("EXISTS", "only-on-two-nodes")).isEqualTo(new Reply.IntegerReply(1));
+    }
+  }
+
+  /** The sync mark is as old as the journal here, so only the leader can reveal the loss. */
+  @Test
+  void followerThatLostWritesUnnoticedCatchesUp() throws IOException {
+    ClusterRig rig = cluster.rig();
+    rig.awaitVersion();
+    rig.requireEqualDigests();
+    int victim = rig.follower();
+    rig.terminate(victim);
+    Map<Path, byte[]> older = new HashMap<>();
+    for (Path file : Directories.list(rig.dataDirectory(victim).resolve("log"))) {
+      older.put(file, Files.readAllBytes(file));
+    }
+    rig.restart(victim);
+    rig.awaitAllAnswering();
+    write(rig, victim, "lost-on-one-node");
+    rig.requireEqualDigests();
+    rig.kill(victim);
+    for (Map.Entry<Path, byte[]> file : older.entrySet()) {
+      Files.write(file.getKey(), file.getValue());
+    }
+
+    rig.restart(victim);
+    rig.awaitAllAnswering();
+
+    rig.requireEqualDigests();
+  }
+
+  private static void write(ClusterRig rig, int node, String key) throws IOException {
+    try (RawConnection client = rig.connectProxy(node)) {
+      rig.awaitServing(client);
+      assertThat(client.call("SET", key, "1")).isEqualTo(new Reply.SimpleString("OK"));
+    }
   }
 
   private static long lastIndex(Path log) {
