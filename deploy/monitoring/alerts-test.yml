@@ -235,6 +235,22 @@ tests:
         expr: count by (alertname, severity, cluster) (ALERTS{alertstate="firing"})
         exp_samples: []
 
+  - name: a repair at the start or later counts as damage for an hour
+    interval: 1m
+    input_series:
+      - { series: 'up{job="heartwood", instance="a1"}', values: 1x90 }
+      - { series: 'heartwood_repairs_total{instance="a1"}', values: 1x80 }
+      - { series: 'process_start_time_seconds{instance="a1"}', values: 0x80 }
+      - { series: 'heartwood_repairs_total{instance="a2"}', values: 0 1x80 }
+    promql_expr_test:
+      - eval_time: 30m
+        expr: count by (alertname, severity, cluster) (ALERTS{alertstate="firing"})
+        exp_samples:
+          - { labels: '{alertname="HeartwoodDamage", severity="critical"}', value: 2 }
+      - eval_time: 70m
+        expr: count by (alertname, severity, cluster) (ALERTS{alertstate="firing"})
+        exp_samples: []
+
   - name: history is cut short by its size limit
     interval: 1m
     input_series:

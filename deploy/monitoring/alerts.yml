@@ -125,6 +125,8 @@ groups:
         expr: >-
           max_over_time(heartwood_raft_log_damaged_entries[1h]) > 0
           or max_over_time(heartwood_scrub_damaged_rows[1h]) > 0
+          or increase(heartwood_repairs_total[1h]) > 0
+          or (heartwood_repairs_total > 0 and time() - process_start_time_seconds < 3600)
           or (heartwood_started_without_state == 1 and time() - process_start_time_seconds < 3600)
         labels: { severity: critical }
         annotations:

@@ -1,4 +1,4 @@
-"""Measures SET on one node with many keys, the restart after kill -9, and a defrag."""
+"""Measures SET on one node with many keys, the restart after kill -9, a scrub and a defrag."""
 import subprocess
 import time
 from pathlib import Path
@@ -25,9 +25,25 @@ def load(node: Node, keys: int) -> None:
         subprocess.run(command, stdin=lines.stdout, check=True, stdout=subprocess.DEVNULL)
 
 
+def scrub(node: Node) -> None:
+    """Times the second scrub. The first follows the crash, beside the replay's checkpoint."""
+    while node.info("scrub_passes") < 1:
+        time.sleep(0.2)
+    micros = node.cpu_micros()
+    node.call("CONFIG", "SET", "scrub-interval", 1)
+    while node.info("scrub_passes") < 2:
+        time.sleep(0.2)
+    node.call("CONFIG", "SET", "scrub-interval", 0)
+    rows, seconds = node.info("scrub_last_rows"), node.info("scrub_last_time_ms") / 1000
+    used = node.info("state_bytes") - node.info("state_free_bytes")
+    print(f"scrub: {rows} rows in {seconds:.1f} s, {rows / seconds:.0f} rows and {used / seconds / 1e6:.0f} MB a second,"
+          f" {(node.cpu_micros() - micros) / 1e6:.1f} s of CPU time")
+
+
 def growth(rig: Rig) -> None:
     rig.option("--keys", 5_000_000, "of 100 bytes each")
     rig.option("--sets", 5_000_000, "that overwrite them")
+    rig.option("--scrub", False, "time a scrub of the idle node")
     rig.option("--defrag", False, "defragment at the end")
     options = rig.parse()
     require_linux()
@@ -48,6 +64,8 @@ def growth(rig: Rig) -> None:
     node.start()
     node.await_reply("SET", "ready", 1)
     print(f"serves after {time.monotonic() - began:.1f} s, {node.cpu_micros() / 1e6:.1f} s of CPU time;", node.call("DBSIZE"), "keys")
+    if options.scrub:
+        scrub(node)
     if options.defrag:
         began = time.monotonic()
         node.call("RAFT", "DEFRAG")

@@ -70,7 +70,7 @@ public interface StorageDirectives {
   Directive<Integer> SCRUB_INTERVAL =
       STORAGE_GROUP
           .live("scrub-interval", integer(0, Integer.MAX_VALUE), "86400")
-          .help("Seconds between scrubs, which verify the checksum of every row; 0: no scrubs.");
+          .help("Seconds between scrubs, which look for damaged and missing data; 0: no scrubs.");
   Directive<Integer> DISK_STALL_MAX_MS =
       STORAGE_GROUP
           .atStart("disk-stall-max-ms", integer(10, 600_000), "1000")

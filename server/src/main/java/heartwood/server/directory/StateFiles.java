@@ -8,7 +8,6 @@ import heartwood.storage.Applied;
 import heartwood.storage.DiskFault;
 import heartwood.storage.FileRoom;
 import heartwood.storage.StorageException;
-import heartwood.storage.checked.CheckedTables;
 import heartwood.storage.lmdb.LmdbOptions;
 import heartwood.storage.lmdb.LmdbTables;
 import heartwood.storage.snapshot.DefragProgress;
@@ -17,6 +16,7 @@ import heartwood.storage.snapshot.MovableTables;
 import heartwood.storage.snapshot.StagedSnapshot;
 import heartwood.storage.snapshot.StateCopy;
 import heartwood.storage.snapshot.StateDirectory;
+import heartwood.storage.version.StateCheck;
 import heartwood.storage.version.VersionedStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -163,8 +163,7 @@ public final class StateFiles implements AutoCloseable {
       try {
         directory.readThrough();
         try (LmdbTables tables = directory.openTables()) {
-          VersionedStore.appliedOf(tables); // Refuses another format, which would look like damage.
-          new CheckedTables(tables).walk().finish();
+          StateCheck.requireComplete(tables);
         }
       } catch (StorageException.Corrupt damage) {
         directory.markDamaged(String.valueOf(damage.getMessage()));

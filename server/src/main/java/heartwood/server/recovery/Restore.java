@@ -103,6 +103,9 @@ public final class Restore implements AutoCloseable {
    * @param moment where the replay ends: a revision, a time, or now
    */
   public RestoredState open(Moment moment, Set<Long> skippedIndexes) {
+    try (LmdbTables tables = directory.openTablesAsTheyAre()) {
+      StateCheck.requireComplete(tables); // Earlier releases did not, when they made the backup.
+    }
     state = new RestoredState(directory.openTables(), moment, skippedIndexes);
     return state;
   }

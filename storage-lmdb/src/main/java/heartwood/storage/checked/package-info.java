@@ -9,9 +9,9 @@
  *                                        RowWalk              all rows of all tables, in slices
  * </pre>
  *
- * <p>It does not detect a missing row, or one that is older than it should be. Knows tables, not
- * their meaning. Threads: those of the tables below; each transaction has its own scratch space.
- * Begin with {@link heartwood.storage.checked.CheckedTables}.
+ * <p>A count and a sum for each table show missing and stale rows: see {@code TableSum}. Knows
+ * tables, not their meaning. Threads: those of the tables below; each transaction has its own
+ * scratch space. Begin with {@link heartwood.storage.checked.CheckedTables}.
  */
 @NullMarked
 package heartwood.storage.checked;

@@ -66,6 +66,16 @@ public record StateCheck(
     }
   }
 
+  /**
+   * Checks only checksums, order, counts and sums, which is faster.
+   *
+   * @throws StorageException.Corrupt at the first damage
+   */
+  public static void requireComplete(Tables unchecked) {
+    VersionedStore.appliedOf(unchecked); // Refuses another format, which would look like damage.
+    new CheckedTables(unchecked).walk().finish();
+  }
+
   private static Map<String, Long> requireSoundRows(Tables unchecked, LongConsumer progress) {
     Map<String, Long> damaged = new TreeMap<>();
     List<StorageException.DamagedRow> found = new ArrayList<>(1);
