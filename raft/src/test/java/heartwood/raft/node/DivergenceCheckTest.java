@@ -10,6 +10,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import heartwood.raft.message.Message;
 import heartwood.raft.message.Message.StateDigest;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
@@ -52,6 +53,38 @@ class DivergenceCheckTest {
         .isInstanceOf(DivergenceException.class)
         .hasMessage(
             "the state of n1 differs from that of a majority at index 2: digest 3ea (expected: 7)");
+  }
+
+  @Test
+  void aNodeTakesNoSideUntilItHasCheckedItsState() {
+    NodeRig rig = following(3);
+    List<Runnable> checks = new ArrayList<>();
+    rig.stateCheck = checks::add;
+
+    rig.receive(2, new StateDigest(1, 2, OTHER, false));
+    rig.receive(3, new StateDigest(1, 2, OTHER, true));
+
+    assertThat(told(rig)).isEmpty();
+    assertThat(rig.failure).isNull();
+    assertThat(checks).hasSize(1);
+    checks.get(0).run();
+    assertThat(told(rig)).contains(claim(2));
+    assertThat(rig.failure).isInstanceOf(DivergenceException.class);
+  }
+
+  @Test
+  void aLaterDisputeNeedsANewCheck() {
+    NodeRig rig = following(3);
+    rig.receive(2, new StateDigest(1, 1, OTHER, false));
+    List<Runnable> checks = new ArrayList<>();
+    rig.stateCheck = checks::add;
+    for (int i = 0; i < 10; i++) {
+      toldInOneInterval(rig);
+    }
+
+    rig.receive(2, new StateDigest(1, 2, OTHER, false));
+
+    assertThat(checks).hasSize(1);
   }
 
   /** On an idle cluster no later index comes that would raise the question anew. */

@@ -17,6 +17,7 @@ import heartwood.raft.message.SnapshotId;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -56,6 +57,7 @@ final class NodeRig implements StateMachine, SnapshotStore, NodeListener {
   long receivedBytes;
   @Nullable Throwable failure;
   @Nullable Error transportError;
+  Consumer<Runnable> stateCheck = Runnable::run;
 
   /** The failure for storing a piece of a snapshot, or null. */
   @Nullable RuntimeException receiveFailure;
@@ -319,6 +321,11 @@ final class NodeRig implements StateMachine, SnapshotStore, NodeListener {
 
   @Override
   public void onConfigurationChanged(Configuration configuration) {}
+
+  @Override
+  public void checkState(Runnable onSound) {
+    stateCheck.accept(onSound);
+  }
 
   @Override
   public void onProposalSlot() {

@@ -43,6 +43,15 @@ class RunningMarkTest {
   }
 
   @Test
+  void aSecondCrashBeforeAnyCheckMakesTheFilesSuspect() {
+    for (boolean isCheckWanted : new boolean[] {false, false, true, false}) {
+      RunningMark mark = RunningMark.set(directory);
+      assertThat(mark.isCheckWanted()).isEqualTo(isCheckWanted);
+      mark.enterServing();
+    }
+  }
+
+  @Test
   void jvmCrashReportMakesTheFilesSuspect() throws IOException {
     RunningMark.set(directory).enter(Phase.SERVING);
     String name = "hs_err_pid" + ProcessHandle.current().pid() + ".log";

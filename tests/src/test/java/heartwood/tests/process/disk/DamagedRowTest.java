@@ -3,6 +3,13 @@ package heartwood.tests.process.disk;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.resp.Reply;
+import heartwood.storage.Table;
+import heartwood.storage.TableCursor;
+import heartwood.storage.TablesReader;
+import heartwood.storage.TablesWriter;
+import heartwood.storage.lmdb.LmdbOptions;
+import heartwood.storage.lmdb.LmdbTables;
+import heartwood.storage.snapshot.StateDirectory;
 import heartwood.tests.process.Await;
 import heartwood.tests.process.ClusterRig;
 import heartwood.tests.process.RawConnection;
@@ -75,8 +82,67 @@ class DamagedRowTest {
     }
   }
 
+  @Test
+  void aMissingRowIsNotExportedAndCondemnsNoNode() throws IOException {
+    try (ClusterRig rig = ClusterRig.start(3, SteadyFlags.with())) {
+      rig.awaitVersion();
+      int victim = fillAndStopAFollower(rig);
+      restartWithoutARow(rig, victim);
+      try (RawConnection client = rig.connectProxy(victim)) {
+        rig.awaitServing(client);
+        requireNoAnswer(client, "SAVE");
+      }
+      assertThat(rig.dataDirectory(victim).resolve("dump.rdb")).doesNotExist();
+      requireRepair(rig, victim);
+
+      rig.terminate(victim);
+      restartWithoutARow(rig, victim);
+      try (RawConnection client = rig.connectProxy(victim % 3 + 1)) {
+        rig.awaitServing(client);
+        client.call("SET", "key:7", "other", "NX");
+      }
+      requireRepair(rig, victim);
+      assertThat(rig.log(victim)).contains("state differs from another", "repair started");
+    }
+  }
+
+  private static void restartWithoutARow(ClusterRig rig, int node) {
+    try (StateDirectory directory =
+            StateDirectory.open(rig.dataDirectory(node).resolve("state"), LmdbOptions.forState());
+        LmdbTables tables = directory.openTables()) {
+      Table current = tables.open("current");
+      try (TablesReader reader = tables.read();
+          TableCursor rows = reader.cursor(current);
+          TablesWriter writer = tables.write()) {
+        for (boolean isOn = rows.first(); isOn; isOn = rows.next()) {
+          if (StandardCharsets.ISO_8859_1.decode(rows.value()).toString().contains("rots:7:")) {
+            writer.delete(current, rows.key());
+          }
+        }
+        writer.commit();
+      }
+    }
+    rig.restart(node);
+    rig.awaitAllAnswering();
+  }
+
+  private static void requireRepair(ClusterRig rig, int victim) {
+    Await.until(rig::describe, BOUND, () -> rig.unexpectedExit(victim) != null);
+    assertThat(rig.dataDirectory(victim).resolve("state/DAMAGED"))
+        .content()
+        .contains("table current: ");
+    rig.restart(victim);
+    rig.requireEqualDigests();
+  }
+
   /** A row that is in LMDB, and in no log that would be replayed: the node has ended in peace. */
   private static int damageARowOfAFollower(ClusterRig rig) throws IOException {
+    int victim = fillAndStopAFollower(rig);
+    damage(rig.dataDirectory(victim).resolve("state/state-0/data.mdb"), "a-value-that-rots:7:");
+    return victim;
+  }
+
+  private static int fillAndStopAFollower(ClusterRig rig) throws IOException {
     int victim = rig.follower();
     try (RawConnection client = rig.connectProxy(victim)) {
       for (int i = 0; i < KEYS; i++) {
@@ -86,7 +152,7 @@ class DamagedRowTest {
     }
     rig.requireEqualDigests();
     rig.terminate(victim);
-    damage(rig.dataDirectory(victim).resolve("state/state-0/data.mdb"), "a-value-that-rots:7:");
+
     return victim;
   }
 
