@@ -6,6 +6,8 @@ import heartwood.resp.Reply;
 import heartwood.storage.Directories;
 import heartwood.storage.lmdb.LmdbLogStore;
 import heartwood.storage.lmdb.LmdbOptions;
+import heartwood.storage.lmdb.LogSalvage;
+import heartwood.tests.process.Await;
 import heartwood.tests.process.ClusterRig;
 import heartwood.tests.process.RawConnection;
 import heartwood.tests.rig.RunningCluster;
@@ -13,6 +15,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
@@ -63,16 +66,15 @@ class DamagedLogTest {
   @Test
   void nodeThatLostItsJournalElectsNoLaggingNode() throws IOException {
     ClusterRig rig = cluster.rig();
-    rig.awaitVersion();
-    rig.requireEqualDigests();
+    awaitRepairable(rig, 2);
     rig.kill(3);
     write(rig, 1, "only-on-two-nodes");
-    rig.terminate(2);
+    rig.kill(2);
     rig.kill(1);
     Files.write(rig.dataDirectory(2).resolve("log/journal-0"), new byte[0]);
 
     rig.restart(2);
-    rig.restart(3);
+    rig.restartWith(3, "--leader-wait-ms", "1000");
     rig.awaitAllAnswering();
     assertThat(rig.log(2)).contains("repair started");
     try (RawConnection client = rig.connectProxy(3)) {
@@ -92,9 +94,8 @@ class DamagedLogTest {
   @Test
   void followerThatLostWritesUnnoticedCatchesUp() throws IOException {
     ClusterRig rig = cluster.rig();
-    rig.awaitVersion();
-    rig.requireEqualDigests();
     int victim = rig.follower();
+    awaitRepairable(rig, victim);
     rig.terminate(victim);
     Map<Path, byte[]> older = new HashMap<>();
     for (Path file : Directories.list(rig.dataDirectory(victim).resolve("log"))) {
@@ -113,6 +114,17 @@ class DamagedLogTest {
     rig.awaitAllAnswering();
 
     rig.requireEqualDigests();
+  }
+
+  private static void awaitRepairable(ClusterRig rig, int node) {
+    Path log = rig.dataDirectory(node).resolve("log");
+    Await.until(
+        "the log is marked as repairable",
+        Duration.ofMinutes(2),
+        () -> {
+          LogSalvage salvage = LogSalvage.of(log, LmdbOptions.forLog());
+          return salvage != null && salvage.isRepairable();
+        });
   }
 
   private static void write(ClusterRig rig, int node, String key) throws IOException {
