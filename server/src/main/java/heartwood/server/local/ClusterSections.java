@@ -107,6 +107,7 @@ final class ClusterSections {
     lines.put("raft_commit_index", raft.commitIndex());
     lines.put("raft_applied_index", raft.appliedIndex());
     lines.put("raft_state_lost", raft.isStateLost());
+    lines.put("raft_log_suspect", raft.isLogSuspect());
     lines.put("raft_state_digest", HexFormat.of().toHexDigits(raft.stateDigest()));
     lines.put("raft_snapshot_index", raft.snapshotIndex());
     lines.put("raft_log_bytes", raft.logBytes());

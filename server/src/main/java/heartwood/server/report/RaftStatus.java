@@ -14,6 +14,7 @@ package heartwood.server.report;
  * @param damagedEntries the number of damaged entries in the node's log, which are being fetched
  *     from other nodes
  * @param isStateLost whether the node has a log but no state, and is waiting for a snapshot
+ * @param isLogSuspect whether the log may lack acknowledged entries, so that the node does not vote
  * @param clusterVersion the version by which entries are applied, see {@code ClusterVersion}
  * @param budgetBytes the memory that one command may hold, as the log has set it
  * @param clockOffsetMillis how far the node's wall clock is ahead of the log's time; negative if it
@@ -40,6 +41,7 @@ public record RaftStatus(
     long diskStalledMillis,
     int damagedEntries,
     boolean isStateLost,
+    boolean isLogSuspect,
     int clusterVersion,
     long budgetBytes,
     long clockOffsetMillis,

@@ -360,6 +360,7 @@ public final class ClusterState implements ClusterView {
         stalledMillis(status),
         status.damagedEntries(),
         status.isStateLost(),
+        status.isSuspect(),
         state.rules(),
         keyspace.applied().budgetBytes(),
         logClock.offsetMillis(),

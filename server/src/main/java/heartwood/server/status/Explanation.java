@@ -58,6 +58,14 @@ final class Explanation {
   }
 
   String sentence(long electionTimeoutNanos) {
+    if (status.isSuspect()) {
+      return self
+          + " has a damaged log that may lack acknowledged writes, so it does not vote. "
+          + (status.leader() == null
+              ? "The other voters must elect a leader without it. " + wayOut()
+              : status.leader() + " is repairing it")
+          + ".";
+    }
     if (status.isStateLost()) {
       return self
           + " has its log but no state, and "
@@ -187,7 +195,9 @@ final class Explanation {
       text.append(": start or reach ").append(names(unreached));
     } else if (isStuck(electionTimeoutNanos)) {
       text.append(", but no voter has won. A voter with a lost state, a damaged log or a stalled");
-      text.append(" disk cannot lead, and does not vote for an older log. ").append(wayOut());
+      text.append(" disk cannot lead, and does not vote for an older log. ");
+      text.append("One that may have lost the end of its log does not vote at all. ");
+      text.append(wayOut());
     } else {
       text.append(" and an election is under way");
     }

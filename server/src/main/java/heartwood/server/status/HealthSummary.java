@@ -53,6 +53,9 @@ final class HealthSummary {
   }
 
   Health health() {
+    if (status.isSuspect()) {
+      return suspect();
+    }
     if (!configuration.isMember(self)) {
       return notMember();
     }
@@ -96,6 +99,24 @@ final class HealthSummary {
                 + " may fail without an interruption.";
     return new Health(
         State.HEALTHY, "Healthy. " + leads + agree + ".", behind() + spare, "", mayFail);
+  }
+
+  private Health suspect() {
+    String why =
+        self + " may have lost the end of its log, and does not vote until it is repaired.";
+    return status.leader() == null
+        ? new Health(
+            State.WAITING,
+            "No leader. Reads and writes wait.",
+            why,
+            "Start all other nodes: they must elect a leader without " + self + ".",
+            0)
+        : new Health(
+            State.ATTENTION,
+            "Working. " + status.leader() + " leads, and " + self + " is repairing its log.",
+            why,
+            "Check the disk of " + self + ".",
+            0);
   }
 
   private Health notMember() {

@@ -387,6 +387,9 @@ public final class StatusCollector implements NodeReporter {
   }
 
   private static String stateFailure(RaftStatus raft) {
+    if (raft.isLogSuspect()) {
+      return "may lack acknowledged writes until the damaged log is repaired";
+    }
     long behind = raft.commitIndex() - raft.appliedIndex();
     return raft.isStateLost()
         ? "is lost, and the node is waiting for a snapshot"

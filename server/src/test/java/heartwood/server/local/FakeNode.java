@@ -264,6 +264,7 @@ public final class FakeNode
         0,
         0,
         false,
+        false,
         1,
         256 << 20,
         -3,
