@@ -97,7 +97,7 @@ def runaway(rig: Rig) -> None:
     rig.option("--scripts", 100, "endless scripts in each case")
     rig.option("--cases", CASES, "the cases to run", choices=CASES)
     options = rig.parse()
-    nodes = three_members(rig)
+    nodes = three_members(rig, "--replay-max-seconds", 1)  # Or the restart would replay the earlier cases.
     for node in nodes:
         node.start()
     for node in nodes:
