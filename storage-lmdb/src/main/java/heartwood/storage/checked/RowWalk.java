@@ -82,13 +82,26 @@ public final class RowWalk {
    * @param maxNanos approximate
    */
   public boolean step(long maxBytes, long maxNanos) {
+    if (owner == null) {
+      return stepInTable(maxBytes, maxNanos);
+    }
+    owner.turn.lock();
+    try {
+      // Most tables are empty, and each turn may have to wait for a slice of a checkpoint.
+      long before = rows;
+      while (stepInTable(Math.max(1, maxBytes), maxNanos) && rows == before) {}
+      return nameAt < names.size();
+    } finally {
+      owner.turn.unlock();
+    }
+  }
+
+  private boolean stepInTable(long maxBytes, long maxNanos) {
     if (nameAt == names.size()) {
       return false;
     }
     Table table = tables.open(names.get(nameAt));
-    if (owner != null) {
-      owner.turn.lock();
-    }
+
     try (TablesReader reader = tables.read()) {
       TableSum present = sum != null ? sum : begin(table);
       walk(reader, table, present, maxBytes, maxNanos);
@@ -98,10 +111,6 @@ public final class RowWalk {
           present.requireComplete(reader, table, owner.newestSumsIn(reader));
         }
         nameAt++;
-      }
-    } finally {
-      if (owner != null) {
-        owner.turn.unlock();
       }
     }
     return nameAt < names.size();

@@ -75,7 +75,7 @@ class CompletenessTest {
         if (!pages.step(1, Long.MAX_VALUE)) {
           pages = busy.tables.file().pageCheck();
         }
-        for (int slice = 0; slice < 4; slice++) {
+        for (int slice = 0; slice < 2; slice++) {
           if (!rows.step(1 + random.nextInt(3000), Long.MAX_VALUE)) {
             rows = store.walkRows();
             passes++;

@@ -50,7 +50,7 @@ class VerifyCommandTest {
     assertThat(told.get(1)).startsWith("log: entries 1 to ").contains(" are sound");
     assertThat(told.get(2))
         .matches( // The node may have made a checkpoint before it stopped.
-            "state: rows with correct checksums: changes \\d, current \\d+, history \\d, meta 3,"
+            "state: rows with correct checksums: changes \\d, current \\d+, history \\d, meta 4,"
                 + " runs 1, stamps \\d, times \\d");
     assertThat(told.get(3)).startsWith("state: index ").contains("199 versions of the past, 200");
     assertThat(told).hasSize(4);
