@@ -5,6 +5,7 @@ systemd does. A seed decides one cluster: its bad node, its writes and the fault
 """
 from __future__ import annotations
 
+import argparse
 import contextlib
 import os
 import random
@@ -21,8 +22,9 @@ from rig.servers import Member, Server, three_members
 
 PAGE = 4096
 HEADER_BYTES = 16
-BRANCH_FLAGS = b"\1\0"  # At offset 10 of an LMDB page.
-FAULTS = ["bit", "header-bit", "branch-bit", "zeroed-page", "other-page", "older-page", "truncated", "deleted"]
+PAGE_FLAGS = {"branch-bit": b"\1\0", "count-bit": b"\2\0"}  # At offset 10 of LMDB's branches and leaves.
+COUNT_OFFSET = 12  # This field of a page says how many rows it has.
+FAULTS = ["bit", "header-bit", *PAGE_FLAGS, "zeroed-page", "other-page", "older-page", "truncated", "deleted"]
 MODES = ["running", "stopped", "crashed"]
 KEYS = 3000
 MAX_RESTARTS = 5
@@ -47,7 +49,8 @@ def harm(path: Path, now: bytes, older: bytes, fault: str, chance: random.Random
         return fault
     pages = {at: now[at:at + PAGE] for at in range(0, len(now), PAGE) if now[at:at + PAGE].strip(b"\0")}
     changed = [at for at, page in pages.items() if at < len(older) and older[at:at + PAGE] != page]
-    places = {"older-page": changed, "branch-bit": [at for at, page in pages.items() if page[10:12] == BRANCH_FLAGS]}
+    places = {name: [at for at, page in pages.items() if page[10:12] == flags] for name, flags in PAGE_FLAGS.items()}
+    places["older-page"] = changed
     # Recent pages are the most likely to be in use.
     offsets = places.get(fault, changed if changed and chance.random() < 0.5 else list(pages))
     if not offsets:
@@ -60,7 +63,7 @@ def harm(path: Path, now: bytes, older: bytes, fault: str, chance: random.Random
         return f"truncated at {at}"
     if fault.endswith("bit"):
         used = [offset for offset, byte in enumerate(page) if byte]
-        at += chance.randrange(min(HEADER_BYTES, len(page))) if fault == "header-bit" else chance.choice(used)
+        at += {"header-bit": chance.randrange(min(HEADER_BYTES, len(page))), "count-bit": COUNT_OFFSET}.get(fault, chance.choice(used))
         new = bytes([now[at] ^ 1 << chance.randrange(8)])
     else:
         new = {"zeroed-page": bytes(len(page)), "other-page": chance.choice(list(pages.values())),
@@ -80,7 +83,7 @@ class Cluster:
         self.rig, self.chance, self.nodes = rig, random.Random(seed), three_members(rig, *FLAGS)
         self.bad = self.chance.choice(self.nodes)
         self.intact = [node for node in self.nodes if node is not self.bad]
-        self.restarts = 0
+        self.restarts = self.wrong_count = 0
         self.model: dict[str, bytes] = {}
         self.start(*self.nodes)
         self.intact[0].await_reply()
@@ -144,6 +147,9 @@ class Cluster:
             client.connection_pool.disconnect()
         lost = sum(a != b for a, b in zip(current + first, [*self.model.values(), *self.first_model.values()]))
         assert not lost or node is self.bad, f"intact {node.name} has lost {lost} acknowledged writes"
+        if lost and lost != self.wrong_count:
+            self.wrong_count = lost
+            print(f"  {node.name} returns {lost} wrong values, and must notice that")
         return not lost
 
     def await_repair(self) -> None:
@@ -164,9 +170,10 @@ class Cluster:
                     return f"{path.relative_to(self.rig.directory)} {done}"
         raise Failed(f"no file {pattern} has a place for these faults")
 
-    def round(self, mode: str, faults: list[str], pattern: str) -> None:
+    def round(self, options: argparse.Namespace) -> None:
+        mode = self.chance.choice(options.modes)
         current, lagging = self.chance.sample(self.intact, 2)
-        leads, is_behind = self.chance.random() < 0.5, self.chance.random() < 0.4
+        leads, is_behind = self.chance.random() < 0.5, self.chance.randrange(100) < options.behind
         self.restarts = 0
         older = contents(self.bad.directory)
         self.make_leader(self.bad if leads else current)
@@ -181,7 +188,7 @@ class Cluster:
         if mode != "running":
             self.bad.process.kill()
         print(f"{mode} {'leader' if leads else 'follower'}{', one behind' if is_behind else ''}: "
-              f"{self.damage(older, faults, pattern)}")
+              f"{self.damage(older, options.faults, options.files)}")
         if mode == "running":
             if not is_behind:
                 self.write(current, 200)
@@ -220,11 +227,12 @@ def damage(rig: Rig) -> None:
     rig.option("--rounds", 15, "for each cluster")
     rig.option("--faults", FAULTS, "what happens to a file", choices=FAULTS, metavar="FAULT")
     rig.option("--modes", MODES, "of the node at that moment", choices=MODES)
+    rig.option("--behind", 40, "per cent of the rounds in which another follower is behind")
     rig.option("--files", "*", "a pattern for the files to damage")
     options = rig.parse()
     for seed in range(options.seed, options.seed + options.clusters):
         cluster = Cluster(rig, seed)
         for number in range(1, options.rounds + 1):
             print(f"seed {seed}, round {number}", end=": ")
-            cluster.round(cluster.chance.choice(options.modes), options.faults, options.files)
+            cluster.round(options)
         cluster.finish()
