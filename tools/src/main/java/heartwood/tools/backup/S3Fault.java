@@ -18,6 +18,7 @@ import software.amazon.awssdk.awscore.exception.AwsServiceException;
  */
 record S3Fault(Exception cause, String region) {
   private static final int FORBIDDEN = 403;
+  private static final int NOT_IMPLEMENTED = 501;
 
   /** A timeout, throttling, and each error of the server but "not implemented". */
   private static final String PASSING_STATUSES = "408|429|5(?!01)..";
@@ -29,6 +30,8 @@ record S3Fault(Exception cause, String region) {
           "IncompleteBody",
           "BadDigest",
           "OperationAborted",
+          "ConditionalRequestConflict",
+          "KMS.ThrottlingException",
           "InternalError",
           "SlowDown");
 
@@ -44,6 +47,7 @@ record S3Fault(Exception cause, String region) {
     if (cause instanceof AwsServiceException answer) {
       return String.valueOf(answer.statusCode()).matches(PASSING_STATUSES)
           || PASSING_CODES.contains(code())
+          || answer.isThrottlingException()
           || answer.isClockSkewException(); // The SDK has corrected its clock.
     }
     return !isRejection()
@@ -55,6 +59,14 @@ record S3Fault(Exception cause, String region) {
     return cause instanceof AwsServiceException answer
         ? answer.statusCode() == FORBIDDEN || code().matches("(Expired|Invalid)Token")
         : lacksCredentials() || causes().anyMatch(CertificateException.class::isInstance);
+  }
+
+  /** Whether the answer may mean that the service does not know a header. */
+  static boolean isUnsupported(AwsServiceException answer) {
+    return answer.statusCode() == NOT_IMPLEMENTED
+        || new S3Fault(answer, "")
+            .code()
+            .matches("NotImplemented|NotSupported|Unsupported\\w*|Invalid(Argument|Request)");
   }
 
   boolean lacksCredentials() {

@@ -134,9 +134,13 @@ final class S3Storage implements Storage {
 
   void requireFree(String name) throws IOException {
     if (exists(name)) {
-      throw Failure.failed(
-          describe(name) + " exists. Choose another name, or replace it with --force.");
+      throw taken(name);
     }
+  }
+
+  Failure taken(String name) {
+    return Failure.failed(
+        describe(name) + " exists. Choose another name, or replace it with --force.");
   }
 
   @Override

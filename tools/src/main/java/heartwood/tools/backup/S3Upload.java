@@ -40,6 +40,8 @@ final class S3Upload implements Output {
   /** The name of the metadata by which an upload recognizes its own object. */
   private static final String MARK = "heartwood-upload";
 
+  private static final int PRECONDITION_FAILED = 412;
+
   private final S3Storage storage;
   private final S3Client client;
   private final String name;
@@ -98,38 +100,69 @@ final class S3Upload implements Output {
     stream.flush();
     String id = uploadId;
     if (id == null) {
-      PutObjectRequest request =
-          PutObjectRequest.builder().bucket(bucket).key(key).contentMD5(checksum()).build();
-      call(() -> sendPart(body -> client.putObject(request, body)));
+      PutObjectRequest.Builder request =
+          PutObjectRequest.builder()
+              .bucket(bucket)
+              .key(key)
+              .metadata(Map.of(MARK, mark))
+              .contentMD5(checksum());
+      publish(
+          ifNoneMatch ->
+              sendPart(body -> client.putObject(request.ifNoneMatch(ifNoneMatch).build(), body)));
       return;
     }
     uploadPart();
-    if (!mayReplace) {
-      storage.requireFree(name); // The upload may have taken hours.
-    }
-    call(() -> complete(id));
+    publish(ifNoneMatch -> complete(id, ifNoneMatch));
     uploadId = null;
   }
 
-  /** Returns the object's ETag. An earlier attempt may have succeeded without an answer. */
-  private String complete(String id) throws IOException {
+  /** The request that makes the object visible. */
+  private interface LastRequest {
+    void send(@Nullable String ifNoneMatch) throws IOException;
+  }
+
+  private void publish(LastRequest request) throws IOException {
+    if (!mayReplace) {
+      storage.requireFree(name); // Some services ignore the condition.
+    }
+    if (!call(() -> tryPublish(request, !mayReplace))) {
+      throw storage.taken(name);
+    }
+  }
+
+  /**
+   * False if another object has the name. An earlier attempt may have succeeded without an answer.
+   */
+  private boolean tryPublish(LastRequest request, boolean isConditional) throws IOException {
     try {
-      return S3Storage.requireAnswered(
-          client
-              .completeMultipartUpload(
-                  end ->
-                      end.bucket(bucket)
-                          .key(key)
-                          .uploadId(id)
-                          .multipartUpload(all -> all.parts(parts)))
-              .eTag());
+      request.send(isConditional ? "*" : null);
+      return true;
     } catch (S3Exception e) {
-      HeadObjectResponse object = e.statusCode() == S3Storage.NOT_FOUND ? storage.head(name) : null;
-      if (object == null || !mark.equals(object.metadata().get(MARK))) {
+      if (isConditional && S3Fault.isUnsupported(e)) {
+        return tryPublish(request, false);
+      }
+      boolean mayExist =
+          e.statusCode() == PRECONDITION_FAILED || e.statusCode() == S3Storage.NOT_FOUND;
+      HeadObjectResponse object = mayExist ? storage.head(name) : null;
+      boolean isOurs = object != null && mark.equals(object.metadata().get(MARK));
+      if (!isOurs && e.statusCode() != PRECONDITION_FAILED) {
         throw e;
       }
-      return object.eTag();
+      return isOurs;
     }
+  }
+
+  private void complete(String id, @Nullable String ifNoneMatch) throws IOException {
+    S3Storage.requireAnswered(
+        client
+            .completeMultipartUpload(
+                end ->
+                    end.bucket(bucket)
+                        .key(key)
+                        .uploadId(id)
+                        .ifNoneMatch(ifNoneMatch)
+                        .multipartUpload(all -> all.parts(parts)))
+            .eTag());
   }
 
   private String begin() throws IOException {

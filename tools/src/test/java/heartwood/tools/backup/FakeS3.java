@@ -68,6 +68,16 @@ final class FakeS3 implements AutoCloseable {
   /** How many of the next uploads are neither read nor answered. */
   final AtomicInteger stalls = new AtomicInteger();
 
+  /** How many of the next requests are throttled in the way of AWS KMS. */
+  final AtomicInteger throttles = new AtomicInteger();
+
+  /** Whether another writer takes the name just before an object is stored. */
+  volatile boolean hasRival;
+
+  /** Whether a stored object is answered with an error. */
+  volatile boolean failsAfterPut;
+
+  volatile boolean refusesConditions;
   volatile boolean ignoresRanges;
   volatile boolean rejectsKeys;
   private final Map<String, String> uploadMarks = new ConcurrentHashMap<>();
@@ -142,7 +152,8 @@ final class FakeS3 implements AutoCloseable {
     byte[] body = exchange.getRequestBody().readAllBytes();
     byte[] object = objects.get(key);
     boolean isPart = query.containsKey("uploadId");
-    if (refuses(exchange)) {
+    boolean publishes = exchange.getRequestMethod().equals(isPart ? "POST" : "PUT");
+    if (refuses(exchange) || (publishes && failsCondition(exchange, key))) {
       return;
     }
     exchange.getResponseHeaders().set("ETag", "\"" + md5(object == null ? body : object) + "\"");
@@ -176,10 +187,26 @@ final class FakeS3 implements AutoCloseable {
     }
   }
 
+  private boolean failsCondition(HttpExchange exchange, String key) throws IOException {
+    if (hasRival) {
+      objects.put(key, new byte[0]);
+      uploadMarks.remove(key);
+    }
+    boolean fails =
+        "*".equals(exchange.getRequestHeaders().getFirst("If-None-Match"))
+            && (refusesConditions || objects.containsKey(key));
+    if (fails) {
+      send(exchange, refusesConditions ? 501 : 412, error("Refused"));
+    }
+    return fails;
+  }
+
   private boolean refuses(HttpExchange exchange) throws IOException {
     if (!otherRegion.isEmpty()) {
       exchange.getResponseHeaders().set("x-amz-bucket-region", otherRegion);
       send(exchange, 301, new byte[0]);
+    } else if (throttles.getAndDecrement() > 0) {
+      send(exchange, 400, error("ThrottlingException"));
     } else if (rejectsKeys) {
       send(exchange, 403, error("InvalidAccessKeyId"));
     } else if (failures++ < failuresPerRequest) {
@@ -218,8 +245,9 @@ final class FakeS3 implements AutoCloseable {
       partSizes.add(body.length);
     } else {
       objects.put(key, body);
+      uploadMarks.put(key, String.valueOf(exchange.getRequestHeaders().getFirst(MARK)));
     }
-    return 200;
+    return failsAfterPut ? 500 : 200;
   }
 
   private static String md5(byte[] bytes) {

@@ -67,6 +67,44 @@ class S3StorageTest {
   }
 
   @Test
+  void throttlingWithStatus400IsRetried() throws IOException {
+    s3.throttles.set(2);
+
+    assertThat(storage.list()).isEmpty();
+    assertThat(notices).hasSize(2);
+  }
+
+  @Test
+  void objectThatAppearsAtTheLastMomentIsNotReplaced() {
+    s3.hasRival = true;
+
+    assertThatThrownBy(() -> write("small", random(1))).hasMessageContaining("small exists");
+    assertThatThrownBy(() -> write("large", random(PART_BYTES + 1)))
+        .hasMessageContaining("large exists");
+    assertThat(s3.objects.values()).hasSize(2).allMatch(object -> object.length == 0);
+    assertThat(s3.uploads).isEmpty();
+  }
+
+  @Test
+  void repeatedUploadRecognizesItsOwnObject() throws IOException {
+    s3.failsAfterPut = true;
+
+    write("a", new byte[] {7});
+
+    assertThat(read("a")).containsExactly(7);
+  }
+
+  @Test
+  void serviceWithoutConditionsGetsPlainUploads() throws IOException {
+    s3.refusesConditions = true;
+
+    write("small", random(1));
+    write("large", random(PART_BYTES + 1));
+
+    assertThat(storage.list()).containsOnlyKeys("small", "large");
+  }
+
+  @Test
   void retriesEndWithTheReason() {
     s3.failuresPerRequest = Integer.MAX_VALUE;
 
