@@ -60,7 +60,7 @@ final class DataFileCheck {
   private final long fileBytes;
   private int pageBytes;
 
-  private DataFileCheck(Path path, FileChannel file) throws IOException {
+  DataFileCheck(Path path, FileChannel file) throws IOException {
     this.path = path;
     this.file = file;
     this.fileBytes = file.size();
@@ -121,6 +121,12 @@ final class DataFileCheck {
       throw damaged("its meta pages have the commits " + even + " and " + odd);
     }
     return odd > even ? second : first;
+  }
+
+  /** Learns the page size from a meta page that was read earlier, and returns that page. */
+  ByteBuffer adopt(ByteBuffer meta) {
+    pageBytes = meta.getInt(META_TABLES);
+    return meta;
   }
 
   int pageBytes() {

@@ -7,14 +7,18 @@ import heartwood.storage.Tables;
 import heartwood.storage.TablesReader;
 import heartwood.storage.TablesWriter;
 import heartwood.storage.WriterTurn;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.LongSupplier;
 import org.lmdbjava.Dbi;
 import org.lmdbjava.LmdbException;
 
@@ -39,6 +43,8 @@ public final class LmdbTables implements Tables {
    * threads, and the binding keeps a transaction's buffers in a pool of the closing thread.
    */
   private final Queue<LmdbReader.Parts> idleReaders = new ConcurrentLinkedQueue<>();
+
+  private final Set<PinnedCommit> pins = ConcurrentHashMap.newKeySet();
 
   private LmdbTables(LmdbEnvironment environment) {
     this.environment = environment;
@@ -112,6 +118,7 @@ public final class LmdbTables implements Tables {
 
   @Override
   public TablesWriter write() {
+    pins.removeIf(PinnedCommit::maybeGiveWay);
     turn.begin();
     boolean begun = false;
     environment.enter();
@@ -151,6 +158,22 @@ public final class LmdbTables implements Tables {
     return environment.load(offset, bytes, new ReadAhead());
   }
 
+  /**
+   * Pins the last commit. Waits for the writer.
+   *
+   * @param reservedBytes the pin ends if the file grows while the disk has less free space
+   */
+  public PinnedCommit pin(LongSupplier reservedBytes) {
+    TablesWriter excludesCommits = write();
+    try (excludesCommits) {
+      PinnedCommit pin = new PinnedCommit(environment, this, reservedBytes);
+      pins.add(pin);
+      return pin;
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
   /** Begins a check of the file's pages. */
   public PageCheck pageCheck() {
     return new PageCheck(environment.directory());
@@ -179,6 +202,7 @@ public final class LmdbTables implements Tables {
 
   @Override
   public void close() {
+    pins.forEach(PinnedCommit::close);
     if (openTxns.get() > 0) {
       throw new IllegalStateException(openTxns + " transactions are open (expected: none)");
     }

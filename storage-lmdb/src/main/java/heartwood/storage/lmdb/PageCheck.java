@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 public final class PageCheck {
   private static final int META_PAGES = 2;
   private static final int MAX_DEPTH = 32;
-  private static final int OVERFLOW = 0x04;
+  static final int OVERFLOW = 0x04;
   private static final int INTEGER_KEYS = 0x08;
   private static final int READ_BYTES = 1 << 20;
   private static final byte[] LOWEST = {};
@@ -44,7 +44,16 @@ public final class PageCheck {
 
   private record Tree(Kind kind, int depth, long root) {}
 
+  /**
+   * Sees each page of a table, or the adjacent pages of a long value. Not those of the free list.
+   */
+  interface Visitor {
+    void onPages(long first, long count);
+  }
+
   private final Path directory;
+  private final @Nullable ByteBuffer pinnedMeta;
+  private final Visitor visitor;
 
   /** The next page to check: the number of its tree, and its lowest possible key. */
   private int treeAt;
@@ -64,6 +73,16 @@ public final class PageCheck {
   private long rowsLeft;
 
   PageCheck(Path directory) {
+    this(directory, null, (first, count) -> {});
+  }
+
+  /**
+   * @param pinnedMeta of a commit that a reader holds, so that writers may go on; null for the last
+   *     commit
+   */
+  PageCheck(Path directory, @Nullable ByteBuffer pinnedMeta, Visitor visitor) {
+    this.pinnedMeta = pinnedMeta;
+    this.visitor = visitor;
     this.directory = directory;
   }
 
@@ -98,7 +117,7 @@ public final class PageCheck {
       this.file = file;
       this.maxBytes = maxBytes;
       this.maxNanos = maxNanos;
-      this.meta = file.newestMeta();
+      this.meta = pinnedMeta == null ? file.newestMeta() : file.adopt(pinnedMeta);
       this.lastPage = DataFileCheck.lastPageOf(meta);
       this.pageBytes = file.pageBytes();
     }
@@ -163,7 +182,7 @@ public final class PageCheck {
       require(page.isSound(number, isLeaf, low, high), number);
       int count = page.nodeCount();
       if (isNew) {
-        use(number, 1);
+        use(tree.kind, number, 1);
         rowsLeft -= isLeaf ? count : 0;
       }
       // A step ends only after a leaf, so the next one can tell the new pages by their bounds.
@@ -194,7 +213,7 @@ public final class PageCheck {
         trees.add(treeAt(page.value(i), 0, Kind.ROWS));
       } else if (flags == DataFileCheck.NODE_IS_OVERFLOW) {
         long first = page.value(i).getLong(0);
-        checkOverflow(first, length);
+        checkOverflow(kind, first, length);
         if (kind == Kind.FREE_LIST) {
           checkFreePages(first, file.read(first * pageBytes + HEADER_BYTES, length));
         }
@@ -206,7 +225,7 @@ public final class PageCheck {
       }
     }
 
-    private void checkOverflow(long first, int length) throws IOException {
+    private void checkOverflow(Kind kind, long first, int length) throws IOException {
       file.requireInFile(first, 1);
       ByteBuffer header = file.read(first * pageBytes, HEADER_BYTES);
       long count = header.getInt(12);
@@ -215,7 +234,7 @@ public final class PageCheck {
           header.getLong(0) == first && header.getShort(10) == OVERFLOW && count * pageBytes >= end,
           first);
       file.requireInFile(first, count);
-      use(first, count);
+      use(kind, first, count);
       for (long at = pageBytes; at < end; at += READ_BYTES) {
         file.read(first * pageBytes + at, (int) Math.min(READ_BYTES, end - at));
       }
@@ -234,9 +253,12 @@ public final class PageCheck {
       }
     }
 
-    private void use(long first, long count) {
+    private void use(Kind kind, long first, long count) {
       for (long number = first; number < first + count; number++) {
         see(number);
+      }
+      if (kind != Kind.FREE_LIST) {
+        visitor.onPages(first, count);
       }
       pagesLeft -= count;
       bytes += count * pageBytes;

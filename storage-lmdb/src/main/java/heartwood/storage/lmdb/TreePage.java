@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A copy of a branch or leaf page of LMDB. {@link DataFileCheck} has the layout. Its nodes may be
- * read once {@link #isSound} has held. Immutable.
+ * read once {@link #isSound} has held. Confined to one thread.
  */
 final class TreePage {
   private static final int LEAF = 0x02;
@@ -102,6 +102,28 @@ final class TreePage {
   ByteBuffer value(int i) {
     return page.slice(node(i) + NODE_HEADER_BYTES + keyBytes(i), storedBytes(i))
         .order(page.order());
+  }
+
+  /** Rewrites each reference to another page. */
+  void renumberChildren(PageMap pages) {
+    for (int i = 0; i < nodeCount(); i++) {
+      if (unsigned(10) == DataFileCheck.BRANCH) {
+        long child = pages.newNumber(child(i));
+        page.putInt(node(i), (int) child).putShort(node(i) + 4, (short) (child >>> 32));
+      } else if (flags(i) == DataFileCheck.NODE_IS_OVERFLOW) {
+        value(i).putLong(0, pages.newNumber(value(i).getLong(0)));
+      } else if (flags(i) == DataFileCheck.NODE_IS_TABLE) {
+        renumberRoot(value(i), 0, pages);
+      }
+    }
+  }
+
+  /** Rewrites the root in the record of a table, unless the table is empty. */
+  static void renumberRoot(ByteBuffer bytes, int tableOffset, PageMap pages) {
+    int at = tableOffset + DataFileCheck.TABLE_BYTES - Long.BYTES;
+    if (bytes.getLong(at) != -1) {
+      bytes.putLong(at, pages.newNumber(bytes.getLong(at)));
+    }
   }
 
   private int storedBytes(int i) {

@@ -61,15 +61,12 @@ public final class LostState {
     }
   }
 
-  /** Deletes states that were moved aside; false if there were none. */
-  static boolean discard(Path directory) {
-    boolean hadAny = false;
+  /** Deletes states that were moved aside. */
+  static void discard(Path directory) {
     for (Path child : Directories.list(directory)) {
       if (String.valueOf(child.getFileName()).startsWith(PREFIX)) {
         Directories.delete(child);
-        hadAny = true;
       }
     }
-    return hadAny;
   }
 }

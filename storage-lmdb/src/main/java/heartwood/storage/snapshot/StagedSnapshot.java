@@ -5,9 +5,8 @@ import heartwood.storage.Directories;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A snapshot that is offered to peers. Until it is closed, the log must keep the entries after its
@@ -16,19 +15,26 @@ import java.nio.file.StandardOpenOption;
  * <p>Thread-safe.
  */
 public final class StagedSnapshot implements AutoCloseable {
-  private final Path directory;
+  private final StateBytes bytes;
+
+  /** Of the copy; null if there is none. */
+  private final @Nullable Path directory;
+
   private final SnapshotId id;
-  private final FileChannel channel;
 
   StagedSnapshot(Path directory, SnapshotId id) {
+    this(new FileBytes(directory.resolve(StateDirectory.DATA_FILE)), directory, id);
+  }
+
+  StagedSnapshot(StateBytes bytes, @Nullable Path directory, SnapshotId id) {
+    this.bytes = bytes;
     this.directory = directory;
     this.id = id;
-    try {
-      this.channel =
-          FileChannel.open(directory.resolve(StateDirectory.DATA_FILE), StandardOpenOption.READ);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+  }
+
+  /** Whether it is read from the state's own file, which grows meanwhile. */
+  public boolean isStreamed() {
+    return directory == null;
   }
 
   public SnapshotId id() {
@@ -37,7 +43,7 @@ public final class StagedSnapshot implements AutoCloseable {
 
   /** Whether the file matches the digest in its id. Reads the whole file. */
   public boolean isSound() {
-    return StateDirectory.digest(directory.resolve(StateDirectory.DATA_FILE)) == id.digest();
+    return bytes.digest() == id.digest();
   }
 
   /**
@@ -46,15 +52,9 @@ public final class StagedSnapshot implements AutoCloseable {
    */
   public int read(long offset, ByteBuffer target) {
     try {
-      int total = 0;
-      while (target.hasRemaining()) {
-        int count = channel.read(target, offset + total);
-        if (count < 0) {
-          break;
-        }
-        total += count;
-      }
-      return total;
+      int start = target.position();
+      bytes.read(offset, target);
+      return target.position() - start;
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -63,11 +63,9 @@ public final class StagedSnapshot implements AutoCloseable {
   /** Withdraws the offer and removes the file. */
   @Override
   public void close() {
-    try {
-      channel.close();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
+    bytes.close();
+    if (directory != null) {
+      Directories.delete(directory);
     }
-    Directories.delete(directory);
   }
 }

@@ -1,50 +1,25 @@
 package heartwood.storage.snapshot;
 
-import heartwood.storage.Directories;
 import heartwood.storage.StorageException;
-import heartwood.storage.checked.CheckedTables;
-import heartwood.storage.checked.RowWalk;
-import heartwood.storage.lmdb.LmdbOptions;
-import heartwood.storage.lmdb.LmdbTables;
-import heartwood.storage.version.VersionedStore;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
-import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 
 /**
- * A copy of a checkpoint for a backup, which is read once from start to end. Each read also checks
- * as many bytes of rows, so the reader's pace limits that work too. Confined to one thread at a
+ * A checkpoint for a backup, which is read once from start to end. Confined to one thread at a
  * time.
  */
 public final class StateCopy implements AutoCloseable {
-  private static final long MIN_SHRINK_BYTES = 8 << 20;
-  private static final long MAX_SHRINK_STEPS = 1024;
-
-  private final Path directory;
-  private final LmdbTables tables;
-  private final RowWalk walk;
+  private final StateBytes bytes;
   private final long index;
-  private final FileChannel channel;
   private final long byteCount;
   private long offset;
 
-  StateCopy(Path directory, LmdbOptions options) throws IOException {
-    this.directory = directory;
-    LmdbTables.readThrough(directory);
-    tables = LmdbTables.open(directory, options);
-    try {
-      index = VersionedStore.appliedOf(tables).index();
-      walk = new CheckedTables(tables).walk();
-      channel = FileChannel.open(directory.resolve(StateDirectory.DATA_FILE));
-      byteCount = channel.size();
-    } catch (IOException | RuntimeException e) {
-      tables.close();
-      throw e;
-    }
+  StateCopy(StateBytes bytes, long index, long byteCount) {
+    this.bytes = bytes;
+    this.index = index;
+    this.byteCount = byteCount;
   }
 
   /** The last entry that the copy includes. */
@@ -69,46 +44,20 @@ public final class StateCopy implements AutoCloseable {
   public byte[] next(int maxBytes) {
     ByteBuffer chunk = ByteBuffer.allocate((int) Math.min(maxBytes, byteCount - offset));
     try {
-      while (chunk.hasRemaining()) {
-        if (channel.read(chunk, offset + chunk.position()) < 0) {
-          throw new EOFException(directory + ": the copy has become shorter");
-        }
+      bytes.read(offset, chunk);
+      if (chunk.hasRemaining()) {
+        throw new EOFException("the copy of the state has become shorter");
       }
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
     offset += chunk.capacity();
-    long goal = isRead() ? Long.MAX_VALUE : offset;
-    while (walk.bytes() < goal && walk.step(goal - walk.bytes(), Long.MAX_VALUE)) {}
     return chunk.array();
   }
 
   /** Removes the copy. */
   @Override
   public void close() {
-    try {
-      try (tables) {
-        channel.close();
-      }
-      shrink();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    } finally {
-      Directories.delete(directory);
-    }
-  }
-
-  /**
-   * Frees the file's blocks in steps. A file system that discards freed blocks does so in its next
-   * commit, and the log's fsync may have to wait for that.
-   */
-  private void shrink() throws IOException {
-    long stepBytes = Math.max(MIN_SHRINK_BYTES, byteCount / MAX_SHRINK_STEPS);
-    try (FileChannel file =
-        FileChannel.open(directory.resolve(StateDirectory.DATA_FILE), StandardOpenOption.WRITE)) {
-      for (long left = byteCount - stepBytes; left > 0; left -= stepBytes) {
-        file.truncate(left).force(true);
-      }
-    }
+    bytes.close();
   }
 }

@@ -5,6 +5,7 @@ import heartwood.raft.message.SnapshotId;
 import heartwood.storage.Applied;
 import heartwood.storage.Directories;
 import heartwood.storage.DirectoryLock;
+import heartwood.storage.DiskFault;
 import heartwood.storage.PrivateFiles;
 import heartwood.storage.StorageException;
 import heartwood.storage.checked.CheckedTables;
@@ -15,16 +16,12 @@ import heartwood.storage.lmdb.PageCheck;
 import heartwood.storage.version.VersionedStore;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -249,7 +246,7 @@ public final class StateDirectory implements AutoCloseable {
    * @throws StorageException.Corrupt when a row is damaged, in this state as well as in the copy
    */
   public StagedSnapshot stage(LmdbTables tables, NodeId node) {
-    requireRoom(tables.usedBytes());
+    requireRoom(copyBytes(tables));
     Path copy = unusedName("offer-copy");
     Directories.create(copy);
     boolean staged = false;
@@ -281,12 +278,12 @@ public final class StateDirectory implements AutoCloseable {
    * @throws StorageException.Full when the disk has too little free space; nothing was written
    */
   public StateCopy copy(LmdbTables tables) {
-    requireRoom(tables.usedBytes());
+    requireRoom(copyBytes(tables));
     Path copy = unusedName("offer-backup");
     Directories.create(copy);
     try {
       tables.copyTo(copy);
-      return new StateCopy(copy, options);
+      return new CopiedState(copy, options).asCopy();
     } catch (IOException e) {
       Directories.delete(copy);
       throw new UncheckedIOException(e);
@@ -294,6 +291,54 @@ public final class StateDirectory implements AutoCloseable {
       Directories.delete(copy);
       throw e;
     }
+  }
+
+  /**
+   * Like {@link #stage(LmdbTables, NodeId)}, but streams the state if the disk cannot spare a copy.
+   * A stream does not survive a restart, and fails if writes use up the free space.
+   *
+   * @param reservedBytes what must stay free on the disk
+   */
+  public StagedSnapshot stageOrStream(LmdbTables tables, NodeId node, LongSupplier reservedBytes) {
+    return canSpareCopy(tables, reservedBytes)
+        ? stage(tables, node)
+        : stream(tables, reservedBytes).asSnapshot(node);
+  }
+
+  /** Like {@link #stageOrStream}, for a backup. */
+  public StateCopy copyOrStream(LmdbTables tables, LongSupplier reservedBytes) {
+    return canSpareCopy(tables, reservedBytes)
+        ? copy(tables)
+        : stream(tables, reservedBytes).asCopy();
+  }
+
+  /** The log grows while a copy is sent, so the copy must leave a quarter of its size for that. */
+  private boolean canSpareCopy(LmdbTables tables, LongSupplier reservedBytes) {
+    return spareBytes() - copyBytes(tables) * 5 / 4 >= reservedBytes.getAsLong();
+  }
+
+  private static long copyBytes(LmdbTables tables) {
+    tables.names().forEach(tables::open); // The pages of other tables would count as free.
+    return tables.usedBytes() - tables.room().reusableBytes();
+  }
+
+  private static StreamedState stream(LmdbTables tables, LongSupplier reservedBytes) {
+    return StreamedState.open(tables, () -> Math.max(SPARE_BYTES, reservedBytes.getAsLong()));
+  }
+
+  private long spareBytes() {
+    return DiskFault.freeBytes(directory) - SPARE_BYTES;
+  }
+
+  /**
+   * Deletes states that were set aside, if a snapshot needs their space. Returns how many bytes are
+   * still missing.
+   */
+  public long makeRoom(SnapshotId id) {
+    if (spareBytes() < id.byteCount()) {
+      LostState.discard(directory);
+    }
+    return Math.max(0, id.byteCount() - spareBytes());
   }
 
   /**
@@ -379,7 +424,8 @@ public final class StateDirectory implements AutoCloseable {
    * @throws StorageException.Full when the disk has too little free space
    */
   public IncomingSnapshot receive(SnapshotId id) {
-    requireRoomWithoutDamagedStates(id.byteCount());
+    makeRoom(id);
+    requireRoom(id.byteCount());
     Path path = unusedName("incoming-" + id.lastIncludedIndex());
     Directories.create(path);
     SnapshotIdFile.write(path, id);
@@ -392,17 +438,6 @@ public final class StateDirectory implements AutoCloseable {
   @Deprecated(since = "0.2.0")
   public IncomingSnapshot receive(heartwood.storage.snapshot.SnapshotId id) {
     return receive(id.toRaftId());
-  }
-
-  private void requireRoomWithoutDamagedStates(long bytes) {
-    try {
-      requireRoom(bytes);
-    } catch (StorageException.Full full) {
-      if (!LostState.discard(directory)) {
-        throw full;
-      }
-      requireRoom(bytes);
-    }
   }
 
   private void requireRoom(long bytes) {
@@ -539,17 +574,8 @@ public final class StateDirectory implements AutoCloseable {
 
   /** The digest of a snapshot file in its id: the first 64 bits of its SHA-256. */
   static long digest(Path file) {
-    try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
-      MessageDigest digest = MessageDigest.getInstance("SHA-256");
-      ByteBuffer buffer = ByteBuffer.allocateDirect(1 << 20);
-      while (channel.read(buffer.clear()) >= 0) {
-        digest.update(buffer.flip());
-      }
-      return ByteBuffer.wrap(digest.digest()).getLong();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    } catch (NoSuchAlgorithmException e) {
-      throw new AssertionError(e); // Every Java platform has it.
+    try (FileBytes bytes = new FileBytes(file)) {
+      return bytes.digest();
     }
   }
 

@@ -13,6 +13,9 @@
  *   LmdbTables ──stage──► StagedSnapshot ··· chunks ···► IncomingSnapshot ──install──► CURRENT
  * </pre>
  *
+ * <p>If the disk cannot hold a copy, {@code StreamedState} supplies its bytes from the state
+ * itself.
+ *
  * <p>A defragmentation changes the same pointer, to a compacting copy of the node's own state.
  * {@link heartwood.storage.snapshot.MovableTables} lets the store go on meanwhile.
  *
