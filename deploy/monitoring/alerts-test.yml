@@ -190,6 +190,22 @@ tests:
           - { labels: '{alertname="HeartwoodApplyQueue", severity="warning"}', value: 1 }
           - { labels: '{alertname="HeartwoodClockOff", severity="warning"}', value: 1 }
 
+  - name: an unfit node whose log output has stalled
+    interval: 1m
+    input_series:
+      - { series: 'up{job="heartwood", instance="a1"}', values: 1x5 }
+      - { series: 'heartwood_raft_unfit{instance="a1"}', values: 1x5 }
+      - { series: 'heartwood_raft_unfit{instance="a2"}', values: 0 0 0 1 }
+      - { series: 'heartwood_log_output_wait_seconds{instance="a1"}', values: 0 60 120 180 }
+      - { series: 'heartwood_audit_lines_dropped_total{instance="a1"}', values: 0 0 0 7 }
+    promql_expr_test:
+      - eval_time: 3m
+        expr: count by (alertname, severity, cluster) (ALERTS{alertstate="firing"})
+        exp_samples:
+          - { labels: '{alertname="HeartwoodNodeUnfit", severity="warning"}', value: 1 }
+          - { labels: '{alertname="HeartwoodLogOutputStalled", severity="warning"}', value: 1 }
+          - { labels: '{alertname="HeartwoodAuditLinesLost", severity="critical"}', value: 1 }
+
   - name: a clock jump and an internal error fire at once
     interval: 1m
     input_series:

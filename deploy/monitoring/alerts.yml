@@ -57,6 +57,26 @@ groups:
         annotations:
           summary: "The disk of {{ $labels.instance }} has not done a write for {{ $value }} s."
           action: "Look at the disk; the node leads no more until it works."
+      - alert: HeartwoodNodeUnfit
+        expr: heartwood_raft_unfit == 1
+        for: 2m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} limps or lacks data, so it is neither ready nor spare."
+          action: "Run heartwood status for the cause. Stop no other node meanwhile."
+      - alert: HeartwoodLogOutputStalled
+        expr: heartwood_log_output_wait_seconds > 3
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: "The log output of {{ $labels.instance }} is {{ $value }} s behind."
+          action: "Check the program that reads its standard output, or the disk of its logfile."
+      - alert: HeartwoodAuditLinesLost
+        expr: increase(heartwood_audit_lines_dropped_total[1h]) > 0
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.instance }} has dropped audit lines."
+          action: "Check the program that reads its standard output, or the disk of its logfile."
       - alert: HeartwoodDiskFull
         expr: heartwood_disk_low == 1
         for: 1m

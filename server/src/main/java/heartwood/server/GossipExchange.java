@@ -32,7 +32,8 @@ record GossipExchange(
         core.network.replicaPort(),
         users.progress(),
         core.backups.status(),
-        clusterState.ownProgress());
+        clusterState.ownProgress(),
+        core.watchdog.vitals());
   }
 
   void receive(NodeId from, PeerGossip gossip) {
@@ -46,6 +47,12 @@ record GossipExchange(
     }
     if (gossip.progress() != null) {
       clusterState.heard(gossip.progress());
+    }
+    if (gossip.vitals() != null) {
+      core.watchdog.heard(from, gossip.vitals());
+    } else {
+      core.watchdog.heardOlderRelease(
+          from, gossip.progress() == null ? 0 : gossip.progress().lastIndex());
     }
     password.heard(from, gossip.password());
   }

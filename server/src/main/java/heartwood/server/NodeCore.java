@@ -33,6 +33,7 @@ import heartwood.server.dispatch.EngineThreads;
 import heartwood.server.dispatch.FreeSpace;
 import heartwood.server.export.NodeExports;
 import heartwood.server.founding.ProbeResponder;
+import heartwood.server.health.Watchdog;
 import heartwood.server.keyspace.settings.SharedLimit;
 import heartwood.server.leadership.LeadershipTransfer;
 import heartwood.server.local.ConfirmTimeCommand;
@@ -104,6 +105,7 @@ final class NodeCore {
   final NodeProbe probe;
   final Tracer tracer;
   final LeadershipTransfer transfer;
+  final Watchdog watchdog;
   final BackupService backups;
   final NodeExports exports;
 
@@ -184,6 +186,7 @@ final class NodeCore {
             engine.logClock()::cappedWallTime);
     node.setLogHold(backups);
     transfer = new LeadershipTransfer(self.id(), node, engine.leadership(), raftLoop);
+    watchdog = newWatchdog();
     exports = newExports();
     notifications =
         new NotificationFeed(engine.state(), engine.leadership(), engine.exchange(), node, config);
@@ -199,6 +202,16 @@ final class NodeCore {
         () -> engine.state().store().overlayBytes(),
         this::onDiskSpaceChange,
         () -> engine.state().requestDurable());
+  }
+
+  private Watchdog newWatchdog() {
+    return new Watchdog(
+        node,
+        new NodeWork(threads, engine.state()),
+        System::nanoTime,
+        TICK_MILLIS,
+        NodeSettings.watchdogSampleTicks(config.current()),
+        network.transport()::sendGossip);
   }
 
   private DataQuota newQuota() {
@@ -324,7 +337,7 @@ final class NodeCore {
 
   /** The parts that reports read. */
   NodeParts parts() {
-    return new NodeParts(self, node, data.log(), engine, contacts, probe, config, clock);
+    return new NodeParts(self, node, data.log(), engine, contacts, watchdog, probe, config, clock);
   }
 
   /** Starts Raft, applies the entries that are known to be committed, and opens the ports. */
@@ -400,6 +413,7 @@ final class NodeCore {
     observeRepairs();
     contacts.refresh(network.transport()::isConnected);
     transfer.giveWay(diskSpace.isLow());
+    watchdog.tick();
   }
 
   private void observeRepairs() {

@@ -37,6 +37,15 @@ final class NodeSettings {
         .build();
   }
 
+  /** 100 ms, or more if the operator expects long stalls of the disk or the leader. */
+  static int watchdogSampleTicks(ServerConfig config) {
+    int millis =
+        Math.max(
+            config.get(Directives.DISK_STALL_MAX_MS) / 10,
+            config.get(Directives.ELECTION_TIMEOUT_MS) / 20);
+    return Math.max(100, millis) / TICK_MILLIS;
+  }
+
   static LeaderLease lease(LiveConfig config, NodeClock clock) {
     long tickNanos = TimeUnit.MILLISECONDS.toNanos(TICK_MILLIS);
     return new LeaderLease(

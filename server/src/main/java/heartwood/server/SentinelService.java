@@ -20,6 +20,7 @@ import heartwood.server.report.NamedMaster;
 import heartwood.server.status.IsolationDetector;
 import heartwood.server.status.MasterChoice;
 import java.nio.charset.StandardCharsets;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,6 +36,7 @@ final class SentinelService {
 
   private final LiveConfig config;
   private final MasterChoice choice;
+  private final Predicate<NodeId> isLimping;
   private final IsolationDetector isolation;
   private final NodeNetwork network;
   private final ClientService service =
@@ -46,6 +48,7 @@ final class SentinelService {
   SentinelService(NodeCore core) {
     config = core.config;
     network = core.network;
+    isLimping = core.node.core()::isLimping;
     int electionTimeoutMillis = config.get(Directives.ELECTION_TIMEOUT_MS);
     choice =
         new MasterChoice(
@@ -85,7 +88,7 @@ final class SentinelService {
     IsolationDetector.Disconnect which = isolation.tick(present);
     network.setSentinelIsolated(isolation.isIsolated());
     maybeDisconnect(which);
-    if (choice.refresh(configuration)) {
+    if (choice.refresh(configuration, isLimping)) {
       network.transport().sendGossip();
     }
     NodeId node = choice.node();

@@ -20,7 +20,10 @@ final class Election {
     LOST
   }
 
-  /** Non-voters may stand for election only after this many election timeouts without a leader. */
+  /**
+   * Non-voters and limping nodes stand for election only after this many election timeouts without
+   * a leader.
+   */
   private static final int TIMEOUTS_LEFT_TO_VOTERS = 3;
 
   private final RaftState state;
@@ -74,6 +77,14 @@ final class Election {
   /** Whether the election timeout has passed without a message from a leader. */
   boolean isOverdue() {
     return elapsedTicks >= deadlineTicks;
+  }
+
+  /**
+   * A limping node lets the others go first. It stands at last, because its log may be the longest.
+   */
+  boolean isTimeToStand() {
+    return elapsedTicks
+        >= (state.isLimping(state.self()) ? TIMEOUTS_LEFT_TO_VOTERS : 1) * deadlineTicks;
   }
 
   void onLeaderHeard() {

@@ -121,7 +121,10 @@ final class Followers {
         || (progress != null && progress.isHeardWithin(3 * state.options().heartbeatTicks()));
   }
 
-  /** The voter with the longest log, among those that answered recently if there are any. */
+  /**
+   * The voter with the longest log, among those that answered recently if there are any. Never a
+   * limping one, which would decline to lead.
+   */
   @Nullable NodeId furthestVoter() {
     NodeId furthest = furthestVoter(2 * state.options().heartbeatTicks());
     return furthest == null ? furthestVoter(Integer.MAX_VALUE) : furthest;
@@ -132,6 +135,7 @@ final class Followers {
     for (Map.Entry<NodeId, Progress> each : progressByPeer.entrySet()) {
       NodeId peer = each.getKey();
       if (state.configuration().isVoter(peer)
+          && !state.isLimping(peer)
           && each.getValue().isHeardWithin(heardWithinTicks)
           && (furthest == null || matchIndexOf(peer) > matchIndexOf(furthest))) {
         furthest = peer;

@@ -6,6 +6,7 @@ import heartwood.raft.message.LogEntry;
 import heartwood.raft.message.Message;
 import heartwood.raft.message.NodeId;
 import heartwood.raft.message.SnapshotId;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** The events that the core handles. All are immutable. */
@@ -116,6 +117,9 @@ public sealed interface Input {
    * does not take over the leadership.
    */
   record DiskLow(boolean isLow) implements Input {}
+
+  /** These members are slow or stuck, and should lead only if no other can. */
+  record Limping(Set<NodeId> members) implements Input {}
 
   /**
    * A client is waiting for all followers to catch up, so the leader must not hold entries back.

@@ -175,6 +175,8 @@ public final class RaftCore {
       onWantSnapshot(want.fromIndex());
     } else if (input instanceof Input.DiskLow low) {
       state.disk().setLow(low.isLow());
+    } else if (input instanceof Input.Limping limping) {
+      state.setLimping(limping.members());
     } else {
       throw new AssertionError(input);
     }
@@ -257,7 +259,7 @@ public final class RaftCore {
     forwardedReads.tick();
     if (state.isLeader()) {
       onLeaderTick();
-    } else if (election.isOverdue() && state.mayCampaign() && state.disk().mayLead()) {
+    } else if (election.isTimeToStand() && state.mayCampaign() && state.disk().mayLead()) {
       campaign(true, false, "no message from a leader for " + election.elapsedTicks() + " ticks");
     } else if (election.isOverdue() && state.leader() != null) {
       becomeFollower(state.currentTerm(), null, "the leader is silent");
@@ -529,7 +531,7 @@ public final class RaftCore {
 
   private void onTimeoutNow(NodeId from) {
     requireNoOtherLeader(from);
-    if (state.mayCampaign() && state.disk().shouldLead()) {
+    if (state.mayCampaign() && state.disk().shouldLead() && !state.isLimping(self())) {
       campaign(false, true, "the leader hands over");
     }
   }
@@ -561,6 +563,11 @@ public final class RaftCore {
    */
   public boolean isSuspect() {
     return state.suspicion().holds();
+  }
+
+  /** See {@link Input.Limping}. */
+  public boolean isLimping(NodeId member) {
+    return state.isLimping(member);
   }
 
   /** The leader of the current term, if known. */

@@ -6,6 +6,7 @@ import heartwood.raft.message.Configuration;
 import heartwood.raft.message.NodeId;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
@@ -60,6 +61,10 @@ final class RaftState {
   private @Nullable NodeId leader;
 
   private final OwnDisk disk = new OwnDisk();
+
+  /** Volatile: see {@link Input.Limping}. */
+  private Set<NodeId> limping = Set.of();
+
   private final Suspicion suspicion = new Suspicion();
 
   RaftState(
@@ -105,6 +110,14 @@ final class RaftState {
 
   OwnDisk disk() {
     return disk;
+  }
+
+  void setLimping(Set<NodeId> members) {
+    limping = members;
+  }
+
+  boolean isLimping(NodeId member) {
+    return limping.contains(member);
   }
 
   Suspicion suspicion() {

@@ -58,4 +58,9 @@ final class DiskWatch {
   int stalledTicks() {
     return isStalled() ? busyTicks : 0;
   }
+
+  /** The age of the current write, less the time that its size explains; 0 if there is none. */
+  long writeTicks() {
+    return isBusy ? Math.max(0, busyTicks - (patienceTicks - maxWriteTicks)) : 0;
+  }
 }

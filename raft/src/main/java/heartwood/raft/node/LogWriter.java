@@ -84,6 +84,10 @@ final class LogWriter {
     return disk.stalledTicks();
   }
 
+  long writeTicks() {
+    return disk.writeTicks();
+  }
+
   /** Called each tick. */
   void tick() {
     boolean wasStalled = disk.isStalled();

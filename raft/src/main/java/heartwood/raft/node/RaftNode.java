@@ -15,6 +15,7 @@ import heartwood.raft.message.Message;
 import heartwood.raft.message.NodeId;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -356,6 +357,24 @@ public final class RaftNode {
   /** Sets whether the disk is nearly full. While it is, this node declines leadership transfers. */
   public void setDiskLow(boolean isLow) {
     step(new Input.DiskLow(isLow));
+  }
+
+  /**
+   * Sets the members that are slow or stuck. They are not chosen as successors. If this node is
+   * one, it declines transfers and stands late for election, but it votes.
+   */
+  public void setLimping(Set<NodeId> members) {
+    step(new Input.Limping(members));
+  }
+
+  /** The age of the running write to the log, less the time that its size explains; or 0. */
+  public long logWriteTicks() {
+    return writer.writeTicks();
+  }
+
+  /** Whether a snapshot is being pulled or installed. */
+  public boolean isReceivingSnapshot() {
+    return snapshotPull.isInProgress() || snapshotPull.isInstalling();
   }
 
   public void changeMembership(MembershipChange wantedChange, ChangeRequest request) {

@@ -15,6 +15,7 @@ import heartwood.raft.core.Effect.ProposalRejected.Reason;
 import heartwood.raft.message.Message;
 import heartwood.raft.message.Message.TimeoutNow;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** Leadership transfer: thesis §3.10. */
@@ -107,5 +108,37 @@ class TransferTest {
 
     assertThat(node.core().role()).isEqualTo(Role.FOLLOWER);
     assertThat(node.core().currentTerm()).isEqualTo(5);
+  }
+
+  @Test
+  void leaderDoesNotChooseALimpingSuccessor() {
+    TestNode leader = leaderOf(3, term(2)).build();
+    leader.receive(2, accepted(2, 1));
+    leader.receive(3, accepted(2, 1));
+    leader.step(new Input.Limping(Set.of(node(2))));
+
+    assertThat(sent(leader.step(new Input.TransferLeadership(null)), 3))
+        .containsExactly(new TimeoutNow(2));
+  }
+
+  @Test
+  void limpingNodeDeclinesATransferButLeadsIfNoOtherCan() {
+    TestCluster cluster = new TestCluster(3);
+    cluster.elect(1);
+    cluster.core(2).step(new Input.Limping(Set.of(node(2))));
+
+    cluster.transfer(1, 2);
+    cluster.tick(50);
+    assertThat(cluster.leaders()).containsExactly(1);
+
+    cluster.isolate(3);
+    cluster.propose(1, 10);
+    cluster.tick(3);
+    cluster.kill(1);
+    cluster.heal();
+    cluster.tick(30);
+    assertThat(cluster.leaders()).isEmpty();
+    cluster.tick(100);
+    assertThat(cluster.leaders()).containsExactly(2);
   }
 }

@@ -1,9 +1,11 @@
 package heartwood.server.admin;
 
+import heartwood.server.health.Problem;
 import heartwood.server.keyspace.settings.SharedLimit;
 import heartwood.server.report.ClusterMember.Vote;
 import heartwood.server.report.ClusterView;
 import heartwood.server.report.DurationMeter;
+import heartwood.server.report.LogOutput;
 import heartwood.server.report.NodeReport;
 import heartwood.server.report.NodeReporter;
 import heartwood.server.report.NodeStatistics;
@@ -106,6 +108,28 @@ final class Metrics {
         "raft_disk_stalled_seconds",
         "How long the oldest unfinished write to the log's disk has been overdue",
         raft.diskStalledMillis() / 1000.0);
+    Problem problem = raft.vitals().problem();
+    text.gauge(
+        "raft_unfit",
+        "1 if the node limps or lacks data, so that it is neither ready nor spare",
+        problem == Problem.NONE ? 0 : 1);
+    text.gauge(
+        "raft_work_wait_seconds",
+        "The age of the oldest unfinished log write, apply or late checkpoint slice",
+        raft.vitals().waitMillis() / 1000.0);
+    LogOutput output = LogOutput.present();
+    text.gauge(
+        "log_output_wait_seconds",
+        "The age of the oldest log line that is not written yet",
+        output.waitMillis() / 1000.0);
+    text.counter(
+        "log_lines_dropped_total",
+        "Log lines that were dropped because the output was too slow",
+        output.droppedLines());
+    text.counter(
+        "audit_lines_dropped_total",
+        "Dropped log lines that belong to the audit log",
+        output.droppedAuditLines());
     text.gauge(
         "clock_offset_seconds",
         "How far the wall clock is ahead of the log's time",

@@ -4,6 +4,7 @@ import heartwood.raft.message.NodeId;
 import heartwood.raft.message.SnapshotId;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.threads.Daemons;
+import heartwood.server.threads.Stall;
 import heartwood.storage.Applied;
 import heartwood.storage.DiskFault;
 import heartwood.storage.FileRoom;
@@ -87,9 +88,13 @@ public final class StateFiles implements AutoCloseable {
       }
       tables.open(VersionedStore.CURRENT_TABLE); // Its size counts for the replay already.
       preload.refresh();
+      LongSupplier beforeSlice =
+          () -> {
+            Stall.STATE.pass();
+            return durableLogIndex.getAsLong();
+          };
       VersionedStore opened =
-          VersionedStore.open(
-              tables, Keyspace.rowKinds(), overlayBytes(), durableLogIndex, preload);
+          VersionedStore.open(tables, Keyspace.rowKinds(), overlayBytes(), beforeSlice, preload);
       opened.expectReplay(durableLogIndex.getAsLong());
       return opened;
     } catch (RuntimeException e) {

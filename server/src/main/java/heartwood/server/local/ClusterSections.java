@@ -122,6 +122,8 @@ final class ClusterSections {
     lines.put("raft_clock_offset_ms", raft.clockOffsetMillis());
     lines.put("raft_recovery_point_ms", raft.recoveryPointMillis());
     lines.put("raft_replication_lag_ms", raft.replicationLagMillis());
+    lines.put("raft_problem", raft.vitals().problem().word());
+    lines.put("raft_work_wait_ms", raft.vitals().waitMillis());
     lines.put("raft_disk_stalled_ms", raft.diskStalledMillis());
     lines.put("raft_log_damaged_entries", raft.damagedEntries());
     List<ClusterMember> members = topology.members();

@@ -17,7 +17,9 @@ import org.slf4j.LoggerFactory;
  * of the node that ran it, and one in the log of a follower that forwarded it. Stateless.
  */
 public final class AuditLog {
-  private static final Logger logger = LoggerFactory.getLogger("heartwood.audit");
+  public static final String LOGGER_NAME = "heartwood.audit";
+
+  private static final Logger logger = LoggerFactory.getLogger(LOGGER_NAME);
 
   /** The position of the value in RESTORE. No purge could remove it from a log. */
   private static final int PAYLOAD = 3;

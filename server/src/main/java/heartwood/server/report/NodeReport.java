@@ -65,6 +65,7 @@ public record NodeReport(
    * @param heardMillis the time since the last message from the leader; 0 if the node leads or
    *     knows no leader
    * @param electionTimeoutMillis the time without a leader after which the node starts an election
+   * @param problem why the node is not fit, or "none"; null if its release does not say
    */
   public record Raft(
       String role,
@@ -73,7 +74,8 @@ public record NodeReport(
       @Nullable String votedFor,
       long sinceMillis,
       long heardMillis,
-      long electionTimeoutMillis) {}
+      long electionTimeoutMillis,
+      @Nullable String problem) {}
 
   /**
    * The node's own log. The numbers are indexes of entries.

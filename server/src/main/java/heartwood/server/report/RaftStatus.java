@@ -1,5 +1,7 @@
 package heartwood.server.report;
 
+import heartwood.server.health.Vitals;
+
 /**
  * The state of Raft on this node at one moment, for the Raft section of INFO. Immutable.
  *
@@ -48,6 +50,7 @@ public record RaftStatus(
     long heldJumpMillis,
     long recoveryPointMillis,
     long replicationLagMillis,
+    Vitals vitals,
     Reads reads) {
   /**
    * How this node has confirmed reads since the start.

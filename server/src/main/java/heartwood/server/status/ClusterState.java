@@ -313,8 +313,23 @@ public final class ClusterState implements ClusterView {
                 progress(),
                 failed())
             .sentence(electionTimeoutNanos)
+        + limpingNote()
         + (vote(self.id(), status.configuration()) == Vote.LEARNER ? standbyNote() : "")
         + (keyspace.statistics().isImporting() ? IMPORT_NOTE : "");
+  }
+
+  private String limpingNote() {
+    StringBuilder note = new StringBuilder();
+    parts
+        .watchdog()
+        .problems()
+        .forEach(
+            (member, problem) -> {
+              if (problem.isLimping()) {
+                note.append(' ').append(problem.describe(member)).append('.');
+              }
+            });
+    return note.toString();
   }
 
   private String standbyNote() {
@@ -367,6 +382,7 @@ public final class ClusterState implements ClusterView {
         logClock.heldJumpMillis(),
         recoveryMillis,
         Math.max(0, nowMillis - recoveryMillis),
+        parts.watchdog().vitals(),
         reads());
   }
 }

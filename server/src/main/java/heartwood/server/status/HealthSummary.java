@@ -5,13 +5,16 @@ import heartwood.raft.message.Configuration;
 import heartwood.raft.message.Member;
 import heartwood.raft.message.NodeId;
 import heartwood.raft.node.NodeStatus;
+import heartwood.server.health.Problem;
 import heartwood.server.leadership.Leadership;
 import heartwood.server.report.NodeReport.Health;
 import heartwood.server.report.NodeReport.Health.State;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -32,18 +35,22 @@ final class HealthSummary {
   private final Leadership leadership;
   private final Predicate<NodeId> answers;
   private final long stalledMillis;
+  private final Map<NodeId, Problem> problems;
   private final Configuration configuration;
 
   /**
    * @param answers whether this node is in contact with a member
    * @param stalledMillis how long this node's disk has been stalled, or 0 if it works
+   * @param problems the members that are not fit
    */
   HealthSummary(
       NodeStatus status,
       NodeId self,
       Leadership leadership,
       Predicate<NodeId> answers,
-      long stalledMillis) {
+      long stalledMillis,
+      Map<NodeId, Problem> problems) {
+    this.problems = problems;
     this.status = status;
     this.self = self;
     this.leadership = leadership;
@@ -63,8 +70,22 @@ final class HealthSummary {
     voters.addAll(configuration.outgoing());
     Set<NodeId> silent = new TreeSet<>(voters);
     silent.removeIf(voter -> voter.equals(self) || answers.test(voter));
-    int mayFail = Math.max(0, mayFail(silent));
+    Set<NodeId> notSpare = new TreeSet<>(silent);
+    notSpare.addAll(problems.keySet());
+    int mayFail = Math.max(0, mayFail(notSpare));
     Member leader = leadership.leader();
+    Problem own = problems.getOrDefault(self, Problem.NONE);
+    if (own.isLimping()
+        && leader != null
+        && (mayFail(silent) < 0 || silent.contains(leader.id()))) {
+      // A node whose raft loop is stuck hears no peer, which is not their fault.
+      return new Health(
+          State.WAITING,
+          self + " is stuck. Its clients wait.",
+          own.describe(self) + ".",
+          own.advice(),
+          0);
+    }
     if (mayFail(silent) < 0) {
       return cutOff(silent, leader == null ? "No leader" : "No majority");
     }
@@ -88,8 +109,15 @@ final class HealthSummary {
           "",
           mayFail);
     }
-    if (!silent.isEmpty()) {
+    Map<NodeId, Problem> unfit = new TreeMap<>(problems);
+    unfit
+        .keySet()
+        .removeIf(node -> silent.contains(node) || !(voters.contains(node) || node.equals(self)));
+    if (!silent.isEmpty() && unfit.values().stream().noneMatch(Problem::isLimping)) {
       return missing(silent, leads, mayFail);
+    }
+    if (!unfit.isEmpty()) {
+      return unfit(unfit, leader.id(), mayFail);
     }
     String agree = voters.size() == 1 ? "" : ", and all " + count(voters.size()) + " nodes agree";
     String spare =
@@ -117,6 +145,21 @@ final class HealthSummary {
             why,
             "Check the disk of " + self + ".",
             0);
+  }
+
+  private static Health unfit(Map<NodeId, Problem> unfit, NodeId leader, int mayFail) {
+    String what =
+        names(
+            unfit.entrySet().stream()
+                .map(each -> each.getValue().describe(each.getKey()))
+                .toList());
+    String works = unfit.containsKey(leader) ? "Reads and writes may wait: " : "Working, but ";
+    return new Health(
+        State.ATTENTION,
+        works + what + ". " + leader + " leads.",
+        what + (mayFail == 0 ? ", so there is no node to spare." : ", so fewer nodes may fail."),
+        unfit.values().iterator().next().advice(),
+        mayFail);
   }
 
   private Health notMember() {

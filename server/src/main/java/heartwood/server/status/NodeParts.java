@@ -5,6 +5,7 @@ import heartwood.raft.message.Member;
 import heartwood.raft.node.RaftNode;
 import heartwood.server.config.LiveConfig;
 import heartwood.server.dispatch.CommandEngine;
+import heartwood.server.health.Watchdog;
 import java.time.Clock;
 
 /** The running parts of a node that reports read. Reports use only their thread-safe methods. */
@@ -14,6 +15,7 @@ public record NodeParts(
     LogStore log,
     CommandEngine engine,
     PeerContacts contacts,
+    Watchdog watchdog,
     NodeProbe probe,
     LiveConfig config,
     Clock clock) {}

@@ -17,6 +17,7 @@ import heartwood.server.report.DurationMeter;
 import heartwood.server.report.LatencyEvents;
 import heartwood.server.report.LatencyEvents.Event;
 import heartwood.server.report.NodeReport;
+import heartwood.server.threads.Stall;
 import heartwood.server.trace.Tracer;
 import java.time.Clock;
 import java.util.List;
@@ -162,6 +163,7 @@ public final class NodeProbe {
       public void apply(LogEntry entry, @Nullable Proposal proposal) {
         long beginNanos = System.nanoTime();
         entries.committed(self, entry.index());
+        Stall.APPLY.pass();
         state.apply(entry, proposal);
         long endNanos = System.nanoTime();
         applies.record(endNanos - beginNanos);
@@ -224,6 +226,7 @@ public final class NodeProbe {
       @Override
       public void write(LogBatch batch) {
         long beginNanos = System.nanoTime();
+        Stall.JOURNAL.pass();
         log.write(batch);
         long endNanos = System.nanoTime();
         syncs.record(endNanos - beginNanos);

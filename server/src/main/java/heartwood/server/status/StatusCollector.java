@@ -9,6 +9,8 @@ import heartwood.raft.node.NodeStatus;
 import heartwood.raft.node.RaftNode;
 import heartwood.server.config.Directives;
 import heartwood.server.fault.Faults;
+import heartwood.server.health.Problem;
+import heartwood.server.health.Watchdog;
 import heartwood.server.leadership.Leadership;
 import heartwood.server.leadership.LeadershipView;
 import heartwood.server.replication.LogClock;
@@ -43,7 +45,7 @@ import org.jspecify.annotations.Nullable;
 public final class StatusCollector implements NodeReporter {
   private static final int MAX_TERMS = 16;
   private static final long MAX_STANDSTILL_MILLIS = 10_000;
-  private static final long MAX_UNAPPLIED = 10_000;
+
   private static final Load NO_LOAD =
       new Load(0, 0, Percentiles.NONE, Percentiles.NONE, 0, 0, 0, 0, 0, 0);
 
@@ -57,6 +59,7 @@ public final class StatusCollector implements NodeReporter {
   private final KeyspaceStatistics keyspace;
   private final LeadershipView leadership;
   private final PeerContacts contacts;
+  private final Watchdog watchdog;
   private final NodeProbe probe;
   private final Faults faults;
   private final RecentEvents events;
@@ -106,6 +109,7 @@ public final class StatusCollector implements NodeReporter {
     log = parts.log();
     leadership = parts.engine().leadership();
     contacts = parts.contacts();
+    watchdog = parts.watchdog();
     probe = parts.probe();
     clock = parts.clock();
     events = new RecentEvents(self, slowLog, clock);
@@ -199,7 +203,9 @@ public final class StatusCollector implements NodeReporter {
         self.toString(),
         cluster,
         version,
-        new HealthSummary(status, self, present, this::answers, raft.diskStalledMillis()).health(),
+        new HealthSummary(
+                status, self, present, this::answers, raft.diskStalledMillis(), watchdog.problems())
+            .health(),
         raft(raft, present),
         log(raft),
         members(),
@@ -224,7 +230,8 @@ public final class StatusCollector implements NodeReporter {
         votedFor == null ? null : votedFor.toString(),
         sinceMillis(present.sinceNanos()),
         leader == null ? 0 : TimeUnit.NANOSECONDS.toMillis(contacts.silentNanos(leader.id())),
-        electionTimeoutMillis);
+        electionTimeoutMillis,
+        raft.vitals().problem().word());
   }
 
   /**
@@ -352,6 +359,7 @@ public final class StatusCollector implements NodeReporter {
         new HealthCheck(
             "leader", false, leadership.present().isKnown() ? "" : "no leader is known"),
         new HealthCheck("state", false, stateFailure(raft)),
+        new HealthCheck("progress", false, progressFailure(raft)),
         new HealthCheck(
             "disk",
             false,
@@ -386,14 +394,19 @@ public final class StatusCollector implements NodeReporter {
         : "";
   }
 
-  private static String stateFailure(RaftStatus raft) {
-    if (raft.isLogSuspect()) {
-      return "may lack acknowledged writes until the damaged log is repaired";
+  private String stateFailure(RaftStatus raft) {
+    if (raft.isStateLost()) {
+      return "is lost, and the node is waiting for a snapshot";
     }
-    long behind = raft.commitIndex() - raft.appliedIndex();
-    return raft.isStateLost()
-        ? "is lost, and the node is waiting for a snapshot"
-        : behind > MAX_UNAPPLIED ? behind + " committed entries are not applied" : "";
+    Problem problem = raft.vitals().problem();
+    // Without a leader there is nothing to compare with, and the check "leader" fails.
+    boolean isBehind = problem == Problem.BEHIND && leadership.present().isKnown();
+    return isBehind || problem == Problem.DAMAGED_LOG ? problem.describe(self) : "";
+  }
+
+  private String progressFailure(RaftStatus raft) {
+    Problem problem = raft.vitals().problem();
+    return problem.isLimping() ? problem.describe(self) : "";
   }
 
   private NodeReport.History history() {

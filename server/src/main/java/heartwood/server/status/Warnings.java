@@ -8,8 +8,10 @@ import static java.util.concurrent.TimeUnit.DAYS;
 import static java.util.concurrent.TimeUnit.HOURS;
 import static java.util.concurrent.TimeUnit.MINUTES;
 
+import heartwood.server.health.Problem;
 import heartwood.server.keyspace.settings.SharedLimit;
 import heartwood.server.replication.LogClock;
+import heartwood.server.report.LogOutput;
 import heartwood.server.report.NodeReport;
 import heartwood.server.report.NodeReport.DiskForecast;
 import heartwood.server.report.NodeReport.Member;
@@ -55,7 +57,9 @@ final class Warnings {
       long maxDataBytes,
       boolean isHistoryFull,
       long leaderChanges,
-      long slowSyncSeconds) {
+      long slowSyncSeconds,
+      Problem problem,
+      LogOutput logOutput) {
     static Facts of(RaftStatus raft, NodeStatistics statistics, RecentLoad recent) {
       NodeStatistics.History history = statistics.history();
       long maxHistoryBytes = history.settings().maxBytes();
@@ -72,7 +76,9 @@ final class Warnings {
           statistics.sharedLimits().get(SharedLimit.MAX_DATA_BYTES),
           maxHistoryBytes > 0 && history.writtenBytes() > 0.8 * maxHistoryBytes,
           recent.leaderChanges(),
-          recent.secondsWithSyncOver(SLOW_SYNC_MILLIS));
+          recent.secondsWithSyncOver(SLOW_SYNC_MILLIS),
+          raft.vitals().problem(),
+          LogOutput.present());
     }
   }
 
@@ -95,12 +101,17 @@ final class Warnings {
 
   private long seenRepairs;
 
+  private long seenDroppedAuditLines;
+  private long auditLossEndSecond;
+
   /** Must be called once a second. Returns the warnings, the most urgent first. */
   List<Warning> check(NodeReport report, Facts facts) {
     Upkeep upkeep = requireNonNull(report.upkeep());
     found.clear();
     checkSpace(report, upkeep);
     checkDisk(report.node(), facts);
+    checkFitness(report, facts.problem());
+    checkLogOutput(report.node(), facts.logOutput());
     checkReplication(report, facts);
     checkCertificate(report, upkeep, facts);
     // A node without a leader may have missed the last backup and the last entries.
@@ -179,6 +190,42 @@ final class Warnings {
           node + " has found damaged or missing data in " + repairs.disk() + ".",
           "Read its log, and replace the disk if it is faulty. The node repairs its data from"
               + " the others.");
+    }
+  }
+
+  private void checkFitness(NodeReport report, Problem problem) {
+    boolean lacksData = problem != Problem.NONE && report.raft().leader() != null;
+    if (problem.isLimping() || (lacksData && lasts("unfit", LASTING_SECONDS))) {
+      warn(
+          "NodeUnfit",
+          WARNING,
+          report.node(),
+          problem.describe(report.node()) + ".",
+          problem.advice());
+    }
+  }
+
+  private void checkLogOutput(String node, LogOutput output) {
+    String remedy = "Check the program that reads its standard output, or the disk of its logfile.";
+    if (output.waitMillis() > 3000) {
+      warn(
+          "LogOutputStalled",
+          WARNING,
+          node,
+          "The log output of " + node + " is " + span(output.waitMillis()) + " behind.",
+          remedy);
+    }
+    if (output.droppedAuditLines() > seenDroppedAuditLines) {
+      seenDroppedAuditLines = output.droppedAuditLines();
+      auditLossEndSecond = second + HOUR_SECONDS;
+    }
+    if (second < auditLossEndSecond) {
+      warn(
+          "AuditLinesLost",
+          CRITICAL,
+          node,
+          node + " has dropped " + seenDroppedAuditLines + " audit lines since its start.",
+          remedy);
     }
   }
 

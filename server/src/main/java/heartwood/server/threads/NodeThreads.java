@@ -29,8 +29,8 @@ import java.util.function.Consumer;
 public record NodeThreads(
     EventLoopGroup raft,
     EventLoopGroup clients,
-    ExecutorService log,
-    ExecutorService apply,
+    SerialThread log,
+    SerialThread apply,
     ExecutorService snapshot,
     ExecutorService logReads,
     ExecutorService readers,

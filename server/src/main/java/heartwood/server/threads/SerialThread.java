@@ -1,6 +1,8 @@
 package heartwood.server.threads;
 
 import heartwood.raft.node.StandInExecutor;
+import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadMXBean;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadFactory;
@@ -15,7 +17,7 @@ import java.util.concurrent.locks.ReentrantLock;
  *
  * <p>Thread-safe.
  */
-class SerialThread extends ThreadPoolExecutor implements StandInExecutor {
+public class SerialThread extends ThreadPoolExecutor implements StandInExecutor {
   /**
    * How many tasks this thread runs itself after a slow stand-in task. The number doubles if the
    * next stand-in task is slow too.
@@ -24,6 +26,8 @@ class SerialThread extends ThreadPoolExecutor implements StandInExecutor {
 
   private static final int MAX_TASKS_AFTER_SLOW = 4096;
 
+  private static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
+
   private final long slowNanos;
 
   /** The number of running and queued tasks. */
@@ -31,6 +35,11 @@ class SerialThread extends ThreadPoolExecutor implements StandInExecutor {
 
   /** Held while a task runs. */
   private final ReentrantLock turn = new ReentrantLock();
+
+  private volatile boolean hasStandIn;
+
+  /** The id of the thread; 0 before its first task. */
+  private volatile long threadId;
 
   // Confined to the thread that stands in.
   private int tasksToLeave;
@@ -56,7 +65,11 @@ class SerialThread extends ThreadPoolExecutor implements StandInExecutor {
     }
   }
 
+  @SuppressWarnings("deprecation") // Java 17 has no Thread.threadId().
   private void runInTurn(Runnable task) {
+    if (threadId != Thread.currentThread().getId()) {
+      threadId = Thread.currentThread().getId();
+    }
     turn.lock(); // Free, unless another thread is standing in.
     try {
       run(task);
@@ -80,10 +93,12 @@ class SerialThread extends ThreadPoolExecutor implements StandInExecutor {
       if (!turn.tryLock()) { // A task that was just submitted got the lock first.
         return false;
       }
+      hasStandIn = true;
       long begin = System.nanoTime();
       try {
         run(task);
       } finally {
+        hasStandIn = false;
         turn.unlock();
       }
       if (System.nanoTime() - begin > slowNanos) {
@@ -96,6 +111,18 @@ class SerialThread extends ThreadPoolExecutor implements StandInExecutor {
     } finally {
       unfinished.decrementAndGet();
     }
+  }
+
+  /** Whether another thread is running a task in place of this one. */
+  public final boolean hasStandIn() {
+    return hasStandIn;
+  }
+
+  /** The CPU time of this thread. Where that is unknown, it seems to run all the time. */
+  public final long cpuNanos() {
+    long id = threadId;
+    long nanos = id != 0 && THREADS.isThreadCpuTimeSupported() ? THREADS.getThreadCpuTime(id) : -1;
+    return nanos < 0 ? System.nanoTime() : nanos;
   }
 
   /** Runs a task. The caller holds the lock. */

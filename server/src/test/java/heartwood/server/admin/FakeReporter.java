@@ -23,7 +23,7 @@ final class FakeReporter implements NodeReporter {
         "",
         "0.1.0",
         new NodeReport.Health(NodeReport.Health.State.HEALTHY, "Healthy.", "", "", 0),
-        new NodeReport.Raft("leader", 1, "n1", "n1", 0, 0, 300),
+        new NodeReport.Raft("leader", 1, "n1", "n1", 0, 0, 300, "none"),
         new NodeReport.Log(1, lastIndex, lastIndex, lastIndex, lastIndex, 0, List.of()),
         members(),
         new NodeReport.Load(0, 0, Percentiles.NONE, Percentiles.NONE, 0, 0, 0, 0, 0, 0),

@@ -21,6 +21,8 @@ import heartwood.server.config.ConfigReader;
 import heartwood.server.config.Directives;
 import heartwood.server.config.LiveConfig;
 import heartwood.server.dispatch.Admission;
+import heartwood.server.health.Problem;
+import heartwood.server.health.Vitals;
 import heartwood.server.keyspace.event.BusiestKeys;
 import heartwood.server.keyspace.settings.HistorySettings;
 import heartwood.server.keyspace.settings.SharedLimit;
@@ -271,6 +273,7 @@ public final class FakeNode
         0,
         1_700_000_000_000L,
         250,
+        new Vitals(Problem.NONE, true, 109, 0, 0),
         new RaftStatus.Reads("lease", 5, 90, 7, 1));
   }
 

@@ -7,9 +7,11 @@ import heartwood.raft.message.Configuration;
 import heartwood.raft.message.Member;
 import heartwood.raft.message.NodeId;
 import heartwood.raft.node.NodeStatus;
+import heartwood.server.health.Problem;
 import heartwood.server.leadership.Leadership;
 import heartwood.server.report.NodeReport.Health;
 import heartwood.server.report.NodeReport.Health.State;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -19,6 +21,19 @@ import org.junit.jupiter.api.Test;
 /** What node 1 says about its cluster. */
 class HealthSummaryTest {
   private static final NodeId SELF = new NodeId(1);
+
+  private final Map<NodeId, Problem> problems = new HashMap<>();
+
+  @Test
+  void followerWithoutTheDataIsNotSpare() {
+    problems.put(new NodeId(3), Problem.BEHIND);
+
+    Health health = health(3, 1, Role.LEADER, Set.of(), 0);
+
+    assertThat(health.state()).isEqualTo(State.ATTENTION);
+    assertThat(health.mayFail()).isZero();
+    assertThat(health.title()).isEqualTo("Working, but n3 lacks the leader's data. n1 leads.");
+  }
 
   @Test
   void healthyClusterIsReportedAsHealthy() {
@@ -80,7 +95,7 @@ class HealthSummaryTest {
    * @param leader 0: none is known
    * @param silent nodes that do not answer
    */
-  private static Health health(
+  private Health health(
       int nodeCount, int leader, Role role, Set<Integer> silent, long stalledMillis) {
     List<Member> members =
         IntStream.rangeClosed(1, nodeCount)
@@ -105,7 +120,8 @@ class HealthSummaryTest {
             SELF,
             new Leadership(leader == 1, 7, leading, leading, 0),
             node -> !silent.contains(node.number()),
-            stalledMillis)
+            stalledMillis,
+            problems)
         .health();
   }
 }

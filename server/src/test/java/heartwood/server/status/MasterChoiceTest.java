@@ -46,10 +46,10 @@ class MasterChoiceTest {
     reach(SECOND, THIRD);
     lead(1, SELF);
 
-    assertThat(choice.refresh(MEMBERS)).isTrue();
+    assertThat(choice.refresh(MEMBERS, node -> false)).isTrue();
 
     assertThat(choice.told()).isEqualTo(new NamedMaster(1, SELF));
-    assertThat(choice.refresh(MEMBERS)).isFalse();
+    assertThat(choice.refresh(MEMBERS, node -> false)).isFalse();
   }
 
   @Test
@@ -58,7 +58,7 @@ class MasterChoiceTest {
     reach(SECOND, THIRD);
     lead(2, SELF);
 
-    choice.refresh(MEMBERS);
+    choice.refresh(MEMBERS, node -> false);
 
     assertThat(choice.told()).isEqualTo(new NamedMaster(2, SECOND));
   }
@@ -68,11 +68,11 @@ class MasterChoiceTest {
     choice.heard(new NamedMaster(1, SECOND));
     reach(SECOND, THIRD);
     lead(2, SELF);
-    choice.refresh(MEMBERS);
+    choice.refresh(MEMBERS, node -> false);
 
     reach(THIRD);
 
-    assertThat(choice.refresh(MEMBERS)).isTrue();
+    assertThat(choice.refresh(MEMBERS, node -> false)).isTrue();
     assertThat(choice.told()).isEqualTo(new NamedMaster(2, SELF));
   }
 
@@ -83,7 +83,7 @@ class MasterChoiceTest {
     choice.heard(new NamedMaster(2, SECOND)); // From a leader that does not know yet that it lost.
     reach();
 
-    assertThat(choice.refresh(MEMBERS)).isFalse();
+    assertThat(choice.refresh(MEMBERS, node -> false)).isFalse();
 
     assertThat(choice.master()).isEqualTo(3);
     assertThat(choice.told()).isNull();
@@ -97,5 +97,16 @@ class MasterChoiceTest {
         new Leadership(false, 1, null, null, System.nanoTime() - TimeUnit.DAYS.toNanos(1)));
 
     assertThat(choice.isCutOff()).isTrue();
+  }
+
+  @Test
+  void aLimpingMasterIsReplaced() {
+    choice.heard(new NamedMaster(1, SECOND));
+    reach(SECOND, THIRD);
+    lead(2, SELF);
+
+    choice.refresh(MEMBERS, SECOND::equals);
+
+    assertThat(choice.master()).isEqualTo(1);
   }
 }

@@ -2,6 +2,8 @@ package heartwood.server.status;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import heartwood.server.health.Problem;
+import heartwood.server.report.LogOutput;
 import heartwood.server.report.NodeReport;
 import heartwood.server.report.NodeReport.DiskForecast;
 import heartwood.server.report.NodeReport.Health;
@@ -46,6 +48,8 @@ class WarningsTest {
     boolean isHistoryFull;
     long leaderChanges = 3;
     long slowSyncSeconds = 59;
+    Problem problem = Problem.NONE;
+    LogOutput logOutput = new LogOutput(3000, 5, 0);
 
     List<Warning> after(int seconds) {
       NodeReport report =
@@ -55,7 +59,7 @@ class WarningsTest {
               "",
               "0.3.0",
               new Health(Health.State.HEALTHY, "", "", "", 0),
-              new NodeReport.Raft("leader", 1, "n1", "n1", 0, 0, 300),
+              new NodeReport.Raft("leader", 1, "n1", "n1", 0, 0, 300, "none"),
               new NodeReport.Log(1, 1, 1, 1, 1, 0, List.of()),
               List.of(
                   new NodeReport.Member(
@@ -84,12 +88,40 @@ class WarningsTest {
               100,
               isHistoryFull,
               leaderChanges,
-              slowSyncSeconds);
+              slowSyncSeconds,
+              problem,
+              logOutput);
       for (int i = 0; i < seconds; i++) {
         warnings.check(report, facts);
       }
       return warnings.check(report, facts);
     }
+  }
+
+  @Test
+  void limpingIsReportedAtOnceAndMissingDataAfterAMinute() {
+    Node node = new Node();
+    node.problem = Problem.STATE;
+    assertThat(node.after(0))
+        .extracting(Warning::text)
+        .containsExactly("n1 is slow to write its state.");
+
+    node.problem = Problem.BEHIND;
+    assertThat(node.after(59)).isEmpty();
+    assertThat(node.after(0)).extracting(Warning::name).containsExactly("NodeUnfit");
+  }
+
+  @Test
+  void lostAuditLinesAreReportedForAnHour() {
+    Node node = new Node();
+    node.logOutput = new LogOutput(3001, 5, 2);
+    assertThat(node.after(0))
+        .extracting(Warning::name)
+        .containsExactly("AuditLinesLost", "LogOutputStalled");
+
+    node.logOutput = new LogOutput(0, 5, 2);
+    assertThat(node.after(3598)).hasSize(1);
+    assertThat(node.after(0)).isEmpty();
   }
 
   @Test

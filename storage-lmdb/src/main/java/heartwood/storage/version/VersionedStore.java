@@ -785,6 +785,14 @@ public final class VersionedStore implements Store {
   }
 
   /**
+   * A number that changes with each slice of the pending checkpoint; -1 if there is none. Any
+   * thread.
+   */
+  public long checkpointProgress() {
+    return driver.isPending() ? driver.tablesVersion() : -1;
+  }
+
+  /**
    * Whether the overlays have reached their limit because a checkpoint cannot keep up. Then nothing
    * more should be proposed or applied. Any thread. It ends when the checkpoint is written. It also
    * ends when the checkpoint fails; then the next write throws that failure.

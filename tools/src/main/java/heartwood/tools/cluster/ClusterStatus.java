@@ -138,9 +138,9 @@ record ClusterStatus(
     return this;
   }
 
-  /** Whether all members reply and know a leader. */
+  /** Whether all members reply, know a leader and are fit. */
   boolean isHealthy() {
-    return leader() != null && members.stream().allMatch(MemberStatus::hasLeader);
+    return leader() != null && members.stream().allMatch(MemberStatus::isReady);
   }
 
   /** The result in one sentence. */
@@ -185,7 +185,7 @@ record ClusterStatus(
           isKnown ? String.valueOf(member.commitIndex()) : "",
           isKnown ? String.valueOf(member.appliedIndex()) : "",
           isKnown ? String.valueOf(lag(member)) : "",
-          member.problem());
+          member.remark());
     }
     return table.toString();
   }
@@ -209,8 +209,9 @@ record ClusterStatus(
         row.put("commit", member.commitIndex());
         row.put("applied", member.appliedIndex());
         row.put("lag", lag(member));
-      } else {
-        row.put("problem", member.problem());
+      }
+      if (!member.remark().isEmpty()) {
+        row.put("problem", member.remark());
       }
       rows.add(row);
     }

@@ -1,6 +1,7 @@
 package heartwood.tools.cluster;
 
 import heartwood.resp.Reply;
+import heartwood.server.health.Problem;
 import heartwood.server.report.NodeReport;
 import heartwood.server.report.NodeReport.Member;
 import heartwood.storage.FileFault;
@@ -22,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param problem why there is no status; empty if the member replied
  * @param isLocked whether the member is up, but rejects the password, TLS settings or protocol
  * @param hasLeader whether the member knows a leader
+ * @param unfitness why a member that replied is not fit
  * @param members the addresses of all members that this one knows
  */
 record MemberStatus(
@@ -34,6 +36,7 @@ record MemberStatus(
     long commitIndex,
     long appliedIndex,
     boolean hasLeader,
+    Problem unfitness,
     List<String> members) {
   /** The problem messages for a member that requires a password. */
   private static final String WANTS_PASSWORD =
@@ -85,6 +88,7 @@ record MemberStatus(
         0,
         0,
         false,
+        Problem.NONE,
         List.of());
   }
 
@@ -115,6 +119,7 @@ record MemberStatus(
         report.log().committed(),
         report.log().applied(),
         report.raft().leader() != null,
+        unfitnessOf(report.raft().problem()),
         members.stream().sorted().toList());
   }
 
@@ -147,7 +152,12 @@ record MemberStatus(
         number(fields, "raft_commit_index"),
         number(fields, "raft_applied_index"),
         isTrue(fields.getOrDefault("raft_has_leader", "")),
+        unfitnessOf(fields.get("raft_problem")),
         members.stream().sorted().toList());
+  }
+
+  private static Problem unfitnessOf(@Nullable String word) {
+    return word == null ? Problem.NONE : Problem.of(word);
   }
 
   static boolean isTrue(String text) {
@@ -161,6 +171,15 @@ record MemberStatus(
 
   boolean isReachable() {
     return problem.isEmpty();
+  }
+
+  boolean isReady() {
+    return hasLeader && unfitness == Problem.NONE;
+  }
+
+  /** Why the member did not reply, or is not fit. Empty if all is well. */
+  String remark() {
+    return unfitness == Problem.NONE ? problem : unfitness.describe("it");
   }
 
   boolean isLeader() {

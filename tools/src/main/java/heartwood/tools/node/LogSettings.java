@@ -9,6 +9,7 @@ import ch.qos.logback.core.encoder.Encoder;
 import ch.qos.logback.core.encoder.LayoutWrappingEncoder;
 import heartwood.server.config.Directives;
 import heartwood.server.config.ServerConfig;
+import heartwood.server.report.LogOutput;
 import heartwood.storage.FileFault;
 import heartwood.storage.PrivateFiles;
 import heartwood.tools.console.Failure;
@@ -117,7 +118,21 @@ public final class LogSettings {
   private static LoopSafeAppender loopSafe(Appender<ILoggingEvent> target) {
     LoopSafeAppender appender = new LoopSafeAppender(target);
     appender.start();
+    LogOutput.readFrom(appender::output);
+    Runtime.getRuntime().addShutdownHook(new Thread(appender::flush, "log-flush"));
     return appender;
+  }
+
+  /** Waits for the queued lines. A shutdown hook that logs must call this last. */
+  static void flush() {
+    root()
+        .iteratorForAppenders()
+        .forEachRemaining(
+            appender -> {
+              if (appender instanceof LoopSafeAppender queued) {
+                queued.flush();
+              }
+            });
   }
 
   static Logger root() {

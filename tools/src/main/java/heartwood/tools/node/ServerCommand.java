@@ -94,9 +94,13 @@ public final class ServerCommand implements Callable<Integer> {
    */
   static ServerNode start(ServerConfig config, @Nullable Path configFile) {
     LogSettings.apply(config);
-    ServerNode node = ServerNode.start(config, configFile);
-    node.onConfigChange(LogSettings::applyLevel);
-    return node;
+    try {
+      ServerNode node = ServerNode.start(config, configFile);
+      node.onConfigChange(LogSettings::applyLevel);
+      return node;
+    } finally {
+      LogSettings.flush(); // The reason for a refused start must come after the log lines.
+    }
   }
 
   /** Starts to export spans if an endpoint is set. The result sends the last ones. */
@@ -148,6 +152,7 @@ public final class ServerCommand implements Callable<Integer> {
     node.close();
     endTracing.run();
     pidFile.delete();
+    LogSettings.flush();
     if (!wasFailing) {
       Runtime.getRuntime().halt(ExitCode.OK);
     }

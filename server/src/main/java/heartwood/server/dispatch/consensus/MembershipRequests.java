@@ -82,6 +82,10 @@ public final class MembershipRequests {
       answer(ask, "ERR " + target + " is not another voter, so it cannot take over");
       return;
     }
+    if (target != null && node.core().isLimping(target)) {
+      answer(ask, "TRYAGAIN " + target + " is slow or stuck, so it cannot take over");
+      return;
+    }
     node.transferLeadership(target);
     boolean hasBegun = node.core().isTransferring() || !node.isLeader();
     answer(ask, hasBegun ? null : "ERR no other voter can take over");

@@ -2,6 +2,7 @@ package heartwood.server.net.peer;
 
 import heartwood.raft.message.MalformedException;
 import heartwood.raft.message.NodeId;
+import heartwood.server.health.Vitals;
 import heartwood.server.report.BackupStatus;
 import heartwood.server.report.FailedMembers;
 import heartwood.server.report.NamedMaster;
@@ -52,6 +53,7 @@ import org.jspecify.annotations.Nullable;
  *                     silentMillis(8); missing if the sender does not lead, or runs release 0.2.0
  *   type 30 LOG_TIME  millis(8)  the sender's log time; missing if it has just started, or its
  *                     release holds no clock jumps
+ *   type 40 VITALS    see {@link Vitals}; missing if the sender's release has no watchdog
  * </pre>
  *
  * @param clockMillis the sender's wall clock
@@ -65,6 +67,7 @@ import org.jspecify.annotations.Nullable;
  * @param budgetBytes 0 if the sender's release has no command budget
  * @param replicaPort 0 if there is none
  * @param progress null if the sender does not lead, or does not report it
+ * @param vitals null if the sender's release has no watchdog
  */
 public record PeerGossip(
     long clockMillis,
@@ -78,7 +81,8 @@ public record PeerGossip(
     int replicaPort,
     UserProgress users,
     BackupStatus backups,
-    @Nullable ReplicationProgress progress) {
+    @Nullable ReplicationProgress progress,
+    @Nullable Vitals vitals) {
   private static final short CLOCK = 1;
   private static final short PASSWORD = 2;
   private static final short VERSION = 3;
@@ -93,6 +97,7 @@ public record PeerGossip(
   private static final short PROGRESS = 20;
 
   private static final short LOG_TIME = 30;
+  private static final short VITALS = 40;
   private static final int HEAD_BYTES = 4;
   private static final int CHANGE_BYTES = 20;
   private static final int HASH_BYTES = 32;
@@ -111,6 +116,7 @@ public record PeerGossip(
                 + Short.BYTES
                 + CHANGE_BYTES
                 + HASH_BYTES
+                + (vitals == null ? 0 : HEAD_BYTES + Vitals.BYTES)
                 + (logMillis == 0 ? 0 : HEAD_BYTES + Long.BYTES)
                 + (backups.equals(BackupStatus.NONE) ? 0 : HEAD_BYTES + BACKUP_BYTES)
                 + (failed == null ? 0 : HEAD_BYTES + failedBytes)
@@ -123,6 +129,9 @@ public record PeerGossip(
     body.putShort(VERSION).putShort((short) Short.BYTES).putShort((short) clusterVersion);
     if (logMillis != 0) {
       body.putShort(LOG_TIME).putShort((short) Long.BYTES).putLong(logMillis);
+    }
+    if (vitals != null) {
+      vitals.encode(body.putShort(VITALS).putShort((short) Vitals.BYTES));
     }
     if (budgetBytes != 0) {
       body.putShort(BUDGET).putShort((short) Long.BYTES).putLong(budgetBytes);
@@ -179,6 +188,7 @@ public record PeerGossip(
     int clusterVersion = 0;
     FailedMembers failed = null;
     ReplicationProgress progress = null;
+    Vitals vitals = null;
     int sentinelPort = 0;
     int replicaPort = 0;
     NamedMaster master = null;
@@ -203,6 +213,8 @@ public record PeerGossip(
           failed = decodeFailed(value);
         } else if (type == PROGRESS) {
           progress = decodeProgress(value);
+        } else if (type == VITALS) {
+          vitals = Vitals.decode(value);
         } else if (type == SENTINEL) {
           sentinelPort = Short.toUnsignedInt(value.getShort());
         } else if (type == REPLICA) {
@@ -235,7 +247,8 @@ public record PeerGossip(
         replicaPort,
         users,
         backups,
-        progress);
+        progress,
+        vitals);
   }
 
   private static FailedMembers decodeFailed(ByteBuffer value) {

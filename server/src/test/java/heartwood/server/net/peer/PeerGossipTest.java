@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import heartwood.raft.message.MalformedException;
 import heartwood.raft.message.NodeId;
+import heartwood.server.health.Problem;
+import heartwood.server.health.Vitals;
 import heartwood.server.report.BackupStatus;
 import heartwood.server.report.FailedMembers;
 import heartwood.server.report.NamedMaster;
@@ -33,6 +35,7 @@ class PeerGossipTest {
           0,
           new UserProgress(40, 38),
           BackupStatus.NONE,
+          null,
           null);
 
   @Test
@@ -50,10 +53,23 @@ class PeerGossipTest {
             0,
             UserProgress.NONE,
             BackupStatus.NONE,
+            null,
             null);
     PeerGossip neverChanged =
         new PeerGossip(
-            8, 1L << 41, null, 0, null, 0, null, 0, 0, UserProgress.NONE, BackupStatus.NONE, null);
+            8,
+            1L << 41,
+            null,
+            0,
+            null,
+            0,
+            null,
+            0,
+            0,
+            UserProgress.NONE,
+            BackupStatus.NONE,
+            null,
+            null);
 
     assertThat(PeerGossip.decode(NEWS.encode())).isEqualTo(NEWS);
     assertThat(PeerGossip.decode(withoutPassword.encode())).isEqualTo(withoutPassword);
@@ -75,6 +91,7 @@ class PeerGossipTest {
             0,
             UserProgress.NONE,
             BackupStatus.NONE,
+            null,
             null);
     PeerGossip twoFailed =
         new PeerGossip(
@@ -97,7 +114,8 @@ class PeerGossipTest {
                     new NodeId(1),
                     new Position(1L << 36, 0),
                     new NodeId(70_000),
-                    new Position(0, 1L << 33))));
+                    new Position(0, 1L << 33))),
+            new Vitals(Problem.STATE, true, 1L << 37, 800, 150));
 
     assertThat(PeerGossip.decode(allWell.encode())).isEqualTo(allWell);
     assertThat(PeerGossip.decode(twoFailed.encode())).isEqualTo(twoFailed);
@@ -119,7 +137,19 @@ class PeerGossipTest {
     byte[] whole = NEWS.encode().array();
     int withoutPassword =
         new PeerGossip(
-                7, 0, null, 0, null, 26_379, null, 1, 0, UserProgress.NONE, BackupStatus.NONE, null)
+                7,
+                0,
+                null,
+                0,
+                null,
+                26_379,
+                null,
+                1,
+                0,
+                UserProgress.NONE,
+                BackupStatus.NONE,
+                null,
+                null)
             .encode()
             .remaining();
     int withoutSentinel = withoutPassword - 6;

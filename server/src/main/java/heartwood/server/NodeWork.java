@@ -1,0 +1,44 @@
+package heartwood.server;
+
+import heartwood.server.health.Problem;
+import heartwood.server.health.Work;
+import heartwood.server.replication.apply.ReplicatedKeyspace;
+import heartwood.server.threads.NodeThreads;
+import heartwood.storage.version.VersionedStore;
+
+/** Shows a node's threads and store to the watchdog. Thread-safe. */
+record NodeWork(NodeThreads threads, ReplicatedKeyspace state) implements Work {
+  @Override
+  public long appliedIndex() {
+    return state.store().applied().index();
+  }
+
+  @Override
+  public void onApplyThread(Runnable task) {
+    threads.applying().execute(task);
+  }
+
+  @Override
+  public long applyCpuNanos() {
+    return threads.apply().cpuNanos();
+  }
+
+  @Override
+  public long checkpointProgress() {
+    return state.store().checkpointProgress();
+  }
+
+  @Override
+  public boolean isThrottled() {
+    VersionedStore store = state.store();
+    return store.isFull() || store.writeDelayNanos() > 0;
+  }
+
+  @Override
+  public Problem loopProblem() {
+    if (threads.log().hasStandIn()) {
+      return Problem.JOURNAL;
+    }
+    return threads.apply().hasStandIn() ? Problem.APPLY : Problem.LOOP;
+  }
+}

@@ -1,0 +1,11 @@
+/**
+ * Decides whether a member is fit, and makes a limping leader hand over. The probes, the status and
+ * the metrics all report this one result. It knows no command, socket or file, so the simulation
+ * runs it too.
+ *
+ * <p>It runs on the raft loop, and any thread may read its result. Begin with {@code Watchdog}.
+ */
+@NullMarked
+package heartwood.server.health;
+
+import org.jspecify.annotations.NullMarked;
