@@ -26,8 +26,9 @@ def load(node: Node, keys: int) -> None:
 
 
 def scrub(node: Node) -> None:
-    """Times the second scrub. The first follows the crash, beside the replay's checkpoint."""
-    while node.info("scrub_passes") < 1:
+    """Times the second scrub. The first follows the crash, before a checkpoint has stored all rows."""
+    node.call("CONFIG", "SET", "checkpoint-idle-seconds", 1)
+    while node.info("scrub_passes") < 1 or node.info("replay_estimate_ms") > 0:
         time.sleep(0.2)
     micros = node.cpu_micros()
     node.call("CONFIG", "SET", "scrub-interval", 1)
