@@ -19,6 +19,19 @@ final class LogLosses {
     this.chance = random.chance(0.25) ? 0.5 : 0;
   }
 
+  /** Random crashes seldom meet a change of members, so this adds some. */
+  void onJoint(SimNode node) {
+    if (random.chance(chance / 4)) {
+      simulation.events().schedule(random.skewedUpTo(20_000), () -> maybeCrash(node));
+    }
+  }
+
+  private void maybeCrash(SimNode node) {
+    if (!simulation.isCalm()) {
+      node.crash();
+    }
+  }
+
   /** Mostly spares a majority. Without one the cluster stops, but must still lose nothing. */
   void onCrash(SimNode node) {
     if (simulation.isCalm()

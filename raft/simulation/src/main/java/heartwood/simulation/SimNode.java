@@ -450,6 +450,7 @@ public final class SimNode implements SimDisk.Observer, NodeListener {
     simulation.trace().add(id.number(), "has", configuration, hashOf(configuration));
     if (configuration.isJoint()) {
       simulation.coverage().hit("membership: joint");
+      simulation.logLosses().onJoint(this);
     }
     if (raft != null) {
       server.onConfigurationChanged(configuration);
