@@ -157,8 +157,8 @@ class StateDirectoryTest {
       }
     }
     for (Path child : Directories.list(temp.resolve("d"))) {
-      if (Files.exists(child.resolve("ID"))) { // With all 256 bits of the digest.
-        String line = Files.readString(child.resolve("ID")).strip();
+      if (Files.exists(child.resolve("ID"))) { // With all 256 bits of the digest, and no checksum.
+        String line = Files.readString(child.resolve("ID")).replaceFirst(".{16}\n", "");
         Files.writeString(child.resolve("ID"), line + "0123456789abcdef".repeat(3) + "\n");
       }
     }
