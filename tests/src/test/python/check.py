@@ -25,6 +25,8 @@ GROUPS = {
         "backup": ("backup", "backup and restore under load"),
         "standby": ("standby", "a learner behind a slow link, and its promotion"),
         "runaway": ("runaway", "endless scripts of one user must not occupy the cluster"),
+        "false-alarm": ("health", "full load and a CPU hog must not make the watchdog replace a leader"),
+        "rollout": ("health", "a rolling restart that trusts /readyz, while a follower needs a slow snapshot"),
         "frameworks": ("frameworks", "Celery, RQ and Sidekiq while leaders are killed"),
         "redisson": ("java_clients", "Redisson's Bloom filter and bit set"),
         "differential": ("java_clients", "random commands, whose replies must equal those of redis-server"),

@@ -72,6 +72,43 @@ public record FaultPlan(
     return aimed.isNothing() ? MAX_PATIENCE_MICROS : MAX_PATIENCE_MICROS / 20;
   }
 
+  public boolean hasFaults() {
+    return !equals(none(voterCount));
+  }
+
+  /** Fast disks and links, frequent checkpoints, and no client or fault. */
+  static FaultPlan none(int voterCount) {
+    Further further = new Further(0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, false);
+    return new FaultPlan(
+        voterCount,
+        0,
+        0,
+        0,
+        0,
+        0,
+        false,
+        1_000,
+        0,
+        false,
+        0,
+        0,
+        0,
+        3_000,
+        0,
+        0,
+        0,
+        1 << 30,
+        200_000,
+        0,
+        0,
+        0,
+        100,
+        1 << 20,
+        false,
+        further,
+        Aimed.NOTHING);
+  }
+
   static FaultPlan draw(SimRandom random) {
     Aimed aimed = Aimed.draw(random);
     int[] voterCounts = {1, 2, 3, 3, 3, 3, 4, 5, 5};

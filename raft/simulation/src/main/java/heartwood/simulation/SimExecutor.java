@@ -2,6 +2,7 @@ package heartwood.simulation;
 
 import heartwood.raft.node.StandInExecutor;
 import java.util.ArrayDeque;
+import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 
 /**
@@ -9,6 +10,8 @@ import java.util.function.LongSupplier;
  * while the process is paused, or after it has died. Confined to the simulation.
  */
 public final class SimExecutor implements StandInExecutor {
+  private static final long HOLD_MICROS = 10_000;
+
   private final SimNode node;
   private final int incarnation;
   private final EventQueue events;
@@ -16,6 +19,8 @@ public final class SimExecutor implements StandInExecutor {
   private final boolean letsStandIn;
   private final ArrayDeque<Runnable> tasks = new ArrayDeque<>();
   private boolean isScheduled;
+  private LongPredicate isHeld = waitedMicros -> false;
+  private long heldMicros;
 
   SimExecutor(SimNode node, int incarnation, EventQueue events, LongSupplier delayMicros) {
     this(node, incarnation, events, delayMicros, false);
@@ -37,6 +42,11 @@ public final class SimExecutor implements StandInExecutor {
     this.letsStandIn = letsStandIn;
   }
 
+  /** Delays each task while a condition holds, which gets the microseconds of the delay so far. */
+  public void holdWhile(LongPredicate condition) {
+    isHeld = condition;
+  }
+
   @Override
   public void execute(Runnable task) {
     tasks.addLast(task);
@@ -48,7 +58,11 @@ public final class SimExecutor implements StandInExecutor {
 
   @Override
   public boolean tryStandIn(Runnable task) {
-    if (!letsStandIn || isScheduled || node.isPaused() || !node.isIncarnation(incarnation)) {
+    if (!letsStandIn
+        || isScheduled
+        || isHeld.test(0)
+        || node.isPaused()
+        || !node.isIncarnation(incarnation)) {
       return false;
     }
     task.run();
@@ -75,6 +89,13 @@ public final class SimExecutor implements StandInExecutor {
       events.schedule(node.pauseLeftMicros(), this::runNext);
       return;
     }
+    if (isHeld.test(heldMicros)) {
+      isScheduled = true;
+      heldMicros += HOLD_MICROS;
+      events.schedule(HOLD_MICROS, this::runNext);
+      return;
+    }
+    heldMicros = 0;
     Runnable task = tasks.removeFirst();
     if (!tasks.isEmpty()) {
       isScheduled = true;

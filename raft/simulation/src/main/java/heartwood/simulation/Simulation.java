@@ -66,18 +66,33 @@ public final class Simulation implements SeededRun {
    * @param out receives every line of the trace; null for none
    */
   public Simulation(long seed, Workload.Mode mode, @Nullable PrintStream out) {
+    this(seed, mode, null, out);
+  }
+
+  /**
+   * A cluster with the default timeouts, for a {@link #run(Runnable) script} that brings its own
+   * faults.
+   */
+  public static Simulation withoutFaults(
+      long seed, Workload.Mode mode, int voterCount, @Nullable PrintStream out) {
+    return new Simulation(seed, mode, FaultPlan.none(voterCount), out);
+  }
+
+  private Simulation(
+      long seed, Workload.Mode mode, @Nullable FaultPlan calmPlan, @Nullable PrintStream out) {
+    this.isCalm = calmPlan != null;
     this.seed = seed;
     this.mode = mode;
     this.random = new SimRandom(seed);
     this.workload = mode.workload(this, random);
-    this.plan = FaultPlan.draw(random);
+    this.plan = calmPlan != null ? calmPlan : FaultPlan.draw(random);
     this.trace = new Trace(events, out);
     this.logLosses = new LogLosses(this);
     Configuration configuration = configuration();
     int memberCount = configuration.members().size();
     this.network = new SimNetwork(this, memberCount + plan.spareCount());
     this.invariants = new ClusterInvariants(nodes, configuration);
-    NodeOptions options = options();
+    NodeOptions options = isCalm ? NodeOptions.DEFAULT : options();
     this.aimed =
         new AimedFaults(this, configuration.voters(), options.core().electionTimeoutTicks());
     for (Member member : configuration.members()) {
@@ -132,14 +147,22 @@ public final class Simulation implements SeededRun {
 
   @Override
   public Result run(long faultySteps) {
+    return run(
+        () -> {
+          events.schedule(disturbanceMicros(), this::disturb);
+          aimed.begin();
+          while (steps < faultySteps) {
+            step();
+          }
+        });
+  }
+
+  /** Runs a script as the first phase. */
+  public Result run(Runnable script) {
     try {
       nodes.forEach(SimNode::start);
       users.forEach(Workload.User::begin);
-      events.schedule(disturbanceMicros(), this::disturb);
-      aimed.begin();
-      while (steps < faultySteps) {
-        step();
-      }
+      script.run();
       serveAgain();
     } catch (Throwable failure) {
       throw explained(failure);
@@ -152,6 +175,14 @@ public final class Simulation implements SeededRun {
   boolean hasLeases() {
     return ((seed & 1) == 1 || plan.aimed().hasLeases())
         && plan.driftPercent() <= FaultPlan.MAX_LEASE_DRIFT_PERCENT;
+  }
+
+  /** Lets time pass in a script. */
+  public void runFor(long micros) {
+    long end = events.nowMicros() + micros;
+    while (events.nowMicros() < end) {
+      step();
+    }
   }
 
   void step() {
@@ -463,7 +494,7 @@ public final class Simulation implements SeededRun {
     return coverage;
   }
 
-  Workload workload() {
+  public Workload workload() {
     return workload;
   }
 
@@ -488,7 +519,7 @@ public final class Simulation implements SeededRun {
     return deadForGood.contains(node);
   }
 
-  List<SimNode> nodes() {
+  public List<SimNode> nodes() {
     return nodes;
   }
 

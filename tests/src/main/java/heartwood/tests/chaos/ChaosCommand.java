@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
@@ -59,6 +60,16 @@ public final class ChaosCommand implements Subcommand {
               + " Default: the first four.")
   private List<String> faults = List.of("kill", "pause", "partition", "delay");
 
+  @Option(
+      names = "--limping",
+      paramLabel = "CASE",
+      arity = "0..1",
+      fallbackValue = "-",
+      split = ",",
+      description =
+          "Instead of --faults, run the 16 cases of a limping node, or those with CASE in their name, such as state-slow-leader.")
+  private List<String> limping = List.of();
+
   @Option(names = "--nodes", paramLabel = "N", description = "Number of nodes. Default: 3.")
   private int nodes = 3;
 
@@ -92,7 +103,7 @@ public final class ChaosCommand implements Subcommand {
     if (directory == null) {
       throw Failure.usage("--dir DIR, or --judge FILE?");
     }
-    requireBetween("--nodes", nodes, 1, MAX_NODES);
+    requireBetween("--nodes", nodes, limping.isEmpty() ? 1 : 3, MAX_NODES);
     requireBetween("--clients", clients, 1, MAX_CLIENTS);
     requireBetween("--io-threads", ioThreads, 0, MAX_IO_THREADS);
     requireEmpty(directory);
@@ -100,8 +111,9 @@ public final class ChaosCommand implements Subcommand {
     ChaosOptions options =
         new ChaosOptions(
             directory.toAbsolutePath().normalize(),
-            duration,
-            kinds(),
+            limping.isEmpty() ? duration : Duration.ZERO,
+            limping.isEmpty() ? kinds() : Set.of(),
+            limps(),
             nodes,
             clients,
             ioThreads,
@@ -118,6 +130,20 @@ public final class ChaosCommand implements Subcommand {
     } catch (MalformedHistoryException e) {
       throw Failure.usage(file + ": " + e.getMessage());
     }
+  }
+
+  private List<LimpCase> limps() {
+    List<LimpCase> limps = new ArrayList<>();
+    for (String part : limping) {
+      if (!limps.addAll(
+          LimpCase.all().stream().filter(each -> each.name().contains(part)).toList())) {
+        throw Failure.usage(
+            "--limping "
+                + part
+                + " (expected: a part of journal|state|apply|output-hung|slow-leader|follower)");
+      }
+    }
+    return limps;
   }
 
   private Set<FaultKind> kinds() {

@@ -2,18 +2,21 @@ package heartwood.tests.chaos;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Set;
 
 /**
  * The options of a run. Immutable.
  *
  * @param directory for the files of this run; it must be empty or missing
+ * @param limps the cases of limping nodes to run before the faults
  * @param ioThreads the directive io-threads of all nodes; 0: not set
  */
 record ChaosOptions(
     Path directory,
     Duration duration,
     Set<FaultKind> faults,
+    List<LimpCase> limps,
     int nodeCount,
     int clientCount,
     int ioThreads,

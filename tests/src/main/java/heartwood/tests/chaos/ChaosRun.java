@@ -59,6 +59,9 @@ final class ChaosRun {
     PrivateFiles.createDirectories(options.directory());
     ClusterLayout layout =
         ClusterLayout.mapped(options.directory(), options.nodeCount(), nodeFlags());
+    if (!options.limps().isEmpty()) {
+      layout = ClusterLayout.withAdminPorts(node -> "127.0.0.1", layout);
+    }
     try (HistoryFile file = HistoryFile.create(options.historyFile());
         FaultProxy proxy = new FaultProxy(options.seed());
         SmallDisks disks = new SmallDisks()) {
@@ -80,6 +83,9 @@ final class ChaosRun {
 
   private String[] nodeFlags() {
     List<String> flags = new ArrayList<>(fillsDisks() ? NARROW : List.of());
+    if (!options.limps().isEmpty()) {
+      flags.addAll(List.of("--overlay-max-bytes", "1mb")); // A stuck checkpoint must matter soon.
+    }
     if (options.ioThreads() != 0) {
       flags.addAll(List.of("--io-threads", "" + options.ioThreads()));
     }
@@ -119,6 +125,13 @@ final class ChaosRun {
           new ChaosClient(number, rig::memberAddresses, workload, recorder, options.seed());
       threads.add(Daemons.start("client-" + number, client));
       clients.add(client);
+    }
+    for (LimpCase limp : options.limps()) {
+      try {
+        remark(limp.name() + ": " + new LimpTrial(rig, limp, recorder).run());
+      } catch (IOException | AssertionError e) {
+        complain(limp.name() + ": " + e.getMessage());
+      }
     }
     long forMillis = options.duration().toMillis();
     for (Fault fault : FaultPlan.draw(options.seed(), kinds, forMillis).faults()) {

@@ -63,8 +63,12 @@ public final class ClusterLayout {
 
   private static ClusterLayout withAdminPorts(
       IntFunction<String> hosts, int nodeCount, String... moreFlags) {
-    ClusterLayout layout = create(nodeCount, moreFlags);
-    List<Integer> adminPorts = FreePorts.find(nodeCount);
+    return withAdminPorts(hosts, create(nodeCount, moreFlags));
+  }
+
+  /** A copy of a layout in which each node has an admin port. */
+  public static ClusterLayout withAdminPorts(IntFunction<String> hosts, ClusterLayout layout) {
+    List<Integer> adminPorts = FreePorts.find(layout.members.size());
     List<MemberAddress> members =
         layout.members.stream()
             .map(
@@ -78,7 +82,12 @@ public final class ClusterLayout {
                         adminPorts.get(member.id() - 1)))
             .toList();
     return new ClusterLayout(
-        layout.directory, true, members, layout.peerPorts, List.of(moreFlags), List.of());
+        layout.directory,
+        layout.isTemporary,
+        members,
+        layout.peerPorts,
+        layout.moreFlags,
+        List.of());
   }
 
   /** Like {@link #create}, but each node also has a Sentinel port. */

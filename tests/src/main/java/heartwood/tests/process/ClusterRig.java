@@ -2,6 +2,7 @@ package heartwood.tests.process;
 
 import heartwood.server.config.MemberAddress;
 import heartwood.server.threads.Daemons;
+import heartwood.server.threads.Stall;
 import heartwood.server.version.ClusterVersion;
 import heartwood.tools.client.Words;
 import java.io.IOException;
@@ -138,6 +139,11 @@ public final class ClusterRig implements AutoCloseable {
   /** Pauses a node's process. It does not answer, and it does not notice the pause. */
   public void pause(int node) {
     process(node).pause();
+  }
+
+  /** Delays each pass of a running node through a place. 0 ends the delay. */
+  public void stall(int node, Stall place, long millis) throws IOException {
+    process(node).stall(place, millis);
   }
 
   public void resume(int node) {

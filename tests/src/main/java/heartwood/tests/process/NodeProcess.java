@@ -1,15 +1,19 @@
 package heartwood.tests.process;
 
 import heartwood.server.config.MemberAddress;
+import heartwood.server.threads.Stall;
 import heartwood.storage.PrivateFiles;
 import java.io.File;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.lang.ProcessBuilder.Redirect;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -122,6 +126,12 @@ final class NodeProcess {
   void pause() {
     signal("STOP");
     isPaused = true;
+  }
+
+  void stall(Stall place, long millis) throws IOException {
+    OutputStream input = Objects.requireNonNull(process).getOutputStream();
+    input.write((place + "\n" + millis + "\n").getBytes(StandardCharsets.UTF_8));
+    input.flush();
   }
 
   void resume() {

@@ -68,12 +68,14 @@ final class KeyspaceProcess {
 
   private final Simulation simulation;
   private final SimNode node;
+  private final SimThreads threads;
   private final Executor clientLoop;
   private final CommandEngine engine;
   private final SimLinks links;
   private final Forwarder forwarder;
   private final List<SimConnection> connections = new ArrayList<>();
   private @Nullable LoopDispatcher dispatcher;
+  private @Nullable RaftNode raft;
   private long ticks;
 
   KeyspaceProcess(
@@ -89,6 +91,7 @@ final class KeyspaceProcess {
       long maxBudgetBytes) {
     this.simulation = simulation;
     this.node = node;
+    this.threads = threads;
     this.clientLoop = threads.clients();
     // A node's batches go to the readers never, always, or now and then.
     double readerChance = simulation.random().below(4) / 3.0;
@@ -143,6 +146,7 @@ final class KeyspaceProcess {
 
   /** Attaches the Raft node, which is created after the process. */
   void attach(RaftNode raft) {
+    this.raft = raft;
     engine.attachTo(raft);
     dispatcher =
         engine.dispatcher(
@@ -151,6 +155,14 @@ final class KeyspaceProcess {
 
   NodeId id() {
     return node.id();
+  }
+
+  SimThreads threads() {
+    return threads;
+  }
+
+  RaftNode raft() {
+    return requireNonNull(raft);
   }
 
   SimLinks links() {

@@ -90,7 +90,7 @@ final class KeyspaceServer extends SimSnapshots implements SimServer {
     this.workload = workload;
     this.random = simulation.random();
     this.maxClusterVersion =
-        random.chance(OLD_PROGRAM_CHANCE)
+        simulation.plan().hasFaults() && random.chance(OLD_PROGRAM_CHANCE)
             ? random.below(ClusterVersion.LATEST)
             : ClusterVersion.LATEST;
     this.plan = simulation.plan().further();
@@ -145,7 +145,8 @@ final class KeyspaceServer extends SimSnapshots implements SimServer {
     if (!applied.isLost() && LogVerdict.reconcile(applied, node.disk()) == LogVerdict.DISCARD) {
       simulation.coverage().hit("log discarded at the start");
     }
-    long leaderWaitMillis = random.chance(0.3) ? 0 : LEADER_WAIT_MILLIS;
+    long leaderWaitMillis =
+        random.chance(0.3) && simulation.plan().hasFaults() ? 0 : LEADER_WAIT_MILLIS;
     maxBudgetBytes = (1L + random.below(MAX_BUDGET_MB)) << 20;
     process =
         new KeyspaceProcess(

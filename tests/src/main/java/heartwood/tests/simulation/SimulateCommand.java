@@ -63,7 +63,7 @@ public final class SimulateCommand implements Subcommand {
       names = "--mode",
       converter = ModeConverter.class,
       description =
-          "core: consensus alone, for volume; node: commands and store too; founding: empty nodes and lost disks.",
+          "core: consensus alone, for volume; node: commands and store too; founding: empty nodes and lost disks; limping: a slow or hung node.",
       defaultValue = "core")
   private Mode mode = Mode.CORE;
 
@@ -73,13 +73,15 @@ public final class SimulateCommand implements Subcommand {
   enum Mode {
     CORE,
     NODE,
-    FOUNDING;
+    FOUNDING,
+    LIMPING;
 
     SeededRun of(long seed, @Nullable PrintStream trace) {
       return switch (this) {
         case CORE -> new Simulation(seed, SimulationMode.CORE, trace);
         case NODE -> new Simulation(seed, SimulationMode.NODE, trace);
         case FOUNDING -> new FoundingSimulation(seed, trace);
+        case LIMPING -> new LimpingSimulation(seed, trace);
       };
     }
   }
@@ -93,7 +95,8 @@ public final class SimulateCommand implements Subcommand {
           return mode;
         }
       }
-      throw new TypeConversionException("'" + word + "' (expected: core, node or founding)");
+      throw new TypeConversionException(
+          "'" + word + "' (expected: core, node, founding or limping)");
     }
   }
 

@@ -15,6 +15,7 @@ import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Set;
 import javax.xml.parsers.DocumentBuilderFactory;
 import org.junit.jupiter.api.Order;
@@ -39,6 +40,7 @@ class ChaosRunTest {
             directory.resolve("run"),
             Duration.ofSeconds(12),
             Set.of(KILL, PAUSE, PARTITION, MEMBERS, HISTORY),
+            List.of(),
             3,
             6,
             ioThreads,

@@ -1,0 +1,89 @@
+package heartwood.tests.simulation;
+
+import heartwood.server.health.Problem;
+import heartwood.server.health.Vitals;
+import heartwood.server.health.Watchdog;
+import heartwood.server.health.Work;
+import heartwood.simulation.EventQueue;
+import heartwood.simulation.SimNode;
+import java.util.List;
+
+/** The server's watchdog on a simulated node that does not crash. Confined to the simulation. */
+final class SimWatchdog implements Work {
+  private static final int TICK_MILLIS = 10;
+  private static final int SAMPLE_TICKS = 10;
+  private static final int GOSSIP_TICKS = 100;
+  private static final int GOSSIP_DELAY_MICROS = 1000;
+
+  final SimNode node;
+  final KeyspaceProcess process;
+  final Watchdog watchdog;
+
+  private final EventQueue events;
+  private final List<SimWatchdog> all;
+  private long ticks;
+
+  SimWatchdog(SimNode node, KeyspaceProcess process, EventQueue events, List<SimWatchdog> all) {
+    this.node = node;
+    this.process = process;
+    this.events = events;
+    this.all = all;
+    watchdog =
+        new Watchdog(
+            process.raft(), this, node::monotonicNanos, TICK_MILLIS, SAMPLE_TICKS, this::gossip);
+    onLoop(0, this::tick);
+  }
+
+  private void tick() {
+    watchdog.tick();
+    if (ticks++ % GOSSIP_TICKS == 0) {
+      gossip();
+    }
+    onLoop(1000L * TICK_MILLIS, this::tick);
+  }
+
+  private void gossip() {
+    Vitals vitals = watchdog.vitals();
+    for (SimWatchdog peer : all) {
+      if (peer != this) {
+        peer.onLoop(GOSSIP_DELAY_MICROS, () -> peer.watchdog.heard(node.id(), vitals));
+      }
+    }
+  }
+
+  private void onLoop(long delayMicros, Runnable task) {
+    events.schedule(delayMicros, () -> process.threads().loop().execute(task));
+  }
+
+  @Override
+  public long appliedIndex() {
+    return process.state().appliedIndex();
+  }
+
+  @Override
+  public void onApplyThread(Runnable task) {
+    process.threads().apply().execute(task);
+  }
+
+  /** Simulated work takes no CPU time. */
+  @Override
+  public long applyCpuNanos() {
+    return 0;
+  }
+
+  @Override
+  public long checkpointProgress() {
+    return process.state().store().checkpointProgress();
+  }
+
+  /** A simulated overlay never fills up, so it counts as full during each checkpoint. */
+  @Override
+  public boolean isThrottled() {
+    return process.state().store().isCheckpointPending();
+  }
+
+  @Override
+  public Problem loopProblem() {
+    return Problem.LOOP;
+  }
+}

@@ -1,0 +1,22 @@
+package heartwood.tests.simulation;
+
+import static org.assertj.core.api.Assertions.assertThatCode;
+
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+@Tag("long")
+@Tag("slow")
+class LimpingSimulationTest {
+  static IntStream seeds() {
+    return IntStream.range(0, LimpingSimulation.CASES.size());
+  }
+
+  @ParameterizedTest
+  @MethodSource("seeds")
+  void limpingNodeIsNamedAndDelaysNoOtherForLong(int seed) {
+    assertThatCode(() -> new LimpingSimulation(seed, null).run(0)).doesNotThrowAnyException();
+  }
+}
