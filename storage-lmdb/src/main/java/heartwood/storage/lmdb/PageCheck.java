@@ -185,16 +185,33 @@ public final class PageCheck {
         use(tree.kind, number, 1);
         rowsLeft -= isLeaf ? count : 0;
       }
-      // A step ends only after a leaf, so the next one can tell the new pages by their bounds.
+      // A step ends only in or after a leaf, so the next one can tell new pages by their bounds.
       hasAdvanced = isLeaf && tree.kind != Kind.NAMES;
+      if (isLeaf) {
+        return checkValues(tree.kind, number, page, !isNew && tree.kind != Kind.NAMES);
+      }
       for (int i = 0; i < count; i++) {
-        if (isLeaf) {
-          checkValue(tree.kind, number, page, i);
-        } else {
-          byte[] from = i == 0 ? low : page.key(i);
-          if (!walk(tree, page.child(i), level + 1, from, i + 1 < count ? page.key(i + 1) : high)) {
-            return false;
-          }
+        byte[] from = i == 0 ? low : page.key(i);
+        if (!walk(tree, page.child(i), level + 1, from, i + 1 < count ? page.key(i + 1) : high)) {
+          return false;
+        }
+      }
+      return true;
+    }
+
+    /** One leaf can refer to gigabytes, so a step may also end after a long value. */
+    private boolean checkValues(Kind kind, long number, TreePage page, boolean isResumed)
+        throws IOException {
+      for (int i = 0; i < page.nodeCount(); i++) {
+        if (isResumed && Arrays.compareUnsigned(page.key(i), next) < 0) {
+          continue;
+        }
+        checkValue(kind, number, page, i);
+        if (page.flags(i) == DataFileCheck.NODE_IS_OVERFLOW
+            && i + 1 < page.nodeCount()
+            && isOver()) {
+          next = page.key(i + 1);
+          return false;
         }
       }
       return true;
