@@ -1,6 +1,7 @@
 package heartwood.raft.node;
 
 import heartwood.raft.core.Input;
+import heartwood.raft.core.MessageRules;
 import heartwood.raft.core.RaftCore;
 import heartwood.raft.log.LogException;
 import heartwood.raft.message.LogEntry;
@@ -95,13 +96,15 @@ final class LogRepair {
 
   /**
    * Notices a loss that the store took for a torn write. A heartbeat's commit index is at most what
-   * this node has acknowledged, so a shorter log has lost entries.
+   * this node has acknowledged, so a shorter log has lost entries. An older copy of the log may
+   * lack the leader's term too.
    */
-  void maybeSuspect(Message message) {
+  void maybeSuspect(NodeId from, Message message) {
     RaftCore core = node.core();
     if (message instanceof Message.Heartbeat heartbeat
         && heartbeat.leaderCommit() > core.lastIndex()
-        && heartbeat.term() == core.currentTerm()
+        && heartbeat.term() >= core.currentTerm()
+        && MessageRules.objection(core, from, new Message.Heartbeat(heartbeat.term(), 0, 0)) == null
         && !core.isLeader()
         && node.log().tryMarkSuspect(heartbeat.term())) {
       node.step(new Input.LogSuspect(heartbeat.term()));

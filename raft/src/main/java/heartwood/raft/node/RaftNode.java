@@ -222,7 +222,7 @@ public final class RaftNode {
   }
 
   public void receive(NodeId from, Message message) {
-    repair.maybeSuspect(message);
+    repair.maybeSuspect(from, message);
     if (hasFailed || refused.refuses(from, message) || repair.receive(from, message)) {
       return;
     }

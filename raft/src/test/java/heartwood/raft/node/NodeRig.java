@@ -4,6 +4,7 @@ import heartwood.raft.core.CoreOptions;
 import heartwood.raft.core.Role;
 import heartwood.raft.log.HardState;
 import heartwood.raft.log.LogBatch;
+import heartwood.raft.log.LogStore;
 import heartwood.raft.log.MemoryLog;
 import heartwood.raft.log.NodeIdentity;
 import heartwood.raft.log.SnapshotStore;
@@ -48,6 +49,9 @@ final class NodeRig implements StateMachine, SnapshotStore, NodeListener {
   private long appliedIndex;
   private long appliedTerm;
 
+  /** What the node uses as its log. A test may wrap {@link #log} before the start. */
+  LogStore store;
+
   /** The number of applied entries that would not survive a crash. */
   long notDurable;
 
@@ -74,6 +78,7 @@ final class NodeRig implements StateMachine, SnapshotStore, NodeListener {
 
   NodeRig(int voterCount, MemoryLog log) {
     this.log = log;
+    this.store = log;
     List<Member> members = new ArrayList<>();
     for (int number = 1; number <= voterCount; number++) {
       members.add(member(number));
@@ -127,7 +132,7 @@ final class NodeRig implements StateMachine, SnapshotStore, NodeListener {
             SELF,
             options,
             7,
-            log,
+            store,
             this,
             this,
             configuration,

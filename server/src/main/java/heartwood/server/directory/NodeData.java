@@ -333,6 +333,7 @@ public final class NodeData {
       new FoundingFile(directory).delete();
       files = openState(config, directory.resolve("state"), log, mark);
       Applied applied = files.store().applied();
+      maybeSuspectStaleLog(directory, files, log);
       if (!applied.isLost() && LogVerdict.reconcile(applied, log) == LogVerdict.DISCARD) {
         logger.info(
             "log was reset because it does not match the state's last entry baseIndex={}",
@@ -360,6 +361,24 @@ public final class NodeData {
       }
       log.close();
       throw e;
+    }
+  }
+
+  /**
+   * A checkpoint waits until the log has its entries. So only a snapshot that was just installed
+   * can be ahead of an intact log.
+   */
+  private static void maybeSuspectStaleLog(Path directory, StateFiles files, LmdbLogStore log) {
+    Applied applied = files.store().applied();
+    if (applied.index() > Math.max(log.lastIndex(), files.firstIndex())) {
+      boolean isSuspect =
+          log.tryMarkSuspect(Math.max(applied.term(), log.hardState().currentTerm()));
+      logger.warn(
+          "log is older than the state, later writes may be missing here dir={} lastIndex={} appliedIndex={} suspect={}",
+          directory,
+          log.lastIndex(),
+          applied.index(),
+          isSuspect);
     }
   }
 

@@ -139,7 +139,7 @@ public final class StateFiles implements AutoCloseable {
               + (index == Applied.LOST
                   ? " belongs to a node that had lost its state"
                   : " holds the state of index " + index)
-              + ", but its log is missing");
+              + ", but its log is missing. If this is the only node, restore a backup. Otherwise replace the node, with an empty directory.");
     }
   }
 
@@ -179,6 +179,11 @@ public final class StateFiles implements AutoCloseable {
 
   synchronized VersionedStore store() {
     return store;
+  }
+
+  /** The applied index with which the present file began. It is part of the directory's name. */
+  long firstIndex() {
+    return Long.parseLong(String.valueOf(directory.current().getFileName()).split("-", -1)[1]);
   }
 
   /** The used bytes in the state's file, or 0 while a snapshot replaces it. Never blocks. */

@@ -109,6 +109,7 @@ final class LogTable implements AutoCloseable {
   static LogTable open(Path directory, LmdbOptions options) {
     if (!Files.exists(directory.resolve("data.mdb"))) {
       throw Files.exists(directory.resolve("journal-0"))
+              || new SyncMarkFiles(directory).found() != null
           ? new LogException.Corrupt(directory.resolve("data.mdb") + ": missing")
           : new LogException.WrongDirectory(directory + ": holds no log");
     }

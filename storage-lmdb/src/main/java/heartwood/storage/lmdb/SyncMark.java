@@ -35,7 +35,13 @@ record SyncMark(
 
   SyncMark asSuspect() {
     return new SyncMark(
-        identity, journalFileBytes, sequence, currentTerm, votedFor, currentTerm, isRepairable);
+        identity,
+        journalFileBytes,
+        sequence,
+        currentTerm,
+        votedFor,
+        Math.max(currentTerm, suspectTerm),
+        isRepairable);
   }
 
   ByteBuffer encode(ByteBuffer target) {

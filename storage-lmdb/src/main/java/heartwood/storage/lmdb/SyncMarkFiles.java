@@ -65,13 +65,17 @@ final class SyncMarkFiles {
     return found;
   }
 
-  /** The copies that were damaged at that time. */
+  /** The copies that were damaged at that time. Call it before the first write. */
   List<Path> damaged() {
     return List.copyOf(damaged);
   }
 
   /** Replaces both copies. Durable on return. */
   void write(SyncMark mark) {
+    if (found != null) {
+      damaged.forEach(Directories::delete); // A write in place would fail on an unreadable sector.
+      damaged.clear();
+    }
     writeOne(mark);
     writeOne(mark);
   }
