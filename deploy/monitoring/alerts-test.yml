@@ -206,10 +206,11 @@ tests:
           - { labels: '{alertname="HeartwoodLogOutputStalled", severity="warning"}', value: 1 }
           - { labels: '{alertname="HeartwoodAuditLinesLost", severity="critical"}', value: 1 }
 
-  - name: a clock jump and an internal error fire at once
+  - name: a blocked snapshot, a clock jump and an internal error fire at once
     interval: 1m
     input_series:
       - { series: 'up{job="heartwood", instance="a1"}', values: 1x5 }
+      - { series: 'heartwood_snapshot_blocked{instance="a1"}', values: 0 0 1 }
       - { series: 'heartwood_clock_jump_held_seconds{instance="a1"}', values: 0 0 31536000 }
       - { series: 'heartwood_clock_jump_held_seconds{instance="a2"}', values: 0 0 0 }
       - { series: 'heartwood_internal_errors_total{instance="a1"}', values: 0 0 1 }
@@ -218,6 +219,7 @@ tests:
       - eval_time: 2m
         expr: count by (alertname, severity, cluster) (ALERTS{alertstate="firing"})
         exp_samples:
+          - { labels: '{alertname="HeartwoodSnapshotBlocked", severity="critical"}', value: 1 }
           - { labels: '{alertname="HeartwoodClockJump", severity="critical"}', value: 1 }
           - { labels: '{alertname="HeartwoodInternalErrors", severity="warning"}', value: 1 }
 

@@ -298,7 +298,7 @@ final class NodeCore {
         NodeSettings.raft(config.current()),
         seed,
         probe.log(data.log()),
-        data.snapshots(engine.state(), this::onStateFailure),
+        data.snapshots(config, engine.state(), this::onStateFailure),
         probe.state(engine.state()),
         data.configuration(),
         probe.transport(network.transport()),
@@ -404,6 +404,8 @@ final class NodeCore {
       node.ticksMissed((int) Math.min(missed, Short.MAX_VALUE));
     }
     hasTicked = true;
+    node.setSnapshotBytesPerTick(NodeSettings.snapshotBytesPerTick(config.current()));
+    node.setDiskHeadroomBytes(diskSpace.disk().headroomBytes());
     node.tick();
     engine.tick();
     notifications.tick();
@@ -418,6 +420,7 @@ final class NodeCore {
 
   private void observeRepairs() {
     NodeStatus status = node.status();
+    repairs.setObstacle(node.snapshotObstacle());
     repairs.observe("state", status.isStateLost());
     repairs.observe("log", status.isSuspect() || status.damagedEntries() > 0);
   }

@@ -32,7 +32,7 @@ final class NodeSettings {
                 .withTimes(electionTimeoutTicks, heartbeatTicks)
                 .withMaxHeldBytes(Math.toIntExact(config.get(Directives.REPLICATION_HOLD_BYTES))))
         .maxLogBytes(config.get(Directives.LOG_MAX_BYTES))
-        .snapshotBytesPerTick(config.get(Directives.SNAPSHOT_MAX_RATE) * TICK_MILLIS / 1000)
+        .snapshotBytesPerTick(snapshotBytesPerTick(config))
         .maxWriteTicks(config.get(Directives.DISK_STALL_MAX_MS) / TICK_MILLIS)
         .build();
   }
@@ -83,5 +83,10 @@ final class NodeSettings {
 
   static Duration pollTime(ServerConfig config) {
     return Duration.of(Sizing.of(config).pollMicros(), ChronoUnit.MICROS);
+  }
+
+  static long snapshotBytesPerTick(ServerConfig config) {
+    long rate = config.get(Directives.SNAPSHOT_MAX_RATE);
+    return rate == 0 ? 0 : Math.max(1, rate / (1000 / TICK_MILLIS));
   }
 }

@@ -77,6 +77,7 @@ public final class Coverage {
           "script returns the error of a node",
           "snapshot installed",
           "state lost and given anew",
+          "state discarded for a snapshot",
           "state without its last commit",
           "state write: AFTER_COMMIT",
           "state write: BEFORE_COMMIT",

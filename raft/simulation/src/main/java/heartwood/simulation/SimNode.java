@@ -39,6 +39,7 @@ public final class SimNode implements SimDisk.Observer, NodeListener {
   private final SimRandom random;
   private final EventQueue events;
   private final SimDisk disk;
+  private final FullDisk fullDisk;
   private final SimServer server;
   private final long tickMicros;
 
@@ -70,6 +71,7 @@ public final class SimNode implements SimDisk.Observer, NodeListener {
     this.random = simulation.random();
     this.events = simulation.events();
     this.disk = new SimDisk(new MemoryLog(new NodeIdentity(1, id, 1)), this);
+    this.fullDisk = new FullDisk(this, simulation);
     this.server = simulation.workload().server(this, configuration);
     this.clockOffsetMillis = random.between(0, plan.further().clockSkewMillis());
     int drift = plan.driftPercent();
@@ -211,6 +213,7 @@ public final class SimNode implements SimDisk.Observer, NodeListener {
     }
     raft = null;
     die();
+    fullDisk.onCrash();
     if (random.chance(plan.further().stateLostChance())) {
       simulation.maybeLoseState(this);
     }
@@ -232,6 +235,10 @@ public final class SimNode implements SimDisk.Observer, NodeListener {
     if (!simulation.isDeadForGood(this)) {
       start();
     }
+  }
+
+  public FullDisk fullDisk() {
+    return fullDisk;
   }
 
   void loseState() {

@@ -57,4 +57,30 @@ public interface SnapshotStore {
    *     After any other failure the state may be missing, and the node must stop
    */
   Configuration install(SnapshotId snapshot);
+
+  /**
+   * Whether the offered snapshot is read from the live state, and not from a copy. It then costs
+   * more space the longer it is kept, and {@link #read} fails once that runs out. Snapshot thread.
+   */
+  default boolean isOfferStreamed() {
+    return false;
+  }
+
+  /**
+   * Frees space for a snapshot, but keeps the state. Snapshot thread.
+   *
+   * @return false if the snapshot fits only after {@link #discardState}
+   * @throws LogException when it would not fit even then
+   */
+  default boolean makeRoom(SnapshotId snapshot) {
+    return true;
+  }
+
+  /**
+   * Makes the next process start with a lost state. Durable on return; the node then stops. Needed
+   * only if {@link #makeRoom} can return false. Snapshot thread.
+   */
+  default void discardState() {
+    throw new UnsupportedOperationException("this store cannot discard its state");
+  }
 }

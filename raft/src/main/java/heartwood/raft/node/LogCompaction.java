@@ -20,7 +20,10 @@ final class LogCompaction {
   /** The share of a full log that is deleted in one step. */
   private static final double LOG_CUT = 1 / 16.0;
 
-  /** The log may grow to this multiple of its limit while a peer is pulling a snapshot. */
+  /**
+   * If the free space is unknown, the log may grow to this multiple of its limit for a peer that
+   * catches up.
+   */
   private static final int MAX_LOG_FACTOR = 4;
 
   private final RaftNode node;
@@ -31,6 +34,10 @@ final class LogCompaction {
 
   private long maxLogBytes;
   private long trimmedLogBytes = Long.MAX_VALUE;
+
+  /** The disk space that may still be used; negative if it is unknown. */
+  private long headroomBytes = -1;
+
   private LogHold hold = LogHold.NONE;
   private int ticks;
   private boolean isCompacting;
@@ -61,6 +68,10 @@ final class LogCompaction {
     trimmedLogBytes = bytes;
   }
 
+  void setHeadroomBytes(long bytes) {
+    headroomBytes = bytes;
+  }
+
   void setHold(LogHold hold) {
     this.hold = hold;
   }
@@ -83,14 +94,15 @@ final class LogCompaction {
     // far above its limit.
     double part = 1 - (1 - LOG_CUT) * limitBytes / log.sizeBytes();
     long cut = core.baseIndex() + (long) Math.ceil(part * (core.lastIndex() - core.baseIndex()));
+    if (mayKeepForPeers(excessBytes)) {
+      // This also avoids checkpoints, which enlarge a state that is being streamed.
+      cut = Math.min(cut, snapshotSource.keepAfterIndex());
+    }
     // The state may be ahead of this node's durable log, after a snapshot or when others committed
     // the entries.
     long upTo = Math.min(cut, Math.min(stateMachine.durableIndex(), core.durableIndex()));
     if (stateMachine.durableIndex() < cut) {
       stateMachine.requestDurable();
-    }
-    if (log.sizeBytes() <= MAX_LOG_FACTOR * maxLogBytes) {
-      upTo = Math.min(upTo, snapshotSource.keepAfterIndex());
     }
     upTo = Math.min(upTo, hold.keepAfterIndex(core.baseIndex(), excessBytes));
     if (excessBytes == 0 && core.isLeader()) {
@@ -99,6 +111,13 @@ final class LogCompaction {
     if (upTo > core.baseIndex()) {
       compact(upTo);
     }
+  }
+
+  /** Kept entries take at most half of the space that would be free without them. */
+  private boolean mayKeepForPeers(long excessBytes) {
+    return headroomBytes < 0
+        ? log.sizeBytes() / MAX_LOG_FACTOR <= maxLogBytes
+        : excessBytes <= headroomBytes;
   }
 
   private static long lowestMatchIndex(RaftCore leader) {

@@ -51,6 +51,8 @@ public final class RaftNode {
   private final LogRepair repair;
   private final SnapshotSource snapshotSource;
   private final SnapshotPull snapshotPull;
+  private final SnapshotWork snapshotWork;
+  private final StateDiscard stateDiscard;
   private final SnapshotRequester snapshotRequester;
   private final DivergenceCheck divergence;
   private final RefusedMessages refused;
@@ -128,10 +130,13 @@ public final class RaftNode {
     this.sender = new EntrySender(this, log, cache, transport, executors, maxAppendBytes);
     this.writer = new LogWriter(this, log, transport, executors, options.maxWriteTicks());
     this.refused = new RefusedMessages(core);
-    SnapshotWork work = new SnapshotWork(this, executors);
+    this.snapshotWork = new SnapshotWork(this, executors);
+    this.stateDiscard = new StateDiscard(this, snapshotStore, transport, snapshotWork, seed);
     this.snapshotSource =
-        new SnapshotSource(this, snapshotStore, stateMachine, transport, work, options);
-    this.snapshotPull = new SnapshotPull(this, snapshotStore, transport, executors, work, options);
+        new SnapshotSource(this, snapshotStore, stateMachine, transport, snapshotWork, options);
+    this.snapshotPull =
+        new SnapshotPull(
+            this, snapshotStore, transport, executors, snapshotWork, stateDiscard, options);
     this.snapshotRequester = new SnapshotRequester(this);
     this.compaction =
         new LogCompaction(
@@ -188,6 +193,8 @@ public final class RaftNode {
     if (!hasFailed) {
       snapshotSource.tick();
       snapshotPull.tick();
+      snapshotWork.tick();
+      stateDiscard.tick();
       tickSnapshotRequester();
       divergence.tick();
     }
@@ -225,6 +232,9 @@ public final class RaftNode {
     repair.maybeSuspect(from, message);
     if (hasFailed || refused.refuses(from, message) || repair.receive(from, message)) {
       return;
+    }
+    if (message instanceof Message.ReadIndexReply reply) {
+      stateDiscard.onReply(reply);
     }
     if (message instanceof Message.PullSnapshot pull) {
       snapshotSource.onPull(from, pull);
@@ -334,6 +344,24 @@ public final class RaftNode {
   /** Handles damage found by a read of the log. */
   public void foundDamage(LogException.Corrupt damage) {
     repair.onDamage(damage);
+  }
+
+  /** Replaces {@link NodeOptions#snapshotBytesPerTick}, also for a pull in progress. */
+  public void setSnapshotBytesPerTick(long bytes) {
+    snapshotSource.setBytesPerTick(bytes);
+  }
+
+  /**
+   * Reports how much more of the disk may be used. That limits the log which is kept for a peer
+   * that catches up by a snapshot.
+   */
+  public void setDiskHeadroomBytes(long bytes) {
+    compaction.setHeadroomBytes(bytes);
+  }
+
+  /** What has recently kept a snapshot from being completed, or null. */
+  public @Nullable SnapshotObstacle snapshotObstacle() {
+    return snapshotWork.obstacle();
   }
 
   /** Sets what keeps entries in the log beyond its size limit. */

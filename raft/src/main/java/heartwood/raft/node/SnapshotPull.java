@@ -49,9 +49,13 @@ final class SnapshotPull {
   private final Transport transport;
   private final NodeExecutors executors;
   private final SnapshotWork work;
+  private final StateDiscard discard;
   private final int chunkBytes;
 
   private @Nullable SnapshotId pulled;
+
+  /** An offer that cannot be stored is repeated often, but logged once. */
+  private @Nullable SnapshotId lastOffer;
 
   /**
    * Bytes stored, received and requested, each counted from the start without gaps. Invariant:
@@ -80,12 +84,14 @@ final class SnapshotPull {
       Transport transport,
       NodeExecutors executors,
       SnapshotWork work,
+      StateDiscard discard,
       NodeOptions options) {
     this.node = node;
     this.store = store;
     this.transport = transport;
     this.executors = executors;
     this.work = work;
+    this.discard = discard;
     this.chunkBytes = options.snapshotChunkBytes();
     this.pulled = store.receiving();
   }
@@ -126,9 +132,10 @@ final class SnapshotPull {
     if (present != null && isMakingProgress(present)) {
       continueWith(present, offer);
     } else if (!isWorking) {
-      if (!offer.equals(present)) {
+      if (!offer.equals(present) && !offer.equals(lastOffer)) {
         logger.info("pulling snapshot snapshot=\"{}\"", offer);
       }
+      lastOffer = offer;
       pulled = offer;
       ticksSincePiece = 0;
       begin(offer);
@@ -167,7 +174,14 @@ final class SnapshotPull {
     work(
         () -> {
           long received = store.receivedBytes(snapshot);
+          if (received == 0 && !store.makeRoom(snapshot)) {
+            return () -> {
+              pulled = null;
+              discard.begin(snapshot);
+            };
+          }
           return () -> {
+            discard.cancel();
             if (received > 0) {
               logger.info("resuming snapshot snapshot=\"{}\" receivedBytes={}", snapshot, received);
             }
@@ -308,6 +322,7 @@ final class SnapshotPull {
                 if (!agrees) {
                   node.clearCache(index + 1);
                 }
+                work.onCaughtUp();
                 logger.info("snapshot installed snapshot=\"{}\"", snapshot);
                 node.onSnapshotInstalled(new Input.SnapshotInstalled(snapshot, configuration));
               });
@@ -318,6 +333,7 @@ final class SnapshotPull {
   private void work(Supplier<Runnable> task) {
     isWorking = true;
     work.run(
+        SnapshotObstacle.Kind.RECEIVING,
         () -> {
           Runnable then = task.get();
           work.onLoop(

@@ -21,10 +21,7 @@ import org.slf4j.LoggerFactory;
 final class SnapshotSource {
   private static final Logger logger = LoggerFactory.getLogger(SnapshotSource.class);
 
-  /** After this time without a pull, the log need not be kept for a snapshot. */
-  private static final int HOLD_TICKS = 1000;
-
-  /** After this time without a pull, a snapshot is deleted. */
+  /** After this time without a pull, a copied snapshot is deleted. */
   private static final int IDLE_TICKS = 60_000;
 
   /** How long to wait for a checkpoint of the current state before staging. */
@@ -44,7 +41,8 @@ final class SnapshotSource {
   private final Transport transport;
   private final SnapshotWork work;
   private final int chunkBytes;
-  private final long bytesPerTick;
+  private final CatchUps catchUps;
+  private long bytesPerTick;
 
   /** The snapshot that this node offers, or null. */
   private @Nullable SnapshotId offered;
@@ -59,13 +57,11 @@ final class SnapshotSource {
 
   private int freshTicks;
 
-  /**
-   * A snapshot that a follower is pulling from another node. This node may become leader before
-   * that ends.
-   */
-  private @Nullable SnapshotId pulledElsewhere;
+  /** The snapshot that is being staged will have at least this index. */
+  private long stagingIndex;
 
-  private int ticksSincePulledElsewhere;
+  /** See {@link SnapshotStore#isOfferStreamed}. */
+  private boolean isStreamed;
 
   /** Requested pieces that wait because of the rate limit. */
   private final ArrayDeque<Wanted> wanted = new ArrayDeque<>();
@@ -87,6 +83,7 @@ final class SnapshotSource {
     this.stateMachine = stateMachine;
     this.transport = transport;
     this.work = work;
+    this.catchUps = new CatchUps(node, work);
     this.chunkBytes = options.snapshotChunkBytes();
     this.bytesPerTick = options.snapshotBytesPerTick();
     this.budgetBytes = bytesPerTick;
@@ -105,7 +102,7 @@ final class SnapshotSource {
           if (!isOfUse) {
             store.withdraw();
           } else if (store.checkOffered()) {
-            work.onLoop(() -> onStaged(found));
+            work.onLoop(() -> onStaged(found, false));
           } else {
             logger.warn("snapshot is damaged and was withdrawn snapshot=\"{}\"", found);
             work.onLoop(this::onNotStaged);
@@ -122,12 +119,10 @@ final class SnapshotSource {
 
   void tick() {
     ticksSinceServed++;
-    ticksSincePulledElsewhere++;
+    catchUps.tick();
     freshTicks++;
-    if (offered != null && ticksSinceServed >= IDLE_TICKS && !isStaging) {
-      offered = null;
-      work.run(store::withdraw, () -> {});
-      node.step(new Input.SnapshotNotStaged());
+    if (offered != null && ticksSinceServed >= (isStreamed ? CatchUps.HOLD_TICKS : IDLE_TICKS)) {
+      withdraw(offered);
     }
     maybeStage();
     budgetBytes = Math.min(bytesPerTick, budgetBytes + bytesPerTick);
@@ -136,15 +131,26 @@ final class SnapshotSource {
 
   /** The index after which the log must be kept for nodes that pull a snapshot. */
   long keepAfterIndex() {
-    return Math.min(
-        keepAfterIndex(offered, ticksSinceServed),
-        keepAfterIndex(pulledElsewhere, ticksSincePulledElsewhere));
+    long index = Math.min(catchUps.keepAfterIndex(), isStaging ? stagingIndex : Long.MAX_VALUE);
+    boolean isOfUse = ticksSinceServed < CatchUps.HOLD_TICKS;
+    return offered != null && isOfUse && offered.lastIncludedIndex() >= node.core().baseIndex()
+        ? Math.min(index, offered.lastIncludedIndex())
+        : index;
   }
 
-  private static long keepAfterIndex(@Nullable SnapshotId snapshot, int idleTicks) {
-    return snapshot == null || idleTicks >= HOLD_TICKS
-        ? Long.MAX_VALUE
-        : snapshot.lastIncludedIndex();
+  private void withdraw(SnapshotId snapshot) {
+    if (snapshot.equals(offered) && !isStaging) {
+      offered = null;
+      work.run(store::withdraw, () -> {});
+      node.step(new Input.SnapshotNotStaged());
+    }
+  }
+
+  void setBytesPerTick(long bytes) {
+    if (bytes != bytesPerTick) {
+      bytesPerTick = bytes;
+      budgetBytes = bytes;
+    }
   }
 
   /**
@@ -156,6 +162,7 @@ final class SnapshotSource {
       return; // Staging that began in an earlier term serves this request, too.
     }
     isStaging = true;
+    stagingIndex = stateMachine.durableIndex();
     freshIndex = Math.max(1, stateMachine.digests().lastIndex());
     freshTicks = 0;
     maybeStage();
@@ -172,23 +179,27 @@ final class SnapshotSource {
     freshIndex = 0;
     offered = null;
     work.run(
+        SnapshotObstacle.Kind.SENDING,
         () -> {
           SnapshotId snapshot = store.stage();
-          work.onLoop(() -> onStaged(snapshot));
+          boolean streams = store.isOfferStreamed();
+          work.onLoop(() -> onStaged(snapshot, streams));
         },
         this::onNotStaged);
   }
 
-  private void onStaged(SnapshotId snapshot) {
+  private void onStaged(SnapshotId snapshot, boolean streams) {
+    isStreamed = streams;
     isStaging = false;
     offered = snapshot;
     ticksSinceServed = 0;
     work.onSuccess();
-    logger.info("snapshot staged snapshot=\"{}\"", snapshot);
+    logger.info("snapshot staged snapshot=\"{}\" streamed={}", snapshot, streams);
     node.step(new Input.SnapshotStaged(snapshot));
   }
 
   void onPull(NodeId from, PullSnapshot pull) {
+    catchUps.onPull(from, pull.snapshot());
     if (!pull.snapshot().node().equals(node.core().self())) {
       onPullElsewhere(from, pull);
       return;
@@ -211,10 +222,7 @@ final class SnapshotSource {
    * node's log has the entries after it.
    */
   private void onPullElsewhere(NodeId from, PullSnapshot pull) {
-    if (pull.snapshot().lastIncludedIndex() >= node.core().baseIndex()) {
-      pulledElsewhere = pull.snapshot();
-      ticksSincePulledElsewhere = 0;
-    } else if (node.isLeader()) {
+    if (pull.snapshot().lastIncludedIndex() < node.core().baseIndex() && node.isLeader()) {
       send(from, new SnapshotChunk(0, pull.snapshot(), pull.offset(), null));
     }
   }
@@ -224,7 +232,10 @@ final class SnapshotSource {
       Wanted next = wanted.removeFirst();
       int maxBytes = Math.min(next.piece().maxBytes(), chunkBytes);
       budgetBytes -= maxBytes;
-      work.run(() -> read(next, maxBytes), () -> {});
+      work.run(
+          SnapshotObstacle.Kind.SENDING,
+          () -> read(next, maxBytes),
+          () -> withdraw(next.piece().snapshot()));
     }
   }
 
@@ -234,7 +245,13 @@ final class SnapshotSource {
     long offset = next.piece().offset();
     SnapshotChunk chunk =
         new SnapshotChunk(0, snapshot, offset, store.read(snapshot, offset, maxBytes));
-    work.onLoop(() -> send(next.by(), chunk));
+    work.onLoop(
+        () -> {
+          send(next.by(), chunk);
+          if (chunk.bytes() == null) {
+            withdraw(snapshot); // The store may have needed its space.
+          }
+        });
   }
 
   private void send(NodeId to, SnapshotChunk chunk) {

@@ -1,5 +1,7 @@
 package heartwood.raft.node;
 
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -11,9 +13,16 @@ import org.slf4j.LoggerFactory;
 final class SnapshotWork {
   private static final Logger logger = LoggerFactory.getLogger(SnapshotWork.class);
 
+  /**
+   * An obstacle is shown for this long, because the next attempt may take a while to meet it again.
+   */
+  private static final int OBSTACLE_TICKS = 60_000;
+
   private final RaftNode node;
   private final NodeExecutors executors;
   private String lastLoggedFailure = "";
+  private @Nullable SnapshotObstacle obstacle;
+  private int obstacleTicks;
 
   SnapshotWork(RaftNode node, NodeExecutors executors) {
     this.node = node;
@@ -24,6 +33,20 @@ final class SnapshotWork {
    * @param onFailure runs on the loop
    */
   void run(Runnable task, Runnable onFailure) {
+    attempt(task, failure -> onFailure.run());
+  }
+
+  /** Runs a task whose failure keeps a snapshot from being completed. */
+  void run(SnapshotObstacle.Kind kind, Runnable task, Runnable onFailure) {
+    attempt(
+        task,
+        failure -> {
+          note(kind, String.valueOf(failure.getMessage()));
+          onFailure.run();
+        });
+  }
+
+  private void attempt(Runnable task, Consumer<RuntimeException> onFailure) {
     executors
         .snapshot()
         .execute(
@@ -32,7 +55,7 @@ final class SnapshotWork {
                 task.run();
               } catch (RuntimeException failure) {
                 onLoop(() -> logOnce(failure));
-                onLoop(onFailure);
+                onLoop(() -> onFailure.accept(failure));
               } catch (VirtualMachineError | AssertionError failure) {
                 onLoop(() -> node.fail(failure));
               }
@@ -53,5 +76,32 @@ final class SnapshotWork {
 
   void onSuccess() {
     lastLoggedFailure = "";
+  }
+
+  void report(SnapshotObstacle.Kind kind, String reason) {
+    if (obstacle == null || obstacle.kind() != kind) {
+      logger.warn("snapshot cannot finish, will retry reason=\"{}\"", reason);
+    }
+    note(kind, reason);
+  }
+
+  private void note(SnapshotObstacle.Kind kind, String reason) {
+    obstacle = new SnapshotObstacle(kind, reason);
+    obstacleTicks = 0;
+  }
+
+  /** This node has installed a snapshot, or a peer has caught up by one. */
+  void onCaughtUp() {
+    obstacle = null;
+  }
+
+  void tick() {
+    if (obstacle != null && ++obstacleTicks >= OBSTACLE_TICKS) {
+      obstacle = null;
+    }
+  }
+
+  @Nullable SnapshotObstacle obstacle() {
+    return obstacle;
   }
 }

@@ -59,6 +59,8 @@ final class NodeRig implements StateMachine, SnapshotStore, NodeListener {
   boolean isOfferSound = true;
   @Nullable SnapshotId receiving;
   long receivedBytes;
+  boolean hasRoom = true;
+  boolean isStateDiscarded;
   @Nullable Throwable failure;
   @Nullable Error transportError;
   Consumer<Runnable> stateCheck = Runnable::run;
@@ -273,6 +275,16 @@ final class NodeRig implements StateMachine, SnapshotStore, NodeListener {
       offered = null;
     }
     return isOfferSound;
+  }
+
+  @Override
+  public boolean makeRoom(SnapshotId snapshot) {
+    return hasRoom;
+  }
+
+  @Override
+  public void discardState() {
+    isStateDiscarded = true;
   }
 
   @Override

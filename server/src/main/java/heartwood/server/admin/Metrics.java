@@ -321,6 +321,10 @@ final class Metrics {
         "Repairs of the state or the log that this process has begun",
         statistics.repairs().count());
     text.gauge(
+        "snapshot_blocked",
+        "1 if this node could not finish sending or receiving a snapshot",
+        statistics.repairs().obstacle() == null ? 0 : 1);
+    text.gauge(
         "backup_last_timestamp_seconds",
         "When the cluster's last backup was completed; 0 if there was none",
         statistics.backups().backupMillis() / 1000);

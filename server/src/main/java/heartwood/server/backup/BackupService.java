@@ -84,7 +84,12 @@ public final class BackupService implements Backups, LogHold {
     this.clock = clock;
     copier = Daemons.worker(data.identity().nodeId() + "-backup-copy", IDLE_SECONDS);
     reader = Daemons.worker(data.identity().nodeId() + "-backup-read", IDLE_SECONDS);
-    copies = new StateCopies(data.files()::copy, state::durableIndex, copier, reader);
+    copies =
+        new StateCopies(
+            () -> data.files().copy(() -> config.get(Directives.DISK_MIN_FREE)),
+            state::durableIndex,
+            copier,
+            reader);
     file = new BackupStatusFile(data.directory(), data.identity().clusterId());
     saved = file.read();
     status = new AtomicReference<>(saved);

@@ -2,6 +2,7 @@ package heartwood.server.backup;
 
 import heartwood.server.command.CommandException;
 import heartwood.storage.FileFault;
+import heartwood.storage.StorageException;
 import heartwood.storage.snapshot.StateCopy;
 import java.util.HashMap;
 import java.util.List;
@@ -119,6 +120,10 @@ final class StateCopies {
       byte[] chunk = copy.next(maxBytes);
       isOver = copy.isRead();
       return chunk;
+    } catch (StorageException.Full e) {
+      logger.warn("backup given up reason=\"{}\"", e.getMessage());
+      throw new CommandException(
+          "ERR " + e.getMessage() + ". Raise --rate, free disk space, or write less");
     } catch (RuntimeException e) {
       logger.error("copy for a backup cannot be read reason=\"{}\"", FileFault.told(e));
       throw e;

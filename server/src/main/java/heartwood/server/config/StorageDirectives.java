@@ -14,7 +14,7 @@ public interface StorageDirectives {
           .help("Directory of the log and the state.");
   Directive<Long> LOG_MAX_BYTES =
       STORAGE_GROUP
-          .atStart("log-max-bytes", memory(1024 * 1024, Long.MAX_VALUE), "256mb")
+          .live("log-max-bytes", memory(1024 * 1024, Long.MAX_VALUE), "256mb")
           .help(
               "Bytes of log that the node keeps for slow followers. A follower that lacks more needs"
                   + " a snapshot. Unless this is set, the log grows with the overlay.");
@@ -30,7 +30,7 @@ public interface StorageDirectives {
               "Bytes of entries that a busy leader collects, for up to 10 ms, for followers outside its quorum; 0: all followers get each entry at once.");
   Directive<Long> SNAPSHOT_MAX_RATE =
       STORAGE_GROUP
-          .atStart("snapshot-max-rate", memory(0, Long.MAX_VALUE), "100mb")
+          .live("snapshot-max-rate", memory(0, Long.MAX_VALUE), "100mb")
           .help("Maximum rate of snapshots to peers, in bytes per second; 0: no limit.");
   Directive<Long> LOG_MAP_SIZE =
       STORAGE_GROUP

@@ -10,6 +10,7 @@ import heartwood.raft.message.Member;
 import heartwood.raft.message.NodeId;
 import heartwood.server.config.Directives;
 import heartwood.server.config.ListenAddress;
+import heartwood.server.config.LiveConfig;
 import heartwood.server.config.MemberAddress;
 import heartwood.server.config.ServerConfig;
 import heartwood.server.config.Sizing;
@@ -606,9 +607,16 @@ public final class NodeData {
     return files;
   }
 
-  public NodeSnapshots snapshots(ReplicatedKeyspace state, Consumer<Throwable> onDamage) {
+  public NodeSnapshots snapshots(
+      LiveConfig config, ReplicatedKeyspace state, Consumer<Throwable> onDamage) {
     return new NodeSnapshots(
-        identity.nodeId(), files, state.reads()::stopReaders, state::load, onDamage);
+        identity.nodeId(),
+        files,
+        () -> config.get(Directives.DISK_MIN_FREE),
+        () -> hasOthers(config.current(), log),
+        state.reads()::stopReaders,
+        state::load,
+        onDamage);
   }
 
   /** Whether the last process died, possibly in the middle of a write. */

@@ -12,13 +12,17 @@ import heartwood.storage.snapshot.StagedSnapshot;
 import heartwood.storage.version.VersionedStore;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Stores and sends Raft's snapshots as files of the state. Thread-safe. */
 final class NodeSnapshots implements SnapshotStore {
   private final NodeId self;
   private final StateFiles files;
+  private final LongSupplier reservedBytes;
+  private final BooleanSupplier canStartWithoutState;
   private final Runnable beforeReplaced;
   private final Consumer<VersionedStore> onReplaced;
   private final Consumer<Throwable> onDamage;
@@ -33,11 +37,15 @@ final class NodeSnapshots implements SnapshotStore {
   NodeSnapshots(
       NodeId self,
       StateFiles files,
+      LongSupplier reservedBytes,
+      BooleanSupplier canStartWithoutState,
       Runnable beforeReplaced,
       Consumer<VersionedStore> onReplaced,
       Consumer<Throwable> onDamage) {
     this.self = self;
     this.files = files;
+    this.reservedBytes = reservedBytes;
+    this.canStartWithoutState = canStartWithoutState;
     this.beforeReplaced = beforeReplaced;
     this.onReplaced = onReplaced;
     this.onDamage = onDamage;
@@ -65,7 +73,7 @@ final class NodeSnapshots implements SnapshotStore {
 
   private StagedSnapshot checkedCopy() {
     try {
-      return files.stage(self);
+      return files.stage(self, reservedBytes);
     } catch (StorageException.Corrupt damage) {
       onDamage.accept(damage);
       throw damage;
@@ -111,6 +119,36 @@ final class NodeSnapshots implements SnapshotStore {
   public synchronized long receivedBytes(SnapshotId snapshot) {
     IncomingSnapshot present = incoming;
     return present == null || !snapshot.equals(present.id()) ? 0 : present.receivedBytes();
+  }
+
+  @Override
+  public synchronized boolean isOfferStreamed() {
+    return staged != null && staged.isStreamed();
+  }
+
+  @Override
+  public synchronized boolean makeRoom(SnapshotId snapshot) {
+    if (files.makeRoom(snapshot) == 0) {
+      return true;
+    }
+    giveUp();
+    withdraw();
+    long missingBytes = files.makeRoom(snapshot);
+    long stateBytes = files.store().applied().isLost() ? 0 : files.usedBytes();
+    if (missingBytes > stateBytes) {
+      throw new LogException(
+          "its disk needs " + (((missingBytes - stateBytes) >> 20) + 1) + " MB more free space");
+    }
+    return missingBytes == 0;
+  }
+
+  @Override
+  public void discardState() {
+    if (!canStartWithoutState.getAsBoolean()) {
+      throw new LogException(
+          "its disk cannot hold the snapshot beside its state, and it cannot start without a state unless cluster-members names it and the others");
+    }
+    files.markDamaged("not damaged but outdated, and given up to make space for a snapshot");
   }
 
   @Override

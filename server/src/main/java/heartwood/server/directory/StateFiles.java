@@ -208,14 +208,14 @@ public final class StateFiles implements AutoCloseable {
     return tables.file().room();
   }
 
-  /** Copies the last checkpoint, to offer it to peers. */
-  synchronized StagedSnapshot stage(NodeId node) {
-    return directory.stage(tables.file(), node);
+  /** Copies or streams the last checkpoint, to offer it to peers. */
+  synchronized StagedSnapshot stage(NodeId node, LongSupplier reservedBytes) {
+    return directory.stageOrStream(tables.file(), node, reservedBytes);
   }
 
-  /** Copies the last checkpoint for a backup. */
-  public synchronized StateCopy copy() {
-    return directory.copy(tables.file());
+  /** Copies or streams the last checkpoint for a backup. */
+  public synchronized StateCopy copy(LongSupplier reservedBytes) {
+    return directory.copyOrStream(tables.file(), reservedBytes);
   }
 
   /**
@@ -301,6 +301,11 @@ public final class StateFiles implements AutoCloseable {
   /** The partly received snapshot that was found when the files were opened, or null. */
   synchronized @Nullable IncomingSnapshot incoming() {
     return directory.incoming();
+  }
+
+  /** See {@link StateDirectory#makeRoom}. */
+  synchronized long makeRoom(SnapshotId id) {
+    return directory.makeRoom(id);
   }
 
   synchronized IncomingSnapshot receive(SnapshotId id) {

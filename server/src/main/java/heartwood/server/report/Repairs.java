@@ -1,9 +1,11 @@
 package heartwood.server.report;
 
+import heartwood.raft.node.SnapshotObstacle;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -19,6 +21,7 @@ public final class Repairs {
   private final Set<String> running = new HashSet<>();
   private Consumer<String> events = text -> {};
   private long count;
+  private volatile @Nullable SnapshotObstacle obstacle;
 
   /**
    * @param disk names the data directory and its device
@@ -65,5 +68,14 @@ public final class Repairs {
 
   public String disk() {
     return disk;
+  }
+
+  public void setObstacle(@Nullable SnapshotObstacle present) {
+    obstacle = present;
+  }
+
+  /** What keeps this node from sending or receiving a snapshot, or null. */
+  public @Nullable SnapshotObstacle obstacle() {
+    return obstacle;
   }
 }

@@ -8,6 +8,7 @@ import static java.util.concurrent.TimeUnit.DAYS;
 import static java.util.concurrent.TimeUnit.HOURS;
 import static java.util.concurrent.TimeUnit.MINUTES;
 
+import heartwood.raft.node.SnapshotObstacle;
 import heartwood.server.health.Problem;
 import heartwood.server.keyspace.settings.SharedLimit;
 import heartwood.server.replication.LogClock;
@@ -109,6 +110,7 @@ final class Warnings {
     Upkeep upkeep = requireNonNull(report.upkeep());
     found.clear();
     checkSpace(report, upkeep);
+    checkSnapshot(report.node(), facts.repairs().obstacle());
     checkDisk(report.node(), facts);
     checkFitness(report, facts.problem());
     checkLogOutput(report.node(), facts.logOutput());
@@ -227,6 +229,25 @@ final class Warnings {
           node + " has dropped " + seenDroppedAuditLines + " audit lines since its start.",
           remedy);
     }
+  }
+
+  private void checkSnapshot(String node, @Nullable SnapshotObstacle obstacle) {
+    if (obstacle == null) {
+      return;
+    }
+    String remedy =
+        switch (obstacle.kind()) {
+          case SENDING ->
+              "Raise snapshot-max-rate with CONFIG SET, free disk space, or write less.";
+          case RECEIVING -> "Free space on its disk, or enlarge the disk.";
+          case NO_MAJORITY -> "Start or repair the other voters, or free space on its disk.";
+        };
+    warn(
+        "SnapshotBlocked",
+        CRITICAL,
+        node,
+        node + " cannot finish a snapshot: " + obstacle.reason() + ".",
+        remedy);
   }
 
   private void checkReplication(NodeReport report, Facts facts) {

@@ -112,7 +112,7 @@ class StateFilesTest {
 
   /** The state of these files as its own snapshot. */
   private static IncomingSnapshot receivedFrom(StateFiles files) {
-    try (StagedSnapshot staged = files.stage(new NodeId(1))) {
+    try (StagedSnapshot staged = files.stage(new NodeId(1), () -> 0)) {
       ByteBuffer whole = ByteBuffer.allocate((int) staged.id().byteCount());
       staged.read(0, whole);
       IncomingSnapshot incoming = files.receive(staged.id());

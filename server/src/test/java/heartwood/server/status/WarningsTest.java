@@ -2,6 +2,7 @@ package heartwood.server.status;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import heartwood.raft.node.SnapshotObstacle;
 import heartwood.server.health.Problem;
 import heartwood.server.report.LogOutput;
 import heartwood.server.report.NodeReport;
@@ -137,6 +138,11 @@ class WarningsTest {
     assertWarns("DiskFillingUp WARNING n1", node -> node.forecast = new DiskForecast(DAY, 7 * DAY));
     assertWarns("DiskStalled CRITICAL n1", node -> node.stalledMillis++);
     assertWarns("SlowDisk WARNING n1", node -> node.slowSyncSeconds++);
+    assertWarns(
+        "SnapshotBlocked CRITICAL n1",
+        node ->
+            node.repairs.setObstacle(
+                new SnapshotObstacle(SnapshotObstacle.Kind.SENDING, "no space")));
     assertWarns("Damage CRITICAL n1", node -> node.repairs.observe("log", true));
     assertWarns("FollowerBehind WARNING n2", node -> node.peerBehind++);
     assertWarns("ApplyQueue WARNING n1", node -> node.applyQueue++);

@@ -192,6 +192,16 @@ final class KeyspaceServer extends SimSnapshots implements SimServer {
   }
 
   @Override
+  public boolean makeRoom(SnapshotId snapshot) {
+    return node.fullDisk().fits(snapshot);
+  }
+
+  @Override
+  public void discardState() {
+    node.fullDisk().discardState();
+  }
+
+  @Override
   public void loseState() {
     tables = new MemoryTables();
     VersionedStore.initialize(tables, Applied.lost(ConfigurationCodec.encode(Configuration.NONE)));

@@ -1,0 +1,139 @@
+"""Snapshots and backups must finish under load: on disks that cannot hold a second state, and at a low rate."""
+from __future__ import annotations
+
+import contextlib
+import os
+import random
+import shutil
+import threading
+import time
+from collections.abc import Iterator
+from concurrent.futures import ThreadPoolExecutor
+
+import redis
+
+from rig import HOST, Rig, require_linux, run
+from rig.servers import Member, await_equal_digests, make_leader, three_members
+
+MB = 1 << 20
+VALUE_BYTES = 1000
+SETS_PER_SECOND = 1000
+BATCH = 100
+FLAGS = ("--log-max-bytes", "8mb", "--disk-min-free", "32mb", "--history-max-bytes", "8mb", "--election-timeout-ms", 2000)
+
+
+def full_disk(rig: Rig) -> None:
+    rig.option("--megabytes", 1024, "the size of each of the three disks, which are in memory")
+    rig.option("--cases", ["slow", "full"], "what to run", choices=["slow", "full"])
+    options = rig.parse()
+    require_linux(as_root=True)
+    nodes = three_members(rig, *FLAGS)
+    for node in nodes:
+        node.directory.mkdir()
+        run("mount", "-t", "tmpfs", "-o", f"size={options.megabytes}m,mode=700", "tmpfs", node.directory)
+        rig.callback(run, "umount", node.directory)
+        node.start()
+    for node in nodes:
+        node.await_reply()
+    leader, emptied, lagging = nodes
+    make_leader(nodes, leader)
+    keys = fill(leader, 0, 90 * MB)
+    if "slow" in options.cases:
+        leader.call("CONFIG", "SET", "snapshot-max-rate", "2mb")
+        with load(leader, keys, "a slow snapshot"):
+            empty(emptied)
+            catch_up(leader, emptied)
+        assert logged(emptied, "pulling snapshot") == 1, "the pull began more than once"
+        leader.call("CONFIG", "SET", "snapshot-max-rate", "100mb")
+    if "full" in options.cases:
+        keys = fill(leader, keys, options.megabytes * MB * 3 // 4)
+        await_equal_digests(nodes)
+        print("states:", ", ".join(f"{state_bytes(node) / MB / options.megabytes:.0%}" for node in nodes))
+        with load(leader, keys, "an emptied follower"):
+            empty(emptied)
+            catch_up(leader, emptied)
+        assert logged(leader, "streamed=true"), "the disk had space for a copy"
+        with load(leader, keys, "a lagging follower"):
+            fall_behind(leader, lagging)
+            catch_up(leader, lagging)
+        backup = rig.directory / "full.backup"
+        with load(leader, keys, "a backup"):
+            run(*rig.heartwood, "backup", "-h", HOST, "-p", leader.port, "--to", backup)
+        run(*rig.heartwood, "verify", backup, "--temp-dir", rig.directory, is_shown=True)
+    await_equal_digests(nodes)
+    for node in emptied, lagging:
+        node.process.stop()
+        run(*rig.heartwood, "verify", "--dir", node.directory)
+
+
+def state_bytes(node: Member) -> int:
+    return sum(file.stat().st_size for file in node.directory.glob("state/state-*/data.mdb"))
+
+
+def logged(node: Member, text: str) -> int:
+    return node.process.log.read_text().count(text)
+
+
+def fill(leader: Member, keys: int, wanted_bytes: int) -> int:
+    """Adds keys until the state has the size, and returns their number. Waits for checkpoints, so as not to overshoot."""
+    with leader.client() as client:
+        while state_bytes(leader) < wanted_bytes:
+            client.mset({f"key:{keys + i:09}": os.urandom(VALUE_BYTES) for i in range(1000)})
+            keys += 1000
+            leader.rig.until("a checkpoint", lambda: leader.info("raft_log_bytes") < 24 * MB)
+    return keys
+
+
+@contextlib.contextmanager
+def load(leader: Member, keys: int, what: str) -> Iterator[None]:
+    """Overwrites random keys, which changes the most pages. No write may fail."""
+    done, began = threading.Event(), time.monotonic()
+
+    def write() -> int:
+        count = 0
+        with leader.client() as client:
+            while not done.wait(began + count / SETS_PER_SECOND - time.monotonic()):
+                batch = client.pipeline(transaction=False)
+                for _ in range(BATCH):
+                    batch.set(f"key:{random.randrange(keys):09}", os.urandom(VALUE_BYTES))
+                count += len(batch.execute())
+        return count
+
+    with ThreadPoolExecutor(1) as pool:
+        written = pool.submit(write)
+        try:
+            yield
+        finally:
+            done.set()
+    seconds = time.monotonic() - began
+    print(f"{what}: {seconds:.0f} s at {written.result() / seconds:.0f} SETs a second;",
+          f"the leader has {shutil.disk_usage(leader.directory).free // MB} MB free", flush=True)
+
+
+def empty(node: Member) -> None:
+    node.process.stop()
+    shutil.rmtree(node.directory / "state")
+
+
+def fall_behind(leader: Member, node: Member) -> None:
+    """Ends when the node has given up its state and exited."""
+    node.process.stop()
+    index = leader.info("raft_last_log_index")
+    node.rig.until("a compacted log", lambda: leader.info("raft_first_log_index") > index + 1, 0.5)
+    node.start()
+    node.process.is_watched = False
+    node.rig.until(f"{node.name} exits", lambda: node.process.poll() is not None)
+    assert logged(node, "given up to make space"), f"{node.name} has exited for another reason"
+    node.process.kill()
+
+
+def catch_up(leader: Member, node: Member) -> None:
+    def has_caught_up() -> bool:
+        index = leader.info("raft_applied_index")
+        time.sleep(0.5)
+        with contextlib.suppress(redis.RedisError):
+            return bool(node.info("raft_applied_index") >= index)
+        return False
+
+    node.start()
+    node.rig.until(f"{node.name} catches up", has_caught_up)
