@@ -43,9 +43,7 @@ public final class Replayer {
     try (VersionedStore store =
         VersionedStore.openStepped(
             new MemoryTables(), Keyspace.rowKinds(), OVERLAY_BYTES, () -> Long.MAX_VALUE)) {
-      SlowLog unused =
-          new SlowLog(new LiveConfig(ServerConfig.defaults(), null), Clock.systemUTC());
-      Replay replay = new Replay(store, ReplayCommands.table(), new CommandObserver(unused));
+      Replay replay = replayOn(store);
       ByteBuf replies = Unpooled.buffer();
       replay.captureReplies(
           new ByteBufReplySink(replies, RespVersion.RESP2),
@@ -78,6 +76,11 @@ public final class Replayer {
     if (!differences.isEmpty()) {
       throw new AssertionError(String.join("\n", differences));
     }
+  }
+
+  static Replay replayOn(VersionedStore store) {
+    SlowLog unused = new SlowLog(new LiveConfig(ServerConfig.defaults(), null), Clock.systemUTC());
+    return new Replay(store, ReplayCommands.table(), new CommandObserver(unused));
   }
 
   /** The part of a reply that must be the same for the client and in the state machine. */

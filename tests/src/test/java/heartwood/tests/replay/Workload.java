@@ -7,6 +7,7 @@ import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandSpec;
 import heartwood.server.command.CommandTable;
 import heartwood.server.recovery.ReplayCommands;
+import heartwood.server.version.ClusterVersion;
 import heartwood.tests.docs.DocPages;
 import heartwood.testsupport.commands.CommandFamily;
 import heartwood.testsupport.commands.RandomCommands;
@@ -37,6 +38,9 @@ final class Workload {
   private final CommandTable table = ReplayCommands.table();
   private final List<List<String>> commands = new ArrayList<>();
 
+  /** Whether a read is also sent in a transaction that writes, and by itself. */
+  private boolean repeatsReads;
+
   private Workload() {}
 
   static List<List<String>> of(int version) throws IOException {
@@ -51,6 +55,20 @@ final class Workload {
     workload.addExamples();
     workload.addScripts();
     workload.addRandomCommands(version);
+    return workload.commands;
+  }
+
+  /** For the latest version, in both protocols, and with each way in which a read can run. */
+  static List<List<String>> ofSteps() throws IOException {
+    Workload workload = new Workload();
+    workload.repeatsReads = true;
+    workload.addFile("steps.txt", ClusterVersion.LATEST);
+    workload.addFile("workload.txt", ClusterVersion.LATEST);
+    workload.addExamples();
+    workload.addRandomCommands(1);
+    workload.add("HELLO 3; CLIENT TRACKING ON");
+    workload.addScripts();
+    workload.add("RESET");
     return workload.commands;
   }
 
@@ -120,6 +138,12 @@ final class Workload {
     List<String> command = new ArrayList<>(words);
     if (spec != null && (spec.isRead() || spec.blocking() != null)) {
       command.addAll(0, List.of("EVAL", "return redis.pcall(unpack(ARGV))", "0"));
+      if (repeatsReads) {
+        commands.addAll(List.of(words("MULTI"), words("DEL nothing"), words, words("EXEC")));
+      }
+      if (repeatsReads && spec.blocking() == null) {
+        commands.add(words);
+      }
     }
     commands.add(command);
   }

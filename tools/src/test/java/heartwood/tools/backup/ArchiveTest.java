@@ -69,6 +69,43 @@ class ArchiveTest {
   }
 
   @Test
+  @Tag("long")
+  void restoreAcrossCutsRunsEachCommandOnce() throws Exception {
+    String heavy =
+        "for i=1,20000000 do end redis.call('SET',ARGV[1],1) redis.call('APPEND','order','H')";
+    String afterFirstCut;
+    try (TestNode node = new TestNode(source)) {
+      node.call("EVAL", heavy, "0", "base");
+      archive(node); // The base has a cut, which the first archived write resumes.
+      try (RespConnection pipeline = RespConnection.open(node.options())) {
+        // Each script is new, so the leader logs the commands after it, and logs them again.
+        String commands =
+            "APPEND order a\r\nEVAL \"%s --1\" 0 first\r\nAPPEND order b\r\nEVAL \"%s --2\" 0 second\r\nAPPEND order c\r\n"
+                .formatted(heavy, heavy);
+        pipeline.write(Unpooled.copiedBuffer(commands, StandardCharsets.UTF_8));
+        for (int i = 0; i < 5; i++) {
+          pipeline.read();
+        }
+      }
+      assertThat(node.call("GET", "order")).isEqualTo("HaHbHc");
+      afterFirstCut = "@" + node.call("TIMELINE", "REVISION", "first");
+      archive(node);
+    }
+    Path latest = restored.resolveSibling("latest");
+
+    assertThat(succeeding("verify", archive)).contains("digests match");
+    succeeding("restore", archive, "--dir", latest);
+    succeeding("restore", archive, "--dir", restored, "--at", afterFirstCut);
+
+    try (TestNode whole = new TestNode(latest);
+        TestNode cut = new TestNode(restored)) {
+      cut.run("APPEND order z");
+      assertThat(whole.call("GET", "order")).isEqualTo("HaHbHc");
+      assertThat(cut.call("GET", "order")).isEqualTo("HaHz");
+    }
+  }
+
+  @Test
   void replayStartsNoThreadForAScriptCall() throws Exception {
     try (TestNode node = new TestNode(source)) {
       archive(node);

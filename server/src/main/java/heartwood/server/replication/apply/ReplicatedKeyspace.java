@@ -104,8 +104,8 @@ public final class ReplicatedKeyspace implements StateMachine {
   /** How many operations of its batches the present entry has answered. */
   private int operationCount;
 
-  /** What the last logged command has cost. */
-  private long lastSteps;
+  /** What all logged commands have cost since this node started. */
+  private long totalSteps;
 
   /** The names of the present entry's clients. */
   private final EntryNames names = new EntryNames();
@@ -509,8 +509,9 @@ public final class ReplicatedKeyspace implements StateMachine {
         reads.beforeWriteOf(batch.client(i));
         long begin = System.nanoTime();
         ReplySink reply = replies.begin(batch, i);
+        long stepsBefore = totalSteps;
         offset = write(payload, offset, seed, reply);
-        batch.onExecuted(i, lastSteps);
+        batch.onExecuted(i, totalSteps - stepsBefore);
         SlicedWrite sliced = batch.sliced();
         if (sliced == null) {
           replies.end(batch, i, arguments, begin);
@@ -576,7 +577,7 @@ public final class ReplicatedKeyspace implements StateMachine {
             state.store().write(revision, spec.id()),
             new CommandContext(state.stampMillis(), seed, revision).as(rights).by(author),
             kept == null ? sink : kept);
-    lastSteps = state.keyspace().chargeSteps();
+    totalSteps += state.keyspace().chargeSteps();
     executedCount++;
     if (kept != null) {
       forwardOutcomes.endWrite(spec, !isRetry || retry.isDone());
