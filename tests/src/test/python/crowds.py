@@ -46,6 +46,9 @@ def uploads(rig: Rig) -> None:
         assert all(pool.map(upload, node.sockets(400))), "a client that sent at full speed was disconnected"
     print("400 clients have sent 1 MB each, and all got a reply")
 
+    protected, = node.sockets(1)
+    protected.sendall(b"CLIENT NO-EVICT ON\r\nPI")
+    assert protected.recv(200) == b"+OK\r\n"
     for count, announced, sent in (400, MEGABYTE, MEGABYTE // 2), (4000, 60_000, 59_000):
         clients = node.sockets(count)
         for client in clients:
@@ -60,6 +63,8 @@ def uploads(rig: Rig) -> None:
         expect_speed(small < RETRY_SECONDS, "a small SET waited for the uploads")
         for client in clients:
             client.close()
+    protected.sendall(b"NG\r\n")
+    assert protected.recv(200) == b"+PONG\r\n", "a client was evicted in spite of CLIENT NO-EVICT"
 
 
 def first_request(client: socket.socket) -> Iterator[None]:

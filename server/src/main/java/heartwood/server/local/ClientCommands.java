@@ -227,10 +227,7 @@ final class ClientCommands {
     }
   }
 
-  /**
-   * CLIENT NO-EVICT ON | OFF: accepted without effect, because this server never closes connections
-   * to free memory.
-   */
+  /** CLIENT NO-EVICT ON | OFF: protects the connection while memory for requests is scarce. */
   private static void noEvict(Arguments args, Connection connection, ReplySink reply) {
     connection.state().noEvict(onOrOff(args));
     reply.ok();

@@ -249,7 +249,11 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
 
   /** Disconnects the client if it holds memory that others need, and makes no progress. */
   void requireProgress() {
-    if (client == null || handlerContext == null || unread == null || memory.isWaiting()) {
+    if (client == null
+        || handlerContext == null
+        || unread == null
+        || !memory.isNeeded()
+        || client.state().isNoEvict()) {
       return;
     }
     adjustReading(handlerContext); // Its wait for memory may just have ended.
@@ -335,7 +339,7 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
       unread = kept;
       in.release();
     }
-    if (!memory.tryHold(kept.capacity())) {
+    if (!memory.tryHold(kept.capacity()) && !from.state().isNoEvict()) {
       from.evict("the requests of all clients use too much memory");
       dropInput();
     }

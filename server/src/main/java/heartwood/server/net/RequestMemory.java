@@ -33,7 +33,11 @@ final class RequestMemory {
 
   /** Whether clients that hold memory without making progress should be disconnected. */
   synchronized boolean isScarce() {
-    return !waiting.isEmpty() || bufferBytes.get() > maxBufferBytes / 2;
+    return !waiting.isEmpty() || areBuffersScarce();
+  }
+
+  private boolean areBuffersScarce() {
+    return bufferBytes.get() > maxBufferBytes / 2;
   }
 
   private void serveWaiting() {
@@ -101,6 +105,11 @@ final class RequestMemory {
     /** Whether the node must not read from the client. */
     boolean isWaiting() {
       return isWaiting;
+    }
+
+    /** Whether others need this client's memory. The line does not wait for small requests. */
+    boolean isNeeded() {
+      return !isWaiting && (hasReserved() ? isScarce() : areBuffersScarce());
     }
 
     boolean hasReserved() {

@@ -117,6 +117,19 @@ class TurnsTest {
   }
 
   @Test
+  void halfClosedClientThatGetsRepliesKeepsItsWholePipeline() {
+    start();
+    ScriptedClient second = rig.proxiedClient();
+    eval(eval(other, HEAVY), HEAVY).onGaveUp();
+    eval(second.send("SET a 1"), HEAVY).onGaveUp();
+
+    finish();
+
+    assertThat(other.heard).hasSize(2);
+    assertThat(second.heard).hasSize(2);
+  }
+
+  @Test
   void clientThatHasLeftKeepsItsCheapWrites() {
     start();
     ScriptedClient same = crowd.remove(0);

@@ -50,6 +50,21 @@ class RequestMemoryTest {
   }
 
   @Test
+  void waitingUploadsNeedOnlyTheMemoryOfOtherUploads() {
+    RequestMemory.Share small = new Upload().share;
+    RequestMemory.Share large = new Upload().share;
+    small.tryHold(100);
+    large.reserve(11 * MB);
+
+    new Upload().share.reserve(MB);
+
+    assertThat(large.isNeeded()).isTrue();
+    assertThat(small.isNeeded()).isFalse();
+    large.tryHold(22 * MB);
+    assertThat(small.isNeeded()).isTrue();
+  }
+
+  @Test
   void bufferMayShrinkButNotGrowAboveTheLimit() {
     RequestMemory.Share first = new Upload().share;
     RequestMemory.Share second = new Upload().share;

@@ -37,6 +37,12 @@ public abstract class DispatchedClient implements Client {
   /** Whether the leader has dropped a command, so that no later one may run. Raft loop only. */
   public boolean isDropped;
 
+  /**
+   * Whether the client gets a reply after it gave up. That resets the connection, unless the client
+   * has only closed its sending side. Raft loop only.
+   */
+  public boolean isProbed;
+
   /** Belongs to the apply thread. */
   private long lastReadIndex;
 

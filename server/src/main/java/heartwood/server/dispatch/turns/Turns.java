@@ -13,6 +13,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The operations that wait unlogged while there is more work than the log may take. They leave in
@@ -23,6 +25,8 @@ import java.util.function.Function;
  * turns out to be heavy, puts the user behind all others. So a user with little work goes first.
  */
 final class Turns {
+  private static final Logger logger = LoggerFactory.getLogger(Turns.class);
+
   private static final class User {
     /** Its clients that have operations, in the order of their turns. */
     final ArrayDeque<Waiting> clients = new ArrayDeque<>();
@@ -96,6 +100,7 @@ final class Turns {
     user.place = ++lastPlace;
     if (client.hasLeft()) {
       user.abandonedSteps += steps;
+      client.isProbed = true;
     }
     Waiting known = waiting.get(client);
     if (known != null && user.clients.remove(known)) {
@@ -138,9 +143,7 @@ final class Turns {
       Waiting next = user.clients.removeFirst();
       long estimate = estimateOf(next);
       if (mustDrop(next, estimate)) {
-        next.client().isDropped = true;
-        next.operations().drainTo(dropped);
-        waiting.remove(next.client());
+        drop(next, dropped);
       } else if (steps + estimate < shareSteps) {
         steps += take(next, estimate, round);
       } else {
@@ -151,12 +154,23 @@ final class Turns {
     return steps;
   }
 
+  private void drop(Waiting next, Collection<CommandBatch> dropped) {
+    DispatchedClient client = next.client();
+    if (!client.isDropped && !client.isFenced()) {
+      logger.info("waiting commands dropped, their client has left client={}", client.address());
+    }
+    client.isDropped = true;
+    next.operations().drainTo(dropped);
+    waiting.remove(client);
+  }
+
   private long estimateOf(Waiting next) {
     Cursor first = next.operations().first();
     return estimates.of(first.batch(), first.operation());
   }
 
   private long take(Waiting next, long estimate, OperationQueue round) {
+    next.client().isProbed |= next.client().hasLeft();
     next.operations().moveFirstTo(round, estimate);
     if (next.operations().isEmpty()) {
       waiting.remove(next.client());
@@ -177,7 +191,8 @@ final class Turns {
       return true;
     }
     Cursor first = next.operations().first();
-    if (!client.hasLeft() || first.batch().sliced() != null) {
+    boolean hasLeft = client.isProbed ? client.isGone() : client.hasLeft();
+    if (!hasLeft || first.batch().sliced() != null) {
       return false;
     }
     // Any script may be endless, whatever its estimate.
