@@ -119,13 +119,13 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} has {{ $value }} committed entries to apply: reads wait."
           action: "Look for slow commands with SLOWLOG GET."
-      # The cluster follows after five minutes, so this alert must not wait.
       - alert: HeartwoodSnapshotBlocked
         expr: heartwood_snapshot_blocked > 0
         labels: { severity: critical }
         annotations:
           summary: "{{ $labels.instance }} cannot finish a snapshot, so a member stays behind."
           action: "Run heartwood status for the reason. Free disk space, or raise snapshot-max-rate."
+      # The cluster follows after five minutes, so this alert must not wait.
       - alert: HeartwoodClockJump
         expr: heartwood_clock_jump_held_seconds > 0
         labels: { severity: critical }
