@@ -103,7 +103,7 @@ final class DataFileCheck {
   private boolean mayLackPages() throws IOException {
     ByteBuffer meta = newestMeta();
     long missing = lastPageOf(meta) + 1 - pageCount();
-    return missing > 0 && freePagesFrom(pageCount(), meta) != missing;
+    return missing > 0 && freePagesFrom(pageCount(), meta, Long.MAX_VALUE) != missing;
   }
 
   /** Checks both meta pages, learns the page size, and returns the one that counts. */
@@ -156,9 +156,10 @@ final class DataFileCheck {
    * Counts the free pages at or after a page number, from the table of free pages. Its values are
    * lists: a count, followed by that many page numbers.
    *
+   * @param beforeTxn only pages that earlier commits have freed count
    * @return the count, which is too low if the table itself is damaged
    */
-  private long freePagesFrom(long firstPage, ByteBuffer meta) throws IOException {
+  long freePagesFrom(long firstPage, ByteBuffer meta, long beforeTxn) throws IOException {
     long free = 0;
     Deque<Long> table = new ArrayDeque<>();
     table.push(meta.getLong(META_TABLES + TABLE_BYTES - 8));
@@ -174,7 +175,7 @@ final class DataFileCheck {
           int node = page.getShort(HEADER_BYTES + 2 * i) & 0xFFFF;
           if ((page.getShort(10) & BRANCH) != 0) {
             table.push(childOf(page, node));
-          } else {
+          } else if (page.getLong(node + 8) < beforeTxn) {
             free += freePagesFrom(firstPage, valueOf(page, node));
           }
         }

@@ -118,11 +118,11 @@ public final class LmdbTables implements Tables {
 
   @Override
   public TablesWriter write() {
-    pins.removeIf(PinnedCommit::maybeGiveWay);
     turn.begin();
     boolean begun = false;
     environment.enter();
     try {
+      pins.removeIf(PinnedCommit::maybeGiveWay);
       LmdbWriter writer = new LmdbWriter(environment.env().txnWrite(), this::writerClosed);
       openTxns.incrementAndGet();
       begun = true;

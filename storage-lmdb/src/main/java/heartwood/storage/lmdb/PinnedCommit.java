@@ -38,6 +38,7 @@ public final class PinnedCommit implements AutoCloseable {
   private final LmdbEnvironment environment;
   private final LongSupplier reservedBytes;
   private final long usedBytesAtFirst;
+  private final long reusablePagesAtFirst;
   private final FileChannel file;
   private final ByteBuffer meta;
   private final int pageBytes;
@@ -59,7 +60,9 @@ public final class PinnedCommit implements AutoCloseable {
     Path path = environment.directory().resolve(DataFileCheck.FILE_NAME);
     file = FileChannel.open(path);
     try {
-      meta = new DataFileCheck(path, file).newestMeta();
+      DataFileCheck check = new DataFileCheck(path, file);
+      meta = check.newestMeta();
+      reusablePagesAtFirst = reusablePages(check);
       pageBytes = meta.getInt(META_TABLES);
       reader = tables.read();
     } catch (IOException | RuntimeException e) {
@@ -158,16 +161,30 @@ public final class PinnedCommit implements AutoCloseable {
     return Objects.requireNonNull(pages, "the pages are not checked");
   }
 
-  /** Ends the pin if the file grows into the disk's reserve. Returns whether it has ended. */
+  /**
+   * Ends the pin if the file grows into the disk's reserve. Returns whether it has ended. Nothing
+   * may be committed during the call.
+   */
   boolean maybeGiveWay() {
     if (end == null
-        && environment.usedBytes() > usedBytesAtFirst
-        && DiskFault.freeBytes(environment.directory()) < reservedBytes.getAsLong()) {
+        && DiskFault.freeBytes(environment.directory()) < reservedBytes.getAsLong()
+        && (environment.usedBytes() > usedBytesAtFirst || isAboutToGrow())) {
       end(
           new StorageException.Full(
               "writes used up the free disk space while the state was being sent", null));
     }
     return end != null;
+  }
+
+  /** The file never shrinks. If each pin lasted until it grew, retries would use up the reserve. */
+  private boolean isAboutToGrow() {
+    return DataFileCheck.read(
+        environment.directory(), check -> reusablePages(check) < reusablePagesAtFirst / 4);
+  }
+
+  /** The free pages that writers can use despite this pin. */
+  private long reusablePages(DataFileCheck check) throws IOException {
+    return check.freePagesFrom(0, check.newestMeta(), DataFileCheck.txnOf(meta));
   }
 
   @Override

@@ -95,6 +95,28 @@ class StreamedStateTest {
   }
 
   @Test
+  void repeatedStreamsDoNotUseUpTheReserve() {
+    writeAll(3);
+    long usedBytes = tables.usedBytes();
+    Tables checked = new CheckedTables(tables);
+    Table current = checked.open("current");
+    for (int attempt = 0; attempt < 3; attempt++) {
+      try (StateCopy copy = directory.copyOrStream(tables, reservedBytes::get)) {
+        for (int slice = 0; slice < 30; slice++) {
+          try (TablesWriter writer = checked.write()) {
+            for (int row = 1; row < 300; row++) {
+              writer.put(current, key(row), value(row, slice));
+            }
+            writer.commit();
+          }
+        }
+        assertThatThrownBy(() -> copy.next(100)).isInstanceOf(StorageException.Full.class);
+      }
+      assertThat(tables.usedBytes()).isLessThanOrEqualTo(usedBytes);
+    }
+  }
+
+  @Test
   void streamEndsWithItsTables() {
     try (StagedSnapshot offer = stream()) {
       tables.close();
