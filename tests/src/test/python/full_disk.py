@@ -19,7 +19,7 @@ MB = 1 << 20
 VALUE_BYTES = 1000
 SETS_PER_SECOND = 1000
 BATCH = 100
-FLAGS = ("--log-max-bytes", "8mb", "--disk-min-free", "32mb", "--history-max-bytes", "8mb", "--election-timeout-ms", 2000)
+FLAGS = ("--log-max-bytes", "8mb", "--disk-min-free", "32mb", "--election-timeout-ms", 2000)
 
 
 def full_disk(rig: Rig) -> None:
@@ -37,6 +37,8 @@ def full_disk(rig: Rig) -> None:
         node.await_reply()
     leader, emptied, lagging = nodes
     make_leader(nodes, leader)
+    leader.await_version()
+    leader.call("CONFIG", "SET", "history-max-bytes", 16 * MB)
     keys = fill(leader, 0, 90 * MB)
     if "slow" in options.cases:
         leader.call("CONFIG", "SET", "snapshot-max-rate", "2mb")
