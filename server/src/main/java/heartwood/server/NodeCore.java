@@ -183,7 +183,8 @@ final class NodeCore {
             engine.logins(),
             diskSpace,
             config,
-            engine.logClock()::cappedWallTime);
+            engine.logClock()::cappedWallTime,
+            () -> scrub.checkNow(() -> {}));
     node.setLogHold(backups);
     transfer = new LeadershipTransfer(self.id(), node, engine.leadership(), raftLoop);
     watchdog = newWatchdog();

@@ -72,7 +72,8 @@ public final class BackupService implements Backups, LogHold {
       Logins logins,
       DiskSpace diskSpace,
       LiveConfig config,
-      InstantSource clock) {
+      InstantSource clock,
+      Runnable checkState) {
     this.data = data;
     this.node = node;
     this.raftLoop = raftLoop;
@@ -89,7 +90,8 @@ public final class BackupService implements Backups, LogHold {
             () -> data.files().copy(() -> config.get(Directives.DISK_MIN_FREE)),
             state::durableIndex,
             copier,
-            reader);
+            reader,
+            checkState);
     file = new BackupStatusFile(data.directory(), data.identity().clusterId());
     saved = file.read();
     status = new AtomicReference<>(saved);

@@ -41,6 +41,7 @@ final class StateCopies {
   private final LongSupplier durableIndex;
   private final Executor copier;
   private final Executor reader;
+  private final Runnable checkState;
 
   /** By the id of the connection. Guarded by this. */
   private final Map<Long, Slot> slots = new HashMap<>();
@@ -49,13 +50,19 @@ final class StateCopies {
    * @param copyState copies the last checkpoint; called by {@code copier}
    * @param durableIndex the index of the last checkpoint
    * @param reader a single thread
+   * @param checkState begins a check of the live state; does not block
    */
   StateCopies(
-      Supplier<StateCopy> copyState, LongSupplier durableIndex, Executor copier, Executor reader) {
+      Supplier<StateCopy> copyState,
+      LongSupplier durableIndex,
+      Executor copier,
+      Executor reader,
+      Runnable checkState) {
     this.copyState = copyState;
     this.durableIndex = durableIndex;
     this.copier = copier;
     this.reader = reader;
+    this.checkState = checkState;
   }
 
   /** See {@link Backups#copy}. */
@@ -97,6 +104,7 @@ final class StateCopies {
       return copy;
     } catch (RuntimeException e) {
       logger.warn("state not copied for a backup reason=\"{}\"", FileFault.told(e));
+      maybeCheckState(e);
       throw new CommandException("ERR cannot copy the state: " + FileFault.told(e));
     }
   }
@@ -126,11 +134,19 @@ final class StateCopies {
           "ERR " + e.getMessage() + ". Raise --rate, free disk space, or write less");
     } catch (RuntimeException e) {
       logger.error("copy for a backup cannot be read reason=\"{}\"", FileFault.told(e));
+      maybeCheckState(e);
       throw e;
     } finally {
       if (isOver) {
         release(connectionId);
       }
+    }
+  }
+
+  /** The damage may be in the copy alone, so only that check may stop the node. */
+  private void maybeCheckState(RuntimeException failure) {
+    if (failure instanceof StorageException.Corrupt) {
+      checkState.run();
     }
   }
 

@@ -106,6 +106,30 @@ class DamagedRowTest {
     }
   }
 
+  @Test
+  void damageThatABackupFindsIsRepaired() throws IOException {
+    try (ClusterRig rig = ClusterRig.start(3, SteadyFlags.with())) {
+      rig.awaitVersion();
+      int victim = fillAndStopAFollower(rig);
+      restartWithoutARow(rig, victim);
+      try (RawConnection client = rig.connectProxy(victim)) {
+        rig.awaitServing(client);
+        Await.until("a copy", BOUND, () -> hasCopy(client));
+        requireNoAnswer(client, "RAFT", "READCOPY", "1000000");
+      }
+
+      requireRepair(rig, victim);
+    }
+  }
+
+  private static boolean hasCopy(RawConnection client) {
+    try {
+      return !(client.call("RAFT", "COPY") instanceof Reply.Null);
+    } catch (IOException e) {
+      throw new AssertionError(e);
+    }
+  }
+
   private static void restartWithoutARow(ClusterRig rig, int node) {
     try (StateDirectory directory =
             StateDirectory.open(rig.dataDirectory(node).resolve("state"), LmdbOptions.forState());
