@@ -93,6 +93,10 @@ final class HealthSummary {
       return leaderless(leader);
     }
     String leads = leader.id() + " leads";
+    if (mayFail(notSpare) < 0) {
+      notSpare.retainAll(voters);
+      return withoutFitMajority(notSpare, silent, leads);
+    }
     if (stalledMillis > 0) {
       return new Health(
           State.ATTENTION,
@@ -145,6 +149,22 @@ final class HealthSummary {
             why,
             "Check the disk of " + self + ".",
             0);
+  }
+
+  private Health withoutFitMajority(Set<NodeId> unfit, Set<NodeId> silent, String leads) {
+    List<String> causes = new ArrayList<>();
+    String advice = "";
+    for (NodeId node : unfit) {
+      Problem problem = problems.getOrDefault(node, Problem.UNKNOWN);
+      causes.add(silent.contains(node) ? node + " does not answer" : problem.describe(node));
+      advice = problem.advice();
+    }
+    return new Health(
+        State.ATTENTION,
+        "Writes may wait: " + names(causes) + ". " + leads + ".",
+        names(causes) + ", and a write needs a majority.",
+        silent.isEmpty() ? advice : "Start " + names(silent) + " again.",
+        0);
   }
 
   private static Health unfit(Map<NodeId, Problem> unfit, NodeId leader, int mayFail) {

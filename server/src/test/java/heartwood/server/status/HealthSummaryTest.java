@@ -36,6 +36,17 @@ class HealthSummaryTest {
   }
 
   @Test
+  void clusterWithoutAFitMajorityIsNotCalledWorking() {
+    problems.put(new NodeId(3), Problem.BEHIND);
+
+    assertThat(health(3, 1, Role.LEADER, Set.of(2), 0).title())
+        .isEqualTo("Writes may wait: n2 does not answer and n3 lacks the leader's data. n1 leads.");
+    problems.put(new NodeId(2), Problem.JOURNAL);
+    assertThat(health(3, 1, Role.LEADER, Set.of(), 0).title())
+        .startsWith("Writes may wait: n2 is slow");
+  }
+
+  @Test
   void healthyClusterIsReportedAsHealthy() {
     Health health = health(3, 2, Role.FOLLOWER, Set.of(), 0);
 
