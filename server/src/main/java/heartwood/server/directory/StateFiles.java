@@ -24,6 +24,7 @@ import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,6 +34,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class StateFiles implements AutoCloseable {
   private static final long CHECK_STEP_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+  private static final long MAX_CHECKPOINT_WAIT_NANOS = TimeUnit.SECONDS.toNanos(30);
   private static final long CHECK_PAUSE_NANOS = TimeUnit.MICROSECONDS.toNanos(100);
 
   private final StateDirectory directory;
@@ -50,6 +52,8 @@ public final class StateFiles implements AutoCloseable {
    * false.
    */
   private boolean isStoreOpen = true;
+
+  private volatile boolean isStreamStarting;
 
   private final StateWalk scrub = new StateWalk();
 
@@ -95,6 +99,7 @@ public final class StateFiles implements AutoCloseable {
           };
       VersionedStore opened =
           VersionedStore.open(tables, Keyspace.rowKinds(), overlayBytes(), beforeSlice, preload);
+      opened.keepQuietWhile(() -> isStreamStarting || tables.file().isPinned());
       opened.expectReplay(durableLogIndex.getAsLong());
       return opened;
     } catch (RuntimeException e) {
@@ -210,12 +215,31 @@ public final class StateFiles implements AutoCloseable {
 
   /** Copies or streams the last checkpoint, to offer it to peers. */
   synchronized StagedSnapshot stage(NodeId node, LongSupplier reservedBytes) {
-    return directory.stageOrStream(tables.file(), node, reservedBytes);
+    return send(reservedBytes, () -> directory.stageOrStream(tables.file(), node, reservedBytes));
   }
 
   /** Copies or streams the last checkpoint for a backup. */
   public synchronized StateCopy copy(LongSupplier reservedBytes) {
-    return directory.copyOrStream(tables.file(), reservedBytes);
+    return send(reservedBytes, () -> directory.copyOrStream(tables.file(), reservedBytes));
+  }
+
+  /**
+   * Each page that is written during a stream enlarges the file. So a pending checkpoint goes
+   * first, and the store then stays quiet.
+   */
+  private <T> T send(LongSupplier reservedBytes, Supplier<T> copyOrStream) {
+    isStreamStarting = !directory.canSpareCopy(tables.file(), reservedBytes);
+    try {
+      long began = System.nanoTime();
+      while (isStreamStarting
+          && store.isCheckpointPending()
+          && System.nanoTime() - began < MAX_CHECKPOINT_WAIT_NANOS) {
+        LockSupport.parkNanos(CHECK_STEP_NANOS);
+      }
+      return copyOrStream.get();
+    } finally {
+      isStreamStarting = false;
+    }
   }
 
   /**

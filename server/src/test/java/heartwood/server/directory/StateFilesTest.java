@@ -14,6 +14,7 @@ import heartwood.storage.lmdb.LmdbOptions;
 import heartwood.storage.lmdb.LmdbTables;
 import heartwood.storage.snapshot.IncomingSnapshot;
 import heartwood.storage.snapshot.StagedSnapshot;
+import heartwood.storage.snapshot.StateCopy;
 import heartwood.storage.snapshot.StateDirectory;
 import heartwood.storage.version.VersionedStore;
 import java.nio.ByteBuffer;
@@ -39,6 +40,22 @@ class StateFilesTest {
       synchronized (files) { // As staging and replacing do.
         assertThat(CompletableFuture.supplyAsync(files::usedBytes).get(60, SECONDS)).isPositive();
       }
+    }
+  }
+
+  @Test
+  void requestedCheckpointWaitsUntilAStreamHasEnded() {
+    try (StateFiles files = open()) {
+      VersionedStore store = files.store();
+      StateCopy stream = files.copy(() -> Long.MAX_VALUE);
+      store.requestCheckpoint();
+      store.applied(new Applied(8, 2, 0, 0, 0, new byte[0]));
+      assertThat(store.isCheckpointPending() || store.durable().index() == 8).isFalse();
+
+      stream.close();
+      store.refresh();
+
+      assertThat(store.isCheckpointPending() || store.durable().index() == 8).isTrue();
     }
   }
 

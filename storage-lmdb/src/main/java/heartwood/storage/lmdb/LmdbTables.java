@@ -174,6 +174,11 @@ public final class LmdbTables implements Tables {
     }
   }
 
+  /** Whether a commit is pinned, so that writes enlarge the file. Never blocks. */
+  public boolean isPinned() {
+    return !pins.isEmpty() && !pins.stream().allMatch(PinnedCommit::hasEnded);
+  }
+
   /** Begins a check of the file's pages. */
   public PageCheck pageCheck() {
     return new PageCheck(environment.directory());

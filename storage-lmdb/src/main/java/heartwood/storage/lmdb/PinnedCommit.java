@@ -111,6 +111,10 @@ public final class PinnedCommit implements AutoCloseable {
     }
   }
 
+  boolean hasEnded() {
+    return end != null;
+  }
+
   public long byteCount() {
     return pages().count() * pageBytes;
   }

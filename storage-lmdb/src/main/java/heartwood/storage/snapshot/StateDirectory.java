@@ -313,7 +313,7 @@ public final class StateDirectory implements AutoCloseable {
   }
 
   /** The log grows while a copy is sent, so the copy must leave a quarter of its size for that. */
-  private boolean canSpareCopy(LmdbTables tables, LongSupplier reservedBytes) {
+  public boolean canSpareCopy(LmdbTables tables, LongSupplier reservedBytes) {
     return spareBytes() - copyBytes(tables) * 5 / 4 >= reservedBytes.getAsLong();
   }
 

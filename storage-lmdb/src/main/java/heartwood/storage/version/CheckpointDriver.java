@@ -13,6 +13,7 @@ import heartwood.storage.history.HistoryWriter;
 import heartwood.storage.history.RunTables;
 import heartwood.storage.history.StampList;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -54,6 +55,7 @@ final class CheckpointDriver {
   private final CheckpointWriter.SliceSize sliceSize;
   private final SliceReadAhead readAhead;
   private final long stepBytes;
+  private volatile BooleanSupplier isQuiet = () -> false;
   private final LongSupplier durableLogIndex;
 
   /** The last checkpoint passed to {@link #begin}, or null. Written by the apply thread. */
@@ -245,6 +247,15 @@ final class CheckpointDriver {
       writer.commit();
     }
     return true;
+  }
+
+  void keepQuietWhile(BooleanSupplier condition) {
+    isQuiet = condition;
+  }
+
+  /** See {@link VersionedStore#keepQuietWhile}. Any thread. */
+  boolean isQuiet() {
+    return isQuiet.getAsBoolean();
   }
 
   /** Whether merging should continue without pauses. Checkpoint thread. */

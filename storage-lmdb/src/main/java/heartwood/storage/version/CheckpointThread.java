@@ -98,6 +98,8 @@ final class CheckpointThread implements Runnable {
       try {
         if (driver.isPending()) {
           writeCheckpoint();
+        } else if (driver.isQuiet() && !driver.isMergeUrgent()) {
+          rest(MAX_REST_NANOS, driver::isPending);
         } else if (driver.maybeMerge() && !driver.isMergeUrgent()) {
           rest(driver::isPending);
         }
@@ -124,7 +126,7 @@ final class CheckpointThread implements Runnable {
   }
 
   private void restUnlessBehind(double done) {
-    rest(() -> isBehind.test(done));
+    rest(() -> driver.isQuiet() || isBehind.test(done));
   }
 
   private void rest(BooleanSupplier isUrgent) {

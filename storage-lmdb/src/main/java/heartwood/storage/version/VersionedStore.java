@@ -23,6 +23,7 @@ import heartwood.storage.history.RunTables;
 import heartwood.storage.history.StampList;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
@@ -567,7 +568,7 @@ public final class VersionedStore implements Store {
     applied = now;
     isInsideEntry = false;
     maybeAdopt();
-    if (view.checkpoint == null && (isCheckpointWanted || limits.isSealDue(view.active))) {
+    if (view.checkpoint == null && (isRequestDue() || limits.isSealDue(view.active))) {
       seal(now);
     }
   }
@@ -646,11 +647,25 @@ public final class VersionedStore implements Store {
     driver.requireHealthy();
     maybeAdopt();
     boolean isBetweenEntries = !isInsideEntry && !isWriting;
-    boolean isWorthwhile = isCheckpointWanted && durable().index() < applied.index();
+    boolean isWorthwhile = isRequestDue() && durable().index() < applied.index();
     boolean isOverdue = limits.isSealDue(view.active) && durable().index() < applied.index();
     if (isBetweenEntries && (isWorthwhile || isOverdue) && view.checkpoint == null) {
       seal(applied);
     }
+  }
+
+  private boolean isRequestDue() {
+    return isCheckpointWanted && !driver.isQuiet();
+  }
+
+  /**
+   * While the condition holds, the store changes as few pages as it can. It finishes a pending
+   * checkpoint without pauses. Requested checkpoints, and merges that are not urgent, wait.
+   *
+   * @param condition called on any thread; must not block
+   */
+  public void keepQuietWhile(BooleanSupplier condition) {
+    driver.keepQuietWhile(condition);
   }
 
   /** Makes the next {@link #refresh} renew the apply thread's read transaction. Any thread. */
