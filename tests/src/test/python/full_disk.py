@@ -23,7 +23,7 @@ FLAGS = ("--log-max-bytes", "8mb", "--disk-min-free", "32mb", "--election-timeou
 
 
 def full_disk(rig: Rig) -> None:
-    rig.option("--megabytes", 2048, "the size of each of the three disks, which are in memory")
+    rig.option("--megabytes", 1024, "the size of each of the three disks, which are in memory")
     rig.option("--cases", ["slow", "full"], "what to run", choices=["slow", "full"])
     options = rig.parse()
     require_linux(as_root=True)
@@ -60,7 +60,7 @@ def full_disk(rig: Rig) -> None:
             catch_up(leader, lagging)
         backup = rig.directory / "full.backup"
         with load(leader, keys, "a backup"):
-            run(*rig.heartwood, "backup", "-h", HOST, "-p", leader.port, "--to", backup)
+            run(*rig.heartwood, "backup", "-p", f"{HOST}:{leader.port}", "--to", backup)
         run(*rig.heartwood, "verify", backup, "--temp-dir", rig.directory, is_shown=True)
     await_equal_digests(nodes)
     for node in emptied, lagging:

@@ -170,6 +170,9 @@ public final class StateFiles implements AutoCloseable {
    */
   static void readThrough(Path path, LmdbOptions options) {
     try (StateDirectory directory = StateDirectory.open(path, options)) {
+      if (directory.damage().isPresent()) {
+        return; // It will not be opened.
+      }
       try {
         directory.readThrough();
         try (LmdbTables tables = directory.openTables()) {
