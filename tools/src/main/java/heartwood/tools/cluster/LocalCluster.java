@@ -3,6 +3,7 @@ package heartwood.tools.cluster;
 import heartwood.resp.Reply;
 import heartwood.server.config.Directives;
 import heartwood.server.config.MemberAddress;
+import heartwood.server.health.Problem;
 import heartwood.tools.client.ClientOptions;
 import heartwood.tools.client.RedisClient;
 import heartwood.tools.client.ToolRights;
@@ -125,6 +126,7 @@ final class LocalCluster {
         List.of(node),
         () -> "node " + node.number() + " does not answer",
         () -> MemberStatus.ask(address).isReachable());
+    awaitFit(node);
   }
 
   private void requireFreePorts(NodeFiles node) {
@@ -151,6 +153,19 @@ final class LocalCluster {
           new ClusterStatus(List.of(status), files.numbers()).requireLogin();
           return status.hasLeader();
         });
+    awaitFit(node);
+  }
+
+  /** Gives a node some time to catch up, so that a status which follows finds it healthy. */
+  private void awaitFit(NodeFiles node) {
+    ClientOptions address = files.client(node).withTimeout(ASK_TIMEOUT);
+    long deadline = System.nanoTime() + SETTLE_TIMEOUT.toNanos();
+    await(
+        List.of(node),
+        () -> "node " + node.number() + " is catching up",
+        () ->
+            MemberStatus.ask(address).unfitness() == Problem.NONE
+                || System.nanoTime() - deadline > 0);
   }
 
   /** Adds a node. Returns its number once it is a voter. */
@@ -176,6 +191,7 @@ final class LocalCluster {
                 + " was added but has not caught up with the log yet. It continues by itself; RAFT"
                 + " MEMBERS shows its progress",
         () -> membership.isVoterForGood(node.number()));
+    new LocalCluster(grown).awaitFit(node);
     return node.number();
   }
 

@@ -185,6 +185,8 @@ final class DemoCluster implements AutoCloseable {
     }
     isClosed = true;
     nodes.forEach(DemoCluster::close);
+    LogSettings.silence(); // A later line would create the log file again.
+    LogSettings.flush();
     if (isTemporary) {
       delete(directory);
     }

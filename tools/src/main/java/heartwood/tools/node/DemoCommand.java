@@ -84,12 +84,7 @@ public final class DemoCommand implements Callable<Integer> {
         givenDirectory == null ? Files.createTempDirectory("heartwood-demo-") : givenDirectory;
     DemoCluster cluster = new DemoCluster(directory, isTemporary, isDev);
     // The hook handles all ways to end: the end of the shell, a signal, and a failure.
-    Runnable stop =
-        () -> {
-          cluster.close();
-          LogSettings.flush();
-        };
-    Runtime.getRuntime().addShutdownHook(new Thread(stop, "shutdown"));
+    Runtime.getRuntime().addShutdownHook(new Thread(cluster::close, "shutdown"));
     boolean isNew = !ClusterFiles.exists(directory);
     ClusterFiles files =
         isNew ? ClusterFiles.create(directory, nodeCount, basePort) : ClusterFiles.open(directory);
