@@ -30,7 +30,7 @@ KEYS = 3000
 MAX_RESTARTS = 5
 USAGE_EXIT_CODE = 2  # The unit restarts a node after any other failure.
 EXEMPT_SECONDS = 1.5  # Damage to the last second of a crashed node's journal looks like a torn write.
-FLAGS = ["--scrub-interval", 2, "--checkpoint-idle-seconds", 1, "--busy-poll-us", 0, "--leader-wait-ms", 1000]
+FLAGS = ["--checkpoint-idle-seconds", 1, "--busy-poll-us", 0, "--leader-wait-ms", 1000]
 
 
 def contents(directory: Path) -> dict[Path, bytes]:
@@ -94,7 +94,7 @@ class Cluster:
 
     def start(self, *nodes: Member) -> None:
         for node in nodes:
-            node.start()
+            node.start("--scrub-interval", 2 if node is self.bad else 20)
             node.process.is_watched = node is not self.bad
 
     def until(self, what: str, condition: Callable[[], object]) -> None:
@@ -128,7 +128,7 @@ class Cluster:
     def make_leader(self, wanted: Member) -> None:
         def leads() -> bool:
             for node in self.nodes:
-                if node.info("raft_role") == "leader":
+                if node.call("INFO", "raft")["raft_role"] == "leader":
                     if node is wanted:
                         return True
                     node.call("RAFT", "TRANSFER", wanted.name)
