@@ -212,6 +212,7 @@ final class NodeCore {
         System::nanoTime,
         TICK_MILLIS,
         NodeSettings.watchdogSampleTicks(config.current()),
+        config.get(Directives.ELECTION_TIMEOUT_MS),
         network.transport()::sendGossip);
   }
 

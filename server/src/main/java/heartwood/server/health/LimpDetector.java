@@ -20,10 +20,15 @@ final class LimpDetector {
 
   private final Work work;
   private final long sampleMillis;
+  private final long electionTimeoutMillis;
   private final Stage journal = new Stage();
   private final Stage state = new Stage();
   private final Stage apply = new Stage();
+
+  /** The stalls of the raft loop that were longer than the election timeout, and all of them. */
   private final Stage loop = new Stage();
+
+  private final Stage pauses = new Stage();
 
   /** In the order of blame: applying waits for checkpoints, and those wait for the log. */
   private final Map<Problem, Stage> stages =
@@ -43,7 +48,8 @@ final class LimpDetector {
   private Problem problem = Problem.NONE;
   private int promptSamples;
 
-  LimpDetector(Work work, long sampleMillis) {
+  LimpDetector(Work work, long sampleMillis, long electionTimeoutMillis) {
+    this.electionTimeoutMillis = electionTimeoutMillis;
     this.work = work;
     this.sampleMillis = sampleMillis;
   }
@@ -62,7 +68,8 @@ final class LimpDetector {
     // One stall, however long, ends promptness. Only a series of them makes the loop slow.
     boolean hasStalled = elapsedMillis > (1 + STALL_SAMPLES) * sampleMillis;
     for (int i = 0; i < (hasStalled ? Stage.TOLERATED + 1 : 1); i++) {
-      loop.add(hasStalled);
+      pauses.add(hasStalled);
+      loop.add(hasStalled && elapsedMillis > electionTimeoutMillis);
     }
     judge(peers);
   }
@@ -126,7 +133,7 @@ final class LimpDetector {
     long sliceAge = state.isPrompt() ? 0 : state.age();
     return new Vitals(
         problem,
-        journal.isPrompt() && state.isPrompt() && apply.isPrompt() && loop.isPrompt(),
+        journal.isPrompt() && state.isPrompt() && apply.isPrompt() && pauses.isPrompt(),
         work.appliedIndex(),
         Math.max(journal.age(), Math.max(sliceAge, apply.age())) * sampleMillis,
         (long) (usualSliceAge * sampleMillis));

@@ -65,6 +65,7 @@ public final class Watchdog {
       LongSupplier clockNanos,
       int tickMillis,
       int sampleTicks,
+      int electionTimeoutMillis,
       Runnable gossip) {
     this.node = node;
     this.work = work;
@@ -73,7 +74,7 @@ public final class Watchdog {
     this.sampleTicks = sampleTicks;
     this.gossip = gossip;
     self = node.core().self();
-    detector = new LimpDetector(work, (long) sampleTicks * tickMillis);
+    detector = new LimpDetector(work, (long) sampleTicks * tickMillis, electionTimeoutMillis);
     catchUp = new CatchUp(BEHIND_SAMPLES * sampleTicks);
     sampled = detector.vitals();
     announced = sampled;
