@@ -212,7 +212,6 @@ final class NodeCore {
         System::nanoTime,
         TICK_MILLIS,
         NodeSettings.watchdogSampleTicks(config.current()),
-        config.get(Directives.ELECTION_TIMEOUT_MS),
         network.transport()::sendGossip);
   }
 

@@ -20,15 +20,10 @@ final class LimpDetector {
 
   private final Work work;
   private final long sampleMillis;
-  private final long electionTimeoutMillis;
   private final Stage journal = new Stage();
   private final Stage state = new Stage();
   private final Stage apply = new Stage();
-
-  /** The stalls of the raft loop that were longer than the election timeout, and all of them. */
   private final Stage loop = new Stage();
-
-  private final Stage pauses = new Stage();
 
   /** In the order of blame: applying waits for checkpoints, and those wait for the log. */
   private final Map<Problem, Stage> stages =
@@ -36,8 +31,7 @@ final class LimpDetector {
           Map.of(
               Problem.JOURNAL, journal,
               Problem.STATE, state,
-              Problem.APPLY, apply,
-              Problem.LOOP, loop));
+              Problem.APPLY, apply));
 
   /** Whether an empty task waits for the apply thread. Its age is that of the thread's queue. */
   private volatile boolean isProbing;
@@ -48,8 +42,7 @@ final class LimpDetector {
   private Problem problem = Problem.NONE;
   private int promptSamples;
 
-  LimpDetector(Work work, long sampleMillis, long electionTimeoutMillis) {
-    this.electionTimeoutMillis = electionTimeoutMillis;
+  LimpDetector(Work work, long sampleMillis) {
     this.work = work;
     this.sampleMillis = sampleMillis;
   }
@@ -65,11 +58,11 @@ final class LimpDetector {
     journal.add(logWriteMillis / sampleMillis, true);
     sampleState(isThrottled);
     sampleApply(isThrottled, isInstalling);
-    // One stall, however long, ends promptness. Only a series of them makes the loop slow.
+    // A stall of the loop only ends promptness. It usually means a busy CPU, and the election
+    // timeout replaces a leader that stalls for too long.
     boolean hasStalled = elapsedMillis > (1 + STALL_SAMPLES) * sampleMillis;
     for (int i = 0; i < (hasStalled ? Stage.TOLERATED + 1 : 1); i++) {
-      pauses.add(hasStalled);
-      loop.add(hasStalled && elapsedMillis > electionTimeoutMillis);
+      loop.add(hasStalled);
     }
     judge(peers);
   }
@@ -133,7 +126,7 @@ final class LimpDetector {
     long sliceAge = state.isPrompt() ? 0 : state.age();
     return new Vitals(
         problem,
-        journal.isPrompt() && state.isPrompt() && apply.isPrompt() && pauses.isPrompt(),
+        journal.isPrompt() && state.isPrompt() && apply.isPrompt() && loop.isPrompt(),
         work.appliedIndex(),
         Math.max(journal.age(), Math.max(sliceAge, apply.age())) * sampleMillis,
         (long) (usualSliceAge * sampleMillis));

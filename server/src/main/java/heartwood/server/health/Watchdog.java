@@ -65,7 +65,6 @@ public final class Watchdog {
       LongSupplier clockNanos,
       int tickMillis,
       int sampleTicks,
-      int electionTimeoutMillis,
       Runnable gossip) {
     this.node = node;
     this.work = work;
@@ -74,7 +73,7 @@ public final class Watchdog {
     this.sampleTicks = sampleTicks;
     this.gossip = gossip;
     self = node.core().self();
-    detector = new LimpDetector(work, (long) sampleTicks * tickMillis, electionTimeoutMillis);
+    detector = new LimpDetector(work, (long) sampleTicks * tickMillis);
     catchUp = new CatchUp(BEHIND_SAMPLES * sampleTicks);
     sampled = detector.vitals();
     announced = sampled;

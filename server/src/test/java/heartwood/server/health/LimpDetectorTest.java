@@ -50,7 +50,7 @@ class LimpDetectorTest {
   }
 
   private final SteppedWork work = new SteppedWork();
-  private final LimpDetector detector = new LimpDetector(work, 100, 300);
+  private final LimpDetector detector = new LimpDetector(work, 100);
 
   @Test
   void stallOfMostNodesCountsOnlyAfterTenSeconds() {
@@ -80,29 +80,13 @@ class LimpDetectorTest {
   }
 
   @Test
-  void onePauseOfTheProcessIsNoLimpButASeriesIs() {
-    detector.sample(60_000, 0, false, List.of(PROMPT, PROMPT));
-    assertThat(detector.vitals().problem()).isEqualTo(Problem.NONE);
-    assertThat(detector.vitals().isPrompt()).isFalse();
-
-    for (int i = 0; i < 3; i++) {
+  void pausesOfTheProcessAreNoLimp() {
+    for (int i = 0; i < 20; i++) {
       detector.sample(800, 0, false, List.of(PROMPT, PROMPT));
     }
-    assertThat(detector.vitals().problem()).isEqualTo(Problem.LOOP);
-    assertThat(after(70, PROMPT, PROMPT)).isEqualTo(Problem.LOOP);
-    assertThat(after(10, PROMPT, PROMPT)).isEqualTo(Problem.NONE);
-  }
 
-  @Test
-  void pausesWithinTheElectionTimeoutAreNoLimp() {
-    LimpDetector patient = new LimpDetector(work, 100, 1500);
-
-    for (int i = 0; i < 20; i++) {
-      patient.sample(800, 0, false, List.of(PROMPT, PROMPT));
-    }
-
-    assertThat(patient.vitals().problem()).isEqualTo(Problem.NONE);
-    assertThat(patient.vitals().isPrompt()).isFalse();
+    assertThat(detector.vitals().problem()).isEqualTo(Problem.NONE);
+    assertThat(detector.vitals().isPrompt()).isFalse();
   }
 
   private Problem after(int samples, Vitals... peers) {

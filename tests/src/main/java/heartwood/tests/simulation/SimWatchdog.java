@@ -1,6 +1,5 @@
 package heartwood.tests.simulation;
 
-import heartwood.raft.node.NodeOptions;
 import heartwood.server.health.Problem;
 import heartwood.server.health.Vitals;
 import heartwood.server.health.Watchdog;
@@ -31,13 +30,7 @@ final class SimWatchdog implements Work {
     this.all = all;
     watchdog =
         new Watchdog(
-            process.raft(),
-            this,
-            node::monotonicNanos,
-            TICK_MILLIS,
-            SAMPLE_TICKS,
-            NodeOptions.DEFAULT.core().electionTimeoutTicks() * TICK_MILLIS,
-            this::gossip);
+            process.raft(), this, node::monotonicNanos, TICK_MILLIS, SAMPLE_TICKS, this::gossip);
     onLoop(0, this::tick);
   }
 
