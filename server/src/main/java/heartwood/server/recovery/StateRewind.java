@@ -8,7 +8,7 @@ import heartwood.server.command.Timeline;
 import heartwood.server.keyspace.CommandContext;
 import heartwood.server.keyspace.ImportRunningException;
 import heartwood.server.keyspace.Keyspace;
-import heartwood.server.keyspace.history.ExactRewind;
+import heartwood.server.keyspace.rewind.ExactRewind;
 import heartwood.server.keyspace.script.FunctionLibraries;
 import heartwood.server.types.DataTypes;
 import heartwood.storage.Applied;

@@ -1,7 +1,7 @@
 package heartwood.tools.history;
 
 import heartwood.resp.Reply;
-import heartwood.server.keyspace.history.KeyRewinder.Outcome;
+import heartwood.server.keyspace.rewind.ValueRestorer.Outcome;
 import heartwood.tools.client.RetryingClient;
 import heartwood.tools.client.Words;
 import heartwood.tools.console.Failure;

@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import heartwood.rdb.KeyText;
 import heartwood.resp.Reply;
-import heartwood.server.keyspace.history.KeyRewinder.Outcome;
+import heartwood.server.keyspace.rewind.ValueRestorer.Outcome;
 import heartwood.tools.client.Words;
 import heartwood.tools.console.ExitCode;
 import heartwood.tools.console.Output;

@@ -3,7 +3,7 @@ package heartwood.tools.history;
 import static java.util.stream.Collectors.joining;
 
 import heartwood.rdb.KeyText;
-import heartwood.server.keyspace.history.KeyRewinder.Outcome;
+import heartwood.server.keyspace.rewind.ValueRestorer.Outcome;
 import heartwood.storage.Hash64;
 import heartwood.tools.console.TextTable;
 import java.util.ArrayList;

@@ -35,7 +35,7 @@ public record HistoryEvent(
     @Nullable PackedElements packed) {
 
   /** The event of a revision that deleted the key or field. */
-  static HistoryEvent absence(long revision) {
+  public static HistoryEvent absence(long revision) {
     return ofType(revision, null);
   }
 

@@ -28,7 +28,7 @@ public final class KeyHistory {
   /** The most versions that one walk may read, including those of the database's mapping. */
   public static final int MAX_VERSIONS = 100_000;
 
-  static final int TOO_MANY_CHANGES = -1;
+  public static final int TOO_MANY_CHANGES = -1;
 
   private static final long UNKNOWN = -1;
 
@@ -212,7 +212,7 @@ public final class KeyHistory {
    * The same with its {@link AmendingMark}, or {@link #TOO_MANY_CHANGES} if the key is not among
    * the revision's first changes.
    */
-  int markedOperationOf(long revision, long maxChanges) {
+  public int markedOperationOf(long revision, long maxChanges) {
     int first;
     try (Past.Changes changes = past.changes(revision - 1, revision)) {
       if (!changes.next()) {

@@ -16,7 +16,7 @@ public final class LaterWrites {
    * Whether a key of the selected database was written or deleted after a revision. The removal of
    * an expired key or field does not count, because no client has asked for it.
    */
-  static boolean exist(Keyspace keyspace, byte[] key, long revision) {
+  public static boolean exist(Keyspace keyspace, byte[] key, long revision) {
     KeyHistory history = new KeyHistory(keyspace, key);
     if (history.horizon() > revision) {
       // Its history is unknown.

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A type whose values are trees of named members. HISTORY follows a path in them, and REWIND merges
- * them member by member, see {@link TreeMerge}. A value fits into the memory of one command.
+ * them member by member, see {@code TreeMerge}. A value fits into the memory of one command.
  */
 public interface TreeType extends ScalarType {
   /** Opens a key that has this type or is absent. */

@@ -11,12 +11,12 @@ import heartwood.server.keyspace.KeyEntry;
 import heartwood.server.keyspace.KeyLayout;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.author.Author;
-import heartwood.server.keyspace.history.Damage;
 import heartwood.server.keyspace.history.KeyAuthors;
-import heartwood.server.keyspace.history.KeyConflicts;
 import heartwood.server.keyspace.history.KeyDiff;
 import heartwood.server.keyspace.history.RevisionAuthors;
 import heartwood.server.keyspace.name.GlobPattern;
+import heartwood.server.keyspace.rewind.ConflictPage;
+import heartwood.server.keyspace.rewind.Damage;
 import java.nio.ByteBuffer;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
@@ -152,7 +152,7 @@ final class DamageCommands {
     Timeline.Point to = interval.to();
     Damage damage =
         options.damage(to.revision(), to.stampMillis(), interval.until().revision(), isOnlyRewound);
-    KeyConflicts conflicts = new KeyConflicts(keyspace, damage, operations, args.bytes(2));
+    ConflictPage conflicts = new ConflictPage(keyspace, damage, operations, args.bytes(2));
     if (!conflicts.accepts(cursor)) {
       throw new CommandException(Errors.INVALID_CURSOR);
     }
@@ -171,7 +171,7 @@ final class DamageCommands {
     }
   }
 
-  private static void replyConflict(KeyConflicts.Conflict conflict, ReplySink reply) {
+  private static void replyConflict(ConflictPage.Conflict conflict, ReplySink reply) {
     reply.array(5);
     reply.bulk(conflict.kind());
     if (conflict.name() == null) {
@@ -184,7 +184,7 @@ final class DamageCommands {
     replyValue(conflict.now(), reply);
   }
 
-  private static void replyValue(KeyConflicts.@Nullable Value value, ReplySink reply) {
+  private static void replyValue(ConflictPage.@Nullable Value value, ReplySink reply) {
     if (value == null) {
       reply.nullArray();
       return;

@@ -3,8 +3,8 @@ package heartwood.server.command.data.history;
 import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandException;
 import heartwood.server.command.SlicedRewind;
-import heartwood.server.keyspace.history.Damage;
-import heartwood.server.keyspace.history.RewindJob;
+import heartwood.server.keyspace.rewind.Damage;
+import heartwood.server.keyspace.rewind.RewindJob;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 

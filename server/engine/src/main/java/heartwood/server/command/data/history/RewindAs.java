@@ -5,11 +5,11 @@ import heartwood.server.command.CommandException;
 import heartwood.server.command.Errors;
 import heartwood.server.command.RewindAsForm;
 import heartwood.server.keyspace.Keyspace;
-import heartwood.server.keyspace.history.Damage;
-import heartwood.server.keyspace.history.RewindJob;
-import heartwood.server.keyspace.history.RewindJob.Mode;
-import heartwood.server.keyspace.history.RewindJob.Plan;
 import heartwood.server.keyspace.job.JobLimits;
+import heartwood.server.keyspace.rewind.Damage;
+import heartwood.server.keyspace.rewind.RewindJob;
+import heartwood.server.keyspace.rewind.RewindJob.Mode;
+import heartwood.server.keyspace.rewind.RewindJob.Plan;
 import java.util.List;
 
 /** REWIND key TO time AS newkey [DRYRUN]: copies an old value to a key that does not exist. */

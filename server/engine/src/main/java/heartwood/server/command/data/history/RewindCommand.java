@@ -15,18 +15,18 @@ import heartwood.server.keyspace.KeyEntry;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.RevisionMeter;
 import heartwood.server.keyspace.event.DestructiveWrites.Undo;
-import heartwood.server.keyspace.history.Damage;
 import heartwood.server.keyspace.history.HistoryEvent;
 import heartwood.server.keyspace.history.KeyDiff;
 import heartwood.server.keyspace.history.KeyHistory;
-import heartwood.server.keyspace.history.KeyRewinder;
 import heartwood.server.keyspace.history.LaterWrites;
 import heartwood.server.keyspace.history.MissingKeys;
-import heartwood.server.keyspace.history.RewindJob;
-import heartwood.server.keyspace.history.RewindJob.KeyResult;
-import heartwood.server.keyspace.history.RewindJob.Mode;
-import heartwood.server.keyspace.history.RewindJob.Plan;
 import heartwood.server.keyspace.name.GlobPattern;
+import heartwood.server.keyspace.rewind.Damage;
+import heartwood.server.keyspace.rewind.RewindJob;
+import heartwood.server.keyspace.rewind.RewindJob.KeyResult;
+import heartwood.server.keyspace.rewind.RewindJob.Mode;
+import heartwood.server.keyspace.rewind.RewindJob.Plan;
+import heartwood.server.keyspace.rewind.ValueRestorer;
 import heartwood.server.version.Feature;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -75,7 +75,7 @@ public final class RewindCommand {
   /** Rewinds in one revision, as leaders log it before cluster version 3. */
   private static void rewind(Arguments args, Keyspace keyspace, ReplySink reply) {
     Plan plan = plan(args, keyspace, false);
-    KeyRewinder rewinding = new KeyRewinder(keyspace, plan.mode().isDryRun());
+    ValueRestorer rewinding = new ValueRestorer(keyspace, plan.mode().isDryRun());
     List<KeyResult> results = new ArrayList<>();
     for (int i = 0; i < plan.keys().size(); i++) {
       byte[] key = plan.keys().get(i);
@@ -119,7 +119,7 @@ public final class RewindCommand {
     }
     reply.array(results.size());
     for (KeyResult each : results) {
-      KeyRewinder.Result result = each.result();
+      ValueRestorer.Result result = each.result();
       reply.array(mode.damage() == null ? 3 : 7);
       reply.bulk(each.key());
       reply.bulk(result.outcome().name().toLowerCase(Locale.ROOT));
@@ -390,7 +390,7 @@ public final class RewindCommand {
       keys.add(key);
       KeyEntry was = then.find(key);
       pageRows += rowsOf(was) + (options.damage.isEmpty() ? 0 : UNDO_ROWS);
-      pageBytes += KeyRewinder.keyBytes(was) + (options.damage.isEmpty() ? 0 : UNDO_BYTES);
+      pageBytes += ValueRestorer.keyBytes(was) + (options.damage.isEmpty() ? 0 : UNDO_BYTES);
       return hasRoom();
     }
 
@@ -400,7 +400,7 @@ public final class RewindCommand {
           && (!options.isOnlyRewound || isRewind(revision))
           && missing.putIfAbsent(ByteBuffer.wrap(key.name()), key) == null) {
         pageRows++;
-        pageBytes += KeyRewinder.keyBytes(key.name());
+        pageBytes += ValueRestorer.keyBytes(key.name());
       }
       return hasRoom();
     }

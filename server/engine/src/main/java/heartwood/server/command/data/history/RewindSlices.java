@@ -14,10 +14,10 @@ import heartwood.server.command.Timeline;
 import heartwood.server.keyspace.BelowFloorException;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.Rights;
-import heartwood.server.keyspace.history.Damage;
-import heartwood.server.keyspace.history.RewindJob;
 import heartwood.server.keyspace.job.JobLimits;
 import heartwood.server.keyspace.job.Jobs;
+import heartwood.server.keyspace.rewind.Damage;
+import heartwood.server.keyspace.rewind.RewindJob;
 import heartwood.server.version.Feature;
 
 /**

@@ -5,7 +5,7 @@ import heartwood.server.command.CommandTable;
 import heartwood.server.command.SlicedRewind;
 import heartwood.server.command.spec.AclCategory;
 import heartwood.server.command.spec.CommandTrait;
-import heartwood.server.keyspace.history.Damage;
+import heartwood.server.keyspace.rewind.Damage;
 
 /** Tells a rewind what the commands in the history are. Immutable. */
 record TableOperations(CommandTable table) implements Damage.Operations {

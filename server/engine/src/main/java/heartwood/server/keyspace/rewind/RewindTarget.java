@@ -1,10 +1,11 @@
-package heartwood.server.keyspace.history;
+package heartwood.server.keyspace.rewind;
 
 import heartwood.server.keyspace.KeyCopy;
 import heartwood.server.keyspace.KeyEntry;
 import heartwood.server.keyspace.KeyLayout;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.ValueComparison;
+import heartwood.server.keyspace.history.MissingKeys;
 import heartwood.server.keyspace.job.Job;
 import heartwood.server.keyspace.limit.Slice;
 import java.nio.ByteBuffer;

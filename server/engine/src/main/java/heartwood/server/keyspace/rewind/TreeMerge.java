@@ -1,13 +1,14 @@
-package heartwood.server.keyspace.history;
+package heartwood.server.keyspace.rewind;
 
 import static java.util.Objects.requireNonNull;
 
 import heartwood.server.keyspace.KeyEntry;
 import heartwood.server.keyspace.RevisionMeter;
-import heartwood.server.keyspace.history.TreeTrace.Member;
+import heartwood.server.keyspace.history.TreeType;
 import heartwood.server.keyspace.history.TreeType.Shape;
 import heartwood.server.keyspace.history.TreeType.Tree;
 import heartwood.server.keyspace.limit.Slice;
+import heartwood.server.keyspace.rewind.TreeTrace.Member;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * its branch is gone. A branch stays as long as it has members that stay.
  */
 final class TreeMerge implements Merge {
-  private final KeyPast past;
+  private final DamagedKey past;
   private final TreeType type;
   private final TreeTrace trace;
   private final List<byte[]> path = new ArrayList<>();
@@ -33,16 +34,16 @@ final class TreeMerge implements Merge {
   private boolean hasRestored;
   private long conflicts;
 
-  TreeMerge(KeyPast past, TreeType type) {
+  TreeMerge(DamagedKey past, TreeType type) {
     this(past, type, new TreeTrace(past, type));
   }
 
   /** Goes on with a stored merge, after the code of its type. */
-  TreeMerge(KeyPast past, TreeType type, ByteBuffer in) {
+  TreeMerge(DamagedKey past, TreeType type, ByteBuffer in) {
     this(past, type, new TreeTrace(past, type, in));
   }
 
-  private TreeMerge(KeyPast past, TreeType type, TreeTrace trace) {
+  private TreeMerge(DamagedKey past, TreeType type, TreeTrace trace) {
     this.past = past;
     this.type = type;
     this.trace = trace;

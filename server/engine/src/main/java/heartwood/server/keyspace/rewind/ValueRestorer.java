@@ -1,4 +1,4 @@
-package heartwood.server.keyspace.history;
+package heartwood.server.keyspace.rewind;
 
 import heartwood.server.keyspace.FloorReason;
 import heartwood.server.keyspace.KeyEntry;
@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * again as a new revision, so the history stays and a rewind can be undone. {@link RewindJob} does
  * the same in slices. Confined to the thread of its keyspace, valid within one command.
  */
-public final class KeyRewinder {
+public final class ValueRestorer {
   /** The result for one key. */
   public enum Outcome {
     /** The key has its old type, value and expiry again. */
@@ -86,7 +86,7 @@ public final class KeyRewinder {
   /**
    * @param isDryRun whether to return the results without changing anything
    */
-  public KeyRewinder(Keyspace keyspace, boolean isDryRun) {
+  public ValueRestorer(Keyspace keyspace, boolean isDryRun) {
     this.keyspace = keyspace;
     this.isDryRun = isDryRun;
     this.lastThenByNow = keyspace;

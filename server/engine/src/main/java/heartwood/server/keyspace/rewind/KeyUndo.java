@@ -1,4 +1,4 @@
-package heartwood.server.keyspace.history;
+package heartwood.server.keyspace.rewind;
 
 import static java.util.Objects.requireNonNull;
 
@@ -10,6 +10,10 @@ import heartwood.server.keyspace.ValueComparison;
 import heartwood.server.keyspace.collection.UnitType;
 import heartwood.server.keyspace.event.DestructiveWrites;
 import heartwood.server.keyspace.event.NotificationClass;
+import heartwood.server.keyspace.history.KeyHistory;
+import heartwood.server.keyspace.history.LaterWrites;
+import heartwood.server.keyspace.history.ScalarType;
+import heartwood.server.keyspace.history.TreeType;
 import heartwood.server.keyspace.limit.Slice;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
@@ -38,31 +42,35 @@ final class KeyUndo {
     UNDAMAGED
   }
 
-  private final KeyPast past;
-  private final KeyMerge.Place place;
+  private final DamagedKey past;
+  private final UnitMerge.Place place;
   private Phase phase = Phase.TRACING;
-  private KeyTrace trace;
+  private WholeTrace trace;
   private long failedMerges;
   private byte[] position = ValueComparison.BEGINNING;
   private @Nullable Merge merge;
 
   /** What the switch needs of the history. It is read before any key is written. */
   private record Facts(
-      KeyPast.Version before, KeyEntry now, boolean isRecreated, Verdict ofExpiry, long expiry) {}
+      DamagedKey.Version before,
+      KeyEntry now,
+      boolean isRecreated,
+      Verdict ofExpiry,
+      long expiry) {}
 
   private @Nullable Facts facts;
 
-  KeyUndo(KeyPast past, KeyMerge.Place place) {
+  KeyUndo(DamagedKey past, UnitMerge.Place place) {
     this.past = past;
     this.place = place;
-    this.trace = new KeyTrace(past.damage, past.keyspace.lastRevision());
+    this.trace = new WholeTrace(past.damage, past.keyspace.lastRevision());
   }
 
-  KeyUndo(KeyPast past, KeyMerge.Place place, ByteBuffer in) {
+  KeyUndo(DamagedKey past, UnitMerge.Place place, ByteBuffer in) {
     this.past = past;
     this.place = place;
     phase = Phase.values()[(int) in.getLong()];
-    trace = new KeyTrace(in);
+    trace = new WholeTrace(in);
     failedMerges = in.getLong();
     position = StateWriter.bytesIn(in);
     if (StateWriter.flagIn(in)) {
@@ -70,7 +78,7 @@ final class KeyUndo {
       merge =
           type instanceof TreeType trees
               ? new TreeMerge(past, trees, in)
-              : new KeyMerge(past, place, (UnitType) type, in);
+              : new UnitMerge(past, place, (UnitType) type, in);
     }
   }
 
@@ -123,7 +131,7 @@ final class KeyUndo {
       }
       case WHOLE -> {
         if (!trace.key.isWrittenLater() && LaterWrites.exist(past.keyspace, past.key, trace.top)) {
-          trace = new KeyTrace(past.damage, past.keyspace.lastRevision());
+          trace = new WholeTrace(past.damage, past.keyspace.lastRevision());
           phase = Phase.TRACING;
         }
       }
@@ -150,7 +158,7 @@ final class KeyUndo {
           merge =
               type instanceof TreeType trees
                   ? new TreeMerge(past, trees)
-                  : new KeyMerge(past, place, (UnitType) type);
+                  : new UnitMerge(past, place, (UnitType) type);
         }
         return merge.advance(slice) && (!restoresExpiry() || trace.followExpiry(past, slice));
       } catch (NotMergeableException e) {
@@ -193,7 +201,7 @@ final class KeyUndo {
   }
 
   private Facts readFacts() {
-    KeyPast.Version before = past.before(trace.key);
+    DamagedKey.Version before = past.before(trace.key);
     KeyEntry now = past.keyspace.find(past.key);
     boolean isRecreated =
         trace.key.isWrittenLater()
@@ -222,28 +230,28 @@ final class KeyUndo {
   }
 
   /** Adds the conflict, if any, to the result of restoring or keeping the whole key. */
-  KeyRewinder.Result ofWhole(KeyRewinder.Result result) {
-    KeyRewinder.Outcome outcome = result.outcome();
+  ValueRestorer.Result ofWhole(ValueRestorer.Result result) {
+    ValueRestorer.Outcome outcome = result.outcome();
     KeyEntry before = requireNonNull(facts).before().entry();
     long elements = before.type() instanceof ScalarType ? 1 : Math.max(1, before.size());
-    boolean isSkipped = outcome == KeyRewinder.Outcome.SKIPPED;
+    boolean isSkipped = outcome == ValueRestorer.Outcome.SKIPPED;
     boolean isConflict = isSkipped || (outcome.isWrite() && trace.key.isWrittenLater());
     return result(outcome, isConflict ? 1 : 0, isSkipped ? elements : 0);
   }
 
   /** Switches a merged key. Returns null if the author has not written the key. */
-  KeyRewinder.@Nullable Result finish() {
+  ValueRestorer.@Nullable Result finish() {
     Facts known = facts;
     Merge merged = merge;
     if (known == null || merged == null) {
-      return known == null ? null : result(KeyRewinder.Outcome.UNCHANGED, 0, 0);
+      return known == null ? null : result(ValueRestorer.Outcome.UNCHANGED, 0, 0);
     }
     long conflicts = merged.conflicts() + (known.ofExpiry() == Verdict.CONFLICT ? 1 : 0);
-    KeyRewinder.Outcome outcome = KeyRewinder.Outcome.MERGED;
+    ValueRestorer.Outcome outcome = ValueRestorer.Outcome.MERGED;
     if (!merged.hasRestored() && known.ofExpiry() != Verdict.RESTORED) {
-      outcome = conflicts > 0 ? KeyRewinder.Outcome.SKIPPED : KeyRewinder.Outcome.UNCHANGED;
+      outcome = conflicts > 0 ? ValueRestorer.Outcome.SKIPPED : ValueRestorer.Outcome.UNCHANGED;
     } else if (past.keyspace.clock().isDue(known.expiry())) {
-      outcome = KeyRewinder.Outcome.EXPIRED;
+      outcome = ValueRestorer.Outcome.EXPIRED;
     } else if (!place.isDryRun()) {
       switchKey(merged, known);
     }
@@ -266,11 +274,11 @@ final class KeyUndo {
     keyspace.destructiveWrites().add(DestructiveWrites.Kind.REWIND, database, 1);
   }
 
-  private KeyRewinder.Result result(KeyRewinder.Outcome outcome, long conflicts, long loss) {
+  private ValueRestorer.Result result(ValueRestorer.Outcome outcome, long conflicts, long loss) {
     Facts known = requireNonNull(facts);
     KeyEntry before = known.before().entry();
     KeyType type = before.exists() ? before.type() : known.now().type();
-    return new KeyRewinder.Result(
+    return new ValueRestorer.Result(
         outcome, before.version(), type, conflicts, loss, known.isRecreated() && conflicts > 0);
   }
 }

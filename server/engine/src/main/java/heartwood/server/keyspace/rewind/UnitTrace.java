@@ -1,4 +1,4 @@
-package heartwood.server.keyspace.history;
+package heartwood.server.keyspace.rewind;
 
 import static java.util.Objects.requireNonNull;
 
@@ -6,6 +6,7 @@ import heartwood.server.keyspace.KeyEntry;
 import heartwood.server.keyspace.PackedElements;
 import heartwood.server.keyspace.collection.Unit;
 import heartwood.server.keyspace.collection.UnitType;
+import heartwood.server.keyspace.history.HistoryEvent;
 import heartwood.server.keyspace.limit.Slice;
 import heartwood.storage.Past;
 import java.nio.ByteBuffer;
@@ -76,18 +77,18 @@ final class UnitTrace {
   }
 
   /** Traces all units that exist at the top or may be damaged, from an id on. */
-  static UnitTrace ofAll(KeyPast past, long top, int capacity, byte[] from) {
+  static UnitTrace ofAll(DamagedKey past, long top, int capacity, byte[] from) {
     return new UnitTrace(past.floor(), top, capacity, true, from, WriteRun.of(past.damage));
   }
 
   /** Traces the units that were written since this trace's top. */
-  UnitTrace since(KeyPast past) {
+  UnitTrace since(DamagedKey past) {
     long last = past.keyspace.lastRevision();
     return new UnitTrace(top, last, capacity, false, Units.FIRST, WriteRun.of(past.damage));
   }
 
   /** The next window; null after the last one. */
-  @Nullable UnitTrace next(KeyPast past) {
+  @Nullable UnitTrace next(DamagedKey past) {
     return Arrays.equals(end, Units.END)
         ? null
         : new UnitTrace(floor, top, capacity, listsAll, end, WriteRun.of(past.damage));
@@ -102,7 +103,7 @@ final class UnitTrace {
    *
    * @throws NotMergeableException if the key had another type, or has expired
    */
-  boolean advance(KeyPast past, UnitType type, Slice slice) {
+  boolean advance(DamagedKey past, UnitType type, Slice slice) {
     if (listsAll && !isListed) {
       if (!slice.tryTakeRow(0)) {
         return false;
@@ -129,7 +130,7 @@ final class UnitTrace {
    * Ends the window where the key's largest value fills it. Otherwise the scan of a small value
    * would go far ahead, and pass all rows that clients have added since, again for each window.
    */
-  private void narrow(KeyPast past, UnitType type) {
+  private void narrow(DamagedKey past, UnitType type) {
     List<byte[]> ids =
         Stream.of(past.damage.toRevision(), past.damage.untilRevision(), top)
             .map(each -> past.unitsAt(each, type))
@@ -161,7 +162,7 @@ final class UnitTrace {
 
   /** Takes an event, or a whole stretch of them. Returns whether the walk may go on. */
   private boolean take(
-      KeyPast past, UnitType type, HistoryEvent newer, HistoryEvent older, Slice slice) {
+      DamagedKey past, UnitType type, HistoryEvent newer, HistoryEvent older, Slice slice) {
     long written = newer.revision();
     past.requireMergeable(type, newer, older, revision);
     if (hasRows(newer) && hasRows(older) && newer.objectId() == older.objectId()) {
@@ -198,7 +199,7 @@ final class UnitTrace {
   }
 
   /** The first revision, not below the floor, since which the key has an object with rows. */
-  private long firstOfStretch(KeyPast past, long objectId, long inside) {
+  private long firstOfStretch(DamagedKey past, long objectId, long inside) {
     long low = floor;
     long high = inside;
     for (long tried = floor; low < high; tried = low + (high - low) / 2) {
@@ -214,7 +215,7 @@ final class UnitTrace {
 
   /** Takes the writes in {@code first < r <= last} to the rows of an object. */
   private boolean takeRows(
-      KeyPast past, UnitType type, long objectId, long first, long last, Slice slice) {
+      DamagedKey past, UnitType type, long objectId, long first, long last, Slice slice) {
     Past history = past.keyspace.past();
     byte[] begin = Units.rawKey(type, objectId, position);
     for (byte[] rawKey :
@@ -245,7 +246,7 @@ final class UnitTrace {
     return true;
   }
 
-  private boolean takeReplacement(KeyPast past, UnitType type, long written, Slice slice) {
+  private boolean takeReplacement(DamagedKey past, UnitType type, long written, Slice slice) {
     Units newer = past.unitsAt(written, type);
     Units older = past.unitsAt(written - 1, type);
     Set<byte[]> ids = new TreeSet<>(Arrays::compareUnsigned);
@@ -269,7 +270,7 @@ final class UnitTrace {
 
   /** Takes an event between two values that are packed or absent. */
   private boolean takePacked(
-      KeyPast past, UnitType type, HistoryEvent newer, HistoryEvent older, Slice slice) {
+      DamagedKey past, UnitType type, HistoryEvent newer, HistoryEvent older, Slice slice) {
     if (!slice.tryTakeRow(newer.size() + older.size())) {
       return false;
     }

@@ -1,4 +1,4 @@
-package heartwood.server.keyspace.history;
+package heartwood.server.keyspace.rewind;
 
 import heartwood.server.keyspace.KeyEntry;
 import heartwood.server.keyspace.collection.Unit;
@@ -29,7 +29,7 @@ enum Verdict {
   }
 
   /** Judges the expiry of a key. A key that is absent now has none to keep. */
-  static Verdict ofExpiry(KeyPast past, WriteRun run, KeyEntry now) {
+  static Verdict ofExpiry(DamagedKey past, WriteRun run, KeyEntry now) {
     if (!run.exists() || !now.exists()) {
       return STAYS;
     }

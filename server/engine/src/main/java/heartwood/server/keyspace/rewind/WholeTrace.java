@@ -1,7 +1,8 @@
-package heartwood.server.keyspace.history;
+package heartwood.server.keyspace.rewind;
 
 import heartwood.server.keyspace.KeyType;
 import heartwood.server.keyspace.ValueComparison;
+import heartwood.server.keyspace.history.HistoryEvent;
 import heartwood.server.keyspace.limit.Slice;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
@@ -10,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * Finds the {@link WriteRun}s of a key as a whole and of its expiry, in slices. Confined to one
  * thread.
  */
-final class KeyTrace {
+final class WholeTrace {
   private static final int NO_TYPE = 0;
 
   /** {@link #followExpiry} reads the events of this many revisions at a time. */
@@ -34,7 +35,7 @@ final class KeyTrace {
   /** Whether the author also wrote the key before its run. */
   private boolean hasEarlierRun;
 
-  KeyTrace(Damage damage, long top) {
+  WholeTrace(Damage damage, long top) {
     this.top = top;
     this.revision = top;
     this.expiryTop = top;
@@ -42,7 +43,7 @@ final class KeyTrace {
     this.expiry = WriteRun.of(damage);
   }
 
-  KeyTrace(ByteBuffer in) {
+  WholeTrace(ByteBuffer in) {
     top = in.getLong();
     revision = in.getLong();
     expiryTop = in.getLong();
@@ -59,7 +60,7 @@ final class KeyTrace {
   }
 
   /** Returns false if the slice is used up before the trace is complete. */
-  boolean advance(KeyPast past, Slice slice) {
+  boolean advance(DamagedKey past, Slice slice) {
     while (revision > past.floor()) {
       boolean isWhole =
           past.walk(
@@ -76,7 +77,7 @@ final class KeyTrace {
   }
 
   /** Returns whether older events matter. */
-  private boolean take(KeyPast past, HistoryEvent newer, HistoryEvent older) {
+  private boolean take(DamagedKey past, HistoryEvent newer, HistoryEvent older) {
     long written = newer.revision();
     revision = written - 1;
     KeyType type = newer.type() != null ? newer.type() : older.type();
@@ -99,7 +100,7 @@ final class KeyTrace {
    * Looks for writes of the expiry since the top, so that a merge does not undo them. Returns false
    * if the slice is used up first.
    */
-  boolean followExpiry(KeyPast past, Slice slice) {
+  boolean followExpiry(DamagedKey past, Slice slice) {
     long last = past.keyspace.lastRevision();
     do {
       long floor = expiryTop;
@@ -119,13 +120,13 @@ final class KeyTrace {
   }
 
   /** Whether a client caused an event, and not an expiry. */
-  private static boolean isWrite(KeyPast past, HistoryEvent newer, HistoryEvent older) {
+  private static boolean isWrite(DamagedKey past, HistoryEvent newer, HistoryEvent older) {
     long written = newer.revision();
     boolean wasThere = older.type() != null && older.isThereAt(past.keyspace.stampOf(written));
     return (newer.type() != null || wasThere) && !past.isSweep(written);
   }
 
-  private static boolean writesExpiry(KeyPast past, HistoryEvent newer, HistoryEvent older) {
+  private static boolean writesExpiry(DamagedKey past, HistoryEvent newer, HistoryEvent older) {
     return newer.expiry() != older.expiry() || past.isRemoval(newer);
   }
 
@@ -133,7 +134,7 @@ final class KeyTrace {
    * The type by whose units the key is merged. Null if the key is one unit, or if restoring it as a
    * whole has the same result.
    */
-  @Nullable KeyType mergedType(KeyPast past) {
+  @Nullable KeyType mergedType(DamagedKey past) {
     if (!key.exists() || !(key.isWrittenLater() || hasEarlierRun)) {
       return null;
     }
@@ -144,9 +145,9 @@ final class KeyTrace {
   }
 
   /** Compares the key before and after its run, from a position on. */
-  ValueComparison damage(KeyPast past, byte[] from, Slice slice) {
-    KeyPast.Version before = past.before(key);
-    KeyPast.Version after = past.at(key.after());
+  ValueComparison damage(DamagedKey past, byte[] from, Slice slice) {
+    DamagedKey.Version before = past.before(key);
+    DamagedKey.Version after = past.at(key.after());
     return new ValueComparison(
         after.keyspace(), after.entry(), before.keyspace(), before.entry(), from, slice);
   }

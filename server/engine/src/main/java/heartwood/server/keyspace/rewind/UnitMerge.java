@@ -1,4 +1,4 @@
-package heartwood.server.keyspace.history;
+package heartwood.server.keyspace.rewind;
 
 import static java.util.Objects.requireNonNull;
 
@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A dry run only counts, and ends after the first step.
  */
-final class KeyMerge implements Merge {
+final class UnitMerge implements Merge {
   /** A window has one unit for this many bytes of a slice. */
   private static final int SLICE_BYTES_A_UNIT = 256;
 
@@ -40,7 +40,7 @@ final class KeyMerge implements Merge {
    */
   record Place(Job job, int number, boolean isDryRun) {}
 
-  private final KeyPast past;
+  private final DamagedKey past;
   private final Keyspace keyspace;
   private final Place place;
   private final UnitType type;
@@ -63,7 +63,7 @@ final class KeyMerge implements Merge {
    *
    * @throws NotMergeableException if the key has another type
    */
-  KeyMerge(KeyPast past, Place place, UnitType type) {
+  UnitMerge(DamagedKey past, Place place, UnitType type) {
     this.past = past;
     this.keyspace = past.keyspace;
     this.place = place;
@@ -79,7 +79,7 @@ final class KeyMerge implements Merge {
   }
 
   /** Goes on with a stored merge, after the code of its type. */
-  KeyMerge(KeyPast past, Place place, UnitType type, ByteBuffer in) {
+  UnitMerge(DamagedKey past, Place place, UnitType type, ByteBuffer in) {
     this.past = past;
     this.keyspace = past.keyspace;
     this.place = place;
@@ -218,7 +218,7 @@ final class KeyMerge implements Merge {
   }
 
   private boolean takeJournal(KeyEntry entry, Slice slice) {
-    Units now = new Units(keyspace, new KeyPast.Version(keyspace, entry), type);
+    Units now = new Units(keyspace, new DamagedKey.Version(keyspace, entry), type);
     long job = place.job().id();
     List<ElementJournals.Written> page;
     do {
@@ -228,7 +228,8 @@ final class KeyMerge implements Merge {
           return false;
         }
         Keyspace then = keyspace.at(each.revision() - 1, 0);
-        catchUp(each.id(), new Units(keyspace, new KeyPast.Version(then, entry), type), now, slice);
+        catchUp(
+            each.id(), new Units(keyspace, new DamagedKey.Version(then, entry), type), now, slice);
         journals().remove(job, place.number(), each.id());
       }
     } while (!page.isEmpty());
@@ -237,7 +238,8 @@ final class KeyMerge implements Merge {
 
   /** Gives the draft a unit that a client has written. If it was restored, it is a conflict now. */
   private void catchUp(byte[] id, Units unwritten, Units now, Slice slice) {
-    Unit drafted = new Units(keyspace, new KeyPast.Version(keyspace, draft), type).get(id, slice);
+    Unit drafted =
+        new Units(keyspace, new DamagedKey.Version(keyspace, draft), type).get(id, slice);
     Unit is = now.get(id, slice);
     if (!Unit.isSame(drafted, is) && !Unit.isSame(drafted, unwritten.get(id, slice))) {
       conflicts++;

@@ -1,4 +1,4 @@
-package heartwood.server.keyspace.history;
+package heartwood.server.keyspace.rewind;
 
 import heartwood.server.keyspace.KeyEntry;
 import heartwood.server.keyspace.KeyLayout;
@@ -44,7 +44,7 @@ final class Units {
   /**
    * @throws NotMergeableException if the value has another type
    */
-  Units(Keyspace present, KeyPast.Version version, UnitType type) {
+  Units(Keyspace present, DamagedKey.Version version, UnitType type) {
     this.present = present;
     this.keyspace = version.keyspace();
     this.entry = version.entry();

@@ -1,4 +1,4 @@
-package heartwood.server.keyspace.history;
+package heartwood.server.keyspace.rewind;
 
 import java.nio.ByteBuffer;
 import java.util.function.LongPredicate;
@@ -41,7 +41,7 @@ final class WriteRun {
   }
 
   /** Takes the next older write, which has replaced the unit's value. */
-  void onWrite(long revision, KeyPast past) {
+  void onWrite(long revision, DamagedKey past) {
     onWrite(revision, past, each -> false);
   }
 
@@ -50,7 +50,7 @@ final class WriteRun {
    *
    * @param amends tells whether that revision has built on the unit's value
    */
-  void onWrite(long revision, KeyPast past, LongPredicate amends) {
+  void onWrite(long revision, DamagedKey past, LongPredicate amends) {
     if (isComplete || revision >= oldestWrite) {
       return;
     }

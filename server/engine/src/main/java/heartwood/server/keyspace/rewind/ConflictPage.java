@@ -1,4 +1,4 @@
-package heartwood.server.keyspace.history;
+package heartwood.server.keyspace.rewind;
 
 import static java.util.Objects.requireNonNull;
 
@@ -9,6 +9,7 @@ import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.ValueComparison;
 import heartwood.server.keyspace.collection.Unit;
 import heartwood.server.keyspace.collection.UnitType;
+import heartwood.server.keyspace.history.TreeType;
 import heartwood.server.keyspace.limit.LargeChangeException;
 import heartwood.server.keyspace.limit.Slice;
 import java.nio.ByteBuffer;
@@ -26,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A cursor is empty at both ends. Otherwise it is the code of the key's type and a unit's id, or
  * for a {@link TreeType} the number of conflicts on earlier pages.
  */
-public final class KeyConflicts {
+public final class ConflictPage {
   /** Names and contents are cut to these limits, so that a reply is bounded. */
   private static final int MAX_BYTES = 4096;
 
@@ -56,13 +57,13 @@ public final class KeyConflicts {
       @Nullable Value after,
       @Nullable Value now) {}
 
-  private final KeyPast past;
+  private final DamagedKey past;
   private final long top;
   private final List<Conflict> found = new ArrayList<>();
   private long readBytes;
 
-  public KeyConflicts(Keyspace keyspace, Damage damage, Damage.Operations operations, byte[] key) {
-    this.past = new KeyPast(keyspace, damage, operations, key);
+  public ConflictPage(Keyspace keyspace, Damage damage, Damage.Operations operations, byte[] key) {
+    this.past = new DamagedKey(keyspace, damage, operations, key);
     this.top = keyspace.lastRevision();
   }
 
@@ -90,7 +91,7 @@ public final class KeyConflicts {
         KeyType type = requireNonNull(past.mergedType(cursor[0]));
         return addUnits(type, Arrays.copyOfRange(cursor, 1, cursor.length), count);
       }
-      KeyTrace trace = trace();
+      WholeTrace trace = trace();
       KeyType type = trace.mergedType(past);
       if (type != null) {
         addExpiry(trace.expiry);
@@ -104,8 +105,8 @@ public final class KeyConflicts {
     return Units.FIRST;
   }
 
-  private KeyTrace trace() {
-    KeyTrace trace = new KeyTrace(past.damage, top);
+  private WholeTrace trace() {
+    WholeTrace trace = new WholeTrace(past.damage, top);
     complete(slice -> trace.advance(past, slice));
     return trace;
   }
@@ -127,13 +128,13 @@ public final class KeyConflicts {
     }
   }
 
-  private void addKey(KeyTrace trace) {
+  private void addKey(WholeTrace trace) {
     if (!trace.key.exists() || !trace.key.isWrittenLater()) {
       return;
     }
-    KeyPast.Version before = past.before(trace.key);
-    KeyPast.Version after = past.at(trace.key.after());
-    KeyPast.Version now = past.at(top, past.keyspace.context().stampMillis());
+    DamagedKey.Version before = past.before(trace.key);
+    DamagedKey.Version after = past.at(trace.key.after());
+    DamagedKey.Version now = past.at(top, past.keyspace.context().stampMillis());
     if (!past.keyspace.clock().isDue(before.entry().goneAt())
         && !isSame(after, before)
         && !isSame(now, before)) {
@@ -141,14 +142,14 @@ public final class KeyConflicts {
     }
   }
 
-  private boolean isSame(KeyPast.Version is, KeyPast.Version was) {
+  private boolean isSame(DamagedKey.Version is, DamagedKey.Version was) {
     KeyType type = was.entry().type();
     past.keyspace.budget().willVisit(type == null ? 0 : type.rowsOf(was.entry().size()));
     return ValueComparison.isSame(is.keyspace(), is.entry(), was.keyspace(), was.entry());
   }
 
   private void addExpiry(WriteRun run) {
-    KeyPast.Version now = past.at(top);
+    DamagedKey.Version now = past.at(top);
     if (Verdict.ofExpiry(past, run, now.entry()) == Verdict.CONFLICT) {
       found.add(
           new Conflict(
@@ -247,7 +248,7 @@ public final class KeyConflicts {
     return new Value(type, bytes, unit.expiry(), revision, cut(content));
   }
 
-  private static @Nullable Value valueOf(KeyPast.Version version) {
+  private static @Nullable Value valueOf(DamagedKey.Version version) {
     KeyEntry entry = version.entry();
     KeyType type = entry.type();
     if (type == null) {

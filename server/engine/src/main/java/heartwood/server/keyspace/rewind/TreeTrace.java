@@ -1,6 +1,9 @@
-package heartwood.server.keyspace.history;
+package heartwood.server.keyspace.rewind;
 
 import heartwood.server.keyspace.KeyEntry;
+import heartwood.server.keyspace.history.HistoryEvent;
+import heartwood.server.keyspace.history.LaterWrites;
+import heartwood.server.keyspace.history.TreeType;
 import heartwood.server.keyspace.history.TreeType.Shape;
 import heartwood.server.keyspace.history.TreeType.Tree;
 import heartwood.server.keyspace.limit.Slice;
@@ -50,7 +53,7 @@ final class TreeTrace {
 
   final Member root;
 
-  private final KeyPast past;
+  private final DamagedKey past;
   private final TreeType type;
   private final Map<Long, Tree> open = new HashMap<>();
 
@@ -62,7 +65,7 @@ final class TreeTrace {
   private boolean isCatchingUp;
   private long bytes;
 
-  TreeTrace(KeyPast past, TreeType type) {
+  TreeTrace(DamagedKey past, TreeType type) {
     this.past = past;
     this.type = type;
     floor = past.floor();
@@ -71,7 +74,7 @@ final class TreeTrace {
     root = new Member(WriteRun.of(past.damage), WriteRun.of(past.damage));
   }
 
-  TreeTrace(KeyPast past, TreeType type, ByteBuffer in) {
+  TreeTrace(DamagedKey past, TreeType type, ByteBuffer in) {
     this.past = past;
     this.type = type;
     floor = in.getLong();
@@ -199,10 +202,10 @@ final class TreeTrace {
     if (now.exists() != past.at(top).entry().exists()) {
       throw new NotMergeableException(); // It has expired.
     }
-    return open(new KeyPast.Version(past.keyspace, now));
+    return open(new DamagedKey.Version(past.keyspace, now));
   }
 
-  private Tree open(KeyPast.Version version) {
+  private Tree open(DamagedKey.Version version) {
     KeyEntry entry = version.entry();
     long maxBytes = past.keyspace.meter().budgetBytes() / VERSIONS_IN_BUDGET;
     if (entry.exists() && (entry.type() != type || entry.size() > maxBytes)) {

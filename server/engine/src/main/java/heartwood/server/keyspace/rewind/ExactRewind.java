@@ -1,4 +1,4 @@
-package heartwood.server.keyspace.history;
+package heartwood.server.keyspace.rewind;
 
 import heartwood.server.keyspace.Floor;
 import heartwood.server.keyspace.HistoryRules;

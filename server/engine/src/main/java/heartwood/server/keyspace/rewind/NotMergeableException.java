@@ -1,4 +1,4 @@
-package heartwood.server.keyspace.history;
+package heartwood.server.keyspace.rewind;
 
 /** A key cannot be merged unit by unit, for example because it has changed its type. */
 final class NotMergeableException extends RuntimeException {

@@ -1,4 +1,4 @@
-package heartwood.server.keyspace.history;
+package heartwood.server.keyspace.rewind;
 
 import static java.util.Objects.requireNonNull;
 
@@ -7,10 +7,12 @@ import heartwood.server.keyspace.CommandContext;
 import heartwood.server.keyspace.KeyCopy;
 import heartwood.server.keyspace.KeyEntry;
 import heartwood.server.keyspace.Keyspace;
-import heartwood.server.keyspace.history.RewindTarget.Phase;
+import heartwood.server.keyspace.history.LaterWrites;
+import heartwood.server.keyspace.history.MissingKeys;
 import heartwood.server.keyspace.job.Job;
 import heartwood.server.keyspace.job.JobLimits;
 import heartwood.server.keyspace.limit.Slice;
+import heartwood.server.keyspace.rewind.RewindTarget.Phase;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -24,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * its keyspace, valid within one revision.
  *
  * <p>The job locks nothing. It remembers names, and looks them up again in each slice. So the
- * result is that of a {@link KeyRewinder} in the last revision, whatever was written, flushed or
+ * result is that of a {@link ValueRestorer} in the last revision, whatever was written, flushed or
  * swapped before. Each lookup in the past also checks that the old value was not purged.
  *
  * <p>Its bytes in the head of the {@link Job}, big endian. Each key is a {@link RewindTarget}:
@@ -76,13 +78,13 @@ public final class RewindJob {
       @Nullable Damage damage) {}
 
   /** The result for a key. */
-  public record KeyResult(byte[] key, KeyRewinder.Result result) {}
+  public record KeyResult(byte[] key, ValueRestorer.Result result) {}
 
   private final Keyspace keyspace;
   private final Job job;
   private final Mode mode;
   private final Damage.Operations operations;
-  private final KeyRewinder rewinding;
+  private final ValueRestorer rewinding;
 
   /** The stamp of the first slice. Fields that had expired by then are not copied. */
   private final long firstStampMillis;
@@ -119,7 +121,7 @@ public final class RewindJob {
     this.confirmedRevision = confirmedRevision;
     this.firstStampMillis = firstStampMillis;
     this.targets = new RewindTarget[keyCount];
-    this.rewinding = new KeyRewinder(keyspace, mode.isDryRun());
+    this.rewinding = new ValueRestorer(keyspace, mode.isDryRun());
   }
 
   /** Begins a job in the selected database. */
@@ -295,7 +297,7 @@ public final class RewindJob {
     List<KeyResult> results = new ArrayList<>();
     for (int i = 0; i < targets.length; i++) {
       RewindTarget target = target(i);
-      KeyRewinder.Result result =
+      ValueRestorer.Result result =
           mode.damage() == null || target.isMissing()
               ? rewind(target, areKept[i])
               : undo(target, areKept[i]);
@@ -303,7 +305,8 @@ public final class RewindJob {
         results.add(new KeyResult(target.key, result));
       } else if (mode.cursor() == NONE) {
         results.add(
-            new KeyResult(target.key, new KeyRewinder.Result(KeyRewinder.Outcome.UNCHANGED, 0)));
+            new KeyResult(
+                target.key, new ValueRestorer.Result(ValueRestorer.Outcome.UNCHANGED, 0)));
       }
       if (target.objectId() != KeyEntry.NO_OBJECT) {
         job.drop(target.objectId()); // The key was skipped, or its old value has expired.
@@ -315,7 +318,7 @@ public final class RewindJob {
   }
 
   /** Null if the key was named before, or if the author has not written it. */
-  private KeyRewinder.@Nullable Result undo(RewindTarget target, boolean isKept) {
+  private ValueRestorer.@Nullable Result undo(RewindTarget target, boolean isKept) {
     KeyUndo undo = target.undo;
     if (undo == null) {
       return null;
@@ -323,9 +326,9 @@ public final class RewindJob {
     return undo.wholeMoment() == null ? undo.finish() : undo.ofWhole(rewind(target, isKept));
   }
 
-  private KeyRewinder.Result rewind(RewindTarget target, boolean isKept) {
+  private ValueRestorer.Result rewind(RewindTarget target, boolean isKept) {
     if (target.isMissing()) {
-      return new KeyRewinder.Result(KeyRewinder.Outcome.valueOf(target.phase().name()), 0);
+      return new ValueRestorer.Result(ValueRestorer.Outcome.valueOf(target.phase().name()), 0);
     }
     Keyspace then = momentOf(target);
     if (target.source != null) {
@@ -404,12 +407,12 @@ public final class RewindJob {
     return target;
   }
 
-  private KeyPast pastOf(byte[] key) {
-    return new KeyPast(keyspace, requireNonNull(mode.damage()), operations, key);
+  private DamagedKey pastOf(byte[] key) {
+    return new DamagedKey(keyspace, requireNonNull(mode.damage()), operations, key);
   }
 
-  private KeyMerge.Place placeOf(int number) {
-    return new KeyMerge.Place(job, number, mode.isDryRun());
+  private UnitMerge.Place placeOf(int number) {
+    return new UnitMerge.Place(job, number, mode.isDryRun());
   }
 
   private Keyspace momentOf(RewindTarget target) {

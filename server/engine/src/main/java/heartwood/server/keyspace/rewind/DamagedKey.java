@@ -1,4 +1,4 @@
-package heartwood.server.keyspace.history;
+package heartwood.server.keyspace.rewind;
 
 import heartwood.server.keyspace.ExpirySweep;
 import heartwood.server.keyspace.KeyEntry;
@@ -7,6 +7,10 @@ import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.author.AmendingMark;
 import heartwood.server.keyspace.author.Author;
 import heartwood.server.keyspace.collection.UnitType;
+import heartwood.server.keyspace.history.HistoryEvent;
+import heartwood.server.keyspace.history.KeyHistory;
+import heartwood.server.keyspace.history.RevisionAuthors;
+import heartwood.server.keyspace.history.TreeType;
 import heartwood.server.keyspace.name.GlobPattern;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
@@ -18,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * The history of one key, as the undo of a {@link Damage} reads it. Confined to the thread of its
  * keyspace, valid within one command.
  */
-final class KeyPast {
+final class DamagedKey {
   /** Each open moment holds a keyspace. */
   private static final int MAX_OPEN_MOMENTS = 64;
 
@@ -37,7 +41,7 @@ final class KeyPast {
   private final @Nullable GlobPattern clients;
   private final Map<Long, Units> open = new HashMap<>();
 
-  KeyPast(Keyspace keyspace, Damage damage, Damage.Operations operations, byte[] key) {
+  DamagedKey(Keyspace keyspace, Damage damage, Damage.Operations operations, byte[] key) {
     this.keyspace = keyspace;
     this.damage = damage;
     this.operations = operations;
