@@ -226,23 +226,34 @@ public final class StateFiles implements AutoCloseable {
     return send(reservedBytes, () -> directory.copyOrStream(tables.file(), reservedBytes));
   }
 
-  /**
-   * Each page that is written during a stream enlarges the file. So a pending checkpoint goes
-   * first, and the store then stays quiet.
-   */
   private <T> T send(LongSupplier reservedBytes, Supplier<T> copyOrStream) {
-    isStreamStarting = !directory.canSpareCopy(tables.file(), reservedBytes);
     try {
-      long began = System.nanoTime();
-      while (isStreamStarting
-          && store.isCheckpointPending()
-          && System.nanoTime() - began < MAX_CHECKPOINT_WAIT_NANOS) {
-        LockSupport.parkNanos(CHECK_STEP_NANOS);
+      if (!directory.canSpareCopy(tables.file(), reservedBytes)) {
+        checkpointBeforeStream();
       }
       return copyOrStream.get();
     } finally {
       isStreamStarting = false;
     }
+  }
+
+  /**
+   * Each page that is written during a stream enlarges the file. So the stream begins with an empty
+   * overlay, and the store then stays quiet. The checkpoint waits for the end of another stream.
+   */
+  private void checkpointBeforeStream() {
+    long index = store.applied().index();
+    store.requestCheckpoint();
+    long began = System.nanoTime();
+    while (System.nanoTime() - began < MAX_CHECKPOINT_WAIT_NANOS) {
+      boolean isPending = store.isCheckpointPending();
+      if (!isPending && store.durable().index() >= index) {
+        break;
+      }
+      isStreamStarting = isPending; // A quiet store hurries a checkpoint, but begins none.
+      LockSupport.parkNanos(CHECK_STEP_NANOS);
+    }
+    isStreamStarting = true;
   }
 
   /**

@@ -60,6 +60,24 @@ class StateFilesTest {
   }
 
   @Test
+  void streamBeginsWithAnEmptyOverlay() {
+    try (StateFiles files = open()) {
+      VersionedStore store = files.store();
+      store.applied(new Applied(8, 2, 0, 0, 0, new byte[0]));
+
+      var stream = CompletableFuture.supplyAsync(() -> files.copy(() -> Long.MAX_VALUE));
+      while (!stream.isDone()) {
+        store.refresh();
+        Thread.onSpinWait();
+      }
+
+      try (StateCopy copy = stream.join()) {
+        assertThat(copy.index()).isEqualTo(8);
+      }
+    }
+  }
+
+  @Test
   void sizeOfAClosedStateIsZero() {
     StateFiles files = open();
 
