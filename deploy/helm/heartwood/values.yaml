@@ -1,5 +1,8 @@
 # docs/kubernetes.md explains installation, scaling, upgrades and recovery.
 
+# For a parent chart's `condition: heartwood.enabled`. This chart does not read it.
+enabled: true
+
 # Number of nodes. Three survive the loss of one, five the loss of two.
 replicas: 3
 
@@ -10,8 +13,8 @@ stopped: false
 clusterId: ""
 
 rolloutPolicy:
-  # A ValidatingAdmissionPolicy that holds a rollout while another pod is not ready. Creating it needs cluster-wide
-  # rights. Without it, helm upgrade checks the pods only before it begins.
+  # Admission policies that hold a rollout while another pod is not ready, and refuse to scale a member away. Creating
+  # them needs cluster-wide rights. Without them, only Helm checks, and only before it begins.
   create: true
 
 image:

@@ -36,15 +36,18 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
 {{/*
 The release as it runs now, as YAML. Empty if it has no StatefulSet.
   clusterId   the name that its pods are given
+  peers       how many peers its pods are given, also while they are stopped
+  volumes     the values of persistence with which it was created, if known
   ready       the ordinals of the ready pods
   blockers    the names of the pods that are not ready, and that a rolling update would not replace first
 */}}
 {{- define "heartwood.live" -}}
 {{- $name := include "heartwood.name" . -}}
 {{- with lookup "apps/v1" "StatefulSet" .Release.Namespace $name -}}
-{{- $live := dict "ready" list "blockers" list -}}
+{{- $live := dict "ready" list "blockers" list "volumes" (dig "metadata" "annotations" "heartwood/persistence" "" .) -}}
 {{- range (first .spec.template.spec.containers).env -}}
 {{- if eq .name "HEARTWOOD_CLUSTER_ID" }}{{ $_ := set $live "clusterId" .value }}{{ end -}}
+{{- if eq .name "HEARTWOOD_CLUSTER_PEERS" }}{{ $_ := set $live "peers" (len (splitList " " .value)) }}{{ end -}}
 {{- end -}}
 {{- $kept := min .spec.replicas $.Values.replicas -}}
 {{- range $ordinal := until (int .spec.replicas) -}}
@@ -60,6 +63,10 @@ The release as it runs now, as YAML. Empty if it has no StatefulSet.
 {{- end -}}
 {{- toYaml $live -}}
 {{- end -}}
+{{- end -}}
+
+{{- define "heartwood.volumes" -}}
+size={{ .Values.persistence.size }},storageClass={{ .Values.persistence.storageClass | default "" }}
 {{- end -}}
 
 {{/* How to reach the admin port: http or https. */}}

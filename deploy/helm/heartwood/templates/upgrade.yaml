@@ -1,6 +1,9 @@
 {{- /* What an upgrade does about the pods that it finds. Tools that only render the chart find none. */}}
 {{- $name := include "heartwood.name" . }}
 {{- $live := include "heartwood.live" . | fromYaml }}
+{{- if and $live.volumes (ne (toString $live.volumes) (include "heartwood.volumes" .)) (or $live.ready .Values.stopped) }}
+{{- fail (printf "persistence: Kubernetes cannot change the claim template (%s). Edit each claim, and first run: kubectl -n %s delete statefulset %s --cascade=orphan" $live.volumes .Release.Namespace $name) }}
+{{- end }}
 {{- if and $live (not .Values.stopped) }}
 {{- if $live.ready }}
 
@@ -24,6 +27,7 @@
 {{- else }}
 # No pod is ready, so a rolling update would wait for ever: its first pod cannot become ready alone. Helm deletes
 # the object that has a hook's name, and later the hook. The upgrade then creates all pods again. Their claims stay.
+# The hooks of trial.yaml run first.
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
