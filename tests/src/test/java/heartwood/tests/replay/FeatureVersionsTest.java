@@ -36,7 +36,7 @@ class FeatureVersionsTest {
 
   /** The features of the next version. A new feature goes here. */
   private static final String UNRELEASED =
-      "CORRECTED_JSON_FILTERS STEP_BUDGET UNSIGNED_JSON_ARITHMETIC SUSPECT_LOGS IMPORTED_EMPTY_ROOTS";
+      "CORRECTED_JSON_FILTERS STEP_BUDGET JSON_EDITED_PAGES UNSIGNED_JSON_ARITHMETIC SUSPECT_LOGS IMPORTED_EMPTY_ROOTS";
 
   @Test
   void everyFeatureHasItsPinnedVersion() {

@@ -178,7 +178,10 @@ public enum Feature {
   SUSPECT_LOGS(5),
 
   /** The importer's JSON.DEL can keep a root that it empties. */
-  IMPORTED_EMPTY_ROOTS(5);
+  IMPORTED_EMPTY_ROOTS(5),
+
+  /** A document lists the pages of its last edit, so a comparison skips the others. */
+  JSON_EDITED_PAGES(5);
 
   private final int since;
 

@@ -11,6 +11,8 @@ import heartwood.server.types.json.value.JsonDocument;
 import heartwood.server.types.json.value.JsonKind;
 import heartwood.server.types.json.value.JsonMeter;
 import heartwood.server.types.json.value.JsonValue;
+import heartwood.server.types.json.value.VersionComparison;
+import heartwood.server.types.json.value.VersionComparison.Span;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -65,63 +67,62 @@ record JsonTree(JsonDocument document, JsonMeter meter) implements Tree {
         path.add(requireNonNull(is.name()));
       }
     }
+    VersionComparison versions = document.comparedWith(oldDocument);
     if (!isInArray) {
-      compare(is, was, path, changes);
-    } else if (!requireNonNull(is).isSameInOrder(requireNonNull(was))) {
+      new Walk(versions, path, changes).compare(is, was);
+    } else if (!versions.isSame(requireNonNull(is), requireNonNull(was))) {
       changes.onChange(path, Shape.LEAF, true);
     }
     return document.readBytes() + oldDocument.readBytes();
   }
 
-  private static void compare(
-      @Nullable JsonValue is, @Nullable JsonValue was, List<byte[]> path, Changes changes) {
-    if (is != null && is.kind() == JsonKind.OBJECT) {
-      boolean wasObject = shapeOf(was) == Shape.BRANCH;
-      if (!wasObject) {
-        changes.onChange(path, shapeOf(was), false);
-      }
-      compareMembers(is, wasObject ? requireNonNull(was) : JsonValue.emptyObject(), path, changes);
-    } else if (is == null || was == null) {
-      if (is != null || was != null) {
-        changes.onChange(path, shapeOf(was), false);
-      }
-    } else if (!is.isSameInOrder(was)) {
-      // Like a list, an array carries its other elements along when one of them is set.
-      boolean areArrays = is.kind() == JsonKind.ARRAY && was.kind() == JsonKind.ARRAY;
-      changes.onChange(path, shapeOf(was), areArrays);
-    }
-  }
+  /** Reports the changes at and below a path. */
+  private record Walk(VersionComparison versions, List<byte[]> path, Changes changes) {
 
-  /** Most members keep their positions, so only the others are looked up. */
-  private static void compareMembers(
-      JsonValue is, JsonValue was, List<byte[]> path, Changes changes) {
-    Iterator<JsonValue> newer = is.children().iterator();
-    Iterator<JsonValue> older = was.children().iterator();
-    while (newer.hasNext() || older.hasNext()) {
-      JsonValue member = newer.hasNext() ? newer.next() : null;
-      JsonValue old = older.hasNext() ? older.next() : null;
-      if (member != null && old != null && member.hasNameOf(old)) {
-        compareAt(member, member, old, path, changes);
-        continue;
-      }
-      if (member != null) {
-        compareAt(member, member, was.member(requireNonNull(member.name())), path, changes);
-      }
-      if (old != null && is.member(requireNonNull(old.name())) == null) {
-        compareAt(old, null, old, path, changes);
+    void compare(@Nullable JsonValue is, @Nullable JsonValue was) {
+      if (is != null && is.kind() == JsonKind.OBJECT) {
+        boolean wasObject = shapeOf(was) == Shape.BRANCH;
+        if (!wasObject) {
+          changes.onChange(path, shapeOf(was), false);
+        }
+        JsonValue old = wasObject ? requireNonNull(was) : JsonValue.emptyObject();
+        versions.spans(is, old).forEach(span -> compareMembers(is, old, span));
+      } else if (is == null || was == null) {
+        if (is != null || was != null) {
+          changes.onChange(path, shapeOf(was), false);
+        }
+      } else if (!versions.isSame(is, was)) {
+        // Like a list, an array carries its other elements along when one of them is set.
+        boolean areArrays = is.kind() == JsonKind.ARRAY && was.kind() == JsonKind.ARRAY;
+        changes.onChange(path, shapeOf(was), areArrays);
       }
     }
-  }
 
-  private static void compareAt(
-      JsonValue named,
-      @Nullable JsonValue is,
-      @Nullable JsonValue was,
-      List<byte[]> path,
-      Changes changes) {
-    path.add(requireNonNull(named.name()));
-    compare(is, was, path, changes);
-    path.remove(path.size() - 1);
+    /** Most members keep their positions, so only the others are looked up. */
+    private void compareMembers(JsonValue is, JsonValue was, Span span) {
+      Iterator<JsonValue> newer = is.children(span.newFrom(), span.newTo()).iterator();
+      Iterator<JsonValue> older = was.children(span.oldFrom(), span.oldTo()).iterator();
+      while (newer.hasNext() || older.hasNext()) {
+        JsonValue member = newer.hasNext() ? newer.next() : null;
+        JsonValue old = older.hasNext() ? older.next() : null;
+        if (member != null && old != null && member.hasNameOf(old)) {
+          compareAt(member, member, old);
+          continue;
+        }
+        if (member != null) {
+          compareAt(member, member, was.member(requireNonNull(member.name())));
+        }
+        if (old != null && is.member(requireNonNull(old.name())) == null) {
+          compareAt(old, null, old);
+        }
+      }
+    }
+
+    private void compareAt(JsonValue named, @Nullable JsonValue is, @Nullable JsonValue was) {
+      path.add(requireNonNull(named.name()));
+      compare(is, was);
+      path.remove(path.size() - 1);
+    }
   }
 
   @Override

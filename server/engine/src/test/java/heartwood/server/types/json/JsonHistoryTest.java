@@ -185,6 +185,25 @@ class JsonHistoryTest extends SteppedServer {
   }
 
   @Test
+  void laterWriteCostsAMergeOnlyItsPages() {
+    write("JSON.SET k $ {`plan`:1,`updated`:0,`users`:" + members(15_000) + "}");
+    long to = server.revision;
+    write("JSON.SET k $.plan 2");
+    String interval = " TO @" + to + " UNTIL @" + server.revision;
+    for (int i = 1; i <= 10; i++) {
+      write(
+          "JSON.SET k $.users.new" + i + " 0",
+          "JSON.DEL k $.users.m" + i,
+          "JSON.MSET k $.users.m" + 1000 * i + " 0 k $.updated " + i);
+    }
+
+    assertThat(rewind("k" + interval + " ONCONFLICT MERGE")).contains("merged");
+
+    assertThat(sliceCount).isLessThan(8);
+    assertThat(call("JSON.GET k plan")).contains("1");
+  }
+
+  @Test
   void rewindSeesThatDocumentsInOtherLayoutsAreEqual() {
     write("JSON.SET k $ [1]");
     long to = server.revision;

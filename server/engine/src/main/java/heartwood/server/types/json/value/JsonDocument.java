@@ -11,6 +11,7 @@ import heartwood.server.keyspace.Value;
 import heartwood.server.keyspace.Varint;
 import heartwood.server.keyspace.limit.LargeChangeException;
 import heartwood.server.keyspace.limit.MemoryBounds;
+import heartwood.server.version.Feature;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Iterator;
@@ -99,12 +100,31 @@ public final class JsonDocument implements Value {
    * version is known to be the same everywhere.
    */
   public int @Nullable [] changedSince(JsonDocument older) {
-    boolean isSameObject = hasObject && entry.objectId() == older.entry.objectId();
-    if (isSameObject && lastEdit.revision() == older.lastEdit.revision()) {
+    if (hasObjectOf(older) && lastEdit.revision() == older.lastEdit.revision()) {
       return null;
     }
-    boolean isNext = isSameObject && lastEdit.previous() == older.lastEdit.revision();
-    return (isNext ? lastEdit : LastEdit.NONE).positions();
+    return editSince(older).positions();
+  }
+
+  /** Compares values of this version with those of an older one. */
+  public VersionComparison comparedWith(JsonDocument older) {
+    if (changedSince(older) == null) {
+      return new VersionComparison(page -> true);
+    }
+    LastEdit edit = editSince(older);
+    return new VersionComparison(
+        edit.pages() == null
+            ? null
+            : page -> page <= older.pages.count() && !edit.mayHaveEdited(page));
+  }
+
+  private LastEdit editSince(JsonDocument older) {
+    boolean isNext = hasObjectOf(older) && lastEdit.previous() == older.lastEdit.revision();
+    return isNext ? lastEdit : LastEdit.NONE;
+  }
+
+  private boolean hasObjectOf(JsonDocument other) {
+    return hasObject && entry.objectId() == other.entry.objectId();
   }
 
   /** The bytes of the rows that it has read. */
@@ -233,9 +253,23 @@ public final class JsonDocument implements Value {
     if (old == null || (kind != null && old.kind() != kind)) {
       return false;
     }
-    lastEdit = lastEdit.with(keyspace.context().revision(), old);
+    lastEdit =
+        lastEdit.with(keyspace.context().revision(), old, keyspace.has(Feature.JSON_EDITED_PAGES));
+    if (lastEdit.pages() != null) {
+      markPagesAbove(old);
+    }
     write(old, change.apply(old));
     return true;
+  }
+
+  private void markPagesAbove(JsonValue value) {
+    JsonValue parent = value.parent();
+    if (parent != null) {
+      if (parent.isPaged()) {
+        parent.tree().seek(value.index(), pages::markEdited);
+      }
+      markPagesAbove(parent);
+    }
   }
 
   /** Gives a value new bytes. That changes its parents up to the first one that is in pages. */
@@ -306,7 +340,7 @@ public final class JsonDocument implements Value {
       hasObject = true;
     }
     Bytes payload = new Bytes(meter, 32).addVarint(pages.count());
-    lastEdit.encode(payload);
+    lastEdit.with(pages.edited()).encode(payload);
     entry.setPayload(payload.add(value).finish(), 0, payload.length);
     entry.setSize(size);
     pages.save(entry);

@@ -207,7 +207,12 @@ public final class JsonValue {
 
   /** The elements or members from a position on. */
   public Iterable<JsonValue> children(int from) {
-    return () -> new Children(from);
+    return children(from, tag >= Encoding.ARRAY ? size() : 0);
+  }
+
+  /** The elements or members {@code from <= i < to}, which must exist. */
+  public Iterable<JsonValue> children(int from, int to) {
+    return () -> new Children(from, to);
   }
 
   public void emit(JsonSink sink) {
@@ -364,19 +369,20 @@ public final class JsonValue {
   }
 
   private final class Children implements Iterator<JsonValue> {
-    private final int count = tag >= Encoding.ARRAY ? size() : 0;
+    private final int to;
     private int position;
     private byte[] leaf = bytes;
     private int next;
     private int leafEnd;
 
-    Children(int from) {
+    Children(int from, int to) {
+      this.to = to;
       position = from;
     }
 
     @Override
     public boolean hasNext() {
-      return position < count;
+      return position < to;
     }
 
     @Override

@@ -1,8 +1,11 @@
 package heartwood.server.types.json.value;
 
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.function.LongConsumer;
+import java.util.function.LongPredicate;
 
 /**
  * The entries of a large string, array or object, in a B-tree that is searched by position. The
@@ -39,6 +42,12 @@ record PageTree(Pages pages, byte tag, long root) {
 
   /** The entries from one that exists to the end of its leaf. */
   Run seek(int index) {
+    return seek(index, number -> {});
+  }
+
+  /** Also reports the pages from the root to that leaf. */
+  Run seek(int index, LongConsumer visitor) {
+    visitor.accept(root);
     byte[] page = pages.get(root);
     int rest = index;
     while (page[0] == BRANCH) {
@@ -48,7 +57,9 @@ record PageTree(Pages pages, byte tag, long root) {
         rest -= children.getInt(at);
       }
       pages.meter.steps(30 + at / CHILD_BYTES);
-      page = pages.get(children.getLong(at + Integer.BYTES));
+      long number = children.getLong(at + Integer.BYTES);
+      visitor.accept(number);
+      page = pages.get(number);
     }
     pages.meter.steps(30 + (tag == Encoding.STRING ? 0 : 2L * rest));
     return new Run(page, Encoding.skipEntries(tag, page, HEAD_BYTES, rest), page.length);
@@ -56,7 +67,7 @@ record PageTree(Pages pages, byte tag, long root) {
 
   /** Replaces the entries {@code from <= i < to}. At least one entry must be left. */
   void splice(int from, int to, byte[] entries, int entryCount) {
-    setRoot(spliced(pages.get(root), from, to, entries, entryCount));
+    setRoot(spliced(root, from, to, entries, entryCount));
   }
 
   /** Visits all pages, each after its children. */
@@ -73,8 +84,34 @@ record PageTree(Pages pages, byte tag, long root) {
     visitor.accept(number);
   }
 
+  /** The entries in or below one page. */
+  record Subtree(int first, int count) {}
+
+  /** The highest pages that pass a test, in order. It reads only the pages that fail it. */
+  List<Subtree> subtrees(int size, LongPredicate test) {
+    List<Subtree> found = new ArrayList<>();
+    collect(root, new Subtree(0, size), test, found);
+    return found;
+  }
+
+  private void collect(long number, Subtree entries, LongPredicate test, List<Subtree> found) {
+    pages.meter.steps(30);
+    if (test.test(number)) {
+      found.add(entries);
+      return;
+    }
+    ByteBuffer page = ByteBuffer.wrap(pages.get(number));
+    int first = entries.first();
+    for (int at = HEAD_BYTES; page.get(0) == BRANCH && at < page.limit(); at += CHILD_BYTES) {
+      collect(page.getLong(at + Integer.BYTES), new Subtree(first, page.getInt(at)), test, found);
+      first += page.getInt(at);
+    }
+  }
+
   /** A page after a splice. It may be empty, or too large. */
-  private byte[] spliced(byte[] page, int from, int to, byte[] entries, int entryCount) {
+  private byte[] spliced(long pageNumber, int from, int to, byte[] entries, int entryCount) {
+    pages.markEdited(pageNumber);
+    byte[] page = pages.get(pageNumber);
     int begin = HEAD_BYTES;
     int end;
     byte[] middle = entries;
@@ -94,8 +131,8 @@ record PageTree(Pages pages, byte tag, long root) {
         int last = Math.min(children.getInt(end), to - first);
         byte[] child =
             end == begin
-                ? spliced(pages.get(number), from - first, last, entries, entryCount)
-                : spliced(pages.get(number), 0, last, new byte[0], 0);
+                ? spliced(number, from - first, last, entries, entryCount)
+                : spliced(number, 0, last, new byte[0], 0);
         store(child, number, changed);
         first += children.getInt(end);
       }

@@ -6,6 +6,7 @@ import heartwood.server.keyspace.Keyspace;
 import heartwood.storage.Row;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
@@ -37,6 +38,7 @@ final class Pages {
   private final long objectId;
   private final Map<Long, byte[]> known = new HashMap<>();
   private final Set<Long> changed = new TreeSet<>();
+  private final Set<Long> edited = new HashSet<>();
 
   /** The pages up to this count were allocated by earlier commands. */
   private long storedCount;
@@ -117,6 +119,17 @@ final class Pages {
 
   void delete(long page) {
     set(page, DELETED);
+  }
+
+  /** Notes that an edit is in a page or below it, for {@link LastEdit}. */
+  void markEdited(long page) {
+    if (page <= storedCount) {
+      edited.add(page);
+    }
+  }
+
+  Set<Long> edited() {
+    return edited;
   }
 
   /** Writes the changed pages under the object of a key. */

@@ -8,12 +8,14 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -42,6 +44,7 @@ class DocumentModelTest {
           });
 
       if (revision % 4 == 3) {
+        rig.compare((is, was) -> checkSpans(is.comparedWith(was), is.root(), was.root()));
         assertThat(rig.<String>read(each -> plain(each.root()).toString())).isEqualTo("" + model);
         long pageBytes = rig.rows().values().stream().mapToLong(row -> row.length).sum();
         pageBytes -= requireNonNull(rig.rows().get("key")).length;
@@ -49,6 +52,51 @@ class DocumentModelTest {
         assertThat(rig.<Long>read(each -> JsonDocument.estimatedBytes(each.root())))
             .isEqualTo(size);
         assertThat(rig.<Long>read(each -> each.entry().size())).isEqualTo(size);
+      }
+    }
+  }
+
+  @Test
+  void comparisonSeesThatSharedPagesHaveMoved() {
+    for (long middle : new long[] {0, 1}) {
+      List<Object> elements = new ArrayList<>(Collections.nCopies(5000, 0L));
+      elements.set(2500, middle);
+      rig.edit(document -> document.set(literal(elements)));
+
+      rig.edit(
+          document -> {
+            document.insert(document.root(), 5000, List.of(literal(0L)));
+            document.removeRange(document.root(), 0, 1);
+          });
+
+      rig.compare(
+          (is, was) ->
+              assertThat(is.comparedWith(was).isSame(is.root(), was.root()))
+                  .isEqualTo(middle == 0));
+    }
+  }
+
+  /** The old entries with the spans replaced must be the new entries. */
+  private static void checkSpans(VersionComparison versions, JsonValue is, JsonValue was) {
+    boolean isSame = is.isSameInOrder(was);
+    assertThat(versions.isSame(is, was)).isEqualTo(isSame);
+    if (isSame || is.tag != was.tag || is.tag < Encoding.ARRAY) {
+      return;
+    }
+    List<JsonValue> patched = new ArrayList<>();
+    int next = 0;
+    for (VersionComparison.Span span : versions.spans(is, was)) {
+      was.children(next, span.oldFrom()).forEach(patched::add);
+      is.children(span.newFrom(), span.newTo()).forEach(patched::add);
+      next = span.oldTo();
+    }
+    was.children(next).forEach(patched::add);
+    assertThat(patched).hasSize(is.size());
+    for (JsonValue child : is.children()) {
+      JsonValue twin = patched.get(child.index());
+      assertThat(child.hasNameOf(twin) && child.isSameInOrder(twin)).isTrue();
+      if (child.index() < was.size()) {
+        checkSpans(versions, child, was.child(child.index()));
       }
     }
   }

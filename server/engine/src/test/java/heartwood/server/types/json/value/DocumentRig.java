@@ -14,6 +14,7 @@ import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -53,6 +54,13 @@ final class DocumentRig {
     Keyspace keyspace = server.keyspace;
     keyspace.begin(server.store.read(), server.context());
     return reader.apply(JsonType.JSON.open(keyspace, keyspace.find(KEY)));
+  }
+
+  /** Reads the document, and its version before the last edit. */
+  void compare(BiConsumer<JsonDocument, JsonDocument> reader) {
+    JsonDocument is = read(document -> document);
+    Keyspace then = server.keyspace.at(server.revision - 1, 0);
+    reader.accept(is, JsonType.JSON.open(then, then.find(KEY)));
   }
 
   /** The values of the key's own row and of its element rows. */
