@@ -43,8 +43,9 @@ def uploads(rig: Rig) -> None:
         return client.recv(200)
 
     with ThreadPoolExecutor(400) as pool:
-        assert all(pool.map(upload, node.sockets(400))), "a client that sent at full speed was disconnected"
-    print("400 clients have sent 1 MB each, and all got a reply")
+        replies = set(pool.map(upload, node.sockets(400)))
+    assert replies == {b":0\r\n"}, f"clients that sent at full speed got {replies}"
+    print("400 clients have sent 1 MB each, and all were served")
 
     protected, = node.sockets(1)
     protected.sendall(b"CLIENT NO-EVICT ON\r\nPI")

@@ -41,7 +41,7 @@ final class SnapshotSource {
   private final Transport transport;
   private final SnapshotWork work;
   private final int chunkBytes;
-  private final CatchUps catchUps;
+  private final LaggingPeers laggingPeers;
   private long bytesPerTick;
 
   /** The snapshot that this node offers, or null. */
@@ -83,7 +83,7 @@ final class SnapshotSource {
     this.stateMachine = stateMachine;
     this.transport = transport;
     this.work = work;
-    this.catchUps = new CatchUps(node, work);
+    this.laggingPeers = new LaggingPeers(node, work);
     this.chunkBytes = options.snapshotChunkBytes();
     this.bytesPerTick = options.snapshotBytesPerTick();
     this.budgetBytes = bytesPerTick;
@@ -119,9 +119,10 @@ final class SnapshotSource {
 
   void tick() {
     ticksSinceServed++;
-    catchUps.tick();
+    laggingPeers.tick();
     freshTicks++;
-    if (offered != null && ticksSinceServed >= (isStreamed ? CatchUps.HOLD_TICKS : IDLE_TICKS)) {
+    if (offered != null
+        && ticksSinceServed >= (isStreamed ? LaggingPeers.HOLD_TICKS : IDLE_TICKS)) {
       withdraw(offered);
     }
     maybeStage();
@@ -131,8 +132,8 @@ final class SnapshotSource {
 
   /** The index after which the log must be kept for nodes that pull a snapshot. */
   long keepAfterIndex() {
-    long index = Math.min(catchUps.keepAfterIndex(), isStaging ? stagingIndex : Long.MAX_VALUE);
-    boolean isOfUse = ticksSinceServed < CatchUps.HOLD_TICKS;
+    long index = Math.min(laggingPeers.keepAfterIndex(), isStaging ? stagingIndex : Long.MAX_VALUE);
+    boolean isOfUse = ticksSinceServed < LaggingPeers.HOLD_TICKS;
     return offered != null && isOfUse && offered.lastIncludedIndex() >= node.core().baseIndex()
         ? Math.min(index, offered.lastIncludedIndex())
         : index;
@@ -199,7 +200,7 @@ final class SnapshotSource {
   }
 
   void onPull(NodeId from, PullSnapshot pull) {
-    catchUps.onPull(from, pull.snapshot());
+    laggingPeers.onPull(from, pull.snapshot());
     if (!pull.snapshot().node().equals(node.core().self())) {
       onPullElsewhere(from, pull);
       return;

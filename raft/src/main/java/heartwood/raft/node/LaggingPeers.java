@@ -10,7 +10,7 @@ import java.util.Map;
  * and installs the snapshot, and then gets the entries that were written meanwhile. It is forgotten
  * when it has caught up, or no longer advances. Confined to the raft loop.
  */
-final class CatchUps {
+final class LaggingPeers {
   /** For how long the log is kept for a peer that does not advance. */
   static final int HOLD_TICKS = 1000;
 
@@ -35,7 +35,7 @@ final class CatchUps {
   private final RaftNode node;
   private final SnapshotWork work;
 
-  CatchUps(RaftNode node, SnapshotWork work) {
+  LaggingPeers(RaftNode node, SnapshotWork work) {
     this.node = node;
     this.work = work;
   }
