@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.BitSet;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -24,6 +25,7 @@ class ConnectivityTest {
   }
 
   @Test
+  @Tag("long")
   void fiveNodesElectALeaderUnderAnyLinkFailures() {
     tryAll(5, 1 << pairs(5));
   }

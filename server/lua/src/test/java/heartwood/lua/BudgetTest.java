@@ -50,6 +50,7 @@ class BudgetTest {
   /** The expected sum comes from release 0.1.0, whose logs must replay to the same results. */
   @Tag("slow")
   @Test
+  @Tag("long")
   void legacyMeterThatCountsGarbageChargesUnchangedAmounts() {
     long sum = 0;
     for (String hog : hogs()) {

@@ -204,6 +204,7 @@ class ExportTest extends MigrationRig {
   }
 
   @Test
+  @Tag("long")
   void redisCliFetchesASnapshotButAReplicaIsRefused() throws Exception {
     Installed.require("redis-cli");
     heartwood.writeEveryType();

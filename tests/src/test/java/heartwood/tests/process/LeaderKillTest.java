@@ -33,6 +33,7 @@ import redis.clients.jedis.csc.CacheConfig;
  * ONCE count exactly wherever they are connected. {@code -Dkills=100} for a long run.
  */
 @Tag("slow")
+@Tag("long")
 class LeaderKillTest {
   private static final int KILLS = Integer.getInteger("kills", 1);
   private static final String ELECTION_MILLIS = System.getProperty("election.ms", "1500");

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Three voters, and a learner in another region that outlives them. */
 @Tag("slow")
+@Tag("long")
 class StandbyTest {
   private static final Duration BOUND = Duration.ofMinutes(2);
   private static final int STANDBY = 4;

@@ -238,6 +238,7 @@ class TlsPortsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"auto", "jdk"})
+  @Tag("long")
   void repliesWaitForAClientThatDoesNotReadAndThenArriveWhole(String provider) throws IOException {
     TlsCalls node =
         new TlsCalls(start("--tls-clients", "allow", "--tls-provider", provider).port(), null);

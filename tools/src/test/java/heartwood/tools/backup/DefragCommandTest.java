@@ -21,6 +21,7 @@ class DefragCommandTest {
   }
 
   @Test
+  @Tag("long")
   void theFileOfARunningNodeShrinks(@TempDir Path directory) throws Exception {
     try (TestNode node = new TestNode(directory, "--checkpoint-idle-seconds", "1")) {
       node.run("CONFIG SET history-retention 0", "SET kept 1");

@@ -24,6 +24,7 @@ class ClusterTlsTest {
   }
 
   @Test
+  @Tag("long")
   void subcommandsReachAClusterThatWasStartedWithTls() throws IOException {
     int base = FreeBasePort.find(1);
     String authority = " --cacert DIR/tls/ca.crt";

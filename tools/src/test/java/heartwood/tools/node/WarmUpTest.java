@@ -50,6 +50,7 @@ class WarmUpTest {
   }
 
   @Test
+  @Tag("long")
   void aSignalEndsTheWarmUpWithoutLeavingFiles(@TempDir Path temporary)
       throws IOException, InterruptedException {
     Path log = temporary.resolve("node.log");

@@ -69,6 +69,7 @@ class ClusterBackupTest {
   }
 
   @Test
+  @Tag("long")
   void archiveTakesEntriesThatItsNodeLacksFromAnother() {
     Path archive = directory.resolve("archive");
     try (LocalCluster cluster = LocalCluster.of(3, "--log-max-bytes", "1mb")) {

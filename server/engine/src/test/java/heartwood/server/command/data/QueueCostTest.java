@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import heartwood.server.command.CommandLine;
 import heartwood.server.command.DataServer;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The rows that claiming, trimming and idempotent producers read and leave on large streams. */
@@ -16,6 +17,7 @@ class QueueCostTest {
   private final DataServer server = new DataServer();
 
   @Test
+  @Tag("long")
   void aClaimReadsOnlyWhatItTakesOnceOlderEntriesAreIndexed() {
     deliverAll();
     server.stampMillis += 1000;
