@@ -201,7 +201,7 @@ final class TransactionPath {
 
   // ---- WATCH ----
 
-  /** Asks for the revisions of the keys first. Meanwhile the command is held. */
+  /** Asks for the marks of the keys first. Meanwhile the command is held. */
   private Outcome watch(
       DispatchedClient client, CommandSpec spec, boolean isSince, Request request) {
     EncodedReply result = client.query().end();
@@ -218,15 +218,14 @@ final class TransactionPath {
     if (error != null) {
       return localReplies.reject(client, spec, error);
     }
-    List<EncodedReply> revisions = result.elements();
-    int first = request.count() - revisions.size();
+    List<EncodedReply> marks = result.elements();
+    int first = request.count() - marks.size();
     for (int i = first; i < request.count(); i++) {
       byte[] key = Arguments.bytesOf(request, i);
       client
           .transaction()
           .watch(
-              new WatchedKey(client.database(), key, revisions.get(i - first).integer()),
-              pendingBytes);
+              new WatchedKey(client.database(), key, marks.get(i - first).integer()), pendingBytes);
     }
     if (isSince) {
       client.transaction().onWatchedSince();

@@ -176,10 +176,11 @@ final class NewRecovery implements Recovery {
   }
 
   private String planOfTheIncarnation() {
+    boolean isOrdered = Feature.ORDERED_RESTORES.isIn(config.get(Directives.CLUSTER_VERSION_MAX));
     return renewsIncarnation()
         ? "The cluster gets a new incarnation, so it refuses revisions that name the old one. That"
             + " raises the cluster's version to at least "
-            + Feature.NEW_INCARNATION.since()
+            + (isOrdered ? Feature.ORDERED_RESTORES : Feature.NEW_INCARNATION).since()
             + "."
         : "The cluster keeps its incarnation, because cluster-version-max is below "
             + Feature.NEW_INCARNATION.since()
@@ -273,7 +274,11 @@ final class NewRecovery implements Recovery {
     if (!renewsIncarnation()) {
       return List.of(members);
     }
-    byte[] renewal = EntryFormat.newIncarnation(new SecureRandom().nextLong());
+    byte[] renewal =
+        EntryFormat.newIncarnation(
+            config.get(Directives.CLUSTER_VERSION_MAX),
+            System.currentTimeMillis(),
+            new SecureRandom().nextLong());
     return List.of(members, new LogEntry(index + 1, term, EntryKind.COMMANDS, renewal));
   }
 

@@ -9,6 +9,7 @@ import heartwood.server.auth.PasswordFile;
 import heartwood.server.command.Moment;
 import heartwood.server.command.Timeline;
 import heartwood.server.command.acl.UserTable;
+import heartwood.server.config.Directives;
 import heartwood.server.config.ServerConfig;
 import heartwood.server.directory.MeteredMark;
 import heartwood.server.directory.NodeData;
@@ -182,7 +183,12 @@ public final class Restore implements AutoCloseable {
     restored.append(
         term, EntryKind.CONFIGURATION, ConfigurationCodec.encode(cluster.configuration()));
     restored.append(
-        term, EntryKind.COMMANDS, EntryFormat.newIncarnation(new SecureRandom().nextLong()));
+        term,
+        EntryKind.COMMANDS,
+        EntryFormat.newIncarnation(
+            config.get(Directives.CLUSTER_VERSION_MAX),
+            System.currentTimeMillis(),
+            new SecureRandom().nextLong()));
   }
 
   private static Result result(

@@ -102,10 +102,19 @@ public final class EntryFormat {
   /**
    * The payload of an entry that gives the cluster a new incarnation, drawn from the seed. It has
    * no commands and does not move the log's time.
+   *
+   * @param maxVersion if it allows that, the seed is the clock in microseconds
+   * @param clockMillis of this machine, because log time may be old or wrong
    */
-  public static byte[] newIncarnation(long seed) {
+  public static byte[] newIncarnation(int maxVersion, long clockMillis, long random) {
+    return Feature.ORDERED_RESTORES.isIn(maxVersion)
+        ? newIncarnation(Feature.ORDERED_RESTORES, clockMillis * 1000 + Math.floorMod(random, 1000))
+        : newIncarnation(Feature.NEW_INCARNATION, random);
+  }
+
+  private static byte[] newIncarnation(Feature rule, long seed) {
     byte[] payload = new byte[HEADER_BYTES];
-    seal(payload, NEW_INCARNATION, Feature.NEW_INCARNATION.since(), 0, seed, 0);
+    seal(payload, NEW_INCARNATION, rule.since(), 0, seed, 0);
     return payload;
   }
 

@@ -2,7 +2,7 @@ package heartwood.server.dispatch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import heartwood.server.keyspace.OnceTokens;
+import heartwood.server.command.once.OnceTokens;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

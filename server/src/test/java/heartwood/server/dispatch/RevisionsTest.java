@@ -2,6 +2,8 @@ package heartwood.server.dispatch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -73,6 +75,101 @@ class RevisionsTest {
     rig.ask(admin, commands.split(",", -1));
 
     assertThat(execSince(moment, "k absent")).isEqualTo(CHANGED);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "history-retention 1d",
+        "history-retention 0",
+        "history-retention 1s",
+        "history-max-versions-per-key 1",
+        "history-exclude-pattern lock*"
+      })
+  void watchOfAnAbsentKeySeesExactlyItsChanges(String setting) {
+    assertThat(rig.ask(admin, "TIMELINE SET " + setting)).isEqualTo("+OK");
+    List<String> changes =
+        List.of(
+            "SET lock 1,DEL lock",
+            "SET lock 1 PX 5",
+            "SET lock 1,FLUSHALL",
+            "RPUSH lock 1,LPOP lock",
+            "SET lock 1,RENAME lock other",
+            "SET lock 1,DEL lock,TIMELINE PURGE lock",
+            "MULTI,SET lock 1,DEL lock,EXEC",
+            "MULTI,SET lock 1,FLUSHDB,EXEC",
+            "SELECT 1,SET lock 1,SWAPDB 0 1,SWAPDB 0 1");
+    List<String> others =
+        List.of(
+            "DEL lock",
+            "SET lock2 1,DEL lock2",
+            "FLUSHALL",
+            "SWAPDB 0 0",
+            "SWAPDB 1 2",
+            "SELECT 1,SET lock 1,DEL lock");
+
+    for (String watch : List.of("WATCH lock", "TIMELINE WATCH @0 lock")) {
+      changes.forEach(each -> assertThat(execAround(watch, each)).as(each).isEqualTo(CHANGED));
+      others.forEach(each -> assertThat(execAround(watch, each)).as(each).isEqualTo(RAN));
+    }
+  }
+
+  @Test
+  void swapLeavesAKeyUnchangedThatBothDatabasesLack() {
+    assertThat(execAround("WATCH lock", "SET other 1,SWAPDB 0 1")).isEqualTo(RAN);
+  }
+
+  @Test
+  void secondWatchOfAnAbsentKeyKeepsTheFirst() {
+    assertThat(execAround("WATCH k,SET other 1,WATCH k", "PING")).isEqualTo(RAN);
+    assertThat(execAround("WATCH k,SET k 1,DEL k,WATCH k", "PING")).isEqualTo(CHANGED);
+  }
+
+  @Test
+  @Tag("long")
+  void creationIsNotMissedAfterOthersHaveEvictedIt() {
+    rig.ask(admin, "TIMELINE SET history-retention 0");
+    ScriptedClient client = rig.proxiedClient();
+    rig.ask(client, "WATCH lock", "SET lock 1", "DEL lock");
+
+    for (int first = 0; first < 200_000; first += 2000) {
+      rig.ask(admin, "EVAL for\ti=1,2000\tdo\tredis.call('SET',ARGV[1]+i,1)end 0 " + first);
+      pass(100);
+    }
+
+    assertThat(rig.ask(client, "MULTI", "SET done 1", "EXEC")).isEqualTo(CHANGED);
+    assertThat(rig.ask(admin, "EXISTS 200000")).isEqualTo(":1");
+    assertThat(execAround("WATCH lock", "SET other 1")).isEqualTo(RAN);
+  }
+
+  @Test
+  void swapRaisesTheRevisionsOfItsKeys() {
+    rig.ask(admin, "MULTI", "SET k 1", "SELECT 1", "SET k 2", "SELECT 0", "EXEC");
+    String etag = revisionOf("k");
+    assertThat(execAround("WATCH k", "SWAPDB 0 0")).isEqualTo(RAN);
+
+    assertThat(execAround("WATCH k", "SWAPDB 0 1")).isEqualTo(CHANGED);
+
+    assertThat(execSince("@" + etag, "k")).isEqualTo(CHANGED);
+    assertThat(Long.parseLong(revisionOf("k"))).isGreaterThan(Long.parseLong(etag));
+    assertThat(execSince("@" + revisionOf("k"), "k")).isEqualTo(RAN);
+  }
+
+  @Test
+  void expiredFieldIsAChangeBeforeItsSweep() {
+    rig.ask(admin, "HSET h a 1 b 2 c 3", "HPEXPIRE h 5 FIELDS 1 a", "HPEXPIRE h 15 FIELDS 1 b");
+    for (int expired = 1; expired <= 2; expired++) {
+      String etag = revisionOf("h");
+      ScriptedClient client = rig.proxiedClient();
+      rig.ask(client, "WATCH h", "MULTI", "SET done 1");
+
+      rig.clockMillis += 10;
+
+      assertThat(rig.ask(client, "EXEC")).isEqualTo(CHANGED);
+      assertThat(execSince("@" + etag, "h")).isEqualTo(CHANGED);
+      assertThat(revisionOf("h")).isNotEqualTo(etag);
+      assertThat(execSince("@" + revisionOf("h"), "h")).isEqualTo(RAN);
+    }
   }
 
   @Test
@@ -165,6 +262,15 @@ class RevisionsTest {
         "MULTI",
         "SET done 1",
         "EXEC");
+  }
+
+  /** Another client's commands, and some seconds, come between the watch and the transaction. */
+  private String execAround(String watch, String commands) {
+    ScriptedClient client = rig.proxiedClient();
+    rig.ask(client, watch.split(",", -1));
+    assertThat(rig.ask(rig.proxiedClient(), commands.split(",", -1))).doesNotStartWith("-");
+    pass(10_000);
+    return rig.ask(client, "MULTI", "SET done 1", "EXEC");
   }
 
   private void pass(long millis) {

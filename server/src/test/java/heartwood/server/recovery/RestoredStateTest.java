@@ -26,7 +26,7 @@ class RestoredStateTest {
         new RestoredState(
             LmdbTables.open(directory, LmdbOptions.forState()), new Moment.Revision(50), Set.of());
     try {
-      state.apply(new LogEntry(2, 2, EntryKind.COMMANDS, EntryFormat.newIncarnation(7)));
+      state.apply(new LogEntry(2, 2, EntryKind.COMMANDS, EntryFormat.newIncarnation(4, 0, 7)));
 
       assertThatThrownBy(() -> state.settle(false, () -> {}))
           .isInstanceOf(StartException.class)

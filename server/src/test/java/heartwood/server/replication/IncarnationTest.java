@@ -7,13 +7,15 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class IncarnationTest {
+  private static final long NOW_MILLIS = 1_800_000_000_000L;
+
   private final Replica replica = new Replica();
 
   @Test
   void aNewIncarnationKeepsDataAndTimeAndSurvivesARestart() {
     replica.write(1000, "a SET k v");
 
-    replica.apply(EntryFormat.newIncarnation(0xCAFE_F00DL), null);
+    replica.apply(EntryFormat.newIncarnation(4, 0, 0xCAFE_F00DL), null);
     replica.store.checkpoint();
 
     Replica restarted = replica.restarted();
@@ -28,9 +30,9 @@ class IncarnationTest {
   void eachNewIncarnationSkipsRevisionsAndRemembersWhich() {
     replica.write(1000, "a SET k v");
     long first = replica.store.applied().revision();
-    replica.apply(EntryFormat.newIncarnation(0), null);
+    replica.apply(EntryFormat.newIncarnation(4, 0, 0), null);
     long second = replica.store.applied().revision();
-    replica.apply(EntryFormat.newIncarnation(-1), null);
+    replica.apply(EntryFormat.newIncarnation(4, 0, -1), null);
     replica.store.checkpoint();
 
     Replica restarted = replica.restarted();
@@ -46,11 +48,40 @@ class IncarnationTest {
   }
 
   @Test
+  void laterRestoreOfOneBackupHasHigherRevisions() {
+    for (int second = 1; second < 8; second++) {
+      long millis = NOW_MILLIS + 1000L * second;
+
+      assertThat(restoredAt(millis + 1000)).isGreaterThan(restoredAt(millis) + 990_000);
+      assertThat(restoredAt(millis + 1000)).isGreaterThan(restoredAt(NOW_MILLIS, millis));
+    }
+  }
+
+  @Test
+  void wrongClockStillSkipsRevisionsAndKeepsThemExactInADouble() {
+    assertThat(restoredAt(5)).isBetween(1L << 40, 1L << 53);
+    assertThat(restoredAt(10 * NOW_MILLIS)).isBetween(1L << 40, 1L << 53);
+    assertThat(restoredAt(NOW_MILLIS, NOW_MILLIS - 1))
+        .isBetween(restoredAt(NOW_MILLIS) + (1L << 40), 1L << 53);
+  }
+
+  /** The revision after successive restores of a state whose log time is far ahead. */
+  private static long restoredAt(long... clocksMillis) {
+    Replica restored = new Replica();
+    restored.write(2 * NOW_MILLIS, "a SET k v");
+    for (long millis : clocksMillis) {
+      restored.apply(EntryFormat.newIncarnation(5, millis, -millis << 20), null);
+    }
+    restored.store.checkpoint();
+    return restored.restarted().store.applied().revision();
+  }
+
+  @Test
   void theNewIncarnationDiffersEvenIfTheSeedRepeatsTheOldOne() {
     replica.write(1000, "a SET k v");
     long former = replica.state.applied().incarnation();
 
-    replica.apply(EntryFormat.newIncarnation(former), null);
+    replica.apply(EntryFormat.newIncarnation(4, 0, former), null);
 
     assertThat(replica.state.applied().incarnation()).isNotEqualTo(former);
   }

@@ -1,6 +1,7 @@
 package heartwood.server.keyspace;
 
 import heartwood.server.keyspace.event.DestructiveWrites;
+import heartwood.server.version.Feature;
 
 /**
  * The numbered databases of a keyspace: selects, swaps and empties them, and counts their keys.
@@ -53,6 +54,14 @@ public final class Databases {
     keyspace.writer().flush();
     keyspace.writer().onWrite();
     keyspace.changes().addAll();
+    if (keyspace.has(Feature.COMPLETE_WATCH)) {
+      if (first == second) {
+        return; // The keys keep their revisions.
+      }
+      RecentCreations creations = new RecentCreations(keyspace);
+      creations.onSwap(first);
+      creations.onSwap(second);
+    }
     namespaces().swap(first, second, keyspace.writes());
     select(selected);
   }

@@ -74,6 +74,22 @@ public final class FieldExpiries {
     return hasExpiry ? row.getLong(position + 1) : KeyEntry.NO_EXPIRY;
   }
 
+  /** The first expiry after the stamp, or {@link KeyEntry#NO_EXPIRY}. */
+  public long next() {
+    long next = entry.firstElementExpiry();
+    CommandClock clock = keyspace.clock();
+    if (clock.isDue(next)) {
+      byte[] from = KeyLayout.fieldExpiryPosition(entry.objectId(), clock.expiredUntilMillis() + 1);
+      try (Cursor cursor = keyspace.reads().scan(from, end())) {
+        next = cursor.next() ? expiryOf(cursor) : KeyEntry.NO_EXPIRY;
+      }
+    }
+    if (next != KeyEntry.NO_EXPIRY) {
+      clock.dependOn(next);
+    }
+    return next;
+  }
+
   /** Counts the fields that have expired at the stamp. Reads rows only if there are some. */
   public long countDue() {
     long first = entry.firstElementExpiry();

@@ -236,7 +236,7 @@ public final class KeyEntry {
   }
 
   /** The earliest expiry of an element, in the past or not; or {@link #NO_EXPIRY}. */
-  long firstElementExpiry() {
+  public long firstElementExpiry() {
     return firstElementExpiry;
   }
 

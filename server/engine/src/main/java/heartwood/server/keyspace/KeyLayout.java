@@ -49,6 +49,7 @@ import org.jspecify.annotations.Nullable;
  *              42 │ 02                                         → number of floors
  *              42 │ 03                                         → the budget, see RevisionMeter
  *              42 │ 04                                         → the term of a cut, see EntrySteps
+ *              42 │ 10 or 11 │ number 2                        → see RecentCreations
  *   FLOOR      43 │ metadata key …, or 03 │ object id 8        → see Floor
  *   SCRIPT     44 │ 01 │ SHA-1 20                              → see ScriptBodies
  *              44 │ 02 │ place 4                               → SHA-1 20
@@ -93,8 +94,8 @@ public final class KeyLayout {
   public static final byte SCRIPT = 0x44;
   public static final byte JOB = 0x45;
   public static final byte USER = 0x46;
-  static final byte ONCE_TOKEN = 0x47;
-  static final byte ONCE_REPLY = 0x48;
+  public static final byte ONCE_TOKEN = 0x47;
+  public static final byte ONCE_REPLY = 0x48;
 
   private static final byte FIRST_WITHOUT_PAST = 0x40;
 
@@ -111,6 +112,8 @@ public final class KeyLayout {
   static final byte COUNTER_NEXT_OBJECT = 1;
   static final byte COUNTER_FLOORS = 2;
   static final byte COUNTER_BUDGET = 3;
+  static final byte COUNTER_CREATIONS = 0x10;
+  static final byte COUNTER_SWAPS = 0x11;
 
   /** The kinds of the rows of {@link FieldExpiries}. No type may use them for anything else. */
   public static final byte FIELD = 2;

@@ -48,6 +48,7 @@ public final class KeyWriter {
   private final List<Long> temporary = new ArrayList<>();
 
   private final ElementJournals journals;
+  private final RecentCreations creations;
   private @Nullable BusiestKeys busiestKeys;
 
   private long writeCount;
@@ -59,6 +60,7 @@ public final class KeyWriter {
   KeyWriter(Keyspace keyspace) {
     this.keyspace = keyspace;
     this.journals = new ElementJournals(keyspace);
+    this.creations = new RecentCreations(keyspace);
   }
 
   /** From now on, counts the bytes that each key writes. */
@@ -296,6 +298,7 @@ public final class KeyWriter {
         && keyspace.history().isTrimDue(entry, keyspace.context())) {
       grown.add(entry.rawKey);
     }
+    creations.onSave(entry);
     entry.isStored = row != null;
     entry.storedIsPacked = entry.isPacked();
     count(entry, entry.rawKey.length + (row == null ? 0 : row.length));

@@ -1,5 +1,6 @@
 package heartwood.server.keyspace;
 
+import heartwood.storage.Hash64;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -9,8 +10,9 @@ import org.jspecify.annotations.Nullable;
  * The revision numbers that restores and recoveries have skipped. Immutable.
  *
  * <p>A lost cluster may have used numbers after the last one that survived, and clients may have
- * stored them. The new cluster skips 2^40 to 2^41 numbers, so those never name another write. The
- * count is random, so two clusters from one backup do not share numbers either.
+ * stored them. The new cluster continues at the time of its restore, in microseconds since 1970.
+ * That is above the numbers of all earlier clusters, also of those that were restored from the same
+ * backup, unless one took more than a million revisions a second on average.
  */
 public final class RevisionGaps {
   public static final RevisionGaps NONE = new RevisionGaps(List.of());
@@ -18,6 +20,12 @@ public final class RevisionGaps {
   private static final int MIN_LENGTH_BITS = 40;
   private static final long MIN_LENGTH = 1L << MIN_LENGTH_BITS;
   private static final int GAP_BYTES = 2 * Long.BYTES;
+
+  /** In the year 2005. */
+  private static final long MIN_CLOCK_MICROS = 1L << 50;
+
+  /** In the year 2112. Revisions stay below 2^53, so JavaScript and Lua hold them exactly. */
+  private static final long MAX_CLOCK_MICROS = 1L << 52;
 
   /**
    * The numbers between two revisions. Both revisions exist.
@@ -48,7 +56,14 @@ public final class RevisionGaps {
     this.gaps = gaps;
   }
 
-  /** The gap that follows a revision. The upper 40 bits of the seed decide its length. */
+  /** The gap that ends at a time. It is a random one if the clock is implausible or behind. */
+  public static Gap until(long lastRevision, long clockMicros) {
+    return clockMicros > Math.max(lastRevision, MIN_CLOCK_MICROS) && clockMicros < MAX_CLOCK_MICROS
+        ? new Gap(lastRevision, clockMicros)
+        : draw(lastRevision, Hash64.mix(lastRevision, clockMicros));
+  }
+
+  /** A gap of 2^40 to 2^41 numbers. The upper 40 bits of the seed decide its length. */
   public static Gap draw(long lastRevision, long seed) {
     long length = MIN_LENGTH + (seed >>> (Long.SIZE - MIN_LENGTH_BITS));
     return new Gap(lastRevision, lastRevision + length + 1);

@@ -125,7 +125,7 @@ public final class RevisionMeter {
   }
 
   /** Ends a command. What follows is the node's own work, which must not fail. */
-  void stop() {
+  public void stop() {
     rows = null;
     safeBytes = Long.MAX_VALUE;
   }
@@ -136,7 +136,7 @@ public final class RevisionMeter {
   }
 
   /** Takes rows out of the entry's count, because their size may differ between nodes. */
-  void exempt(long bytes) {
+  public void exempt(long bytes) {
     entryBytes -= bytes;
   }
 

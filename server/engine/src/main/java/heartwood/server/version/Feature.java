@@ -181,7 +181,13 @@ public enum Feature {
   IMPORTED_EMPTY_ROOTS(5),
 
   /** A document lists the pages of its last edit, so a comparison skips the others. */
-  JSON_EDITED_PAGES(5);
+  JSON_EDITED_PAGES(5),
+
+  /** Conditions see a swap, an expired field, and a key that was created and deleted. */
+  COMPLETE_WATCH(5),
+
+  /** After a restore or recovery, revisions continue at a number from the clock. */
+  ORDERED_RESTORES(5);
 
   private final int since;
 

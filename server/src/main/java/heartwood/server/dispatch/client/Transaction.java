@@ -7,6 +7,7 @@ import heartwood.server.command.CommandSpec;
 import heartwood.server.command.transaction.QueuedCommand;
 import heartwood.server.command.transaction.TransactionRequest;
 import heartwood.server.command.transaction.WatchedKey;
+import heartwood.server.keyspace.history.KeyWatch;
 import heartwood.server.replication.CommandBatch;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -93,14 +94,15 @@ public final class Transaction {
     return commandBytes.bytes() + watchedBytes.bytes();
   }
 
-  /** Watches a key. If it is watched already at another revision, it has changed. */
+  /** Watches a key. If it is watched already, both conditions must hold. */
   public void watch(WatchedKey key, PendingBytes pendingBytes) {
     WatchedName name = new WatchedName(key.database(), ByteBuffer.wrap(key.key()));
     WatchedKey earlier = watched.putIfAbsent(name, key);
     if (earlier == null) {
       watchedBytes.add(key.key().length + WatchedKey.HEAD_BYTES, pendingBytes);
-    } else if (earlier.revision() != key.revision()) {
-      watched.put(name, new WatchedKey(key.database(), earlier.key(), WatchedKey.CHANGED));
+    } else {
+      long mark = KeyWatch.combine(earlier.mark(), key.mark());
+      watched.put(name, new WatchedKey(key.database(), earlier.key(), mark));
     }
   }
 

@@ -42,6 +42,7 @@ import heartwood.server.replication.SlicedWrite;
 import heartwood.server.replication.read.Readers;
 import heartwood.server.replication.read.Reads;
 import heartwood.server.report.CommandObserver;
+import heartwood.server.version.Feature;
 import heartwood.storage.Applied;
 import heartwood.storage.StorageException;
 import heartwood.storage.WriteTxn;
@@ -392,7 +393,7 @@ public final class ReplicatedKeyspace implements StateMachine {
     if (!state.isInitialized()) {
       initialize(seed);
     } else if (EntryFormat.renewsIncarnation(payload)) {
-      renewIncarnation(seed);
+      renewIncarnation(seed, EntryFormat.version(payload));
     }
     Keyspace keyspace = state.keyspace();
     long storedBefore = keyspace.writer().storedItemCount();
@@ -484,8 +485,11 @@ public final class ReplicatedKeyspace implements StateMachine {
   }
 
   /** After a recovery, the cluster must not reuse the numbers of revisions that were lost. */
-  private void renewIncarnation(long seed) {
-    RevisionGaps.Gap gap = RevisionGaps.draw(state.revision(), seed);
+  private void renewIncarnation(long seed, int entryVersion) {
+    RevisionGaps.Gap gap =
+        Feature.ORDERED_RESTORES.isIn(entryVersion)
+            ? RevisionGaps.until(state.revision(), seed)
+            : RevisionGaps.draw(state.revision(), seed);
     WriteTxn txn = state.store().write(state.nextRevisionAfter(gap));
     state.keyspace().writeNewIncarnation(txn, seed, gap);
     txn.commit();

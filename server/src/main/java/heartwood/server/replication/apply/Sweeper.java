@@ -1,10 +1,10 @@
 package heartwood.server.replication.apply;
 
 import heartwood.server.command.RevisionCauses;
+import heartwood.server.command.once.OnceTokens;
 import heartwood.server.keyspace.CommandContext;
 import heartwood.server.keyspace.ExpirySweep;
 import heartwood.server.keyspace.Keyspace;
-import heartwood.server.keyspace.OnceTokens;
 import heartwood.server.keyspace.job.Jobs;
 import heartwood.server.keyspace.settings.HistorySettings;
 import heartwood.server.replication.CurrentState;

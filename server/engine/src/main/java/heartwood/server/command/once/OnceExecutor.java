@@ -3,10 +3,9 @@ package heartwood.server.command.once;
 import heartwood.resp.ReplySink;
 import heartwood.server.command.CommandCall;
 import heartwood.server.command.KeyspaceCommand;
+import heartwood.server.command.once.OnceTokens.Use;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.OnceToken;
-import heartwood.server.keyspace.OnceTokens;
-import heartwood.server.keyspace.OnceTokens.Use;
 import org.jspecify.annotations.Nullable;
 
 /**

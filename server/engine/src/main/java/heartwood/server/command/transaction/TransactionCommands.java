@@ -13,6 +13,7 @@ import heartwood.server.command.InternalCommand;
 import heartwood.server.command.KeyspaceCommand;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.Rights.Place;
+import heartwood.server.keyspace.history.KeyWatch;
 import java.nio.ByteBuffer;
 
 /**
@@ -21,7 +22,7 @@ import java.nio.ByteBuffer;
  * @param run a transaction that may add data
  * @param runFreeing a transaction that writes and adds no data, so a full disk does not refuse it
  * @param runReading a transaction that only reads, and so needs no entry in the log
- * @param versions replies with the revision that wrote each key last, for WATCH
+ * @param versions replies with the mark of each key, for WATCH
  */
 public record TransactionCommands(
     CommandSpec run, CommandSpec runFreeing, CommandSpec runReading, CommandSpec versions) {
@@ -50,7 +51,7 @@ public record TransactionCommands(
   private static void run(
       CommandTable table, Arguments request, Keyspace keyspace, ReplySink reply) {
     for (WatchedKey watched : TransactionRequest.watched(request)) {
-      if (keyspace.find(watched.database(), watched.key()).version() != watched.revision()) {
+      if (!new KeyWatch(keyspace, watched.database(), watched.key()).holds(watched.mark())) {
         reply.nullArray();
         return;
       }
@@ -81,7 +82,7 @@ public record TransactionCommands(
   private static void versions(Arguments args, Keyspace keyspace, ReplySink reply) {
     reply.array(args.count() - 1);
     for (int i = 1; i < args.count(); i++) {
-      reply.integer(keyspace.find(args.bytes(i)).version());
+      reply.integer(new KeyWatch(keyspace, args.bytes(i)).mark());
     }
   }
 }

@@ -12,7 +12,7 @@ import java.util.List;
  *
  * <pre>
  *   argument 0       "exec"
- *   argument 1       the watched keys: database(2) revision(8) length(4) key …
+ *   argument 1       the watched keys: database(2) mark(8) length(4) key …
  *   each further one a queued command on the keyspace: id(2) database(2) arguments
  * </pre>
  */
@@ -43,7 +43,7 @@ public final class TransactionRequest {
     }
     ByteBuffer target = ByteBuffer.allocate(bytes);
     for (WatchedKey each : watched) {
-      target.putShort((short) each.database()).putLong(each.revision());
+      target.putShort((short) each.database()).putLong(each.mark());
       target.putInt(each.key().length).put(each.key());
     }
     return target.array();
@@ -61,10 +61,10 @@ public final class TransactionRequest {
     List<WatchedKey> watched = new ArrayList<>();
     while (source.hasRemaining()) {
       int database = Short.toUnsignedInt(source.getShort());
-      long revision = source.getLong();
+      long mark = source.getLong();
       byte[] key = new byte[source.getInt()];
       source.get(key);
-      watched.add(new WatchedKey(database, key, revision));
+      watched.add(new WatchedKey(database, key, mark));
     }
     return watched;
   }

@@ -8,18 +8,13 @@ import heartwood.server.command.CommandTable;
 import heartwood.server.command.InternalCommand;
 import heartwood.server.command.Moment;
 import heartwood.server.command.Timeline;
-import heartwood.server.command.transaction.WatchedKey;
 import heartwood.server.keyspace.BelowFloorException;
-import heartwood.server.keyspace.KeyEntry;
 import heartwood.server.keyspace.Keyspace;
-import heartwood.server.keyspace.Namespaces;
-import heartwood.server.keyspace.history.KeyHistory;
+import heartwood.server.keyspace.history.KeyWatch;
 import org.jspecify.annotations.Nullable;
 
 /** TIMELINE REVISION, and the query of TIMELINE WATCH. Stateless. */
 public final class RevisionCommands {
-  /** The cost of a key's history in rows, for each namespace that its database had. */
-  private static final int ROWS_A_NAMESPACE = 5;
 
   private RevisionCommands() {}
 
@@ -32,30 +27,26 @@ public final class RevisionCommands {
   private static void revision(Arguments args, Keyspace keyspace, ReplySink reply) {
     reply.array(args.count() - 2);
     for (int i = 2; i < args.count(); i++) {
-      reply.integer(keyspace.find(args.bytes(i)).version());
+      reply.integer(new KeyWatch(keyspace, args.bytes(i)).revision());
     }
   }
 
   /**
-   * TIMELINE WATCH time key [key ...]: replies with the version of each key, or with {@link
-   * WatchedKey#CHANGED} unless the key is known to be unchanged since the time. EXEC then compares
-   * these as after WATCH, so it reads no history.
+   * TIMELINE WATCH time key [key ...]: replies with the mark of each key, or with {@link
+   * KeyWatch#CHANGED} unless the key is known to be unchanged since the time. EXEC then compares
+   * these as after WATCH.
    */
   private static void versionsSince(Arguments args, Keyspace keyspace, ReplySink reply) {
     Moment moment = Moment.parsePlausible(args.text(2));
     Keyspace then = openIfKept(keyspace, moment);
-    long rowsOfKey = then == null ? 0 : ROWS_A_NAMESPACE * namespacesSince(keyspace, then);
     reply.array(args.count() - 3);
     for (int i = 3; i < args.count(); i++) {
-      KeyEntry is = keyspace.find(args.bytes(i));
+      KeyWatch is = new KeyWatch(keyspace, args.bytes(i));
       boolean isUnchanged =
           moment instanceof Moment.Now
-              || (moment instanceof Moment.Revision asked && asked.revision() == is.version());
-      if (!isUnchanged && then != null) {
-        keyspace.budget().willVisit(rowsOfKey);
-        isUnchanged = isUnchangedSince(keyspace, is, then);
-      }
-      reply.integer(isUnchanged ? is.version() : WatchedKey.CHANGED);
+              || (moment instanceof Moment.Revision asked && asked.revision() == is.state())
+              || (then != null && isUnchangedSince(is, then, args.bytes(i)));
+      reply.integer(isUnchanged ? is.mark() : KeyWatch.CHANGED);
     }
   }
 
@@ -71,31 +62,11 @@ public final class RevisionCommands {
     }
   }
 
-  private static long namespacesSince(Keyspace keyspace, Keyspace then) {
-    int database = keyspace.databases().selected();
-    long from = then.context().revision();
-    return Namespaces.spans(keyspace.past(), database, from, keyspace.lastRevision()).size();
-  }
-
-  /**
-   * Equal versions are not enough: a key may have been created and deleted, or swapped with
-   * another. Each leaves an event with a value. The sweep of a key that had expired leaves none.
-   */
-  private static boolean isUnchangedSince(Keyspace keyspace, KeyEntry is, Keyspace then) {
-    long revision = then.context().revision();
-    KeyHistory history = new KeyHistory(keyspace, is.key);
-    boolean[] isWritten = {false};
+  /** Equal states are not enough: a key may have been created and deleted. */
+  private static boolean isUnchangedSince(KeyWatch is, Keyspace then, byte[] key) {
     try {
-      history.requireAskable(revision);
-      return then.find(is.key).version() == is.version()
-          && history.walk(
-              revision + 1,
-              keyspace.lastRevision(),
-              event -> {
-                isWritten[0] = event.type() != null;
-                return !isWritten[0];
-              })
-          && !isWritten[0];
+      return new KeyWatch(then, key).state() == is.state()
+          && is.isUnwrittenSince(then.context().revision());
     } catch (BelowFloorException e) {
       return false;
     }

@@ -1,10 +1,13 @@
-package heartwood.server.keyspace;
+package heartwood.server.command.once;
 
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.resp.Bytes;
 import heartwood.resp.RespVersion;
+import heartwood.server.keyspace.CommandContext;
+import heartwood.server.keyspace.Keyspace;
+import heartwood.server.keyspace.OnceToken;
 import heartwood.server.types.DataTypes;
 import heartwood.storage.Applied;
 import heartwood.storage.WriteTxn;

@@ -1,5 +1,8 @@
-package heartwood.server.keyspace;
+package heartwood.server.command.once;
 
+import heartwood.server.keyspace.KeyLayout;
+import heartwood.server.keyspace.Keyspace;
+import heartwood.server.keyspace.OnceToken;
 import heartwood.server.keyspace.settings.SharedLimit;
 import heartwood.storage.Cursor;
 import heartwood.storage.ReadTxn;
