@@ -189,7 +189,9 @@ final class IsolationMatrix implements AutoCloseable {
     for (Attempt attempt : attempts) {
       List<String> words =
           requests.wrapped(attempt.request(), attempt.way(), "alice", System.currentTimeMillis());
-      if (port.kind() == Kind.HTTP || attempt.command().has(CommandTrait.ENDS_TRANSACTION)) {
+      if (port.kind() == Kind.HTTP
+          || attempt.command().has(CommandTrait.ENDS_TRANSACTION)
+          || sendsAllKeys(attempt.command())) {
         inspect(attempt, port.send("alice", words));
       } else {
         shared.addAll(words);
@@ -206,6 +208,11 @@ final class IsolationMatrix implements AutoCloseable {
         inspect(sharing.get(i), replies[i]);
       }
     }
+  }
+
+  /** Such a command takes its connection over. */
+  private static boolean sendsAllKeys(CommandSpec command) {
+    return command.has(CommandTrait.STARTS_PUSHES) && command.has(CommandTrait.READS_ALL_KEYS);
   }
 
   private void inspect(Attempt attempt, String replies) {

@@ -13,11 +13,15 @@ import heartwood.server.EveryPort.Kind;
 import heartwood.server.EveryPort.Port;
 import heartwood.server.IsolationMatrix.Finding;
 import heartwood.server.IsolationMatrix.Harm;
+import heartwood.server.command.CommandAction;
 import heartwood.server.command.CommandSpec;
+import heartwood.server.command.spec.AclCategory;
+import heartwood.server.command.spec.CommandTrait;
 import heartwood.server.config.ConfigException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
@@ -160,6 +164,54 @@ class IsolationMatrixTest {
           IS_FULL ? ROLES : ROLES.subList(0, 1),
           primaries.commands(),
           chosenFrom(ports));
+    }
+  }
+
+  /** The name of a command outside {@code @history} opens no way into the past. */
+  @Test
+  @Tag("long")
+  void noCommandThatIsGrantedByNameShowsAnOldValue() throws IOException {
+    List<CommandSpec> named =
+        cluster.commands().stream()
+            .filter(each -> each.isOnlyForAdmins() || each.has(CommandTrait.READS_ALL_KEYS))
+            .filter(each -> !each.isIn(AclCategory.HISTORY) && !each.isWrite())
+            .filter(each -> !(each.action() instanceof CommandAction.ChangeMembers))
+            .filter(each -> !each.name().equals("raft|defrag")) // It would outlast this test.
+            .toList();
+    assertThat(named).extracting(CommandSpec::name).contains("export", "sync", "import|read");
+
+    for (CommandSpec command : named) {
+      Role role =
+          new Role("%R~* +@read +once +" + command.name() + WRAPPERS, Set.of(SHOWS_OLD_VALUE));
+      assertNoHarm(matrix, List.of(role), Collections.nCopies(4, command), portsWithData());
+    }
+  }
+
+  @Test
+  @Tag("long")
+  void exportOfThePastAndBackupsNeedHistory() throws IOException {
+    List<String> intoThePast =
+        List.of(
+            "EXPORT AT @1",
+            "EXPORT AT now FOR redis at -1s",
+            "RAFT COPY",
+            "RAFT READCOPY 1",
+            "RAFT READLOG 1 1 1 1");
+    Port proxy = cluster.port(1, Kind.PROXY);
+
+    for (String rules : List.of("%R~* +@history", "%R~* +@read +@admin (~a:* +@history)")) {
+      matrix.run(rules, Set.of(), List.of(), List::of);
+      for (String request : intoThePast) {
+        assertThat(proxy.send("alice", List.of(request))).as(request).contains("-NOPERM");
+      }
+    }
+    assertThat(cluster.port(1, Kind.HTTP).send("alice", List.of("RAFT COPY"))).contains("NOPERM");
+    assertThat(proxy.send("alice", List.of("EXPORT AT NOW FOR heartwood"))).contains("secret-key");
+
+    matrix.run("%R~* +@admin +@history", Set.of(), List.of(), List::of);
+    for (String request : intoThePast) {
+      assertThat(proxy.send("alice", List.of("ACL DRYRUN alice " + request)))
+          .isEqualTo("+OK\r\n".repeat(3));
     }
   }
 

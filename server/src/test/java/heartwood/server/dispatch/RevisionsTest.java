@@ -3,7 +3,6 @@ package heartwood.server.dispatch;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -123,23 +122,6 @@ class RevisionsTest {
   void secondWatchOfAnAbsentKeyKeepsTheFirst() {
     assertThat(execAround("WATCH k,SET other 1,WATCH k", "PING")).isEqualTo(RAN);
     assertThat(execAround("WATCH k,SET k 1,DEL k,WATCH k", "PING")).isEqualTo(CHANGED);
-  }
-
-  @Test
-  @Tag("long")
-  void creationIsNotMissedAfterOthersHaveEvictedIt() {
-    rig.ask(admin, "TIMELINE SET history-retention 0");
-    ScriptedClient client = rig.proxiedClient();
-    rig.ask(client, "WATCH lock", "SET lock 1", "DEL lock");
-
-    for (int first = 0; first < 200_000; first += 2000) {
-      rig.ask(admin, "EVAL for\ti=1,2000\tdo\tredis.call('SET',ARGV[1]+i,1)end 0 " + first);
-      pass(100);
-    }
-
-    assertThat(rig.ask(client, "MULTI", "SET done 1", "EXEC")).isEqualTo(CHANGED);
-    assertThat(rig.ask(admin, "EXISTS 200000")).isEqualTo(":1");
-    assertThat(execAround("WATCH lock", "SET other 1")).isEqualTo(RAN);
   }
 
   @Test

@@ -101,7 +101,9 @@ public final class ExportCommand implements Callable<Integer> {
       throw Failure.usage("--for " + server + " (expected: redis, redis8.8, valkey or heartwood)");
     }
     MomentOption.requirePlausible("--at", moment);
-    ToolRights.EXPORT.require(addresses.stream().map(connect::to).toList());
+    ToolRights rights =
+        moment.equalsIgnoreCase("now") ? ToolRights.EXPORT : ToolRights.EXPORT.and("EXPORT AT @1");
+    rights.require(addresses.stream().map(connect::to).toList());
     boolean isStandard = target.equals("-");
     long bytes;
     try (Output output =

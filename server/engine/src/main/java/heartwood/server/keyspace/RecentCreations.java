@@ -36,7 +36,7 @@ public record RecentCreations(Keyspace keyspace) {
             ? entry.version() == 0 && lacksHistory(entry)
             : entry.version() == keyspace.context().revision();
     if (isNeeded && keyspace.has(Feature.COMPLETE_WATCH)) {
-      add(hashOf(keyspace.databases().numberOf(entry.counts), entry));
+      add(hashOf(keyspace.databases().numberOf(entry.counts), entry.key));
     }
   }
 
@@ -58,7 +58,7 @@ public record RecentCreations(Keyspace keyspace) {
 
   /** Whether it knows that a key was created after a revision. */
   public boolean hasSince(int database, KeyEntry entry, long revision) {
-    long hash = hashOf(database, entry);
+    long hash = hashOf(database, entry.key);
     ByteBuffer bucket = bucketOf(hash);
     int slot = slotOf(hash, bucket);
     return bucket.getInt(slot) == (int) hash && bucket.getLong(slot + Integer.BYTES) > revision;
@@ -70,7 +70,7 @@ public record RecentCreations(Keyspace keyspace) {
         && !hasSince(database, entry, revision)
         && !isWrittenSince(SettingRow.HISTORY.rawKey(), revision)
         && !isWrittenSince(rawKey(KeyLayout.COUNTER_SWAPS, database), revision)
-        && bucketOf(hashOf(database, entry)).getLong(0) <= revision;
+        && bucketOf(hashOf(database, entry.key)).getLong(0) <= revision;
   }
 
   private boolean isWrittenSince(byte[] rawKey, long revision) {
@@ -85,8 +85,8 @@ public record RecentCreations(Keyspace keyspace) {
         || keyspace.history().exclusionOf(entry) != null;
   }
 
-  private long hashOf(int database, KeyEntry entry) {
-    return Hash64.mix(keyspace.layout().hash(entry.key), database);
+  long hashOf(int database, byte[] key) {
+    return Hash64.mix(keyspace.layout().hash(key), database);
   }
 
   /** The position of the slot that has a hash, or else of the oldest one. */
@@ -103,7 +103,7 @@ public record RecentCreations(Keyspace keyspace) {
     return row == null ? ByteBuffer.allocate(ROW_BYTES) : row.value().slice();
   }
 
-  private static byte[] bucketKey(long hash) {
+  static byte[] bucketKey(long hash) {
     return rawKey(KeyLayout.COUNTER_CREATIONS, (int) ((hash >>> Integer.SIZE) % BUCKETS));
   }
 

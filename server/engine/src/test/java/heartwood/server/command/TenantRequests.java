@@ -116,6 +116,7 @@ public final class TenantRequests {
       case "setting" -> "history-max-versions-per-key";
       case "parameter" -> "history-exclude-pattern";
       case "path" -> random.nextBoolean() ? "$" : "$..*";
+      case "server" -> "heartwood";
       case "host", "ip" -> "127.0.0.1";
       default -> random.nextInt(6) == 0 ? key : "1";
     };

@@ -7,12 +7,15 @@ import heartwood.server.command.CommandSpec;
 import heartwood.server.command.CommandTable;
 import heartwood.server.command.HistoryRead;
 import heartwood.server.command.feed.FeedName;
+import heartwood.server.command.spec.AsciiWords;
+import heartwood.server.command.spec.CommandTrait;
 import heartwood.server.keyspace.ForbiddenKeyException;
 import heartwood.server.keyspace.Rights;
 import heartwood.server.version.ClusterVersion;
 import heartwood.storage.ReadTxn;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -114,9 +117,18 @@ public final class Users {
     if (command == commands.at()) {
       return checkAt(user, request, version);
     }
+    if (command.has(CommandTrait.TAKES_MOMENT) && namesThePast(request)) {
+      return check(user, command, request, Scope.HISTORY, version);
+    }
     CommandSpec run = commands.lookup(request);
     return check(
         user, command, request, run != null && run.isRead() ? scope : Scope.PRESENT, version);
+  }
+
+  private static boolean namesThePast(Request request) {
+    return IntStream.range(2, request.count())
+        .anyMatch(
+            i -> AsciiWords.equal(request, i - 1, "at") && !AsciiWords.equal(request, i, "now"));
   }
 
   private @Nullable Denial checkAt(User user, Request request, int version) {

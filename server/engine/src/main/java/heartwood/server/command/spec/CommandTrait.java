@@ -39,6 +39,9 @@ public enum CommandTrait {
   /** Changes any keys, so its user must be allowed to write all keys. */
   WRITES_ALL_KEYS,
 
+  /** Has the option {@code AT time}. Any time but "now" needs the rights for history. */
+  TAKES_MOMENT,
+
   // For the undo of one author's writes.
   /** Replaces the value of its key, although Redis shows the key without the flag {@code OW}. */
   OVERWRITES,
