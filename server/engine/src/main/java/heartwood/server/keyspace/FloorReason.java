@@ -1,5 +1,7 @@
 package heartwood.server.keyspace;
 
+import java.util.Locale;
+
 /** The reason why a key's history begins later than that of other keys. */
 public enum FloorReason {
   /** TIMELINE PURGE removed the older history. */
@@ -13,6 +15,11 @@ public enum FloorReason {
 
   FloorReason(int code) {
     this.code = (byte) code;
+  }
+
+  /** The reason as replies name it. */
+  public String word() {
+    return name().toLowerCase(Locale.ROOT);
   }
 
   /** The code in a floor's row. */

@@ -99,6 +99,7 @@ public final class GarbageQueue {
     return switch (kind) {
       case KeyLayout.DEAD_OBJECT -> key.getLong(1) == PURGED ? sweepPurged(id) : sweepObject(id);
       case KeyLayout.DEAD_NAMESPACE -> sweepNamespace((int) id);
+      case KeyLayout.DEAD_FOOTPRINT -> true;
       default -> sweepFloor(deadKey, key.getLong(1));
     };
   }

@@ -85,6 +85,11 @@ public final class KeyEntry {
     this.counts = counts;
   }
 
+  /** A key without a value, to compare with. It must not be saved. */
+  public static KeyEntry absent(byte[] key) {
+    return new KeyEntry(key, EMPTY, new NamespaceCounts(0));
+  }
+
   /**
    * Loads the stored row. If it has expired by the stamp, the key does not exist for commands, but
    * the entry remembers that it has a row.
@@ -135,7 +140,11 @@ public final class KeyEntry {
 
   /** Encodes this entry as a metadata row. */
   public byte[] encode() {
-    byte[] encoded = MetadataRow.encodeHead(this);
+    return encode(null);
+  }
+
+  byte[] encode(byte @Nullable [] footprint) {
+    byte[] encoded = MetadataRow.encodeHead(this, footprint);
     copyPayload(0, encoded, encoded.length - payloadLength, payloadLength);
     return encoded;
   }

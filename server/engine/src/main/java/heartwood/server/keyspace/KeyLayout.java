@@ -45,6 +45,7 @@ import org.jspecify.annotations.Nullable;
  *   FIELDS     06 │ namespace 4 │ expiry 8 │ slot 2 │ hash 8 │ key …     → format 1
  *   DEAD       41 │ revision 8 │ kind 1 │ id 8                 → format 1; kind 1 object, 2 namespace
  *                                                              kind 3: format 1 │ FLOOR without 43
+ *                                                              kind 4: see Footprints
  *   COUNTER    42 │ 01                                         → next object id
  *              42 │ 02                                         → number of floors
  *              42 │ 03                                         → the budget, see RevisionMeter
@@ -132,6 +133,7 @@ public final class KeyLayout {
   static final byte DEAD_OBJECT = 1;
   public static final byte DEAD_NAMESPACE = 2;
   static final byte DEAD_FLOOR = 3;
+  static final byte DEAD_FOOTPRINT = 4;
 
   /** Bytes before the key in a metadata row, and before the member in a hashed element. */
   public static final int DIRECTORY_HEAD = 15;

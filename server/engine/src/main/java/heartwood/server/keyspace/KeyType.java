@@ -31,6 +31,13 @@ public interface KeyType {
     return List.of();
   }
 
+  /**
+   * How much of an element's raw key, from its kind on, marks its write: see {@link Footprints}.
+   */
+  default int markedBytes(byte kind) {
+    return 0;
+  }
+
   /** About how many element rows a value of this size has. It limits the pages of a rewind. */
   default long rowsOf(long size) {
     return size;

@@ -48,6 +48,7 @@ public final class KeyWriter {
   private final List<Long> temporary = new ArrayList<>();
 
   private final ElementJournals journals;
+  private final Footprints footprints;
   private final RecentCreations creations;
   private @Nullable BusiestKeys busiestKeys;
 
@@ -60,6 +61,7 @@ public final class KeyWriter {
   KeyWriter(Keyspace keyspace) {
     this.keyspace = keyspace;
     this.journals = new ElementJournals(keyspace);
+    this.footprints = new Footprints(keyspace);
     this.creations = new RecentCreations(keyspace);
   }
 
@@ -106,6 +108,7 @@ public final class KeyWriter {
    */
   void finish() {
     flush();
+    footprints.finish();
     if (!grown.isEmpty()) {
       VersionTrimmer trimming =
           new VersionTrimmer(keyspace, keyspace.history().settings().maxVersionsPerKey());
@@ -126,6 +129,7 @@ public final class KeyWriter {
     pending = null;
     grown.clear();
     journals.reload();
+    footprints.discard();
     storedItems.discard();
     expiredKeys.discard();
     expiredFields.discard();
@@ -185,6 +189,7 @@ public final class KeyWriter {
 
   /** Deletes a key whose last element was deleted, so no rows are left to sweep. */
   public void removeEmptied(KeyEntry entry) {
+    footprints.drop(entry.objectId());
     entry.storedObjectId = KeyEntry.NO_OBJECT;
     remove(entry);
   }
@@ -237,6 +242,10 @@ public final class KeyWriter {
     return draft;
   }
 
+  public Footprints footprints() {
+    return footprints;
+  }
+
   public ElementJournals journals() {
     return journals;
   }
@@ -268,7 +277,8 @@ public final class KeyWriter {
     }
     byte[] row = null;
     if (entry.exists()) {
-      row = entry.encode(); // Before the first write, which makes the rows read so far invalid.
+      // Before the first write, which makes the rows read so far invalid.
+      row = entry.encode(footprints.forRowOf(entry));
       writtenBytes += row.length;
       entry.keepPayloadOf(row);
     }
@@ -279,6 +289,7 @@ public final class KeyWriter {
     if (entry.storedObjectId != entry.objectId()) {
       if (entry.storedObjectId != KeyEntry.NO_OBJECT && !entry.storedIsPacked) {
         queueDead(txn, entry, exclusion);
+        footprints.drop(entry.storedObjectId);
         if (entry.storedObjectId >= keyspace.state().nextObjectId().kept()
             && keyspace.meter().isOn()) {
           temporary.add(entry.storedObjectId);
@@ -426,6 +437,7 @@ public final class KeyWriter {
     keyspace.writes().put(rawKey, value, isElementKept(entry, rawKey));
     storedItems.add(1);
     journals.onWrite(rawKey);
+    footprints.onWrite(entry, rawKey);
     count(entry, rawKey.length + value.length);
     requireRoom();
   }
@@ -451,6 +463,7 @@ public final class KeyWriter {
   void deleteExpiredElement(KeyEntry entry, byte[] rawKey) {
     writeCount++;
     keyspace.writes().delete(rawKey, isElementKept(entry, rawKey));
+    footprints.onWrite(entry, rawKey);
     count(entry, rawKey.length);
   }
 

@@ -2,6 +2,7 @@ package heartwood.server.keyspace;
 
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The format of a metadata row, which stores everything about a key except its elements. Stateless.
@@ -12,7 +13,7 @@ import java.util.Arrays;
  *   offset  bytes
  *   0       1      format 1 (high four bits) │ type (low four bits)
  *   1       1      flags: 01 expiry, 02 object, 04 full key, 08 large encoding,
- *                         10 elements may expire, 20 moved, 40 packed
+ *                         10 elements may expire, 20 moved, 40 packed, 80 footprint
  *   2       8      expiry: milliseconds since 1970
  *           8      object id
  *           8      size: bytes of a string, elements of any other type, expired ones included
@@ -21,6 +22,8 @@ import java.util.Arrays;
  *           8      the last of their expiries, or 0
  *           4      length of the full key
  *           n      the full key, when the raw key holds only its hash
+ *           1      length of the footprint
+ *           n      where the row's revision wrote in the object: see {@link Footprints}
  *           rest   payload: a string without an object; {@link PackedElements} if the value is
  *                  packed; else the type's own details
  * </pre>
@@ -44,6 +47,7 @@ public final class MetadataRow {
   private static final int MAY_ELEMENTS_EXPIRE = 0x10;
   private static final int IS_MOVED = 0x20;
   private static final int IS_PACKED = 0x40;
+  private static final int HAS_FOOTPRINT = 0x80;
 
   private static final int HEAD_BYTES = 2;
   private static final int OBJECT_BYTES = 16;
@@ -52,7 +56,7 @@ public final class MetadataRow {
   private MetadataRow() {}
 
   /** Encodes an entry's row, and leaves room for the payload at the end. */
-  static byte[] encodeHead(KeyEntry entry) {
+  static byte[] encodeHead(KeyEntry entry, byte @Nullable [] footprint) {
     boolean isHashed = KeyLayout.isHashed(entry.rawKey.length, KeyLayout.DIRECTORY_HEAD);
     int flags =
         (entry.expiry() != KeyEntry.NO_EXPIRY ? HAS_EXPIRY : 0)
@@ -61,10 +65,12 @@ public final class MetadataRow {
             | (entry.isLarge() ? IS_LARGE : 0)
             | (entry.mayElementsExpire() ? MAY_ELEMENTS_EXPIRE : 0)
             | (entry.isMoved() ? IS_MOVED : 0)
-            | (entry.isPacked() ? IS_PACKED : 0);
+            | (entry.isPacked() ? IS_PACKED : 0)
+            | (footprint != null ? HAS_FOOTPRINT : 0);
     int position = fullKeyOffset(flags);
     int keyBytes = isHashed ? 4 + entry.key.length : 0;
-    byte[] row = new byte[position + keyBytes + entry.payloadLength()];
+    int footprintBytes = footprint == null ? 0 : 1 + footprint.length;
+    byte[] row = new byte[position + keyBytes + footprintBytes + entry.payloadLength()];
     row[0] = (byte) (FORMAT | entry.requireType().code());
     row[1] = (byte) flags;
     if (entry.expiry() != KeyEntry.NO_EXPIRY) {
@@ -84,6 +90,10 @@ public final class MetadataRow {
     if (isHashed) {
       KeyLayout.putInt(row, position, entry.key.length);
       System.arraycopy(entry.key, 0, row, position + 4, entry.key.length);
+    }
+    if (footprint != null) {
+      row[position + keyBytes] = (byte) footprint.length;
+      System.arraycopy(footprint, 0, row, position + keyBytes + 1, footprint.length);
     }
     return row;
   }
@@ -209,6 +219,16 @@ public final class MetadataRow {
 
   /** The position in the buffer where the payload begins; it ends with the row. */
   static int payloadPosition(ByteBuffer row) {
+    int position = footprintPosition(row);
+    return (flags(row) & HAS_FOOTPRINT) == 0 ? position : position + 1 + (row.get(position) & 0xff);
+  }
+
+  static @Nullable ByteBuffer footprintOf(ByteBuffer row) {
+    int from = footprintPosition(row) + 1;
+    return (flags(row) & HAS_FOOTPRINT) == 0 ? null : row.slice(from, payloadPosition(row) - from);
+  }
+
+  private static int footprintPosition(ByteBuffer row) {
     int flags = flags(row);
     int position = row.position() + fullKeyOffset(flags);
     return (flags & HAS_FULL_KEY) == 0 ? position : position + 4 + row.getInt(position);

@@ -116,18 +116,32 @@ public final class MomentGuard {
         || exclusions.hideSome(entryEnd, lastRevision)) {
       return true;
     }
+    return floorIn(KeyLayout.namespacePosition(KeyLayout.DIRECTORY, namespace), entryEnd) != null;
+  }
+
+  /**
+   * Why the moment may hide some of the keys whose raw keys have a prefix; null if it hides none.
+   */
+  public @Nullable FloorReason reasonToHideSome(byte[] prefix) {
+    return present.history().exclusions().hideSome(revision, lastRevision)
+        ? FloorReason.EXCLUDED
+        : floorIn(prefix, revision);
+  }
+
+  private @Nullable FloorReason floorIn(byte[] prefix, long above) {
     if (!present.history().hasFloors()) {
-      return false;
+      return null;
     }
     present.budget().willVisit(present.history().floorCount());
-    byte[] from = KeyLayout.floorKey(KeyLayout.namespacePosition(KeyLayout.DIRECTORY, namespace));
+    byte[] from = KeyLayout.floorKey(prefix);
     try (Cursor cursor = present.latest().scan(from, KeyLayout.after(from))) {
       while (cursor.next()) {
-        if (Floor.of(cursor.value()).revision() > entryEnd) {
-          return true;
+        Floor floor = Floor.of(cursor.value());
+        if (floor.revision() > above) {
+          return floor.reason();
         }
       }
     }
-    return false;
+    return null;
   }
 }

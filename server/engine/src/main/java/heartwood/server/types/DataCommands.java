@@ -17,6 +17,7 @@ import heartwood.server.command.data.history.PinCommands;
 import heartwood.server.command.data.history.PurgeCommand;
 import heartwood.server.command.data.history.RevisionCommands;
 import heartwood.server.command.data.history.RewindCommand;
+import heartwood.server.command.data.history.ShowCommand;
 import heartwood.server.command.data.history.TimelineCommands;
 import heartwood.server.command.data.importing.ImportCommands;
 import heartwood.server.command.script.ScriptCommands;
@@ -56,6 +57,7 @@ public final class DataCommands {
 
     HistoryCommand.register(table);
     TimelineCommands.register(table);
+    ShowCommand.register(table);
     RevisionCommands.register(table);
     PinCommands.register(table);
     PurgeCommand.register(table);

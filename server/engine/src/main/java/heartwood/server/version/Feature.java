@@ -177,6 +177,9 @@ public enum Feature {
   /** A node with a damaged log starts as a suspect, and asks its leader for a new term. */
   SUSPECT_LOGS(5),
 
+  /** A write records its footprint, and the name of the feed with diffs is reserved. */
+  DIFFS(5),
+
   /** The importer's JSON.DEL can keep a root that it empties. */
   IMPORTED_EMPTY_ROOTS(5),
 

@@ -8,6 +8,7 @@ import heartwood.server.command.CommandTable;
 import heartwood.server.keyspace.KeyEntry;
 import heartwood.server.keyspace.KeyType;
 import heartwood.server.keyspace.Keyspace;
+import heartwood.server.keyspace.diff.DiffType;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -17,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * or a {@code MemberType} shows more than its size in history. One that is a {@code UnitType} or a
  * {@code TreeType} is merged part by part. Stateless.
  */
-public interface DataType extends KeyType {
+public interface DataType extends DiffType {
   /**
    * Where a value is dumped.
    *

@@ -8,7 +8,12 @@ import heartwood.server.command.RedisText;
 import heartwood.server.command.RevisionCauses;
 import heartwood.server.keyspace.KeyEntry;
 import heartwood.server.keyspace.KeyType;
+import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.author.Author;
+import heartwood.server.keyspace.diff.Change;
+import heartwood.server.keyspace.diff.DiffCursor;
+import heartwood.server.keyspace.diff.DiffPage;
+import heartwood.server.keyspace.diff.KeyChange;
 import heartwood.server.keyspace.history.ChangeId;
 import heartwood.server.keyspace.history.ChangeScan;
 import heartwood.server.keyspace.history.HistoryEvent;
@@ -21,6 +26,11 @@ final class FeedEntry {
 
   /** The memory of an entry besides its key and its value. */
   private static final int OVERHEAD_BYTES = 256;
+
+  private static final int MAX_CHANGES = 200;
+
+  /** The effort of opening both versions of a key. */
+  private static final int UNITS_A_DIFF = 100;
 
   private final ChangeId id;
   private final List<String> names = new ArrayList<>();
@@ -74,6 +84,28 @@ final class FeedEntry {
       }
     }
     return entry;
+  }
+
+  /** Adds the first page of the changes, and a cursor for TIMELINE SHOW if there are more. */
+  void addDiff(Keyspace present, ChangeScan change, Effort effort) {
+    DiffPage page = new DiffPage(MAX_CHANGES, DiffPage.MAX_VALUE_BYTES);
+    KeyChange key =
+        change.isReset()
+            ? null
+            : new KeyChange(present, id.revision(), change.key(), change.rawKey());
+    if (key == null || !key.diff(page)) {
+      add("cursor", new DiffCursor(id.number(), true, page.end()).encode(id.revision()));
+    } else if (key.unknown() != null) {
+      add("unknown", key.unknown().word());
+    }
+    List<Change> changes = page.take();
+    add("changes", Integer.toString(changes.size()));
+    for (int i = 0; i < changes.size(); i++) {
+      String prefix = i + ".";
+      changes.get(i).fields().forEach((name, value) -> add(prefix + name, value));
+      bytes += OVERHEAD_BYTES;
+    }
+    effort.spend(UNITS_A_DIFF + page.work());
   }
 
   private void add(String name, String value) {

@@ -1,5 +1,7 @@
 package heartwood.server.command.feed;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import heartwood.resp.Request;
 import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandException;
@@ -10,9 +12,12 @@ import heartwood.server.keyspace.Keyspace;
 import heartwood.server.version.Feature;
 import java.util.Arrays;
 
-/** Recognizes the names of feeds: {@code __changes__:} and a pattern. Stateless. */
+/** Recognizes the names of feeds: a prefix and a pattern. Stateless. */
 public final class FeedName {
   public static final String PREFIX = "__changes__:";
+
+  /** The same feed, with what has changed in each key. */
+  public static final String DIFF_PREFIX = "__diffs__:";
 
   private FeedName() {}
 
@@ -33,19 +38,28 @@ public final class FeedName {
   }
 
   private static boolean hasPrefix(Request request, int argument) {
-    if (request.length(argument) < PREFIX.length()) {
+    return begins(request, argument, PREFIX) || begins(request, argument, DIFF_PREFIX);
+  }
+
+  private static boolean begins(Request request, int argument, String prefix) {
+    if (request.length(argument) < prefix.length()) {
       return false;
     }
-    for (int i = 0; i < PREFIX.length(); i++) {
-      if (request.byteAt(argument, i) != PREFIX.charAt(i)) {
+    for (int i = 0; i < prefix.length(); i++) {
+      if (request.byteAt(argument, i) != prefix.charAt(i)) {
         return false;
       }
     }
     return true;
   }
 
+  /** Whether the name of a feed has the prefix for diffs. */
+  static boolean hasDiffs(byte[] name) {
+    return new String(name, 0, DIFF_PREFIX.length(), UTF_8).equals(DIFF_PREFIX);
+  }
+
   static byte[] patternOf(byte[] name) {
-    return Arrays.copyOfRange(name, PREFIX.length(), name.length);
+    return Arrays.copyOfRange(name, (hasDiffs(name) ? DIFF_PREFIX : PREFIX).length(), name.length);
   }
 
   /**
@@ -54,7 +68,10 @@ public final class FeedName {
    */
   public static void requireOrdinary(
       Arguments args, int argument, KeyEntry stream, Keyspace keyspace) {
-    if (hasPrefix(args, argument) && !stream.exists() && keyspace.has(Feature.RESERVED_FEED_NAME)) {
+    boolean isReserved =
+        (begins(args, argument, PREFIX) && keyspace.has(Feature.RESERVED_FEED_NAME))
+            || (begins(args, argument, DIFF_PREFIX) && keyspace.has(Feature.DIFFS));
+    if (isReserved && !stream.exists()) {
       throw new CommandException(
           "ERR the change feed is read with XREAD or XRANGE, without other streams, and not in a"
               + " transaction, a script or AT");

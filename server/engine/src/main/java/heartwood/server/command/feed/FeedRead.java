@@ -11,7 +11,6 @@ import heartwood.server.keyspace.history.ChangeScan;
 import heartwood.server.keyspace.limit.MemoryBounds;
 import heartwood.server.keyspace.settings.HistorySettings;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -35,9 +34,6 @@ public final class FeedRead {
 
   private static final int UNITS_AN_ENTRY = 20;
   private static final int BYTES_A_UNIT = 256;
-
-  /** Stands for the unknown rest of a truncated name. */
-  private static final int UNKNOWN_REST_BYTES = 64;
 
   private final byte[] name;
   private final FeedRequest request;
@@ -142,7 +138,11 @@ public final class FeedRead {
           endsInsideRevision = true;
           return true;
         } else {
-          add(FeedEntry.of(change, present.stampOf(id.revision()), table), effort);
+          FeedEntry entry = FeedEntry.of(change, present.stampOf(id.revision()), table);
+          if (FeedName.hasDiffs(name)) {
+            entry.addDiff(present, change, effort);
+          }
+          add(entry, effort);
         }
         position = id;
         if (effort.isSpent()) {
@@ -193,10 +193,7 @@ public final class FeedRead {
     }
     byte[] key = change.key();
     effort.spend(key.length / BYTES_A_UNIT);
-    return pattern.matches(change, effort)
-        && mayRead.test(key)
-        && (!change.isTruncated()
-            || mayRead.test(Arrays.copyOf(key, key.length + UNKNOWN_REST_BYTES)));
+    return pattern.matches(change, effort) && change.isKeyAccepted(mayRead);
   }
 
   private void add(FeedEntry entry, Effort effort) {

@@ -46,6 +46,12 @@ public interface MemberType extends UnitType {
 
   // History.
 
+  /** The kind and half of the hash. A diff also compares the rare members that share them. */
+  @Override
+  default int markedBytes(byte kind) {
+    return kind == memberKind() ? 1 + Integer.BYTES : 0;
+  }
+
   /** A view of a member's value in its row. */
   ByteBuffer valueIn(ByteBuffer row);
 

@@ -12,6 +12,8 @@ import heartwood.storage.Past;
 import heartwood.storage.ReadTxn;
 import heartwood.storage.Row;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,6 +27,9 @@ import org.jspecify.annotations.Nullable;
 public final class ChangeScan implements AutoCloseable {
   /** The least that is left of a truncated name. A zero byte takes the space of two. */
   public static final int MIN_TRUNCATED_BYTES = KeyLayout.MAX_WHOLE_BYTES / 2;
+
+  /** Stands for the unknown rest of a truncated name. */
+  private static final int UNKNOWN_REST_BYTES = 64;
 
   private final Keyspace present;
   private final Past past;
@@ -122,6 +127,16 @@ public final class ChangeScan implements AutoCloseable {
   public boolean isTruncated() {
     key();
     return isTruncated;
+  }
+
+  /** Tests the name. A truncated one must also pass with a longer rest. */
+  public boolean isKeyAccepted(Predicate<byte[]> test) {
+    return test.test(key())
+        && (!isTruncated || test.test(Arrays.copyOf(key(), key().length + UNKNOWN_REST_BYTES)));
+  }
+
+  public byte[] rawKey() {
+    return KeyLayout.bytes(changes.key());
   }
 
   /** A long name is in the key's row. After a deletion, that is the row of the revision before. */

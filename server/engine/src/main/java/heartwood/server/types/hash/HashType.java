@@ -14,6 +14,9 @@ import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.Value;
 import heartwood.server.keyspace.collection.MemberType;
 import heartwood.server.keyspace.collection.Unit;
+import heartwood.server.keyspace.diff.DiffPage;
+import heartwood.server.keyspace.diff.MemberDiff;
+import heartwood.server.keyspace.diff.ValuePair;
 import java.nio.ByteBuffer;
 
 /** The type of hashes. Their members are fields, which may expire. */
@@ -95,6 +98,11 @@ public enum HashType implements DataType, MemberType {
   @Override
   public void removeUnit(Keyspace keyspace, KeyEntry draft, Unit unit) {
     HashValue.open(keyspace, draft).remove(unit.name());
+  }
+
+  @Override
+  public boolean diff(ValuePair values, DiffPage page) {
+    return MemberDiff.diff(this, value -> value, values, page);
   }
 
   @Override

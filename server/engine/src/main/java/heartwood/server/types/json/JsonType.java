@@ -10,6 +10,8 @@ import heartwood.server.command.data.PayloadCheck;
 import heartwood.server.keyspace.KeyEntry;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.ValueComparison;
+import heartwood.server.keyspace.diff.DiffPage;
+import heartwood.server.keyspace.diff.ValuePair;
 import heartwood.server.keyspace.history.TreeType;
 import heartwood.server.types.json.path.JsonPath;
 import heartwood.server.types.json.path.StepLimit;
@@ -113,13 +115,21 @@ public enum JsonType implements DataType, TreeType {
   @Override
   public byte[] pathOf(List<byte[]> names) {
     StringBuilder path = new StringBuilder("$");
-    for (byte[] name : names) {
-      String text = new String(name, UTF_8);
-      // A string in a path has only these two escapes.
-      String escaped = text.replace("\\", "\\\\").replace("\"", "\\\"");
-      path.append(text.matches("[A-Za-z_]\\w*") ? "." + text : "[\"" + escaped + "\"]");
-    }
+    names.forEach(name -> path.append(stepTo(name)));
     return path.toString().getBytes(UTF_8);
+  }
+
+  /** The part of a path that selects a member. */
+  static String stepTo(byte[] name) {
+    String text = new String(name, UTF_8);
+    // A string in a path has only these two escapes.
+    String escaped = text.replace("\\", "\\\\").replace("\"", "\\\"");
+    return text.matches("[A-Za-z_]\\w*") ? "." + text : "[\"" + escaped + "\"]";
+  }
+
+  @Override
+  public boolean diff(ValuePair values, DiffPage page) {
+    return JsonDiff.diff(values, page);
   }
 
   @Override

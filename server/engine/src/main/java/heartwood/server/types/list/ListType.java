@@ -10,6 +10,8 @@ import heartwood.server.keyspace.KeyLayout;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.Value;
 import heartwood.server.keyspace.ValueComparison;
+import heartwood.server.keyspace.diff.DiffPage;
+import heartwood.server.keyspace.diff.ValuePair;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -54,6 +56,11 @@ public enum ListType implements DataType {
                 parts.add(
                     KeyLayout.bytes(each.slice().limit(Math.min(each.remaining(), maxBytes)))));
     return parts;
+  }
+
+  @Override
+  public boolean diff(ValuePair values, DiffPage page) {
+    return ListDiff.diff(values, page);
   }
 
   @Override

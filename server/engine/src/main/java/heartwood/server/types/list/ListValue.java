@@ -93,6 +93,10 @@ public final class ListValue implements Value {
 
   // Reading. Views of elements are valid until the next write.
 
+  ListWalk walk() {
+    return new ListWalk(tree);
+  }
+
   /** The element at an index, which must exist. */
   public ByteBuffer get(long index) {
     ListWalk walk = new ListWalk(tree);
@@ -231,6 +235,7 @@ public final class ListValue implements Value {
     for (ByteBuffer element : elements) {
       tree.push(end, element);
     }
+    ListDiff.mark(keyspace, entry, end == ListEnd.LEFT ? 0 : size(), 0, elements.size());
     save(size() + elements.size());
   }
 
@@ -259,6 +264,8 @@ public final class ListValue implements Value {
     keyspace.writer().touch(entry);
     tree.drop(ListEnd.LEFT, from);
     tree.drop(ListEnd.RIGHT, size - to);
+    ListDiff.mark(keyspace, entry, to, size - to, 0);
+    ListDiff.mark(keyspace, entry, 0, from, 0);
     save(kept);
   }
 
@@ -308,18 +315,22 @@ public final class ListValue implements Value {
     keyspace.writer().touch(entry);
     tree.drop(from, 1);
     tree.push(to, ByteBuffer.wrap(element));
+    ListDiff.mark(keyspace, entry, from == ListEnd.LEFT ? 0 : size() - 1, 1, 0);
+    ListDiff.mark(keyspace, entry, to == ListEnd.LEFT ? 0 : size() - 1, 0, 1);
     save(size());
   }
 
   /** Replaces the element at an index, which must exist. */
   public void set(long index, ByteBuffer element) {
     change(index, (elements, position) -> elements.set(position, element));
+    ListDiff.mark(keyspace, entry, index, 1, 1);
     save(size());
   }
 
   /** Inserts an element before or after the one at an index, which must exist. */
   public void insert(long index, boolean isAfter, ByteBuffer element) {
     change(index, (elements, position) -> elements.add(position + (isAfter ? 1 : 0), element));
+    ListDiff.mark(keyspace, entry, index + (isAfter ? 1 : 0), 0, 1);
     save(size() + 1);
   }
 
@@ -391,6 +402,7 @@ public final class ListValue implements Value {
       next = end == ListEnd.LEFT ? from + rest.size() : from - 1;
       keyspace.writer().touch(entry);
       tree.replace(walk, rest);
+      ListDiff.mark(keyspace, entry, from, present.size(), rest.size());
       walk = new ListWalk(tree);
       removed += present.size() - rest.size();
       size -= present.size() - rest.size();

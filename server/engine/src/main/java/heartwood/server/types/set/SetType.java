@@ -11,6 +11,10 @@ import heartwood.server.keyspace.PackedElements;
 import heartwood.server.keyspace.Value;
 import heartwood.server.keyspace.collection.MemberType;
 import heartwood.server.keyspace.collection.Unit;
+import heartwood.server.keyspace.diff.Change;
+import heartwood.server.keyspace.diff.DiffPage;
+import heartwood.server.keyspace.diff.MemberDiff;
+import heartwood.server.keyspace.diff.ValuePair;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -94,6 +98,11 @@ public enum SetType implements DataType, MemberType {
   @Override
   public void removeUnit(Keyspace keyspace, KeyEntry draft, Unit unit) {
     SetValue.open(keyspace, draft).remove(unit.name());
+  }
+
+  @Override
+  public boolean diff(ValuePair values, DiffPage page) {
+    return MemberDiff.diff(this, value -> Change.text(""), values, page);
   }
 
   @Override

@@ -3,6 +3,7 @@ package heartwood.server.types.stream;
 import heartwood.server.keyspace.KeyLayout;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.Varint;
+import heartwood.server.keyspace.diff.RowRange;
 import heartwood.server.version.Feature;
 import heartwood.storage.Cursor;
 import heartwood.storage.Row;
@@ -96,6 +97,11 @@ final class PendingRows {
         }
       }
     }
+  }
+
+  RowRange range() {
+    byte[] prefix = KeyLayout.numberedKey(stream.entry().objectId(), StreamLayout.PENDING, number);
+    return RowRange.of(keyspace.reads(), prefix).between(rawKey(lowest), rawKey(StreamId.MAX));
   }
 
   void put(PendingEntry pending) {

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import heartwood.server.keyspace.KeyLayout;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.Varint;
+import heartwood.server.keyspace.diff.RowRange;
 import heartwood.server.version.Feature;
 import heartwood.storage.Cursor;
 import heartwood.storage.Row;
@@ -138,6 +139,16 @@ public final class StreamGroup {
     group.lastDelivered = last;
     group.entriesRead = read;
     return group;
+  }
+
+  RowRange consumerRange() {
+    return RowRange.of(
+        keyspace.reads(),
+        KeyLayout.numberedKey(stream.entry().objectId(), StreamLayout.CONSUMER, number));
+  }
+
+  RowRange pendingRange() {
+    return pendingRows.range();
   }
 
   private byte[] encode(byte[] rawKey) {

@@ -11,6 +11,8 @@ import heartwood.server.keyspace.Value;
 import heartwood.server.keyspace.ValueComparison;
 import heartwood.server.keyspace.collection.Unit;
 import heartwood.server.keyspace.collection.UnitType;
+import heartwood.server.keyspace.diff.DiffPage;
+import heartwood.server.keyspace.diff.ValuePair;
 import java.nio.ByteBuffer;
 import java.util.List;
 
@@ -81,6 +83,16 @@ public enum StreamType implements DataType, UnitType {
   public void finishDraft(Keyspace keyspace, KeyEntry draft, KeyEntry before, KeyEntry now) {
     StreamValue.open(keyspace, draft)
         .succeed(StreamValue.open(keyspace, before), StreamValue.open(keyspace, now));
+  }
+
+  @Override
+  public int markedBytes(byte kind) {
+    return StreamDiff.markedBytes(kind);
+  }
+
+  @Override
+  public boolean diff(ValuePair values, DiffPage page) {
+    return new StreamDiff(values, page).diff();
   }
 
   @Override

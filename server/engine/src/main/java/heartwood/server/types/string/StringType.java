@@ -11,6 +11,8 @@ import heartwood.server.keyspace.KeyEntry;
 import heartwood.server.keyspace.KeyLayout;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.Value;
+import heartwood.server.keyspace.diff.DiffPage;
+import heartwood.server.keyspace.diff.ValuePair;
 import heartwood.server.keyspace.history.ScalarType;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -69,6 +71,16 @@ public enum StringType implements DataType, ScalarType {
   public List<byte[]> excerpt(Keyspace keyspace, KeyEntry entry, int maxParts, int maxBytes) {
     return List.of(
         StringValue.open(keyspace, entry).range(0, (int) Math.min(entry.size(), maxBytes)));
+  }
+
+  @Override
+  public int markedBytes(byte kind) {
+    return 1 + Integer.BYTES;
+  }
+
+  @Override
+  public boolean diff(ValuePair values, DiffPage page) {
+    return StringDiff.diff(values, page);
   }
 
   @Override

@@ -38,7 +38,7 @@ public final class StringValue implements Value {
   private static final int MAX_EMBSTR_BYTES = 44;
 
   private static final int MAX_LONG_DIGITS = 20;
-  private static final byte CHUNK_KIND = 1;
+  static final byte CHUNK_KIND = 1;
   private static final byte FORMAT = 1;
   private static final byte[] ZEROS = new byte[CHUNK_BYTES];
 

@@ -14,6 +14,9 @@ import heartwood.server.keyspace.Value;
 import heartwood.server.keyspace.collection.BulkRemoval;
 import heartwood.server.keyspace.collection.MemberType;
 import heartwood.server.keyspace.collection.Unit;
+import heartwood.server.keyspace.diff.DiffPage;
+import heartwood.server.keyspace.diff.MemberDiff;
+import heartwood.server.keyspace.diff.ValuePair;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -102,6 +105,12 @@ public enum SortedSetType implements DataType, MemberType {
   @Override
   public void removeUnit(Keyspace keyspace, KeyEntry draft, Unit unit) {
     SortedSetValue.open(keyspace, draft).remove(unit.name());
+  }
+
+  @Override
+  public boolean diff(ValuePair values, DiffPage page) {
+    return MemberDiff.diff(
+        this, score -> ByteBuffer.wrap(shown(KeyLayout.bytes(score))), values, page);
   }
 
   @Override

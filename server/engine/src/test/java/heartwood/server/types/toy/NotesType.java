@@ -16,6 +16,10 @@ import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.Value;
 import heartwood.server.keyspace.collection.Unit;
 import heartwood.server.keyspace.collection.UnitType;
+import heartwood.server.keyspace.diff.DiffPage;
+import heartwood.server.keyspace.diff.RowPairs;
+import heartwood.server.keyspace.diff.RowRange;
+import heartwood.server.keyspace.diff.ValuePair;
 import heartwood.storage.Cursor;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -99,6 +103,21 @@ enum NotesType implements DataType, UnitType {
   private static void notes(Arguments args, Keyspace keyspace, ReplySink reply) {
     List<byte[]> notes = new Notes(keyspace, keyspace.find(args.bytes(1))).all();
     reply.bulk(String.join(" ", notes.stream().map(note -> new String(note, UTF_8)).toList()));
+  }
+
+  @Override
+  public boolean diff(ValuePair values, DiffPage page) {
+    RowRange older = RowRange.of(values.before(), values.was(), NOTE_KIND);
+    RowRange newer = RowRange.of(values.after(), values.is(), NOTE_KIND);
+    return new RowPairs(older, newer, null)
+        .forEach(
+            page,
+            id ->
+                page.add(
+                    "note",
+                    null,
+                    older.get(id, (key, row) -> row),
+                    newer.get(id, (key, row) -> row)));
   }
 
   @Override
