@@ -55,6 +55,7 @@ public final class CommandCall {
       Keyspace keyspace,
       ReplySink reply) {
     keyspace.beginInner(spec.id());
+    keyspace.writer().recorder().beginInner(place == Place.LUA);
     if (spec.has(CommandTrait.AMENDS_UNITS)) {
       keyspace.markAmending(spec.id());
     }

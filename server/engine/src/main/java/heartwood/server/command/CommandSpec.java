@@ -59,7 +59,11 @@ public final class CommandSpec {
               + facts.flags());
     }
     this.facts = facts;
-    this.action = action;
+    this.action =
+        action instanceof Write write
+            ? new Write(
+                WriteKinds.recording(facts.name(), facts.id(), write.command()), write.blocking())
+            : action;
     this.carried = carried;
     this.onlyKey = facts.keySpecs().size() == 1 ? facts.keySpecs().get(0).onlyKey() : -1;
     this.isQuick =

@@ -1,5 +1,6 @@
 package heartwood.server.keyspace;
 
+import heartwood.server.keyspace.author.WriteRecorder;
 import heartwood.server.keyspace.event.BusiestKeys;
 import heartwood.server.keyspace.event.NotificationClass;
 import heartwood.server.keyspace.limit.LargeChangeException;
@@ -49,6 +50,7 @@ public final class KeyWriter {
 
   private final ElementJournals journals;
   private final Footprints footprints;
+  private final WriteRecorder recorder = new WriteRecorder();
   private final RecentCreations creations;
   private @Nullable BusiestKeys busiestKeys;
 
@@ -246,6 +248,10 @@ public final class KeyWriter {
     return footprints;
   }
 
+  public WriteRecorder recorder() {
+    return recorder;
+  }
+
   public ElementJournals journals() {
     return journals;
   }
@@ -298,6 +304,7 @@ public final class KeyWriter {
       entry.storedObjectId = entry.objectId();
     }
     boolean isFormerKept = exclusion == null || entry.storedVersion < exclusion.fromRevision();
+    recorder.onSave(entry.rawKey, row != null, txn);
     if (row != null) {
       txn.put(entry.rawKey, row, isFormerKept);
       storedItems.add(1);

@@ -204,6 +204,7 @@ public final class Keyspace {
     budget.begin(writeTxn != null);
     steps.beginCommand();
     writer.begin();
+    writer.recorder().begin(writeTxn != null && has(Feature.WRITE_MARKS));
     foundCount = 0;
     missedCount = 0;
     isAmending = false;
@@ -235,7 +236,7 @@ public final class Keyspace {
 
   /** Says that the running command builds on the value of a field or member. */
   public void markAmending(int operation) {
-    if (writes != null && has(Feature.MERGING_REWIND)) {
+    if (writes != null && has(Feature.MERGING_REWIND) && !has(Feature.WRITE_MARKS)) {
       isAmending = true;
       writes.operation(AmendingMark.addTo(operation));
     }
@@ -444,6 +445,7 @@ public final class Keyspace {
     rights().requireAccess(key);
     writer.flush();
     byte[] rawKey = layout().metadataKey(counts.namespace, key);
+    writer.recorder().onFind(rawKey);
     KeyEntry entry = new KeyEntry(key, rawKey, counts);
     Row row = reads().get(rawKey);
     if (guard != null) {

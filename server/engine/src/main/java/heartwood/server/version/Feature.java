@@ -170,6 +170,8 @@ public enum Feature {
 
   /** An entry has a budget of steps, after which further commands are skipped. */
   STEP_BUDGET(5),
+  /** History records whether a write replaces a value, and an undo takes doubt as a conflict. */
+  WRITE_MARKS(5),
 
   /** Arithmetic on an integer in a JSON array is exact up to 2^64 - 1. */
   UNSIGNED_JSON_ARITHMETIC(5),

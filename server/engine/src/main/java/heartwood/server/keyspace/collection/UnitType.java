@@ -5,6 +5,7 @@ import heartwood.server.keyspace.KeyType;
 import heartwood.server.keyspace.Keyspace;
 import java.nio.ByteBuffer;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A type whose values REWIND merges {@link Unit} by unit. A value of any other type is one unit.
@@ -44,4 +45,16 @@ public interface UnitType extends KeyType {
    * three values may be absent.
    */
   default void finishDraft(Keyspace keyspace, KeyEntry draft, KeyEntry before, KeyEntry now) {}
+
+  /**
+   * Whether a write has changed what belongs to no unit, in a way that a merge leaves and clients
+   * notice. Each value may be absent or have another type.
+   *
+   * @param next the value after the next write that added a unit and is not undone, or null
+   * @param stampMillis the time of the write
+   */
+  default boolean outlastsMerge(
+      KeyEntry before, KeyEntry after, @Nullable KeyEntry next, long stampMillis) {
+    return false;
+  }
 }

@@ -93,6 +93,11 @@ public final class ChangeScan implements AutoCloseable {
     return AmendingMark.removeFrom(changes.operation());
   }
 
+  /** The same with its mark for an undo. */
+  public int markedOperation() {
+    return changes.operation();
+  }
+
   /** Who made the change; null if it has no author, or if the key was purged since. */
   public @Nullable Author author() {
     Floor floor = present.floor(KeyLayout.bytes(changes.key()));

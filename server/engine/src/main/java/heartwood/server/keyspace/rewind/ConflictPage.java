@@ -86,28 +86,33 @@ public final class ConflictPage {
   /** Finds at most {@code count} conflicts, and returns the next cursor. */
   public byte[] page(byte[] cursor, long count) {
     past.at(past.damage.toRevision()); // Throws if the history was purged.
+    // Later pages also need what the trace tells the traces of units.
+    WholeTrace traced = cursor.length > 0 && past.damage.hasLegacyRules() ? null : trace();
     try {
       if (cursor.length > 0) {
         KeyType type = requireNonNull(past.mergedType(cursor[0]));
         return addUnits(type, Arrays.copyOfRange(cursor, 1, cursor.length), count);
       }
-      WholeTrace trace = trace();
-      KeyType type = trace.mergedType(past);
+      WholeTrace trace = requireNonNull(traced);
+      KeyType type = trace.mergedType();
       if (type != null) {
+        if (trace.doubts.exist()) {
+          addWhole("doubt", trace.key);
+        }
         addExpiry(trace.expiry);
         return addUnits(type, Units.FIRST, count);
       }
       addKey(trace);
     } catch (NotMergeableException e) {
       found.clear();
-      addKey(trace());
+      addKey(past.damage.hasLegacyRules() ? trace() : requireNonNull(traced));
     }
     return Units.FIRST;
   }
 
   private WholeTrace trace() {
-    WholeTrace trace = new WholeTrace(past.damage, top);
-    complete(slice -> trace.advance(past, slice));
+    WholeTrace trace = new WholeTrace(past, new KnownMoves());
+    complete(trace::advance);
     return trace;
   }
 
@@ -133,13 +138,22 @@ public final class ConflictPage {
       return;
     }
     DamagedKey.Version before = past.before(trace.key);
-    DamagedKey.Version after = past.at(trace.key.after());
-    DamagedKey.Version now = past.at(top, past.keyspace.context().stampMillis());
     if (!past.keyspace.clock().isDue(before.entry().goneAt())
-        && !isSame(after, before)
-        && !isSame(now, before)) {
-      found.add(new Conflict("key", null, valueOf(before), valueOf(after), valueOf(now)));
+        && Verdict.byHistory(trace.key, revision -> isSame(past.at(revision), before))
+            == Verdict.CONFLICT
+        && !(past.damage.hasLegacyRules() && isSame(now(), before))) {
+      addWhole(past.keepsMoves ? "move" : "key", trace.key);
     }
+  }
+
+  private DamagedKey.Version now() {
+    return past.at(top, past.keyspace.context().stampMillis());
+  }
+
+  private void addWhole(String kind, WriteRun run) {
+    found.add(
+        new Conflict(
+            kind, null, valueOf(past.before(run)), valueOf(past.at(run.after())), valueOf(now())));
   }
 
   private boolean isSame(DamagedKey.Version is, DamagedKey.Version was) {
@@ -168,7 +182,7 @@ public final class ConflictPage {
   }
 
   private byte[] addMembers(TreeType type, int skipped, long count) {
-    long end = skipped + count - found.size();
+    long end = skipped + Math.max(0, count - found.size());
     TreeMerge merge = new TreeMerge(past, type);
     merge.listen(
         (path, run) -> {
@@ -227,12 +241,15 @@ public final class ConflictPage {
     Unit before = past.unitsAt(run.before(), type).get(id, slice);
     Unit after = past.unitsAt(run.after(), type).get(id, slice);
     Unit now = past.unitsAt(top, type).get(id, slice);
-    if (Verdict.of(run, before, after, now) == Verdict.CONFLICT) {
-      Unit any = before != null ? before : requireNonNull(after);
+    if (Verdict.ofUnit(past, type, id, run, before, now, slice) == Verdict.CONFLICT) {
+      Unit any = now;
+      for (long revision : run.knownRevisions()) {
+        any = any != null ? any : past.unitsAt(revision, type).get(id, 0, slice);
+      }
       found.add(
           new Conflict(
-              any.kind(),
-              cut(List.of(ByteBuffer.wrap(any.name()))).get(0),
+              any == null ? "doubt" : any.kind(),
+              any == null ? null : cut(List.of(ByteBuffer.wrap(any.name()))).get(0),
               valueOf(type, before, run.before()),
               valueOf(type, after, run.after()),
               valueOf(type, now, top)));

@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param user the author's user; null: any
  * @param client a pattern for the author's client name; null: any
  * @param isOnlyRewound whether only REWIND counts as the author
+ * @param hasLegacyRules whether the command began before cluster version 5: see {@link LegacyRules}
  */
 public record Damage(
     long toRevision,
@@ -23,7 +24,8 @@ public record Damage(
     Policy policy,
     @Nullable String user,
     @Nullable String client,
-    boolean isOnlyRewound) {
+    boolean isOnlyRewound,
+    boolean hasLegacyRules) {
 
   /** What happens to a key that was damaged and then written again. */
   public enum Policy {
@@ -36,8 +38,12 @@ public record Damage(
   public interface Operations {
     boolean isRewind(int operation);
 
+    boolean isMove(int operation);
+
     /** Whether the command acts on keys as a whole, as DEL does and SREM does not. */
     boolean isOfWholeKeys(int operation);
+
+    // Only for LegacyRules.
 
     /** Whether the command builds on the value of a key, as RPUSH does and SET does not. */
     boolean amendsKeys(int operation);
@@ -62,7 +68,7 @@ public record Damage(
     out.flag(isOnlyRewound);
   }
 
-  static Damage decode(ByteBuffer in) {
+  static Damage decode(ByteBuffer in, boolean hasLegacyRules) {
     return new Damage(
         in.getLong(),
         in.getLong(),
@@ -70,7 +76,8 @@ public record Damage(
         Policy.valueOf(requireNonNull(textIn(in))),
         textIn(in),
         textIn(in),
-        StateWriter.flagIn(in));
+        StateWriter.flagIn(in),
+        hasLegacyRules);
   }
 
   private static @Nullable String textIn(ByteBuffer in) {

@@ -4,7 +4,6 @@ import heartwood.server.keyspace.ExpirySweep;
 import heartwood.server.keyspace.KeyEntry;
 import heartwood.server.keyspace.KeyType;
 import heartwood.server.keyspace.Keyspace;
-import heartwood.server.keyspace.author.AmendingMark;
 import heartwood.server.keyspace.author.Author;
 import heartwood.server.keyspace.collection.UnitType;
 import heartwood.server.keyspace.history.HistoryEvent;
@@ -26,9 +25,6 @@ final class DamagedKey {
   /** Each open moment holds a keyspace. */
   private static final int MAX_OPEN_MOMENTS = 64;
 
-  /** In a revision with more changes, a key that is gone counts as removed by DEL. */
-  private static final int MAX_CHANGES = 256;
-
   /** A key at a moment. The entry stays valid after writes. */
   record Version(Keyspace keyspace, KeyEntry entry) {}
 
@@ -36,7 +32,21 @@ final class DamagedKey {
   final Damage damage;
   final byte[] key;
 
-  private final Damage.Operations operations;
+  final Damage.Operations operations;
+  final RecordedWrites recorded = new RecordedWrites(this);
+  final WriteRules rules;
+
+  // What a complete WholeTrace has found out, for the traces of units.
+
+  /** The revision before the oldest damage that no other writer has replaced. */
+  long start;
+
+  /** The last revision that wrote all units, or 0. */
+  long lastReplacement;
+
+  /** Whether what the damage has moved into the key must stay. */
+  boolean keepsMoves;
+
   private final RevisionAuthors authors;
   private final @Nullable GlobPattern clients;
   private final Map<Long, Units> open = new HashMap<>();
@@ -46,6 +56,8 @@ final class DamagedKey {
     this.damage = damage;
     this.operations = operations;
     this.key = key;
+    this.rules = damage.hasLegacyRules() ? new LegacyRules(keyspace, operations, key) : recorded;
+    this.start = damage.toRevision();
     this.authors = new RevisionAuthors(keyspace);
     String client = damage.client();
     this.clients = client == null ? null : new GlobPattern(client.getBytes(StandardCharsets.UTF_8));
@@ -53,7 +65,7 @@ final class DamagedKey {
 
   /** The writes up to this revision need not be read. Without an author, values say enough. */
   long floor() {
-    return damage.hasAuthor() ? damage.toRevision() : damage.untilRevision();
+    return damage.hasAuthor() ? start : damage.untilRevision();
   }
 
   /** Whether a revision after the {@link #floor} is part of the damage. */
@@ -80,35 +92,17 @@ final class DamagedKey {
     return KeyHistory.firstOperationOf(keyspace, revision) == ExpirySweep.OPERATION;
   }
 
-  /**
-   * Whether a client removed the key as a whole. That is a write to all units, even absent ones.
-   */
-  boolean isRemoval(HistoryEvent event) {
-    if (event.type() != null) {
-      return false;
-    }
-    int operation = new KeyHistory(keyspace, key).markedOperationOf(event.revision(), MAX_CHANGES);
-    return operation == KeyHistory.TOO_MANY_CHANGES
-        || operations.isOfWholeKeys(AmendingMark.removeFrom(operation));
+  /** Whether a revision inside a run is part of the damage. */
+  boolean isDamage(long revision) {
+    return isByAuthor(revision) && !isSweep(revision);
   }
 
-  /** Whether a revision has built on the value that the key had. */
-  boolean amendsKey(long revision) {
-    return operations.amendsKeys(AmendingMark.removeFrom(operationOf(revision)));
+  boolean amendsWrittenUnit(long revision) {
+    return rules.amendsUnit(revision, false);
   }
 
-  /** Whether a revision may have built on the values of the units that it wrote. */
-  boolean amendsUnits(long revision) {
-    int operation = operationOf(revision);
-    return AmendingMark.isOn(operation) || operations.amendsUnits(operation);
-  }
-
-  /** A revision's last command on the key. In a large revision, its first change stands for it. */
-  private int operationOf(long revision) {
-    int operation = new KeyHistory(keyspace, key).markedOperationOf(revision, MAX_CHANGES);
-    return operation == KeyHistory.TOO_MANY_CHANGES
-        ? KeyHistory.firstOperationOf(keyspace, revision)
-        : operation;
+  boolean amendsDeletedUnit(long revision) {
+    return rules.amendsUnit(revision, true);
   }
 
   /**

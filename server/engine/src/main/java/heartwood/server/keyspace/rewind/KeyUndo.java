@@ -7,6 +7,7 @@ import heartwood.server.keyspace.KeyEntry;
 import heartwood.server.keyspace.KeyType;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.ValueComparison;
+import heartwood.server.keyspace.author.WriteKind;
 import heartwood.server.keyspace.collection.UnitType;
 import heartwood.server.keyspace.event.DestructiveWrites;
 import heartwood.server.keyspace.event.NotificationClass;
@@ -16,10 +17,11 @@ import heartwood.server.keyspace.history.ScalarType;
 import heartwood.server.keyspace.history.TreeType;
 import heartwood.server.keyspace.limit.Slice;
 import java.nio.ByteBuffer;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides how a {@link Damage} is undone for one key of a {@link RewindJob}, and merges the key if
+ * Decides how a {@link Damage} is undone for one key of an {@link UndoJob}, and merges the key if
  * it must. Confined to the thread of its keyspace, valid within one revision.
  *
  * <pre>
@@ -36,7 +38,10 @@ final class KeyUndo {
   private enum Phase {
     TRACING,
     MERGING,
-    /** The key was written later. That is a conflict only if the damage has changed the key. */
+    /**
+     * The key was written later. That is a conflict, unless {@link WriteRun#settlingRevisions} has
+     * its old value.
+     */
     COMPARING,
     WHOLE,
     UNDAMAGED
@@ -44,9 +49,17 @@ final class KeyUndo {
 
   private final DamagedKey past;
   private final UnitMerge.Place place;
+
+  /** Null if the key is only judged as the source of a move. */
+  private final @Nullable KnownMoves moves;
+
   private Phase phase = Phase.TRACING;
   private WholeTrace trace;
   private long failedMerges;
+
+  /** How many of the settling revisions were compared. */
+  private int comparedCount;
+
   private byte[] position = ValueComparison.BEGINNING;
   private @Nullable Merge merge;
 
@@ -60,17 +73,20 @@ final class KeyUndo {
 
   private @Nullable Facts facts;
 
-  KeyUndo(DamagedKey past, UnitMerge.Place place) {
+  KeyUndo(DamagedKey past, UnitMerge.Place place, @Nullable KnownMoves moves) {
     this.past = past;
     this.place = place;
-    this.trace = new WholeTrace(past.damage, past.keyspace.lastRevision());
+    this.moves = moves;
+    this.trace = new WholeTrace(past, moves);
   }
 
-  KeyUndo(DamagedKey past, UnitMerge.Place place, ByteBuffer in) {
+  KeyUndo(DamagedKey past, UnitMerge.Place place, @Nullable KnownMoves moves, ByteBuffer in) {
     this.past = past;
     this.place = place;
+    this.moves = moves;
     phase = Phase.values()[(int) in.getLong()];
-    trace = new WholeTrace(in);
+    trace = new WholeTrace(past, moves, in);
+    comparedCount = past.damage.hasLegacyRules() ? 0 : in.getInt();
     failedMerges = in.getLong();
     position = StateWriter.bytesIn(in);
     if (StateWriter.flagIn(in)) {
@@ -85,6 +101,9 @@ final class KeyUndo {
   @SuppressWarnings("EnumOrdinal") // The enum says that they are stored.
   void save(StateWriter out) {
     trace.encode(out.number(phase.ordinal()));
+    if (!past.damage.hasLegacyRules()) {
+      out.count(comparedCount);
+    }
     out.number(failedMerges).bytes(position).flag(merge != null);
     if (merge != null) {
       merge.save(out);
@@ -112,32 +131,56 @@ final class KeyUndo {
   private boolean step(Slice slice) {
     switch (phase) {
       case TRACING -> {
-        if (!trace.advance(past, slice)) {
+        if (!trace.advance(slice)) {
           return false;
         }
-        phase = trace.mergedType(past) != null ? Phase.MERGING : phaseOfWholeKey();
+        phase = trace.mergedType() != null ? Phase.MERGING : phaseOfWholeKey();
       }
       case MERGING -> {
         return merge(slice);
       }
       case COMPARING -> {
-        ValueComparison damage = trace.damage(past, position, slice);
-        ValueComparison.Result result = damage.compare();
-        position = damage.position();
-        if (result == ValueComparison.Result.UNFINISHED) {
-          return false;
-        }
-        phase = result == ValueComparison.Result.SAME ? Phase.UNDAMAGED : Phase.WHOLE;
+        return compare(slice);
       }
-      case WHOLE -> {
-        if (!trace.key.isWrittenLater() && LaterWrites.exist(past.keyspace, past.key, trace.top)) {
-          trace = new WholeTrace(past.damage, past.keyspace.lastRevision());
-          phase = Phase.TRACING;
-        }
-      }
+      case WHOLE -> maybeTraceAgain();
       case UNDAMAGED -> {}
     }
     return true;
+  }
+
+  private boolean compare(Slice slice) {
+    List<Long> revisions = trace.key.settlingRevisions();
+    for (; comparedCount < revisions.size(); comparedCount++) {
+      ValueComparison values = trace.compareWithOld(revisions.get(comparedCount), position, slice);
+      ValueComparison.Result result = values.compare();
+      position = values.position();
+      if (result == ValueComparison.Result.UNFINISHED) {
+        return false;
+      } else if (result == ValueComparison.Result.SAME) {
+        phase = Phase.UNDAMAGED;
+        return true;
+      } else if (comparedCount + 1 < revisions.size()) {
+        position = ValueComparison.BEGINNING;
+      }
+    }
+    phase = Phase.WHOLE;
+    return true;
+  }
+
+  /** A key is restored as a whole only while no client has written it, or a source of its moves. */
+  private void maybeTraceAgain() {
+    if (trace.key.isWrittenLater()) {
+      return;
+    }
+    MoveCheck check = trace.moves;
+    boolean isWritten = LaterWrites.exist(past.keyspace, past.key, trace.top);
+    if (isWritten && check != null && check.isSource()) {
+      requireNonNull(moves).invalidate();
+    }
+    if (isWritten || (check != null && check.isStale())) {
+      trace = new WholeTrace(past, moves);
+      phase = Phase.TRACING;
+    }
   }
 
   private Phase phaseOfWholeKey() {
@@ -151,7 +194,7 @@ final class KeyUndo {
     for (; failedMerges < MAX_MERGES; failedMerges++) {
       try {
         if (merge == null) {
-          KeyType type = trace.mergedType(past);
+          KeyType type = trace.mergedType();
           if (type == null) {
             break; // The old value has expired meanwhile.
           }
@@ -160,7 +203,7 @@ final class KeyUndo {
                   ? new TreeMerge(past, trees)
                   : new UnitMerge(past, place, (UnitType) type);
         }
-        return merge.advance(slice) && (!restoresExpiry() || trace.followExpiry(past, slice));
+        return merge.advance(slice) && (!mustFollow() || trace.follow(slice));
       } catch (NotMergeableException e) {
         close();
       }
@@ -169,7 +212,10 @@ final class KeyUndo {
     return true;
   }
 
-  private boolean restoresExpiry() {
+  private boolean mustFollow() {
+    if (!past.damage.hasLegacyRules()) {
+      return !place.isDryRun();
+    }
     return Verdict.ofExpiry(past, trace.expiry, past.keyspace.find(past.key)) == Verdict.RESTORED;
   }
 
@@ -229,13 +275,27 @@ final class KeyUndo {
     return trace.key.isWrittenLater() && past.damage.policy() != Damage.Policy.RESTORE;
   }
 
+  /** Whether every damaged unit gets its old value. */
+  boolean restoresAllUnits() {
+    if (facts == null || phase == Phase.UNDAMAGED) {
+      return true;
+    }
+    return merge == null
+        ? !isKept() && !past.keyspace.clock().isDue(facts.before().entry().goneAt())
+        : merge.conflicts() == 0 && !past.keyspace.clock().isDue(facts.expiry());
+  }
+
   /** Adds the conflict, if any, to the result of restoring or keeping the whole key. */
   ValueRestorer.Result ofWhole(ValueRestorer.Result result) {
     ValueRestorer.Outcome outcome = result.outcome();
     KeyEntry before = requireNonNull(facts).before().entry();
     long elements = before.type() instanceof ScalarType ? 1 : Math.max(1, before.size());
+    boolean isEqualByChance =
+        outcome == ValueRestorer.Outcome.UNCHANGED && Verdict.needsProof(past, trace.key);
+    outcome = isEqualByChance && isKept() ? ValueRestorer.Outcome.SKIPPED : outcome;
     boolean isSkipped = outcome == ValueRestorer.Outcome.SKIPPED;
-    boolean isConflict = isSkipped || (outcome.isWrite() && trace.key.isWrittenLater());
+    boolean isConflict =
+        isSkipped || isEqualByChance || (outcome.isWrite() && trace.key.isWrittenLater());
     return result(outcome, isConflict ? 1 : 0, isSkipped ? elements : 0);
   }
 
@@ -247,6 +307,7 @@ final class KeyUndo {
       return known == null ? null : result(ValueRestorer.Outcome.UNCHANGED, 0, 0);
     }
     long conflicts = merged.conflicts() + (known.ofExpiry() == Verdict.CONFLICT ? 1 : 0);
+    conflicts += trace.doubts.exist() ? 1 : 0;
     ValueRestorer.Outcome outcome = ValueRestorer.Outcome.MERGED;
     if (!merged.hasRestored() && known.ofExpiry() != Verdict.RESTORED) {
       outcome = conflicts > 0 ? ValueRestorer.Outcome.SKIPPED : ValueRestorer.Outcome.UNCHANGED;
@@ -261,6 +322,7 @@ final class KeyUndo {
 
   private void switchKey(Merge merged, Facts known) {
     Keyspace keyspace = past.keyspace;
+    keyspace.writer().recorder().changeKind(WriteKind.SETS_UNITS);
     if (merged.hasRestored()) {
       merged.switchKey(known.before().entry());
     }
@@ -269,6 +331,7 @@ final class KeyUndo {
       now.setExpiry(known.expiry());
       keyspace.writer().save(now);
     }
+    keyspace.writer().recorder().changeKind(WriteKind.REPLACES_KEY);
     keyspace.events().ofKey(NotificationClass.GENERIC, now.exists() ? "restore" : "del", now);
     int database = keyspace.databases().selected();
     keyspace.destructiveWrites().add(DestructiveWrites.Kind.REWIND, database, 1);

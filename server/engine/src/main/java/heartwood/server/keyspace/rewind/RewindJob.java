@@ -1,23 +1,23 @@
 package heartwood.server.keyspace.rewind;
 
-import static java.util.Objects.requireNonNull;
-
 import heartwood.server.keyspace.BelowFloorException;
 import heartwood.server.keyspace.CommandContext;
 import heartwood.server.keyspace.KeyCopy;
 import heartwood.server.keyspace.KeyEntry;
 import heartwood.server.keyspace.Keyspace;
-import heartwood.server.keyspace.history.LaterWrites;
 import heartwood.server.keyspace.history.MissingKeys;
 import heartwood.server.keyspace.job.Job;
 import heartwood.server.keyspace.job.JobLimits;
 import heartwood.server.keyspace.limit.Slice;
 import heartwood.server.keyspace.rewind.RewindTarget.Phase;
+import heartwood.server.version.Feature;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,21 +32,23 @@ import org.jspecify.annotations.Nullable;
  * <p>Its bytes in the head of the {@link Job}, big endian. Each key is a {@link RewindTarget}:
  *
  * <pre>
- *   dry run 1 │ lists keys 1 │ cursor 8 │ until 8 │ confirmed revision 8 │ first stamp 8 │
- *   number of keys 4 │ next key 4 │ only with a damage: credit 8 │ see {@link Damage}
+ *   flags 1 │ lists keys 1 │ cursor 8 │ until 8 │ confirmed revision 8 │ first stamp 8 │
+ *   number of keys 4 │ next key 4 │ what an {@link UndoJob} adds
  * </pre>
  *
- * <p>In the undo of a damage, each key also has a {@link KeyUndo}. Its part then begins with a
- * flag, the key's name and the progress of that undo.
+ * <p>A {@link RestoreJob} gives keys their values of a moment. An {@link UndoJob} undoes a {@link
+ * Damage}.
  */
-public final class RewindJob {
+public abstract sealed class RewindJob permits RestoreJob, UndoJob {
   /** Stands for a cursor or a revision that the command does not have. */
   public static final long NONE = -1;
 
   private static final int HEAD_BYTES = 42;
 
-  /** A merge that is this many doubled slices behind its writers gives up. */
-  private static final int MAX_DEBT = 32;
+  private static final int IS_DRY_RUN = 1;
+
+  /** The job began in cluster version 5 or later. Otherwise it keeps its old rules to its end. */
+  private static final int READS_MARKS = 2;
 
   /**
    * What a command asks for.
@@ -80,14 +82,24 @@ public final class RewindJob {
   /** The result for a key. */
   public record KeyResult(byte[] key, ValueRestorer.Result result) {}
 
-  private final Keyspace keyspace;
-  private final Job job;
-  private final Mode mode;
-  private final Damage.Operations operations;
-  private final ValueRestorer rewinding;
+  /**
+   * What a job begins with.
+   *
+   * @param firstStampMillis fields that had expired by then are not copied
+   */
+  record Head(
+      Mode mode,
+      boolean hasLegacyRules,
+      long confirmedRevision,
+      long firstStampMillis,
+      int keyCount) {}
 
-  /** The stamp of the first slice. Fields that had expired by then are not copied. */
-  private final long firstStampMillis;
+  final Keyspace keyspace;
+  final Job job;
+  final Head head;
+  final Mode mode;
+  final Damage.Operations operations;
+  private final ValueRestorer rewinding;
 
   /** Null where a key was not read in this revision. */
   private final @Nullable RewindTarget[] targets;
@@ -97,30 +109,14 @@ public final class RewindJob {
   /** The key at which the next slice begins. */
   private int next;
 
-  /**
-   * The slices that did other work, less those that only caught up with writers. Below 0 the
-   * writers are about as fast as the job, so each slice is twice as large as the one before.
-   */
-  private long credit;
-
-  /** The last moment that was opened. Most keys of a job have the same one. */
-  private @Nullable Keyspace lastMoment;
-
-  private RewindJob(
-      Keyspace keyspace,
-      Job job,
-      Mode mode,
-      Damage.Operations operations,
-      long confirmedRevision,
-      long firstStampMillis,
-      int keyCount) {
+  RewindJob(Keyspace keyspace, Job job, Head head, Damage.Operations operations) {
     this.keyspace = keyspace;
     this.job = job;
-    this.mode = mode;
+    this.head = head;
+    this.mode = head.mode();
     this.operations = operations;
-    this.confirmedRevision = confirmedRevision;
-    this.firstStampMillis = firstStampMillis;
-    this.targets = new RewindTarget[keyCount];
+    this.confirmedRevision = head.confirmedRevision();
+    this.targets = new RewindTarget[head.keyCount()];
     this.rewinding = new ValueRestorer(keyspace, mode.isDryRun());
   }
 
@@ -131,15 +127,18 @@ public final class RewindJob {
     for (Keyspace moment : plan.moments()) {
       oldest = Math.min(oldest, moment.context().revision());
     }
-    RewindJob begun =
-        new RewindJob(
-            keyspace,
-            Job.begin(keyspace, oldest, limits),
+    Job job = Job.begin(keyspace, oldest, limits);
+    Head head =
+        new Head(
             plan.mode(),
-            operations,
+            !keyspace.has(Feature.WRITE_MARKS),
             plan.confirmedRevision(),
             keyspace.context().stampMillis(),
             plan.keys().size() + plan.missing().size());
+    RewindJob begun =
+        plan.mode().damage() == null
+            ? new RestoreJob(keyspace, job, head, operations)
+            : new UndoJob(keyspace, job, head, operations);
     Set<ByteBuffer> named = new HashSet<>();
     for (int i = 0; i < plan.keys().size(); i++) {
       byte[] key = plan.keys().get(i);
@@ -147,9 +146,7 @@ public final class RewindJob {
       Phase phase =
           plan.mode().isDryRun() || named.add(ByteBuffer.wrap(key)) ? Phase.NEW : Phase.REPEATED;
       RewindTarget target = new RewindTarget(key, then.revision(), then.stampMillis(), phase);
-      if (plan.mode().damage() != null && phase == Phase.NEW) {
-        target.undo = new KeyUndo(begun.pastOf(key), begun.placeOf(i));
-      }
+      begun.onNewTarget(target, i);
       begun.targets[i] = target;
     }
     for (int i = 0; i < plan.missing().size(); i++) {
@@ -164,21 +161,21 @@ public final class RewindJob {
     if (job == null) {
       return null;
     }
-    ByteBuffer head = job.storedBytes();
-    ByteBuffer rest = head.duplicate().position(HEAD_BYTES);
+    ByteBuffer in = job.storedBytes();
+    ByteBuffer rest = in.duplicate().position(HEAD_BYTES);
+    int flags = in.get();
+    boolean hasLegacyRules = (flags & READS_MARKS) == 0;
     long credit = rest.hasRemaining() ? rest.getLong() : 0;
-    Damage damage = rest.hasRemaining() ? Damage.decode(rest) : null;
+    Damage damage = rest.hasRemaining() ? Damage.decode(rest, hasLegacyRules) : null;
+    Mode mode =
+        new Mode(
+            (flags & IS_DRY_RUN) != 0, StateWriter.flagIn(in), in.getLong(), in.getLong(), damage);
+    Head head = new Head(mode, hasLegacyRules, in.getLong(), in.getLong(), in.getInt());
     RewindJob found =
-        new RewindJob(
-            keyspace,
-            job,
-            new Mode(head.get() == 1, head.get() == 1, head.getLong(), head.getLong(), damage),
-            operations,
-            head.getLong(),
-            head.getLong(),
-            head.getInt());
-    found.next = head.getInt();
-    found.credit = credit;
+        damage == null
+            ? new RestoreJob(keyspace, job, head, operations)
+            : new UndoJob(keyspace, job, head, operations).resume(credit, rest);
+    found.next = in.getInt();
     return found;
   }
 
@@ -216,49 +213,41 @@ public final class RewindJob {
    *
    * @throws BelowFloorException if an old value was purged or trimmed
    */
-  public boolean advance() {
-    Slice slice = job.slice((int) Math.max(0, -credit));
+  public abstract boolean advance();
+
+  /** The moment whose value a key gets as a whole. */
+  abstract Keyspace momentOf(RewindTarget target);
+
+  /** Whether a key must keep its value. Once true, this stays true in later slices. */
+  abstract boolean isKept(RewindTarget target);
+
+  /** Reads the history that a key's switch needs. The switch returns null to leave the key out. */
+  abstract Supplier<ValueRestorer.@Nullable Result> switchOf(RewindTarget target);
+
+  abstract void savePart(RewindTarget target, int number);
+
+  abstract RewindTarget readPart(int number);
+
+  void onNewTarget(RewindTarget target, int number) {}
+
+  /** Adds to the stored head. */
+  void saveRest(StateWriter out) {}
+
+  /** Returns the first key that is not ready, or null. */
+  final @Nullable RewindTarget prepareAll(Predicate<RewindTarget> prepare) {
     int first = next;
     // The keys of earlier slices come last. Clients may have written them since.
     for (int i = 0; i < targets.length; i++) {
       next = (first + i) % targets.length;
-      RewindTarget target = target(next);
-      KeyUndo undo = target.undo;
-      if (!(undo == null ? prepare(target, slice) : prepare(target, undo, slice))) {
-        account(undo);
-        return false;
+      if (!prepare.test(target(next))) {
+        return target(next);
       }
     }
-    return mode.damage() != null || !slice.isOverdrawn();
+    return null;
   }
 
-  /** Counts a slice that has ended at a key. */
-  private void account(@Nullable KeyUndo undo) {
-    if (undo == null || !undo.isCatchingUp()) {
-      credit += mode.damage() == null ? 0 : 1;
-    } else if (--credit < -MAX_DEBT) {
-      undo.giveUp();
-      credit = 0;
-    }
-  }
-
-  /** A key that loses its history is reported, so that it cannot stop the undo of the others. */
-  private boolean prepare(RewindTarget target, KeyUndo undo, Slice slice) {
-    try {
-      boolean isDecided = undo.advance(slice);
-      if (undo.isMerging() && target.phase() != Phase.NEW) {
-        target.reset(job, Phase.NEW);
-      }
-      return isDecided && (undo.wholeMoment() == null || prepare(target, slice));
-    } catch (BelowFloorException e) {
-      undo.close();
-      target.undo = null;
-      target.reset(job, Phase.valueOf(e.reason().name()));
-      return true;
-    }
-  }
-
-  private boolean prepare(RewindTarget target, Slice slice) {
+  /** Compares and copies a key's old value. Returns false if the slice is used up. */
+  final boolean prepareWhole(RewindTarget target, Slice slice) {
     if (target.isMissing()) {
       return true;
     }
@@ -275,32 +264,19 @@ public final class RewindJob {
         || target.phase() != Phase.DIFFERENT
         || isKept(target)
         || target.copy(
-            keyspace, is, was, new KeyCopy(keyspace, then.reads(), firstStampMillis), slice);
-  }
-
-  /** Once true, this stays true in later slices. */
-  private boolean isKept(RewindTarget target) {
-    if (mode.damage() != null) {
-      return target.undo != null && target.undo.isKept();
-    }
-    return mode.untilRevision() != NONE
-        && !target.isMissing()
-        && LaterWrites.exist(keyspace, target.key, mode.untilRevision());
+            keyspace, is, was, new KeyCopy(keyspace, then.reads(), head.firstStampMillis()), slice);
   }
 
   /** Switches all keys and ends the job. {@link #advance} must have just returned true. */
   public List<KeyResult> finish() {
-    boolean[] areKept = new boolean[targets.length];
+    List<Supplier<ValueRestorer.@Nullable Result>> switches = new ArrayList<>();
     for (int i = 0; i < targets.length; i++) {
-      areKept[i] = isKept(target(i)); // History is read before any key is written.
+      switches.add(switchOf(target(i))); // History is read before any key is written.
     }
     List<KeyResult> results = new ArrayList<>();
     for (int i = 0; i < targets.length; i++) {
       RewindTarget target = target(i);
-      ValueRestorer.Result result =
-          mode.damage() == null || target.isMissing()
-              ? rewind(target, areKept[i])
-              : undo(target, areKept[i]);
+      ValueRestorer.Result result = switches.get(i).get();
       if (result != null) {
         results.add(new KeyResult(target.key, result));
       } else if (mode.cursor() == NONE) {
@@ -317,16 +293,7 @@ public final class RewindJob {
     return results;
   }
 
-  /** Null if the key was named before, or if the author has not written it. */
-  private ValueRestorer.@Nullable Result undo(RewindTarget target, boolean isKept) {
-    KeyUndo undo = target.undo;
-    if (undo == null) {
-      return null;
-    }
-    return undo.wholeMoment() == null ? undo.finish() : undo.ofWhole(rewind(target, isKept));
-  }
-
-  private ValueRestorer.Result rewind(RewindTarget target, boolean isKept) {
+  final ValueRestorer.Result switchWhole(RewindTarget target, boolean isKept) {
     if (target.isMissing()) {
       return new ValueRestorer.Result(ValueRestorer.Outcome.valueOf(target.phase().name()), 0);
     }
@@ -359,32 +326,16 @@ public final class RewindJob {
   private void save(boolean goesOn) {
     for (int i = 0; i < targets.length; i++) {
       RewindTarget target = targets[i];
-      if (target != null && mode.damage() != null) {
-        job.savePart(i, encodeWithUndo(target));
-      } else if (target != null && target.isChanged()) {
-        job.savePart(i, target.encode());
+      if (target != null) {
+        savePart(target, i);
       }
     }
-    StateWriter rest = new StateWriter();
-    if (mode.damage() != null) {
-      mode.damage().encode(rest.number(credit));
-    }
-    ByteBuffer head = ByteBuffer.allocate(HEAD_BYTES + rest.toBuffer().remaining());
-    head.put((byte) (mode.isDryRun() ? 1 : 0)).put((byte) (mode.listsKeys() ? 1 : 0));
-    head.putLong(mode.cursor()).putLong(mode.untilRevision());
-    head.putLong(confirmedRevision).putLong(firstStampMillis);
-    job.save(head.putInt(targets.length).putInt(next).put(rest.toBuffer()).flip(), goesOn);
-  }
-
-  private static Job.Part encodeWithUndo(RewindTarget target) {
-    KeyUndo undo = target.undo;
-    StateWriter out = new StateWriter().flag(undo != null);
-    if (undo != null) {
-      undo.save(out.bytes(target.key));
-    }
-    Job.Part whole = target.encode();
-    long objectId = undo != null && undo.isMerging() ? undo.draftObjectId() : whole.objectId();
-    return new Job.Part(objectId, out.rest(whole.bytes()).toBuffer());
+    StateWriter out = new StateWriter();
+    out.flags((mode.isDryRun() ? IS_DRY_RUN : 0) | (head.hasLegacyRules() ? 0 : READS_MARKS));
+    out.flag(mode.listsKeys()).number(mode.cursor()).number(mode.untilRevision());
+    out.number(confirmedRevision).number(head.firstStampMillis()).count(targets.length).count(next);
+    saveRest(out);
+    job.save(out.toBuffer(), goesOn);
   }
 
   /** The name of the key with this number. */
@@ -395,37 +346,9 @@ public final class RewindJob {
   private RewindTarget target(int number) {
     RewindTarget target = targets[number];
     if (target == null) {
-      Job.Part part = job.part(number);
-      ByteBuffer in = part.bytes();
-      KeyUndo undo =
-          mode.damage() != null && StateWriter.flagIn(in)
-              ? new KeyUndo(pastOf(StateWriter.bytesIn(in)), placeOf(number), in)
-              : null;
-      target = RewindTarget.decode(part, undo);
+      target = readPart(number);
       targets[number] = target;
     }
     return target;
-  }
-
-  private DamagedKey pastOf(byte[] key) {
-    return new DamagedKey(keyspace, requireNonNull(mode.damage()), operations, key);
-  }
-
-  private UnitMerge.Place placeOf(int number) {
-    return new UnitMerge.Place(job, number, mode.isDryRun());
-  }
-
-  private Keyspace momentOf(RewindTarget target) {
-    if (target.undo != null) {
-      return requireNonNull(target.undo.wholeMoment());
-    }
-    Keyspace moment = lastMoment;
-    if (moment == null
-        || moment.context().revision() != target.revision
-        || moment.context().stampMillis() != target.stampMillis) {
-      moment = keyspace.at(target.revision, target.stampMillis);
-      lastMoment = moment;
-    }
-    return moment;
   }
 }

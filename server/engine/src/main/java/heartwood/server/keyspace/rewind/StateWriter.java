@@ -12,7 +12,17 @@ final class StateWriter {
   }
 
   StateWriter flag(boolean flag) {
-    reserve(1).put((byte) (flag ? 1 : 0));
+    return flags(flag ? 1 : 0);
+  }
+
+  /** Writes one byte. */
+  StateWriter flags(int bits) {
+    reserve(1).put((byte) bits);
+    return this;
+  }
+
+  StateWriter count(int count) {
+    reserve(Integer.BYTES).putInt(count);
     return this;
   }
 

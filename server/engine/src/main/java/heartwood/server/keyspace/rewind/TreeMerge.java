@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * draft. Confined to the thread of its keyspace, valid within one revision.
  *
  * <p>Each leaf is a unit, and so is the existence of each branch. A member cannot be restored if
- * its branch is gone. A branch stays as long as it has members that stay.
+ * its branch is gone. A branch stays as long as it has members that stay, and is then a conflict.
  */
 final class TreeMerge implements Merge {
   private final DamagedKey past;
@@ -110,8 +110,11 @@ final class TreeMerge implements Merge {
 
   private Verdict verdict(WriteRun run, Tree now) {
     Tree before = at(run.before());
+    if (Verdict.needsProof(past, run)) {
+      return Verdict.byHistory(run, revision -> isSame(before, at(revision)));
+    }
     Tree after = at(run.after());
-    return Verdict.of(run, isSame(before, after) || isSame(before, now), isSame(after, now));
+    return Verdict.byValues(run, isSame(before, after) || isSame(before, now), isSame(after, now));
   }
 
   private boolean isSame(Tree left, Tree right) {
@@ -134,7 +137,7 @@ final class TreeMerge implements Merge {
     mergeBelow(member, now);
     if (now.shape(path) != Shape.BRANCH || !now.names(path).iterator().hasNext()) {
       restore(member.run, now);
-    } else if (at(member.run.before()).shape(path) == Shape.LEAF) {
+    } else if (!past.damage.hasLegacyRules() || at(member.run.before()).shape(path) == Shape.LEAF) {
       onConflict(member.run);
     }
   }

@@ -19,8 +19,8 @@ import java.util.function.LongPredicate;
 /**
  * Finds the {@link WriteRun} of each member of a {@link TreeType}, in slices. It compares each
  * version of the key with the one before, from the newest to the oldest. So a member counts as
- * written only if its value has changed. Then it catches up with the writes since it began.
- * Confined to one thread.
+ * written only if its value has changed, or the whole key was replaced. Then it catches up with the
+ * writes since it began. Confined to one thread.
  */
 final class TreeTrace {
   /** Each slice stores all members, so their memory is limited. */
@@ -139,10 +139,17 @@ final class TreeTrace {
     if (!slice.tryTakeRows(VERSION_ROWS)) {
       return false;
     }
+    // What the author has set to an equal value is no damage.
+    if (!past.damage.hasLegacyRules()
+        && past.rules.writesAll(newer, older)
+        && !past.isByAuthor(written)) {
+      onWrite(root.run, written, past::amendsWrittenUnit);
+      onRemoval(root, written, slice);
+    }
     TreeType.Changes changes =
         (path, was, mayAmend) -> {
           Member member = admit(path);
-          onWrite(member.run, written, each -> mayAmend || past.amendsUnits(each));
+          onWrite(member.run, written, each -> mayAmend || past.amendsWrittenUnit(each));
           if (was == Shape.BRANCH) {
             onRemoval(member, written, slice);
           }
@@ -154,10 +161,10 @@ final class TreeTrace {
 
   /** The loss of a branch is a write to all members below it, even absent ones. */
   private void onRemoval(Member branch, long written, Slice slice) {
-    onWrite(branch.others, written, each -> false);
+    onWrite(branch.others, written, past::amendsDeletedUnit);
     slice.takeRows(branch.listed.size(), 0);
     for (Member member : branch.listed.values()) {
-      onWrite(member.run, written, each -> false);
+      onWrite(member.run, written, past::amendsDeletedUnit);
       onRemoval(member, written, slice);
     }
   }

@@ -38,7 +38,14 @@ final class UnitMerge implements Merge {
    *
    * @param number of the job's part
    */
-  record Place(Job job, int number, boolean isDryRun) {}
+  record Place(@Nullable Job owner, int number, boolean isDryRun) {
+    /** For a merge that only judges its key. */
+    static final Place NOWHERE = new Place(null, 0, true);
+
+    Job job() {
+      return requireNonNull(owner);
+    }
+  }
 
   private final DamagedKey past;
   private final Keyspace keyspace;
@@ -113,6 +120,9 @@ final class UnitMerge implements Merge {
   }
 
   private int capacity() {
+    if (place.owner() == null) {
+      return MAX_WINDOW_UNITS;
+    }
     return (int) Math.min(MAX_WINDOW_UNITS, 1 + place.job().sliceBytes(0) / SLICE_BYTES_A_UNIT);
   }
 
@@ -204,7 +214,7 @@ final class UnitMerge implements Merge {
     if (run.exists()) {
       Units before = past.unitsAt(run.before(), type);
       Unit was = before.get(id, slice);
-      Verdict verdict = Verdict.of(run, was, past.unitsAt(run.after(), type).get(id, slice), is);
+      Verdict verdict = Verdict.ofUnit(past, type, id, run, was, is, slice);
       conflicts += verdict == Verdict.CONFLICT ? 1 : 0;
       if (verdict == Verdict.RESTORED) {
         hasRestored = true;
@@ -241,7 +251,8 @@ final class UnitMerge implements Merge {
     Unit drafted =
         new Units(keyspace, new DamagedKey.Version(keyspace, draft), type).get(id, slice);
     Unit is = now.get(id, slice);
-    if (!Unit.isSame(drafted, is) && !Unit.isSame(drafted, unwritten.get(id, slice))) {
+    boolean isSettled = past.damage.hasLegacyRules() && Unit.isSame(drafted, is);
+    if (!isSettled && !Unit.isSame(drafted, unwritten.get(id, slice))) {
       conflicts++;
     }
     set(is, drafted, now, slice);

@@ -33,7 +33,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>While the key keeps one object with rows, the versions of a unit's row are its writes. A
  *       binary search finds where such a stretch begins, so the key's own versions are not read.
  *   <li>A packed value knows which revision wrote each member.
- *   <li>Where the value was replaced, the units that differ count as written.
+ *   <li>A write that replaced the value has written all units. Where the value only got a new
+ *       object, the units that differ count as written.
  * </ul>
  */
 final class UnitTrace {
@@ -132,7 +133,7 @@ final class UnitTrace {
    */
   private void narrow(DamagedKey past, UnitType type) {
     List<byte[]> ids =
-        Stream.of(past.damage.toRevision(), past.damage.untilRevision(), top)
+        Stream.of(past.start, past.damage.untilRevision(), top)
             .map(each -> past.unitsAt(each, type))
             .max(Comparator.comparingLong(units -> units.entry.size()))
             .orElseThrow()
@@ -165,19 +166,20 @@ final class UnitTrace {
       DamagedKey past, UnitType type, HistoryEvent newer, HistoryEvent older, Slice slice) {
     long written = newer.revision();
     past.requireMergeable(type, newer, older, revision);
-    if (hasRows(newer) && hasRows(older) && newer.objectId() == older.objectId()) {
+    boolean isSameObject = newer.objectId() == older.objectId();
+    if (hasRows(newer) && hasRows(older) && isSameObject && written != past.lastReplacement) {
       long first = firstOfStretch(past, newer.objectId(), written - 1);
       if (takeRows(past, type, newer.objectId(), first, written, slice)) {
         moveTo(first);
       }
       return false;
     }
-    if (older.type() != null && past.isRemoval(newer)) {
+    if (past.rules.writesAll(newer, older)) {
       if (!listsAll) {
         throw new NotMergeableException(); // The window cannot name all units that this writes.
       }
-      others.onWrite(written, past);
-      runs.values().forEach(run -> run.onWrite(written, past));
+      others.onWrite(written, past, past::amendsDeletedUnit);
+      runs.values().forEach(run -> run.onWrite(written, past, past::amendsDeletedUnit));
     }
     boolean isDone =
         (hasRows(newer) || hasRows(older))
@@ -200,9 +202,10 @@ final class UnitTrace {
 
   /** The first revision, not below the floor, since which the key has an object with rows. */
   private long firstOfStretch(DamagedKey past, long objectId, long inside) {
-    long low = floor;
+    // RENAME can take an object away and bring it back.
+    long low = past.lastReplacement <= inside ? Math.max(floor, past.lastReplacement) : floor;
     long high = inside;
-    for (long tried = floor; low < high; tried = low + (high - low) / 2) {
+    for (long tried = low; low < high; tried = low + (high - low) / 2) {
       KeyEntry entry = past.at(tried, 0).entry();
       if (entry.hasElementRows() && entry.objectId() == objectId) {
         high = tried;
@@ -232,13 +235,14 @@ final class UnitTrace {
           if (!slice.tryTakeRow(0)) {
             return false;
           }
+          past.recorded.charge(slice);
           long died = versions.died();
           if (died <= to && died != youngerBorn && !past.isSweep(died)) {
-            run.onWrite(died, past);
+            run.onWrite(died, past, past::amendsDeletedUnit);
           }
           youngerBorn = versions.born();
           if (youngerBorn > first) {
-            run.onWrite(youngerBorn, past, past::amendsUnits);
+            run.onWrite(youngerBorn, past, past::amendsWrittenUnit);
           }
         }
       }
@@ -249,6 +253,10 @@ final class UnitTrace {
   private boolean takeReplacement(DamagedKey past, UnitType type, long written, Slice slice) {
     Units newer = past.unitsAt(written, type);
     Units older = past.unitsAt(written - 1, type);
+    boolean isUnpacking =
+        !past.damage.hasLegacyRules()
+            && older.entry.isPacked()
+            && older.entry.objectId() == newer.entry.objectId();
     Set<byte[]> ids = new TreeSet<>(Arrays::compareUnsigned);
     ids.addAll(newer.ids(position, end, capacity + 1));
     ids.addAll(older.ids(position, end, capacity + 1));
@@ -261,8 +269,9 @@ final class UnitTrace {
       if (!slice.tryTakeRow(0)) {
         return false;
       }
-      if (!Unit.isSame(newer.get(id, slice), older.get(id, slice))) {
-        run.onWrite(written, past, past::amendsUnits);
+      if (!Unit.isSame(newer.get(id, slice), older.get(id, slice))
+          || (isUnpacking && newer.isWrittenAtUnpacking(id))) {
+        run.onWrite(written, past, past::amendsWrittenUnit);
       }
     }
     return true;
@@ -280,7 +289,7 @@ final class UnitTrace {
         member -> {
           WriteRun run = admit(Units.idOf(past.keyspace, type, member));
           if (run != null) {
-            run.onWrite(newer.revision(), past, past::amendsUnits);
+            run.onWrite(newer.revision(), past, past::amendsWrittenUnit);
           }
         };
     boolean isSameObject = newer.objectId() == older.objectId();

@@ -5,6 +5,7 @@ import heartwood.server.keyspace.KeyLayout;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.PackedElements;
 import heartwood.server.keyspace.collection.MemberType;
+import heartwood.server.keyspace.collection.PackedLayout;
 import heartwood.server.keyspace.collection.Unit;
 import heartwood.server.keyspace.collection.UnitType;
 import heartwood.server.keyspace.limit.Slice;
@@ -108,6 +109,12 @@ final class Units {
 
   /** A unit, or null if it is absent. The slice pays for its bytes. */
   @Nullable Unit get(byte[] id, Slice slice) {
+    Unit unit = get(id, 0, slice);
+    return unit == null || present.clock().isDue(unit.expiry()) ? null : unit;
+  }
+
+  /** The same, but only a unit that had expired by a stamp is absent. */
+  @Nullable Unit get(byte[] id, long stampMillis, Slice slice) {
     if (!entry.hasElementRows()) {
       return packed.get(id);
     }
@@ -119,6 +126,12 @@ final class Units {
     present.meter().requireFree((long) COPIES * row.value().remaining());
     slice.takeRows(0, row.value().remaining());
     Unit unit = type.unitIn(keyspace, entry, ByteBuffer.wrap(rawKey), row.value());
-    return present.clock().isDue(unit.expiry()) ? null : unit;
+    return unit.expiry() != KeyEntry.NO_EXPIRY && unit.expiry() <= stampMillis ? null : unit;
+  }
+
+  /** Whether a command wrote a unit's row, in the revision that unpacked the value. */
+  boolean isWrittenAtUnpacking(byte[] id) {
+    Row row = keyspace.reads().get(rawKey(type, entry.objectId(), id));
+    return row != null && !PackedLayout.isCarried(row.value());
   }
 }

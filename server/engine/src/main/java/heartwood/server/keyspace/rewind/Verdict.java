@@ -2,39 +2,75 @@ package heartwood.server.keyspace.rewind;
 
 import heartwood.server.keyspace.KeyEntry;
 import heartwood.server.keyspace.collection.Unit;
+import heartwood.server.keyspace.collection.UnitType;
+import heartwood.server.keyspace.limit.Slice;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /** The result of the three-way merge for one unit. */
 enum Verdict {
-  /** It was not damaged, or it has its old value again. */
+  /** It was not damaged, or a write has replaced it with its old value. */
   STAYS,
   RESTORED,
   /** It was damaged and then written again, so it stays as it is. */
   CONFLICT;
 
-  /** Judges a unit by its run, which must exist, and by its three values. */
-  static Verdict of(WriteRun run, @Nullable Unit before, @Nullable Unit after, @Nullable Unit now) {
-    return of(run, Unit.isSame(before, after) || Unit.isSame(before, now), Unit.isSame(after, now));
+  /** Whether history must prove that a unit is undamaged. If not, its three values decide. */
+  static boolean needsProof(DamagedKey past, WriteRun run) {
+    return run.isWrittenLater() && !past.damage.hasLegacyRules();
+  }
+
+  /** Judges a unit that {@link #needsProof}. */
+  static Verdict byHistory(WriteRun run, LongPredicate hasOldValueAt) {
+    return run.settlingRevisions().stream().anyMatch(hasOldValueAt::test) ? STAYS : CONFLICT;
   }
 
   /**
    * @param hasOldValue whether the unit had its old value after the run, or has it now
    * @param isUnchanged whether it has the same value now as after the run
    */
-  static Verdict of(WriteRun run, boolean hasOldValue, boolean isUnchanged) {
+  static Verdict byValues(WriteRun run, boolean hasOldValue, boolean isUnchanged) {
     if (hasOldValue) {
       return STAYS;
     }
     return run.isWrittenLater() || !isUnchanged ? CONFLICT : RESTORED;
   }
 
-  /** Judges the expiry of a key. A key that is absent now has none to keep. */
+  /** Judges the unit with an id by its run, which must exist, and its old and present values. */
+  static Verdict ofUnit(
+      DamagedKey past,
+      UnitType type,
+      byte[] id,
+      WriteRun run,
+      @Nullable Unit before,
+      @Nullable Unit now,
+      Slice slice) {
+    if (needsProof(past, run)) {
+      return byHistory(
+          run,
+          revision -> {
+            // A later write may have built on a field that has expired by now.
+            long stampMillis = past.keyspace.stampOf(revision);
+            return Unit.isSame(
+                past.unitsAt(run.before(), type).get(id, stampMillis, slice),
+                past.unitsAt(revision, type).get(id, stampMillis, slice));
+          });
+    }
+    Unit after = past.unitsAt(run.after(), type).get(id, slice);
+    return byValues(
+        run, Unit.isSame(before, after) || Unit.isSame(before, now), Unit.isSame(after, now));
+  }
+
+  /** Judges the expiry of a key. A key that is absent now has none to restore. */
   static Verdict ofExpiry(DamagedKey past, WriteRun run, KeyEntry now) {
-    if (!run.exists() || !now.exists()) {
+    if (!run.exists() || !(now.exists() || needsProof(past, run))) {
       return STAYS;
     }
     long before = past.at(run.before()).entry().expiry();
+    if (needsProof(past, run)) {
+      return byHistory(run, revision -> past.at(revision).entry().expiry() == before);
+    }
     long after = past.at(run.after()).entry().expiry();
-    return of(run, before == after || before == now.expiry(), after == now.expiry());
+    return byValues(run, before == after || before == now.expiry(), after == now.expiry());
   }
 }

@@ -8,13 +8,13 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the {@link WriteRun}s of a key as a whole and of its expiry, in slices. Confined to one
- * thread.
+ * Finds what is true of a key as a whole, in slices: its {@link WriteRun} and that of its expiry,
+ * its {@link Doubts}, and whether moves into it must stay. Confined to one thread.
  */
 final class WholeTrace {
   private static final int NO_TYPE = 0;
 
-  /** {@link #followExpiry} reads the events of this many revisions at a time. */
+  /** {@link #follow} reads the events of this many revisions at a time. */
   private static final int FOLLOWED_REVISIONS = 1024;
 
   /** The last revision that it reads. */
@@ -22,121 +22,197 @@ final class WholeTrace {
 
   final WriteRun key;
   final WriteRun expiry;
+  final Doubts doubts;
+
+  /** Null if moves are not checked. */
+  final @Nullable MoveCheck moves;
+
+  private final DamagedKey past;
+  private final boolean isLegacy;
 
   /** The events after this revision are done. */
   private long revision;
 
-  /** The run of the expiry knows the writes up to this revision. */
-  private long expiryTop;
+  /** The run of the expiry and the doubts know the writes up to this revision. */
+  private long followedTop;
 
   /** The code of the last type that the key had. */
   private long typeCode = NO_TYPE;
 
-  /** Whether the author also wrote the key before its run. */
+  /** Only under {@link LegacyRules}: whether the author also wrote the key before its run. */
   private boolean hasEarlierRun;
 
-  WholeTrace(Damage damage, long top) {
-    this.top = top;
-    this.revision = top;
-    this.expiryTop = top;
-    this.key = WriteRun.of(damage);
-    this.expiry = WriteRun.of(damage);
+  WholeTrace(DamagedKey past, @Nullable KnownMoves known) {
+    this.past = past;
+    isLegacy = past.damage.hasLegacyRules();
+    top = past.keyspace.lastRevision();
+    revision = top;
+    followedTop = top;
+    key = WriteRun.of(past.damage);
+    expiry = WriteRun.of(past.damage);
+    doubts = new Doubts();
+    moves = known != null && checksMoves() ? new MoveCheck(past, known) : null;
   }
 
-  WholeTrace(ByteBuffer in) {
+  WholeTrace(DamagedKey past, @Nullable KnownMoves known, ByteBuffer in) {
+    this.past = past;
+    isLegacy = past.damage.hasLegacyRules();
     top = in.getLong();
     revision = in.getLong();
-    expiryTop = in.getLong();
+    followedTop = in.getLong();
     typeCode = in.getLong();
     hasEarlierRun = StateWriter.flagIn(in);
     key = WriteRun.decode(in);
     expiry = WriteRun.decode(in);
+    if (!isLegacy) {
+      past.start = in.getLong();
+      past.lastReplacement = in.getLong();
+      past.keepsMoves = StateWriter.flagIn(in);
+    }
+    doubts = isLegacy ? new Doubts() : new Doubts(in);
+    moves = known != null && checksMoves() ? new MoveCheck(past, known, in) : null;
   }
 
   void encode(StateWriter out) {
-    out.number(top).number(revision).number(expiryTop).number(typeCode).flag(hasEarlierRun);
+    out.number(top).number(revision).number(followedTop).number(typeCode).flag(hasEarlierRun);
     key.encode(out);
     expiry.encode(out);
+    if (!isLegacy) {
+      doubts.encode(out.number(past.start).number(past.lastReplacement).flag(past.keepsMoves));
+    }
+    if (moves != null) {
+      moves.encode(out);
+    }
+  }
+
+  /** Under RESTORE every source comes back. */
+  private boolean checksMoves() {
+    return !isLegacy && past.damage.policy() != Damage.Policy.RESTORE;
   }
 
   /** Returns false if the slice is used up before the trace is complete. */
-  boolean advance(DamagedKey past, Slice slice) {
+  boolean advance(Slice slice) {
     while (revision > past.floor()) {
-      boolean isWhole =
-          past.walk(
-              past.floor(),
-              revision,
-              (newer, older) -> slice.tryTakeRow(0) && take(past, newer, older));
-      if (isWhole) {
+      if (past.walk(past.floor(), revision, (newer, older) -> take(newer, older, slice))) {
         revision = past.floor();
       } else if (slice.isUsedUp()) {
         return false;
       }
     }
+    if (isLegacy || !key.exists()) {
+      return true;
+    }
+    past.start = key.before();
+    if (key.isWrittenLater() && mergedType() == null) {
+      return true; // Nothing will be taken from it.
+    }
+    if (key.isWrittenLater() && !past.damage.hasAuthor()) {
+      doubts.onDamage(past, key.before(), key.after());
+    }
+    if (moves != null && !moves.advance(slice)) {
+      return false;
+    }
+    if (moves != null && moves.mustStay()) {
+      past.keepsMoves = true;
+      key.onLaterWrite();
+      expiry.onLaterWrite();
+    }
     return true;
   }
 
-  /** Returns whether older events matter. */
-  private boolean take(DamagedKey past, HistoryEvent newer, HistoryEvent older) {
+  /** Returns whether the walk goes on. */
+  private boolean take(HistoryEvent newer, HistoryEvent older, Slice slice) {
+    if (!slice.tryTakeRow(0)) {
+      return false;
+    }
     long written = newer.revision();
     revision = written - 1;
     KeyType type = newer.type() != null ? newer.type() : older.type();
     typeCode = typeCode == NO_TYPE && type != null ? type.code() : typeCode;
-    if (isWrite(past, newer, older)) {
+    boolean isWrite = isWrite(newer, older);
+    if (isWrite) {
       hasEarlierRun = hasEarlierRun || (key.isComplete() && past.isByAuthor(written));
-      key.onWrite(written, past, each -> newer.type() != null && past.amendsKey(each));
-      if (writesExpiry(past, newer, older)) {
-        expiry.onWrite(written, past);
+      key.onWrite(written, past, each -> past.rules.amendsKey(each, newer.type() == null));
+      if (past.rules.writesExpiry(newer, older)) {
+        expiry.onWrite(written, past, past.rules::amendsExpiry);
       }
     }
-    boolean hasAllRuns = expiry.isComplete() && (hasEarlierRun || !past.damage.hasAuthor());
-    if (key.isComplete() && (hasAllRuns || past.mergedType(typeCode) == null)) {
+    boolean hasUnits = past.mergedType(typeCode) != null;
+    if (hasUnits && !isLegacy) {
+      takeForMerge(newer, older, isWrite);
+    }
+    past.recorded.charge(slice);
+    boolean knowsAll =
+        isLegacy
+            ? expiry.isComplete() && (hasEarlierRun || !past.damage.hasAuthor())
+            : doubts.isComplete();
+    if (key.isComplete() && (knowsAll || !hasUnits)) {
       revision = past.floor();
     }
     return revision > past.floor();
   }
 
+  private void takeForMerge(HistoryEvent newer, HistoryEvent older, boolean isWrite) {
+    long written = newer.revision();
+    if (isWrite && written > past.lastReplacement && past.rules.writesAll(newer, older)) {
+      past.lastReplacement = written;
+    }
+    if (isWrite && past.isByAuthor(written)) {
+      doubts.onDamage(past, written - 1, written);
+    } else {
+      doubts.onOtherEvent(past, newer, older, isWrite);
+    }
+  }
+
   /**
-   * Looks for writes of the expiry since the top, so that a merge does not undo them. Returns false
-   * if the slice is used up first.
+   * Takes the writes since the top, so that a merge undoes no new expiry and misses no doubt.
+   * Returns false if the slice is used up first.
    */
-  boolean followExpiry(DamagedKey past, Slice slice) {
+  boolean follow(Slice slice) {
     long last = past.keyspace.lastRevision();
     do {
-      long floor = expiryTop;
-      expiryTop = Math.min(last, floor + FOLLOWED_REVISIONS);
+      long floor = followedTop;
+      followedTop = Math.min(last, floor + FOLLOWED_REVISIONS);
       past.walk(
           floor,
-          expiryTop,
+          followedTop,
           (newer, older) -> {
             slice.takeRows(1, 0);
-            if (writesExpiry(past, newer, older) && isWrite(past, newer, older)) {
-              expiry.onLaterWrite();
+            if (isWrite(newer, older)) {
+              takeLaterWrite(newer, older);
             }
             return true;
           });
-    } while (expiryTop < last && slice.tryTakeRow(0));
-    return expiryTop == last;
+    } while (followedTop < last && slice.tryTakeRow(0));
+    return followedTop == last;
+  }
+
+  private void takeLaterWrite(HistoryEvent newer, HistoryEvent older) {
+    if (past.rules.writesExpiry(newer, older)) {
+      expiry.onLaterWrite();
+    }
+    if (!isLegacy) {
+      doubts.onLaterWrite(past.recorded.markOf(newer.revision()));
+    }
   }
 
   /** Whether a client caused an event, and not an expiry. */
-  private static boolean isWrite(DamagedKey past, HistoryEvent newer, HistoryEvent older) {
+  private boolean isWrite(HistoryEvent newer, HistoryEvent older) {
     long written = newer.revision();
     boolean wasThere = older.type() != null && older.isThereAt(past.keyspace.stampOf(written));
     return (newer.type() != null || wasThere) && !past.isSweep(written);
-  }
-
-  private static boolean writesExpiry(DamagedKey past, HistoryEvent newer, HistoryEvent older) {
-    return newer.expiry() != older.expiry() || past.isRemoval(newer);
   }
 
   /**
    * The type by whose units the key is merged. Null if the key is one unit, or if restoring it as a
    * whole has the same result.
    */
-  @Nullable KeyType mergedType(DamagedKey past) {
+  @Nullable KeyType mergedType() {
     if (!key.exists() || !(key.isWrittenLater() || hasEarlierRun)) {
       return null;
+    }
+    if (past.keepsMoves && !past.damage.hasAuthor()) {
+      return null; // No trace reads which units the moves wrote.
     }
     boolean isOver =
         past.keyspace.clock().isDue(past.before(key).entry().goneAt())
@@ -144,11 +220,11 @@ final class WholeTrace {
     return isOver ? null : past.mergedType(typeCode);
   }
 
-  /** Compares the key before and after its run, from a position on. */
-  ValueComparison damage(DamagedKey past, byte[] from, Slice slice) {
+  /** Compares the key at a revision with the key before its run, from a position on. */
+  ValueComparison compareWithOld(long moment, byte[] from, Slice slice) {
     DamagedKey.Version before = past.before(key);
-    DamagedKey.Version after = past.at(key.after());
+    DamagedKey.Version then = past.at(moment);
     return new ValueComparison(
-        after.keyspace(), after.entry(), before.keyspace(), before.entry(), from, slice);
+        then.keyspace(), then.entry(), before.keyspace(), before.entry(), from, slice);
   }
 }

@@ -1,7 +1,9 @@
 package heartwood.server.keyspace.rewind;
 
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.function.LongPredicate;
+import java.util.stream.Stream;
 
 /**
  * The writes of a {@link Damage} to one unit: the author's last unbroken run, or without an author
@@ -19,6 +21,11 @@ import java.util.function.LongPredicate;
 final class WriteRun {
   private static final long NONE = -1;
 
+  /** Flags in the last byte that all runs store. Under {@link LegacyRules} nothing follows it. */
+  private static final int IS_AMENDED = 1;
+
+  private static final int HAS_MORE = 2;
+
   /** The revisions at which the unit has its values before and after the damage. */
   private long before = NONE;
 
@@ -30,6 +37,12 @@ final class WriteRun {
   /** Whether the run has gone on past a write of someone else. */
   private boolean isAmended;
 
+  /** The newest write of someone else inside the run, or before it while it may go on. */
+  private long amendedAt = NONE;
+
+  /** The newest write after the run that replaced the unit's value. */
+  private long replacedAt = NONE;
+
   /** A run that has seen no write. */
   static WriteRun of(Damage damage) {
     WriteRun run = new WriteRun();
@@ -38,11 +51,6 @@ final class WriteRun {
       run.after = damage.untilRevision();
     }
     return run;
-  }
-
-  /** Takes the next older write, which has replaced the unit's value. */
-  void onWrite(long revision, DamagedKey past) {
-    onWrite(revision, past, each -> false);
   }
 
   /**
@@ -58,12 +66,18 @@ final class WriteRun {
     if (past.isByAuthor(revision)) {
       after = exists() ? after : revision;
       before = revision - 1;
-      isWrittenLater |= isAmended;
+      isWrittenLater |= isAmended || (past.keepsMoves && past.recorded.markOf(revision).isTarget());
     } else if (revision < after && amends.test(revision)) {
+      amendedAt = isAmended || past.damage.hasLegacyRules() ? amendedAt : revision;
       isAmended = true;
     } else {
       isComplete = exists();
-      isWrittenLater |= revision > after;
+      if (revision > after) {
+        isWrittenLater = true;
+        if (replacedAt == NONE && !past.damage.hasLegacyRules() && !amends.test(revision)) {
+          replacedAt = revision;
+        }
+      }
     }
   }
 
@@ -93,6 +107,22 @@ final class WriteRun {
     return isWrittenLater;
   }
 
+  /**
+   * The revisions at which the old value proves that no damage is left: the end of a run that has
+   * no write of others, and a later write that replaced the value. At any other, equality is
+   * chance.
+   */
+  List<Long> settlingRevisions() {
+    return Stream.of(amendedAt > before ? NONE : after, replacedAt)
+        .filter(each -> each != NONE)
+        .toList();
+  }
+
+  /** The revisions at which a unit that is absent now may have existed. */
+  List<Long> knownRevisions() {
+    return Stream.of(before, after, before + 1, amendedAt).filter(each -> each >= before).toList();
+  }
+
   /** Whether older writes no longer matter. */
   boolean isComplete() {
     return isComplete;
@@ -106,12 +136,18 @@ final class WriteRun {
     copy.isWrittenLater = isWrittenLater;
     copy.isComplete = isComplete;
     copy.isAmended = isAmended;
+    copy.amendedAt = amendedAt;
+    copy.replacedAt = replacedAt;
     return copy;
   }
 
   void encode(StateWriter out) {
     out.number(before).number(after).number(oldestWrite).flag(isWrittenLater).flag(isComplete);
-    out.flag(isAmended);
+    boolean hasMore = amendedAt != NONE || replacedAt != NONE;
+    out.flags((isAmended ? IS_AMENDED : 0) | (hasMore ? HAS_MORE : 0));
+    if (hasMore) {
+      out.number(amendedAt).number(replacedAt);
+    }
   }
 
   static WriteRun decode(ByteBuffer in) {
@@ -121,7 +157,12 @@ final class WriteRun {
     run.oldestWrite = in.getLong();
     run.isWrittenLater = StateWriter.flagIn(in);
     run.isComplete = StateWriter.flagIn(in);
-    run.isAmended = StateWriter.flagIn(in);
+    int flags = in.get();
+    run.isAmended = (flags & IS_AMENDED) != 0;
+    if ((flags & HAS_MORE) != 0) {
+      run.amendedAt = in.getLong();
+      run.replacedAt = in.getLong();
+    }
     return run;
   }
 }

@@ -15,6 +15,7 @@ import heartwood.server.keyspace.diff.DiffPage;
 import heartwood.server.keyspace.diff.ValuePair;
 import java.nio.ByteBuffer;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** The type of streams, with their consumer groups. */
 public enum StreamType implements DataType, UnitType {
@@ -93,6 +94,12 @@ public enum StreamType implements DataType, UnitType {
   @Override
   public boolean diff(ValuePair values, DiffPage page) {
     return new StreamDiff(values, page).diff();
+  }
+
+  @Override
+  public boolean outlastsMerge(
+      KeyEntry before, KeyEntry after, @Nullable KeyEntry next, long stampMillis) {
+    return StreamUnits.outlastsMerge(before, after, next, stampMillis);
   }
 
   @Override

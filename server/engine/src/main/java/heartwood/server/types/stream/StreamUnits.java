@@ -11,6 +11,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The units of a stream: each entry, and each group with its consumers and pending entries. A
@@ -71,6 +72,34 @@ final class StreamUnits {
     if (group != null) {
       group.remove();
     }
+  }
+
+  /** A merged stream keeps its idempotent ids and its highest last id. */
+  static boolean outlastsMerge(
+      KeyEntry before, KeyEntry after, @Nullable KeyEntry next, long stampMillis) {
+    StreamHead was = headOf(before);
+    StreamHead is = headOf(after);
+    if (!idempotencyOf(was).equals(idempotencyOf(is))) {
+      return true;
+    }
+    if (is.last.isAfter(was.last)) {
+      // The next entry hides a raised id, unless that lay in the future and has pushed its id up.
+      return next == null || Long.compareUnsigned(is.last.millis(), stampMillis) > 0;
+    }
+    // After a lowered id, the next entry may have an id that would have been refused.
+    return was.last.isAfter(is.last)
+        && (next == null ? after.exists() : !headOf(next).last.isAfter(was.last));
+  }
+
+  private static StreamHead headOf(KeyEntry entry) {
+    return entry.type() == StreamType.STREAM
+        ? StreamHead.decode(entry.payload())
+        : new StreamHead();
+  }
+
+  private static List<Long> idempotencyOf(StreamHead head) {
+    IdempotentIds.Summary ids = head.idempotentIds;
+    return ids == null ? List.of() : List.of(ids.addedCount, ids.seconds, ids.maxPerProducer);
   }
 
   /** The number of entries that the group has read is unknown among the merged entries. */

@@ -151,7 +151,8 @@ final class DamageCommands {
     Interval interval = Interval.at(args, 3, keyspace, cursor.length);
     Timeline.Point to = interval.to();
     Damage damage =
-        options.damage(to.revision(), to.stampMillis(), interval.until().revision(), isOnlyRewound);
+        options.damage(
+            keyspace, to.revision(), to.stampMillis(), interval.until().revision(), isOnlyRewound);
     ConflictPage conflicts = new ConflictPage(keyspace, damage, operations, args.bytes(2));
     if (!conflicts.accepts(cursor)) {
       throw new CommandException(Errors.INVALID_CURSOR);

@@ -3,8 +3,10 @@ package heartwood.server.command.data.history;
 import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandException;
 import heartwood.server.command.SlicedRewind;
+import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.rewind.Damage;
 import heartwood.server.keyspace.rewind.RewindJob;
+import heartwood.server.version.Feature;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
@@ -57,7 +59,12 @@ final class DamageOptions {
   }
 
   /** The writes after a moment and up to a revision, which is {@link RewindJob#NONE} if missing. */
-  Damage damage(long toRevision, long toStampMillis, long untilRevision, boolean isOnlyRewound) {
+  Damage damage(
+      Keyspace keyspace,
+      long toRevision,
+      long toStampMillis,
+      long untilRevision,
+      boolean isOnlyRewound) {
     if (untilRevision == RewindJob.NONE) {
       throw new CommandException("ERR ONCONFLICT, BY and CLIENT need UNTIL: the end of the damage");
     }
@@ -69,6 +76,7 @@ final class DamageOptions {
         policy == null ? usual : policy,
         user,
         client,
-        isOnlyRewound);
+        isOnlyRewound,
+        !keyspace.has(Feature.WRITE_MARKS));
   }
 }

@@ -172,7 +172,7 @@ public final class RewindCommand {
         throw new CommandException("ERR ONCONFLICT, BY and CLIENT need a time after TO, not ~n");
       }
       CommandContext then = moments.get(0).context();
-      damage = options.damage(then.revision(), then.stampMillis(), until, false);
+      damage = options.damage(keyspace, then.revision(), then.stampMillis(), until, false);
     }
     Mode mode = new Mode(isDryRun, true, RewindJob.NONE, until, damage);
     return new Plan(keys, moments, List.of(), mode, RewindJob.NONE);
@@ -341,7 +341,7 @@ public final class RewindCommand {
           options.damage.isEmpty()
               ? null
               : options.damage.damage(
-                  point.revision(), point.stampMillis(), until, options.isOnlyRewound);
+                  keyspace, point.revision(), point.stampMillis(), until, options.isOnlyRewound);
       // An author's key may exist at neither moment. The job finds out who wrote each key.
       boolean hasAuthor = damage != null && damage.hasAuthor();
       if (hasAuthor) {

@@ -14,6 +14,7 @@ import heartwood.server.command.Timeline;
 import heartwood.server.keyspace.BelowFloorException;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.Rights;
+import heartwood.server.keyspace.author.WriteKind;
 import heartwood.server.keyspace.job.JobLimits;
 import heartwood.server.keyspace.job.Jobs;
 import heartwood.server.keyspace.rewind.Damage;
@@ -110,6 +111,7 @@ final class RewindSlices {
 
   private static void finish(RewindJob job, Keyspace keyspace, ReplySink reply) {
     keyspace.beginInner(SlicedRewind.REWIND);
+    keyspace.writer().recorder().beginWrite(SlicedRewind.REWIND, WriteKind.REPLACES_KEY);
     RewindCommand.reply(job.finish(), job.mode(), keyspace, reply);
   }
 }

@@ -3,6 +3,7 @@ package heartwood.server.command.data.history;
 import heartwood.server.command.CommandSpec;
 import heartwood.server.command.CommandTable;
 import heartwood.server.command.SlicedRewind;
+import heartwood.server.command.WriteKinds;
 import heartwood.server.command.spec.AclCategory;
 import heartwood.server.command.spec.CommandTrait;
 import heartwood.server.keyspace.rewind.Damage;
@@ -12,6 +13,12 @@ record TableOperations(CommandTable table) implements Damage.Operations {
   @Override
   public boolean isRewind(int operation) {
     return SlicedRewind.isRewind(operation);
+  }
+
+  @Override
+  public boolean isMove(int operation) {
+    CommandSpec spec = table.byId(operation);
+    return spec != null && WriteKinds.isMove(spec.name());
   }
 
   @Override

@@ -86,7 +86,7 @@ final class MergeRun {
     Form form = seed % 20 == 0 ? Form.LARGE : seed % 4 == 1 ? Form.PACKED : Form.ROWS;
     this.writes = new RandomWrites(random, type, form, seed % 3 == 0);
     this.limits = new JobLimits(form == Form.LARGE ? 30_000 : 300, 60_000);
-    store.takeRules(VersionedStore.LAST_RULES);
+    store.takeRules(4);
     KEYS.forEach(key -> models.put(key, new ThreeWayMerge()));
   }
 

@@ -1,0 +1,166 @@
+package heartwood.server.command;
+
+import static heartwood.server.keyspace.author.WriteKind.AMENDS_UNITS;
+import static heartwood.server.keyspace.author.WriteKind.MOVES_ELEMENT;
+import static heartwood.server.keyspace.author.WriteKind.MOVES_KEY;
+import static heartwood.server.keyspace.author.WriteKind.MOVES_KEY_IF_FREE;
+import static heartwood.server.keyspace.author.WriteKind.READS_KEY;
+import static heartwood.server.keyspace.author.WriteKind.REBUILDS_KEY;
+import static heartwood.server.keyspace.author.WriteKind.REMOVES_UNITS;
+import static heartwood.server.keyspace.author.WriteKind.REPLACES_KEY;
+import static heartwood.server.keyspace.author.WriteKind.SETS_EXPIRY;
+import static heartwood.server.keyspace.author.WriteKind.SETS_UNITS;
+
+import heartwood.server.keyspace.author.WriteKind;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+
+/**
+ * Says which {@link WriteKind} a request has. A command that is not listed counts as reading its
+ * whole key, which is always safe. So is a value that is taken for an option. History stores the
+ * answers, so changing one needs a new cluster version. Stateless.
+ */
+public final class WriteKinds {
+  private static final Map<String, WriteKind> FIXED = new HashMap<>();
+  private static final Map<String, Function<Arguments, WriteKind>> BY_REQUEST = new HashMap<>();
+
+  /** The options with which a write depends on what it finds. */
+  private static final List<String> CONDITIONS =
+      List.of(
+          "nx", "xx", "gt", "lt", "fnx", "fxx", "incr", "keepttl", "get", "ifeq", "ifne", "ifdeq",
+          "ifdne");
+
+  private static final List<String> REPLACE = List.of("replace");
+  private static final List<String> SORT_PATTERNS = List.of("by", "get");
+  private static final List<String> XADD_OPTIONS = List.of("maxlen", "minid", "nomkstream");
+
+  /** Options that precede a list of elements are among this many arguments. */
+  private static final int OPTIONS_END = 8;
+
+  static {
+    fixed("hset hmset sadd", SETS_UNITS);
+    fixed("hdel hgetdel srem zrem xdel xgroup|destroy", REMOVES_UNITS);
+    fixed("persist", SETS_EXPIRY);
+    fixed("hincrby hincrbyfloat hsetnx hgetex zincrby", AMENDS_UNITS);
+    fixed("hexpire hexpireat hpexpire hpexpireat hpersist", AMENDS_UNITS);
+    fixed("xack xgroup|createconsumer xgroup|delconsumer", AMENDS_UNITS);
+    fixed("del unlink setex psetex mset", REPLACES_KEY);
+    fixed("lmove blmove rpoplpush brpoplpush smove", MOVES_ELEMENT);
+    fixed("rename", MOVES_KEY);
+    fixed("renamenx move", MOVES_KEY_IF_FREE);
+
+    rule("set msetex", args -> replacesIf(!has(args, 3, args.count(), CONDITIONS)));
+    rule("delex", args -> replacesIf(args.count() == 2));
+    rule("copy restore restore-asking", args -> replacesIf(has(args, 3, args.count(), REPLACE)));
+    rule("sdiffstore sinterstore sunionstore", args -> replacesIf(isUnique(args, 1)));
+    rule("zdiffstore zinterstore zunionstore zrangestore", args -> replacesIf(isUnique(args, 1)));
+    rule("geosearchstore georadius georadiusbymember", args -> replacesIf(isUnique(args, 1)));
+    rule("bitop", args -> replacesIf(isUnique(args, 2)));
+    rule(
+        "sort",
+        args -> replacesIf(isUnique(args, 1) && !has(args, 2, args.count(), SORT_PATTERNS)));
+    rule(
+        "expire expireat pexpire pexpireat",
+        args -> args.count() == 3 ? SETS_EXPIRY : AMENDS_UNITS);
+    rule("zadd geoadd", args -> has(args, 2, OPTIONS_END, CONDITIONS) ? AMENDS_UNITS : SETS_UNITS);
+    rule("hsetex", args -> has(args, 2, OPTIONS_END, CONDITIONS) ? READS_KEY : SETS_UNITS);
+    rule("xadd", args -> has(args, 2, OPTIONS_END, XADD_OPTIONS) ? READS_KEY : AMENDS_UNITS);
+    rule("xgroup|create xgroup|setid", args -> args.is(4, "$") ? READS_KEY : AMENDS_UNITS);
+    rule("json.set", args -> ofJsonSet(args, 2, has(args, 4, args.count(), CONDITIONS)));
+    rule("json.mset", WriteKinds::ofJsonMset);
+    rule(
+        "json.del json.forget",
+        args ->
+            args.count() == 2 || isRoot(args, 2) ? REPLACES_KEY : atPath(args, 2, REMOVES_UNITS));
+    rule(
+        "json.arrappend json.arrinsert json.arrpop json.arrtrim json.strappend json.toggle"
+            + " json.numincrby json.nummultby json.numpowby",
+        args -> atPath(args, 2, AMENDS_UNITS));
+  }
+
+  private WriteKinds() {}
+
+  private static void fixed(String names, WriteKind kind) {
+    List.of(names.split(" ")).forEach(name -> FIXED.put(name, kind));
+  }
+
+  private static void rule(String names, Function<Arguments, WriteKind> rule) {
+    List.of(names.split(" ")).forEach(name -> BY_REQUEST.put(name, rule));
+  }
+
+  /** Makes a write command report its kind before it runs. */
+  static KeyspaceCommand recording(String name, int id, KeyspaceCommand command) {
+    WriteKind fixed = FIXED.getOrDefault(name, READS_KEY);
+    Function<Arguments, WriteKind> rule = BY_REQUEST.get(name);
+    return (args, keyspace, reply) -> {
+      keyspace.writer().recorder().beginWrite(id, rule == null ? fixed : rule.apply(args));
+      command.run(args, keyspace, reply);
+    };
+  }
+
+  public static boolean isMove(String name) {
+    return FIXED.getOrDefault(name, READS_KEY).isMove();
+  }
+
+  private static WriteKind replacesIf(boolean ignoresOldValue) {
+    return ignoresOldValue ? REPLACES_KEY : REBUILDS_KEY;
+  }
+
+  private static boolean has(Arguments args, int from, int end, List<String> words) {
+    for (int i = from; i < Math.min(end, args.count()); i++) {
+      for (int word = 0; word < words.size(); word++) {
+        if (args.is(i, words.get(word))) {
+          return true;
+        }
+      }
+    }
+    return false;
+  }
+
+  /** Whether no later argument repeats a key, so that the destination is no source. */
+  private static boolean isUnique(Arguments args, int key) {
+    return IntStream.range(key + 1, args.count())
+        .noneMatch(i -> args.slice(i).equals(args.slice(key)));
+  }
+
+  private static WriteKind ofJsonSet(Arguments args, int path, boolean isConditional) {
+    if (isRoot(args, path)) {
+      return replacesIf(!isConditional);
+    }
+    // History does not show which members of an object were set to the values that they had.
+    boolean mayBeObject =
+        args.length(path + 1) == 0
+            || args.byteAt(path + 1, 0) == '{'
+            || args.byteAt(path + 1, 0) <= ' ';
+    return mayBeObject ? READS_KEY : atPath(args, path, isConditional ? AMENDS_UNITS : SETS_UNITS);
+  }
+
+  private static WriteKind ofJsonMset(Arguments args) {
+    for (int path = 2; path < args.count(); path += 3) {
+      if (!isRoot(args, path)) {
+        return READS_KEY;
+      }
+    }
+    return REPLACES_KEY;
+  }
+
+  private static boolean isRoot(Arguments args, int path) {
+    return args.is(path, "$") || args.is(path, ".");
+  }
+
+  /** A path with a wildcard, filter, union or descent depends on what else the document has. */
+  private static WriteKind atPath(Arguments args, int path, WriteKind ofOneMember) {
+    byte last = 0;
+    for (int i = 0; path < args.count() && i < args.length(path); i++) {
+      byte next = args.byteAt(path, i);
+      if (next == '*' || next == '?' || next == ',' || (next == '.' && last == '.')) {
+        return READS_KEY;
+      }
+      last = next;
+    }
+    return ofOneMember;
+  }
+}

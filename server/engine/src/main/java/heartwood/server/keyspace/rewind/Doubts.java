@@ -1,0 +1,116 @@
+package heartwood.server.keyspace.rewind;
+
+import heartwood.server.keyspace.KeyEntry;
+import heartwood.server.keyspace.KeyType;
+import heartwood.server.keyspace.author.WriteMark;
+import heartwood.server.keyspace.collection.MemberType;
+import heartwood.server.keyspace.collection.UnitType;
+import heartwood.server.keyspace.history.HistoryEvent;
+import java.nio.ByteBuffer;
+
+/**
+ * Finds out whether a merged key may be wrong although each of its units was judged. It learns the
+ * key's writes from the newest to the oldest. Confined to one thread. A key is in doubt if:
+ *
+ * <ul>
+ *   <li>a good write has read the damaged value, as ZPOPMIN does;
+ *   <li>the damage has reached state that belongs to no unit;
+ *   <li>the key may have expired, or have lost its expiry by running empty, only with the damage or
+ *       only without it.
+ * </ul>
+ */
+final class Doubts {
+  private boolean isFound;
+
+  /** Whether a good write has replaced the key, so that older writes do not matter. */
+  private boolean isReplaced;
+
+  private boolean isRead;
+  private boolean isWritten;
+  private boolean hasExpiry;
+  private boolean isEmptied;
+
+  /** With this many units before them, the good writes so far never find or leave the key empty. */
+  private long neededSize;
+
+  /** Whether that is in doubt, if the oldest damage so far is the first. */
+  private boolean mayRunEmpty;
+
+  /** The oldest good write so far that added a unit, or 0. */
+  private long nextAddition;
+
+  Doubts() {}
+
+  Doubts(ByteBuffer in) {
+    isFound = StateWriter.flagIn(in);
+    isReplaced = StateWriter.flagIn(in);
+    isRead = StateWriter.flagIn(in);
+    isWritten = StateWriter.flagIn(in);
+    hasExpiry = StateWriter.flagIn(in);
+    isEmptied = StateWriter.flagIn(in);
+    mayRunEmpty = StateWriter.flagIn(in);
+    neededSize = in.getLong();
+    nextAddition = in.getLong();
+  }
+
+  void encode(StateWriter out) {
+    out.flag(isFound).flag(isReplaced).flag(isRead).flag(isWritten).flag(hasExpiry);
+    out.flag(isEmptied).flag(mayRunEmpty).number(neededSize).number(nextAddition);
+  }
+
+  boolean exist() {
+    return isFound || mayRunEmpty;
+  }
+
+  boolean isComplete() {
+    return isReplaced;
+  }
+
+  /** Takes a write of someone else, or a sweep of expired fields. */
+  void onOtherEvent(DamagedKey past, HistoryEvent newer, HistoryEvent older, boolean isWrite) {
+    if (isWrite) {
+      if (past.recorded.isLaterMerge(newer.revision())) {
+        return;
+      }
+      WriteMark mark = past.recorded.markOf(newer.revision());
+      isReplaced |= mark.replacesKey();
+      isRead |= mark.readsKey();
+      isWritten = true;
+    }
+    hasExpiry |= newer.expiry() != KeyEntry.NO_EXPIRY || older.expiry() != KeyEntry.NO_EXPIRY;
+    isEmptied |= newer.type() == null;
+    long growth = newer.size() - older.size();
+    nextAddition = growth > 0 ? newer.revision() : nextAddition;
+    neededSize = Math.max(1, neededSize);
+    neededSize = growth >= neededSize ? 0 : neededSize + Math.max(0, -growth);
+  }
+
+  /** Takes a write that is newer than all that it has seen. */
+  void onLaterWrite(WriteMark mark) {
+    isFound |= mark.readsKey();
+  }
+
+  /** Takes the damage between two revisions. */
+  void onDamage(DamagedKey past, long before, long after) {
+    if (isReplaced || isFound) {
+      return;
+    }
+    KeyEntry was = past.at(before).entry();
+    KeyEntry is = past.at(after).entry();
+    if (was.version() == is.version() && was.objectId() == is.objectId()) {
+      return;
+    }
+    KeyType type = is.exists() ? is.type() : was.type();
+    hasExpiry |= was.expiry() != KeyEntry.NO_EXPIRY;
+    boolean hasOutlived =
+        isWritten && was.expiry() != is.expiry() && past.keyspace.clock().isDue(was.expiry());
+    isFound = isRead || hasOutlived;
+    if (type instanceof MemberType) {
+      mayRunEmpty = hasExpiry && (isEmptied || was.size() < neededSize);
+    } else if (type instanceof UnitType units) {
+      mayRunEmpty = !was.exists() && neededSize > 0;
+      KeyEntry next = nextAddition == 0 ? null : past.at(nextAddition).entry();
+      isFound |= units.outlastsMerge(was, is, next, past.keyspace.stampOf(after));
+    }
+  }
+}

@@ -1,0 +1,95 @@
+package heartwood.server.keyspace.rewind;
+
+import heartwood.server.keyspace.Keyspace;
+import heartwood.server.keyspace.history.LaterWrites;
+import heartwood.server.keyspace.job.Job;
+import heartwood.server.keyspace.limit.Slice;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Gives whole keys their values of a moment. Confined to the thread of its keyspace, valid within
+ * one revision.
+ */
+final class RestoreJob extends RewindJob {
+  /** The last moment that was opened. Most keys of a job have the same one. */
+  private @Nullable Keyspace lastMoment;
+
+  RestoreJob(Keyspace keyspace, Job job, Head head, Damage.Operations operations) {
+    super(keyspace, job, head, operations);
+  }
+
+  @Override
+  public boolean advance() {
+    Slice slice = job.slice(0);
+    return prepareAll(target -> prepareWhole(target, slice)) == null && !slice.isOverdrawn();
+  }
+
+  @Override
+  Keyspace momentOf(RewindTarget target) {
+    Keyspace moment = lastMoment;
+    if (moment == null
+        || moment.context().revision() != target.revision
+        || moment.context().stampMillis() != target.stampMillis) {
+      moment = keyspace.at(target.revision, target.stampMillis);
+      lastMoment = moment;
+    }
+    return moment;
+  }
+
+  @Override
+  boolean isKept(RewindTarget target) {
+    return mode.untilRevision() != NONE
+        && !target.isMissing()
+        && LaterWrites.exist(keyspace, target.key, mode.untilRevision());
+  }
+
+  @Override
+  Supplier<ValueRestorer.@Nullable Result> switchOf(RewindTarget target) {
+    boolean isKept = isKept(target);
+    boolean isAmended = isKept && !head.hasLegacyRules() && isDamageAmended(target);
+    return () -> {
+      ValueRestorer.Result result = switchWhole(target, isKept);
+      return isAmended && result.outcome() == ValueRestorer.Outcome.UNCHANGED
+          ? new ValueRestorer.Result(ValueRestorer.Outcome.SKIPPED, result.origin())
+          : result;
+    };
+  }
+
+  /**
+   * Whether the key's last write may have built on a change in the interval. Then an equal value
+   * proves nothing.
+   */
+  private boolean isDamageAmended(RewindTarget target) {
+    long until = mode.untilRevision();
+    Damage damage =
+        new Damage(
+            target.revision,
+            target.stampMillis,
+            until,
+            Damage.Policy.KEEP,
+            null,
+            null,
+            false,
+            false);
+    long last = LaterWrites.last(keyspace, target.key, until, keyspace.lastRevision());
+    return LaterWrites.last(keyspace, target.key, target.revision, until) != 0
+        && (last == 0
+            || !new DamagedKey(keyspace, damage, operations, target.key)
+                .recorded
+                .markOf(last)
+                .replacesKey());
+  }
+
+  @Override
+  void savePart(RewindTarget target, int number) {
+    if (target.isChanged()) {
+      job.savePart(number, target.encode());
+    }
+  }
+
+  @Override
+  RewindTarget readPart(int number) {
+    return RewindTarget.decode(job.part(number), null);
+  }
+}

@@ -1,0 +1,158 @@
+package heartwood.server.keyspace.rewind;
+
+import static java.util.Objects.requireNonNull;
+
+import heartwood.server.keyspace.BelowFloorException;
+import heartwood.server.keyspace.Keyspace;
+import heartwood.server.keyspace.job.Job;
+import heartwood.server.keyspace.limit.Slice;
+import heartwood.server.keyspace.rewind.RewindTarget.Phase;
+import java.nio.ByteBuffer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Undoes a {@link Damage}. Each key has a {@link KeyUndo}, which merges it or chooses the moment to
+ * restore. Confined to the thread of its keyspace, valid within one revision.
+ *
+ * <pre>
+ *   end of the head   credit 8 │ {@link Damage} │ from cluster version 5: {@link KnownMoves}
+ *   part              has an undo 1 │ if so: length 4 │ key … │ {@link KeyUndo} │ {@link RewindTarget}
+ * </pre>
+ */
+final class UndoJob extends RewindJob {
+  /** A merge that is this many doubled slices behind its writers gives up. */
+  private static final int MAX_DEBT = 32;
+
+  private final Damage damage;
+  private final KnownMoves moves = new KnownMoves();
+
+  /**
+   * The slices that did other work, less those that only caught up with writers. Below 0 the
+   * writers are about as fast as the job, so each slice is twice as large as the one before.
+   */
+  private long credit;
+
+  UndoJob(Keyspace keyspace, Job job, Head head, Damage.Operations operations) {
+    super(keyspace, job, head, operations);
+    damage = requireNonNull(mode.damage());
+  }
+
+  /** Goes on with a stored job, whose head was read up to the end of its damage. */
+  UndoJob resume(long storedCredit, ByteBuffer rest) {
+    credit = storedCredit;
+    if (!damage.hasLegacyRules()) {
+      moves.decode(rest);
+    }
+    return this;
+  }
+
+  @Override
+  void saveRest(StateWriter out) {
+    damage.encode(out.number(credit));
+    if (!damage.hasLegacyRules()) {
+      moves.encode(out);
+    }
+  }
+
+  @Override
+  void onNewTarget(RewindTarget target, int number) {
+    if (target.phase() == Phase.NEW) {
+      target.undo = new KeyUndo(pastOf(target.key), placeOf(number), moves);
+    }
+  }
+
+  @Override
+  public boolean advance() {
+    Slice slice = job.slice((int) Math.max(0, -credit));
+    long generation = moves.generation();
+    RewindTarget unready = prepareAll(target -> prepare(target, slice));
+    if (unready == null) {
+      return generation == moves.generation(); // Otherwise a key that was ready may have to stay.
+    }
+    KeyUndo undo = unready.undo;
+    if (undo == null || !undo.isCatchingUp()) {
+      credit++;
+    } else if (--credit < -MAX_DEBT) {
+      undo.giveUp();
+      credit = 0;
+    }
+    return false;
+  }
+
+  /** A key that loses its history is reported, so that it cannot stop the undo of the others. */
+  private boolean prepare(RewindTarget target, Slice slice) {
+    KeyUndo undo = target.undo;
+    if (undo == null) {
+      return prepareWhole(target, slice);
+    }
+    try {
+      boolean isDecided = undo.advance(slice);
+      if (undo.isMerging() && target.phase() != Phase.NEW) {
+        target.reset(job, Phase.NEW);
+      }
+      return isDecided && (undo.wholeMoment() == null || prepareWhole(target, slice));
+    } catch (BelowFloorException e) {
+      undo.close();
+      target.undo = null;
+      target.reset(job, Phase.valueOf(e.reason().name()));
+      return true;
+    }
+  }
+
+  @Override
+  Keyspace momentOf(RewindTarget target) {
+    return target.undo == null
+        ? keyspace.at(target.revision, target.stampMillis)
+        : requireNonNull(target.undo.wholeMoment());
+  }
+
+  @Override
+  boolean isKept(RewindTarget target) {
+    return target.undo != null && target.undo.isKept();
+  }
+
+  /** Leaves out a key that was named before, or that the author has not written. */
+  @Override
+  Supplier<ValueRestorer.@Nullable Result> switchOf(RewindTarget target) {
+    KeyUndo undo = target.undo;
+    if (undo == null) {
+      return () -> target.isMissing() ? switchWhole(target, false) : null;
+    }
+    return () ->
+        undo.wholeMoment() == null
+            ? undo.finish()
+            : undo.ofWhole(switchWhole(target, undo.isKept()));
+  }
+
+  @Override
+  void savePart(RewindTarget target, int number) {
+    KeyUndo undo = target.undo;
+    StateWriter out = new StateWriter().flag(undo != null);
+    if (undo != null) {
+      undo.save(out.bytes(target.key));
+    }
+    Job.Part whole = target.encode();
+    long objectId = undo != null && undo.isMerging() ? undo.draftObjectId() : whole.objectId();
+    job.savePart(number, new Job.Part(objectId, out.rest(whole.bytes()).toBuffer()));
+  }
+
+  @Override
+  RewindTarget readPart(int number) {
+    Job.Part part = job.part(number);
+    ByteBuffer in = part.bytes();
+    KeyUndo undo =
+        StateWriter.flagIn(in)
+            ? new KeyUndo(pastOf(StateWriter.bytesIn(in)), placeOf(number), moves, in)
+            : null;
+    return RewindTarget.decode(part, undo);
+  }
+
+  private DamagedKey pastOf(byte[] key) {
+    return new DamagedKey(keyspace, damage, operations, key);
+  }
+
+  private UnitMerge.Place placeOf(int number) {
+    return new UnitMerge.Place(job, number, mode.isDryRun());
+  }
+}
