@@ -185,8 +185,8 @@ groups:
         for: 10m
         labels: { severity: warning }
         annotations:
-          summary: "The TLS certificate of {{ $labels.instance }} expires within two weeks."
-          action: "Replace its files. The node reloads them by itself."
+          summary: "The TLS certificate of {{ $labels.instance }}, or its CA, expires within two weeks."
+          action: "heartwood status says which. Renew the certificate, or change the CA. The node reloads its files by itself."
       - alert: HeartwoodTlsReloadFailed
         expr: heartwood_tls_reload_failed == 1
         for: 10m

@@ -18,7 +18,7 @@ final class TlsMetrics {
     TlsStatus.Certificate certificate = tls.certificate();
     text.gauge(
         "tls_certificate_expiry_timestamp_seconds",
-        "When the node's certificate expires; 0 while TLS is off",
+        "When the node's certificate expires, or a CA in its chain if that is earlier; 0 while TLS is off",
         certificate == null ? 0 : certificate.expiresMillis() / 1000);
     text.gauge(
         "tls_reload_failed",

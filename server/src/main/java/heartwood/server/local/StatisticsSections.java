@@ -334,6 +334,8 @@ final class StatisticsSections {
       lines.put("tls_cert_serial", certificate.serial());
       lines.put("tls_cert_issuer", certificate.issuer());
       lines.put("tls_cert_expires", TimeUnit.MILLISECONDS.toSeconds(certificate.expiresMillis()));
+      lines.put(
+          "tls_ca_expires", TimeUnit.MILLISECONDS.toSeconds(certificate.authorityExpiresMillis()));
       lines.put("tls_trusted_cas", certificate.trustedAuthorities());
       lines.put("tls_reload_error", tls.reloadError());
     }

@@ -226,7 +226,8 @@ public record NodeReport(
    * @param diskForecast null for 15 minutes after the start, and after the disk has got more room
    * @param backupMillis when the cluster's last backup was completed; 0 if there was none
    * @param archiveMillis when the cluster's archive was last up to date; 0 if there is none
-   * @param certificateExpiresMillis when the node's certificate expires; 0 while TLS is off
+   * @param certificateExpiresMillis when the node's certificate or its CA expires; 0 while TLS is
+   *     off
    */
   public record Upkeep(
       long diskHeadroomBytes,

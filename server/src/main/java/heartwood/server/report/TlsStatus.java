@@ -19,6 +19,12 @@ public record TlsStatus(
     @Nullable Certificate certificate,
     String reloadError) {
 
+  /** Whether the next expiry is that of a CA, so that a renewal does not help. */
+  public boolean isLimitedByCa() {
+    return certificate != null
+        && certificate.authorityExpiresMillis() == certificate.expiresMillis();
+  }
+
   /**
    * A kind of port, with its open connections.
    *
@@ -30,9 +36,15 @@ public record TlsStatus(
    * The node's certificate.
    *
    * @param provider the library that does the encryption
-   * @param expiresMillis when the first of the node's own certificates expires
+   * @param expiresMillis when the first of the node's own certificates, or of their CAs, expires
+   * @param authorityExpiresMillis when the first of those CAs expires; 0 if the node has none
    * @param trustedAuthorities the number of CAs that the node trusts
    */
   public record Certificate(
-      String provider, String serial, String issuer, long expiresMillis, int trustedAuthorities) {}
+      String provider,
+      String serial,
+      String issuer,
+      long expiresMillis,
+      long authorityExpiresMillis,
+      int trustedAuthorities) {}
 }

@@ -54,6 +54,7 @@ final class Warnings {
       boolean isDamaged,
       Repairs repairs,
       boolean hasTlsReloadFailed,
+      boolean isLimitedByCa,
       long dataBytes,
       long maxDataBytes,
       boolean isHistoryFull,
@@ -73,6 +74,7 @@ final class Warnings {
           raft.damagedEntries() > 0 || statistics.scrub().damagedRows() > 0,
           statistics.repairs(),
           !statistics.tls().reloadError().isEmpty(),
+          statistics.tls().isLimitedByCa(),
           statistics.limitCounts().dataBytes(),
           statistics.sharedLimits().get(SharedLimit.MAX_DATA_BYTES),
           maxHistoryBytes > 0 && history.writtenBytes() > 0.8 * maxHistoryBytes,
@@ -326,9 +328,15 @@ final class Warnings {
           "CertificateExpiring",
           leftMillis < DAYS.toMillis(1) ? CRITICAL : WARNING,
           node,
-          "The TLS certificate of " + node + " " + when + ".",
-          "Renew it, for example with heartwood certs, and replace its files. The node reloads"
-              + " them by itself.");
+          (facts.isLimitedByCa() ? "The CA of " : "The TLS certificate of ")
+              + node
+              + " "
+              + when
+              + ".",
+          facts.isLimitedByCa()
+              ? "Change the CA, for example with heartwood certs --new-ca. A renewal is not enough."
+              : "Renew it, for example with heartwood certs --renew, and replace its files. The node"
+                  + " reloads them by itself.");
     }
     if (facts.hasTlsReloadFailed()) {
       warn(

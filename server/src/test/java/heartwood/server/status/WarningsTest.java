@@ -45,6 +45,7 @@ class WarningsTest {
     boolean isDamaged;
     final Repairs repairs = new Repairs("n1", "/data on /dev/sdb1");
     boolean hasTlsReloadFailed;
+    boolean isLimitedByCa;
     long dataBytes = 90;
     boolean isHistoryFull;
     long leaderChanges = 3;
@@ -85,6 +86,7 @@ class WarningsTest {
               isDamaged,
               repairs,
               hasTlsReloadFailed,
+              isLimitedByCa,
               dataBytes,
               100,
               isHistoryFull,
@@ -123,6 +125,17 @@ class WarningsTest {
     node.logOutput = new LogOutput(0, 5, 2);
     assertThat(node.after(3598)).hasSize(1);
     assertThat(node.after(0)).isEmpty();
+  }
+
+  @Test
+  void expiringCaIsToldFromAnExpiringCertificate() {
+    Node node = new Node();
+    node.expiresMillis = NOW - 1;
+    node.isLimitedByCa = true;
+
+    assertThat(node.after(0))
+        .extracting(Warning::text)
+        .containsExactly("The CA of n1 has expired.");
   }
 
   @Test

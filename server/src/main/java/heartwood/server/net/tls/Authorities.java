@@ -8,8 +8,11 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.X509Certificate;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import javax.net.ssl.TrustManagerFactory;
@@ -71,7 +74,7 @@ public record Authorities(Set<X509Certificate> certificates) {
    * Whether a chain leads to one of these CAs. This is no full verification: it ignores dates and
    * constraints, which the handshake checks.
    */
-  boolean haveSigned(List<X509Certificate> chain) {
+  public boolean haveSigned(List<X509Certificate> chain) {
     X509Certificate link = chain.get(0);
     // The other side may have sent unrelated certificates too, so each link is looked up.
     for (int length = 0; length < chain.size(); length++) {
@@ -87,6 +90,32 @@ public record Authorities(Set<X509Certificate> certificates) {
               .orElse(signed);
     }
     return false;
+  }
+
+  /**
+   * The CA among these that has signed a certificate, that CA's issuer, and so on up to a root. Of
+   * several copies of a CA, the one that expires last counts.
+   */
+  public List<X509Certificate> issuersOf(X509Certificate certificate) {
+    List<X509Certificate> issuers = new ArrayList<>();
+    X509Certificate link = certificate;
+    while (!isRoot(link)) {
+      X509Certificate signed = link;
+      Optional<X509Certificate> issuer =
+          certificates.stream()
+              .filter(each -> !issuers.contains(each) && isSignedBy(signed, each))
+              .max(Comparator.comparing(X509Certificate::getNotAfter));
+      if (issuer.isEmpty()) {
+        break;
+      }
+      link = issuer.get();
+      issuers.add(link);
+    }
+    return issuers;
+  }
+
+  public static boolean isRoot(X509Certificate certificate) {
+    return isSignedBy(certificate, certificate);
   }
 
   static boolean isSignedBy(X509Certificate certificate, X509Certificate issuer) {

@@ -7,8 +7,11 @@ import heartwood.server.config.TlsMode;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.OpenSsl;
 import io.netty.handler.ssl.SslProvider;
+import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -17,11 +20,13 @@ import java.util.stream.Stream;
  *
  * @param server the identity on connections that this node accepts
  * @param client the identity on connections that it opens to peers
+ * @param ownAuthorities the trusted CAs on which these two depend
  */
 record Credentials(
     Identity server,
     Identity client,
     Authorities authorities,
+    Set<X509Certificate> ownAuthorities,
     PeerNames peerNames,
     ClientAuth clientAuth,
     List<String> protocols,
@@ -50,12 +55,25 @@ record Credentials(
             server,
             client,
             authorities,
+            Stream.of(server, client)
+                .distinct()
+                .flatMap(own -> authoritiesOf(own, authorities).stream())
+                .collect(Collectors.toUnmodifiableSet()),
             new PeerNames(config.get(TlsDirectives.PEER_NAME)),
             clientAuth(config),
             protocols(config),
             provider(config));
     credentials.requireEnoughFor(config);
     return credentials;
+  }
+
+  /** As in clients, a path turns to the trusted CAs as early as it can. */
+  private static List<X509Certificate> authoritiesOf(Identity own, Authorities trusted) {
+    return own.chain().stream()
+        .map(trusted::issuersOf)
+        .filter(issuers -> !issuers.isEmpty())
+        .findFirst()
+        .orElse(List.of());
   }
 
   private static Identity identity(
@@ -131,11 +149,27 @@ record Credentials(
     return new CertificateCheck(authorities.trustManager(), peerNames);
   }
 
-  /** When the first of this node's own certificates expires. */
+  /** When the first of this node's own certificates, or of their CAs, expires. */
   long expiresMillis() {
-    return Stream.concat(server.chain().stream(), client.chain().stream())
+    return firstExpiryMillis(
+        Stream.concat(Stream.of(server.certificate(), client.certificate()), issuers()));
+  }
+
+  /** When the first of those CAs expires; 0 if the node's files have none of them. */
+  long authorityExpiresMillis() {
+    return firstExpiryMillis(issuers());
+  }
+
+  private Stream<X509Certificate> issuers() {
+    return Stream.concat(
+        Stream.of(server, client).flatMap(own -> own.chain().stream().skip(1)),
+        ownAuthorities.stream());
+  }
+
+  private static long firstExpiryMillis(Stream<X509Certificate> certificates) {
+    return certificates
         .mapToLong(certificate -> certificate.getNotAfter().toInstant().toEpochMilli())
         .min()
-        .orElseThrow();
+        .orElse(0);
   }
 }

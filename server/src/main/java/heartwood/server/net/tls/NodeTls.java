@@ -356,6 +356,7 @@ public final class NodeTls implements AutoCloseable {
         own.getSerialNumber().toString(16),
         own.getIssuerX500Principal().getName(),
         credentials.expiresMillis(),
+        credentials.authorityExpiresMillis(),
         credentials.authorities().certificates().size());
   }
 

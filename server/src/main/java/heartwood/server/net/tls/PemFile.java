@@ -24,7 +24,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** The certificates and keys in a PEM file (RFC 7468). Immutable. */
-final class PemFile {
+public final class PemFile {
   private static final int MAX_BYTES = 4 << 20;
   private static final Pattern BLOCK =
       Pattern.compile("-----BEGIN ([A-Z0-9 ]+)-----(.*?)-----END \\1-----", Pattern.DOTALL);
@@ -43,7 +43,7 @@ final class PemFile {
     this.blocks = blocks;
   }
 
-  static PemFile read(String file) throws UnusableTlsException {
+  public static PemFile read(String file) throws UnusableTlsException {
     String text;
     try (InputStream in = open(Path.of(file))) {
       text = new String(in.readNBytes(MAX_BYTES), ISO_8859_1);
@@ -88,7 +88,7 @@ final class PemFile {
     return List.copyOf(certificates);
   }
 
-  List<X509Certificate> requireCertificates() throws UnusableTlsException {
+  public List<X509Certificate> requireCertificates() throws UnusableTlsException {
     List<X509Certificate> certificates = certificates();
     if (certificates.isEmpty()) {
       throw new UnusableTlsException(file + " has no certificate in PEM format");

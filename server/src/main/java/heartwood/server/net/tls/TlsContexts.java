@@ -9,6 +9,7 @@ import io.netty.handler.ssl.SslProvider;
 import io.netty.handler.ssl.SupportedCipherSuiteFilter;
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
 import java.util.List;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.TrustManager;
@@ -123,6 +124,10 @@ record TlsContexts(
   @Nullable String flaw(ServerConfig config) {
     try {
       CertificateCheck.requireValidNow(credentials.server().certificate());
+      for (X509Certificate authority : credentials.ownAuthorities()) {
+        CertificateCheck.requireValidNow(
+            authority); // Java ignores this, but OpenSSL and Go do not.
+      }
     } catch (CertificateException e) {
       return "others would refuse this node: " + e.getMessage();
     }
