@@ -3,6 +3,7 @@ package heartwood.dist;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import heartwood.server.config.Directives;
+import heartwood.tools.init.ArchiverFolder;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.List;
@@ -43,6 +44,7 @@ final class DebianPackage {
     data.addFile("etc/default/heartwood", checkout.template("deb/default"));
     data.addFile(
         "lib/systemd/system/heartwood.service", checkout.template("deb/heartwood.service"));
+    data.addText("lib/systemd/system/" + ArchiverFolder.UNIT, ArchiverFolder.unit());
     data.addFile(
         "usr/share/lintian/overrides/heartwood", checkout.template("deb/lintian-overrides"));
     data.addFile("usr/" + Installation.COMPLETION, installation.content(Installation.COMPLETION));

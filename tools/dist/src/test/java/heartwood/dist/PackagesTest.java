@@ -125,6 +125,7 @@ class PackagesTest {
     assertThat(untar(gunzip(requireNonNull(parts.get("data.tar.gz")))).keySet())
         .contains(
             "./usr/lib/heartwood/bin/heartwood",
+            "./lib/systemd/system/heartwood-archive.service",
             "./usr/share/doc/heartwood/deploy/compose.yaml",
             "./usr/share/doc/heartwood/deploy/proxy/haproxy.cfg",
             "./usr/share/doc/heartwood/deploy/helm/heartwood/Chart.yaml")

@@ -24,6 +24,12 @@ final class Draft implements AutoCloseable {
     return path;
   }
 
+  /** The file has no final newline, which would become a part of a Kubernetes secret. */
+  void writeSecret(String name, String secret) throws IOException {
+    PrivateFiles.write(path.resolve(name), secret);
+    Directories.sync(path.resolve(name));
+  }
+
   /** Moves everything into the directory. Fails rather than replace a file. */
   void publish() throws IOException {
     for (Path entry : Directories.list(path)) {

@@ -3,13 +3,15 @@ package heartwood.tools.init;
 import heartwood.server.command.Login;
 import heartwood.server.command.acl.Rules;
 import heartwood.server.config.ConfigException;
-import heartwood.server.config.ConfigFile;
-import heartwood.server.config.Directives;
 import heartwood.server.config.PeerAddress;
 import heartwood.server.config.RedisConfig;
-import heartwood.storage.Directories;
+import heartwood.server.config.ServerConfig;
 import heartwood.tools.certs.CertificateAuthority;
+import heartwood.tools.certs.ClusterCertificates;
 import heartwood.tools.client.ClientOptions;
+import heartwood.tools.client.ClusterDir;
+import heartwood.tools.client.ClusterDirOption;
+import heartwood.tools.client.ConnectOptions;
 import heartwood.tools.console.ExitCode;
 import heartwood.tools.console.Failure;
 import java.io.IOException;
@@ -21,7 +23,6 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -29,8 +30,10 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -43,7 +46,7 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true,
     footer = {
       "",
-      "DIR/HOST is all that one machine needs. Nothing is overwritten.",
+      "DIR/HOST is all that one machine needs. With --cluster-dir, init changes the cluster that it has written. Only adding voters works while that is not running.",
       "",
       "Example: heartwood init --out cluster db1.example.org db2.example.org db3.example.org"
     })
@@ -54,21 +57,30 @@ public final class InitCommand implements Callable<Integer> {
   static final String CLIENT = "client";
 
   private static final List<String> CLUSTER_FILES =
-      List.of("ca.crt", "ca.key", PASSWORD_FILE, TOKEN_FILE, CLIENT + ".crt", CLIENT + ".key");
+      List.of(
+          "ca.crt",
+          "ca.key",
+          PASSWORD_FILE,
+          TOKEN_FILE,
+          CLIENT + ".crt",
+          CLIENT + ".key",
+          ArchiverFolder.NAME,
+          ArchiverFolder.PASSWORD_FILE,
+          ClusterCertificates.RETIRED);
   private static final int DEFAULT_PORT = 6379;
   private static final int SECRET_BYTES = 32;
 
   @Spec private @Nullable CommandSpec spec;
 
-  @Option(names = "--out", paramLabel = "DIR", required = true, description = "Where the files go.")
-  private Path directory = Path.of("");
+  @Option(names = "--out", paramLabel = "DIR", description = "Where the files of a new cluster go.")
+  private @Nullable Path out;
 
   @Option(
       names = "--port",
       paramLabel = "N",
       description =
-          "The port for plain clients. The next three are for Redis Cluster clients, peers and the"
-              + " dashboard. Default: 6379.")
+          "The port for clients that are not in cluster mode. The next three are for Redis Cluster"
+              + " clients, peers and the dashboard. Default: 6379.")
   private @Nullable Integer port;
 
   @Option(
@@ -77,61 +89,118 @@ public final class InitCommand implements Callable<Integer> {
       description = "Take over the settings and users of this redis.conf.")
   private @Nullable Path redisFile;
 
+  @Option(
+      names = "--shared-name",
+      paramLabel = "NAME",
+      description = "A further name or address in all certificates, such as a load balancer's.")
+  private List<String> sharedNames = List.of();
+
+  @Option(
+      names = "--ca",
+      paramLabel = "DIR",
+      description = "Copy ca.crt and ca.key from there, instead of making a CA.")
+  private @Nullable Path authorityDirectory;
+
   @Option(names = "--add", description = "Write folders for more nodes of the cluster in DIR.")
   private boolean adds;
 
+  @Option(names = "--learner", description = "With --add: HOST gets all data, but does not vote.")
+  private boolean isLearner;
+
+  @Option(
+      names = "--replace",
+      paramLabel = "DEAD",
+      description = "Remove the node of this dead host, and write a folder for HOST in its place.")
+  private @Nullable String replaced;
+
+  @Option(
+      names = "--remove",
+      paramLabel = "OLD",
+      description = "Remove the node of this host from the cluster, and from the files in DIR.")
+  private @Nullable String removed;
+
+  @Option(
+      names = "--archiver",
+      description = "Add the archive's user and files to a cluster that lacks them.")
+  private boolean addsArchiver;
+
+  @Mixin private ClusterDirOption clusterDir = new ClusterDirOption();
+  @Mixin private ConnectOptions connect = new ConnectOptions();
+
   @Parameters(
-      arity = "1..*",
       paramLabel = "HOST",
       description = "The name or IP address of each machine, as the others reach it.")
   private List<String> hosts = List.of();
 
-  private final SecureRandom random = new SecureRandom();
   private final Instant until = Instant.now().plus(Duration.ofDays(365));
-  private final InitReport report = new InitReport();
 
   @Override
-  public Integer call() throws IOException {
-    if (Files.exists(directory) && !Files.isDirectory(directory)) {
-      throw Failure.failed("--out " + directory + " is not a directory");
+  public Integer call() throws IOException, InterruptedException {
+    long changeCount =
+        Stream.of(adds, replaced != null, removed != null, addsArchiver).filter(is -> is).count();
+    if (changeCount > 1) {
+      throw Failure.usage("choose one of --add, --replace, --remove and --archiver");
     }
+    requireValidArguments();
+    InitReport report = changeCount == 0 ? createCluster() : changeCluster();
+    PrintWriter writer = Objects.requireNonNull(spec).commandLine().getOut();
+    writer.print(report);
+    writer.flush();
+    return ExitCode.OK;
+  }
+
+  private void requireValidArguments() {
+    if (out != null && Files.exists(out) && !Files.isDirectory(out)) {
+      throw Failure.failed("--out " + out + " is not a directory");
+    }
+    if (isLearner && !adds) {
+      throw Failure.usage("--learner needs --add, and a cluster that runs");
+    }
+    if (removed != null || addsArchiver) {
+      if (!hosts.isEmpty()) {
+        throw Failure.usage("--remove and --archiver take no further HOST");
+      }
+    } else if (hosts.isEmpty()) {
+      throw Failure.usage("name the HOST of each new node");
+    } else if ((isLearner || replaced != null) && hosts.size() > 1) {
+      throw Failure.usage("--learner and --replace take one new HOST");
+    }
+    sharedNames.forEach(CertificateAuthority::requireName);
     for (String host : hosts) {
       if (CLUSTER_FILES.contains(host.toLowerCase(Locale.ROOT))) {
         throw Failure.usage("'" + host + "' cannot name a host: a file in DIR has that name");
       }
     }
-    if (adds) {
-      addNodes();
-    } else {
-      createCluster();
-    }
-    report.nextSteps(directory, hosts, until, adds);
-    PrintWriter out = Objects.requireNonNull(spec).commandLine().getOut();
-    out.print(report);
-    out.flush();
-    return ExitCode.OK;
   }
 
-  private void createCluster() throws IOException {
+  private InitReport createCluster() throws IOException {
+    Path directory = out;
+    if (directory == null) {
+      throw Failure.usage("a new cluster needs --out DIR. To add nodes to one, use --add.");
+    }
+    InitReport report = new InitReport(directory);
     int first = Objects.requireNonNullElse(port, DEFAULT_PORT);
     int maxPort = ClientOptions.MAX_PORT - NodeFolder.ADMIN_OFFSET;
     if (first < 1 || first > maxPort) {
       throw Failure.usage("--port " + first + " (expected: 1.." + maxPort + ")");
     }
     List<PeerAddress> peers = Hosts.peers(List.of(), hosts, first + NodeFolder.PEER_OFFSET);
-    requireAbsent(CLUSTER_FILES, "Choose another --out. To add nodes to its cluster, use --add.");
-    requireAbsent(hosts, "Choose another --out.");
+    requireAbsent(
+        directory, CLUSTER_FILES, "Choose another --out. To add nodes to its cluster, use --add.");
+    requireAbsent(directory, hosts, "Choose another --out.");
     Path file = redisFile;
-    RedisConfig redis = file == null ? null : readRedis(file, peers);
+    RedisConfig redis = file == null ? null : readRedis(file, peers, report);
     boolean needsCertificates = redis != null && redis.needsClientCertificates();
-    String password = randomHex(SECRET_BYTES);
-    String token = randomHex(SECRET_BYTES);
+    String password = newSecret();
+    String archivePassword = newSecret();
+    String token = newSecret();
     List<String> settings =
         new ArrayList<>(
             NodeFolder.settings("heartwood-" + randomHex(4), first, token, needsCertificates));
     Map<String, String> users = new LinkedHashMap<>();
     users.put(Login.DEFAULT_NAME, "user default off");
     users.put(ADMIN, "user admin on #" + Rules.hashOf(Rules.bytes(password)) + " ~* &* +@all");
+    users.put(ArchiverFolder.USER, ArchiverFolder.userLine(archivePassword));
     if (file != null && redis != null) {
       RedisUsers taken = new RedisUsers(redis, file);
       users.putAll(taken.lines());
@@ -141,19 +210,30 @@ public final class InitCommand implements Callable<Integer> {
       }
       report.takenOver(redis, taken);
     }
-    NodeFolder node = new NodeFolder(settings, List.copyOf(users.values()));
     try (Draft draft = new Draft(directory)) {
-      CertificateAuthority authority = CertificateAuthority.openOrCreate(draft.path());
-      ConfigFile.replace(draft.path().resolve(PASSWORD_FILE), List.of(password));
-      ConfigFile.replace(draft.path().resolve(TOKEN_FILE), List.of(token));
+      CertificateAuthority authority = CertificateAuthority.adopt(authorityDirectory, draft.path());
+      authority.save();
+      draft.writeSecret(PASSWORD_FILE, password);
+      draft.writeSecret(TOKEN_FILE, token);
+      draft.writeSecret(ArchiverFolder.PASSWORD_FILE, archivePassword);
       if (needsCertificates) {
         authority.issueForClient(CLIENT, until);
       }
-      writeFolders(node, peers, authority, draft);
+      List<String> bundle = Files.readAllLines(draft.path().resolve(NodeFolder.BUNDLE));
+      new NodeFolder(settings, List.copyOf(users.values()), bundle, sharedNames)
+          .writeVoters(draft.path(), hosts, peers, authority, until);
+      ServerConfig config = NodeFolder.config(draft.path().resolve(hosts.get(0)));
+      ArchiverFolder.write(draft.path().resolve(ArchiverFolder.NAME), config, authority, until);
+      draft.publish();
+      authority.warnings(until).forEach(report::warning);
+      report.voterCount(peers.size());
+      report.written(hosts);
+      report.firstUse(config, authority.lastDay(until));
     }
+    return report;
   }
 
-  private RedisConfig readRedis(Path file, List<PeerAddress> peers) {
+  private static RedisConfig readRedis(Path file, List<PeerAddress> peers, InitReport report) {
     try {
       return new RedisConfig(file, peers, report::warning);
     } catch (ConfigException e) {
@@ -161,35 +241,29 @@ public final class InitCommand implements Callable<Integer> {
     }
   }
 
-  private void addNodes() throws IOException {
-    if (port != null || redisFile != null) {
-      throw Failure.usage("--add copies the settings of a node: leave out --port and --from-redis");
+  private InitReport changeCluster() throws IOException, InterruptedException {
+    if (port != null || redisFile != null || authorityDirectory != null || !sharedNames.isEmpty()) {
+      throw Failure.usage(
+          "the cluster keeps its settings: leave out --port, --from-redis, --ca and --shared-name");
     }
-    Path newest = newestFolder();
-    List<PeerAddress> earlier = peersOf(newest);
-    List<PeerAddress> peers = Hosts.peers(earlier, hosts, earlier.get(0).port());
-    requireAbsent(hosts, "Move it away first.");
-    CertificateAuthority authority = CertificateAuthority.open(directory);
-    try (Draft draft = new Draft(directory)) {
-      writeFolders(NodeFolder.read(newest), peers, authority, draft);
+    ClusterDir cluster = out == null ? clusterDir.require() : ClusterDir.read(out);
+    InitReport report = new InitReport(cluster.path());
+    ClusterChange change = new ClusterChange(cluster, connect, until, report);
+    if (replaced != null) {
+      change.replace(Hosts.canonical(replaced), hosts.get(0));
+    } else if (removed != null) {
+      change.remove(Hosts.canonical(removed));
+    } else if (addsArchiver) {
+      change.addArchiver();
+    } else if (isLearner) {
+      change.addLearner(hosts.get(0));
+    } else {
+      change.addVoters(hosts);
     }
+    return report;
   }
 
-  /** The folder that was added last lists the most peers. */
-  private Path newestFolder() {
-    return Directories.list(directory).stream()
-        .filter(folder -> Files.exists(folder.resolve(NodeFolder.CONFIG)))
-        .filter(folder -> !peersOf(folder).isEmpty())
-        .max(Comparator.comparing(folder -> peersOf(folder).size()))
-        .orElseThrow(
-            () -> Failure.failed("--add needs the folder of an earlier node in " + directory));
-  }
-
-  private static List<PeerAddress> peersOf(Path folder) {
-    return NodeFolder.config(folder).get(Directives.CLUSTER_PEERS);
-  }
-
-  private void requireAbsent(List<String> names, String advice) {
+  static void requireAbsent(Path directory, List<String> names, String advice) {
     for (String name : names) {
       Path path = directory.resolve(name);
       if (Files.exists(path, LinkOption.NOFOLLOW_LINKS)) {
@@ -198,19 +272,13 @@ public final class InitCommand implements Callable<Integer> {
     }
   }
 
-  private void writeFolders(
-      NodeFolder node, List<PeerAddress> peers, CertificateAuthority authority, Draft draft)
-      throws IOException {
-    int first = peers.size() - hosts.size();
-    for (int i = 0; i < hosts.size(); i++) {
-      node.write(draft.path().resolve(hosts.get(i)), peers.get(first + i), peers, authority, until);
-    }
-    draft.publish();
+  static String newSecret() {
+    return randomHex(SECRET_BYTES);
   }
 
-  private String randomHex(int byteCount) {
+  private static String randomHex(int byteCount) {
     byte[] bytes = new byte[byteCount];
-    random.nextBytes(bytes);
+    new SecureRandom().nextBytes(bytes);
     return HexFormat.of().formatHex(bytes);
   }
 }

@@ -6,11 +6,9 @@ import heartwood.server.config.Directives;
 import heartwood.server.config.PeerAddress;
 import heartwood.server.config.RedisConfig;
 import heartwood.server.config.ServerConfig;
-import heartwood.server.config.TlsDirectives;
+import heartwood.tools.console.ShellWord;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.time.LocalDate;
-import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -20,18 +18,12 @@ import java.util.Map;
 final class InitReport {
   private static final int COLUMNS = 96;
 
-  private static final String START =
-      """
-      Copy each folder to its machine, and start the node there:
-        heartwood server FOLDER/heartwood.conf
-      Or, as the Debian service, whose user must own the keys:
-        sudo install -b -o heartwood -g heartwood -m 600 FOLDER/* /etc/heartwood/
-        sudo sed -i 's|^dir .*|dir /var/lib/heartwood|' /etc/heartwood/heartwood.conf
-        sudo systemctl enable heartwood && sudo systemctl restart heartwood
-
-      """;
-
   private final StringBuilder text = new StringBuilder();
+  private final Path directory;
+
+  InitReport(Path directory) {
+    this.directory = directory;
+  }
 
   void warning(String sentence) {
     text.append("Warning: ").append(sentence).append("\n\n");
@@ -44,9 +36,8 @@ final class InitReport {
     item("Users, without access to history: " + listed(List.copyOf(users.lines().keySet())));
     users.notes().forEach(this::item);
     if (redis.needsClientCertificates()) {
-      item(
-          "Clients need a certificate, as in Redis, but from the new CA: heartwood certs --out DIR"
-              + " --client NAME");
+      item("Clients need a certificate, as in Redis, but from the new CA. For one named app:");
+      text.append("      heartwood certs --out " + ShellWord.of(directory) + " --client app\n");
     }
     Map<String, List<String>> namesByReason = new LinkedHashMap<>();
     redis
@@ -73,79 +64,112 @@ final class InitReport {
   /**
    * @param hosts the names of the new folders
    */
-  void nextSteps(Path directory, List<String> hosts, Instant until, boolean areAdded) {
-    Path first = directory.resolve(hosts.get(0));
-    ServerConfig config = NodeFolder.config(first);
-    List<PeerAddress> peers = config.get(Directives.CLUSTER_PEERS);
-    if (peers.size() == 1) {
-      warning("one node survives no failure. Three survive one.");
-    } else if (peers.size() % 2 == 0) {
-      warning(peers.size() + " nodes survive no more failures than " + (peers.size() - 1) + ".");
-    }
-    text.append("Wrote a folder for each machine:\n");
-    hosts.forEach(host -> text.append("  ").append(directory.resolve(host)).append('\n'));
-    text.append('\n').append(START);
-    if (areAdded) {
-      text.append("A new node joins by itself. Put this line into the files of the earlier nodes,")
-          .append(" so that each\ncan join again after it has lost its disk:\n  cluster-peers ")
-          .append(NodeFolder.text(peers))
-          .append("\n\n");
-    } else {
-      firstUse(directory, config);
+  void written(List<String> hosts) {
+    text.append("Wrote a folder for each machine. Copy it there, and start the node:\n");
+    for (String host : hosts) {
+      text.append("  heartwood server ")
+          .append(ShellWord.of(directory.resolve(host).resolve(NodeFolder.CONFIG)))
+          .append('\n');
     }
     text.append(
         """
-        The certificates expire on %s. To renew one, run this, and copy node.crt and node.key again:
-          heartwood certs --ca %s --out %s %s
-        """
-            .formatted(
-                LocalDate.ofInstant(until, ZoneOffset.UTC),
-                quoted(directory),
-                quoted(first),
-                Hosts.canonical(hosts.get(0))));
+        Or, for the Debian service, run this in the copied folder:
+          sudo install -b -o heartwood -g heartwood -m 600 * /etc/heartwood/
+          sudo sed -i 's|^dir .*|dir /var/lib/heartwood|' /etc/heartwood/heartwood.conf
+          sudo systemctl enable heartwood && sudo systemctl restart heartwood
+
+        """);
   }
 
-  private void firstUse(Path directory, ServerConfig config) {
-    List<PeerAddress> peers = config.get(Directives.CLUSTER_PEERS);
-    String options = "--user admin --cacert " + quoted(directory.resolve("ca.crt"));
-    if (config.get(TlsDirectives.AUTH_CLIENTS).equals("yes")) {
-      options += " --cert " + quoted(directory.resolve(InitCommand.CLIENT + ".crt"));
-      options += " --key " + quoted(directory.resolve(InitCommand.CLIENT + ".key"));
+  void voterCount(int count) {
+    if (count == 1) {
+      warning("one node survives no failure. Three survive one.");
+    } else if (count % 2 == 0) {
+      warning(count + " nodes survive no more failures than " + (count - 1) + ".");
     }
-    int port = config.get(Directives.PROXY_PORT);
-    String addresses =
-        peers.stream().map(peer -> new PeerAddress(peer.host(), port) + "").collect(joining(","));
+  }
+
+  /**
+   * @param files those that init has not changed
+   */
+  void newPeers(List<PeerAddress> peers, String files) {
+    voterCount(peers.size());
+    text.append(
+        """
+        Put this line into %s.
+        They need no restart: a node uses it to join again after it has lost its disk.
+          cluster-peers %s
+
+        """
+            .formatted(files, NodeFolder.text(peers)));
+  }
+
+  void learnerAdded() {
+    text.append("The learner is a member now. The status reports it as down until it starts.\n");
+  }
+
+  void removed(String host, List<String> members) {
+    text.append(
+        members.isEmpty()
+            ? host + " was not a member of the running cluster.\n"
+            : "Removed " + String.join(" and ", members) + " at " + host + " from the cluster.\n");
+  }
+
+  void retired(Path folder) {
+    text.append("Its folder is now ")
+        .append(folder)
+        .append(". Stop the node if it still runs.\n")
+        .append(
+            "Its key stays valid. If others may get that, change the CA: see docs/security.md.\n\n");
+  }
+
+  void archiver() {
+    text.append(
+        """
+        Keep an archive running, with a user that can change no data:
+          heartwood archive --to archive --cluster-dir %s --user archive
+        For a systemd service, install %s as docs/install.md describes.
+
+        """
+            .formatted(ShellWord.of(directory), directory.resolve(ArchiverFolder.NAME)));
+  }
+
+  void firstUse(ServerConfig config, LocalDate lastDay) {
+    PeerAddress first = config.get(Directives.CLUSTER_PEERS).get(0);
     text.append(
         """
         When all nodes have started:
-          export REDISCLI_AUTH="$(cat %1$s)"
-          heartwood status %2$s
-          heartwood import redis://USER:PASSWORD@HOST:PORT %2$s
-          heartwood archive --to archive %2$s
+          heartwood status --cluster-dir %1$s
+          heartwood cli --cluster-dir %1$s PING
+        With the same option, heartwood import copies the data of a Redis.
 
-        Clients use TLS: plain ones on port %3$s, Redis Cluster clients on %4$s. The nodes meet on %5$s.
-        The dashboard is at https://%6$s, and its token is in %7$s.
-        Copy %8$s to no node, and keep it safe: it gives access to all data.
+        """
+            .formatted(ShellWord.of(directory)));
+    archiver();
+    text.append(
+        """
+        All clients need TLS and %s. They use port %s, or %s in cluster mode.
+        The nodes reach each other on port %s.
+        The dashboard is at https://%s. The password of the user admin is in %s.
+        Copy %s to no node, and keep it safe: it gives access to all data.
+
+        The certificates expire on %s. Renew them before that:
+          heartwood certs --renew --cluster-dir %s
         """
             .formatted(
-                quoted(directory.resolve(InitCommand.PASSWORD_FILE)),
-                options + " -p " + quoted(addresses),
-                port,
+                directory.resolve(NodeFolder.BUNDLE),
+                config.get(Directives.PROXY_PORT),
                 config.get(Directives.PORT),
-                peers.get(0).port(),
-                new PeerAddress(peers.get(0).host(), config.get(Directives.ADMIN_PORT)),
-                directory.resolve(InitCommand.TOKEN_FILE),
-                directory.resolve("ca.key")));
-  }
-
-  /** One word for a shell. */
-  private static String quoted(Object value) {
-    String word = value.toString();
-    return word.matches("[\\w@%+:,./-]+") ? word : "'" + word.replace("'", "'\\''") + "'";
+                first.port(),
+                new PeerAddress(first.host(), config.get(Directives.ADMIN_PORT)),
+                directory.resolve(InitCommand.PASSWORD_FILE),
+                directory.resolve("ca.key"),
+                lastDay,
+                ShellWord.of(directory)));
   }
 
   @Override
   public String toString() {
-    return text.toString();
+    return text.toString().stripTrailing() + "\n";
   }
 }

@@ -1,13 +1,13 @@
 package heartwood.tools.init;
 
 import heartwood.server.command.acl.RuleException;
-import heartwood.server.config.ConfigException;
 import heartwood.server.config.ConfigFile;
-import heartwood.server.config.ConfigReader;
+import heartwood.server.config.MemberAddress;
 import heartwood.server.config.NetworkRules;
 import heartwood.server.config.PeerAddress;
 import heartwood.server.config.ServerConfig;
 import heartwood.server.config.TextFile;
+import heartwood.server.founding.ClusterIds;
 import heartwood.server.local.AclFile;
 import heartwood.server.net.tls.NodeTls;
 import heartwood.server.recovery.ReplayCommands;
@@ -15,6 +15,7 @@ import heartwood.server.users.PasswordHash;
 import heartwood.storage.Directories;
 import heartwood.storage.PrivateFiles;
 import heartwood.tools.certs.CertificateAuthority;
+import heartwood.tools.client.ClusterDir;
 import heartwood.tools.console.Failure;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -22,20 +23,24 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * What the folders of all nodes have in common. Immutable.
  *
  * @param settings the lines of the configuration. {@link #write} fills in the hosts
  * @param users the lines of the ACL file
+ * @param bundle the lines of ca.crt
+ * @param sharedNames the names that each certificate has beside its host
  */
-record NodeFolder(List<String> settings, List<String> users) {
+record NodeFolder(
+    List<String> settings, List<String> users, List<String> bundle, List<String> sharedNames) {
   static final String CONFIG = "heartwood.conf";
+  static final String BUNDLE = "ca.crt";
   private static final String USERS = "users.acl";
 
-  // The ports after that for plain clients.
+  // The ports after the proxy port.
   static final int REDIRECT_OFFSET = 1;
   static final int PEER_OFFSET = 2;
   static final int ADMIN_OFFSET = 3;
@@ -45,17 +50,17 @@ record NodeFolder(List<String> settings, List<String> users) {
       # A node of a Heartwood cluster. heartwood server --help lists all directives.
       # $CONFIG_DIR is the folder of this file.
 
-      # Only these three lines differ between the nodes.
+      # This node's own address.
       cluster-self
       bind
       admin-bind
 
-      # Empty nodes found the cluster when all have started. Later, an empty node joins it.
+      # Empty voters found the cluster when all have started. Later, an empty voter joins it.
       cluster-id %s
       cluster-peers
       dir $CONFIG_DIR/data
 
-      # For plain Redis clients, for Redis Cluster clients, and for the dashboard and metrics.
+      # For clients without and with cluster mode, and for the dashboard and metrics.
       proxy-port %s
       port %s
       admin-port %s
@@ -89,45 +94,100 @@ record NodeFolder(List<String> settings, List<String> users) {
         .toList();
   }
 
-  static NodeFolder read(Path folder) throws IOException {
+  static NodeFolder read(Path folder, List<String> sharedNames) throws IOException {
     return new NodeFolder(
-        TextFile.lines(folder.resolve(CONFIG)), TextFile.lines(folder.resolve(USERS)));
+        TextFile.lines(folder.resolve(CONFIG)),
+        TextFile.lines(folder.resolve(USERS)),
+        TextFile.lines(folder.resolveSibling(BUNDLE)),
+        sharedNames);
   }
 
   static ServerConfig config(Path folder) {
-    try {
-      return ConfigReader.read(folder.resolve(CONFIG));
-    } catch (ConfigException e) {
-      throw Failure.failed(e.reason());
-    }
+    return ClusterDir.node(folder).config();
   }
 
-  /** Writes the folder of one node, and checks it as a node does at its start. */
-  void write(
-      Path folder,
-      PeerAddress self,
+  static PeerAddress addressOf(Path folder) {
+    return ClusterDir.node(folder).address().peer();
+  }
+
+  /**
+   * @param hosts the names of the new folders, which belong to the last peers
+   */
+  void writeVoters(
+      Path parent,
+      List<String> hosts,
       List<PeerAddress> peers,
       CertificateAuthority authority,
       Instant until)
       throws IOException {
-    Map<String, String> own =
-        Map.of(
-            "cluster-self", self.toString(),
-            "bind", self.host(),
-            "admin-bind", self.host(),
-            "cluster-peers", text(peers));
-    List<String> lines = new ArrayList<>();
-    for (String line : settings) {
-      String name = line.strip().split("\\s+", 2)[0];
-      lines.add(own.containsKey(name) ? name + " " + own.get(name) : line);
+    for (int i = 0; i < hosts.size(); i++) {
+      PeerAddress self = peers.get(peers.size() - hosts.size() + i);
+      List<String> lines = new ArrayList<>(settings);
+      set(lines, "cluster-self", self.toString());
+      set(lines, "cluster-peers", text(peers));
+      write(parent.resolve(hosts.get(i)), lines, self.host(), authority, until);
     }
+  }
+
+  /** A learner is not among the cluster-peers, because those join as voters. */
+  void writeLearner(
+      Path folder,
+      MemberAddress self,
+      long clusterId,
+      CertificateAuthority authority,
+      Instant until)
+      throws IOException {
+    List<String> lines = new ArrayList<>(settings);
+    lines.removeIf(line -> List.of("cluster-self", "cluster-peers").contains(directiveOf(line)));
+    lines.addAll(
+        List.of(
+            "",
+            "# A learner. If it loses its disk, heartwood init --replace gives it a new number."));
+    set(lines, "node-id", String.valueOf(self.id()));
+    set(lines, "cluster-members", self.toString());
+    set(lines, "cluster-join", "yes");
+    set(lines, "cluster-expect-id", ClusterIds.text(clusterId));
+    write(folder, lines, self.host(), authority, until);
+  }
+
+  /** Writes the folder of one node, and checks it as a node does at its start. */
+  private void write(
+      Path folder, List<String> lines, String host, CertificateAuthority authority, Instant until)
+      throws IOException {
+    set(lines, "bind", host);
+    set(lines, "admin-bind", host);
     PrivateFiles.createDirectories(folder);
     ConfigFile.replace(folder.resolve(CONFIG), lines);
     ConfigFile.replace(folder.resolve(USERS), users);
-    Path trusted = CertificateAuthority.certificateFile(folder, CertificateAuthority.NAME);
-    Directories.sync(Files.copy(authority.certificateFile(), trusted));
-    authority.writingTo(folder).issueForNode("node", List.of(self.host()), until);
+    Directories.sync(Files.write(folder.resolve(BUNDLE), bundle));
+    List<String> names = Stream.concat(Stream.of(host), sharedNames.stream()).toList();
+    authority.writingTo(folder).issueForNode("node", names, until);
     requireStartable(folder);
+  }
+
+  static void setPeers(Path folder, List<PeerAddress> peers) throws IOException {
+    List<String> lines = new ArrayList<>(TextFile.lines(folder.resolve(CONFIG)));
+    set(lines, "cluster-peers", text(peers));
+    ConfigFile.replace(folder.resolve(CONFIG), lines);
+  }
+
+  static void putUser(Path folder, String name, String line) throws IOException {
+    List<String> lines = new ArrayList<>(TextFile.lines(folder.resolve(USERS)));
+    lines.removeIf(old -> old.startsWith("user " + name + " "));
+    lines.add(line);
+    ConfigFile.replace(folder.resolve(USERS), lines);
+  }
+
+  private static void set(List<String> lines, String directive, String value) {
+    String wanted = directive + " " + value;
+    lines.replaceAll(line -> directiveOf(line).equals(directive) ? wanted : line);
+    if (!lines.contains(wanted)) {
+      lines.add(wanted);
+    }
+  }
+
+  private static String directiveOf(String line) {
+    return line.strip().split("\\s+", 2)[0];
   }
 
   static String text(List<PeerAddress> peers) {

@@ -136,12 +136,13 @@ final class RedisUsers {
               .formatted(name));
     }
     String newName = name;
-    while (newName.equals(InitCommand.ADMIN)
+    while (List.of(InitCommand.ADMIN, ArchiverFolder.USER).contains(newName)
         || (!newName.equals(name) && given.containsKey(newName))) {
       newName = "redis-" + newName;
     }
     if (!newName.equals(name)) {
-      notes.add("Redis' user admin is now " + newName + ", with the same passwords and rights.");
+      notes.add(
+          "Redis' user " + name + " is now " + newName + ", with the same passwords and rights.");
     }
     String text = new String(Rules.bytes(String.join(" ", restricted(rules))), UTF_8);
     lines.put(newName, "user " + newName + " " + text);

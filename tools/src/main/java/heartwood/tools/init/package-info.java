@@ -1,7 +1,7 @@
 /**
  * {@code heartwood init}: writes the files of a secured cluster. It reads and checks them with the
- * server's own parsers, and uses no network. Confined to the main thread. Begin with {@code
- * InitCommand}.
+ * server's own parsers. Only {@code RunningCluster} uses the network, for later changes. Confined
+ * to the main thread. Begin with {@code InitCommand}.
  */
 @NullMarked
 package heartwood.tools.init;

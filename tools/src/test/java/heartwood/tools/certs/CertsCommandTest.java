@@ -76,6 +76,20 @@ class CertsCommandTest {
   }
 
   @Test
+  void renewalDropsANameOnlyOnRequest() {
+    certs("db1", "db.example.org", "2001:db8::1");
+
+    certs("db1");
+    assertThat(Subject.read(directory.resolve("node.crt")).hosts())
+        .containsExactly("db1", "db.example.org", "2001:db8::1");
+
+    certs("db1", "--drop-name", "DB.example.org", "--drop-name", "2001:db8:0::1");
+    assertThat(Subject.read(directory.resolve("node.crt")).hosts()).containsExactly("db1");
+    assertThat(certs("db1", "--drop-name", "typo")).isEqualTo(ExitCode.USAGE);
+    assertThat(certs("--name", "other", "--client", "node")).isEqualTo(ExitCode.FAILED);
+  }
+
+  @Test
   void caWithoutItsKeyIsNotReplaced() throws IOException {
     certs("db1");
     String before = Files.readString(directory.resolve("ca.crt"));

@@ -134,7 +134,7 @@ class FromRedisTest {
     String printed = init("dir data\naclfile users.acl");
 
     assertThat(users())
-        .hasSize(5)
+        .hasSize(6)
         .contains("user default off", "user open off " + ALL)
         .contains("user redis-redis-admin on " + HASH + " " + ALL)
         .noneMatch(line -> line.startsWith("user admin") && line.contains(HASH));
@@ -158,7 +158,8 @@ class FromRedisTest {
     String printed = init("port 0\ntls-port 6379");
 
     assertThat(NodeFolder.config(node).get(TlsDirectives.AUTH_CLIENTS)).isEqualTo("yes");
-    assertThat(printed).contains("--key " + directory.resolve("out/client.key"));
+    assertThat(printed).contains("certs --out " + directory.resolve("out") + " --client app");
+    assertThat(directory.resolve("out/archiver/archive.key")).exists();
     assertThat(directory.resolve("out/client.key")).exists();
   }
 

@@ -3,16 +3,20 @@ package heartwood.tools.init;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import heartwood.resp.Reply;
 import heartwood.server.ServerNode;
 import heartwood.server.net.tls.Authorities;
+import heartwood.storage.Directories;
 import heartwood.testsupport.Installed;
 import heartwood.tools.backup.ToolRun;
 import heartwood.tools.client.ClientOptions;
 import heartwood.tools.client.ClientTls;
 import heartwood.tools.client.RedisClient;
 import heartwood.tools.client.RetryingClient;
+import heartwood.tools.client.ToolRights;
 import heartwood.tools.client.Words;
 import heartwood.tools.cluster.FreeBasePort;
+import heartwood.tools.console.Waiting;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -20,7 +24,9 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -63,6 +69,108 @@ class InitClusterTest {
     }
     assertThat(moved.resolve("data")).isNotEmptyDirectory();
     assertThat(moved.resolve("heartwood.conf")).hasContent(settings);
+  }
+
+  @Test
+  @SuppressWarnings("try") // The nodes are reached through their ports.
+  void learnerIsAddedAndADeadVoterLeavesNoTrace(@TempDir Path out) throws Exception {
+    Installed.requireLoopback("127.0.0.2", "127.0.0.3", "127.0.0.4", "127.0.0.5");
+    ToolRun.succeeding("init", "--out", out, "--port", port, "127.0.0.1");
+    ToolRun.succeeding("init", "--cluster-dir", out, "--add", "127.0.0.2", "127.0.0.3");
+    ClientTls tls = new ClientTls(Authorities.read("" + out.resolve("ca.crt"), ""), null, "");
+    ClientOptions admin =
+        ClientOptions.of("127.0.0.1", port)
+            .withTls(tls)
+            .withLogin("admin", secret(out, "admin-password"));
+
+    try (ServerNode first = start(out.resolve("127.0.0.1"));
+        ServerNode second = start(out.resolve("127.0.0.2"))) {
+      try (ServerNode third = start(out.resolve("127.0.0.3"))) {
+        awaitMembers(admin, "127.0.0.1 voter", "127.0.0.2 voter", "127.0.0.3 voter");
+        call(admin, "SET", "k", "v");
+      }
+      assertThat(
+              ToolRun.failing("init", "--cluster-dir", out, "--replace", "127.0.0.1", "127.0.0.4"))
+          .contains("127.0.0.1 is online");
+      awaitMembers(admin, "127.0.0.1 voter", "127.0.0.2 voter", "127.0.0.3 voter down");
+      ToolRun.succeeding("init", "--cluster-dir", out, "--replace", "127.0.0.3", "127.0.0.4");
+      ToolRun.succeeding("init", "--cluster-dir", out, "--add", "--learner", "127.0.0.5");
+      try (ServerNode fourth = start(out.resolve("127.0.0.4"));
+          ServerNode learner = start(out.resolve("127.0.0.5"))) {
+        awaitMembers(
+            admin, "127.0.0.1 voter", "127.0.0.2 voter", "127.0.0.4 voter", "127.0.0.5 learner");
+        assertThat(call(admin.at("127.0.0.5", port), "GET", "k")).isEqualTo("v");
+      }
+      ToolRun.succeeding("init", "--cluster-dir", out, "--remove", "127.0.0.5");
+      awaitMembers(admin, "127.0.0.1 voter", "127.0.0.2 voter", "127.0.0.4 voter down");
+    }
+
+    for (String file :
+        List.of(
+            "127.0.0.1/heartwood.conf",
+            "127.0.0.2/heartwood.conf",
+            "127.0.0.4/heartwood.conf",
+            "archiver/archive.env")) {
+      assertThat(out.resolve(file))
+          .content()
+          .contains("127.0.0.4")
+          .doesNotContain("127.0.0.3", "127.0.0.5");
+    }
+    assertThat(out.resolve("retired/127.0.0.3-1/data")).isNotEmptyDirectory();
+  }
+
+  @Test
+  @SuppressWarnings("try") // The node is reached through its port.
+  void olderClusterGetsAnArchiveUserThatChangesNothing(@TempDir Path out) throws Exception {
+    ToolRun.succeeding("init", "--out", out, "--port", port, "127.0.0.1");
+    Files.delete(out.resolve("archive-password"));
+    Directories.delete(out.resolve("archiver"));
+    NodeFolder.putUser(out.resolve("127.0.0.1"), "archive", "");
+    ClientTls tls = new ClientTls(Authorities.read("" + out.resolve("ca.crt"), ""), null, "");
+
+    try (ServerNode node = start(out.resolve("127.0.0.1"))) {
+      ToolRun.succeeding("init", "--cluster-dir", out, "--archiver");
+
+      List<ClientOptions> archive =
+          List.of(
+              ClientOptions.of("127.0.0.1", port)
+                  .withTls(tls)
+                  .withLogin("archive", secret(out, "archive-password")));
+      ToolRights.ARCHIVE.require(archive);
+      try (RetryingClient client = RetryingClient.connect(archive)) {
+        assertThat(Words.error(client.call("SET", "k", "v"))).startsWith("NOPERM");
+        assertThat(Words.error(client.call("RAFT", "REMOVE", 1))).startsWith("NOPERM");
+      }
+    }
+    assertThat(out.resolve("archiver/heartwood-archive.service")).exists();
+  }
+
+  private static void awaitMembers(ClientOptions admin, String... expected) {
+    try (RetryingClient client = RetryingClient.connect(List.of(admin))) {
+      Supplier<List<String>> members =
+          () ->
+              Words.list(client.call("RAFT", "MEMBERS")).stream()
+                  .map(InitClusterTest::describe)
+                  .sorted()
+                  .toList();
+      long deadline = System.nanoTime() + Duration.ofMinutes(2).toNanos();
+      for (List<String> seen = members.get();
+          !seen.equals(List.of(expected));
+          seen = members.get()) {
+        assertThat(System.nanoTime() - deadline)
+            .as("%s, not %s", List.of(expected), seen)
+            .isNegative();
+        Waiting.pause(20);
+      }
+    }
+  }
+
+  private static String describe(Reply member) {
+    boolean isOnline = Words.text(Words.field(member, "health")).equals("online");
+    return Words.text(Words.field(member, "host"))
+        + " "
+        + Words.text(Words.field(member, "vote"))
+        + (isOnline ? "" : " down");
   }
 
   private static ServerNode start(Path folder) {

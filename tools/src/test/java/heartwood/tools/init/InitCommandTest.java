@@ -47,12 +47,12 @@ class InitCommandTest {
     String files =
         Files.readString(third.resolve("heartwood.conf"))
             + Files.readString(third.resolve("users.acl"));
-    for (String name : List.of("admin-password", "admin-token", "ca.key")) {
+    for (String name : List.of("admin-password", "admin-token", "archive-password", "ca.key")) {
       assertThat(files + printed).doesNotContain(Files.readString(out.resolve(name)).strip());
       assertThat(Files.getPosixFilePermissions(out.resolve(name)))
           .isEqualTo(PosixFilePermissions.fromString("rw-------"));
     }
-    assertThat(printed).contains("it'\\''s a $folder #1/ca.crt'").doesNotContain("Warning");
+    assertThat(printed).contains("it'\\''s a $folder #1' --user archive").doesNotContain("Warning");
   }
 
   @ParameterizedTest
@@ -69,6 +69,12 @@ class InitCommandTest {
     "fe80::1, is not an address at which",
     "ca.key, a file in DIR has that name",
     "--port 65533 db1, (expected: 1..65532)",
+    "--shared-name db:1 db1, is not a host name",
+    "--learner db1, --learner needs --add",
+    "--add, name the HOST",
+    "--replace db1 db2 db3, take one new HOST",
+    "--remove db1 db2, take no further HOST",
+    "--add --remove db1 db2, choose one of",
     "--add --port 7000 db1, leave out --port"
   })
   void wrongArgumentsAreNamedAndNothingIsWritten(String arguments, String message) {
