@@ -65,7 +65,8 @@ function rangesOf(part, text) {
   return ranges;
 }
 
-function clipped(text, ranges, tag) {
+/** The nodes of a text, with its ranges in a tag. */
+export function clipped(text, ranges, tag) {
   if (text.length <= MAX_LETTERS) {
     return withMarks(text, ranges, tag, 0, text.length);
   }

@@ -1,24 +1,17 @@
 // The keys that were damaged and written again since. Each opens to its three values and its treatments.
 
-import { quoted, readable } from '../bytes.js';
-import { PageSize, call } from '../commands.js';
+import { quoted } from '../bytes.js';
 import { html, say, set } from '../svg.js';
-import { clock } from '../words.js';
-import { button, byId, counted, dateOf } from './elements.js';
-import { copyBeside, treat, writerWords } from './rewind.js';
+import { conflictPages, makeMerged, makeRow, makeWrites } from './damage.js';
+import { button, byId, counted } from './elements.js';
+import { copyBeside, treat } from './rewind.js';
 import { searchedBytes } from './scan.js';
-import { TYPES, sizeText } from './types.js';
-
-const PAGE = 20;
-
-/** A cell shows the start of a longer value. The key's own view has all of it. */
-const MAX_LETTERS = 300;
 
 /**
  * @typedef {import('./rewind.js').Plan} Plan
  * @typedef {import('./rewind.js').Conflict} Conflict
- * @typedef {[type: string, size: number, expiry: number, revision: number, content: string[]] | null} Value
- * @typedef {[kind: string, name: string | null, before: Value, after: Value, now: Value]} Unit
+ * @typedef {import('./damage.js').Value} Value
+ * @typedef {import('./damage.js').Unit} Unit
  */
 
 /**
@@ -45,6 +38,22 @@ export function drawConflicts(plan, { conflicts, conflictCount }, write) {
   }).element));
 }
 
+/**
+ * Lists examples of the keys that a run would merge without a conflict.
+ *
+ * @param {Plan} plan
+ * @param {import('./rewind.js').Tally} tally
+ */
+export function drawMerges(plan, { merges }) {
+  byId('merge-list').replaceChildren(...merges.map(merge => {
+    const line = html('details', { 'data-key': quoted(merge.key) }, html('summary', {}, ...titleOf(merge)));
+    line.addEventListener('toggle', () => line.append(makeMerged(plan, merge)), { once: true });
+    return line;
+  }));
+}
+
+const titleOf = ({ key, database, type }) => [html('code', {}, quoted(key)), html('span', { class: 'quiet' }, `db ${database} · ${type}`)];
+
 class ConflictLine {
   #plan;
   #conflict;
@@ -66,9 +75,8 @@ class ConflictLine {
     this.#write = write;
     this.#onMended = onMended;
     this.#isMerged = plan.onConflict === 'merge';
-    const { key, database, type } = conflict;
-    this.element = html('details', { 'data-key': quoted(key) },
-      html('summary', {}, html('code', {}, quoted(key)), html('span', { class: 'quiet' }, `db ${database} · ${type}`), this.#state), this.#body, this.#result);
+    this.element = html('details', { 'data-key': quoted(conflict.key) },
+      html('summary', {}, ...titleOf(conflict), this.#state), this.#body, this.#result);
     this.element.addEventListener('toggle', () => this.element.hasAttribute('open') && this.#attempt(() => this.#read()));
   }
 
@@ -93,7 +101,7 @@ class ConflictLine {
     const [whole] = await this.#units('KEEP').next();
     const units = this.#units('MERGE');
     const parts = await units.next();
-    const canMerge = parts[0]?.[0] !== 'key';
+    const canMerge = !['key', 'move'].includes(parts[0]?.[0]);
     const rows = html('tbody', {}, ...[...(whole ? [whole] : []), ...(canMerge ? parts : [])].map(makeRow));
     const more = button({ class: 'link' }, () => this.#attempt(async () => {
       rows.append(...(await units.next()).map(makeRow));
@@ -103,15 +111,14 @@ class ConflictLine {
     const heads = ['', 'Before', 'After the damage', 'Now'].map(text => html('th', { scope: 'col' }, text));
     this.#body.replaceChildren(html('table', {}, html('thead', {}, html('tr', {}, ...heads)), rows), more,
       ...this.#advice(whole, canMerge, parts).map(text => html('p', { class: 'note' }, text)),
+      makeWrites(this.#plan, this.#conflict),
+      canMerge && !(this.#isMerged && this.#write) ? makeMerged(this.#plan, this.#conflict) : '',
       this.#write ? this.#makeTreatments(canMerge && !this.#isMerged, whole?.[2]) : '');
   }
 
   /** Reads the conflicts of the key in pages. Only the last page may be empty. */
   #units(mode) {
-    const { to, until, isOnlyRewound } = this.#plan;
-    const { key, database } = this.#conflict;
-    const words = ['TIMELINE', 'CONFLICTS', key, `@${to}`, `@${until}`, 'ONCONFLICT', mode, ...writerWords(this.#plan), ...(isOnlyRewound ? ['ONLYREWOUND'] : [])];
-    const pageSize = new PageSize(PAGE);
+    const [withSums, plain] = [['WITHSUMS'], []].map(options => conflictPages(this.#plan, this.#conflict, mode, ...options));
     let cursor = '0';
     return {
       isDone: false,
@@ -119,7 +126,7 @@ class ConflictLine {
       async next() {
         let page = [];
         while (page.length === 0 && !this.isDone) {
-          [cursor, page] = await pageSize.read(count => call([...words, 'CURSOR', cursor, 'COUNT', count], { database }));
+          [cursor, page] = await withSums(cursor).catch(() => plain(cursor)); // The option needs cluster version 5.
           this.isDone = cursor === '0';
         }
         return page;
@@ -130,7 +137,10 @@ class ConflictLine {
   #advice(whole, canMerge, parts) {
     const [, , before, , now] = whole ?? [];
     const isCounter = [before, now].every(value => value?.[0] === 'string' && /^\d+$/.test(value[4][0]));
+    const kinds = [whole, ...parts].map(unit => unit?.[0]);
     return [
+      kinds.includes('move') && 'The damage moved data here, and its source has a conflict. This may be the only copy.',
+      kinds.includes('doubt') && 'A later write depended on the damaged value, so a merge may not undo everything.',
       isCounter && BigInt(now[4][0]) < BigInt(before[4][0]) && 'If this is a counter and you keep it, it can hand out old ids again.',
       canMerge && parts.length > 0 && this.#conflict.isRecreated && 'The key was created again. If it is another record now, a merge blends the two.',
       canMerge && !this.#isMerged && (parts.length ? 'A merge restores all other parts, and leaves the listed ones as they are now.'
@@ -179,23 +189,3 @@ class ConflictLine {
     (next ?? this.element).querySelector('summary').focus();
   }
 }
-
-/** @param {Unit} unit */
-const makeRow = ([kind, name, ...values]) => html('tr', {},
-  html('th', { scope: 'row' }, kind === 'key' ? 'whole key' : name === null ? kind : `${kind} ${clipped(readable(name))}`),
-  ...values.map(value => html('td', value ? {} : { class: 'quiet' }, value ? textOf(kind, value) : kind === 'expiry' ? 'none' : 'absent')));
-
-/** A value of a unit that is not absent. */
-function textOf(kind, [type, size, expiry, , content]) {
-  const expires = expiry < 0 ? '' : `expires ${dateOf(expiry)} ${clock(expiry)}`;
-  const parts = content.map(part => readable(String(part)));
-  if (kind === 'expiry') {
-    return expires || 'none';
-  }
-  const text = kind === 'group' ? `${parts[1]} pending, read up to ${parts[0]}`
-    : kind === 'key' && type !== 'string' ? [TYPES[type] ? sizeText(type, size) : type, parts.join(' ')].filter(Boolean).join(': ')
-      : parts.length ? parts.join(' ') : 'present';
-  return [clipped(text), expires].filter(Boolean).join('\n');
-}
-
-const clipped = text => (text.length > MAX_LETTERS ? `${text.slice(0, MAX_LETTERS)}…` : text);

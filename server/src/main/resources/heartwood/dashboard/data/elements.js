@@ -1,6 +1,6 @@
 // Small parts that all panes of the data browser use.
 
-import { html } from '../svg.js';
+import { html, say } from '../svg.js';
 import { clock, count } from '../words.js';
 
 /** @returns {any} the element with an id, whatever its kind */
@@ -26,3 +26,32 @@ export const timeOf = millis => (dateOf(millis) === dateOf(Date.now()) ? '' : `$
 
 /** "cart:9" sorts before "cart:10". */
 export const byName = new Intl.Collator('en', { numeric: true }).compare;
+
+/**
+ * An element that reads its first page at once, and the others on request. It shows an error in place.
+ *
+ * @param {(cursor: string) => Promise<[cursor: string, items: Element[]]>} readPage the first and the last cursor are '0'
+ */
+export function pagedList(readPage) {
+  const note = html('p', { class: 'note', role: 'status' });
+  const more = button({ class: 'more' }, read, 'Show more');
+  const list = html('div', { class: 'paged' }, note, more);
+  let cursor = '0';
+  async function read() {
+    more.hidden = true;
+    say(note, 'Reading…');
+    try {
+      let items;
+      do {
+        [cursor, items] = await readPage(cursor);
+      } while (items.length === 0 && cursor !== '0' && list.isConnected);
+      note.before(...items);
+      say(note, list.firstChild === note ? 'Nothing.' : '');
+    } catch (error) {
+      say(note, error.message);
+    }
+    more.hidden = cursor === '0';
+  }
+  read();
+  return list;
+}

@@ -2,7 +2,7 @@
 //
 //   moments.js   two moments ─┬─ tree.js      the keys or the changes, found by scan.js
 //                             ├─ value.js     a value: types.js, strings.js and documents.js read it, rows.js compares, cells.js draws
-//                             ├─ versions.js  the history of the key
+//                             ├─ versions.js  the history of the key; revision.js draws what one write changed
 //                             └─ restore.js   the preview and the run of rewind.js, with writers.js and conflicts.js
 
 import { addressOf } from '../addresses.js';

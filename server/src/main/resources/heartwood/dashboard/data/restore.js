@@ -4,7 +4,7 @@ import { quoted, readable } from '../bytes.js';
 import { call, selectedDatabase } from '../commands.js';
 import { html, say, set } from '../svg.js';
 import { count } from '../words.js';
-import { drawConflicts } from './conflicts.js';
+import { drawConflicts, drawMerges } from './conflicts.js';
 import { byId, counted, timeOf } from './elements.js';
 import { Tally, commandOf, isVersion4, lastRevision, pages, pin, requireKeys, undoOf, unpin } from './rewind.js';
 import { searchedBytes } from './scan.js';
@@ -180,6 +180,7 @@ export class RestoreDialog {
   #drawConflicts(job, mayWrite) {
     if (job === this.#job) {
       byId('conflicts').hidden = job.tally.conflictCount === 0;
+      drawMerges(job.plan, job.tally);
       drawConflicts(job.plan, job.tally, mayWrite ? action => this.#write(job, action) : null);
     }
   }
@@ -231,6 +232,7 @@ export class RestoreDialog {
     say(byId('restore-status'), text);
     byId('restore-left-out').replaceChildren(...leftOutOf(job).map(line => html('li', {}, line)));
     byId('conflicts').hidden ||= state !== 'previewed' && state !== 'done';
+    byId('merges').hidden = state !== 'previewed' || tally.merges.length === 0;
     set(byId('restore-progress'), { value: null });
     byId('restore-progress').hidden = state !== 'comparing' && state !== 'running';
     byId('restore-scope').disabled = hasRun;

@@ -13,6 +13,7 @@ const NAMED = 10;
 
 /** The most conflicts that are kept, those with the largest losses. */
 const KEPT_CONFLICTS = 200;
+const KEPT_MERGES = 200;
 
 /** The outcomes of keys that get another value, or are deleted. */
 const CHANGED = ['restored', 'merged', 'deleted'];
@@ -56,6 +57,8 @@ export class Tally {
   /** @type {Conflict[]} the largest losses first */
   conflicts = [];
   conflictCount = 0;
+  /** @type {{database: number, key: string, type: string}[]} the first keys that are merged without a conflict */
+  merges = [];
   /** False if the cluster is too old for authors, conflicts and the keys without history. */
   isVersion4 = true;
   #missing = new Set();
@@ -66,6 +69,8 @@ export class Tally {
       this.conflictCount++;
       this.conflicts.splice(this.conflicts.findLastIndex(other => other.loss >= loss) + 1, 0, { database, key, type, loss, isRecreated: recreated === 1 });
       this.conflicts.length = Math.min(this.conflicts.length, KEPT_CONFLICTS);
+    } else if (outcome === 'merged' && this.merges.length < KEPT_MERGES) {
+      this.merges.push({ database, key, type });
     }
     const id = `${database} ${key}`;
     if (MISSING.includes(outcome) && this.#missing.size === this.#missing.add(id).size) {

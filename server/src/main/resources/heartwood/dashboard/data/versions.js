@@ -4,7 +4,8 @@ import { quoted } from '../bytes.js';
 import { call, callAll } from '../commands.js';
 import { html, say, set } from '../svg.js';
 import { button, byId, timeOf } from './elements.js';
-import { TYPES, sizeCommand, sizeText } from './types.js';
+import { changedNames, commandText, showRevision } from './revision.js';
+import { DOCUMENT, TYPES, sizeCommand, sizeText } from './types.js';
 import { authorText } from './writers.js';
 
 const PAGE = 50;
@@ -61,11 +62,23 @@ export class Versions {
     }
     list.versions.push(...page);
     list.isDone = page.length < PAGE || page.at(-1).command === EARLIER;
-    byId('versions').append(...page.map(version => this.#makeLine(version)));
+    const lines = page.map(version => this.#makeLine(version));
+    byId('versions').append(...lines);
     byId('older-versions').hidden = list.isDone;
     say(byId('versions-note'), list.isDone ? `No ${list.versions.length ? 'older ' : ''}version is in the history.` : '');
     this.#moments.mark('version', list.versions.map(({ millis }) => millis));
     this.#drawCurrent();
+    await this.#nameChanges(list, page, lines);
+  }
+
+  /** Replaces sizes by the changed fields or paths, where those are known. Each reply may have megabytes. */
+  async #nameChanges(list, page, lines) {
+    for (const [i, { revision, type }] of page.entries()) {
+      const names = list === this.#list && [DOCUMENT, 'hash'].includes(type) && await changedNames(revision, list.database, list.key).catch(() => '');
+      if (names) {
+        lines[i].querySelector('code').lastChild.replaceWith(` ${names}`);
+      }
+    }
   }
 
   /** Reads no whole values, because each may have megabytes. */
@@ -101,13 +114,14 @@ export class Versions {
 
   #makeLine({ revision, readable: shown, millis, command, type, otherKey, author, result }) {
     const cause = command === EARLIER ? 'before the horizon'
-      : command.toUpperCase().replace('|', ' ') + (otherKey === undefined ? '' : ` ${quoted(otherKey)}`);
+      : commandText(command) + (otherKey === undefined ? '' : ` ${quoted(otherKey)}`);
     const text = ` → ${type === 'none' ? 'deleted' : result}`;
     const open = button({ 'data-revision': revision, title: `@${revision} ${cause}${text}${author && `, by ${author}`}` }, () => this.#moments.move({ first: `@${shown}` }),
       html('time', {}, millis < 0 ? '' : timeOf(millis)), html('code', {}, html('b', {}, cause), text), author && html('small', {}, author));
-    const label = 'Compare with the version before';
-    return html('li', {}, open, command === EARLIER ? '' : button({ class: 'step', title: label, 'aria-label': label },
-      () => this.#moments.move({ first: `@${revision - 1}`, second: `@${revision}` }), '±'));
+    const action = (name, label, sign, onClick) => (command === EARLIER ? '' : button({ class: name, title: label, 'aria-label': label }, onClick, sign));
+    return html('li', {}, open,
+      action('step', 'Compare with the version before', '±', () => this.#moments.move({ first: `@${revision - 1}`, second: `@${revision}` })),
+      action('show', 'Show what this write changed, in all keys', 'diff', () => showRevision(revision)));
   }
 
   /** Marks the version of the first moment, and offers to jump there if it is not in the list. */

@@ -4,7 +4,7 @@ import { readable } from '../bytes.js';
 import { call } from '../commands.js';
 import { html } from '../svg.js';
 import { count } from '../words.js';
-import { button, byId, counted } from './elements.js';
+import { byId, counted } from './elements.js';
 import { databasesOf, isEmpty } from './rewind.js';
 import { literal } from './scan.js';
 
@@ -57,7 +57,9 @@ export function drawWriters(writers, plan, onChoice) {
     }
     const isChosen = plan.by === user && plan.client === literal(client);
     const choice = isChosen ? { by: undefined, client: undefined } : { by: user, client: literal(client) };
-    return button({ 'aria-pressed': isChosen }, () => onChoice(choice), 'Only this writer');
+    const box = html('input', { type: 'checkbox', checked: isChosen ? '' : null });
+    box.addEventListener('change', () => onChoice(choice));
+    return html('label', {}, box, ' Only this writer');
   };
   byId('writers').hidden = writers.length === 0;
   byId('writer-rows').replaceChildren(...writers.slice(0, SHOWN).map(writer => html('tr', {},

@@ -39,6 +39,7 @@ class DataBrowserTest {
   private static final String CELLS = "#rows tr > *";
   private static final String DIFFERING_CELLS = "#rows .differs > *";
   private static final String CONFLICTS = "#conflicts summary code";
+  private static final String DIFF = ".diff > * > *";
   private static final String VERSIONS = "#versions code";
 
   private LocalCluster cluster;
@@ -425,6 +426,55 @@ class DataBrowserTest {
   }
 
   @Test
+  void versionsNameTheirPathsAndOpenTheDiffOfAllKeys() {
+    run("JSON.SET profile $ {\"plan\":1,\"n\":[1]}", "MULTI", "JSON.SET profile $.plan 2");
+    run("HSET <b>tag <i>f <img/src=x>\u202e", "EXEC");
+    load("key=profile");
+
+    page.awaitTexts("#versions li:first-child code", "JSON.SET $.plan");
+    page.click("#versions .show");
+
+    page.awaitCount("#revision section", 2);
+    assertThat(page.texts("#revision h3 code")).contains("<b>tag", "profile");
+    assertThat(page.texts("#revision " + DIFF))
+        .contains("−|path $.plan|1|+|path $.plan|2", "+|field <i>f|\"<img/src=x>\\xe2\\x80\\xae\"");
+    page.awaitCount("#revision :is(img, i)", 0);
+  }
+
+  @Test
+  void largeRevisionComesInPages() {
+    run("EVAL for\ti=1,1500\tdo\tredis.call('SADD','paged',i)end 0");
+    load("key=paged");
+
+    page.click("#versions .show");
+    page.click("#revision .more");
+
+    page.awaitCount("#revision .new", 1501); // The type is a change too.
+  }
+
+  @Test
+  void previewShowsWhatTheWriterDidAndWhatAMergeGives() {
+    run("RPUSH jobs j1 j2", "SET stock 10", "HSET user plan gold", "JSON.SET doc $ {\"a\":1}");
+    String before = now().substring(1);
+    run("CLIENT SETNAME bad", "LMOVE jobs dead LEFT LEFT", "DECRBY stock 3", "HSET user plan none");
+    run("JSON.SET doc $.a 0", "CLIENT SETNAME good", "RPUSH jobs j3", "INCR stock");
+    run("HSET user city Oslo", "JSON.SET doc $.b 2");
+    load("to=" + before + "&until=" + now().substring(1) + "&in=0&client=bad&conflicts=merge");
+
+    for (String key : List.of("jobs", "stock", "dead", "user", "doc")) {
+      page.click("#restore [data-key=" + key + "] summary");
+    }
+
+    page.awaitTexts("[data-key=jobs] .writes " + DIFF, "−|element 0|j1");
+    browser.awaitText("[data-key=jobs] .writes", "1 other key: dead");
+    browser.awaitText("#conflicts [data-key=dead]", "the only copy");
+    page.awaitTexts("[data-key=stock] em", "the damage took 3");
+    page.awaitTexts("#merges [data-key=user] " + DIFF, "−|field plan|none|+|field plan|gold");
+    page.awaitTexts("#merges [data-key=doc] .new > :last-child", "{\"a\":1,\"b\":2}");
+    closeDialog();
+  }
+
+  @Test
   void oneWriterIsFoundAndUndoneWhileTheOthersWritesStay() {
     run("HSET user:1 plan gold city Rome", "HSET user:2 plan gold");
     String before = now().substring(1);
@@ -434,7 +484,7 @@ class DataBrowserTest {
     page.awaitTexts(
         "#writer-rows td:not(:last-child)", "default (billing[2])|2|default (profile)|1");
 
-    page.click("#writer-rows button");
+    page.click("#writer-rows input");
     browser.awaitText("#restore-interval", "of the chosen writer");
     load(browser.evaluate("location.hash.slice(1)")); // A reload must not widen the undo.
     page.click("#restore-run");

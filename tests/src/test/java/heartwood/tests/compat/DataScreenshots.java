@@ -59,11 +59,16 @@ class DataScreenshots {
       page.load(port, "key=account:7&at=@" + created);
       browser.awaitText("#value-summary", "differ");
       saveAll(browser, "document");
+      page.click("#versions li:nth-child(3) .show");
+      browser.awaitText("#revision", "free");
+      saveAll(browser, "revision");
 
       page.load(port, "in=0&to=" + before + "&until=" + Replied.lastRevision(client));
-      page.click("#writer-rows button");
+      page.click("#writer-rows input");
       browser.awaitText("#restore-interval", "chosen writer");
       browser.awaitText("#restore-status", "This would change");
+      page.click("#merges summary");
+      browser.awaitText("#merges", "WINTER");
       saveAll(browser, "writers");
 
       before = Replied.lastRevision(client);
@@ -79,6 +84,7 @@ class DataScreenshots {
       page.click("#conflicts [data-key=charged] summary");
       page.click("#conflicts [data-key=charged] [value=merge]");
       browser.awaitText("#conflicts [open]", "field user:7");
+      browser.await("!document.querySelector('#conflicts').textContent.includes('Reading')");
       saveAll(browser, "conflicts");
     }
   }

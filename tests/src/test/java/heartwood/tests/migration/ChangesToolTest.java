@@ -25,6 +25,7 @@ class ChangesToolTest {
     try (RawConnection client = cluster.connect(other)) {
       printsExactBytes(client, follower);
       limitedUserSeesItsKeys(client, follower);
+      printsDiffs(client, follower);
       followsThroughAStop(client, follower);
     }
   }
@@ -61,6 +62,30 @@ class ChangesToolTest {
         .singleElement()
         .asString()
         .contains("\"key\":\"a:1\"");
+  }
+
+  private void printsDiffs(RawConnection client, int node) throws IOException {
+    client.call("SELECT", "2");
+    client.call("HSET", "d:h", "f", "1");
+    client.call("EVAL", "redis.call('HSET', 'd:h', 'f', '\\255', 'g', '\\27[2J')", "0");
+    client.call("EVAL", "for i = 1, 300 do redis.call('RPUSH', 'd:q', 'job') end", "0");
+    client.call("SET", "unmatched", "v");
+    client.call("FLUSHDB");
+    client.call("SELECT", "0");
+
+    List<String> lines =
+        changes(node, "--diff --db 2 --match d:*").expect(0).replace('"', '\'').lines().toList();
+
+    assertThat(lines).hasSize(7);
+    assertThat(lines.get(1))
+        .contains(
+            "{'kind':'field','name':'f','old':'1','new_base64':'/w=='}",
+            "{'kind':'field','name':'g','new':'\\u001B[2J'}");
+    assertThat(lines.get(2)).endsWith("'more':true}").doesNotContain("'last'");
+    assertThat(lines.get(3)).endsWith("'last':true}");
+    assertThat((lines.get(2) + lines.get(3)).split("'new':'job'", -1)).hasSize(301);
+    assertThat(lines.get(4)).contains("'event':'reset'");
+    assertThat((lines.get(5) + lines.get(6)).split("'old':'job'", -1)).hasSize(301);
   }
 
   private void followsThroughAStop(RawConnection client, int node) throws IOException {

@@ -87,7 +87,7 @@ final class HistoryTable {
     return value instanceof Reply.BulkString text ? text.value().toString() : "(nil)";
   }
 
-  private static String timeOf(long millis, ZoneId zone) {
+  static String timeOf(long millis, ZoneId zone) {
     return TIME.format(Instant.ofEpochMilli(millis).atZone(zone));
   }
 }

@@ -6,7 +6,10 @@ import heartwood.resp.Reply;
 enum OutputForm {
   /** For people: types, quotes, numbered elements. */
   PRETTY,
-  /** Like {@link #PRETTY}, but with a table for HISTORY. Only for a terminal. */
+  /**
+   * Like {@link #PRETTY}, but with a table for HISTORY and a diff for TIMELINE SHOW. Only for a
+   * terminal.
+   */
   LABELLED,
   /** For pipes: the plain bytes, one line each. */
   RAW,

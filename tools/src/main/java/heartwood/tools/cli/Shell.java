@@ -139,13 +139,21 @@ final class Shell {
   }
 
   private void printReplyTo(List<byte[]> words, Reply reply) {
-    boolean isHistory = form == OutputForm.LABELLED && first(words).equals("history");
-    String table = isHistory ? HistoryTable.of(reply, ZoneId.systemDefault()) : null;
+    String table = form == OutputForm.LABELLED ? labelled(words, reply) : null;
     if (table == null) {
       print(reply);
     } else {
       out.print(table);
     }
+  }
+
+  private static @Nullable String labelled(List<byte[]> words, Reply reply) {
+    if (words.size() > 1
+        && first(words).equals("timeline")
+        && first(words.subList(1, 2)).equals("show")) {
+      return RevisionText.of(reply, ZoneId.systemDefault());
+    }
+    return first(words).equals("history") ? HistoryTable.of(reply, ZoneId.systemDefault()) : null;
   }
 
   void print(Reply reply) {

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Builds commands, and takes replies apart. Stateless. */
@@ -86,9 +87,15 @@ public final class Words {
     throw unexpected(reply);
   }
 
-  /** The value after a name in an array of names and values; the null reply if there is none. */
+  /**
+   * The value after a name in a map, or in an array of names and values; the null reply if there is
+   * none.
+   */
   public static Reply field(Reply pairs, String name) {
-    List<Reply> elements = list(pairs);
+    List<Reply> elements =
+        pairs instanceof Reply.MapReply map
+            ? map.entries().stream().flatMap(each -> Stream.of(each.key(), each.value())).toList()
+            : list(pairs);
     for (int i = 0; i + 1 < elements.size(); i += 2) {
       if (text(elements.get(i)).equals(name)) {
         return elements.get(i + 1);

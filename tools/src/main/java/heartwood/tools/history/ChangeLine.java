@@ -4,14 +4,19 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import heartwood.resp.Reply;
 import heartwood.tools.client.Words;
 import heartwood.tools.console.Failure;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** An entry of the change feed as a {@link JsonLine}. Immutable. */
+/** An entry of the change feed as a {@link JsonLine}. Confined to one thread. */
 final class ChangeLine {
+  static final String NO_CURSOR = "0";
+
   private final String id;
   private final Map<String, Object> members = new LinkedHashMap<>();
+  private final List<Map<String, Object>> changes = new ArrayList<>();
+  private String cursor = NO_CURSOR;
 
   ChangeLine(Reply entry) {
     id = Words.text(Words.list(entry).get(0));
@@ -26,12 +31,64 @@ final class ChangeLine {
     }
   }
 
+  /** A further line of the same entry, for a key in the reply of TIMELINE SHOW. */
+  ChangeLine(ChangeLine previous, Reply key) {
+    id = previous.id;
+    members.put("id", id);
+    members.put("revision", revision());
+    for (String name : List.of("event", "key", "type", "unknown")) {
+      if (Words.field(key, name) instanceof Reply.BulkString value) {
+        add(name, value);
+      }
+    }
+    members.put("changes", changes);
+    for (Reply change : Words.list(Words.field(key, "changes"))) {
+      int number = changes.size();
+      List<Reply> fields = Words.list(change);
+      for (int i = 0; i < fields.size(); i += 2) {
+        addToChange(number, Words.text(fields.get(i)), fields.get(i + 1));
+      }
+    }
+    if (previous.members.containsKey("last")) {
+      members.put("last", true);
+    }
+  }
+
+  /** Says that a further line follows. */
+  void markContinued() {
+    members.remove("last");
+    members.put("more", true);
+  }
+
   private void add(String name, Reply value) {
+    int dot = name.indexOf('.');
+    if (dot > 0) {
+      addToChange(Integer.parseInt(name.substring(0, dot)), name.substring(dot + 1), value);
+      return;
+    }
     switch (name) {
+      case "changes" -> members.put(name, changes);
+      case "cursor" -> cursor = Words.text(value);
       case "time", "expires" -> members.put(name, Long.parseLong(Words.text(value)));
       case "last", "truncated" -> members.put(name, true);
       default -> JsonLine.put(members, name, Words.bytes(value));
     }
+  }
+
+  private void addToChange(int number, String name, Reply value) {
+    if (number == changes.size()) {
+      changes.add(new LinkedHashMap<>());
+    }
+    if (name.equals("cut")) {
+      changes.get(number).put(name, true);
+    } else {
+      JsonLine.put(changes.get(number), name, Words.bytes(value));
+    }
+  }
+
+  /** Where TIMELINE SHOW continues with the entry's changes. */
+  String cursor() {
+    return cursor;
   }
 
   String id() {

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 
 import heartwood.resp.Reply;
 import heartwood.server.command.feed.FeedName;
+import heartwood.server.keyspace.name.GlobPattern;
 import heartwood.tools.client.ClientOptions;
 import heartwood.tools.client.ConnectOptions;
 import heartwood.tools.client.RespConnection;
@@ -68,6 +69,9 @@ public final class ChangesCommand implements Callable<Integer> {
   @Option(names = "--progress", description = "Also print progress lines, for --after.")
   private boolean showsProgress;
 
+  @Option(names = "--diff", description = "Add each changed element with its old and new value.")
+  private boolean showsDiffs;
+
   @Spec private @Nullable CommandSpec spec;
 
   /** The connection whose cluster was last checked, and the incarnation of the first one. */
@@ -84,10 +88,15 @@ public final class ChangesCommand implements Callable<Integer> {
       throw Failure.usage("--after '" + after + "' (expected: an id such as 48213-1)");
     }
     List<ClientOptions> nodes = addresses.stream().map(connect::to).toList();
-    ToolRights.CHANGES.in(database).require(nodes);
+    (showsDiffs ? ToolRights.CHANGES.and("TIMELINE SHOW now") : ToolRights.CHANGES)
+        .in(database)
+        .require(nodes);
     try (RetryingClient cluster = RetryingClient.connectToCluster(nodes)) {
       requireSameCluster(cluster);
       long now = revisionOf(cluster, "now");
+      if (showsDiffs) {
+        requireDiffs(cluster);
+      }
       String id = after != null ? after : follows ? (now + 1) + "-0" : "0";
       if (from != null) {
         id = (revisionOf(cluster, from) + 1) + "-0";
@@ -106,8 +115,7 @@ public final class ChangesCommand implements Callable<Integer> {
   private void print(RetryingClient cluster, String firstId, long lastRevision) throws IOException {
     PrintWriter out = requireNonNull(spec).commandLine().getOut();
     String id = firstId;
-    // Both streams swallow a broken pipe. Asking them also flushes them.
-    while (!out.checkError() && !System.out.checkError() && !Thread.interrupted()) {
+    while (!isClosed(out) && !Thread.interrupted()) {
       List<Reply> entries = read(cluster, id);
       if (entries.isEmpty() && !follows) {
         return;
@@ -119,17 +127,58 @@ public final class ChangesCommand implements Callable<Integer> {
           return;
         }
         if (showsProgress || !line.isProgress()) {
-          out.println(line.json());
+          printEntry(cluster, line, out);
         }
         id = line.id();
       }
     }
   }
 
+  /** An older cluster takes the name of the feed for a missing key, which looks like no change. */
+  private static void requireDiffs(RetryingClient cluster) {
+    String error = Words.error(cluster.call("TIMELINE", "SHOW", "now", "KEY", ""));
+    if (error != null && error.startsWith("ERR ")) {
+      throw Failure.failed("--diff needs TIMELINE SHOW: " + error);
+    }
+  }
+
+  /** A large diff takes several lines, so that none needs much memory. */
+  private void printEntry(RetryingClient cluster, ChangeLine first, PrintWriter out)
+      throws IOException {
+    ChangeLine line = first;
+    String cursor = first.cursor();
+    while (!cursor.equals(ChangeLine.NO_CURSOR) && !isClosed(out)) {
+      Reply page =
+          require(
+              cluster.call("TIMELINE", "SHOW", "@" + first.revision(), "CURSOR", cursor),
+              "TIMELINE SHOW");
+      requireSameCluster(cluster);
+      GlobPattern glob = new GlobPattern(Words.word(pattern));
+      for (Reply key : Words.list(Words.field(page, "keys"))) {
+        // The pages of a reset have all keys of its database.
+        if (Words.field(key, "key") instanceof Reply.BulkString name
+            && glob.matches(Words.bytes(name))) {
+          ChangeLine next = new ChangeLine(line, key);
+          line.markContinued();
+          out.println(line.json());
+          line = next;
+        }
+      }
+      cursor = Words.text(Words.field(page, "cursor"));
+    }
+    out.println(line.json());
+  }
+
+  /** Both streams swallow a broken pipe. Asking them also flushes them. */
+  private static boolean isClosed(PrintWriter out) {
+    return out.checkError() || System.out.checkError();
+  }
+
   /** Ids are the same on all nodes, so a read may be repeated on any of them. */
   private List<Reply> read(RetryingClient cluster, String id) throws IOException {
     List<byte[]> xread = follows ? Words.of("XREAD", "BLOCK", BLOCK_MILLIS) : Words.of("XREAD");
-    xread.addAll(Words.of("STREAMS", FeedName.PREFIX + pattern, id));
+    xread.addAll(
+        Words.of("STREAMS", (showsDiffs ? FeedName.DIFF_PREFIX : FeedName.PREFIX) + pattern, id));
     Reply reply = cluster.callAll(database, List.of(xread)).get(0);
     requireSameCluster(cluster);
     return require(reply, "XREAD") instanceof Reply.Null

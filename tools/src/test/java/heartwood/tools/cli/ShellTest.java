@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import heartwood.server.ServerNode;
 import heartwood.server.config.ConfigReader;
+import heartwood.server.version.ClusterVersion;
 import heartwood.tools.client.ClientOptions;
 import heartwood.tools.client.RedisClient;
 import heartwood.tools.client.Words;
@@ -21,6 +22,7 @@ import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 class ShellTest {
@@ -91,6 +93,37 @@ class ShellTest {
 
       shell.execute(Words.of("ECHO", "again"), false);
       assertThat(shown.toString(UTF_8)).contains("Reading messages", "\"again\"");
+    }
+  }
+
+  @Test
+  @Timeout(120)
+  void revisionIsADiffThatCannotControlTheTerminal(@TempDir Path directory) throws Exception {
+    try (ServerNode node = start(directory);
+        RedisClient client = new RedisClient(ClientOptions.of("127.0.0.1", node.port()))) {
+      while (!Words.textOrEmpty(client.call("INFO"))
+          .contains("cluster_version:" + ClusterVersion.LATEST)) {
+        client.call("SET", "k", "v");
+      }
+      client.call("HSET", "h\r", "b\n+", "2");
+      client.call("HSET", "h\r", "b\n+", "\u001b[2J\u009b");
+      String show =
+          "timeline show @"
+              + Words.number(Words.list(client.call("TIMELINE", "REVISION", "h\r")).get(0));
+
+      for (String protocol : List.of("2", "3")) {
+        client.call("HELLO", protocol);
+        assertThat(shown(client, OutputForm.LABELLED, show).replaceAll("@\\d+ " + TIME, "@R T"))
+            .isEqualTo(
+                """
+        @R T by default
+
+        db 0 hash "h\\r" (hset)
+        - field "b\\n+" = 2
+        + field "b\\n+" = "\\x1b[2J\\xc2\\x9b"
+        """);
+      }
+      assertThat(shown(client, OutputForm.LABELLED, "TIMELINE SHOW @99999")).startsWith("(error)");
     }
   }
 
