@@ -10,6 +10,13 @@ def soak(rig: Rig) -> None:
     maven("tests", "-Psoak", *options.rest, "test")
 
 
+def undo_oracle(rig: Rig) -> None:
+    rig.option("--seeds", 2000, "for each of the seven types")
+    options = rig.parse(runs_heartwood=False)
+    maven("server/engine", "-Dtest=UndoOracleTest", "-Dsurefire.failIfNoSpecifiedTests=false",
+          "-Djunit.jupiter.execution.timeout.mode=disabled", f"-Doracle.seeds={options.seeds}", "test")
+
+
 def mutants(rig: Rig) -> None:
     options = rig.parse("flags for heartwood simulate mutants, such as --only NAME")
     run(*rig.heartwood, "simulate", "mutants", "--root", ROOT, *options.rest, is_shown=True)

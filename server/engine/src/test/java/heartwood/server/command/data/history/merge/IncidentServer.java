@@ -1,0 +1,114 @@
+package heartwood.server.command.data.history.merge;
+
+import static heartwood.server.command.data.history.merge.KeyValue.number;
+import static heartwood.server.command.data.history.merge.KeyValue.unquoted;
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import heartwood.server.command.Arguments;
+import heartwood.server.command.CommandLine;
+import heartwood.server.command.CommandSpec;
+import heartwood.server.command.DataServer;
+import heartwood.server.command.SlicedRewind;
+import heartwood.server.command.TreeSink;
+import heartwood.server.command.data.history.merge.Incident.Command;
+import heartwood.server.command.data.history.merge.Incident.Write;
+import heartwood.server.command.transaction.QueuedCommand;
+import heartwood.server.command.transaction.TransactionCommands;
+import heartwood.server.command.transaction.TransactionRequest;
+import heartwood.server.keyspace.Keyspace;
+import heartwood.server.keyspace.author.Author;
+import heartwood.server.keyspace.job.JobLimits;
+import heartwood.storage.memory.MemoryTables;
+import heartwood.storage.version.VersionedStore;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/** A server in memory that takes the writes of an {@link Incident}. Not thread-safe. */
+final class IncidentServer {
+  /** Its arguments are commands, each after its number of words. */
+  private static final String SCRIPT =
+      "local i = 1 while ARGV[i] do redis.pcall(unpack(ARGV, i + 1, i + ARGV[i])) i = i + 1 + ARGV[i] end";
+
+  private final VersionedStore store =
+      VersionedStore.openStepped(
+          new MemoryTables(), Keyspace.rowKinds(), 1 << 28, () -> Long.MAX_VALUE);
+  final DataServer data = new DataServer(store);
+
+  IncidentServer() {
+    store.takeRules(VersionedStore.LAST_RULES);
+  }
+
+  Object call(String line) {
+    return data.call(CommandLine.parse(line));
+  }
+
+  /** The units of a key. A stream's last id counts if it affects later entries. */
+  Map<String, Object> read(String key) {
+    KeyValue value = KeyValue.read(key, this::call);
+    Map<String, Object> units = new TreeMap<>(value.units());
+    if (value.type().equals("stream")) {
+      long lastMillis = number(unquoted(value.rest()).replaceAll("-.*", ""));
+      units.put("head", Math.max(Incident.END_MILLIS, lastMillis));
+    }
+    return units;
+  }
+
+  /** Runs a command. Returns whether it has given one of its keys another revision. */
+  boolean writes(Command command) {
+    String revisions = "TIMELINE REVISION " + String.join(" ", command.keys());
+    Object before = call(revisions);
+    call(command.line());
+    return !call(revisions).equals(before);
+  }
+
+  void runAtomically(Write write) {
+    data.stampMillis = write.millis();
+    data.author = new Author("default", write.isBad() ? "bad" : "good");
+    if (write.isScript()) {
+      String arguments =
+          write.commands().stream()
+              .map(each -> each.words().size() + " " + each.line())
+              .collect(Collectors.joining(" "));
+      assertThat(call("EVAL \"" + SCRIPT + "\" 0 " + arguments)).hasToString("nil");
+    } else if (write.commands().size() == 1) {
+      call(write.commands().get(0).line());
+    } else {
+      List<QueuedCommand> queued = new ArrayList<>();
+      for (Command each : write.commands()) {
+        Arguments args = Arguments.of(CommandLine.parse(each.line()));
+        queued.add(new QueuedCommand(requireNonNull(DataServer.TABLE.lookup(args)), args));
+      }
+      log(
+          TransactionCommands.of(DataServer.TABLE).run().id(),
+          TransactionRequest.of(List.of(), queued));
+    }
+    data.endEntry();
+  }
+
+  /** Logs the slices that a leader would log for a REWIND, and returns the reply. */
+  Object rewind(String line, int sliceBytes) {
+    data.author = new Author("default", "operator");
+    long job = data.revision + 1;
+    Arguments args = Arguments.of(CommandLine.parse(line));
+    Object reply =
+        log(SlicedRewind.BEGIN, SlicedRewind.begin(args, new JobLimits(sliceBytes, 60_000)));
+    for (int slices = 0; reply.equals("UNFINISHED") && slices < 10_000; slices++) {
+      data.endEntry();
+      reply = log(SlicedRewind.SLICE, SlicedRewind.slice(job));
+    }
+    data.endEntry();
+    return reply;
+  }
+
+  private Object log(int id, Arguments args) {
+    TreeSink sink = new TreeSink();
+    CommandSpec spec = DataServer.TABLE.requireId(id);
+    var txn = store.write(++data.revision, id);
+    data.executor.write(spec.keyspaceCommand(), args, 0, txn, data.context().by(data.author), sink);
+    return sink.take();
+  }
+}

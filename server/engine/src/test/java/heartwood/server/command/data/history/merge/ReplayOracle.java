@@ -1,0 +1,170 @@
+package heartwood.server.command.data.history.merge;
+
+import static heartwood.server.command.data.history.merge.KeyValue.list;
+import static heartwood.server.command.data.history.merge.KeyValue.number;
+import static heartwood.server.command.data.history.merge.KeyValue.unquoted;
+
+import heartwood.server.command.data.history.merge.Incident.Command;
+import heartwood.server.command.data.history.merge.Incident.Write;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/**
+ * Undoes the bad writer of an incident, and compares the result with a server that got only the
+ * good writes. It knows what an undo promises, and none of its rules. Not thread-safe.
+ */
+final class ReplayOracle {
+  private final IncidentServer damaged = new IncidentServer();
+  private final IncidentServer replay = new IncidentServer();
+
+  /** Gets all commands one by one, to show what each did inside its transaction. */
+  private final IncidentServer probe = new IncidentServer();
+
+  private final Set<String> keys = new TreeSet<>();
+
+  /** The keys under one of the two exceptions that history cannot see. */
+  private final Set<String> exempt = new HashSet<>();
+
+  /** The units that good writes have named, by key. */
+  private final Map<String, Set<String>> touched = new HashMap<>();
+
+  private final List<Command> badMoves = new ArrayList<>();
+  private final Set<String> named = new HashSet<>();
+
+  /** Returns what became of each key: intact, restored, named or exempt. */
+  List<String> check(List<Write> writes, long seed) {
+    long to = damaged.data.revision;
+    long until = to;
+    for (Write write : writes) {
+      run(write);
+      to = write.millis() < Incident.START_MILLIS ? damaged.data.revision : to;
+      until = write.isBad() || seed % 3 == 0 ? damaged.data.revision : Math.max(to, until);
+    }
+    Stream.of(damaged, replay, probe).forEach(each -> each.data.stampMillis = Incident.END_MILLIS);
+    if (seed % 5 < 2) {
+      damaged.data.sweepExpired(10_000);
+      damaged.data.endEntry();
+    }
+    Set<Object> jobs = jobsOf(damaged);
+    jobs.retainAll(jobsOf(replay));
+
+    undo(" TO @" + to + " UNTIL @" + until + " CLIENT bad", seed % 4 == 1 || seed % 4 == 2);
+
+    jobs.removeAll(jobsOf(damaged));
+    require(jobs.isEmpty() || !exempt.isEmpty(), "the only copy is deleted: " + jobs);
+    return keys.stream().map(this::judge).toList();
+  }
+
+  private void run(Write write) {
+    damaged.runAtomically(write);
+    for (IncidentServer server : List.of(probe, replay)) {
+      server.data.stampMillis = write.millis();
+      server.data.sweepExpired(10_000); // So that only commands change revisions.
+    }
+    for (Command command : write.commands()) {
+      keys.addAll(command.keys());
+      if (!write.isBad()) {
+        runGood(command);
+      } else if (probe.writes(command) && command.isMove()) {
+        badMoves.add(command);
+      }
+      for (String key : command.keys()) {
+        if (!write.isBad() && write.millis() >= Incident.START_MILLIS) {
+          touched.computeIfAbsent(key, any -> new HashSet<>()).addAll(List.of(command.units()));
+        }
+      }
+    }
+  }
+
+  private void runGood(Command command) {
+    String target = command.target();
+    for (String key : target == null ? List.<String>of() : command.keys()) {
+      if (!key.equals(target) && (exempt.contains(key) || isDamaged(key))) {
+        exempt.add(target); // Its value is computed from a damaged one under another key.
+      } else if (!probe.call("TYPE " + key).equals(replay.call("TYPE " + key))
+          && replay.call("TYPE " + key).equals("string")) {
+        exempt.addAll(command.keys()); // The damaged type decides whether the others change.
+      }
+    }
+    if (command.line().equals("FLUSHDB")) {
+      command.keys().forEach(key -> runGood(new Command("DEL " + key)));
+    } else {
+      boolean hasWritten = probe.writes(command);
+      if (replay.writes(command) && !hasWritten) {
+        exempt.addAll(command.keys()); // The command changed nothing.
+      }
+    }
+  }
+
+  private boolean isDamaged(String key) {
+    return !probe.read(key).equals(replay.read(key));
+  }
+
+  private void undo(String options, boolean isInSmallSteps) {
+    String cursor = "0";
+    do {
+      String line =
+          "REWIND MATCH k*" + options + " CURSOR " + cursor + (isInSmallSteps ? " COUNT 1" : "");
+      List<?> page = list(damaged.rewind(line, isInSmallSteps ? 300 : 256 << 10));
+      cursor = unquoted(page.get(1));
+      for (Object key : list(page.get(3))) {
+        if (number(list(key).get(4)) > 0) {
+          named.add(unquoted(list(key).get(0)));
+        }
+      }
+    } while (!cursor.equals("0"));
+  }
+
+  private Set<Object> jobsOf(IncidentServer server) {
+    Set<Object> jobs = new HashSet<>();
+    for (String key : keys) {
+      if (server.call("LRANGE " + key + " 0 -1") instanceof List<?> elements) {
+        jobs.addAll(elements);
+      }
+    }
+    return jobs;
+  }
+
+  private String judge(String key) {
+    Map<String, Object> actual = damaged.read(key);
+    Map<String, Object> expected = replay.read(key);
+    String values = key + " is " + actual + ", and in the replay " + expected;
+    if (exempt.contains(key)) {
+      return "exempt";
+    } else if (!named.contains(key)) {
+      require(actual.equals(expected), "wrong and not named: " + values);
+      return isDamaged(key) ? "restored" : "intact";
+    }
+    Set<String> good = touched.getOrDefault(key, Set.of());
+    boolean isHeldTarget =
+        badMoves.stream()
+            .anyMatch(move -> key.equals(move.target()) && named.containsAll(move.keys()));
+    if (!isHeldTarget && !good.contains(Incident.ANY)) {
+      require(!good.isEmpty(), "named without a good write: " + values);
+      Set<String> units = new TreeSet<>(actual.keySet());
+      units.addAll(expected.keySet());
+      // A string or a list is one unit with its expiry. Each write to a stream touches its head.
+      for (String unit : units.contains(KeyValue.WHOLE) ? Set.<String>of() : units) {
+        require(
+            good.contains(unit)
+                || unit.equals("head")
+                || Objects.equals(actual.get(unit), expected.get(unit)),
+            "not restored: " + unit + " of " + values);
+      }
+    }
+    return "named";
+  }
+
+  private static void require(boolean condition, String message) {
+    if (!condition) {
+      throw new AssertionError(message);
+    }
+  }
+}
