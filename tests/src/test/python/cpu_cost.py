@@ -1,4 +1,4 @@
-"""Compares the CPU time of one node in two builds, for SET, GET and HSET. The new one may need 5 % more.
+"""Compares the CPU time of one node in two builds, for each of LOADS. The new one may need 5 % more.
 
 The nodes take turns, one wave of requests each, so that they share the machine's noise. Each round starts new
 nodes, because the JIT compiler does not make the same code twice. No timer causes a checkpoint: a merge of history
@@ -19,12 +19,13 @@ from rig.servers import start_server
 
 CLIENTS, KEYS, VALUE_BYTES = 50, 100_000, 100
 MAX_CPU_RATIO, MAX_AUTHOR_CPU_RATIO, MAX_AUTHOR_BYTES = 1.05, 1.03, 4
-OK = b'+OK\r\n'
-# The request of each load, to be filled with a number and a value, and the length of its reply.
+# The request of each load, to be filled with a number and a value, and the lines of its reply.
 LOADS = {
-    'SET': (b'*3\r\n$3\r\nSET\r\n$10\r\nkey:%06d\r\n$100\r\n%s\r\n', len(OK)),
-    'GET': (b'*2\r\n$3\r\nGET\r\n$10\r\nkey:%06d\r\n%.0s', len(b'$100\r\n\r\n') + VALUE_BYTES),
-    'HSET': (b'*4\r\n$4\r\nHSET\r\n$4\r\nhash\r\n$6\r\n%06d\r\n$100\r\n%s\r\n', len(b':0\r\n')),
+    'SET': (b'*3\r\n$3\r\nSET\r\n$10\r\nkey:%06d\r\n$100\r\n%s\r\n', 1),
+    'GET': (b'*2\r\n$3\r\nGET\r\n$10\r\nkey:%06d\r\n%.0s', 2),
+    'HSET': (b'*4\r\n$4\r\nHSET\r\n$4\r\nhash\r\n$6\r\n%06d\r\n$100\r\n%s\r\n', 1),
+    'LPUSH': (b'*3\r\n$5\r\nLPUSH\r\n$4\r\nlist\r\n$106\r\n%06d%s\r\n', 1),
+    'XADD': (b'*5\r\n$4\r\nXADD\r\n$6\r\nstream\r\n$1\r\n*\r\n$6\r\n%06d\r\n$100\r\n%s\r\n', 2),
 }
 
 
@@ -33,17 +34,17 @@ class Build:
         self.node = start_server(rig, name, '--checkpoint-idle-seconds', 0, '--replay-max-seconds', 0, *flags,
                                  program=[*launcher, 'server'])
         self.clients = self.node.sockets(CLIENTS)
-        self.wave([b'CLIENT SETNAME billing-v2-7d9f8c6b5-%05d\r\n' % number for number in range(CLIENTS)], len(OK))
+        self.wave([b'CLIENT SETNAME billing-v2-7d9f8c6b5-%05d\r\n' % number for number in range(CLIENTS)], 1)
         self.node.client().mset({f'key:{number:06d}': b'v' * VALUE_BYTES for number in range(KEYS)})
 
-    def wave(self, requests: list[bytes], reply_bytes: int) -> None:
+    def wave(self, requests: list[bytes], reply_lines: int) -> None:
         for client, request in zip(self.clients, requests):
             client.sendall(request)
         for client in self.clients:
             replies = b''
-            while len(replies) < reply_bytes and (part := client.recv(reply_bytes)):
+            while replies.count(b'\n') < reply_lines and (part := client.recv(1 << 16)):
                 replies += part
-            assert len(replies) == reply_bytes and not replies.startswith(b'-'), replies
+            assert replies.count(b'\n') == reply_lines and not replies.startswith(b'-'), replies
 
     def state_bytes(self) -> int:
         """Waits until all writes are in the state's file."""
@@ -62,16 +63,20 @@ class Build:
         shutil.rmtree(self.node.directory)
 
 
+def random_value() -> bytes:
+    return random.randbytes(VALUE_BYTES).replace(b'\n', b' ')
+
+
 def measure(builds: list[Build], load: str, count: int, depth: int, with_bytes: bool) -> list[list[float]]:
     """Returns each build's bytes and CPU time for one request."""
-    request, reply_bytes = LOADS[load]
+    request, reply_lines = LOADS[load]
     totals = []
     for part in count // 2, count:  # The first part warms up.
         for _ in range(part // (CLIENTS * depth)):
-            requests = [b''.join(request % (random.randrange(KEYS), random.randbytes(VALUE_BYTES)) for _ in range(depth))
+            requests = [b''.join(request % (random.randrange(KEYS), random_value()) for _ in range(depth))
                         for _ in range(CLIENTS)]
             for build in random.sample(builds, len(builds)):
-                build.wave(requests, depth * reply_bytes)
+                build.wave(requests, depth * reply_lines)
         totals.append([(build.state_bytes() if with_bytes else 0, build.node.cpu_micros_without_jit()) for build in builds])
     return [[(end - start) / count for start, end in zip(before, after)] for before, after in zip(*totals)]
 

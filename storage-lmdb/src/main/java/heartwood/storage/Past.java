@@ -83,6 +83,14 @@ public interface Past {
     throw new UnsupportedOperationException("this history cannot list its keys");
   }
 
+  /**
+   * About how many rows a scan of {@code from <= key < to} at a revision passes, up to {@code max}.
+   * That includes rows of other revisions, so it differs between nodes. 0 if it is unknown.
+   */
+  default int scanCost(byte[] from, byte[] to, long revision, int max) {
+    return 0;
+  }
+
   /** Iterates over the versions of one row. A new iterator starts before the first version. */
   interface Versions extends AutoCloseable {
     /** The {@link #died()} of a version that is still present. */

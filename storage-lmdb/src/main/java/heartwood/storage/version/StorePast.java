@@ -154,6 +154,17 @@ final class StorePast implements Past {
   }
 
   @Override
+  public int scanCost(byte[] from, byte[] to, long revision, int max) {
+    int count = 0;
+    try (Cursor rows = layers.scanKeys(from, to, revision)) {
+      while (count < max && rows.next()) {
+        count++;
+      }
+    }
+    return count;
+  }
+
+  @Override
   public Changes changes(long after, long to) {
     requireKept(after);
     return new ListedChanges(layers, changeList, kinds, after, to);

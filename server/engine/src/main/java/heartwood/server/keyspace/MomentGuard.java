@@ -5,6 +5,7 @@ import heartwood.storage.Past;
 import heartwood.storage.ReadTxn;
 import heartwood.storage.Row;
 import java.nio.ByteBuffer;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -63,6 +64,20 @@ public final class MomentGuard {
     Row row = floor == null ? view.get(rawKey) : null;
     floor = row == null ? floor : floorAbove(rawKey, null, row.value());
     return floor == null ? null : floor.reason();
+  }
+
+  /** Whether a value still stores something that had expired when it was purged. */
+  public boolean hasPurgedRemains(KeyEntry entry) {
+    return wasDueAt(present.floor(entry.rawKey), entry)
+        || (entry.hasObject()
+            && wasDueAt(present.floor(KeyLayout.objectPosition(entry.objectId())), entry));
+  }
+
+  private static boolean wasDueAt(@Nullable Floor floor, KeyEntry entry) {
+    return floor != null
+        && floor.purgedRevision() > 0
+        && LongStream.of(entry.expiry(), entry.firstElementExpiry())
+            .anyMatch(expiry -> expiry != KeyEntry.NO_EXPIRY && expiry <= floor.stampMillis());
   }
 
   /** Throws {@link BelowFloorException} if a key must not be shown. */

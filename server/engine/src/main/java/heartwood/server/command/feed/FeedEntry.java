@@ -32,6 +32,9 @@ final class FeedEntry {
   /** The effort of opening both versions of a key. */
   private static final int UNITS_A_DIFF = 100;
 
+  /** The effort of finding that a key has too many rows for the apply thread. */
+  private static final int UNITS_A_LONG_PROBE = 5000;
+
   private final ChangeId id;
   private final List<String> names = new ArrayList<>();
   private final List<byte[]> values = new ArrayList<>();
@@ -93,7 +96,8 @@ final class FeedEntry {
         change.isReset()
             ? null
             : new KeyChange(present, id.revision(), change.key(), change.rawKey());
-    if (key == null || !key.diff(page)) {
+    boolean isLong = key != null && key.mayScanLong();
+    if (key == null || isLong || !key.diff(page)) {
       add("cursor", new DiffCursor(id.number(), true, page.end()).encode(id.revision()));
     } else if (key.unknown() != null) {
       add("unknown", key.unknown().word());
@@ -105,7 +109,7 @@ final class FeedEntry {
       changes.get(i).fields().forEach((name, value) -> add(prefix + name, value));
       bytes += OVERHEAD_BYTES;
     }
-    effort.spend(UNITS_A_DIFF + page.work());
+    effort.spend((isLong ? UNITS_A_LONG_PROBE : UNITS_A_DIFF) + page.work());
   }
 
   private void add(String name, String value) {

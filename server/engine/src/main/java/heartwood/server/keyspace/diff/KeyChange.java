@@ -10,6 +10,8 @@ import heartwood.server.keyspace.KeyLayout;
 import heartwood.server.keyspace.KeyType;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.MomentGuard;
+import heartwood.server.keyspace.collection.MemberType;
+import heartwood.storage.Past;
 import heartwood.storage.Row;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -31,9 +33,27 @@ public final class KeyChange {
 
     @Nullable FloorReason reasonToHide(byte[] key) {
       MomentGuard guard = view.guard();
-      return guard == null ? null : guard.reasonToHide(view.reads(), rawKey, key);
+      FloorReason reason = guard == null ? null : guard.reasonToHide(view.reads(), rawKey, key);
+      if (reason != null) {
+        return reason;
+      } else if (isTruncated(key)) {
+        return FloorReason.EXCLUDED; // The pattern matches only the whole name.
+      }
+      return guard != null && guard.hasPurgedRemains(open(key)) ? FloorReason.PURGED : null;
+    }
+
+    private boolean isTruncated(byte[] key) {
+      return KeyLayout.isHashed(rawKey.length, KeyLayout.DIRECTORY_HEAD)
+          && Arrays.equals(key, KeyLayout.keyPrefix(rawKey));
+    }
+
+    KeyEntry open(byte[] key) {
+      Row row = row();
+      return row == null ? KeyEntry.absent(key) : view.decode(key, rawKey, row, 0);
     }
   }
+
+  private static final int LONG_SCAN_ROWS = 2000;
 
   private final Place before;
   private final Place after;
@@ -43,6 +63,7 @@ public final class KeyChange {
   private final KeyEntry absent;
   private final KeyEntry was;
   private final KeyEntry is;
+  private final @Nullable List<byte[]> marks;
 
   /**
    * @param revision above the horizon
@@ -60,18 +81,14 @@ public final class KeyChange {
     this.after = after;
     this.revision = revision;
     absent = KeyEntry.absent(key);
-    // A long name may be known only in part. Then its rows are hidden.
-    byte[] rawKey = after.rawKey;
-    boolean isWhole =
-        !KeyLayout.isHashed(rawKey.length, KeyLayout.DIRECTORY_HEAD)
-            || !Arrays.equals(key, KeyLayout.keyPrefix(rawKey));
     FloorReason oldHidden = before.reasonToHide(key);
     FloorReason newHidden = after.reasonToHide(key);
-    FloorReason hidden = oldHidden == null ? newHidden : oldHidden;
-    unknown = hidden == null && !isWhole ? FloorReason.EXCLUDED : hidden;
-    isNewKnown = newHidden == null && isWhole;
-    was = unknown == null ? open(before, absent) : absent;
-    is = isNewKnown ? open(after, absent) : absent;
+    unknown = oldHidden == null ? newHidden : oldHidden;
+    isNewKnown = newHidden == null;
+    was = unknown == null ? before.open(key) : absent;
+    is = isNewKnown ? after.open(key) : absent;
+    boolean isEdit = hasSameObject() && is.hasElementRows() && is.version() == revision;
+    marks = isEdit ? Footprints.read(after.view.present(), requireNonNull(after.row())) : null;
   }
 
   /** The page bounds the work in this view. */
@@ -79,11 +96,6 @@ public final class KeyChange {
     Keyspace view = present.at(revision, 0);
     view.budget().limitRows(Long.MAX_VALUE);
     return view;
-  }
-
-  private static KeyEntry open(Place place, KeyEntry absent) {
-    Row row = place.row();
-    return row == null ? absent : place.view.decode(absent.key, place.rawKey, row, 0);
   }
 
   /** Why history does not have both values; null if it does. Without them there are no changes. */
@@ -104,6 +116,24 @@ public final class KeyChange {
       return "set";
     }
     return operation == ExpirySweep.OPERATION ? "expired" : "del";
+  }
+
+  /**
+   * Whether a page may be too slow for the apply thread. A scan steps over the members of other
+   * revisions, which the page cannot count. The answer differs between nodes.
+   */
+  public boolean mayScanLong() {
+    return unknown == null && marks == null && (hasManyRows(was) || hasManyRows(is));
+  }
+
+  private boolean hasManyRows(KeyEntry entry) {
+    if (!entry.hasElementRows() || !(entry.type() instanceof MemberType type)) {
+      return false;
+    }
+    byte[] from = KeyLayout.elementPosition(entry.objectId(), type.memberKind());
+    Past past = after.view.present().past();
+    return past.scanCost(from, KeyLayout.after(from), revision - 1, LONG_SCAN_ROWS)
+        == LONG_SCAN_ROWS;
   }
 
   /** Adds the changes to a page. Returns false if the page was full before the last one. */
@@ -135,9 +165,6 @@ public final class KeyChange {
     if (type == null) {
       return true;
     }
-    boolean isEdit = hasSameObject() && is.hasElementRows() && is.version() == revision;
-    List<byte[]> marks =
-        isEdit ? Footprints.read(after.view.present(), requireNonNull(after.row())) : null;
     return type.diff(new ValuePair(before.view, older, after.view, newer, marks), page)
         && page.add("expiry", null, Change.expiry(older.expiry()), Change.expiry(newer.expiry()));
   }

@@ -118,6 +118,7 @@ public final class RevisionDiff {
   }
 
   private boolean addReset(ChangeScan change, byte @Nullable [] onlyKey) {
+    leaveApplyThread(); // The scan also steps over all keys that were deleted earlier.
     RowRange older = keysOf(before, change.database(), onlyKey);
     RowRange newer = keysOf(after, change.database(), onlyKey);
     return page.inOrder(
@@ -174,12 +175,19 @@ public final class RevisionDiff {
     return true;
   }
 
+  private void leaveApplyThread() {
+    present.budget().requireShort(Integer.MAX_VALUE);
+  }
+
   private KeyChange.Place placeIn(RowRange keys, byte[] id) {
     return new KeyChange.Place(before, keys.rawKey(id));
   }
 
   private boolean add(ChangeScan change, byte[] key, KeyChange.Place older, KeyChange.Place newer) {
     KeyChange diff = new KeyChange(older, newer, revision, key);
+    if (diff.mayScanLong()) {
+      leaveApplyThread();
+    }
     boolean isComplete = diff.diff(page);
     page.spend(4 * DiffPage.ROW_WORK);
     page.spendOnBytes(key.length);

@@ -1,0 +1,133 @@
+package heartwood.server.command.data.history.diff;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import heartwood.server.command.Arguments;
+import heartwood.server.command.CommandLine;
+import heartwood.server.command.CommandSpec;
+import heartwood.server.command.DataServer;
+import heartwood.server.command.KeyspaceCommand;
+import heartwood.server.command.TreeSink;
+import heartwood.server.command.data.SteppedServer;
+import heartwood.server.command.feed.CursorAge;
+import heartwood.server.command.feed.Effort;
+import heartwood.server.command.feed.FeedRead;
+import heartwood.server.command.feed.FeedRequest;
+import heartwood.server.command.transaction.QueuedCommand;
+import heartwood.server.command.transaction.TransactionCommands;
+import heartwood.server.command.transaction.TransactionRequest;
+import heartwood.server.keyspace.history.ChangeId;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** A stepped server whose replies are decoded. Each character of a string is one byte. */
+abstract class DiffRig extends SteppedServer {
+  /** Runs a command, and returns strings, lists and "nil". */
+  static Object ask(DataServer on, String... words) {
+    return decoded(
+        on.call(Stream.of(words).map(word -> word.getBytes(ISO_8859_1)).toArray(byte[][]::new)));
+  }
+
+  static Object decoded(Object reply) {
+    if (reply instanceof List<?> list) {
+      return list.stream().map(DiffRig::decoded).toList();
+    }
+    String text = reply.toString();
+    return text.startsWith("\"") ? new String(CommandLine.parse(text)[0], ISO_8859_1) : text;
+  }
+
+  static List<?> list(@Nullable Object reply) {
+    if (reply instanceof List<?> list) {
+      return list;
+    }
+    throw new AssertionError("not an array: " + reply);
+  }
+
+  static Map<String, Object> map(Object reply) {
+    Map<String, Object> map = new LinkedHashMap<>();
+    for (Iterator<?> each = list(reply).iterator(); each.hasNext(); ) {
+      map.put(each.next().toString(), each.next());
+    }
+    return map;
+  }
+
+  /** A text with each number from 1 on in place of %. */
+  static String repeat(int count, String text) {
+    return IntStream.rangeClosed(1, count)
+        .mapToObj(i -> text.replace("%", "" + i))
+        .collect(Collectors.joining());
+  }
+
+  /** The keys of all pages from a cursor on. */
+  final List<Map<String, Object>> show(long revision, String firstCursor) {
+    List<Map<String, Object>> keys = new ArrayList<>();
+    String cursor = firstCursor;
+    do {
+      Map<String, Object> page =
+          map(ask(server, "TIMELINE", "SHOW", "@" + revision, "CURSOR", cursor));
+      list(page.get("keys")).forEach(key -> keys.add(map(key)));
+      assertThat(cursor.equals("0") || !cursor.equals(page.get("cursor"))).as("progress").isTrue();
+      cursor = String.valueOf(page.get("cursor"));
+    } while (!cursor.equals("0"));
+    return keys;
+  }
+
+  /** The entries of a revision in the selected database's feed with diffs. */
+  final List<Map<String, Object>> feed(long revision) {
+    FeedRequest request =
+        new FeedRequest(
+            new ChangeId(revision, 0), new ChangeId(revision, Long.MAX_VALUE), Long.MAX_VALUE);
+    KeyspaceCommand xrange =
+        (args, present, reply) -> {
+          FeedRead read = new FeedRead(args.bytes(1), request, present, DataServer.TABLE);
+          while (!read.collect(present, key -> true, new Effort())) {}
+          read.reply(CursorAge.Limits.of(present, server.stampMillis), reply);
+        };
+    TreeSink sink = new TreeSink();
+    server.executor.read(
+        xrange,
+        Arguments.of("XRANGE", "__diffs__:*"),
+        server.database,
+        store.read(),
+        server.context(),
+        sink);
+    return list(decoded(sink.take())).stream().map(entry -> map(list(entry).get(1))).toList();
+  }
+
+  /** Runs the valid ones of some commands in one revision. */
+  final void transaction(List<byte[][]> commands) {
+    List<QueuedCommand> queued = new ArrayList<>();
+    for (byte[][] command : commands) {
+      Arguments args = Arguments.of(command);
+      CommandSpec spec = DataServer.TABLE.lookup(args);
+      if (spec != null && spec.isWrite() && spec.accepts(args.count())) {
+        queued.add(new QueuedCommand(spec, args));
+      }
+    }
+    write(
+        TransactionCommands.of(DataServer.TABLE).run().id(),
+        TransactionRequest.of(List.of(), queued));
+  }
+
+  final String write(int commandId, Arguments args) {
+    TreeSink sink = new TreeSink();
+    KeyspaceCommand command = requireNonNull(DataServer.TABLE.byId(commandId)).keyspaceCommand();
+    server.executor.write(
+        command,
+        args,
+        server.database,
+        store.write(++server.revision, commandId),
+        server.context(),
+        sink);
+    return sink.take().toString();
+  }
+}
