@@ -4,39 +4,22 @@ import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.server.keyspace.job.JobLimits;
-import heartwood.storage.Cursor;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Examples of REWIND with a policy for conflicts or an author, and of the reads beside it. */
-class MergingRewindTest {
+class MergingRewindTest extends UndoExamples {
   /** More elements than a packed collection has. */
   private static final int SIZE = 130;
 
-  private static final String BAD = "CLIENT SETNAME bad-1|";
-  private static final byte JOBS = 0x45;
-
-  private final DispatchRig rig = new DispatchRig().lead().upgrade();
   private final ScriptedClient client = rig.proxiedClient();
 
-  /** The moments before and after the damage. */
-  private String to = "";
-
-  private String until = "";
-
-  @AfterEach
-  void noJobLeavesARow() {
-    for (int i = 0; i < 5; i++) {
-      rig.tick();
-    }
-    try (Cursor rows = rig.state.store().read().scan(new byte[] {JOBS}, new byte[] {JOBS + 1})) {
-      assertThat(rows.next()).isFalse();
-    }
+  MergingRewindTest() {
+    super(new DispatchRig().lead().upgrade());
   }
 
   @Test
@@ -345,40 +328,5 @@ class MergingRewindTest {
     old.settle();
 
     assertThat(caller.heard).containsExactly("-ERR syntax error");
-  }
-
-  private void damage(String... connections) {
-    to = "@" + rig.state.revision();
-    for (String commands : connections) {
-      call(commands);
-    }
-    until = "@" + rig.state.revision();
-  }
-
-  private String rewind(String keys, String options) {
-    return call("REWIND " + keys + " TO " + to + " UNTIL " + until + " " + options);
-  }
-
-  private String conflicts(String key, String options) {
-    return call(String.join(" ", "TIMELINE CONFLICTS", key, to, until, options).strip());
-  }
-
-  private void fill(int count, IntFunction<String> command) {
-    ScriptedClient writer = rig.proxiedClient();
-    for (int i = 0; i < count; i++) {
-      writer.send(command.apply(i));
-    }
-    rig.settle();
-  }
-
-  /** Sends commands, separated by bars, on a new connection. Returns the last reply's words. */
-  private String call(String commands) {
-    ScriptedClient caller = rig.proxiedClient().send(commands.split("\\|", -1));
-    rig.settle();
-    return plain(caller.heard.get(caller.heard.size() - 1));
-  }
-
-  private static String plain(String reply) {
-    return reply.replaceAll("[*$]-1", "nil").replaceAll("[*$]\\d+ ?|(?<!\\w):", "").strip();
   }
 }

@@ -12,6 +12,7 @@ import heartwood.server.keyspace.collection.UnitType;
 import heartwood.server.keyspace.history.TreeType;
 import heartwood.server.keyspace.limit.LargeChangeException;
 import heartwood.server.keyspace.limit.Slice;
+import java.math.BigDecimal;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -21,17 +22,13 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lists the conflicts of one key in pages, as a rewind would find them now. It only reads. Confined
- * to the thread of its keyspace, for one page.
+ * Lists the conflicts of one key in pages, as a rewind would find them now. It can also list what
+ * the rewind would restore. It only reads. Confined to the thread of its keyspace, for one page.
  *
  * <p>A cursor is empty at both ends. Otherwise it is the code of the key's type and a unit's id, or
  * for a {@link TreeType} the number of conflicts on earlier pages.
  */
 public final class ConflictPage {
-  /** Names and contents are cut to these limits, so that a reply is bounded. */
-  private static final int MAX_BYTES = 4096;
-
-  private static final int MAX_PARTS = 100;
 
   private static final int WINDOW_UNITS = 1024;
 
@@ -41,30 +38,42 @@ public final class ConflictPage {
   /** A read announces its work in slices of this many rows. */
   private static final int SLICE_ROWS = 1024;
 
-  /**
-   * The value of a key or a unit.
-   *
-   * @param size the elements of a key, or the bytes of a string, a tree or a unit
-   * @param revision at which the key has this value
-   */
-  public record Value(KeyType type, long size, long expiry, long revision, List<byte[]> content) {}
+  /** What a page lists. */
+  public enum Form {
+    CONFLICTS,
+    WITH_SUMS,
+    /** The units that the rewind would give their value {@code before}. */
+    PREVIEW
+  }
 
-  /** A unit that was damaged and then written again. A null value means that it is absent. */
+  /**
+   * A unit that was damaged. A null value means that it is absent.
+   *
+   * @param sum what the damage has added to its number; null if that is unknown or not wanted
+   */
   public record Conflict(
       String kind,
       byte @Nullable [] name,
-      @Nullable Value before,
-      @Nullable Value after,
-      @Nullable Value now) {}
+      @Nullable ShownValue before,
+      @Nullable ShownValue after,
+      @Nullable ShownValue now,
+      @Nullable BigDecimal sum) {}
 
   private final DamagedKey past;
   private final long top;
+  private final Form form;
+  private final Verdict listed;
+  private final DamageSums sums;
   private final List<Conflict> found = new ArrayList<>();
   private long readBytes;
 
-  public ConflictPage(Keyspace keyspace, Damage damage, Damage.Operations operations, byte[] key) {
+  public ConflictPage(
+      Keyspace keyspace, Damage damage, Damage.Operations operations, byte[] key, Form form) {
     this.past = new DamagedKey(keyspace, damage, operations, key);
     this.top = keyspace.lastRevision();
+    this.form = form;
+    this.listed = form == Form.PREVIEW ? Verdict.RESTORED : Verdict.CONFLICT;
+    this.sums = new DamageSums(past);
   }
 
   /** Whether a cursor can come from {@link #page}. */
@@ -96,10 +105,11 @@ public final class ConflictPage {
       WholeTrace trace = requireNonNull(traced);
       KeyType type = trace.mergedType();
       if (type != null) {
-        if (trace.doubts.exist()) {
-          addWhole("doubt", trace.key);
+        if (form != Form.PREVIEW) {
+          addDoubtAndExpiry(trace);
+        } else if (!previewExpiry(trace)) {
+          return Units.FIRST;
         }
-        addExpiry(trace.expiry);
         return addUnits(type, Units.FIRST, count);
       }
       addKey(trace);
@@ -134,15 +144,17 @@ public final class ConflictPage {
   }
 
   private void addKey(WholeTrace trace) {
-    if (!trace.key.exists() || !trace.key.isWrittenLater()) {
+    WriteRun run = trace.key;
+    boolean isRestored = !run.isWrittenLater() || past.damage.policy() == Damage.Policy.RESTORE;
+    if (!run.exists() || !(form == Form.PREVIEW ? isRestored : run.isWrittenLater())) {
       return;
     }
-    DamagedKey.Version before = past.before(trace.key);
+    DamagedKey.Version before = past.before(run);
+    boolean mustDiffer = form == Form.PREVIEW || past.damage.hasLegacyRules();
     if (!past.keyspace.clock().isDue(before.entry().goneAt())
-        && Verdict.byHistory(trace.key, revision -> isSame(past.at(revision), before))
-            == Verdict.CONFLICT
-        && !(past.damage.hasLegacyRules() && isSame(now(), before))) {
-      addWhole(past.keepsMoves ? "move" : "key", trace.key);
+        && Verdict.byHistory(run, revision -> isSame(past.at(revision), before)) == Verdict.CONFLICT
+        && !(mustDiffer && isSame(now(), before))) {
+      addWhole(past.keepsMoves ? "move" : "key", run, sumOf(run, this::keyAt));
     }
   }
 
@@ -150,10 +162,34 @@ public final class ConflictPage {
     return past.at(top, past.keyspace.context().stampMillis());
   }
 
-  private void addWhole(String kind, WriteRun run) {
+  private void addWhole(String kind, WriteRun run, @Nullable BigDecimal sum) {
     found.add(
         new Conflict(
-            kind, null, valueOf(past.before(run)), valueOf(past.at(run.after())), valueOf(now())));
+            kind,
+            null,
+            ShownValue.of(past.before(run)),
+            keyAt(run.after()),
+            ShownValue.of(now()),
+            sum));
+  }
+
+  private @Nullable ShownValue keyAt(long revision) {
+    return ShownValue.of(past.at(revision));
+  }
+
+  private void add(String kind, byte @Nullable [] name, WriteRun run, DamageSums.Values values) {
+    found.add(
+        new Conflict(
+            kind,
+            name == null ? null : ShownValue.cutName(name),
+            values.at(run.before()),
+            values.at(run.after()),
+            values.at(top),
+            name == null ? null : sumOf(run, values)));
+  }
+
+  private @Nullable BigDecimal sumOf(WriteRun run, DamageSums.Values values) {
+    return form == Form.WITH_SUMS ? sums.of(run, values) : null;
   }
 
   private boolean isSame(DamagedKey.Version is, DamagedKey.Version was) {
@@ -162,17 +198,24 @@ public final class ConflictPage {
     return ValueComparison.isSame(is.keyspace(), is.entry(), was.keyspace(), was.entry());
   }
 
-  private void addExpiry(WriteRun run) {
-    DamagedKey.Version now = past.at(top);
-    if (Verdict.ofExpiry(past, run, now.entry()) == Verdict.CONFLICT) {
-      found.add(
-          new Conflict(
-              "expiry",
-              null,
-              valueOf(past.at(run.before())),
-              valueOf(past.at(run.after())),
-              valueOf(now)));
+  private void addDoubtAndExpiry(WholeTrace trace) {
+    if (trace.doubts.exist()) {
+      addWhole("doubt", trace.key, null);
     }
+    if (Verdict.ofExpiry(past, trace.expiry, past.at(top).entry()) == Verdict.CONFLICT) {
+      add("expiry", null, trace.expiry, this::keyAt);
+    }
+  }
+
+  /** Returns false if the merged key would have expired, so that the rewind changes nothing. */
+  private boolean previewExpiry(WholeTrace trace) {
+    KeyEntry now = now().entry();
+    long expiry = trace.mergedExpiry(now);
+    boolean isDue = past.keyspace.clock().isDue(expiry);
+    if (!isDue && expiry != now.expiry()) {
+      add("expiry", null, trace.expiry.exists() ? trace.expiry : trace.key, this::keyAt);
+    }
+    return !isDue;
   }
 
   private byte[] addUnits(KeyType type, byte[] from, long count) {
@@ -184,33 +227,34 @@ public final class ConflictPage {
   private byte[] addMembers(TreeType type, int skipped, long count) {
     long end = skipped + Math.max(0, count - found.size());
     TreeMerge merge = new TreeMerge(past, type);
+    if (form == Form.PREVIEW) {
+      complete(merge::advance);
+      if (merge.hasRestored()) {
+        found.add(
+            new Conflict(
+                "key",
+                null,
+                ShownValue.ofMerged(type, merge.result()),
+                keyAt(past.damage.untilRevision()),
+                keyAt(top),
+                null));
+      }
+      return Units.FIRST;
+    }
     merge.listen(
         (path, run) -> {
           if (merge.conflicts() > skipped && merge.conflicts() <= end) {
-            found.add(
-                new Conflict(
-                    "member",
-                    cut(List.of(ByteBuffer.wrap(type.pathOf(path)))).get(0),
-                    valueOf(type, merge, path, run.before()),
-                    valueOf(type, merge, path, run.after()),
-                    valueOf(type, merge, path, top)));
+            add(
+                "member",
+                type.pathOf(path),
+                run,
+                revision -> ShownValue.of(type, merge.at(revision), path, revision));
           }
         });
     complete(merge::advance);
     return merge.conflicts() <= end
         ? Units.FIRST
         : cursorAt(type, ByteBuffer.allocate(Integer.BYTES).putInt((int) end).array());
-  }
-
-  private static @Nullable Value valueOf(
-      TreeType type, TreeMerge merge, List<byte[]> path, long revision) {
-    TreeType.Tree tree = merge.at(revision);
-    if (tree.shape(path) == TreeType.Shape.ABSENT) {
-      return null;
-    }
-    byte[] shown = tree.shown(path);
-    return new Value(
-        type, shown.length, KeyEntry.NO_EXPIRY, revision, cut(List.of(ByteBuffer.wrap(shown))));
   }
 
   private byte[] addRows(UnitType type, byte[] from, long count) {
@@ -239,58 +283,18 @@ public final class ConflictPage {
   private void addUnit(UnitType type, byte[] id, WriteRun run) {
     Slice slice = Slice.unlimited();
     Unit before = past.unitsAt(run.before(), type).get(id, slice);
-    Unit after = past.unitsAt(run.after(), type).get(id, slice);
+
     Unit now = past.unitsAt(top, type).get(id, slice);
-    if (Verdict.ofUnit(past, type, id, run, before, now, slice) == Verdict.CONFLICT) {
+    if (Verdict.ofUnit(past, type, id, run, before, now, slice) == listed) {
       Unit any = now;
       for (long revision : run.knownRevisions()) {
         any = any != null ? any : past.unitsAt(revision, type).get(id, 0, slice);
       }
-      found.add(
-          new Conflict(
-              any == null ? "doubt" : any.kind(),
-              any == null ? null : cut(List.of(ByteBuffer.wrap(any.name()))).get(0),
-              valueOf(type, before, run.before()),
-              valueOf(type, after, run.after()),
-              valueOf(type, now, top)));
+      add(
+          any == null ? "doubt" : any.kind(),
+          any == null ? null : any.name(),
+          run,
+          revision -> ShownValue.of(type, past.unitsAt(revision, type).get(id, slice), revision));
     }
-  }
-
-  private static @Nullable Value valueOf(UnitType type, @Nullable Unit unit, long revision) {
-    if (unit == null) {
-      return null;
-    }
-    List<ByteBuffer> content = type.shownContent(unit);
-    long bytes = content.stream().mapToLong(ByteBuffer::remaining).sum();
-    return new Value(type, bytes, unit.expiry(), revision, cut(content));
-  }
-
-  private static @Nullable Value valueOf(DamagedKey.Version version) {
-    KeyEntry entry = version.entry();
-    KeyType type = entry.type();
-    if (type == null) {
-      return null;
-    }
-    List<byte[]> content =
-        type instanceof TreeType trees
-            ? List.of(trees.bytesOf(version.keyspace(), entry))
-            : type.excerpt(version.keyspace(), entry, MAX_PARTS, MAX_BYTES);
-    return new Value(
-        type,
-        type instanceof TreeType ? content.get(0).length : entry.size(),
-        entry.expiry(),
-        version.keyspace().context().revision(),
-        cut(content.stream().map(ByteBuffer::wrap).toList()));
-  }
-
-  private static List<byte[]> cut(List<ByteBuffer> parts) {
-    List<byte[]> kept = new ArrayList<>();
-    int freeBytes = MAX_BYTES;
-    for (int i = 0; i < Math.min(parts.size(), MAX_PARTS) && freeBytes > 0; i++) {
-      int length = Math.min(freeBytes, parts.get(i).remaining());
-      kept.add(KeyLayout.bytes(parts.get(i).slice().limit(length)));
-      freeBytes -= length;
-    }
-    return kept;
   }
 }

@@ -255,11 +255,7 @@ final class KeyUndo {
             && now.exists()
             && !past.at(trace.key.after()).entry().exists();
     Verdict ofExpiry = merge == null ? Verdict.STAYS : Verdict.ofExpiry(past, trace.expiry, now);
-    long expiry = now.expiry();
-    if (merge != null && (ofExpiry == Verdict.RESTORED || !now.exists())) {
-      expiry =
-          past.at((trace.expiry.exists() ? trace.expiry : trace.key).before()).entry().expiry();
-    }
+    long expiry = merge == null ? now.expiry() : trace.mergedExpiry(now);
     return new Facts(before, now, isRecreated, ofExpiry, expiry);
   }
 

@@ -190,6 +190,11 @@ final class TreeMerge implements Merge {
 
   @Override
   public void switchKey(KeyEntry before) {
-    requireNonNull(merged).save();
+    result().save();
+  }
+
+  /** The merged value, if it {@link #hasRestored}. */
+  Tree result() {
+    return requireNonNull(merged);
   }
 }

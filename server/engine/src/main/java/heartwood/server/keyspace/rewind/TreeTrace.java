@@ -149,7 +149,10 @@ final class TreeTrace {
     TreeType.Changes changes =
         (path, was, mayAmend) -> {
           Member member = admit(path);
-          onWrite(member.run, written, each -> mayAmend || past.amendsWrittenUnit(each));
+          onWrite(
+              member.run,
+              written,
+              each -> (mayAmend && !setsLeaves(each)) || past.amendsWrittenUnit(each));
           if (was == Shape.BRANCH) {
             onRemoval(member, written, slice);
           }
@@ -157,6 +160,12 @@ final class TreeTrace {
     slice.takeRows(0, at(written).changesSince(at(written - 1), changes));
     revision = written - 1;
     return true;
+  }
+
+  /** Whether a revision is known to have set whole leaves, even such as arrays. */
+  private boolean setsLeaves(long written) {
+    return !past.damage.hasLegacyRules()
+        && (past.recorded.markOf(written).replacesKey() || past.recorded.isLaterMerge(written));
   }
 
   /** The loss of a branch is a write to all members below it, even absent ones. */

@@ -4,6 +4,8 @@ import static java.util.Objects.requireNonNull;
 
 import heartwood.server.keyspace.KeyEntry;
 import heartwood.server.keyspace.PackedElements;
+import heartwood.server.keyspace.collection.BulkRemoval;
+import heartwood.server.keyspace.collection.MemberType;
 import heartwood.server.keyspace.collection.Unit;
 import heartwood.server.keyspace.collection.UnitType;
 import heartwood.server.keyspace.history.HistoryEvent;
@@ -183,12 +185,25 @@ final class UnitTrace {
     }
     boolean isDone =
         (hasRows(newer) || hasRows(older))
-            ? takeReplacement(past, type, written, slice)
+            ? takeReplacement(
+                past, type, written, !isSameObject && isRefilled(past, newer, older), slice)
             : takePacked(past, type, newer, older, slice);
     if (isDone) {
       moveTo(written - 1);
     }
     return isDone;
+  }
+
+  /**
+   * Whether a transaction has emptied the key and filled it again, if it has a new object. A merge
+   * and a {@link BulkRemoval} also make new objects, but do not write the units that they carry
+   * over.
+   */
+  private static boolean isRefilled(DamagedKey past, HistoryEvent newer, HistoryEvent older) {
+    return !past.damage.hasLegacyRules()
+        && newer.type() instanceof MemberType
+        && past.recorded.markOf(newer.revision()).readsKey()
+        && !BulkRemoval.hasFewerElements(newer.size(), older.size() - newer.size());
   }
 
   private void moveTo(long olderRevision) {
@@ -250,7 +265,8 @@ final class UnitTrace {
     return true;
   }
 
-  private boolean takeReplacement(DamagedKey past, UnitType type, long written, Slice slice) {
+  private boolean takeReplacement(
+      DamagedKey past, UnitType type, long written, boolean isRefilled, Slice slice) {
     Units newer = past.unitsAt(written, type);
     Units older = past.unitsAt(written - 1, type);
     boolean isUnpacking =
@@ -270,6 +286,7 @@ final class UnitTrace {
         return false;
       }
       if (!Unit.isSame(newer.get(id, slice), older.get(id, slice))
+          || isRefilled
           || (isUnpacking && newer.isWrittenAtUnpacking(id))) {
         run.onWrite(written, past, past::amendsWrittenUnit);
       }
@@ -293,6 +310,7 @@ final class UnitTrace {
           }
         };
     boolean isSameObject = newer.objectId() == older.objectId();
+    boolean isRefilled = !isSameObject && isRefilled(past, newer, older);
     long stayed = 0;
     for (int at = is.first(); at < is.end(); at = is.next(at)) {
       if (isSameObject && is.revision(at) != newer.revision()) {
@@ -301,7 +319,10 @@ final class UnitTrace {
       }
       int old = was.find(is.name(at));
       stayed += old == PackedElements.NONE ? 0 : 1;
-      if (isSameObject || old == PackedElements.NONE || !was.value(old).equals(is.value(at))) {
+      if (isSameObject
+          || isRefilled
+          || old == PackedElements.NONE
+          || !was.value(old).equals(is.value(at))) {
         onWrite.accept(is.name(at));
       }
     }

@@ -1,5 +1,6 @@
 package heartwood.server.keyspace.rewind;
 
+import heartwood.server.keyspace.KeyEntry;
 import heartwood.server.keyspace.KeyType;
 import heartwood.server.keyspace.ValueComparison;
 import heartwood.server.keyspace.history.HistoryEvent;
@@ -218,6 +219,13 @@ final class WholeTrace {
         past.keyspace.clock().isDue(past.before(key).entry().goneAt())
             && !past.at(key.after()).entry().exists();
     return isOver ? null : past.mergedType(typeCode);
+  }
+
+  /** The expiry that a merge gives the key. */
+  long mergedExpiry(KeyEntry now) {
+    return !now.exists() || Verdict.ofExpiry(past, expiry, now) == Verdict.RESTORED
+        ? past.at((expiry.exists() ? expiry : key).before()).entry().expiry()
+        : now.expiry();
   }
 
   /** Compares the key at a revision with the key before its run, from a position on. */

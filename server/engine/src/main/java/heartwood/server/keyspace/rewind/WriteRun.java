@@ -113,14 +113,17 @@ final class WriteRun {
    * chance.
    */
   List<Long> settlingRevisions() {
-    return Stream.of(amendedAt > before ? NONE : after, replacedAt)
-        .filter(each -> each != NONE)
-        .toList();
+    return Stream.of(isMixed() ? NONE : after, replacedAt).filter(each -> each != NONE).toList();
   }
 
   /** The revisions at which a unit that is absent now may have existed. */
   List<Long> knownRevisions() {
     return Stream.of(before, after, before + 1, amendedAt).filter(each -> each >= before).toList();
+  }
+
+  /** Whether others have written inside the run. Unknown under {@link LegacyRules}. */
+  boolean isMixed() {
+    return amendedAt > before;
   }
 
   /** Whether older writes no longer matter. */

@@ -2,12 +2,17 @@
  * Restores old values of keys. It names no type. Confined to the thread of the keyspace.
  *
  * <ul>
- *   <li>{@code ValueRestorer} writes old values again, {@code RewindJob} does that in slices, and
- *       {@code ExactRewind} does it for a restore.
- *   <li>{@code KeyUndo} undoes a {@code Damage} in one key of such a job. {@code WholeTrace} and
- *       {@code UnitTrace} find the writes, {@code Verdict} judges each unit, and {@code UnitMerge}
- *       builds the result. {@code TreeTrace} and {@code TreeMerge} do the same for trees. {@code
- *       ConflictPage} lists what stays damaged.
+ *   <li>{@code ValueRestorer} writes old values again. {@code RestoreJob} does that in slices, and
+ *       {@code ExactRewind} for a restore.
+ *   <li>{@code UndoJob} undoes a {@code Damage}, with a {@code KeyUndo} for each key. Begin there,
+ *       and with the rules in {@code docs/undo.md}.
+ *   <li>{@code WholeTrace}, {@code UnitTrace} and {@code TreeTrace} find the {@code WriteRun}s.
+ *       {@code RecordedWrites} tells them what each write did; {@code LegacyRules} does for old
+ *       entries.
+ *   <li>{@code Verdict} judges each unit, {@code Doubts} the rest of a key, and {@code MoveCheck}
+ *       what was moved into it. {@code UnitMerge} and {@code TreeMerge} build the result.
+ *   <li>{@code ConflictPage}, {@code DamageSums} and {@code DamageWrites} report what stays
+ *       damaged.
  * </ul>
  */
 @NullMarked

@@ -6,6 +6,7 @@ import heartwood.server.command.CommandException;
 import heartwood.server.command.CommandTable;
 import heartwood.server.command.Errors;
 import heartwood.server.command.Moment;
+import heartwood.server.command.RevisionCauses;
 import heartwood.server.command.Timeline;
 import heartwood.server.keyspace.KeyEntry;
 import heartwood.server.keyspace.KeyLayout;
@@ -17,6 +18,9 @@ import heartwood.server.keyspace.history.RevisionAuthors;
 import heartwood.server.keyspace.name.GlobPattern;
 import heartwood.server.keyspace.rewind.ConflictPage;
 import heartwood.server.keyspace.rewind.Damage;
+import heartwood.server.keyspace.rewind.DamageWrites;
+import heartwood.server.keyspace.rewind.ShownValue;
+import heartwood.server.version.Feature;
 import java.nio.ByteBuffer;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
@@ -36,7 +40,7 @@ final class DamageCommands {
     table.read("timeline|authors", DamageCommands::authors);
     table.read(
         "timeline|conflicts",
-        (args, keyspace, reply) -> conflicts(args, keyspace, operations, reply));
+        (args, keyspace, reply) -> conflicts(args, keyspace, table, operations, reply));
   }
 
   private record Interval(Timeline.Point to, Timeline.Point until) {
@@ -130,14 +134,31 @@ final class DamageCommands {
    * conflict with its kind, its name, and its values before the damage, after it and now.
    */
   private static void conflicts(
-      Arguments args, Keyspace keyspace, Damage.Operations operations, ReplySink reply) {
+      Arguments args,
+      Keyspace keyspace,
+      CommandTable table,
+      Damage.Operations operations,
+      ReplySink reply) {
     DamageOptions options = new DamageOptions();
     boolean isOnlyRewound = false;
+    ConflictPage.Form form = ConflictPage.Form.CONFLICTS;
+    boolean listsWrites = false;
     byte[] cursor = {};
     long count = TimelineCommands.DEFAULT_COUNT;
     for (int i = 5; i < args.count(); i++) {
+      // In a transaction that writes, all nodes run this, so older ones must know the option.
+      boolean takesForm =
+          form == ConflictPage.Form.CONFLICTS
+              && !listsWrites
+              && (keyspace.has(Feature.WRITE_MARKS) || !keyspace.isWriting());
       if (options.tryTake(args, i)) {
         i++;
+      } else if (takesForm && args.is(i, "withsums")) {
+        form = ConflictPage.Form.WITH_SUMS;
+      } else if (takesForm && args.is(i, "preview")) {
+        form = ConflictPage.Form.PREVIEW;
+      } else if (takesForm && args.is(i, "writes")) {
+        listsWrites = true;
       } else if (args.is(i, "onlyrewound")) {
         isOnlyRewound = true;
       } else if (args.is(i, "cursor") && i + 1 < args.count()) {
@@ -153,7 +174,17 @@ final class DamageCommands {
     Damage damage =
         options.damage(
             keyspace, to.revision(), to.stampMillis(), interval.until().revision(), isOnlyRewound);
-    ConflictPage conflicts = new ConflictPage(keyspace, damage, operations, args.bytes(2));
+    if (listsWrites) {
+      Predicate<byte[]> mayRead = key -> keyspace.rights().mayRead(args, key);
+      replyWrites(
+          new DamageWrites(keyspace, damage, operations, args.bytes(2), mayRead),
+          cursor,
+          count,
+          table,
+          reply);
+      return;
+    }
+    ConflictPage conflicts = new ConflictPage(keyspace, damage, operations, args.bytes(2), form);
     if (!conflicts.accepts(cursor)) {
       throw new CommandException(Errors.INVALID_CURSOR);
     }
@@ -161,7 +192,34 @@ final class DamageCommands {
     reply.array(2);
     reply.bulk(next.length == 0 ? "0" : HexFormat.of().formatHex(next));
     reply.array(conflicts.found().size());
-    conflicts.found().forEach(each -> replyConflict(each, reply));
+    for (ConflictPage.Conflict each : conflicts.found()) {
+      replyConflict(each, form == ConflictPage.Form.WITH_SUMS, reply);
+    }
+  }
+
+  private static void replyWrites(
+      DamageWrites writes, byte[] cursor, long count, CommandTable table, ReplySink reply) {
+    if (cursor.length != 0 && cursor.length != Long.BYTES) {
+      throw new CommandException(Errors.INVALID_CURSOR);
+    }
+    long next = writes.page(cursor.length == 0 ? 0 : ByteBuffer.wrap(cursor).getLong(), count);
+    reply.array(2);
+    reply.bulk(next == 0 ? "0" : HexFormat.of().toHexDigits(next));
+    reply.array(writes.found().size());
+    for (DamageWrites.Write write : writes.found()) {
+      reply.array(6);
+      reply.integer(write.revision());
+      reply.bulk(RevisionCauses.name(write.command(), table));
+      ShowCommand.reply(write.changes(), reply);
+      reply.integer(write.isCut() ? 1 : 0);
+      reply.integer(write.otherCount());
+      reply.array(write.others().size());
+      for (DamageWrites.Key other : write.others()) {
+        reply.array(2);
+        reply.integer(other.database());
+        reply.bulk(other.name());
+      }
+    }
   }
 
   private static byte[] parseCursor(String text) {
@@ -172,8 +230,9 @@ final class DamageCommands {
     }
   }
 
-  private static void replyConflict(ConflictPage.Conflict conflict, ReplySink reply) {
-    reply.array(5);
+  private static void replyConflict(
+      ConflictPage.Conflict conflict, boolean hasSum, ReplySink reply) {
+    reply.array(hasSum ? 6 : 5);
     reply.bulk(conflict.kind());
     if (conflict.name() == null) {
       reply.nullBulk();
@@ -183,9 +242,12 @@ final class DamageCommands {
     replyValue(conflict.before(), reply);
     replyValue(conflict.after(), reply);
     replyValue(conflict.now(), reply);
+    if (hasSum) {
+      replyText(conflict.sum() == null ? null : conflict.sum().toPlainString(), reply);
+    }
   }
 
-  private static void replyValue(ConflictPage.@Nullable Value value, ReplySink reply) {
+  private static void replyValue(@Nullable ShownValue value, ReplySink reply) {
     if (value == null) {
       reply.nullArray();
       return;

@@ -10,7 +10,6 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A key as ordinary reads show it, split into the units of a merge. Immutable.
@@ -37,14 +36,6 @@ record KeyValue(String type, SortedMap<String, Unit> units, String rest) {
   record Unit(List<?> content, long expiry, String shares, String details) {
     Unit(List<?> content, long expiry) {
       this(content, expiry, "", "");
-    }
-
-    Unit withoutDetails() {
-      return new Unit(content, expiry, shares, "");
-    }
-
-    boolean isOver(long nowMillis) {
-      return expiry != NEVER && expiry <= nowMillis;
     }
   }
 
@@ -96,12 +87,6 @@ record KeyValue(String type, SortedMap<String, Unit> units, String rest) {
     }
   }
 
-  /** The object of a document that has a unit; null if there is none. */
-  static @Nullable String parentOf(String unit) {
-    int dot = unit.lastIndexOf('.');
-    return dot < 0 ? null : unit.substring(0, dot) + "\"";
-  }
-
   private static String readHash(
       String key, Function<String, Object> server, Map<String, Unit> units) {
     Map<String, Object> fields = map(server.apply("HGETALL " + key));
@@ -143,35 +128,6 @@ record KeyValue(String type, SortedMap<String, Unit> units, String rest) {
   static KeyValue of(String type, SortedMap<String, Unit> units, String rest) {
     boolean hasElements = units.size() > (units.containsKey(EXPIRY) ? 1 : 0);
     return hasElements || type.equals("stream") ? new KeyValue(type, units, rest) : ABSENT;
-  }
-
-  /** What is left of it at a later time. */
-  KeyValue at(long nowMillis) {
-    return expiry() != NEVER && expiry() <= nowMillis ? ABSENT : fieldsAt(nowMillis);
-  }
-
-  /** The same, as if the key itself did not expire. */
-  KeyValue fieldsAt(long nowMillis) {
-    SortedMap<String, Unit> left = new TreeMap<>(units);
-    left.entrySet().removeIf(e -> !e.getKey().equals(EXPIRY) && e.getValue().isOver(nowMillis));
-    return of(type, left, rest);
-  }
-
-  KeyValue withoutRest() {
-    return new KeyValue(type, units, "");
-  }
-
-  boolean exists() {
-    return !type.equals("none");
-  }
-
-  @Nullable Unit get(String unit) {
-    return units.get(unit);
-  }
-
-  long expiry() {
-    Unit expiry = units.get(EXPIRY);
-    return expiry == null ? NEVER : expiry.expiry();
   }
 
   private static Unit unit(Object... content) {

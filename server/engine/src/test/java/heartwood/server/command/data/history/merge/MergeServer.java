@@ -1,0 +1,86 @@
+package heartwood.server.command.data.history.merge;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import heartwood.server.command.Arguments;
+import heartwood.server.command.CommandLine;
+import heartwood.server.command.DataServer;
+import heartwood.server.command.SlicedRewind;
+import heartwood.server.command.TreeSink;
+import heartwood.server.keyspace.KeyLayout;
+import heartwood.server.keyspace.Keyspace;
+import heartwood.server.keyspace.author.Author;
+import heartwood.server.keyspace.job.JobLimits;
+import heartwood.server.keyspace.job.Jobs;
+import heartwood.storage.Cursor;
+import heartwood.storage.WriteTxn;
+import heartwood.storage.memory.MemoryTables;
+import heartwood.storage.version.VersionedStore;
+
+/** A server on which a test logs the slices of a REWIND itself. Not thread-safe. */
+final class MergeServer {
+  private static final byte ELEMENTS = 3;
+
+  final VersionedStore store =
+      VersionedStore.openStepped(
+          new MemoryTables(), Keyspace.rowKinds(), 1 << 20, () -> Long.MAX_VALUE);
+  final DataServer server = new DataServer(store);
+
+  MergeServer(int clusterVersion) {
+    store.takeRules(clusterVersion);
+  }
+
+  Object call(String line) {
+    return server.call(CommandLine.parse(line));
+  }
+
+  KeyValue read(String key) {
+    return KeyValue.read(key, this::call);
+  }
+
+  /** Returns the reply of the last slice. */
+  Object rewind(String line, int sliceBytes, Runnable betweenSlices) {
+    long job = server.revision + 1;
+    Object reply =
+        step(
+            SlicedRewind.BEGIN,
+            SlicedRewind.begin(
+                Arguments.of(CommandLine.parse(line)), new JobLimits(sliceBytes, 60_000)));
+    for (int slices = 0; reply.equals("UNFINISHED"); slices++) {
+      assertThat(slices).as("slices").isLessThan(5000);
+      betweenSlices.run();
+      reply = step(SlicedRewind.SLICE, SlicedRewind.slice(job));
+    }
+    return reply;
+  }
+
+  private Object step(int id, Arguments args) {
+    TreeSink sink = new TreeSink();
+    server.author = new Author("default", "");
+    WriteTxn txn = store.write(++server.revision, id);
+    server.executor.write(
+        DataServer.TABLE.requireId(id).keyspaceCommand(), args, 0, txn, server.context(), sink);
+    server.endEntry();
+    return sink.take();
+  }
+
+  /** When all keys and their history are gone, no row of a copy or a job may be left. */
+  void requireNothingLeaked() {
+    call("FLUSHALL");
+    try (WriteTxn txn = store.write(++server.revision)) {
+      Jobs.sweep(txn, server.stampMillis);
+      txn.commit();
+    }
+    server.sweepRows = 100_000;
+    for (int i = 0; i < 6; i++) {
+      server.endEntry();
+      store.raiseHorizon(server.revision);
+    }
+    for (byte table : new byte[] {ELEMENTS, KeyLayout.JOB}) {
+      try (Cursor rows = store.read().scan(new byte[] {table}, new byte[] {(byte) (table + 1)})) {
+        assertThat(rows.next()).as("whether table %x has rows", table).isFalse();
+      }
+    }
+    assertThat(server.executor.internalErrors()).isZero();
+  }
+}

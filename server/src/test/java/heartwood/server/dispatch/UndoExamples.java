@@ -1,0 +1,69 @@
+package heartwood.server.dispatch;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import heartwood.storage.Cursor;
+import java.util.function.IntFunction;
+import org.junit.jupiter.api.AfterEach;
+
+/** Lets a test do damage, undo it and list its conflicts, in a few words. */
+abstract class UndoExamples {
+  static final String BAD = "CLIENT SETNAME bad-1|";
+  private static final byte JOBS = 0x45;
+
+  final DispatchRig rig;
+
+  /** The moments before and after the damage. */
+  String to = "";
+
+  String until = "";
+
+  UndoExamples(DispatchRig rig) {
+    this.rig = rig;
+  }
+
+  @AfterEach
+  void noJobLeavesARow() {
+    for (int i = 0; i < 5; i++) {
+      rig.tick();
+    }
+    try (Cursor rows = rig.state.store().read().scan(new byte[] {JOBS}, new byte[] {JOBS + 1})) {
+      assertThat(rows.next()).isFalse();
+    }
+  }
+
+  void damage(String... connections) {
+    to = "@" + rig.state.revision();
+    for (String commands : connections) {
+      call(commands);
+    }
+    until = "@" + rig.state.revision();
+  }
+
+  String rewind(String keys, String options) {
+    return call("REWIND " + keys + " TO " + to + " UNTIL " + until + " " + options);
+  }
+
+  String conflicts(String key, String options) {
+    return call(String.join(" ", "TIMELINE CONFLICTS", key, to, until, options).strip());
+  }
+
+  void fill(int count, IntFunction<String> command) {
+    ScriptedClient writer = rig.proxiedClient();
+    for (int i = 0; i < count; i++) {
+      writer.send(command.apply(i));
+    }
+    rig.settle();
+  }
+
+  /** Sends commands, separated by bars, on a new connection. Returns the last reply's words. */
+  String call(String commands) {
+    ScriptedClient caller = rig.proxiedClient().send(commands.split("\\|", -1));
+    rig.settle();
+    return plain(caller.heard.get(caller.heard.size() - 1));
+  }
+
+  static String plain(String reply) {
+    return reply.replaceAll("[*$]-1", "nil").replaceAll("[*$]\\d+ ?|(?<!\\w):", "").strip();
+  }
+}
