@@ -255,13 +255,11 @@ public final class JsonDocument implements Value {
     }
     lastEdit =
         lastEdit.with(keyspace.context().revision(), old, keyspace.has(Feature.JSON_EDITED_PAGES));
-    if (lastEdit.pages() != null) {
-      markPagesAbove(old);
-    }
     write(old, change.apply(old));
     return true;
   }
 
+  /** A splice marks its own pages. This is for the parents that need none. */
   private void markPagesAbove(JsonValue value) {
     JsonValue parent = value.parent();
     if (parent != null) {
@@ -278,6 +276,9 @@ public final class JsonDocument implements Value {
     if (parent == null) {
       setRoot(value);
     } else if (Arrays.equals(value, 0, value.length, old.bytes, old.at, old.end)) {
+      if (lastEdit.pages() != null) {
+        markPagesAbove(old);
+      }
       setRoot(root().bytes);
     } else {
       Bytes child = new Bytes(meter, old.at - old.entryAt + value.length);
