@@ -194,6 +194,13 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} cannot use its changed TLS files, and may not start again."
           action: "Read tls_reload_error in INFO tls, and repair the files."
+      - alert: HeartwoodRescuePassword
+        expr: heartwood_rescue_password_set == 1
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} has a rescue password, which gives all rights."
+          action: "When the users are repaired, restart it without rescue-password."
       - alert: HeartwoodHistoryShort
         expr: heartwood_history_horizon_age_seconds < 0.8 * heartwood_history_retention_seconds and increase(heartwood_history_horizon_revision[1h]) > 0
         for: 30m

@@ -69,7 +69,7 @@ final class Observability {
     admin =
         new AdminServer(
             name,
-            config,
+            core.config,
             core.sockets,
             network.tls(),
             status,

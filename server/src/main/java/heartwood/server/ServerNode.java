@@ -278,6 +278,11 @@ public final class ServerNode implements AutoCloseable {
     core.config.onChange(listener);
   }
 
+  /** Makes the node read its TLS files now. It also does so every few seconds. Does not block. */
+  public void reloadCertificates() {
+    core.network.tls().reloadSoon();
+  }
+
   /** Turns tracing on. The directives that begin with {@code trace-} choose the writes. */
   public void traceTo(SpanSink sink) {
     core.tracer.sendTo(sink);

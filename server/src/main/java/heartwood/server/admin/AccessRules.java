@@ -32,16 +32,15 @@ import org.jspecify.annotations.Nullable;
 final class AccessRules {
   private static final String LOOPBACK = "loopback";
 
-  private final byte @Nullable [] tokenHash;
+  private final Supplier<ServerConfig> config;
   private final List<String> boundHosts;
   private final List<PublicHost> publicHosts;
   private final Supplier<List<Member>> members;
 
-  AccessRules(ServerConfig config, Supplier<List<Member>> members) {
-    String token = config.get(Directives.ADMIN_TOKEN);
-    this.tokenHash = token.isEmpty() ? null : PasswordHash.of(token);
-    this.boundHosts = config.get(Directives.ADMIN_BIND);
-    this.publicHosts = config.get(Directives.ADMIN_HOSTS);
+  AccessRules(Supplier<ServerConfig> config, Supplier<List<Member>> members) {
+    this.config = config;
+    this.boundHosts = config.get().get(Directives.ADMIN_BIND);
+    this.publicHosts = config.get().get(Directives.ADMIN_HOSTS);
     this.members = members;
   }
 
@@ -117,7 +116,8 @@ final class AccessRules {
    * needed.
    */
   boolean hasToken(HttpHeaders headers) {
-    if (tokenHash == null) {
+    ServerConfig now = config.get();
+    if (now.get(Directives.ADMIN_TOKEN).isEmpty()) {
       return true;
     }
     String given = headers.get(HttpHeaderNames.AUTHORIZATION);
@@ -130,7 +130,8 @@ final class AccessRules {
       secret = password(secret);
     }
     byte[] hash = PasswordHash.of(secret.getBytes(StandardCharsets.UTF_8));
-    return MessageDigest.isEqual(tokenHash, hash);
+    return Stream.of(now.get(Directives.ADMIN_TOKEN), now.get(Directives.ADMIN_TOKEN_EXTRA))
+        .anyMatch(token -> !token.isEmpty() && MessageDigest.isEqual(PasswordHash.of(token), hash));
   }
 
   private static String password(String credentials) {

@@ -2,6 +2,7 @@ package heartwood.server.admin;
 
 import heartwood.server.config.BindAddress;
 import heartwood.server.config.Directives;
+import heartwood.server.config.LiveConfig;
 import heartwood.server.config.ServerConfig;
 import heartwood.server.fault.Faults;
 import heartwood.server.net.ProxyCaller;
@@ -66,7 +67,7 @@ public final class AdminServer implements AutoCloseable {
 
   public AdminServer(
       String node,
-      ServerConfig config,
+      LiveConfig config,
       Sockets sockets,
       NodeTls tls,
       NodeReporter reporter,
@@ -75,11 +76,11 @@ public final class AdminServer implements AutoCloseable {
       Faults faults,
       ProxyCaller proxy) {
     this.node = node;
-    this.config = config;
+    this.config = config.current();
     this.sockets = sockets;
     this.tls = tls;
     this.reporter = reporter;
-    this.rules = new AccessRules(config, reporter::members);
+    this.rules = new AccessRules(config::current, reporter::members);
     this.faults = faults;
     this.proxy = proxy;
     this.metrics = new Metrics(reporter, view, statistics);

@@ -7,12 +7,14 @@ import heartwood.server.report.ClusterView;
 import heartwood.server.report.DurationMeter;
 import heartwood.server.report.LogOutput;
 import heartwood.server.report.NodeReport;
+import heartwood.server.report.NodeReport.Warning;
 import heartwood.server.report.NodeReporter;
 import heartwood.server.report.NodeStatistics;
 import heartwood.server.report.NodeStatistics.CommandStatistics;
 import heartwood.server.report.RaftStatus;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 
 /**
  * A node's metrics, for Prometheus. Every metric family is listed in {@code docs/monitoring.md}.
@@ -49,6 +51,12 @@ final class Metrics {
     commands(text);
     storage(text, report);
     TlsMetrics.write(text, statistics.tls());
+    text.gauge(
+        "rescue_password_set",
+        "1 while the node has a rescue password",
+        Objects.requireNonNullElse(report.warnings(), List.<Warning>of()).stream()
+            .filter(each -> each.name().equals("RescuePassword"))
+            .count());
     ProcessMetrics.write(text);
     return text.toString();
   }

@@ -41,7 +41,7 @@ public final class WaitingAdminServer implements AutoCloseable {
   private final NodeTls tls;
 
   private WaitingAdminServer(ServerConfig config, Supplier<String> reason, EventLoopGroup loop) {
-    this.rules = new AccessRules(config, List::of);
+    this.rules = new AccessRules(() -> config, List::of);
     this.tls = new NodeTls("waiting", config);
     this.reason = reason;
     this.loop = loop;

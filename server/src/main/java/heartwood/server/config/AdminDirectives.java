@@ -32,10 +32,14 @@ public interface AdminDirectives {
                   + " Kubernetes Service. They need an admin-token.");
   Directive<String> ADMIN_TOKEN =
       ADMIN_GROUP
-          .atStart("admin-token", text("TOKEN"), "")
+          .live("admin-token", text("TOKEN"), "")
           .help(
               "Token that requests to the admin port must contain, or sha256: and its hash; empty:"
                   + " none.");
+  Directive<String> ADMIN_TOKEN_EXTRA =
+      ADMIN_GROUP
+          .live("admin-token-extra", text("TOKEN"), "")
+          .help("A second token that is accepted while admin-token is rotated; empty: none.");
   Directive<Boolean> DEV =
       ADMIN_GROUP
           .atStart("dev", yesNo(), "no")

@@ -39,6 +39,7 @@ public final class ConfigReader {
       Set.of(
           "requirepass",
           "admin-token",
+          "admin-token-extra",
           "rescue-password",
           "masterauth",
           "primaryauth",
@@ -318,6 +319,11 @@ public final class ConfigReader {
     if (directive == null && !RedisDirectives.knows(name) && !name.startsWith("history-")) {
       remarks.add(variable + " is ignored: unknown directive" + nearest(name));
       return;
+    }
+    if (SECRETS.contains(name) && (value.endsWith("\n") || value.endsWith("\r"))) {
+      remarks.add(
+          variable
+              + " ends with a line break, which is part of the secret. Remove it, or logins will fail");
     }
     boolean isOneWord = directive != null && !directive.type().takesSeveralWords();
     try {

@@ -28,9 +28,10 @@ final class ConfigRewriter {
         found.config().with(Directives.CLUSTER_SELF, config.get(Directives.CLUSTER_SELF));
     Set<Directive<?>> changed = new LinkedHashSet<>();
     for (Directive<?> directive : Directives.all()) {
-      // This directive is meant for one start. If it stayed in the file, a node that lost its disk
-      // could vote twice.
-      boolean isOfOneStart = directive == Directives.CLUSTER_BOOTSTRAP;
+      // These are meant for one start. In the file, the first would let a node that lost its disk
+      // vote twice, and the second would stay a way in.
+      boolean isOfOneStart =
+          directive == Directives.CLUSTER_BOOTSTRAP || directive == Directives.RESCUE_PASSWORD;
       if (!isOfOneStart && !config.text(directive).equals(written.text(directive))) {
         changed.add(directive);
       }

@@ -97,6 +97,12 @@ public final class LiveConfig {
         changed = with(changed, entry.getKey(), entry.getValue());
       }
     }
+    if (changed.get(Directives.ADMIN_TOKEN).isEmpty()
+        && !(current.get(Directives.ADMIN_TOKEN).isEmpty()
+            && changed.get(Directives.ADMIN_TOKEN_EXTRA).isEmpty())) {
+      throw new ConfigChangeException(
+          Directives.ADMIN_TOKEN.name(), "without it, the admin port is open to everyone");
+    }
     inert = changedInert;
     current = changed;
     for (Consumer<ServerConfig> listener : listeners) {

@@ -82,6 +82,10 @@ public final class NetworkRules {
                 + " loopback.");
       }
     }
+    if (config.get(Directives.ADMIN_TOKEN).isEmpty()
+        && !config.get(Directives.ADMIN_TOKEN_EXTRA).isEmpty()) {
+      reasons.add("admin-token-extra: protects nothing without an admin-token.");
+    }
     if (!config.get(Directives.ADMIN_HOSTS).isEmpty()) {
       if (config.get(Directives.ADMIN_TOKEN).isEmpty()) {
         reasons.add(

@@ -115,11 +115,17 @@ final class ConnectionCommands {
     return login == null || logins.users().table().revision() > 0 ? login : Login.DEFAULT;
   }
 
+  /** A client on this machine that connects to one of its addresses comes from that address. */
   private static boolean isLocal(Connection connection) {
-    String address = connection.address();
-    return connection.isUnixSocket()
-        || NetworkRules.isLoopback(
-            address.substring(0, address.lastIndexOf(':')).replaceAll("[\\[\\]]", ""));
+    if (connection.isUnixSocket()) {
+      return true;
+    }
+    String host = hostOf(connection.address());
+    return NetworkRules.isLoopback(host) || host.equals(hostOf(connection.localAddress()));
+  }
+
+  private static String hostOf(String address) {
+    return address.substring(0, address.lastIndexOf(':')).replaceAll("[\\[\\]]", "");
   }
 
   /** Logs the connection in, or throws the error. */

@@ -2,6 +2,7 @@ package heartwood.server.recovery;
 
 import heartwood.server.StartException;
 import heartwood.server.directory.RecoveryMark;
+import heartwood.server.threads.Daemons;
 import heartwood.storage.Directories;
 import heartwood.storage.DirectoryLock;
 import java.nio.file.Files;
@@ -12,7 +13,7 @@ import java.util.Set;
 /**
  * The files of a restore in a node's directory. They are built in {@code restore.partial}, and then
  * moved up, the log last. Until then a node refuses the directory, and another restore starts
- * afresh. Confined to one thread.
+ * afresh. Confined to one thread, but a signal that ends the process closes it.
  */
 final class RestoreFiles implements AutoCloseable {
   /** What a restore moves into the directory, in this order. */
@@ -25,6 +26,8 @@ final class RestoreFiles implements AutoCloseable {
   private final Path directory;
   private final boolean isDirectoryNew;
   private final DirectoryLock lock;
+  private final Thread cleaner = new Thread(this::close, "remove-partial-restore");
+  private boolean isClosed;
 
   /**
    * @throws StartException if the directory has other files
@@ -49,6 +52,7 @@ final class RestoreFiles implements AutoCloseable {
     Directories.delete(work());
     RESULTS.forEach(name -> Directories.delete(directory.resolve(name)));
     Directories.create(work());
+    Runtime.getRuntime().addShutdownHook(cleaner);
   }
 
   private Path partial() {
@@ -61,7 +65,10 @@ final class RestoreFiles implements AutoCloseable {
   }
 
   /** Durable on return. */
-  void publish() {
+  synchronized void publish() {
+    if (isClosed) {
+      throw new StartException("the restore was interrupted.");
+    }
     for (String name : RESULTS) {
       if (Files.exists(work().resolve(name))) {
         Directories.rename(work().resolve(name), directory.resolve(name));
@@ -71,7 +78,12 @@ final class RestoreFiles implements AutoCloseable {
 
   /** Removes everything that was not published completely. */
   @Override
-  public void close() {
+  public synchronized void close() {
+    if (isClosed) {
+      return;
+    }
+    isClosed = true;
+    Daemons.tryRemoveHook(cleaner);
     boolean isPublished = Files.exists(directory.resolve("log"));
     if (!isPublished) {
       RESULTS.forEach(name -> Directories.delete(directory.resolve(name)));

@@ -66,6 +66,7 @@ public final class StatusCollector implements NodeReporter {
   private final IntSupplier clientCount;
   private final IntSupplier ownAdminPort;
   private final long electionTimeoutMillis;
+  private final boolean hasRescuePassword;
   private final Clock clock;
   private final RecentLoad recent = new RecentLoad();
   private final DiskTrend diskTrend = new DiskTrend();
@@ -104,6 +105,7 @@ public final class StatusCollector implements NodeReporter {
     this.ownAdminPort = ownAdminPort;
     cluster = parts.config().get(Directives.CLUSTER_ID);
     electionTimeoutMillis = parts.config().get(Directives.ELECTION_TIMEOUT_MS);
+    hasRescuePassword = !parts.config().get(Directives.RESCUE_PASSWORD).isEmpty();
     self = parts.self().id();
     node = parts.node();
     log = parts.log();
@@ -154,7 +156,10 @@ public final class StatusCollector implements NodeReporter {
       sampledNanos = System.nanoTime();
     }
     diskForecast = diskTrend.add(statistics.disk().headroomBytes());
-    warnings = rules.check(report(), Warnings.Facts.of(clusterState.raft(), statistics, recent));
+    warnings =
+        rules.check(
+            report(),
+            Warnings.Facts.of(clusterState.raft(), statistics, recent, hasRescuePassword));
   }
 
   /**

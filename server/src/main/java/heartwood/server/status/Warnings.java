@@ -61,8 +61,10 @@ final class Warnings {
       long leaderChanges,
       long slowSyncSeconds,
       Problem problem,
-      LogOutput logOutput) {
-    static Facts of(RaftStatus raft, NodeStatistics statistics, RecentLoad recent) {
+      LogOutput logOutput,
+      boolean hasRescuePassword) {
+    static Facts of(
+        RaftStatus raft, NodeStatistics statistics, RecentLoad recent, boolean hasRescuePassword) {
       NodeStatistics.History history = statistics.history();
       long maxHistoryBytes = history.settings().maxBytes();
       return new Facts(
@@ -81,7 +83,8 @@ final class Warnings {
           recent.leaderChanges(),
           recent.secondsWithSyncOver(SLOW_SYNC_MILLIS),
           raft.vitals().problem(),
-          LogOutput.present());
+          LogOutput.present(),
+          hasRescuePassword);
     }
   }
 
@@ -118,6 +121,14 @@ final class Warnings {
     checkLogOutput(report.node(), facts.logOutput());
     checkReplication(report, facts);
     checkCertificate(report, upkeep, facts);
+    if (facts.hasRescuePassword()) {
+      warn(
+          "RescuePassword",
+          WARNING,
+          report.node(),
+          report.node() + " has a rescue password, which gives all rights.",
+          "When the users are repaired, restart it without rescue-password.");
+    }
     // A node without a leader may have missed the last backup and the last entries.
     if (report.raft().leader() != null) {
       checkBackups(report.atMillis(), upkeep);

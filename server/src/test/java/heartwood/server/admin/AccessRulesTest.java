@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import heartwood.server.config.ConfigException;
 import heartwood.server.config.ConfigReader;
+import heartwood.server.config.LiveConfig;
 import heartwood.server.config.NetworkRules;
 import heartwood.server.config.ServerConfig;
 import heartwood.server.report.NodeReport.Member;
@@ -13,6 +14,8 @@ import io.netty.handler.codec.http.HttpHeaders;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 
 class AccessRulesTest {
@@ -106,7 +109,7 @@ class AccessRulesTest {
   @Test
   void contentPolicyOmitsIpv6AddressesWhichBrowsersReject() {
     AccessRules rules =
-        new AccessRules(ServerConfig.defaults(), () -> List.of(member("n1", "::1", 7301)));
+        new AccessRules(ServerConfig::defaults, () -> List.of(member("n1", "::1", 7301)));
 
     assertThat(rules.contentPolicy(false)).contains("connect-src 'self';");
   }
@@ -129,6 +132,23 @@ class AccessRulesTest {
     assertThat(rules().hasToken(headers())).isTrue();
   }
 
+  @Test
+  void tokenRotatesWithoutAGapAndCannotBeRemoved() throws Exception {
+    LiveConfig live = new LiveConfig(ConfigReader.read(List.of("--admin-token", "old")), null);
+    AccessRules rules = new AccessRules(live::current, List::of);
+    List<String> tokens = List.of("old", "new", "");
+    Predicate<String> isAccepted =
+        token -> rules.hasToken(headers("authorization", "Bearer " + token));
+
+    live.set(Map.of("admin-token-extra", "new"));
+    assertThat(tokens).filteredOn(isAccepted).containsExactly("old", "new");
+
+    live.set(Map.of("admin-token", "new", "admin-token-extra", ""));
+    assertThatThrownBy(() -> live.set(Map.of("admin-token", "")))
+        .hasMessageContaining("open to everyone");
+    assertThat(tokens).filteredOn(isAccepted).containsExactly("new");
+  }
+
   private static String basic(String credentials) {
     byte[] bytes = credentials.getBytes(StandardCharsets.UTF_8);
     return "Basic " + Base64.getEncoder().encodeToString(bytes);
@@ -145,7 +165,8 @@ class AccessRulesTest {
   }
 
   private static AccessRules rules(String... flags) throws ConfigException {
-    return new AccessRules(ConfigReader.read(List.of(flags)), () -> MEMBERS);
+    ServerConfig config = ConfigReader.read(List.of(flags));
+    return new AccessRules(() -> config, () -> MEMBERS);
   }
 
   private static HttpHeaders headers(String... namesAndValues) {

@@ -16,6 +16,15 @@ class EnvironmentTest {
   private final List<String> remarks = new ArrayList<>();
 
   @Test
+  void aSecretThatEndsWithALineBreakGetsAWarning() throws Exception {
+    read(Map.of("HEARTWOOD_REQUIREPASS", "sesame\n", "HEARTWOOD_ADMIN_TOKEN", "sesame\r\n"));
+
+    assertThat(remarks)
+        .hasSize(2)
+        .allMatch(each -> each.contains("line break") && !each.contains("sesame"));
+  }
+
+  @Test
   void aVariableOverridesTheFileAndAFlagOverridesBoth(@TempDir Path directory) throws Exception {
     Path file = Files.writeString(directory.resolve("node.conf"), "port 1\nproxy-port 2\n");
 

@@ -20,6 +20,16 @@ class LiveConfigTest {
   }
 
   @Test
+  void rewriteNeverSavesTheRescuePassword() throws Exception {
+    Path file = Files.writeString(dir.resolve("node.conf"), "port 1\n");
+    List<String> arguments = List.of(file.toString(), "--rescue-password", "last", "--port", "2");
+
+    new LiveConfig(ConfigReader.read(arguments), file).rewrite();
+
+    assertThat(file).hasContent("port 2");
+  }
+
+  @Test
   void changeTakesEffectAndNotifiesListenersOnce() throws Exception {
     LiveConfig live = new LiveConfig(ServerConfig.defaults(), null);
     List<Integer> told = new ArrayList<>();

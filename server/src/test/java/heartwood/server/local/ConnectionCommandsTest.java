@@ -13,6 +13,18 @@ class ConnectionCommandsTest {
       "$4 name $6 ReJSON $3 ver :80800 $4 path $0  $4 args *0";
 
   @Test
+  void rescueLogsInOnlyFromTheNodesOwnAddress() throws Exception {
+    FakeNode node = new FakeNode("--rescue-password", "last");
+    FakeConnection client = node.connect(PortKind.PROXY);
+    client.localAddress = "192.0.2.1:6379";
+
+    client.host = "192.0.2.11";
+    assertThat(node.send(client, "AUTH rescue last")).startsWith("-WRONGPASS");
+    client.host = "192.0.2.1";
+    assertThat(node.send(client, "AUTH rescue last")).startsWith("+OK");
+  }
+
+  @Test
   void clientsFindTheJsonModule() throws Exception {
     FakeNode node = new FakeNode();
     FakeConnection client = node.connect(PortKind.PROXY);

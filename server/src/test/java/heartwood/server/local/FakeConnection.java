@@ -15,6 +15,7 @@ public final class FakeConnection implements Connection {
   private final ClientState state;
   @Nullable CommandSpec lastCommand;
   boolean isSubscriber;
+  String host = "127.0.0.1";
   String localAddress = "127.0.0.1:7001";
   long createdMillis;
   boolean hasLeftModes;
@@ -45,7 +46,7 @@ public final class FakeConnection implements Connection {
 
   @Override
   public String address() {
-    return "127.0.0.1:" + (50_000 + id);
+    return host + ":" + (50_000 + id);
   }
 
   @Override

@@ -46,6 +46,7 @@ class WarningsTest {
     final Repairs repairs = new Repairs("n1", "/data on /dev/sdb1");
     boolean hasTlsReloadFailed;
     boolean isLimitedByCa;
+    boolean hasRescuePassword;
     long dataBytes = 90;
     boolean isHistoryFull;
     long leaderChanges = 3;
@@ -93,7 +94,8 @@ class WarningsTest {
               leaderChanges,
               slowSyncSeconds,
               problem,
-              logOutput);
+              logOutput,
+              hasRescuePassword);
       for (int i = 0; i < seconds; i++) {
         warnings.check(report, facts);
       }
@@ -165,6 +167,7 @@ class WarningsTest {
     assertWarns("ManyLeaderChanges WARNING null", node -> node.leaderChanges++);
     assertWarns("CertificateExpiring WARNING n1", node -> node.expiresMillis--);
     assertWarns("CertificateExpiring CRITICAL n1", node -> node.expiresMillis = NOW - 1);
+    assertWarns("RescuePassword WARNING n1", node -> node.hasRescuePassword = true);
     assertWarns("TlsReloadFailed WARNING n1", node -> node.hasTlsReloadFailed = true);
     assertWarns("BackupOld WARNING null", node -> node.backupMillis--);
     assertWarns("ArchiveBehind WARNING null", node -> node.archiveMillis--);

@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import org.jline.utils.Signals;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -54,6 +55,7 @@ public final class ServerCommand implements Callable<Integer> {
       printHelp();
       return ExitCode.OK;
     }
+    Signals.register("HUP", () -> {}); // The JVM would exit.
     DnsCache.shorten();
     // The JDK's TLS refuses a client that asks for a name such as redis_1. A node has one
     // certificate for all names, so it need not read them.
@@ -73,6 +75,12 @@ public final class ServerCommand implements Callable<Integer> {
       }
     }
     ServerNode node = start(config, ConfigReader.fileOf(arguments));
+    Signals.register(
+        "HUP",
+        () -> {
+          logger.info("SIGHUP received, reloading any TLS files");
+          node.reloadCertificates();
+        });
     ProcessFaults.offerOn(node);
     Runnable endTracing = maybeTrace(node, config);
     PidFile pidFile = new PidFile(config.get(Directives.PIDFILE));

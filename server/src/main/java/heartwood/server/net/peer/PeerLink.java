@@ -6,6 +6,7 @@ import heartwood.raft.message.MalformedException;
 import heartwood.raft.message.Member;
 import heartwood.raft.message.Message;
 import heartwood.server.net.tls.NodeTls;
+import heartwood.server.net.tls.TlsFailures;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.EventLoop;
@@ -36,6 +37,9 @@ public abstract class PeerLink {
   private static final int FIRST_RETRY_MILLIS = 20;
   private static final int MAX_RETRY_MILLIS = 1000;
 
+  /** A peer that is still starting may close so many handshakes without a warning. */
+  private static final int MAX_CLOSED_HANDSHAKES = 5;
+
   private final PeerNetwork network;
   private final EventLoop loop;
   private final Member peer;
@@ -53,6 +57,7 @@ public abstract class PeerLink {
   private boolean isClosed;
   private boolean isFlushDue;
   private boolean hasComplained;
+  private int closedHandshakes;
   private int retryMillis = FIRST_RETRY_MILLIS;
 
   public PeerLink(PeerNetwork network, EventLoop loop, Member peer, PeerFrames.Purpose purpose) {
@@ -77,7 +82,7 @@ public abstract class PeerLink {
   }
 
   private PeerDialer dialer() {
-    return new PeerDialer(network, loop, peer, this::renew, this::complain);
+    return new PeerDialer(network, loop, peer, this::renew, this::onTlsFailure);
   }
 
   /** Makes a new connection the link's own, and says hello. Null if there is none to be had. */
@@ -275,6 +280,12 @@ public abstract class PeerLink {
     retryMillis = Math.min(retryMillis * 2, MAX_RETRY_MILLIS);
   }
 
+  private void onTlsFailure(String reason) {
+    if (!reason.endsWith(TlsFailures.CLOSED) || ++closedHandshakes > MAX_CLOSED_HANDSHAKES) {
+      complain(reason);
+    }
+  }
+
   private void complain(String reason) {
     if (!hasComplained) {
       hasComplained = true;
@@ -332,6 +343,7 @@ public abstract class PeerLink {
       isReady = true;
       peerProtocol = protocol;
       hasComplained = false;
+      closedHandshakes = 0;
       retryMillis = FIRST_RETRY_MILLIS;
       logger.debug("peer connected peer={} purpose={}", peer.id(), purpose);
       endRenewal();

@@ -125,6 +125,11 @@ public final class NodeTls implements AutoCloseable {
     }
   }
 
+  /** Reads the files again, on its own thread. If they are unusable, the old ones stay in use. */
+  public void reloadSoon() {
+    thread.execute(this::reload);
+  }
+
   private synchronized void reload() {
     try {
       install(load(state.config(), false));

@@ -20,6 +20,9 @@ import org.slf4j.LoggerFactory;
  * or client tries again and again, so each host and reason is logged once a minute. Thread-safe.
  */
 public final class TlsFailures {
+  /** A peer that is starting or stopping causes this reason too. */
+  public static final String CLOSED = "the other side closed the connection. Is TLS on there?";
+
   private static final Logger logger = LoggerFactory.getLogger(TlsFailures.class);
 
   private static final long PERIOD_NANOS = TimeUnit.MINUTES.toNanos(1);
@@ -78,7 +81,7 @@ public final class TlsFailures {
         return "the other side sent plaintext"; // Netty's message would show those bytes.
       }
       if (cause instanceof ClosedChannelException) {
-        return "the other side closed the connection. Is TLS on there?";
+        return CLOSED;
       }
       message = cause.getMessage() == null ? message : cause.getMessage();
     }
