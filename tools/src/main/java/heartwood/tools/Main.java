@@ -15,6 +15,7 @@ import heartwood.tools.cluster.RecoverCommand;
 import heartwood.tools.cluster.StatusCommand;
 import heartwood.tools.console.ExitCode;
 import heartwood.tools.console.Failure;
+import heartwood.tools.console.HelpOptions;
 import heartwood.tools.console.Subcommand;
 import heartwood.tools.export.ExportCommand;
 import heartwood.tools.history.ChangesCommand;
@@ -137,6 +138,7 @@ public final class Main implements Runnable {
   }
 
   private static CommandLine withHandlers(CommandLine main) {
+    HelpOptions.install(main);
     main.setExpandAtFiles(false);
     main.setParameterExceptionHandler(Main::onUsage);
     main.setExecutionExceptionHandler((e, command, parsed) -> onFailure(e, command.getErr()));

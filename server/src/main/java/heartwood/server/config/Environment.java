@@ -14,9 +14,10 @@ import java.util.regex.Pattern;
 public final class Environment {
   private static final String PREFIX = "HEARTWOOD_";
 
-  /** The variables that the launcher reads. */
-  private static final Set<String> LAUNCHER =
-      Set.of("HEARTWOOD_MEMORY", "HEARTWOOD_OPTS", "HEARTWOOD_START_ARCHIVE");
+  /** The variables that the launcher and the tools read. */
+  private static final Set<String> OF_TOOLS =
+      Set.of(
+          "HEARTWOOD_CLUSTER_DIR", "HEARTWOOD_MEMORY", "HEARTWOOD_OPTS", "HEARTWOOD_START_ARCHIVE");
 
   /**
    * Kubernetes describes each Service of the namespace in variables that begin with its name. For a
@@ -54,7 +55,7 @@ public final class Environment {
     boolean isOfService =
         SERVICE_NAME.matcher(name).matches()
             || (name.endsWith("_PORT") && SERVICE_URL.matcher(value).matches());
-    return name.startsWith(PREFIX) && !value.isEmpty() && !LAUNCHER.contains(name) && !isOfService;
+    return name.startsWith(PREFIX) && !value.isEmpty() && !OF_TOOLS.contains(name) && !isOfService;
   }
 
   /** The name of the directive that a variable of {@link #settings} stands for. */

@@ -41,6 +41,7 @@ final class NodeSections {
     lines.put("process_id", ProcessHandle.current().pid());
     lines.put("run_id", identity.runId());
     lines.put("tcp_port", port(connection));
+    lines.put("admin_port", node.config().get(Directives.ADMIN_PORT));
     lines.put("server_time_usec", now.getEpochSecond() * 1_000_000 + now.getNano() / 1000);
     lines.put("uptime_in_seconds", uptimeSeconds);
     lines.put("uptime_in_days", uptimeSeconds / SECONDS_PER_DAY);

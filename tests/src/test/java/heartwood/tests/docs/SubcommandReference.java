@@ -22,7 +22,15 @@ import picocli.CommandLine.Model.OptionSpec;
 final class SubcommandReference {
   /** The options of these classes stand once, because many subcommands have them. */
   private static final Map<String, String> TOPICS =
-      Map.of("ConnectOptions", "login", "TlsOptions", "TLS", "S3Options", "S3");
+      Map.of(
+          "TargetOptions",
+          "addresses",
+          "ConnectOptions",
+          "login",
+          "TlsOptions",
+          "TLS",
+          "S3Options",
+          "S3");
 
   private final StringBuilder page = new StringBuilder();
   private final Map<String, Set<String>> rowsByTopic = new TreeMap<>();

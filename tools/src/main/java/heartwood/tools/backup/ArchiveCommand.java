@@ -29,7 +29,6 @@ import picocli.CommandLine.Spec;
     name = "archive",
     description =
         "Saves the log of a running cluster continuously, so that any moment can be restored.",
-    mixinStandardHelpOptions = true,
     footer = {
       "",
       "It runs until it is stopped, and continues where it left off. See heartwood restore --at."

@@ -23,7 +23,6 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "backup",
     description = "Saves the data and history of a running cluster in one file.",
-    mixinStandardHelpOptions = true,
     footer = {"", "Check the file with heartwood verify, and use it with heartwood restore."})
 public final class BackupCommand implements Callable<Integer> {
   @Spec private @Nullable CommandSpec spec;

@@ -12,6 +12,7 @@ import heartwood.server.recovery.OtherPeers;
 import heartwood.server.recovery.Restore;
 import heartwood.tools.console.ExitCode;
 import heartwood.tools.console.Failure;
+import heartwood.tools.console.ShellWord;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
@@ -22,6 +23,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -205,10 +207,12 @@ public final class RestoreCommand implements Callable<Integer> {
       result.skipped().forEach(out::println);
       out.println("The later entries were applied, but their digests could not be compared.");
     }
+    String node =
+        arguments.stream().map(word -> " " + ShellWord.of(word)).collect(Collectors.joining());
     if (result.stampMillis() > System.currentTimeMillis() + MAX_SKEW_MILLIS) {
       out.println(
-          "Its log time is ahead of this machine's clock. To set it back, run heartwood recover --reset-time.");
+          "Its log time is ahead of this machine's clock. To set it back, read about --reset-time in: heartwood recover --help");
     }
-    out.println(("To start the node: heartwood server " + String.join(" ", arguments)).strip());
+    out.println("To start the node: heartwood server" + node);
   }
 }

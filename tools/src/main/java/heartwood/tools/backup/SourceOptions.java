@@ -2,7 +2,7 @@ package heartwood.tools.backup;
 
 import heartwood.server.command.settings.SettingText;
 import heartwood.tools.client.ClientOptions;
-import heartwood.tools.client.ConnectOptions;
+import heartwood.tools.client.TargetOptions;
 import heartwood.tools.client.ToolRights;
 import heartwood.tools.cluster.ClusterFiles;
 import heartwood.tools.console.DurationText;
@@ -21,14 +21,6 @@ import picocli.CommandLine.Option;
 final class SourceOptions {
   private static final Pattern RATE = Pattern.compile("(?i)(\\d{1,9})(kb|mb|gb|)");
 
-  @Option(
-      names = {"-p", "--ports"},
-      split = ",",
-      paramLabel = "[HOST:]PORT",
-      description =
-          "Addresses of one or more members. A follower among them is preferred. Default: 6379.")
-  private List<String> addresses = List.of();
-
   @Option(names = "--dir", paramLabel = "DIR", description = "The directory of a local cluster.")
   private @Nullable Path directory;
 
@@ -45,19 +37,15 @@ final class SourceOptions {
       description = "How long to wait for a reply or for a leader. Default: 15s.")
   private Duration timeout = Duration.ofSeconds(15);
 
-  @Mixin private ConnectOptions connect = new ConnectOptions();
+  @Mixin private TargetOptions connect = new TargetOptions();
 
   /** Fails if the user lacks one of the rights. */
   Nodes nodes(ToolRights rights) {
     Path local = directory;
-    if (local != null && !addresses.isEmpty()) {
-      throw Failure.usage("give either --dir or -p");
-    }
-    List<String> named = addresses.isEmpty() ? List.of("6379") : addresses;
     List<ClientOptions> clients =
         local == null
-            ? named.stream().map(connect::to).toList()
-            : ClusterFiles.open(local).with(connect).clients();
+            ? connect.all()
+            : ClusterFiles.open(local).with(connect.withoutAddress()).clients();
     rights.require(clients);
     return new Nodes(clients, timeout);
   }

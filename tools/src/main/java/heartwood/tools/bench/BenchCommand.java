@@ -1,7 +1,7 @@
 package heartwood.tools.bench;
 
 import heartwood.tools.bench.Comparison.Row;
-import heartwood.tools.client.ConnectOptions;
+import heartwood.tools.client.TargetOptions;
 import heartwood.tools.console.DurationText;
 import heartwood.tools.console.ExitCode;
 import heartwood.tools.console.Failure;
@@ -35,7 +35,6 @@ import picocli.CommandLine.Spec;
       "Measures how fast a server answers: throughput and latency, as medians of several rounds.",
       "Without --port it starts a cluster of its own, and deletes it afterwards."
     },
-    mixinStandardHelpOptions = true,
     footer = {
       "",
       "Loads: ping, set, get, incr, mset, hset, hget, lpush, rpush, lpop, rpop, lrange, sadd,",
@@ -47,6 +46,7 @@ import picocli.CommandLine.Spec;
       "session-hash (HSET and EXPIRE). A job queue, with two scripts for each job: jobs.",
       "Each pop follows a push. Keys begin with bench:, and stay on a server given by --port.",
       "",
+      "Without -h, -p or --cluster-dir it starts a new cluster. It ignores HEARTWOOD_CLUSTER_DIR.",
       "Example: heartwood bench --against redis --loads set,get --clients 1,50,50x16"
     })
 public final class BenchCommand implements Callable<Integer> {
@@ -57,16 +57,7 @@ public final class BenchCommand implements Callable<Integer> {
 
   @Spec private @Nullable CommandSpec spec;
 
-  @Option(names = "--host", description = "The server to measure. Default: 127.0.0.1.")
-  private String host = "127.0.0.1";
-
-  @Option(
-      names = {"-p", "--port"},
-      paramLabel = "PORT",
-      description = "Its port. Without it: a new cluster.")
-  private @Nullable Integer port;
-
-  @Mixin private ConnectOptions connect = new ConnectOptions();
+  @Mixin private TargetOptions connect = new TargetOptions();
 
   @Option(names = "--nodes", paramLabel = "N", description = "Nodes of each new cluster: 3.")
   private int nodes = 3;
@@ -191,10 +182,8 @@ public final class BenchCommand implements Callable<Integer> {
     sizes.forEach(size -> require(size >= 0 && size <= 1 << 28, "--size " + size));
     keyCounts.forEach(keys -> require(keys >= 1 && keys <= 1_000_000_000, "--keys " + keys));
     require(!chosen.isEmpty() && !shapes.isEmpty() && !sizes.isEmpty(), "an empty list");
-    if (port == null && !host.equals("127.0.0.1")) {
-      throw Failure.usage("--host needs --port");
-    }
-    if (port == null && connect.isTls()) {
+    connect.ignoreVariable(); // A forgotten variable must not put load on a cluster.
+    if (!connect.isNamed() && connect.withoutAddress().isTls()) {
       throw Failure.usage("--tls needs --port");
     }
     require(rounds >= 1, "--rounds " + rounds);
@@ -253,10 +242,10 @@ public final class BenchCommand implements Callable<Integer> {
         throw Failure.usage("--against " + word + " has no history for get-at and hgetall-at");
       }
     }
-    if (port != null && !(restarts().isEmpty() && config.isEmpty())) {
+    if (connect.isNamed() && !(restarts().isEmpty() && config.isEmpty())) {
       throw Failure.usage("--checkpoint, --cold, --kill and --config cannot be used with --port");
     }
-    if (isDefragmented && (port != null || nodes != 1)) {
+    if (isDefragmented && (connect.isNamed() || nodes != 1)) {
       throw Failure.usage("--defrag needs --nodes 1, and cannot be used with --port");
     }
     if (isCold && isCheckpointed) {
@@ -304,8 +293,8 @@ public final class BenchCommand implements Callable<Integer> {
 
   private List<Target> targets(StartedServers started) {
     List<Target> targets = new ArrayList<>();
-    if (port != null) {
-      targets.add(new Target.Running("heartwood", connect.to(host, port)));
+    if (connect.isNamed()) {
+      targets.add(new Target.Running("heartwood", connect.first()));
     } else {
       to(true).println("starting " + nodes + " nodes…");
       targets.add(started.start(in -> new HeartwoodServer("heartwood", in, nodes, null, config)));

@@ -5,8 +5,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import heartwood.storage.FileFault;
 import heartwood.tools.client.ClientOptions;
 import heartwood.tools.client.ClientTls;
-import heartwood.tools.client.ConnectOptions;
 import heartwood.tools.client.RedisClient;
+import heartwood.tools.client.TargetOptions;
 import heartwood.tools.console.ExitCode;
 import heartwood.tools.console.Failure;
 import heartwood.tools.console.Terminals;
@@ -45,13 +45,7 @@ import picocli.CommandLine.Parameters;
           + " redis-cli for those."
     })
 public final class CliCommand implements Callable<Integer> {
-  @Option(names = "-h", paramLabel = "HOST", description = "Host. Default: ${DEFAULT-VALUE}.")
-  private String host = "127.0.0.1";
-
-  @Option(names = "-p", paramLabel = "PORT", description = "Port. Default: ${DEFAULT-VALUE}.")
-  private int port = 6379;
-
-  @Mixin private ConnectOptions connect = new ConnectOptions();
+  @Mixin private TargetOptions connect = new TargetOptions();
 
   @Option(
       names = "-u",
@@ -105,10 +99,6 @@ public final class CliCommand implements Callable<Integer> {
   @Option(names = "--no-auth-warning", description = "Accepted for compatibility; has no effect.")
   @SuppressWarnings("unused") // scripts pass it to redis-cli
   private boolean isQuiet;
-
-  @Option(names = "--help", usageHelp = true, description = "Show this help and exit.")
-  @SuppressWarnings("unused") // picocli acts on the option itself
-  private boolean isHelp;
 
   @Parameters(paramLabel = "COMMAND", arity = "0..*", description = "A command and its arguments.")
   private List<String> command = List.of();
@@ -175,11 +165,15 @@ public final class CliCommand implements Callable<Integer> {
 
   private ClientOptions options() {
     Duration timeout = Duration.ofMillis((long) (timeoutSeconds * 1000));
-    ClientOptions given = connect.to(host, port);
+    if (uri != null) {
+      connect.ignoreVariable();
+    }
+    connect.keepLastPort();
+    ClientOptions given = connect.first();
     ClientOptions options =
         new ClientOptions(
-            host,
-            port,
+            given.host(),
+            given.port(),
             given.user(),
             given.password(),
             database,
@@ -189,10 +183,7 @@ public final class CliCommand implements Callable<Integer> {
             given.tls(),
             "");
     ClientOptions asked = uri == null ? options : ofUri(uri, options);
-    if (asked.port() < 1 || asked.port() > ClientOptions.MAX_PORT) {
-      throw Failure.usage(
-          "port " + asked.port() + " (expected: 1.." + ClientOptions.MAX_PORT + ")");
-    }
+    ClientOptions.requirePort(asked.port());
     return asked;
   }
 

@@ -1,5 +1,6 @@
 package heartwood.tools.client;
 
+import heartwood.tools.console.Failure;
 import java.time.Duration;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -85,6 +86,14 @@ public record ClientOptions(
   public ClientOptions withName(String name) {
     return new ClientOptions(
         host, port, user, password, database, isResp3, isFollowing, limits, tls, name);
+  }
+
+  /** Checks a port of the command line. */
+  public static int requirePort(int port) {
+    if (port < 1 || port > MAX_PORT) {
+      throw Failure.usage("port " + port + " (expected: 1.." + MAX_PORT + ")");
+    }
+    return port;
   }
 
   /** Host and port, with brackets around an IPv6 address. */

@@ -6,9 +6,6 @@ import heartwood.server.config.ListenAddress;
 import heartwood.server.config.MemberAddress;
 import heartwood.server.config.ServerConfig;
 import heartwood.server.config.TlsDirectives;
-import heartwood.server.net.tls.Authorities;
-import heartwood.server.net.tls.Identity;
-import heartwood.server.net.tls.UnusableTlsException;
 import heartwood.storage.Directories;
 import heartwood.storage.FileFault;
 import heartwood.tools.console.Failure;
@@ -61,30 +58,36 @@ public record ClusterDir(Path path, List<Node> nodes) {
     String user = given.user().isEmpty() ? "admin" : given.user();
     return ClientOptions.of(node.address().host(), node.address().proxyPort())
         .withLogin(user, given.givenPassword().isEmpty() ? passwordOf(user) : given.givenPassword())
-        .withTls(given.hasTlsDetails() ? given.tls() : tls(node));
+        .withTls(tls(node, given));
+  }
+
+  boolean hasNodeAt(ClientOptions target) {
+    return nodes.stream()
+        .map(Node::address)
+        .filter(node -> node.host().equalsIgnoreCase(target.host()))
+        .anyMatch(
+            node ->
+                List.of(node.proxyPort(), node.redirectPort(), node.adminPort())
+                    .contains(target.port()));
   }
 
   private String passwordOf(String user) {
-    Path file = path.resolve(user + "-password");
+    return secret(user + "-password", ClientOptions.environmentPassword());
+  }
+
+  String secret(String name, String ifAbsent) {
+    Path file = path.resolve(name);
     try {
-      return Files.exists(file)
-          ? Files.readString(file).strip()
-          : ClientOptions.environmentPassword();
+      return Files.exists(file) ? Files.readString(file).strip() : ifAbsent;
     } catch (IOException e) {
       throw Failure.failed(file + " cannot be read: " + FileFault.told(e));
     }
   }
 
-  private ClientTls tls(Node node) {
-    try {
-      Identity identity =
-          node.config().get(TlsDirectives.AUTH_CLIENTS).equals("yes")
-              ? Identity.read(file("client.crt"), file("client.key"), "")
-              : null;
-      return new ClientTls(Authorities.read(file("ca.crt"), ""), identity, "");
-    } catch (UnusableTlsException e) {
-      throw Failure.failed(String.valueOf(e.getMessage()));
-    }
+  private ClientTls tls(Node node, ConnectOptions given) {
+    return node.config().get(TlsDirectives.AUTH_CLIENTS).equals("yes")
+        ? given.tlsOptions().readOr(file("ca.crt"), file("client.crt"), file("client.key"))
+        : given.tlsOptions().readOr(file("ca.crt"), "", "");
   }
 
   private String file(String name) {

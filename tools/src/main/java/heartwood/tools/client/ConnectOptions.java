@@ -1,6 +1,9 @@
 package heartwood.tools.client;
 
 import heartwood.tools.console.Failure;
+import java.io.Console;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -16,6 +19,11 @@ public final class ConnectOptions {
       description = "Password. Default: the environment variable REDISCLI_AUTH.")
   private String password = "";
 
+  @Option(
+      names = "--askpass",
+      description = "Ask for the password at the terminal. Without one, use REDISCLI_AUTH.")
+  private boolean asksForPassword;
+
   @Option(names = "--user", paramLabel = "NAME", description = "User name; requires a password.")
   private String user = "";
 
@@ -24,19 +32,22 @@ public final class ConnectOptions {
   /** The options for a server. Reads the TLS files. */
   public ClientOptions to(String host, int port) {
     return ClientOptions.of(host, port)
-        .withLogin(user, password.isEmpty() ? ClientOptions.environmentPassword() : password)
+        .withLogin(user, givenPassword().isEmpty() ? ClientOptions.environmentPassword() : password)
         .withTls(tls());
   }
 
-  /** The options for an address of {@code -p}: a port of this machine, or {@code HOST:PORT}. */
-  public ClientOptions to(String address) {
-    int colon = address.lastIndexOf(':');
-    String host = colon < 0 ? "127.0.0.1" : address.substring(0, colon);
-    String port = address.substring(colon + 1);
-    if (!port.matches("\\d{1,5}") || Integer.parseInt(port) > ClientOptions.MAX_PORT) {
-      throw Failure.usage("-p '" + address + "' (expected: PORT or HOST:PORT)");
+  /** The words that repeat these options. They ask for a password, and do not show it. */
+  List<String> arguments() {
+    List<String> words = new ArrayList<>(user.isEmpty() ? List.of() : List.of("--user", user));
+    if (!givenPassword().isEmpty()) {
+      words.add("--askpass");
     }
-    return to(host.replaceFirst("^\\[(.*)]$", "$1"), Integer.parseInt(port));
+    words.addAll(tls.arguments());
+    return words;
+  }
+
+  TlsOptions tlsOptions() {
+    return tls;
   }
 
   /** Empty for the default user. */
@@ -44,8 +55,17 @@ public final class ConnectOptions {
     return user;
   }
 
-  /** The password on the command line; empty if there is none. */
+  /** The password of {@code -a} or {@code --askpass}; empty if there is none. */
+  @SuppressWarnings("SystemConsoleNull") // JDK 17 has no Console.isTerminal
   public String givenPassword() {
+    if (asksForPassword && password.isEmpty()) {
+      Console terminal = System.console();
+      char[] typed = terminal == null ? null : terminal.readPassword("Password: ");
+      password = typed == null ? ClientOptions.environmentPassword() : new String(typed);
+      if (password.isEmpty()) {
+        throw Failure.usage("--askpass got no password. Without a terminal, set REDISCLI_AUTH");
+      }
+    }
     return password;
   }
 

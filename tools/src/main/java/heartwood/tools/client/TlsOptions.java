@@ -4,11 +4,14 @@ import heartwood.server.net.tls.Authorities;
 import heartwood.server.net.tls.Identity;
 import heartwood.server.net.tls.UnusableTlsException;
 import heartwood.tools.console.Failure;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** The TLS options of redis-cli, as a picocli mixin. Each of them implies {@code --tls}. */
-public final class TlsOptions {
+final class TlsOptions {
   @Option(names = "--tls", description = "Connect with TLS.")
   private boolean isTls;
 
@@ -39,6 +42,23 @@ public final class TlsOptions {
   @Option(names = "--insecure", description = "Do not verify the server's certificate.")
   private boolean isInsecure;
 
+  /** The words that repeat these options. */
+  List<String> arguments() {
+    List<String> words = new ArrayList<>();
+    if (isTls || isInsecure) {
+      words.add(isInsecure ? "--insecure" : "--tls");
+    }
+    Stream.of(
+            List.of("--cacert", caFile),
+            List.of("--cacertdir", caDirectory),
+            List.of("--cert", certificateFile),
+            List.of("--key", keyFile),
+            List.of("--sni", serverName))
+        .filter(option -> !option.get(1).isEmpty())
+        .forEach(words::addAll);
+    return words;
+  }
+
   boolean isOn() {
     return isTls || hasDetails();
   }
@@ -53,19 +73,24 @@ public final class TlsOptions {
    * @return null if no option asks for TLS
    * @throws Failure if a file cannot be used
    */
-  public @Nullable ClientTls read() {
-    if (!isOn()) {
-      return null;
-    }
+  @Nullable ClientTls read() {
+    return isOn() ? readOr("", "", "") : null;
+  }
+
+  /** Reads these files where the options name none. */
+  ClientTls readOr(String defaultCa, String defaultCertificate, String defaultKey) {
     if (certificateFile.isEmpty() && !keyFile.isEmpty()) {
       throw Failure.usage("--key needs --cert");
     }
+    String ca = (caFile + caDirectory).isEmpty() ? defaultCa : caFile;
+    String certificate = certificateFile.isEmpty() ? defaultCertificate : certificateFile;
+    String key = certificateFile.isEmpty() ? defaultKey : keyFile;
     try {
       return new ClientTls(
-          isInsecure ? null : Authorities.read(caFile, caDirectory),
-          certificateFile.isEmpty()
+          isInsecure ? null : Authorities.read(ca, caDirectory),
+          certificate.isEmpty()
               ? null
-              : Identity.read(certificateFile, keyFile.isEmpty() ? certificateFile : keyFile, ""),
+              : Identity.read(certificate, key.isEmpty() ? certificate : key, ""),
           serverName);
     } catch (UnusableTlsException e) {
       throw Failure.failed(String.valueOf(e.getMessage()));

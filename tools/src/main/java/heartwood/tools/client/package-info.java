@@ -5,7 +5,7 @@
  * heartwood.tools.client.RedisClient} above it logs in, reconnects and follows {@code MOVED}.
  * {@link heartwood.tools.client.RetryingClient} repeats commands at the other members, which {@link
  * heartwood.tools.client.ClusterAddresses} knows. A subcommand takes its user, password and TLS
- * from the mixin {@link heartwood.tools.client.ConnectOptions}. The clients are confined to one
+ * from the mixin {@link heartwood.tools.client.TargetOptions}. The clients are confined to one
  * thread.
  */
 @NullMarked

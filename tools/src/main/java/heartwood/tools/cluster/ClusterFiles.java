@@ -15,6 +15,7 @@ import heartwood.tools.client.ClientOptions;
 import heartwood.tools.client.ClientTls;
 import heartwood.tools.client.ConnectOptions;
 import heartwood.tools.console.Failure;
+import heartwood.tools.console.ShellWord;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -98,7 +99,13 @@ public final class ClusterFiles {
   public static ClusterFiles open(Path directory) {
     if (!exists(directory)) {
       throw Failure.failed(
-          "there is no cluster in " + directory + ". To create one: heartwood cluster start");
+          Files.exists(directory.resolve("admin-password"))
+              ? "this is a folder of heartwood init. Tools take it as --cluster-dir "
+                  + ShellWord.of(directory)
+              : "there is no cluster in "
+                  + directory
+                  + ". To create one: heartwood cluster start --dir "
+                  + ShellWord.of(directory));
     }
     Path absolute = directory.toAbsolutePath().normalize();
     List<NodeFiles> nodes = new ArrayList<>();

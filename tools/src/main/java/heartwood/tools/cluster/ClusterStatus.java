@@ -170,6 +170,37 @@ record ClusterStatus(
         : (health.cause() + " " + health.advice()).strip();
   }
 
+  /** Says whose warnings this tool could not read, although the member replies, and why. */
+  List<String> unknownWarningLines() {
+    Map<String, String> addressesByReason = new LinkedHashMap<>();
+    for (MemberStatus member : members) {
+      String reason = whyWarningsAreUnknown(member);
+      if (member.isReachable() && !reason.isEmpty()) {
+        addressesByReason.merge(reason, member.address(), (some, next) -> some + ", " + next);
+      }
+    }
+    return addressesByReason.entrySet().stream()
+        .map(each -> "Warnings unknown for " + each.getValue() + ": " + each.getKey())
+        .toList();
+  }
+
+  /** Empty if they are known. */
+  private String whyWarningsAreUnknown(MemberStatus member) {
+    String reason = "no admin port was found.";
+    for (NodeSight node : reports.nodes()) {
+      NodeReport report = node.report();
+      if (report == null) {
+        // Without any report, no admin port can be matched to its member.
+        if (reports.main() == null || node.node().equals("n" + numbers.get(member.address()))) {
+          reason = "admin port " + node.address() + ": " + node.problem();
+        }
+      } else if (MemberStatus.of(host(node.address()), report).address().equals(member.address())) {
+        return report.warnings() == null ? "its release reports none." : "";
+      }
+    }
+    return reason;
+  }
+
   /** A line for each member. */
   String table() {
     TextTable table =
@@ -213,6 +244,7 @@ record ClusterStatus(
       if (!member.remark().isEmpty()) {
         row.put("problem", member.remark());
       }
+      row.put("warningsKnown", whyWarningsAreUnknown(member).isEmpty());
       rows.add(row);
     }
     Map<String, @Nullable Object> all = new LinkedHashMap<>();

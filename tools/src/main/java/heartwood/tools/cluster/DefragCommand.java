@@ -4,8 +4,8 @@ import static heartwood.tools.console.Progress.bytesText;
 
 import heartwood.storage.FileFault;
 import heartwood.tools.client.ClientOptions;
-import heartwood.tools.client.ConnectOptions;
 import heartwood.tools.client.RedisClient;
+import heartwood.tools.client.TargetOptions;
 import heartwood.tools.client.ToolRights;
 import heartwood.tools.client.Words;
 import heartwood.tools.console.ExitCode;
@@ -32,27 +32,21 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "defrag",
     description =
-        "Gives the free space in a node's state file back to the disk. The node serves meanwhile.",
-    mixinStandardHelpOptions = true)
+        "Gives the free space in a node's state file back to the disk. The node serves meanwhile.")
 public final class DefragCommand implements Callable<Integer> {
   private static final Duration POLL = Duration.ofMillis(100);
   private static final Duration PATIENCE = Duration.ofSeconds(60);
 
   @Option(
-      names = {"-p", "--port"},
-      paramLabel = "[HOST:]PORT",
-      description = "The address of the node. Default: 6379.")
-  private String address = "6379";
-
-  @Option(
       names = "--cluster",
-      description = "All members, one at a time, the leader last. The cluster must be healthy.")
+      description =
+          "All members, one at a time, the leader last. The cluster must be healthy. This is the default for a folder without an address.")
   private boolean isWholeCluster;
 
   @Option(names = "--dir", paramLabel = "DIR", description = "All nodes of this local cluster.")
   private @Nullable Path directory;
 
-  @Mixin private ConnectOptions connect = new ConnectOptions();
+  @Mixin private TargetOptions connect = new TargetOptions();
 
   @Spec private @Nullable CommandSpec spec;
 
@@ -60,11 +54,12 @@ public final class DefragCommand implements Callable<Integer> {
   public Integer call() {
     List<ClientOptions> targets =
         directory == null
-            ? List.of(connect.to(address))
-            : ClusterFiles.open(directory).with(connect).clients();
+            ? connect.seeds()
+            : ClusterFiles.open(directory).with(connect.withoutAddress()).clients();
     ToolRights.DEFRAG.require(targets);
-    if (directory == null && !isWholeCluster) {
-      defragment(targets.get(0));
+    boolean isFolder = directory != null || (connect.isNamed() && !connect.hasAddress());
+    if (!isFolder && !isWholeCluster) {
+      targets.forEach(this::defragment);
       return ExitCode.OK;
     }
     List<MemberStatus> members =

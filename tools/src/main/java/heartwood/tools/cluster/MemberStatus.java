@@ -64,17 +64,27 @@ record MemberStatus(
   /** The address of a member's admin port. Null if it has none, or does not say. */
   static @Nullable String adminAddress(ClientOptions options) {
     try (RedisClient client = new RedisClient(options)) {
-      Reply reply = client.call("CONFIG", "GET", "admin-port");
-      if (!(reply instanceof Reply.Array array) || array.elements().size() != 2) {
-        return null;
-      }
-      String port = Words.textOrEmpty(array.elements().get(1));
+      String port = adminPort(client);
       return port.matches("[1-9]\\d{0,4}")
           ? options.at(options.host(), Integer.parseInt(port)).address()
           : null;
     } catch (IOException e) {
       return null; // The request for INFO will show the reason.
     }
+  }
+
+  /** Older nodes name it only to users who may read the configuration. */
+  private static String adminPort(RedisClient client) throws IOException {
+    Reply info = client.call("INFO", "server");
+    String port =
+        info instanceof Reply.SimpleError ? null : Words.infoFields(info).get("admin_port");
+    if (port != null) {
+      return port;
+    }
+    return client.call("CONFIG", "GET", "admin-port") instanceof Reply.Array pair
+            && pair.elements().size() == 2
+        ? Words.textOrEmpty(pair.elements().get(1))
+        : "";
   }
 
   static MemberStatus unreachable(ClientOptions options, String problem, boolean isLocked) {
@@ -171,6 +181,12 @@ record MemberStatus(
 
   boolean isReachable() {
     return problem.isEmpty();
+  }
+
+  boolean refusesLogin() {
+    return problem.equals(WANTS_PASSWORD)
+        || problem.equals(REFUSES_PASSWORD)
+        || problem.startsWith("NOPERM");
   }
 
   boolean isReady() {

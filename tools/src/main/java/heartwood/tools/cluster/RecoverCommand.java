@@ -11,6 +11,7 @@ import heartwood.server.recovery.OtherPeers;
 import heartwood.server.recovery.Recovery;
 import heartwood.tools.console.ExitCode;
 import heartwood.tools.console.Failure;
+import heartwood.tools.console.ShellWord;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -179,10 +180,10 @@ public final class RecoverCommand implements Callable<Integer> {
     String name = recover(files.config(survivor), wanted);
     files.makeSingle(survivor, name);
     System.out.printf(
-        "node %d is now the only node of cluster %s. To start it: heartwood cluster start --dir %s."
-            + " To add nodes: heartwood cluster add. The files of the lost nodes are kept in the"
-            + " same directory.%n",
-        number, name, files.directory());
+        "node %d is now the only node of cluster %s. The files of the lost nodes are kept in the same directory.%n"
+            + "To start it: heartwood cluster start --dir %3$s%n"
+            + "To add a node: heartwood cluster add --dir %3$s%n",
+        number, name, ShellWord.of(files.directory()));
   }
 
   /**

@@ -1,8 +1,7 @@
 package heartwood.tools.cluster;
 
 import heartwood.tools.client.ClientOptions;
-import heartwood.tools.client.ClientTls;
-import heartwood.tools.client.ConnectOptions;
+import heartwood.tools.client.TargetOptions;
 import heartwood.tools.client.ToolRights;
 import heartwood.tools.console.ExitCode;
 import heartwood.tools.console.Failure;
@@ -12,7 +11,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -24,21 +22,12 @@ import picocli.CommandLine.Option;
     name = "status",
     description =
         "Shows the members of a cluster, one per line. Exits with 3 if the cluster is unhealthy.",
-    mixinStandardHelpOptions = true)
+    footer = {"", "Without an address it tries 6379, and then the ports of heartwood cluster."})
 public final class StatusCommand implements Callable<Integer> {
-  @Option(
-      names = {"-p", "--ports"},
-      split = ",",
-      paramLabel = "[HOST:]PORT",
-      description =
-          "Addresses of one or more members, which report the others. Default: 6379, or the ports"
-              + " of heartwood cluster.")
-  private List<String> addresses = List.of();
-
   @Option(names = "--dir", paramLabel = "DIR", description = "The directory of a local cluster.")
   private @Nullable Path directory;
 
-  @Mixin private ConnectOptions connect = new ConnectOptions();
+  @Mixin private TargetOptions connect = new TargetOptions();
 
   @Option(names = "--json", description = "Print one line of JSON.")
   private boolean isJson;
@@ -63,16 +52,16 @@ public final class StatusCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     if (directory != null) {
-      return show(ClusterFiles.open(directory).with(connect), isJson);
+      return show(ClusterFiles.open(directory).with(connect.withoutAddress()), isJson);
     }
-    return show(addresses.isEmpty() ? found() : ask(targets()), isJson);
+    return show(connect.isNamed() ? ask(connect.seeds()) : found(), isJson);
   }
 
   /** The status from the first usual port at which a node replies. */
   private ClusterStatus found() {
     List<ClusterStatus> silent = new ArrayList<>();
     for (int port : usualPorts) {
-      ClientOptions target = connect.to("127.0.0.1", port);
+      ClientOptions target = connect.withoutAddress().to("127.0.0.1", port);
       ClusterStatus status = ask(List.of(target));
       if (status.members().stream().anyMatch(MemberStatus::isReachable)) {
         return status;
@@ -89,18 +78,14 @@ public final class StatusCommand implements Callable<Integer> {
             + usualPorts.get(0)
             + ", "
             + usualPorts.get(1)
-            + " …). Use --dir DIR or -p [HOST:]PORT to name one.");
+            + " …). Use --dir DIR or -p [HOST:]PORT to name one, or --cluster-dir DIR for the folder of heartwood init.");
   }
 
   /** Asks members for their admin ports first, because those know more than INFO. */
-  private static ClusterStatus ask(List<ClientOptions> targets) {
-    List<String> adminAddresses =
-        targets.stream()
-            .map(target -> MemberStatus.adminAddress(target.withTimeout(ClusterStatus.TIMEOUT)))
-            .filter(Objects::nonNull)
-            .toList();
-    return requireRights(
-        ClusterStatus.ask(targets, Map.of(), look(adminAddresses, targets.get(0).tls())), targets);
+  private ClusterStatus ask(List<ClientOptions> targets) {
+    ClusterReports sight =
+        AdminPorts.behind(targets, connect, StatusSource.environmentToken()).look();
+    return requireRights(ClusterStatus.ask(targets, Map.of(), sight), targets);
   }
 
   /** Members that refuse the user look like members that are down. */
@@ -113,15 +98,9 @@ public final class StatusCommand implements Callable<Integer> {
 
   /** Shows the nodes of a local cluster. */
   static int show(ClusterFiles files, boolean isJson) {
-    ClusterReports sight = look(files.adminAddresses(), files.adminTls());
+    ClusterReports sight = AdminPorts.of(files, StatusSource.environmentToken()).look();
     ClusterStatus status = ClusterStatus.ask(files.clients(), files.numbers(), sight);
     return show(requireRights(status, files.clients()), isJson);
-  }
-
-  private static ClusterReports look(List<String> adminAddresses, @Nullable ClientTls tls) {
-    return adminAddresses.isEmpty()
-        ? ClusterReports.NOTHING
-        : new StatusSource(adminAddresses, StatusSource.environmentToken(), tls).look();
   }
 
   private static int show(ClusterStatus status, boolean isJson) {
@@ -134,14 +113,11 @@ public final class StatusCommand implements Callable<Integer> {
         System.out.println(status.advice());
       }
       status.reports().warningLines().forEach(System.out::println);
+      status.unknownWarningLines().forEach(System.out::println);
     }
     if (status.isLocked()) {
       return ExitCode.FAILED; // The health is unknown.
     }
     return status.isHealthy() ? ExitCode.OK : ExitCode.UNHEALTHY;
-  }
-
-  private List<ClientOptions> targets() {
-    return addresses.stream().map(connect::to).toList();
   }
 }

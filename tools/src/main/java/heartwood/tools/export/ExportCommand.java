@@ -6,11 +6,11 @@ import static java.util.Objects.requireNonNull;
 import heartwood.rdb.Crc64;
 import heartwood.storage.FileFault;
 import heartwood.tools.client.ClientOptions;
-import heartwood.tools.client.ConnectOptions;
 import heartwood.tools.client.MomentOption;
 import heartwood.tools.client.RawLines;
 import heartwood.tools.client.RedisClient;
 import heartwood.tools.client.RespConnection;
+import heartwood.tools.client.TargetOptions;
 import heartwood.tools.client.ToolRights;
 import heartwood.tools.console.ExitCode;
 import heartwood.tools.console.Failure;
@@ -42,7 +42,7 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "export",
     description = "Writes a cluster's data as an RDB file that Redis and Valkey load.",
-    mixinStandardHelpOptions = true)
+    footer = {"", "The first node that answers does the work, so name a follower first."})
 public final class ExportCommand implements Callable<Integer> {
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
   private static final int CHUNK_BYTES = 64 << 10;
@@ -57,15 +57,7 @@ public final class ExportCommand implements Callable<Integer> {
       description = "The file to write, or - for standard output.")
   private String target = "";
 
-  @Option(
-      names = {"-p", "--ports"},
-      split = ",",
-      required = true,
-      paramLabel = "[HOST:]PORT",
-      description = "The node that does the work, preferably a follower: the first that answers.")
-  private List<String> addresses = List.of();
-
-  @Mixin private ConnectOptions connect = new ConnectOptions();
+  @Mixin private TargetOptions connect = new TargetOptions();
 
   @Option(
       names = "--at",
@@ -100,10 +92,11 @@ public final class ExportCommand implements Callable<Integer> {
     if (!server.matches("|redis|redis8\\.8|valkey|heartwood")) {
       throw Failure.usage("--for " + server + " (expected: redis, redis8.8, valkey or heartwood)");
     }
+    connect.requireNamed();
     MomentOption.requirePlausible("--at", moment);
     ToolRights rights =
         moment.equalsIgnoreCase("now") ? ToolRights.EXPORT : ToolRights.EXPORT.and("EXPORT AT @1");
-    rights.require(addresses.stream().map(connect::to).toList());
+    rights.require(connect.all());
     boolean isStandard = target.equals("-");
     long bytes;
     try (Output output =
@@ -138,7 +131,7 @@ public final class ExportCommand implements Callable<Integer> {
 
   private RedisClient connectToFirst() {
     List<String> problems = new ArrayList<>();
-    for (ClientOptions options : addresses.stream().map(connect::to).toList()) {
+    for (ClientOptions options : connect.all()) {
       try {
         return RedisClient.logIn(options.withTimeout(TIMEOUT));
       } catch (IOException e) {

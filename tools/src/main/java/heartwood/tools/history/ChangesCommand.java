@@ -7,9 +7,9 @@ import heartwood.resp.Reply;
 import heartwood.server.command.feed.FeedName;
 import heartwood.server.keyspace.name.GlobPattern;
 import heartwood.tools.client.ClientOptions;
-import heartwood.tools.client.ConnectOptions;
 import heartwood.tools.client.RespConnection;
 import heartwood.tools.client.RetryingClient;
+import heartwood.tools.client.TargetOptions;
 import heartwood.tools.client.ToolRights;
 import heartwood.tools.client.Words;
 import heartwood.tools.console.ExitCode;
@@ -29,7 +29,6 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "changes",
     description = "Prints the changes of keys as JSON lines, and can wait for new ones.",
-    mixinStandardHelpOptions = true,
     footer = {
       "",
       "Without --from or --after it begins with the oldest change that is kept,",
@@ -40,14 +39,7 @@ import picocli.CommandLine.Spec;
 public final class ChangesCommand implements Callable<Integer> {
   private static final int BLOCK_MILLIS = 1000;
 
-  @Option(
-      names = {"-p", "--ports"},
-      split = ",",
-      paramLabel = "[HOST:]PORT",
-      description = "Addresses of one or more members, which report the others. Default: 6379.")
-  private List<String> addresses = List.of("6379");
-
-  @Mixin private ConnectOptions connect = new ConnectOptions();
+  @Mixin private TargetOptions connect = new TargetOptions();
 
   @Option(names = "--from", paramLabel = "MOMENT", description = "Begin after this moment.")
   private @Nullable String from;
@@ -87,7 +79,7 @@ public final class ChangesCommand implements Callable<Integer> {
     if (after != null && !after.matches("\\d+-\\d+")) {
       throw Failure.usage("--after '" + after + "' (expected: an id such as 48213-1)");
     }
-    List<ClientOptions> nodes = addresses.stream().map(connect::to).toList();
+    List<ClientOptions> nodes = connect.all();
     (showsDiffs ? ToolRights.CHANGES.and("TIMELINE SHOW now") : ToolRights.CHANGES)
         .in(database)
         .require(nodes);

@@ -5,9 +5,9 @@ import static java.util.Objects.requireNonNullElse;
 
 import heartwood.resp.Reply;
 import heartwood.tools.client.ClientOptions;
-import heartwood.tools.client.ConnectOptions;
 import heartwood.tools.client.MomentOption;
 import heartwood.tools.client.RetryingClient;
+import heartwood.tools.client.TargetOptions;
 import heartwood.tools.client.ToolRights;
 import heartwood.tools.client.Words;
 import heartwood.tools.console.Failure;
@@ -31,7 +31,6 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "rewind",
     description = "Undoes the changes since a moment, or those between two moments.",
-    mixinStandardHelpOptions = true,
     footer = {
       "",
       "A moment is -5m, @48213, 2026-11-21T03:15:55Z or #pin.",
@@ -42,14 +41,7 @@ public final class RewindCommand implements Callable<Integer> {
   /** An interrupted run leaves its pin, so that it can be resumed for this long. */
   private static final int PIN_SECONDS = 86_400;
 
-  @Option(
-      names = {"-p", "--ports"},
-      split = ",",
-      paramLabel = "[HOST:]PORT",
-      description = "Addresses of one or more members, which report the others. Default: 6379.")
-  private List<String> addresses = List.of("6379");
-
-  @Mixin private ConnectOptions connect = new ConnectOptions();
+  @Mixin private TargetOptions connect = new TargetOptions();
 
   @Option(
       names = "--to",
@@ -78,18 +70,18 @@ public final class RewindCommand implements Callable<Integer> {
     if (options.conflictFile != null) {
       OutputFile.create(options.conflictFile, true).close(); // A bad path must leave no pin.
     }
-    List<ClientOptions> nodes = addresses.stream().map(connect::to).toList();
+    List<ClientOptions> nodes = connect.all();
     rights().require(nodes);
     try (RetryingClient cluster = RetryingClient.connectToCluster(nodes)) {
       cluster.waitWhileAlive(RetryingClient.TIMEOUT); // One large key may take minutes.
       Rewind rewind = plan(cluster);
       long first = rewind.toRevision();
       // A pin belongs to its user, so each user needs a name of its own.
-      String user = connect.user().isEmpty() ? "" : "-%08x".formatted(connect.user().hashCode());
+      String name = nodes.get(0).user();
+      String user = name.isEmpty() ? "" : "-%08x".formatted(name.hashCode());
       String pin = "rewind-" + first + "-" + rewind.untilRevision() + user;
       require(cluster.call("TIMELINE", "PIN", pin, "@" + first, "EX", PIN_SECONDS), "TIMELINE PIN");
-      // The printed commands leave out the options that may hold a password.
-      String program = "heartwood rewind -p " + String.join(",", addresses);
+      String program = "heartwood rewind " + connect.arguments();
       int exitCode = new RewindRun(rewind, options, program, out()).run();
       cluster.call("TIMELINE", "UNPIN", pin);
       return exitCode;

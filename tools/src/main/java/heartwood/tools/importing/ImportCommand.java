@@ -3,8 +3,8 @@ package heartwood.tools.importing;
 import static java.util.Objects.requireNonNull;
 
 import heartwood.tools.client.ClientOptions;
-import heartwood.tools.client.ConnectOptions;
 import heartwood.tools.client.RetryingClient;
+import heartwood.tools.client.TargetOptions;
 import heartwood.tools.client.ToolRights;
 import heartwood.tools.console.ExitCode;
 import heartwood.tools.console.Failure;
@@ -27,8 +27,7 @@ import picocli.CommandLine.Spec;
     description = {
       "Copies an RDB file, an append-only file or a running Redis into a cluster.",
       "Clients cannot write until it ends. After a crash, run the same command to resume."
-    },
-    mixinStandardHelpOptions = true)
+    })
 public final class ImportCommand implements Callable<Integer> {
   private static final int MAX_BATCH_BYTES = 512 << 10;
 
@@ -45,15 +44,7 @@ public final class ImportCommand implements Callable<Integer> {
               + ".")
   private String source = "";
 
-  @Option(
-      names = {"-p", "--ports"},
-      split = ",",
-      required = true,
-      paramLabel = "[HOST:]PORT",
-      description = "Addresses of one or more members, which report the others.")
-  private List<String> addresses = List.of();
-
-  @Mixin private ConnectOptions connect = new ConnectOptions();
+  @Mixin private TargetOptions connect = new TargetOptions();
 
   @Option(names = "--check", description = "Only list what cannot be imported. Write nothing.")
   private boolean onlyChecks;
@@ -125,7 +116,7 @@ public final class ImportCommand implements Callable<Integer> {
             spool,
             out);
     List<ClientOptions> nodes =
-        addresses.stream().map(each -> connect.to(each).withName("heartwood-import")).toList();
+        connect.all().stream().map(each -> each.withName("heartwood-import")).toList();
     (aborts ? ToolRights.IMPORT_ABORT : onlyChecks ? ToolRights.IMPORT_CHECK : ToolRights.IMPORT)
         .require(nodes);
     try (RetryingClient cluster = RetryingClient.connectToCluster(nodes)) {
@@ -134,7 +125,7 @@ public final class ImportCommand implements Callable<Integer> {
         return ExitCode.OK;
       }
       PrintWriter err = requireNonNull(spec).commandLine().getErr();
-      try (WayOut wayOut = new WayOut(cluster, String.join(",", addresses), err)) {
+      try (WayOut wayOut = new WayOut(cluster, connect.arguments(), err)) {
         try (Source opened = open(file, cluster, settings)) {
           run(opened, cluster, settings, wayOut);
         } catch (IOException | RuntimeException | Error e) {
@@ -155,6 +146,7 @@ public final class ImportCommand implements Callable<Integer> {
   }
 
   private void requireValidOptions() {
+    connect.requireNamed();
     if (source.isEmpty() != aborts) {
       throw Failure.usage(aborts ? "--abort takes no source" : "name a file or a redis:// URL");
     }

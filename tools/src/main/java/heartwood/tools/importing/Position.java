@@ -45,7 +45,7 @@ record Position(
 
   private static Failure foreign() {
     return Failure.failed(
-        "another program or version has begun an import. End it with heartwood import --abort.");
+        "another program or version has begun an import. To end it, give --abort in place of the source.");
   }
 
   Position next(List<Mark> newMarks, NamedCount newSkipped) {

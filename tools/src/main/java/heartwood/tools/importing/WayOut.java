@@ -27,11 +27,11 @@ final class WayOut implements AutoCloseable {
   private @Nullable BatchWriter writer;
 
   /**
-   * @param ports the argument of {@code -p}
+   * @param connection the options that reach the cluster
    */
-  WayOut(RetryingClient cluster, String ports, PrintWriter err) {
+  WayOut(RetryingClient cluster, String connection, PrintWriter err) {
     this.cluster = cluster;
-    abortCommand = "heartwood import --abort -p " + ports;
+    abortCommand = "heartwood import --abort " + connection;
     mayBeUnfinished = cluster.call("IMPORT", "STATUS") instanceof Reply.BulkString;
     onSignal = new Thread(() -> printIfUnfinished(err), "import-way-out");
     Runtime.getRuntime().addShutdownHook(onSignal);

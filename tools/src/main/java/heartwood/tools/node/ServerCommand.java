@@ -13,6 +13,7 @@ import heartwood.server.start.StartCheck;
 import heartwood.tools.cluster.ProcessFaults;
 import heartwood.tools.console.ExitCode;
 import heartwood.tools.console.Failure;
+import heartwood.tools.console.HelpOptions;
 import heartwood.tools.trace.OtlpExporter;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -94,6 +95,9 @@ public final class ServerCommand implements Callable<Integer> {
 
   /** Picocli does not parse directives, so it would not find its own option among them. */
   static boolean asksForHelp(List<String> arguments) {
+    if (HelpOptions.namesHost(arguments)) {
+      throw Failure.usage(HelpOptions.NO_HOST);
+    }
     return arguments.contains("--help") || arguments.contains("-h");
   }
 

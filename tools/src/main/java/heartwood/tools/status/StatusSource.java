@@ -8,7 +8,9 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import heartwood.server.report.NodeReport;
 import heartwood.server.report.NodeReport.Member;
 import heartwood.storage.FileFault;
+import heartwood.tools.client.ClientOptions;
 import heartwood.tools.client.ClientTls;
+import heartwood.tools.console.Failure;
 import heartwood.tools.status.ClusterReports.NodeSight;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -19,14 +21,17 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.net.http.HttpTimeoutException;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
@@ -50,7 +55,12 @@ public final class StatusSource {
   private final HttpClient http;
   private final String scheme;
   private final Duration timeout;
-  private final String token;
+
+  /** The values of the Authorization header, in the order in which they are tried. Empty: none. */
+  private final List<String> credentials = new ArrayList<>();
+
+  /** What each address has last accepted. The HTTP client's threads write it. */
+  private final Map<String, String> accepted = new ConcurrentHashMap<>();
 
   /**
    * The names of the members by their addresses. The address is used as the name until the name is
@@ -73,7 +83,20 @@ public final class StatusSource {
     HttpClient.Builder client = HttpClient.newBuilder().connectTimeout(timeout);
     http = (tls == null ? client : client.sslContext(tls.context())).build();
     addresses.forEach(address -> members.put(address, address));
-    this.token = token;
+    if (!token.strip().matches("[\\t -~\\x80-\\xff]*")) {
+      throw Failure.usage("the admin-token has characters that HTTP cannot send");
+    }
+    credentials.add(token.isBlank() ? "" : "Bearer " + token.strip());
+  }
+
+  /** Logs in as this user where the token is missing or refused. */
+  public StatusSource orLogin(ClientOptions login) {
+    if (!login.password().isEmpty()) {
+      String pair = (login.user().isEmpty() ? "default" : login.user()) + ":" + login.password();
+      credentials.add(
+          "Basic " + Base64.getEncoder().encodeToString(pair.getBytes(StandardCharsets.UTF_8)));
+    }
+    return this;
   }
 
   public ClusterReports look() {
@@ -99,17 +122,31 @@ public final class StatusSource {
   }
 
   private CompletableFuture<NodeSight> ask(String address, String node) {
-    HttpRequest.Builder request =
-        HttpRequest.newBuilder(URI.create(scheme + address + "/v1/status")).timeout(timeout);
-    if (!token.isEmpty()) {
-      request.header("Authorization", "Bearer " + token);
-    }
-    return http.sendAsync(request.build(), BodyHandlers.ofString())
+    String known = accepted.get(address);
+    return send(address, known == null ? credentials : List.of(known))
         .handle(
             (response, failure) ->
                 failure == null
                     ? read(address, node, response)
                     : new NodeSight(node, address, null, problem(failure)));
+  }
+
+  private CompletableFuture<HttpResponse<String>> send(String address, List<String> choices) {
+    String credential = choices.get(0);
+    HttpRequest.Builder request =
+        HttpRequest.newBuilder(URI.create(scheme + address + "/v1/status")).timeout(timeout);
+    if (!credential.isEmpty()) {
+      request.header("Authorization", credential);
+    }
+    return http.sendAsync(request.build(), BodyHandlers.ofString())
+        .thenCompose(
+            response -> {
+              accepted.compute(
+                  address, (key, old) -> response.statusCode() == 200 ? credential : null);
+              return response.statusCode() == 401 && choices.size() > 1
+                  ? send(address, choices.subList(1, choices.size()))
+                  : CompletableFuture.completedFuture(response);
+            });
   }
 
   private static NodeSight read(String address, String node, HttpResponse<String> response) {

@@ -59,7 +59,7 @@ final class Frame {
     String cluster = main == null || main.cluster().isEmpty() ? "" : main.cluster() + "  ";
     lines.add(cluster + time(sight.atMillis()));
     if (main == null) {
-      lines.add("No node answers.");
+      lines.add("Unknown: no node gives its status.");
       lines.add("");
     } else {
       Health health = main.health();

@@ -1,7 +1,7 @@
 package heartwood.tools.watch;
 
-import heartwood.tools.client.ClientTls;
-import heartwood.tools.client.TlsOptions;
+import heartwood.tools.client.TargetOptions;
+import heartwood.tools.cluster.AdminPorts;
 import heartwood.tools.cluster.ClusterFiles;
 import heartwood.tools.console.ExitCode;
 import heartwood.tools.console.Failure;
@@ -11,8 +11,6 @@ import heartwood.tools.status.StatusSource;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.ZoneId;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -25,18 +23,11 @@ import picocli.CommandLine.Option;
     description =
         "Shows the nodes of a cluster, their logs and the newest events, live. If the output is not"
             + " a terminal, it prints one frame, as with --once.",
-    mixinStandardHelpOptions = true)
+    footer = {"", "-p also takes admin ports. Its default is 7301, as in heartwood demo."})
 public final class WatchCommand implements Callable<Integer> {
   private static final int WIDTH = 100;
   private static final int HEIGHT = 30;
   private static final long JSON_MILLIS = 1000;
-
-  @Option(
-      names = {"-p", "--ports"},
-      split = ",",
-      paramLabel = "[HOST:]PORT",
-      description = "Admin ports of one or more members, which name the others. Default: 7301.")
-  private List<String> addresses = List.of("7301");
 
   @Option(names = "--dir", paramLabel = "DIR", description = "The directory of a local cluster.")
   private @Nullable Path directory;
@@ -55,11 +46,11 @@ public final class WatchCommand implements Callable<Integer> {
   @Option(names = "--json", description = "Print a line of JSON a second; with --once only one.")
   private boolean isJson;
 
-  @Mixin private TlsOptions tlsOptions = new TlsOptions();
+  @Mixin private TargetOptions connect = new TargetOptions();
 
   @Override
   public Integer call() throws IOException {
-    StatusSource source = new StatusSource(targets(), token(), tls());
+    StatusSource source = source();
     if (isJson && !isOnce) {
       return streamJson(source);
     }
@@ -90,29 +81,16 @@ public final class WatchCommand implements Callable<Integer> {
     return ExitCode.OK;
   }
 
-  private List<String> targets() {
-    if (directory != null) {
-      List<String> local = ClusterFiles.open(directory).adminAddresses();
-      if (local.isEmpty()) {
-        throw Failure.failed(
-            "the nodes in " + directory + " have no admin-port. Set one in each node.conf.");
-      }
-      return local;
+  private StatusSource source() {
+    if (directory == null) {
+      return AdminPorts.of(connect, token());
     }
-    List<String> targets = new ArrayList<>();
-    for (String address : addresses) {
-      String full = address.indexOf(':') < 0 ? "127.0.0.1:" + address : address;
-      if (!full.matches("(\\[[0-9a-fA-F:.]+]|[^:/?#@\\s]+):\\d{1,5}")) {
-        throw Failure.usage("-p '" + address + "' (expected: PORT or HOST:PORT)");
-      }
-      targets.add(full);
+    ClusterFiles files = ClusterFiles.open(directory).with(connect.withoutAddress());
+    if (files.adminAddresses().isEmpty()) {
+      throw Failure.failed(
+          "the nodes in " + directory + " have no admin-port. Set one in each node.conf.");
     }
-    return targets;
-  }
-
-  private @Nullable ClientTls tls() {
-    ClientTls given = tlsOptions.read();
-    return given == null && directory != null ? ClusterFiles.open(directory).adminTls() : given;
+    return AdminPorts.of(files, token());
   }
 
   private String token() {

@@ -43,7 +43,7 @@ class TimeResetTest {
     try (TestNode node = nodeAYearAhead()) {
       succeeding("backup", "--to", backup, "-p", node.port(), "--rate", "0", "--timeout", "2m");
     }
-    assertThat(succeeding("restore", backup, "--dir", restored)).contains("recover --reset-time");
+    assertThat(succeeding("restore", backup, "--dir", restored)).contains("--reset-time");
 
     for (Path data : List.of(source, restored)) {
       List<String> report = Recovery.of(config(data), RESET).carryOut("present");

@@ -89,7 +89,10 @@ class ClusterFilesTest {
   void aDirectoryWithoutAClusterIsReportedWithAdvice() {
     assertThatThrownBy(() -> ClusterFiles.open(directory))
         .hasMessage(
-            "there is no cluster in " + directory + ". To create one: heartwood cluster start");
+            "there is no cluster in "
+                + directory
+                + ". To create one: heartwood cluster start --dir "
+                + directory);
   }
 
   @Test

@@ -170,7 +170,7 @@ class FrameTest {
             NOW, List.of(new NodeSight("127.0.0.1:7301", "127.0.0.1:7301", null, "no answer")));
 
     assertThat(frame.lines(sight, 80, 10))
-        .contains("No node answers.")
+        .contains("Unknown: no node gives its status.")
         .last()
         .asString()
         .endsWith("no answer");

@@ -1,0 +1,204 @@
+package heartwood.tools.client;
+
+import static java.util.stream.Collectors.joining;
+
+import heartwood.server.config.MemberAddress;
+import heartwood.tools.console.Failure;
+import heartwood.tools.console.HelpOptions;
+import heartwood.tools.console.ShellWord;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.ToIntFunction;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/**
+ * Which nodes a tool connects to, and how. Every tool that works on a running cluster has this
+ * picocli mixin. Confined to one thread.
+ */
+public final class TargetOptions {
+  private static final int DEFAULT_PORT = 6379;
+  private static final int PROBE_MILLIS = 2000;
+
+  @Option(
+      names = {"-h", "--host"},
+      paramLabel = "HOST",
+      description = "The host of addresses that name none. Default: 127.0.0.1.")
+  private @Nullable String host;
+
+  @Option(
+      names = {"-p", "--port", "--ports"},
+      paramLabel = "[HOST:]PORT",
+      description =
+          "One or more members, separated by commas. Default: those of --cluster-dir, or 6379.")
+  private List<String> ports = List.of();
+
+  @Mixin private ClusterDirOption clusterDir;
+  @Mixin private ConnectOptions connect = new ConnectOptions();
+
+  @Mixin
+  @SuppressWarnings("unused") // picocli acts on these options itself
+  private HelpOptions help = new HelpOptions();
+
+  public TargetOptions() {
+    this(new ClusterDirOption());
+  }
+
+  TargetOptions(ClusterDirOption clusterDir) {
+    this.clusterDir = clusterDir;
+  }
+
+  /** Makes only the command line count. */
+  public void ignoreVariable() {
+    clusterDir.ignoreVariable();
+  }
+
+  /** Makes a repeated {@code -p} replace the earlier ones, as in redis-cli. */
+  public void keepLastPort() {
+    ports = ports.subList(Math.max(0, ports.size() - 1), ports.size());
+  }
+
+  public boolean hasAddress() {
+    return host != null || !ports.isEmpty();
+  }
+
+  /** Whether an address or a folder names the cluster. */
+  public boolean isNamed() {
+    return hasAddress() || folder() != null;
+  }
+
+  /** For tools that must not guess their cluster. */
+  public void requireNamed() {
+    if (!isNamed()) {
+      throw Failure.usage("name the cluster with -p [HOST:]PORT or --cluster-dir DIR");
+    }
+  }
+
+  /** The login and TLS options, for a tool that has its addresses from {@code --dir}. */
+  public ConnectOptions withoutAddress() {
+    if (hasAddress() || clusterDir.isGiven()) {
+      throw Failure.usage("give either --dir or " + (hasAddress() ? "-p" : "--cluster-dir"));
+    }
+    return connect;
+  }
+
+  /**
+   * The folder that gives the login; null if there is none. A user may have forgotten the variable,
+   * so its folder does not apply to the addresses of other servers.
+   */
+  public @Nullable ClusterDir folder() {
+    ClusterDir folder = clusterDir.find();
+    if (folder == null || clusterDir.isGiven() || !hasAddress()) {
+      return folder;
+    }
+    int port = folder.nodes().get(0).address().proxyPort();
+    return addresses(port).stream().allMatch(folder::hasNodeAt) ? folder : null;
+  }
+
+  /** The given addresses, or else the proxy ports of the folder's nodes. Never empty. */
+  public List<ClientOptions> all() {
+    return all(MemberAddress::proxyPort, DEFAULT_PORT);
+  }
+
+  /**
+   * @param port chooses among the ports of a node in the folder
+   * @param defaultPort counts without a folder
+   */
+  public List<ClientOptions> all(ToIntFunction<MemberAddress> port, int defaultPort) {
+    ClusterDir folder = folder();
+    if (folder == null) {
+      return addresses(defaultPort).stream().map(at -> connect.to(at.host(), at.port())).toList();
+    }
+    ClusterDir.Node first = folder.nodes().get(0);
+    ClientOptions login = folder.connection(first, connect);
+    return hasAddress()
+        ? addresses(port.applyAsInt(first.address())).stream()
+            .map(at -> login.at(at.host(), at.port()))
+            .toList()
+        : folder.nodes().stream()
+            .map(node -> login.at(node.address().host(), port.applyAsInt(node.address())))
+            .toList();
+  }
+
+  /** For a tool that uses one node: the first that listens, or else the first. */
+  public ClientOptions first() {
+    List<ClientOptions> all = all();
+    return all.stream()
+        .filter(node -> all.size() == 1 || listens(node))
+        .findFirst()
+        .orElse(all.get(0));
+  }
+
+  /**
+   * For a tool that asks the nodes for all members. A folder may still have a node that has left
+   * the cluster, so only those that listen count, if any does.
+   */
+  public List<ClientOptions> seeds() {
+    List<ClientOptions> all = all(MemberAddress::redirectPort, DEFAULT_PORT);
+    List<ClientOptions> up = all.stream().filter(node -> hasAddress() || listens(node)).toList();
+    return up.isEmpty() ? all : up;
+  }
+
+  private static boolean listens(ClientOptions node) {
+    try (Socket socket = new Socket()) {
+      socket.connect(new InetSocketAddress(node.host(), node.port()), PROBE_MILLIS);
+      return true;
+    } catch (IOException e) {
+      return false;
+    }
+  }
+
+  /** The folder's admin-token. Empty without one, or if the user has chosen a login. */
+  public String folderToken() {
+    ClusterDir folder = folder();
+    return folder == null || !connect.user().isEmpty() || !connect.givenPassword().isEmpty()
+        ? ""
+        : folder.secret("admin-token", "");
+  }
+
+  /** These options for a command line that a tool prints: quoted, and without the password. */
+  public String arguments() {
+    List<String> words = new ArrayList<>();
+    ClusterDir folder = folder();
+    if (folder != null) {
+      words.addAll(List.of("--cluster-dir", folder.path().toString()));
+    }
+    if (host != null) {
+      words.addAll(List.of("-h", host));
+    }
+    if (folder == null || !ports.isEmpty()) {
+      words.addAll(List.of("-p", portList(DEFAULT_PORT)));
+    }
+    words.addAll(connect.arguments());
+    return words.stream().map(ShellWord::of).collect(joining(" "));
+  }
+
+  private String portList(int defaultPort) {
+    return ports.isEmpty() ? String.valueOf(defaultPort) : String.join(",", ports);
+  }
+
+  private List<ClientOptions> addresses(int defaultPort) {
+    String list = portList(defaultPort).replaceFirst(",+$", "");
+    return Stream.of(list.split(",", -1)).map(this::parse).toList();
+  }
+
+  private ClientOptions parse(String address) {
+    int colon = address.lastIndexOf(':');
+    String name = colon >= 0 ? address.substring(0, colon) : host == null ? "127.0.0.1" : host;
+    String digits = address.substring(colon + 1);
+    if (!digits.matches("\\d{1,9}")) {
+      throw Failure.usage("-p '" + address + "' (expected: PORT or HOST:PORT)");
+    }
+    int port = ClientOptions.requirePort(Integer.parseInt(digits));
+    name = name.replaceFirst("^\\[(.*)]$", "$1");
+    if (!name.matches("[\\w.-]*|(\\p{XDigit}*:){2}[\\w.:%-]*")) {
+      throw Failure.usage("host '" + name + "' (expected: a name or an IP address)");
+    }
+    return ClientOptions.of(name, port);
+  }
+}
