@@ -33,6 +33,7 @@ GROUPS = {
         "redisson": ("java_clients", "Redisson's Bloom filter and bit set"),
         "differential": ("java_clients", "random commands, whose replies must equal those of redis-server"),
         "soak": ("java_programs", "the soak tests: heavy commands, ONCE, merges and imports at full size"),
+        "hot-undo": ("hot_undo", "a preview and a rewind beside a hot key must not delay other clients"),
         "undo-oracle": ("java_programs", "an undo by writer must equal the replay without that writer, or name the key"),
         "mutants": ("java_programs", "planted bugs, which the simulation must find"),
     },

@@ -242,6 +242,18 @@ final class Overlay implements HashIndex.KeyCheck, OrderedIndex.KeyOrder {
     return version;
   }
 
+  /**
+   * The oldest version born after a revision, from a version back. That version if there is none.
+   */
+  int oldestAfter(int newest, long revision) {
+    int version = newest;
+    while (previous(version) != NONE && born(previous(version)) > revision) {
+      int jump = word(version, JUMP);
+      version = born(jump) > revision ? jump : previous(version);
+    }
+    return version;
+  }
+
   /** The addresses of a row's key (upper half) and newest version. The overlay must be sealed. */
   long head(int row) {
     return heads[row];

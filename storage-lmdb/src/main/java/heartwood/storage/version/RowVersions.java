@@ -91,7 +91,8 @@ final class RowVersions implements Past.Versions {
       version = below == Stage.SEALED ? youngestIn(layers.sealed()) : Overlay.NONE;
       return false;
     }
-    int here = version;
+    // Of the versions after the range, only the oldest matters: it says when the next one died.
+    int here = overlay.oldestAfter(version, to);
     version = overlay.previous(here);
     long bornHere = overlay.born(here);
     boolean isVersion = !overlay.isDeletion(here) && isFormerKept;

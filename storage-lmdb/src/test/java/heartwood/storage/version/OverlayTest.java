@@ -21,6 +21,20 @@ class OverlayTest {
   private static final int REVISIONS = 60_000;
 
   @Test
+  void oldestVersionAfterARevisionIsFoundAmongManyLaterOnes() {
+    Overlay overlay = new Overlay(0);
+    for (long born = 1; born <= REVISIONS; born++) {
+      put(overlay, 1, born);
+    }
+    int newest = overlay.find(bytes(1), Layers.hashOf(bytes(1)), REVISIONS);
+
+    for (long revision = 0; revision <= REVISIONS; revision++) {
+      assertThat(overlay.born(overlay.oldestAfter(newest, revision)))
+          .isEqualTo(Math.min(revision + 1, REVISIONS));
+    }
+  }
+
+  @Test
   void manyRowsAreReadInOrderInBothDirections() {
     for (long seed = 1; seed <= 3; seed++) {
       Overlay overlay = new Overlay(0);

@@ -117,7 +117,7 @@ class UndoPageTest {
             "A kept counter can hand out old ids again",
             "keep, merge, restore or quit [keep]: keep, merge, restore or quit [keep]: ",
             "to merge",
-            "Change 1 keys?",
+            "Change 1 key?",
             "--on-conflict merge",
             "field \"cents\": before \"900\", after absent, now \"5\"");
     assertThat(Replied.texts(call("HMGET ledger cents currency"))).containsExactly("5", "EUR");

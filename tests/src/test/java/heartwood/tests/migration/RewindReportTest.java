@@ -177,6 +177,33 @@ class RewindReportTest extends MigrationRig {
   }
 
   @Test
+  void conflictsSayWhatTheBadWritesDidAndCanFailTheRun() throws IOException {
+    heartwood.run("RPUSH queue job1 job2", "MSET ann 100 bob 100");
+    String before = now();
+    heartwood.run("LPOP queue", "MULTI", "DECRBY ann 30", "INCRBY bob 30", "EXEC");
+    String options = "--db 0 --fail-on-conflict --to " + before + " --until " + now();
+    rewind(options + " --dry-run").expect(0);
+    heartwood.run("RPUSH queue job3", "INCR bob");
+
+    rewind(options + " --dry-run").expect(1);
+    assertThat(lastLines(rewind(options + " --yes --conflicts " + conflictFile()).expect(1)))
+        .contains(
+            "lpop: - element 0 = job1",
+            "the damage added 30",
+            "only in part. It also wrote \"ann\"");
+
+    assertThat(conflicts())
+        .extracting(
+            each ->
+                each.path("sum").asText()
+                    + " "
+                    + each.at("/writes/0/changes/0/old").asText()
+                    + " "
+                    + each.at("/writes/0/other_keys/0/key").asText())
+        .containsExactlyInAnyOrder(" job1 ", "30 100 ann");
+  }
+
+  @Test
   void badInputChangesNothing() {
     heartwood.run("SET k good");
     String options = "--yes " + damage("SET k bad");
@@ -222,7 +249,7 @@ class RewindReportTest extends MigrationRig {
       assertThat(old.integer(1, "EXISTS", "a")).isZero();
 
       assertThat(run(line + " --on-conflict keep").expect(0))
-          .containsSubsequence("Changed 1 keys", "leave 1 key damaged", "\"b\"", "incomplete");
+          .containsSubsequence("Changed 1 key", "leave 1 key damaged", "\"b\"", "incomplete");
 
       old.stop(1);
       old.start(1, "--cluster-version-max", "" + ClusterVersion.LATEST);

@@ -60,7 +60,7 @@ class RewindToolTest {
       try {
         String options = "--all --yes --list --to " + before + " --until " + after;
         assertThat(rewindAndKillHalfway(leader, follower, options))
-            .contains("to restore", "kept (written after the interval)");
+            .contains("to restore", "kept (in conflict with other writes)");
       } finally {
         rewound.complete(null);
       }

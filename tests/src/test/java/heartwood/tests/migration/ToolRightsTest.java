@@ -63,7 +63,7 @@ class ToolRightsTest extends MigrationRig {
   @ParameterizedTest
   @CsvSource({
     "rewind, --all --to #before --yes, Changed 2 keys",
-    "rewind, --db 6 --to #before --yes, Changed 1 keys",
+    "rewind, --db 6 --to #before --yes, Changed 1 key",
     "rewind, --by default --to #before --yes --conflicts FILE, Changed 2 keys",
     "changes, --db 6 --from #before, damaged",
     "export, --at #before --to FILE, Exported 2 keys",

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * Formats the reply of TIMELINE SHOW as a diff. It is printable ASCII, so no value can control the
  * terminal or forge a line. Stateless.
  */
-final class RevisionText {
+public final class RevisionText {
   private RevisionText() {}
 
   /** The diff; null for any other reply, such as an error. */
@@ -51,13 +51,20 @@ final class RevisionText {
     if (!unknown.isEmpty()) {
       lines.add("? the changes are unknown: history " + unknown);
     }
-    for (Reply change : Words.list(Words.field(key, "changes"))) {
+    lines.addAll(linesOf(Words.list(Words.field(key, "changes")), zone));
+  }
+
+  /** A line for each old and each new value. */
+  public static List<String> linesOf(List<Reply> changes, ZoneId zone) {
+    List<String> lines = new ArrayList<>();
+    for (Reply change : changes) {
       addSide("-", change, Words.field(change, "old"), zone, lines);
       addSide("+", change, Words.field(change, "new"), zone, lines);
       if (!word(change, "cut").isEmpty()) {
         lines.add("? only the beginning is shown");
       }
     }
+    return lines;
   }
 
   private static void addSide(

@@ -42,13 +42,7 @@ final class ChangeLine {
       }
     }
     members.put("changes", changes);
-    for (Reply change : Words.list(Words.field(key, "changes"))) {
-      int number = changes.size();
-      List<Reply> fields = Words.list(change);
-      for (int i = 0; i < fields.size(); i += 2) {
-        addToChange(number, Words.text(fields.get(i)), fields.get(i + 1));
-      }
-    }
+    Words.list(Words.field(key, "changes")).forEach(change -> changes.add(membersOf(change)));
     if (previous.members.containsKey("last")) {
       members.put("last", true);
     }
@@ -79,10 +73,24 @@ final class ChangeLine {
     if (number == changes.size()) {
       changes.add(new LinkedHashMap<>());
     }
+    put(changes.get(number), name, value);
+  }
+
+  /** A change in the reply of TIMELINE SHOW, as the members of a JSON object. */
+  static Map<String, Object> membersOf(Reply change) {
+    Map<String, Object> members = new LinkedHashMap<>();
+    List<Reply> fields = Words.list(change);
+    for (int i = 0; i < fields.size(); i += 2) {
+      put(members, Words.text(fields.get(i)), fields.get(i + 1));
+    }
+    return members;
+  }
+
+  private static void put(Map<String, Object> change, String name, Reply value) {
     if (name.equals("cut")) {
-      changes.get(number).put(name, true);
+      change.put(name, true);
     } else {
-      JsonLine.put(changes.get(number), name, Words.bytes(value));
+      JsonLine.put(change, name, Words.bytes(value));
     }
   }
 

@@ -7,6 +7,8 @@ import heartwood.rdb.KeyText;
 import heartwood.resp.Reply;
 import heartwood.tools.client.Words;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -19,17 +21,20 @@ import org.jspecify.annotations.Nullable;
  *
  * @param kind {@code key}, {@code expiry}, or a type's word for a part, such as {@code field}
  * @param name the name of that part
+ * @param sum what the bad writes added to it in all, if it is a number
  */
 record Conflict(
     String kind,
     byte @Nullable [] name,
     @Nullable Value before,
     @Nullable Value after,
-    @Nullable Value now) {
+    @Nullable Value now,
+    @Nullable String sum) {
   /** Stands for the conflicts of a key that could not be read. */
-  static final Conflict UNKNOWN = new Conflict("unknown", null, null, null, null);
+  static final Conflict UNKNOWN = new Conflict("unknown", null, null, null, null, null);
 
   private static final int SHOWN_PARTS = 4;
+  private static final int MAX_WRITES = 10_000;
 
   /** TIMELINE CONFLICTS truncates a name, and the content of a value, to this length. */
   private static final int MAX_BYTES = 4096;
@@ -49,7 +54,8 @@ record Conflict(
         parts.get(1) instanceof Reply.Null ? null : Words.bytes(parts.get(1)),
         value(parts.get(2)),
         value(parts.get(3)),
-        value(parts.get(4)));
+        value(parts.get(4)),
+        parts.size() > 5 && parts.get(5) instanceof Reply.BulkString sum ? Words.text(sum) : null);
   }
 
   private static @Nullable Value value(Reply reply) {
@@ -70,8 +76,15 @@ record Conflict(
     if (equals(UNKNOWN)) {
       return "values unknown: its history is gone, or it is changing too fast";
     }
-    return (name == null ? kind : kind + " " + KeyText.quote(name))
-        + (": before " + text(before) + ", after " + text(after) + ", now " + text(now));
+    String subject =
+        switch (kind) {
+          case "doubt" -> "a later write may depend on the damage";
+          case "move" -> "kept, because the source of its move does not come back";
+          default -> name == null ? kind : kind + " " + KeyText.quote(name);
+        };
+    return subject
+        + (": before " + text(before) + ", after " + text(after) + ", now " + text(now))
+        + (sum == null ? "" : "; the damage added " + sum);
   }
 
   private String text(@Nullable Value value) {
@@ -97,7 +110,10 @@ record Conflict(
     return name == null && !value.type.equals("string") && !value.type.equals("ReJSON-RL");
   }
 
-  String json(Rewind.Key key) throws JsonProcessingException {
+  /**
+   * @param writes those of the key, which only its first line has
+   */
+  String json(Rewind.Key key, Iterator<BadWrite> writes) throws JsonProcessingException {
     Map<String, @Nullable Object> members = new LinkedHashMap<>();
     members.put("db", key.database());
     JsonLine.put(members, "key", key.name());
@@ -113,6 +129,17 @@ record Conflict(
       members.put("before", json(before));
       members.put("after", json(after));
       members.put("now", json(now));
+    }
+    if (sum != null) {
+      members.put("sum", sum);
+    }
+    if (writes.hasNext()) {
+      List<Object> listed = new ArrayList<>();
+      while (listed.size() < MAX_WRITES && writes.hasNext()) {
+        listed.add(writes.next().json());
+      }
+      members.put("writes", listed);
+      members.put("writes_truncated", writes.hasNext());
     }
     return JsonLine.of(members);
   }

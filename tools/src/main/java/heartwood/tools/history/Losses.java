@@ -16,6 +16,10 @@ import java.util.TreeSet;
 final class Losses {
   private static final int NAMED_KEYS = 10;
   private static final int CONFLICTS_PER_KEY = 3;
+  private static final int WRITES_PER_KEY = 3;
+
+  /** How many writes of a key are searched for those that wrote other keys too. */
+  private static final int EXAMINED_WRITES = 100;
 
   private final NavigableSet<Rewind.Key> largest =
       new TreeSet<>(
@@ -61,6 +65,7 @@ final class Losses {
       for (int i = 0; i < CONFLICTS_PER_KEY && conflicts.hasNext(); i++) {
         lines.add("    " + conflicts.next().text());
       }
+      addWrites(rewind.writes(key, EXAMINED_WRITES + 1), lines);
     }
     if (keyCount > NAMED_KEYS) {
       lines.add(String.format(Locale.ROOT, "  and %,d more", keyCount - NAMED_KEYS));
@@ -77,6 +82,28 @@ final class Losses {
             ? "A kept counter can hand out old ids again. Raise it above its old value."
             : "A restored counter can hand out the latest ids again. Raise it above them.");
     return lines;
+  }
+
+  private static void addWrites(Iterator<BadWrite> writes, List<String> lines) {
+    int atomicCount = 0;
+    boolean hasMore = false;
+    for (int i = 0; i < EXAMINED_WRITES && writes.hasNext(); i++) {
+      BadWrite write = writes.next();
+      boolean isAtomic = write.otherCount() > 0;
+      if ((isAtomic ? atomicCount++ : i) >= WRITES_PER_KEY) {
+        hasMore = true;
+        continue;
+      }
+      lines.add("    " + write.text());
+      if (isAtomic) {
+        lines.add(
+            "      this atomic write may be undone only in part. It also wrote "
+                + write.otherKeys());
+      }
+    }
+    if (hasMore) {
+      lines.add("    and more writes");
+    }
   }
 
   private static String title(Rewind.Key key) {

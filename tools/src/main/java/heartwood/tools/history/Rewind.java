@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * every run finds the same keys, and a page may be sent twice. Confined to its client's thread.
  *
  * @param isVersion4 whether the cluster can merge, and name authors, conflicts and missing keys
+ * @param explains whether the cluster can say what the bad writes did
  */
 record Rewind(
     RetryingClient cluster,
@@ -26,7 +27,8 @@ record Rewind(
     long untilRevision,
     Selection selection,
     OnConflict onConflict,
-    boolean isVersion4) {
+    boolean isVersion4,
+    boolean explains) {
   /** The keys or conflicts that one read asks for. */
   static final int PAGE_SIZE = 1000;
 
@@ -64,6 +66,11 @@ record Rewind(
     return !isErr(cluster.call("REWIND", "DB", "TO", "now", "WITHMISSING", "DRYRUN"));
   }
 
+  /** The option is a syntax error before release 0.4.0. */
+  static boolean explains(RetryingClient cluster) {
+    return !isErr(cluster.call("TIMELINE", "CONFLICTS", "", "now", "now", "WRITES"));
+  }
+
   private static boolean isErr(Reply reply) {
     return String.valueOf(Words.error(reply)).startsWith("ERR ");
   }
@@ -75,7 +82,7 @@ record Rewind(
   }
 
   Rewind with(OnConflict other) {
-    return new Rewind(cluster, toRevision, untilRevision, selection, other, isVersion4);
+    return new Rewind(cluster, toRevision, untilRevision, selection, other, isVersion4, explains);
   }
 
   /** Rewinds the keys of a database while the caller iterates over their results. */
@@ -119,15 +126,32 @@ record Rewind(
     if (!isVersion4) {
       return List.of();
     }
+    List<byte[]> command = conflictsOf(key, pageSize);
+    if (explains) {
+      command.add(Words.word("WITHSUMS"));
+    }
+    return () -> {
+      Iterator<Conflict> all =
+          new Pages<>(key.database(), command, 0, Conflict::of, List.of(Conflict.UNKNOWN));
+      return all.hasNext() ? all : List.of(Conflict.UNKNOWN).iterator();
+    };
+  }
+
+  /** The bad writes to a key that stays damaged, the newest first. */
+  Iterator<BadWrite> writes(Key key, int pageSize) {
+    List<byte[]> command = conflictsOf(key, pageSize);
+    command.add(Words.word("WRITES"));
+    return explains && onConflict != OnConflict.RESTORE
+        ? new Pages<>(key.database(), command, 0, BadWrite::of, List.of())
+        : Collections.emptyIterator();
+  }
+
+  private List<byte[]> conflictsOf(Key key, int pageSize) {
     List<byte[]> command = Words.of("TIMELINE", "CONFLICTS", key.name());
     command.addAll(Words.of("@" + toRevision, "@" + untilRevision, "ONCONFLICT", onConflict));
     command.addAll(Words.of("COUNT", pageSize));
     selection.addAuthor(command);
-    return () -> {
-      Iterator<Conflict> all =
-          new Pages<>(key.database(), command, 0, Conflict::of, Conflict.UNKNOWN);
-      return all.hasNext() ? all : List.of(Conflict.UNKNOWN).iterator();
-    };
+    return command;
   }
 
   /** Rows of a user, a client name and a number of keys. An author may have several rows. */
@@ -157,8 +181,8 @@ record Rewind(
     private final int cursorPosition;
     private final Function<Reply, T> parser;
 
-    /** The last row if the history is gone. Without it, that is a failure. */
-    private final @Nullable T ifGone;
+    /** The last rows if the history is gone. Without them, that is a failure. */
+    private final @Nullable List<T> ifGone;
 
     private Iterator<T> rows = Collections.emptyIterator();
     private byte[] cursor = Words.word(FIRST_CURSOR);
@@ -169,7 +193,7 @@ record Rewind(
         List<byte[]> command,
         int cursorPosition,
         Function<Reply, T> parser,
-        @Nullable T ifGone) {
+        @Nullable List<T> ifGone) {
       this.database = database;
       this.command = command;
       this.cursorPosition = cursorPosition;
@@ -199,7 +223,7 @@ record Rewind(
       Reply reply = call(database, request);
       if (ifGone != null && isError(reply, HISTORY_ERRORS)) {
         isLastPage = true;
-        return List.of(ifGone);
+        return ifGone;
       }
       List<Reply> page = requirePage(reply);
       cursor = Words.bytes(page.get(cursorPosition));

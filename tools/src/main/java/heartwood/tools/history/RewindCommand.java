@@ -115,7 +115,14 @@ public final class RewindCommand implements Callable<Integer> {
         && Selection.ALL_DATABASES.stream().allMatch(in -> Rewind.isEmpty(cluster, in, first))) {
       throw MomentOption.withoutKeys("--to", to);
     }
-    return new Rewind(cluster, first, last, selection, onConflict, isVersion4);
+    return new Rewind(
+        cluster,
+        first,
+        last,
+        selection,
+        onConflict,
+        isVersion4,
+        isVersion4 && Rewind.explains(cluster));
   }
 
   private long resolve(RetryingClient cluster, String option, String moment) {

@@ -18,6 +18,8 @@ import java.io.InputStreamReader;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
@@ -42,6 +44,12 @@ final class RewindRun {
         paramLabel = "FILE",
         description = "Write all conflicts to this file, as JSON lines. It is replaced.")
     @Nullable Path conflictFile;
+
+    @Option(
+        names = "--fail-on-conflict",
+        description =
+            "Exit with 1 if anything stays damaged, or would after --dry-run. The rest is still undone.")
+    private boolean failsOnConflict;
 
     @Option(names = "--dry-run", description = "Show the preview, and change no key.")
     private boolean isDryRun;
@@ -88,12 +96,21 @@ final class RewindRun {
       }
     }
     if (options.isDryRun || preview.changed() == 0) {
-      return ExitCode.OK;
+      return exitCode(preview);
     } else if (!options.isConfirmed && !confirm(preview)) {
       return decline();
     }
-    undo(preview);
-    return ExitCode.OK;
+    return exitCode(undo(preview));
+  }
+
+  private int exitCode(Tally tally) {
+    return options.failsOnConflict && isIncomplete(tally) ? ExitCode.FAILED : ExitCode.OK;
+  }
+
+  private boolean isIncomplete(Tally tally) {
+    return !writers.warnings().isEmpty()
+        || !tally.leftOut().isEmpty()
+        || (tally.losses().keyCount() > 0 && rewind.onConflict() != OnConflict.RESTORE);
   }
 
   private Tally preview() throws IOException {
@@ -105,13 +122,13 @@ final class RewindRun {
     if (preview.changed() == 0) {
       say(warnings.isEmpty() ? "Nothing to undo." : "No key can be changed.");
     } else if (options.isDryRun) {
-      say("This would change %,d keys. No key was changed.", preview.changed());
+      say("This would change %s. No key was changed.", Tally.keys(preview.changed()));
     }
     sayWarnings(warnings);
     return preview;
   }
 
-  private void undo(Tally preview) throws IOException {
+  private Tally undo(Tally preview) throws IOException {
     Selection selection = rewind.selection();
     boolean isDefault = rewind.onConflict() == selection.defaultOnConflict();
     say("If this is interrupted, resume it with:");
@@ -123,12 +140,13 @@ final class RewindRun {
         Selection.option("--conflicts", conflictFile(false)));
     Tally done = pass(false, preview.count(Outcome.values()));
     Reply now = RewindCommand.require(rewind.cluster().call("TIMELINE", "NOW"), "TIMELINE");
-    say("Changed %,d keys. To undo this rewind:", done.changed());
+    say("Changed %s. To undo this rewind:", Tally.keys(done.changed()));
     say(
         "  %s --only-rewound%s",
         commandLine(rewind.untilRevision(), Words.number(Words.list(now).get(0))),
         rewind.onConflict() == OnConflict.MERGE ? " --on-conflict merge" : "");
     sayWarnings(warnings(done, false));
+    return done;
   }
 
   private String commandLine(long first, long last) {
@@ -152,8 +170,10 @@ final class RewindRun {
             say("%d %s %s", database, outcome, KeyText.quoteWhole(key.name()));
           }
           if (file != null && key.hasConflicts()) {
+            Iterator<BadWrite> writes = rewind.writes(key, Rewind.PAGE_SIZE);
             for (Conflict conflict : rewind.conflicts(key, Rewind.PAGE_SIZE)) {
-              file.stream().write((conflict.json(key) + "\n").getBytes(US_ASCII));
+              file.stream().write((conflict.json(key, writes) + "\n").getBytes(US_ASCII));
+              writes = Collections.emptyIterator();
             }
           }
         }
@@ -175,13 +195,11 @@ final class RewindRun {
   private List<String> warnings(Tally tally, boolean isPreview) {
     List<String> lines = new ArrayList<>(writers.warnings());
     lines.addAll(tally.leftOut());
-    boolean isIncomplete = !lines.isEmpty();
     if (tally.losses().keyCount() > 0) {
-      isIncomplete |= rewind.onConflict() != OnConflict.RESTORE;
       lines.addAll(tally.losses().lines(rewind, isPreview));
       lines.add(whereConflictsAre(isPreview));
     }
-    if (isIncomplete) {
+    if (isIncomplete(tally)) {
       lines.add(isPreview ? "The undo would be incomplete." : "The undo is incomplete.");
     }
     return lines;
@@ -242,7 +260,7 @@ final class RewindRun {
   }
 
   private boolean confirm(Tally preview) throws IOException {
-    String answer = ask(String.format(Locale.ROOT, "Change %,d keys? [y/N] ", preview.changed()));
+    String answer = ask("Change " + Tally.keys(preview.changed()) + "? [y/N] ");
     return "y".equals(answer) || "yes".equals(answer);
   }
 

@@ -125,7 +125,7 @@ final class Tally {
       case MERGED -> isPreview ? "to merge" : "merged";
       case UNCHANGED -> "already have the old value";
       case EXPIRED -> "not restored (the old value has expired)";
-      case SKIPPED -> "kept (written after the interval)";
+      case SKIPPED -> "kept (in conflict with other writes)";
       case TRIMMED -> "not restored (history trimmed by history-max-versions-per-key)";
       case PURGED -> "not restored (history purged)";
       case EXCLUDED -> "not restored (no history, by history-exclude-pattern)";
