@@ -25,6 +25,8 @@ final class SubcommandReference {
       Map.of(
           "TargetOptions",
           "addresses",
+          "ClusterDirOption",
+          "folders",
           "ConnectOptions",
           "login",
           "TlsOptions",
