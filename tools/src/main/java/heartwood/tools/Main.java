@@ -16,6 +16,7 @@ import heartwood.tools.cluster.StatusCommand;
 import heartwood.tools.console.ExitCode;
 import heartwood.tools.console.Failure;
 import heartwood.tools.console.HelpOptions;
+import heartwood.tools.console.SecretVariables;
 import heartwood.tools.console.Subcommand;
 import heartwood.tools.export.ExportCommand;
 import heartwood.tools.history.ChangesCommand;
@@ -84,6 +85,9 @@ public final class Main implements Runnable {
     boolean isServer = arguments.length > 0 && arguments[0].equals("server");
     if (arguments.length > 0 && WITHOUT_LOG.contains(arguments[0])) {
       LogSettings.silence();
+    }
+    if (!isServer) {
+      SecretVariables.warnings(System.getenv()).forEach(System.err::println);
     }
     System.exit(
         isServer
