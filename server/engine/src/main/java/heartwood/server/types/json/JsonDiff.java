@@ -14,6 +14,7 @@ import heartwood.server.types.json.value.JsonValue;
 import heartwood.server.types.json.value.VersionComparison;
 import heartwood.server.types.json.value.VersionComparison.Span;
 import java.nio.ByteBuffer;
+import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.function.LongPredicate;
@@ -32,6 +33,27 @@ final class JsonDiff {
 
   /** A member or an element of the value at the parent path. Null is the root's path. */
   private record Path(@Nullable Path parent, byte @Nullable [] name, long index) {}
+
+  /** Reads an array's elements by rising index. A seek for each would decode its page again. */
+  private static final class ArrayWalk {
+    private final JsonValue array;
+    private Iterator<JsonValue> rest = Collections.emptyIterator();
+    private @Nullable JsonValue current;
+
+    ArrayWalk(JsonValue array) {
+      this.array = array;
+    }
+
+    JsonValue get(long index) {
+      if (current == null) {
+        rest = array.children((int) index).iterator();
+      }
+      while (current == null || current.index() < index) {
+        current = rest.next();
+      }
+      return current;
+    }
+  }
 
   private final VersionComparison versions;
   private final JsonMeter meter;
@@ -119,16 +141,18 @@ final class JsonDiff {
 
   private boolean diffElements(
       @Nullable Path path, JsonValue oldArray, JsonValue newArray, Span span) {
+    ArrayWalk older = new ArrayWalk(oldArray);
+    ArrayWalk newer = new ArrayWalk(newArray);
     SequenceDiff.Elements<JsonValue> elements =
         new SequenceDiff.Elements<>() {
           @Override
           public JsonValue older(long index) {
-            return oldArray.child((int) index);
+            return older.get(index);
           }
 
           @Override
           public JsonValue newer(long index) {
-            return newArray.child((int) index);
+            return newer.get(index);
           }
 
           @Override
