@@ -126,7 +126,7 @@ class ConflictLine {
       async next() {
         let page = [];
         while (page.length === 0 && !this.isDone) {
-          [cursor, page] = await withSums(cursor).catch(() => plain(cursor)); // The option needs cluster version 5.
+          [cursor, page] = await withSums(cursor).catch(() => plain(cursor)); // An older node lacks the option.
           this.isDone = cursor === '0';
         }
         return page;

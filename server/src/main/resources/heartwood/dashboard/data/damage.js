@@ -41,7 +41,7 @@ export function conflictPages(plan, { database, key }, mode, ...options) {
 /** @param {Unit} unit */
 export const makeRow = ([kind, name, before, after, now, sum]) => html('tr', {},
   html('th', { scope: 'row' }, clipped(labelOf(kind, name)),
-    sum ? html('em', {}, sum.startsWith('-') ? `the damage took ${sum.slice(1)}` : `the damage added ${sum}`) : ''),
+    sum ? html('em', {}, sum.startsWith('-') ? ` the damage took ${sum.slice(1)}` : ` the damage added ${sum}`) : ''),
   ...[before, after, now].map(value => html('td', value ? {} : { class: 'quiet' }, value ? textOf(kind, value, clipped) : kind === 'expiry' ? 'none' : 'absent')));
 
 export const makeWrites = (plan, target) =>

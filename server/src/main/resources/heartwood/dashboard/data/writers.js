@@ -58,7 +58,10 @@ export function drawWriters(writers, plan, onChoice) {
     const isChosen = plan.by === user && plan.client === literal(client);
     const choice = isChosen ? { by: undefined, client: undefined } : { by: user, client: literal(client) };
     const box = html('input', { type: 'checkbox', checked: isChosen ? '' : null });
-    box.addEventListener('change', () => onChoice(choice));
+    box.addEventListener('change', event => {
+      event.stopPropagation(); // The form would begin a second preview.
+      onChoice(choice);
+    });
     return html('label', {}, box, ' Only this writer');
   };
   byId('writers').hidden = writers.length === 0;

@@ -468,7 +468,7 @@ class DataBrowserTest {
     page.awaitTexts("[data-key=jobs] .writes " + DIFF, "−|element 0|j1");
     browser.awaitText("[data-key=jobs] .writes", "1 other key: dead");
     browser.awaitText("#conflicts [data-key=dead]", "the only copy");
-    page.awaitTexts("[data-key=stock] em", "the damage took 3");
+    page.awaitTexts("[data-key=stock] em", " the damage took 3");
     page.awaitTexts("#merges [data-key=user] " + DIFF, "−|field plan|none|+|field plan|gold");
     page.awaitTexts("#merges [data-key=doc] .new > :last-child", "{\"a\":1,\"b\":2}");
     closeDialog();
@@ -506,14 +506,15 @@ class DataBrowserTest {
     browser.awaitText("#conflicts-title", "3 keys were written since, and would stay damaged.");
     assertThat(page.texts(CONFLICTS)).isEqualTo("ledger|queue|id");
     page.click("#conflicts [data-key=id] summary");
-    page.awaitTexts("#conflicts [open] tbody tr > *", "whole key|500|absent|1");
+    page.awaitTexts("#conflicts [open] tbody tr > *", "whole key the damage took 500|500|absent|1");
     assertThat(browser.text("#conflicts [open]")).contains("old ids again").doesNotContain("Keep");
     page.click("#restore-run");
     browser.awaitText("#conflicts-title", "and stay damaged.");
 
     page.click("#conflicts [data-key=ledger] summary");
     page.awaitTexts(
-        "#conflicts [open] tbody tr > *", "whole key|3 fields|absent|1 field|field ann|5|absent|1");
+        "#conflicts [open] tbody tr > *",
+        "whole key|3 fields|absent|1 field|field ann the damage took 5|5|absent|1");
     page.click("#conflicts [data-key=ledger] [value=merge]");
     browser.awaitText("#conflicts [data-key=ledger] small", "merged, 1 conflict left");
     assertThat(client.hmget("ledger", "ann", "bob", "eve")).containsExactly("1", "7", "9");

@@ -63,6 +63,7 @@ class DataScreenshots {
       browser.awaitText("#revision", "free");
       saveAll(browser, "revision");
 
+      run(client, "AUTH shop x", "CLIENT SETNAME web-1", "HSET cart:17 note paid");
       page.load(port, "in=0&to=" + before + "&until=" + Replied.lastRevision(client));
       page.click("#writer-rows input");
       browser.awaitText("#restore-interval", "chosen writer");
