@@ -88,12 +88,13 @@ class UndoRulesTest extends UndoExamples {
   }
 
   @Test
-  void aGoodFieldThatExpiredWithABadExpiryIsNamed() {
+  void aGoodFieldThatExpiredWithABadExpiryComesBack() {
     damage(BAD + "HSET h a 1|PEXPIRE h 5000", "HSET h b 2");
     rig.clockMillis += 6000;
     rig.tick();
 
-    assertThat(undo("h")).isEqualTo("h skipped 1");
+    assertThat(undo("h")).isEqualTo("h merged 1");
+    assertThat(call("HGETALL h")).isEqualTo("b 2");
   }
 
   @Test

@@ -42,11 +42,11 @@ public final class WriteKinds {
 
   static {
     fixed("hset hmset sadd", SETS_UNITS);
-    fixed("hdel hgetdel srem zrem xdel xgroup|destroy", REMOVES_UNITS);
+    fixed("hdel srem zrem xgroup|destroy", REMOVES_UNITS);
     fixed("persist", SETS_EXPIRY);
-    fixed("hincrby hincrbyfloat hsetnx hgetex zincrby", AMENDS_UNITS);
-    fixed("hexpire hexpireat hpexpire hpexpireat hpersist", AMENDS_UNITS);
-    fixed("xack xgroup|createconsumer xgroup|delconsumer", AMENDS_UNITS);
+    fixed("hincrby hincrbyfloat hsetnx zincrby", AMENDS_UNITS);
+
+    fixed("xgroup|createconsumer xgroup|delconsumer", AMENDS_UNITS);
     fixed("del unlink setex psetex mset", REPLACES_KEY);
     fixed("lmove blmove rpoplpush brpoplpush smove", MOVES_ELEMENT);
     fixed("rename", MOVES_KEY);
@@ -65,7 +65,16 @@ public final class WriteKinds {
     rule(
         "expire expireat pexpire pexpireat",
         args -> args.count() == 3 ? SETS_EXPIRY : AMENDS_UNITS);
-    rule("zadd geoadd", args -> has(args, 2, OPTIONS_END, CONDITIONS) ? AMENDS_UNITS : SETS_UNITS);
+    rule("zadd", args -> has(args, 2, OPTIONS_END, CONDITIONS) ? AMENDS_UNITS : SETS_UNITS);
+    // With several names, these do not report which of them they have left unchanged.
+    rule("xdel", args -> args.count() == 3 ? REMOVES_UNITS : READS_KEY);
+    rule("xack", args -> args.count() == 4 ? AMENDS_UNITS : READS_KEY);
+    rule("hgetdel", args -> hasOneField(args) ? REMOVES_UNITS : READS_KEY);
+    rule(
+        "hexpire hexpireat hpexpire hpexpireat hpersist hgetex",
+        args -> hasOneField(args) ? AMENDS_UNITS : READS_KEY);
+    rule("geoadd", args -> args.count() == 5 ? SETS_UNITS : READS_KEY);
+
     rule("hsetex", args -> has(args, 2, OPTIONS_END, CONDITIONS) ? READS_KEY : SETS_UNITS);
     rule("xadd", args -> has(args, 2, OPTIONS_END, XADD_OPTIONS) ? READS_KEY : AMENDS_UNITS);
     rule("xgroup|create xgroup|setid", args -> args.is(4, "$") ? READS_KEY : AMENDS_UNITS);
@@ -78,7 +87,7 @@ public final class WriteKinds {
     rule(
         "json.arrappend json.arrinsert json.arrpop json.arrtrim json.strappend json.toggle"
             + " json.numincrby json.nummultby json.numpowby",
-        args -> atPath(args, 2, AMENDS_UNITS));
+        args -> atPath(args, 2, WriteKind.AMENDS_PATH));
   }
 
   private WriteKinds() {}
@@ -120,6 +129,10 @@ public final class WriteKinds {
     return false;
   }
 
+  private static boolean hasOneField(Arguments args) {
+    return args.is(args.count() - 3, "fields") && args.is(args.count() - 2, "1");
+  }
+
   /** Whether no later argument repeats a key, so that the destination is no source. */
   private static boolean isUnique(Arguments args, int key) {
     return IntStream.range(key + 1, args.count())
@@ -128,14 +141,16 @@ public final class WriteKinds {
 
   private static WriteKind ofJsonSet(Arguments args, int path, boolean isConditional) {
     if (isRoot(args, path)) {
-      return replacesIf(!isConditional);
+      return REBUILDS_KEY; // The key keeps its expiry.
     }
     // History does not show which members of an object were set to the values that they had.
     boolean mayBeObject =
         args.length(path + 1) == 0
             || args.byteAt(path + 1, 0) == '{'
             || args.byteAt(path + 1, 0) <= ' ';
-    return mayBeObject ? READS_KEY : atPath(args, path, isConditional ? AMENDS_UNITS : SETS_UNITS);
+    return mayBeObject
+        ? READS_KEY
+        : atPath(args, path, isConditional ? WriteKind.AMENDS_PATH : WriteKind.SETS_PATH);
   }
 
   private static WriteKind ofJsonMset(Arguments args) {
@@ -144,7 +159,7 @@ public final class WriteKinds {
         return READS_KEY;
       }
     }
-    return REPLACES_KEY;
+    return REBUILDS_KEY;
   }
 
   private static boolean isRoot(Arguments args, int path) {

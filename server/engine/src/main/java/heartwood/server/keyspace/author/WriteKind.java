@@ -9,6 +9,9 @@ public enum WriteKind {
   REMOVES_UNITS(Reach.SETS_UNITS),
   SETS_EXPIRY(new WriteMark(Reach.SETS_UNITS, true, false, false)),
   AMENDS_UNITS(Reach.AMENDS_UNITS),
+  /** Writes to documents, whose history shows only the values that a whole revision has changed. */
+  SETS_PATH(Reach.SETS_UNITS),
+  AMENDS_PATH(Reach.AMENDS_UNITS),
   READS_KEY(Reach.READS_KEY),
   REBUILDS_KEY(Reach.REBUILDS_KEY),
   REPLACES_KEY(Reach.REPLACES_KEY),

@@ -73,6 +73,16 @@ public final class WriteRecorder {
     kind = writeKind;
   }
 
+  /**
+   * Says how many of the units that it names a command has changed. History will not show the
+   * others.
+   */
+  public void onUnits(long changed, long named) {
+    if (changed < named && !kind.first.writesAll()) {
+      kind = WriteKind.READS_KEY;
+    }
+  }
+
   /** Called for each lookup of a key. */
   public void onFind(byte[] rawKey) {
     if (source == null && kind.isMove()) {
@@ -94,6 +104,8 @@ public final class WriteRecorder {
     WriteMark mark = Arrays.equals(source, rawKey) ? kind.first : kind.others;
     if (kind == WriteKind.SETS_EXPIRY && !exists) {
       mark = WriteKind.REPLACES_KEY.first;
+    } else if (kind == WriteKind.REMOVES_UNITS && !exists) {
+      mark = mark.afterRead(); // The command may go on to units that it does not find.
     }
     txn.operation((innerCount == 0 ? mark : combine(useOf(rawKey), mark)).addTo(command));
   }
@@ -108,7 +120,9 @@ public final class WriteRecorder {
         (isInScript && (hasReadAll || use.first < innerCount))
             || (earlier != null && earlier.isSource());
     // History does not show a unit that came and went, or a key that was empty in between.
-    boolean hidesSteps = use.hasAdded && use.hasRemoved && !mark.writesAll();
+    boolean hidesSteps =
+        (use.hasAdded && use.hasRemoved && !mark.writesAll())
+            || (earlier != null && (kind == WriteKind.SETS_PATH || kind == WriteKind.AMENDS_PATH));
     WriteMark next = isRead || hidesSteps ? mark.afterRead() : mark;
     use.mark = earlier == null ? next : earlier.and(next);
     return use.mark;

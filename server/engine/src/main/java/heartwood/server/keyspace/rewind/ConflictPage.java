@@ -145,17 +145,27 @@ public final class ConflictPage {
 
   private void addKey(WholeTrace trace) {
     WriteRun run = trace.key;
-    boolean isRestored = !run.isWrittenLater() || past.damage.policy() == Damage.Policy.RESTORE;
-    if (!run.exists() || !(form == Form.PREVIEW ? isRestored : run.isWrittenLater())) {
+    boolean isLegacy = past.damage.hasLegacyRules();
+    if (!run.exists() || (isLegacy && form != Form.PREVIEW && !run.isWrittenLater())) {
       return;
     }
     DamagedKey.Version before = past.before(run);
-    boolean mustDiffer = form == Form.PREVIEW || past.damage.hasLegacyRules();
-    if (!past.keyspace.clock().isDue(before.entry().goneAt())
-        && Verdict.byHistory(run, revision -> isSame(past.at(revision), before)) == Verdict.CONFLICT
-        && !(mustDiffer && isSame(now(), before))) {
+    boolean isOver = past.keyspace.clock().isDue(before.entry().goneAt());
+    boolean mayBeListed = isOver ? trace.outlivesOldValue(now().entry()) : run.isWrittenLater();
+    if (form == Form.PREVIEW) {
+      mayBeListed =
+          !isOver && (!run.isWrittenLater() || past.damage.policy() == Damage.Policy.RESTORE);
+    }
+    if (mayBeListed
+        && !isSettled(run, before)
+        && !((isLegacy || form == Form.PREVIEW) && isSame(now(), before))) {
       addWhole(past.keepsMoves ? "move" : "key", run, sumOf(run, this::keyAt));
     }
+  }
+
+  private boolean isSettled(WriteRun run, DamagedKey.Version before) {
+    return run.isWrittenLater()
+        && Verdict.byHistory(run, revision -> isSame(past.at(revision), before)) == Verdict.STAYS;
   }
 
   private DamagedKey.Version now() {
@@ -199,7 +209,7 @@ public final class ConflictPage {
   }
 
   private void addDoubtAndExpiry(WholeTrace trace) {
-    if (trace.doubts.exist()) {
+    if (trace.isInDoubt()) {
       addWhole("doubt", trace.key, null);
     }
     if (Verdict.ofExpiry(past, trace.expiry, past.at(top).entry()) == Verdict.CONFLICT) {

@@ -47,6 +47,12 @@ final class DamagedKey {
   /** Whether what the damage has moved into the key must stay. */
   boolean keepsMoves;
 
+  /**
+   * Until this time, only the damage has made the key expire; or 0. A merge reads such a value as
+   * if it were still there, and takes its removal as part of the damage.
+   */
+  long revivedUntilMillis;
+
   private final RevisionAuthors authors;
   private final @Nullable GlobPattern clients;
   private final Map<Long, Units> open = new HashMap<>();
@@ -160,17 +166,59 @@ final class DamagedKey {
     return null;
   }
 
+  /** Whether a merge undoes an expiry of the key at this time. */
+  boolean revives(long goneAt) {
+    return goneAt != KeyEntry.NO_EXPIRY && goneAt <= revivedUntilMillis;
+  }
+
+  /** Whether a merge can see through what the author did to the whole key. */
+  boolean mergesAcrossDamage() {
+    return damage.hasAuthor() && !damage.hasLegacyRules();
+  }
+
   /**
    * @param last the last revision at which the key has its newer value
-   * @throws NotMergeableException if one of two successive values has another type, or has expired
+   * @throws NotMergeableException if one of two successive values has another type or has expired,
+   *     unless the damage has caused that
    */
   void requireMergeable(KeyType type, HistoryEvent newer, HistoryEvent older, long last) {
-    if ((newer.type() != null && newer.type() != type)
-        || (older.type() != null && older.type() != type)
-        || !newer.isThereAt(keyspace.stampOf(last))
-        || !older.isThereAt(keyspace.stampOf(newer.revision()))) {
+    if (!isMergeable(type, newer, last) || !isMergeable(type, older, newer.revision())) {
       throw new NotMergeableException();
     }
+  }
+
+  private boolean isMergeable(KeyType type, HistoryEvent event, long last) {
+    return (event.type() == null || event.type() == type || isPassing(event.revision()))
+        && (event.isThereAt(keyspace.stampOf(last)) || revives(event.goneAt()));
+  }
+
+  /** Whether the damage has written a value that the key no longer has. */
+  private boolean isPassing(long written) {
+    return mergesAcrossDamage()
+        && written > start
+        && isByAuthor(written)
+        && written != keyspace.find(key).version();
+  }
+
+  /** The key at a revision, as a merge reads it. A passing value of another type is absent. */
+  Version mergedAt(long revision, KeyType type) {
+    Version stored = revivedUntilMillis == 0 ? null : at(revision, 0);
+    Version version = stored != null && revives(stored.entry().goneAt()) ? stored : at(revision);
+    KeyEntry entry = version.entry();
+    if (entry.exists() && entry.type() != type && isPassing(entry.version())) {
+      entry.setAbsent();
+    }
+    return version;
+  }
+
+  /**
+   * The present value if it has expired, is not swept yet, and comes back with a merge. Otherwise
+   * null.
+   */
+  @Nullable KeyEntry revived(KeyType type) {
+    KeyEntry entry =
+        revivedUntilMillis == 0 ? null : mergedAt(keyspace.lastRevision(), type).entry();
+    return entry != null && revives(entry.goneAt()) ? entry : null;
   }
 
   /**
@@ -180,6 +228,6 @@ final class DamagedKey {
     if (open.size() == MAX_OPEN_MOMENTS) {
       open.clear();
     }
-    return open.computeIfAbsent(revision, each -> new Units(keyspace, at(each), type));
+    return open.computeIfAbsent(revision, each -> new Units(keyspace, mergedAt(each, type), type));
   }
 }

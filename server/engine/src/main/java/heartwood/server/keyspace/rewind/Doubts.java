@@ -26,7 +26,7 @@ final class Doubts {
   private boolean isReplaced;
 
   private boolean isRead;
-  private boolean isWritten;
+
   private boolean hasExpiry;
   private boolean isEmptied;
 
@@ -45,7 +45,7 @@ final class Doubts {
     isFound = StateWriter.flagIn(in);
     isReplaced = StateWriter.flagIn(in);
     isRead = StateWriter.flagIn(in);
-    isWritten = StateWriter.flagIn(in);
+
     hasExpiry = StateWriter.flagIn(in);
     isEmptied = StateWriter.flagIn(in);
     mayRunEmpty = StateWriter.flagIn(in);
@@ -54,7 +54,7 @@ final class Doubts {
   }
 
   void encode(StateWriter out) {
-    out.flag(isFound).flag(isReplaced).flag(isRead).flag(isWritten).flag(hasExpiry);
+    out.flag(isFound).flag(isReplaced).flag(isRead).flag(hasExpiry);
     out.flag(isEmptied).flag(mayRunEmpty).number(neededSize).number(nextAddition);
   }
 
@@ -75,7 +75,6 @@ final class Doubts {
       WriteMark mark = past.recorded.markOf(newer.revision());
       isReplaced |= mark.replacesKey();
       isRead |= mark.readsKey();
-      isWritten = true;
     }
     hasExpiry |= newer.expiry() != KeyEntry.NO_EXPIRY || older.expiry() != KeyEntry.NO_EXPIRY;
     isEmptied |= newer.type() == null;
@@ -102,8 +101,7 @@ final class Doubts {
     }
     KeyType type = is.exists() ? is.type() : was.type();
     hasExpiry |= was.expiry() != KeyEntry.NO_EXPIRY;
-    boolean hasOutlived =
-        isWritten && was.expiry() != is.expiry() && past.keyspace.clock().isDue(was.expiry());
+    boolean hasOutlived = was.expiry() != is.expiry() && past.keyspace.clock().isDue(was.expiry());
     isFound = isRead || hasOutlived;
     if (type instanceof MemberType) {
       mayRunEmpty = hasExpiry && (isEmptied || was.size() < neededSize);

@@ -289,7 +289,9 @@ final class KeyUndo {
     boolean isEqualByChance =
         outcome == ValueRestorer.Outcome.UNCHANGED && Verdict.needsProof(past, trace.key);
     outcome = isEqualByChance && isKept() ? ValueRestorer.Outcome.SKIPPED : outcome;
-    boolean isSkipped = outcome == ValueRestorer.Outcome.SKIPPED;
+    boolean isSkipped =
+        outcome == ValueRestorer.Outcome.SKIPPED
+            || (outcome == ValueRestorer.Outcome.EXPIRED && trace.outlivesOldValue(facts.now()));
     boolean isConflict =
         isSkipped || isEqualByChance || (outcome.isWrite() && trace.key.isWrittenLater());
     return result(outcome, isConflict ? 1 : 0, isSkipped ? elements : 0);
@@ -303,7 +305,7 @@ final class KeyUndo {
       return known == null ? null : result(ValueRestorer.Outcome.UNCHANGED, 0, 0);
     }
     long conflicts = merged.conflicts() + (known.ofExpiry() == Verdict.CONFLICT ? 1 : 0);
-    conflicts += trace.doubts.exist() ? 1 : 0;
+    conflicts += trace.isInDoubt() ? 1 : 0;
     ValueRestorer.Outcome outcome = ValueRestorer.Outcome.MERGED;
     if (!merged.hasRestored() && known.ofExpiry() != Verdict.RESTORED) {
       outcome = conflicts > 0 ? ValueRestorer.Outcome.SKIPPED : ValueRestorer.Outcome.UNCHANGED;

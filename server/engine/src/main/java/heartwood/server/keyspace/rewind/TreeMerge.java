@@ -76,6 +76,7 @@ final class TreeMerge implements Merge {
       }
       long mark = meter.collectedBytes();
       Tree now = trace.now();
+      hasRestored = past.revived(type) != null;
       merge(trace.root, now, true);
       trace.closeVersions();
       isJudged = true;

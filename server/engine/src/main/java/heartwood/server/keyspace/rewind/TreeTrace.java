@@ -209,16 +209,21 @@ final class TreeTrace {
     if (open.size() == MAX_OPEN_VERSIONS && !open.containsKey(moment)) {
       open.clear();
     }
-    return open.computeIfAbsent(moment, each -> open(past.at(each)));
+    return open.computeIfAbsent(moment, each -> open(past.mergedAt(each, type)));
   }
 
   /** The present value, for editing. {@link #advance} must have just returned true. */
   Tree now() {
     KeyEntry now = past.keyspace.find(past.key);
-    if (now.exists() != past.at(top).entry().exists()) {
+    boolean isRevived = past.revived(type) != null;
+    if ((now.exists() || isRevived) != past.mergedAt(top, type).entry().exists()) {
       throw new NotMergeableException(); // It has expired.
     }
-    return open(new DamagedKey.Version(past.keyspace, now));
+    Tree tree = open(new DamagedKey.Version(past.keyspace, now));
+    if (isRevived) {
+      tree.copy(List.of(), at(top));
+    }
+    return tree;
   }
 
   private Tree open(DamagedKey.Version version) {

@@ -161,7 +161,9 @@ final class UnitMerge implements Merge {
    */
   @Override
   public boolean advance(Slice slice) {
-    KeyEntry now = keyspace.find(past.key);
+    KeyEntry revived = past.revived(type);
+    hasRestored |= revived != null;
+    KeyEntry now = revived != null ? revived : keyspace.find(past.key);
     now.detach();
     long nowObjectId = now.hasElementRows() ? now.objectId() : KeyEntry.NO_OBJECT;
     if (nowObjectId != objectId && !place.isDryRun()) {

@@ -169,7 +169,11 @@ final class UnitTrace {
     long written = newer.revision();
     past.requireMergeable(type, newer, older, revision);
     boolean isSameObject = newer.objectId() == older.objectId();
-    if (hasRows(newer) && hasRows(older) && isSameObject && written != past.lastReplacement) {
+    if (hasRows(newer)
+        && hasRows(older)
+        && isSameObject
+        && written != past.lastReplacement
+        && !isForeign(newer, type)) {
       long first = firstOfStretch(past, newer.objectId(), written - 1);
       if (takeRows(past, type, newer.objectId(), first, written, slice)) {
         moveTo(first);
@@ -183,11 +187,17 @@ final class UnitTrace {
       others.onWrite(written, past, past::amendsDeletedUnit);
       runs.values().forEach(run -> run.onWrite(written, past, past::amendsDeletedUnit));
     }
+    boolean isPlain =
+        !hasRows(newer)
+            && !hasRows(older)
+            && older.isThereAt(past.keyspace.stampOf(written))
+            && !isForeign(newer, type)
+            && !isForeign(older, type);
     boolean isDone =
-        (hasRows(newer) || hasRows(older))
-            ? takeReplacement(
-                past, type, written, !isSameObject && isRefilled(past, newer, older), slice)
-            : takePacked(past, type, newer, older, slice);
+        isPlain
+            ? takePacked(past, type, newer, older, slice)
+            : takeReplacement(
+                past, type, written, !isSameObject && isRefilled(past, newer, older), slice);
     if (isDone) {
       moveTo(written - 1);
     }
@@ -209,6 +219,10 @@ final class UnitTrace {
   private void moveTo(long olderRevision) {
     revision = olderRevision;
     position = from;
+  }
+
+  private static boolean isForeign(HistoryEvent event, UnitType type) {
+    return event.type() != null && event.type() != type;
   }
 
   private static boolean hasRows(HistoryEvent event) {
@@ -273,6 +287,8 @@ final class UnitTrace {
         !past.damage.hasLegacyRules()
             && older.entry.isPacked()
             && older.entry.objectId() == newer.entry.objectId();
+    long goneAt = older.entry.goneAt();
+    boolean hasExpired = past.revives(goneAt) && goneAt <= past.keyspace.stampOf(written);
     Set<byte[]> ids = new TreeSet<>(Arrays::compareUnsigned);
     ids.addAll(newer.ids(position, end, capacity + 1));
     ids.addAll(older.ids(position, end, capacity + 1));
@@ -285,10 +301,22 @@ final class UnitTrace {
       if (!slice.tryTakeRow(0)) {
         return false;
       }
-      if (!Unit.isSame(newer.get(id, slice), older.get(id, slice))
-          || isRefilled
-          || (isUnpacking && newer.isWrittenAtUnpacking(id))) {
+      // A field that has expired by now was written all the same.
+      long stampMillis =
+          past.damage.hasLegacyRules()
+              ? past.keyspace.clock().expiredUntilMillis()
+              : past.keyspace.stampOf(written);
+      Unit is = newer.get(id, stampMillis, slice);
+      Unit was = older.get(id, stampMillis, slice);
+      if (hasExpired
+          ? is != null
+          : !Unit.isSame(is, was)
+              || isRefilled
+              || (isUnpacking && newer.isWrittenAtUnpacking(id))) {
         run.onWrite(written, past, past::amendsWrittenUnit);
+      }
+      if (hasExpired && was != null) {
+        run.onDamage(written);
       }
     }
     return true;

@@ -23,13 +23,14 @@ final class WholeTrace {
 
   final WriteRun key;
   final WriteRun expiry;
-  final Doubts doubts;
 
   /** Null if moves are not checked. */
   final @Nullable MoveCheck moves;
 
   private final DamagedKey past;
   private final boolean isLegacy;
+  private final Doubts doubts;
+  private final Expirations expirations;
 
   /** The events after this revision are done. */
   private long revision;
@@ -37,7 +38,7 @@ final class WholeTrace {
   /** The run of the expiry and the doubts know the writes up to this revision. */
   private long followedTop;
 
-  /** The code of the last type that the key had. */
+  /** The code of the last type that the key had, or else of the last one with units. */
   private long typeCode = NO_TYPE;
 
   /** Only under {@link LegacyRules}: whether the author also wrote the key before its run. */
@@ -52,6 +53,7 @@ final class WholeTrace {
     key = WriteRun.of(past.damage);
     expiry = WriteRun.of(past.damage);
     doubts = new Doubts();
+    expirations = new Expirations();
     moves = known != null && checksMoves() ? new MoveCheck(past, known) : null;
   }
 
@@ -69,8 +71,10 @@ final class WholeTrace {
       past.start = in.getLong();
       past.lastReplacement = in.getLong();
       past.keepsMoves = StateWriter.flagIn(in);
+      past.revivedUntilMillis = in.getLong();
     }
     doubts = isLegacy ? new Doubts() : new Doubts(in);
+    expirations = isLegacy ? new Expirations() : new Expirations(in);
     moves = known != null && checksMoves() ? new MoveCheck(past, known, in) : null;
   }
 
@@ -79,7 +83,12 @@ final class WholeTrace {
     key.encode(out);
     expiry.encode(out);
     if (!isLegacy) {
-      doubts.encode(out.number(past.start).number(past.lastReplacement).flag(past.keepsMoves));
+      doubts.encode(
+          out.number(past.start)
+              .number(past.lastReplacement)
+              .flag(past.keepsMoves)
+              .number(past.revivedUntilMillis));
+      expirations.encode(out);
     }
     if (moves != null) {
       moves.encode(out);
@@ -126,18 +135,29 @@ final class WholeTrace {
     if (!slice.tryTakeRow(0)) {
       return false;
     }
+    if (revision == top) {
+      expirations.onValue(newer, past.keyspace.context().stampMillis());
+    }
     long written = newer.revision();
     revision = written - 1;
     KeyType type = newer.type() != null ? newer.type() : older.type();
-    typeCode = typeCode == NO_TYPE && type != null ? type.code() : typeCode;
+    boolean takesType =
+        typeCode == NO_TYPE || (past.mergesAcrossDamage() && past.mergedType(typeCode) == null);
+    typeCode = takesType && type != null ? type.code() : typeCode;
     boolean isWrite = isWrite(newer, older);
     if (isWrite) {
       hasEarlierRun = hasEarlierRun || (key.isComplete() && past.isByAuthor(written));
       key.onWrite(written, past, each -> past.rules.amendsKey(each, newer.type() == null));
       if (past.rules.writesExpiry(newer, older)) {
         expiry.onWrite(written, past, past.rules::amendsExpiry);
+        expirations.onExpiryWrite(past.isByAuthor(written));
       }
     }
+    if (isWrite && key.before() == revision && past.mergesAcrossDamage()) {
+      past.revivedUntilMillis =
+          expirations.revivedUntilMillis(); // What came before the damage does not matter.
+    }
+    expirations.onValue(older, past.keyspace.stampOf(written));
     boolean hasUnits = past.mergedType(typeCode) != null;
     if (hasUnits && !isLegacy) {
       takeForMerge(newer, older, isWrite);
@@ -219,6 +239,22 @@ final class WholeTrace {
         past.keyspace.clock().isDue(past.before(key).entry().goneAt())
             && !past.at(key.after()).entry().exists();
     return isOver ? null : past.mergedType(typeCode);
+  }
+
+  /**
+   * Whether a merged key may be wrong in more than its conflicts. Writes to an expired key found
+   * nothing.
+   */
+  boolean isInDoubt() {
+    return doubts.exist() || past.revivedUntilMillis != 0;
+  }
+
+  /**
+   * Whether a key whose old value has expired by now differs from what it would be without the
+   * author.
+   */
+  boolean outlivesOldValue(KeyEntry now) {
+    return past.mergesAcrossDamage() && (now.exists() || key.isWrittenLater());
   }
 
   /** The expiry that a merge gives the key. */

@@ -63,10 +63,9 @@ final class WriteRun {
       return;
     }
     oldestWrite = revision;
-    if (past.isByAuthor(revision)) {
-      after = exists() ? after : revision;
-      before = revision - 1;
-      isWrittenLater |= isAmended || (past.keepsMoves && past.recorded.markOf(revision).isTarget());
+    if (past.isByAuthor(revision) || (past.revivedUntilMillis != 0 && past.isSweep(revision))) {
+      onDamage(revision);
+      isWrittenLater |= past.keepsMoves && past.recorded.markOf(revision).isTarget();
     } else if (revision < after && amends.test(revision)) {
       amendedAt = isAmended || past.damage.hasLegacyRules() ? amendedAt : revision;
       isAmended = true;
@@ -78,6 +77,15 @@ final class WriteRun {
           replacedAt = revision;
         }
       }
+    }
+  }
+
+  /** Takes the next older change as part of the damage, whoever wrote its revision. */
+  void onDamage(long revision) {
+    if (!isComplete) {
+      after = exists() ? after : revision;
+      before = revision - 1;
+      isWrittenLater |= isAmended;
     }
   }
 

@@ -82,6 +82,7 @@ public final class HashCommands {
   private static void hdel(Arguments args, Keyspace keyspace, ReplySink reply) {
     HashValue hash = HashValue.open(keyspace, args.bytes(1));
     long removed = args.countFrom(2, hash::remove);
+    keyspace.writer().recorder().onUnits(removed, args.count() - 2);
     if (removed > 0) {
       deletedFields(keyspace, hash);
     }

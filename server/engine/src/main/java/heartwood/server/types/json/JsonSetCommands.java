@@ -19,6 +19,7 @@ import heartwood.server.types.json.value.JsonKind;
 import heartwood.server.types.json.value.JsonMeter;
 import heartwood.server.types.json.value.JsonSink;
 import heartwood.server.types.json.value.JsonValue;
+import heartwood.server.version.Feature;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -138,6 +139,9 @@ final class JsonSetCommands {
       return mayAdd ? planNewMember(call, document, path, value) : () -> false;
     }
     List<JsonValue> targets = OutermostMatches.of(matches, call.limit());
+    if (call.keyspace().has(Feature.WRITE_MARKS) && targets.get(0).isSameInOrder(value)) {
+      call.keyspace().writer().recorder().onUnits(0, 1);
+    }
     return () -> {
       boolean isChanged = false;
       for (JsonValue target : targets) {

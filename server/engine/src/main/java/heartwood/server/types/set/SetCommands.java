@@ -42,6 +42,7 @@ public final class SetCommands {
   private static void sadd(Arguments args, Keyspace keyspace, ReplySink reply) {
     SetValue set = SetValue.open(keyspace, args.bytes(1));
     long added = args.countFrom(2, set::add);
+    keyspace.writer().recorder().onUnits(added, args.count() - 2);
     if (added > 0) {
       keyspace.events().ofKey(NotificationClass.SET, "sadd", set.entry());
     }
@@ -52,6 +53,7 @@ public final class SetCommands {
   private static void srem(Arguments args, Keyspace keyspace, ReplySink reply) {
     SetValue set = SetValue.open(keyspace, args.bytes(1));
     long removed = args.countFrom(2, set::remove);
+    keyspace.writer().recorder().onUnits(removed, args.count() - 2);
     if (removed > 0) {
       tellRemoval(keyspace, "srem", set);
     }

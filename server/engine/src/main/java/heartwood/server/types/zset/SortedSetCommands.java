@@ -54,7 +54,7 @@ public final class SortedSetCommands {
       return;
     }
     long changed = 0;
-    boolean isAnyChanged = false;
+    long written = 0;
     for (int i = 0; i < scores.length; i++) {
       byte[] member = args.bytes(first + 2 * i + 1);
       Double stored = set.score(member);
@@ -62,9 +62,10 @@ public final class SortedSetCommands {
       boolean isNew = stored == null && score != null;
       boolean isUpdated = stored != null && score != null && !stored.equals(score + 0.0);
       changed += isNew || (update.countsChanges() && isUpdated) ? 1 : 0;
-      isAnyChanged |= isNew || isUpdated;
+      written += isNew || isUpdated ? 1 : 0;
     }
-    if (isAnyChanged) {
+    keyspace.writer().recorder().onUnits(written, scores.length);
+    if (written > 0) {
       keyspace.events().ofKey(NotificationClass.SORTED_SET, "zadd", set.entry());
     }
     reply.integer(changed);
@@ -96,6 +97,7 @@ public final class SortedSetCommands {
   private static void zrem(Arguments args, Keyspace keyspace, ReplySink reply) {
     SortedSetValue set = SortedSetValue.open(keyspace, args.bytes(1));
     long removed = args.countFrom(2, set::remove);
+    keyspace.writer().recorder().onUnits(removed, args.count() - 2);
     if (removed > 0) {
       SharedNotifications.removedParts(keyspace, NotificationClass.SORTED_SET, "zrem", set.entry());
     }

@@ -60,13 +60,13 @@ final class MergeRun {
     Object preview = sliced.rewind(command() + " DRYRUN", sliceBytes, this::maybeReload);
     assertThat(preview).isEqualTo(whole.rewind(command() + " DRYRUN", ONE_SLICE, () -> {}));
     requireListedConflicts(preview, true);
-    boolean hasKeptMove =
-        KEYS.stream().anyMatch(key -> conflictsOf(key).toString().contains("move"));
+    boolean hasKeptMove = keepsMove();
 
     undoUnderTraffic();
+    hasKeptMove |= keepsMove();
     Object lastPreview = whole.rewind(command() + " DRYRUN", ONE_SLICE, () -> {});
     assertThat(whole.rewind(command(), ONE_SLICE, () -> {})).isEqualTo(lastPreview);
-    // A job does not take back its decision that a move stays.
+    // A job decides early whether a move stays.
     if (replacementCount < 3 && !hasKeptMove) {
       KEYS.forEach(
           key -> assertThat(sliced.read(key).units()).as(key).isEqualTo(whole.read(key).units()));
@@ -91,6 +91,10 @@ final class MergeRun {
           maybeReload();
           write(random.nextInt(3) / 2, 24);
         });
+  }
+
+  private boolean keepsMove() {
+    return KEYS.stream().anyMatch(key -> conflictsOf(key).toString().contains("move"));
   }
 
   private String command() {

@@ -78,6 +78,10 @@ final class ReplayOracle {
       for (String key : command.keys()) {
         if (!write.isBad() && write.millis() >= Incident.START_MILLIS) {
           touched.computeIfAbsent(key, any -> new HashSet<>()).addAll(List.of(command.units()));
+          if (command.line().startsWith("PEXPIREAT")
+              && number(command.words().get(2)) < Incident.END_MILLIS) {
+            touched.put(key, new HashSet<>(Set.of(Incident.ANY))); // It removes every unit.
+          }
         }
       }
     }
