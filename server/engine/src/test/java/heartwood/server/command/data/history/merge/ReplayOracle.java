@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -63,7 +64,15 @@ final class ReplayOracle {
   }
 
   private void run(Write write) {
+    damaged.data.stampMillis = write.millis();
+    Set<String> unchanged = absentKeys(damaged, write);
     damaged.runAtomically(write);
+    if (!write.isBad() && write.commands().size() > 1) {
+      // A transaction that creates a key and deletes it again has changed nothing either.
+      unchanged.retainAll(absentKeys(damaged, write));
+      unchanged.removeAll(absentKeys(replay, write));
+      exempt.addAll(unchanged);
+    }
     for (IncidentServer server : List.of(probe, replay)) {
       server.data.stampMillis = write.millis();
       server.data.sweepExpired(10_000); // So that only commands change revisions.
@@ -85,6 +94,13 @@ final class ReplayOracle {
         }
       }
     }
+  }
+
+  private static Set<String> absentKeys(IncidentServer server, Write write) {
+    return write.commands().stream()
+        .flatMap(each -> each.keys().stream())
+        .filter(key -> server.call("TYPE " + key).equals("none"))
+        .collect(Collectors.toCollection(HashSet::new));
   }
 
   private void runGood(Command command) {
