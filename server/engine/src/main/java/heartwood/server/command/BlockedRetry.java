@@ -4,9 +4,9 @@ import static java.util.Objects.requireNonNull;
 
 import heartwood.resp.ReplySink;
 import heartwood.server.command.CommandAction.Write;
-import heartwood.server.keyspace.ForbiddenKeyException;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.WrongTypeException;
+import heartwood.server.keyspace.limit.ForbiddenKeyException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.BitSet;

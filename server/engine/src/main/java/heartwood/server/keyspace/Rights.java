@@ -1,6 +1,7 @@
 package heartwood.server.keyspace;
 
 import heartwood.resp.Request;
+import heartwood.server.keyspace.limit.ForbiddenKeyException;
 import org.jspecify.annotations.Nullable;
 
 /**

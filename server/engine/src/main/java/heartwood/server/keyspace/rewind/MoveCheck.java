@@ -1,13 +1,13 @@
 package heartwood.server.keyspace.rewind;
 
 import heartwood.server.keyspace.BelowFloorException;
-import heartwood.server.keyspace.ForbiddenKeyException;
 import heartwood.server.keyspace.KeyLayout;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.Namespaces;
 import heartwood.server.keyspace.author.WriteMark;
 import heartwood.server.keyspace.history.ChangeId;
 import heartwood.server.keyspace.history.ChangeScan;
+import heartwood.server.keyspace.limit.ForbiddenKeyException;
 import heartwood.server.keyspace.limit.Slice;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;

@@ -1,4 +1,4 @@
-package heartwood.server.keyspace;
+package heartwood.server.keyspace.limit;
 
 /** A command has looked up a key outside its user's patterns. Its revision is discarded. */
 public final class ForbiddenKeyException extends RuntimeException {
