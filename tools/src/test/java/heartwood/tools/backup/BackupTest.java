@@ -345,11 +345,12 @@ class BackupTest {
   @Test
   void restoredNodeKnowsItsUsersFromItsFirstCommand() throws Exception {
     try (TestNode node = new TestNode(source)) {
-      node.run("ACL SETUSER narrow on >n +@admin ~cache:*", "ACL SETUSER gone on >g");
+      node.run("ACL SETUSER narrow on >n +@admin +@history ~cache:*", "ACL SETUSER gone on >g");
     }
     try (TestNode node = new TestNode(source)) {
       node.run(
-          "ACL SETUSER saver on >s +@admin %R~*", "ACL DELUSER gone", "ACL SETUSER default >d");
+          "ACL SETUSER saver on >s +@admin +@history %R~*",
+          "ACL DELUSER gone", "ACL SETUSER default >d");
       assertThat(
               failing(
                   "backup",
