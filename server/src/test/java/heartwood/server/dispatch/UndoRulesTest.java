@@ -18,6 +18,28 @@ class UndoRulesTest extends UndoExamples {
   }
 
   @Test
+  void laterWritesOfHotKeysAreNotAllRead() {
+    damage(BAD + "INCRBY hits 1000", "HINCRBY other n 1");
+    fill(5000, i -> "INCR hits");
+    fill(5000, i -> "HINCRBY other n 1");
+    long before = rig.state.revision();
+
+    assertThat(rewind("hits other", BY)).startsWith("hits skipped");
+
+    assertThat(rig.state.revision() - before).as("revisions of its slices").isLessThan(3);
+  }
+
+  @Test
+  void aKeyNamedDbIsNotTakenForTheDatabase() {
+    call("MSET db 1 other 1");
+    damage("DEL db other");
+
+    assertThat(rewind("db", "COUNT 9")).contains("also the name of a key");
+    assertThat(call("DBSIZE")).isEqualTo("0");
+    assertThat(rewind("DB", "COUNT 9")).startsWith("2 0");
+  }
+
+  @Test
   void jobsPoppedFromAQueueThatRunsEmptyAreNamed() {
     damage("RPUSH q j1", BAD + "LPOP q", "RPUSH q j2|LPOP q|RPUSH q j3", BAD + "LPOP q");
 

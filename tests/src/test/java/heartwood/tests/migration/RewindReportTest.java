@@ -112,7 +112,9 @@ class RewindReportTest extends MigrationRig {
 
   @Test
   void fileHasEveryConflictOfAKeyAndAnyBytes() throws IOException {
-    String write = "for i = 1, 250 do redis.call('HSET', 'h\\255', i .. '\\254', ARGV[1]) end";
+    String write =
+        "local t = {} for i = 1, 500, 2 do t[i], t[i + 1] = i .. '\\254', ARGV[1] end"
+            + " redis.call('HSET', 'h\\255', unpack(t))";
     heartwood.call("EVAL", write.replace("ARGV[1]", "'\\253'"), "0");
     String options = "--db 0 --dry-run --on-conflict merge " + damage("FLUSHALL");
     heartwood.call("EVAL", write, "0", "x".repeat(5000));

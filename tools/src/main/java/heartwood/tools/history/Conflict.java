@@ -74,7 +74,7 @@ record Conflict(
   /** For example {@code field "cents": before "900", after absent, now "5"}. */
   String text() {
     if (equals(UNKNOWN)) {
-      return "values unknown: its history is gone, or it is changing too fast";
+      return "values unknown: its history is gone or too long, or it is changing too fast";
     }
     String subject =
         switch (kind) {

@@ -39,7 +39,8 @@ record Rewind(
   private static final List<String> PASSING_ERRORS =
       List.of("ERR REWIND was interrupted", "ERR REWIND was abandoned");
 
-  private static final List<String> HISTORY_ERRORS = List.of("PURGED", "COMPACTED");
+  private static final List<String> HISTORY_ERRORS =
+      List.of("PURGED", "COMPACTED", "ERR the read took longer");
 
   /**
    * The result of one key.
@@ -181,7 +182,7 @@ record Rewind(
     private final int cursorPosition;
     private final Function<Reply, T> parser;
 
-    /** The last rows if the history is gone. Without them, that is a failure. */
+    /** The last rows if the history is gone or too long. Without them, that is a failure. */
     private final @Nullable List<T> ifGone;
 
     private Iterator<T> rows = Collections.emptyIterator();

@@ -1,5 +1,6 @@
 package heartwood.server.keyspace;
 
+import heartwood.server.keyspace.limit.ImportRunningException;
 import heartwood.server.version.Feature;
 import heartwood.storage.ReadTxn;
 import heartwood.storage.Row;

@@ -172,6 +172,8 @@ public enum Feature {
   STEP_BUDGET(5),
   /** History records whether a write replaces a value, and an undo takes doubt as a conflict. */
   WRITE_MARKS(5),
+  /** REWIND DB without CONFIRM is refused if a key has that very name. */
+  UNAMBIGUOUS_DB(5),
 
   /** Arithmetic on an integer in a JSON array is exact up to 2^64 - 1. */
   UNSIGNED_JSON_ARITHMETIC(5),

@@ -18,6 +18,11 @@ final class WholeTrace {
   /** {@link #follow} reads the events of this many revisions at a time. */
   private static final int FOLLOWED_REVISIONS = 1024;
 
+  /** Of a key that is one unit, so many writes after the damage are searched for its old value. */
+  private static final int MAX_LATER_EVENTS = 1000;
+
+  private static final long FOUND = -1;
+
   /** The last revision that it reads. */
   final long top;
 
@@ -35,6 +40,11 @@ final class WholeTrace {
   /** The events after this revision are done. */
   private long revision;
 
+  /** The author has not written the key after this revision; or {@link #FOUND}. */
+  private long searched = FOUND;
+
+  private long laterEvents;
+
   /** The run of the expiry and the doubts know the writes up to this revision. */
   private long followedTop;
 
@@ -50,6 +60,7 @@ final class WholeTrace {
     top = past.keyspace.lastRevision();
     revision = top;
     followedTop = top;
+    searched = !isLegacy && past.damage.hasAuthor() ? past.damage.untilRevision() : FOUND;
     key = WriteRun.of(past.damage);
     expiry = WriteRun.of(past.damage);
     doubts = new Doubts();
@@ -68,6 +79,8 @@ final class WholeTrace {
     key = WriteRun.decode(in);
     expiry = WriteRun.decode(in);
     if (!isLegacy) {
+      searched = in.getLong();
+      laterEvents = in.getLong();
       past.start = in.getLong();
       past.lastReplacement = in.getLong();
       past.keepsMoves = StateWriter.flagIn(in);
@@ -84,7 +97,9 @@ final class WholeTrace {
     expiry.encode(out);
     if (!isLegacy) {
       doubts.encode(
-          out.number(past.start)
+          out.number(searched)
+              .number(laterEvents)
+              .number(past.start)
               .number(past.lastReplacement)
               .flag(past.keepsMoves)
               .number(past.revivedUntilMillis));
@@ -102,6 +117,9 @@ final class WholeTrace {
 
   /** Returns false if the slice is used up before the trace is complete. */
   boolean advance(Slice slice) {
+    if (!searchAuthor(slice)) {
+      return false;
+    }
     while (revision > past.floor()) {
       if (past.walk(past.floor(), revision, (newer, older) -> take(newer, older, slice))) {
         revision = past.floor();
@@ -128,6 +146,25 @@ final class WholeTrace {
       expiry.onLaterWrite();
     }
     return true;
+  }
+
+  /** Spares a key that the author has not written the walk through its later versions. */
+  private boolean searchAuthor(Slice slice) {
+    while (searched > past.floor() && !slice.isUsedUp()) {
+      boolean isWhole =
+          past.walk(
+              past.floor(),
+              searched,
+              (newer, older) -> {
+                if (slice.tryTakeRow(0)) {
+                  searched = past.isByAuthor(newer.revision()) ? FOUND : newer.revision() - 1;
+                }
+                return searched != FOUND && !slice.isUsedUp();
+              });
+      searched = isWhole ? past.floor() : searched;
+    }
+    revision = searched == past.floor() ? past.floor() : revision;
+    return searched <= past.floor();
   }
 
   /** Returns whether the walk goes on. */
@@ -169,6 +206,15 @@ final class WholeTrace {
             : doubts.isComplete();
     if (key.isComplete() && (knowsAll || !hasUnits)) {
       revision = past.floor();
+    }
+    long until = past.damage.untilRevision();
+    if (!isLegacy
+        && !hasUnits
+        && isWrite
+        && revision > until
+        && ++laterEvents >= MAX_LATER_EVENTS) {
+      revision = until; // It stays a conflict, even if an older write has repaired it.
+      return false;
     }
     return revision > past.floor();
   }

@@ -10,6 +10,7 @@ import heartwood.server.command.Numbers;
 import heartwood.server.command.RedisText;
 import heartwood.server.command.SlicedRewind;
 import heartwood.server.command.Timeline;
+import heartwood.server.keyspace.BelowFloorException;
 import heartwood.server.keyspace.CommandContext;
 import heartwood.server.keyspace.KeyEntry;
 import heartwood.server.keyspace.Keyspace;
@@ -273,6 +274,16 @@ public final class RewindCommand {
     RewindOptions options = request.options;
     Moment.Revision confirmed = options.confirmed;
     if (confirmed == null && isSliced && (options.until != null || options.isDryRun)) {
+      if (!options.isDryRun
+          && keyspace.has(Feature.UNAMBIGUOUS_DB)
+          && request.hasKey(args.bytes(1))) {
+        throw new CommandException(
+            "ERR '"
+                + args.text(1)
+                + "' is also the name of a key. Use REWIND MATCH "
+                + args.text(1)
+                + " for that key, or REWIND MATCH * for the database");
+      }
       return request.plan(RewindJob.NONE);
     }
     if (confirmed == null) {
@@ -320,6 +331,17 @@ public final class RewindCommand {
       this.keyspace = keyspace;
       this.moments = new Moments(keyspace);
       this.options = new RewindOptions(args, time, isSliced, keyspace);
+    }
+
+    /** Whether a key exists now, or did at the moment to go back to. */
+    boolean hasKey(byte[] key) {
+      Timeline.Point point = moments.find(options.moment);
+      try {
+        return keyspace.find(key).exists()
+            || keyspace.at(point.revision(), point.stampMillis()).find(key).exists();
+      } catch (BelowFloorException e) {
+        return false; // Nobody can mean a key without history.
+      }
     }
 
     Plan plan(long confirmedRevision) {

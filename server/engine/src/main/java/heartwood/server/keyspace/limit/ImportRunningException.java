@@ -1,4 +1,4 @@
-package heartwood.server.keyspace;
+package heartwood.server.keyspace.limit;
 
 /**
  * A command tried to change keys while an import is running. All nodes throw it at the same point.
@@ -7,7 +7,7 @@ package heartwood.server.keyspace;
 public final class ImportRunningException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
-  ImportRunningException() {
+  public ImportRunningException() {
     super(null, null, false, false);
   }
 
