@@ -113,6 +113,7 @@ class UndoRulesTest extends UndoExamples {
   void aGoodFieldThatExpiredWithABadExpiryComesBack() {
     damage(BAD + "HSET h a 1|PEXPIRE h 5000", "HSET h b 2");
     rig.clockMillis += 6000;
+    rig.monotonicNanos += 6_000_000_000L;
     rig.tick();
 
     assertThat(undo("h")).isEqualTo("h merged 1");
