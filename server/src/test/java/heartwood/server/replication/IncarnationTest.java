@@ -52,17 +52,17 @@ class IncarnationTest {
     for (int second = 1; second < 8; second++) {
       long millis = NOW_MILLIS + 1000L * second;
 
-      assertThat(restoredAt(millis + 1000)).isGreaterThan(restoredAt(millis) + 990_000);
+      assertThat(restoredAt(millis + 1000)).isGreaterThan(restoredAt(millis) + 199_000);
       assertThat(restoredAt(millis + 1000)).isGreaterThan(restoredAt(NOW_MILLIS, millis));
     }
   }
 
   @Test
-  void wrongClockStillSkipsRevisionsAndKeepsThemExactInADouble() {
-    assertThat(restoredAt(5)).isBetween(1L << 40, 1L << 53);
-    assertThat(restoredAt(10 * NOW_MILLIS)).isBetween(1L << 40, 1L << 53);
+  void wrongClockStillSkipsRevisionsAndKeepsThe14DigitsThatLuaPrints() {
+    assertThat(restoredAt(5)).isBetween(1L << 40, (long) 1e14);
+    assertThat(restoredAt(10 * NOW_MILLIS)).isBetween(1L << 40, (long) 1e14);
     assertThat(restoredAt(NOW_MILLIS, NOW_MILLIS - 1))
-        .isBetween(restoredAt(NOW_MILLIS) + (1L << 40), 1L << 53);
+        .isBetween(restoredAt(NOW_MILLIS) + (1L << 40), (long) 1e14);
   }
 
   /** The revision after successive restores of a state whose log time is far ahead. */

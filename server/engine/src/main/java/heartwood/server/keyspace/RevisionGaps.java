@@ -10,9 +10,9 @@ import org.jspecify.annotations.Nullable;
  * The revision numbers that restores and recoveries have skipped. Immutable.
  *
  * <p>A lost cluster may have used numbers after the last one that survived, and clients may have
- * stored them. The new cluster continues at the time of its restore, in microseconds since 1970.
- * That is above the numbers of all earlier clusters, also of those that were restored from the same
- * backup, unless one took more than a million revisions a second on average.
+ * stored them. The new cluster continues at a number from the clock, which grows by 200,000 a
+ * second. That is above the numbers of all earlier clusters, also of those that were restored from
+ * the same backup, unless one took more revisions than that on average.
  */
 public final class RevisionGaps {
   public static final RevisionGaps NONE = new RevisionGaps(List.of());
@@ -21,11 +21,15 @@ public final class RevisionGaps {
   private static final long MIN_LENGTH = 1L << MIN_LENGTH_BITS;
   private static final int GAP_BYTES = 2 * Long.BYTES;
 
-  /** In the year 2005. */
-  private static final long MIN_CLOCK_MICROS = 1L << 50;
+  /** The start of 2026. At this rate, revisions have the 14 digits that Lua prints until 2041. */
+  private static final long EPOCH_MICROS = 1_767_225_600_000_000L;
 
-  /** In the year 2112. Revisions stay below 2^53, so JavaScript and Lua hold them exactly. */
-  private static final long MAX_CLOCK_MICROS = 1L << 52;
+  private static final long MICROS_A_REVISION = 5;
+
+  /** A clock is plausible from September 2026 to the year 2115. */
+  private static final long MIN_BY_CLOCK = 1L << 42;
+
+  private static final long MAX_BY_CLOCK = 1L << 49;
 
   /**
    * The numbers between two revisions. Both revisions exist.
@@ -58,8 +62,9 @@ public final class RevisionGaps {
 
   /** The gap that ends at a time. It is a random one if the clock is implausible or behind. */
   public static Gap until(long lastRevision, long clockMicros) {
-    return clockMicros > Math.max(lastRevision, MIN_CLOCK_MICROS) && clockMicros < MAX_CLOCK_MICROS
-        ? new Gap(lastRevision, clockMicros)
+    long byClock = (clockMicros - EPOCH_MICROS) / MICROS_A_REVISION;
+    return byClock > Math.max(lastRevision, MIN_BY_CLOCK) && byClock < MAX_BY_CLOCK
+        ? new Gap(lastRevision, byClock)
         : draw(lastRevision, Hash64.mix(lastRevision, clockMicros));
   }
 
