@@ -236,6 +236,9 @@ public final class ChangeList {
     }
 
     private long varint() {
+      if (position < segment.length && segment[position] >= 0) {
+        return segment[position++]; // A search passes thousands of these.
+      }
       int end = Varint.end(segment, position, segment.length);
       if (end < 0) {
         throw damaged();

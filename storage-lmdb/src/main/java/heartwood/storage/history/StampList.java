@@ -213,6 +213,9 @@ public final class StampList {
     }
 
     private long varint() {
+      if (position < segment.length && segment[position] >= 0) {
+        return segment[position++]; // A search passes thousands of these.
+      }
       int end = Varint.end(segment, position, segment.length);
       if (end < 0) {
         throw new StorageException.Corrupt("segment of stamps: damaged at byte " + position);

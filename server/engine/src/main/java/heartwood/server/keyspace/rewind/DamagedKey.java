@@ -93,6 +93,12 @@ final class DamagedKey {
         || (client != null && clients.matches(client.getBytes(StandardCharsets.UTF_8)));
   }
 
+  /** Whether a value had not expired at a revision. Most values need no search for its time. */
+  boolean isThereAt(HistoryEvent value, long revision) {
+    return value.isThereAt(keyspace.context().stampMillis())
+        || value.isThereAt(keyspace.stampOf(revision));
+  }
+
   /** Whether a revision removed expired keys or fields, which no client has asked for. */
   boolean isSweep(long revision) {
     return KeyHistory.firstOperationOf(keyspace, revision) == ExpirySweep.OPERATION;
@@ -189,7 +195,7 @@ final class DamagedKey {
 
   private boolean isMergeable(KeyType type, HistoryEvent event, long last) {
     return (event.type() == null || event.type() == type || isPassing(event.revision()))
-        && (event.isThereAt(keyspace.stampOf(last)) || revives(event.goneAt()));
+        && (isThereAt(event, last) || revives(event.goneAt()));
   }
 
   /** Whether the damage has written a value that the key no longer has. */

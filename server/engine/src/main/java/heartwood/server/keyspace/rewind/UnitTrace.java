@@ -190,7 +190,7 @@ final class UnitTrace {
     boolean isPlain =
         !hasRows(newer)
             && !hasRows(older)
-            && older.isThereAt(past.keyspace.stampOf(written))
+            && past.isThereAt(older, written)
             && !isForeign(newer, type)
             && !isForeign(older, type);
     boolean isDone =

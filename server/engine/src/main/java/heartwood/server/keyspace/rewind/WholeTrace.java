@@ -1,5 +1,6 @@
 package heartwood.server.keyspace.rewind;
 
+import heartwood.server.keyspace.ExpirySweep;
 import heartwood.server.keyspace.KeyEntry;
 import heartwood.server.keyspace.KeyType;
 import heartwood.server.keyspace.ValueComparison;
@@ -194,7 +195,9 @@ final class WholeTrace {
       past.revivedUntilMillis =
           expirations.revivedUntilMillis(); // What came before the damage does not matter.
     }
-    expirations.onValue(older, past.keyspace.stampOf(written));
+    if (!past.isThereAt(older, written)) {
+      expirations.onValue(older, past.keyspace.stampOf(written));
+    }
     boolean hasUnits = past.mergedType(typeCode) != null;
     if (hasUnits && !isLegacy) {
       takeForMerge(newer, older, isWrite);
@@ -266,8 +269,11 @@ final class WholeTrace {
   /** Whether a client caused an event, and not an expiry. */
   private boolean isWrite(HistoryEvent newer, HistoryEvent older) {
     long written = newer.revision();
-    boolean wasThere = older.type() != null && older.isThereAt(past.keyspace.stampOf(written));
-    return (newer.type() != null || wasThere) && !past.isSweep(written);
+    boolean wasThere = older.type() != null && past.isThereAt(older, written);
+    return (newer.type() != null || wasThere)
+        && (isLegacy
+            ? !past.isSweep(written)
+            : past.recorded.commandOf(written) != ExpirySweep.OPERATION);
   }
 
   /**
