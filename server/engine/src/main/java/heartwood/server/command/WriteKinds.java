@@ -64,7 +64,7 @@ public final class WriteKinds {
         args -> replacesIf(isUnique(args, 1) && !has(args, 2, args.count(), SORT_PATTERNS)));
     rule(
         "expire expireat pexpire pexpireat",
-        args -> args.count() == 3 ? SETS_EXPIRY : AMENDS_UNITS);
+        args -> args.count() == 3 ? SETS_EXPIRY : WriteKind.AMENDS_EXPIRY);
     rule("zadd", args -> has(args, 2, OPTIONS_END, CONDITIONS) ? AMENDS_UNITS : SETS_UNITS);
     // With several names, these do not report which of them they have left unchanged.
     rule("xdel", args -> args.count() == 3 ? REMOVES_UNITS : READS_KEY);

@@ -8,6 +8,7 @@ public enum WriteKind {
   SETS_UNITS(Reach.SETS_UNITS),
   REMOVES_UNITS(Reach.SETS_UNITS),
   SETS_EXPIRY(new WriteMark(Reach.SETS_UNITS, true, false, false)),
+  AMENDS_EXPIRY(Reach.AMENDS_UNITS),
   AMENDS_UNITS(Reach.AMENDS_UNITS),
   /** Writes to documents, whose history shows only the values that a whole revision has changed. */
   SETS_PATH(Reach.SETS_UNITS),

@@ -25,7 +25,9 @@ public final class WriteRecorder {
 
     @Nullable WriteMark mark;
     boolean hasAdded;
-    boolean hasRemoved;
+
+    /** Whether a step would have left or found the key empty, without the units that it had. */
+    boolean needsOtherUnits;
 
     Use(long first) {
       this.first = first;
@@ -113,15 +115,16 @@ public final class WriteRecorder {
   private WriteMark combine(Use use, WriteMark mark) {
     WriteMark earlier = use.mark;
     boolean removes = kind == WriteKind.REMOVES_UNITS || mark.isSource();
-    use.hasRemoved |= removes;
-    use.hasAdded |= !removes && kind != WriteKind.SETS_EXPIRY;
+    boolean isOfExpiry = kind == WriteKind.SETS_EXPIRY || kind == WriteKind.AMENDS_EXPIRY;
+    use.needsOtherUnits |= removes || (isOfExpiry && !use.hasAdded);
+    use.hasAdded |= !removes && !isOfExpiry;
     // A script can compute with any reply, and a moved value can come back.
     boolean isRead =
         (isInScript && (hasReadAll || use.first < innerCount))
             || (earlier != null && earlier.isSource());
     // History does not show a unit that came and went, or a key that was empty in between.
     boolean hidesSteps =
-        (use.hasAdded && use.hasRemoved && !mark.writesAll())
+        (use.hasAdded && use.needsOtherUnits && !mark.writesAll())
             || (earlier != null && (kind == WriteKind.SETS_PATH || kind == WriteKind.AMENDS_PATH));
     WriteMark next = isRead || hidesSteps ? mark.afterRead() : mark;
     use.mark = earlier == null ? next : earlier.and(next);

@@ -57,4 +57,9 @@ public interface UnitType extends KeyType {
       KeyEntry before, KeyEntry after, @Nullable KeyEntry next, long stampMillis) {
     return false;
   }
+
+  /** Whether a unit's content only sums it up, so that equal contents prove nothing. */
+  default boolean isSummary(Unit unit) {
+    return false;
+  }
 }

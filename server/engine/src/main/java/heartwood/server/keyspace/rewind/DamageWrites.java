@@ -127,6 +127,12 @@ public final class DamageWrites {
   private boolean diff(long revision, DiffPage page) {
     byte[] rawKey = keyspace.at(revision, 0).rowKey(keyspace.databases().selected(), past.key);
     KeyChange change = new KeyChange(keyspace, revision, past.key, rawKey);
+    if (change.mayScanLong()) {
+      if (keyspace.budget().isWrite()) {
+        return false;
+      }
+      keyspace.budget().requireShort(Long.MAX_VALUE);
+    }
     return change.unknown() == null && change.diff(page);
   }
 

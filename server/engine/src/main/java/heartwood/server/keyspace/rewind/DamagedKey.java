@@ -5,6 +5,7 @@ import heartwood.server.keyspace.KeyEntry;
 import heartwood.server.keyspace.KeyType;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.author.Author;
+import heartwood.server.keyspace.author.WriteMark;
 import heartwood.server.keyspace.collection.UnitType;
 import heartwood.server.keyspace.history.HistoryEvent;
 import heartwood.server.keyspace.history.KeyHistory;
@@ -194,16 +195,22 @@ final class DamagedKey {
   }
 
   private boolean isMergeable(KeyType type, HistoryEvent event, long last) {
-    return (event.type() == null || event.type() == type || isPassing(event.revision()))
+    return (event.type() == null
+            || event.type() == type
+            || isPassing(event.type(), event.revision()))
         && (isThereAt(event, last) || revives(event.goneAt()));
   }
 
   /** Whether the damage has written a value that the key no longer has. */
-  private boolean isPassing(long written) {
-    return mergesAcrossDamage()
-        && written > start
-        && isByAuthor(written)
-        && written != keyspace.find(key).version();
+  private boolean isPassing(KeyType type, long written) {
+    if (!mergesAcrossDamage() || written <= start || written == keyspace.find(key).version()) {
+      return false;
+    }
+    WriteMark mark = recorded.markOf(written);
+    boolean isOnlyExpiry =
+        mergedType(type.code()) == null
+            && !(mark.readsKey() || mark.writesAll() || mark.isSource() || mark.isTarget());
+    return isOnlyExpiry || isByAuthor(written);
   }
 
   /** The key at a revision, as a merge reads it. A passing value of another type is absent. */
@@ -211,7 +218,7 @@ final class DamagedKey {
     Version stored = revivedUntilMillis == 0 ? null : at(revision, 0);
     Version version = stored != null && revives(stored.entry().goneAt()) ? stored : at(revision);
     KeyEntry entry = version.entry();
-    if (entry.exists() && entry.type() != type && isPassing(entry.version())) {
+    if (entry.exists() && entry.type() != type && isPassing(entry.requireType(), entry.version())) {
       entry.setAbsent();
     }
     return version;

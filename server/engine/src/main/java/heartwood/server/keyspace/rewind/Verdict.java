@@ -45,10 +45,14 @@ enum Verdict {
       @Nullable Unit before,
       @Nullable Unit now,
       Slice slice) {
+    boolean mayHideDamage = before != null && past.mergesAcrossDamage() && type.isSummary(before);
     if (needsProof(past, run)) {
       return byHistory(
           run,
           revision -> {
+            if (mayHideDamage && revision == run.after()) {
+              return false;
+            }
             // A later write may have built on a field that has expired by now.
             long stampMillis = past.keyspace.stampOf(revision);
             return Unit.isSame(
@@ -58,7 +62,9 @@ enum Verdict {
     }
     Unit after = past.unitsAt(run.after(), type).get(id, slice);
     return byValues(
-        run, Unit.isSame(before, after) || Unit.isSame(before, now), Unit.isSame(after, now));
+        run,
+        !mayHideDamage && (Unit.isSame(before, after) || Unit.isSame(before, now)),
+        Unit.isSame(after, now));
   }
 
   /** Judges the expiry of a key. A key that is absent now has none to restore. */

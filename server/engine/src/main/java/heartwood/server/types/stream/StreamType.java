@@ -97,6 +97,11 @@ public enum StreamType implements DataType, UnitType {
   }
 
   @Override
+  public boolean isSummary(Unit unit) {
+    return StreamUnits.hasPendingEntries(unit);
+  }
+
+  @Override
   public boolean outlastsMerge(
       KeyEntry before, KeyEntry after, @Nullable KeyEntry next, long stampMillis) {
     return StreamUnits.outlastsMerge(before, after, next, stampMillis);

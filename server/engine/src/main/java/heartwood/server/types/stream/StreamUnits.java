@@ -49,6 +49,10 @@ final class StreamUnits {
     return unit.kind().equals(GROUP) ? unit.content().subList(0, 2) : unit.content();
   }
 
+  static boolean hasPendingEntries(Unit unit) {
+    return unit.kind().equals(GROUP) && !unit.content().get(1).equals(textOf(0));
+  }
+
   static boolean put(StreamValue draft, Unit unit, StreamValue source) {
     if (unit.kind().equals(GROUP)) {
       remove(draft, unit);

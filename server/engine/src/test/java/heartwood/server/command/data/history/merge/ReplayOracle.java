@@ -163,10 +163,14 @@ final class ReplayOracle {
       return isDamaged(key) ? "restored" : "intact";
     }
     Set<String> good = touched.getOrDefault(key, Set.of());
-    boolean isHeldTarget =
-        badMoves.stream()
-            .anyMatch(move -> key.equals(move.target()) && named.containsAll(move.keys()));
-    if (!isHeldTarget && !good.contains(Incident.ANY)) {
+    Set<String> held = new HashSet<>(); // A job may pass through a key that is left undamaged.
+    for (Command move : badMoves) {
+      String source = move.keys().get(0);
+      if (named.contains(source) || held.contains(source)) {
+        held.add(move.target());
+      }
+    }
+    if (!held.contains(key) && !good.contains(Incident.ANY)) {
       require(!good.isEmpty(), "named without a good write: " + values);
       Set<String> units = new TreeSet<>(actual.keySet());
       units.addAll(expected.keySet());
