@@ -128,9 +128,8 @@ public final class DamageWrites {
     byte[] rawKey = keyspace.at(revision, 0).rowKey(keyspace.databases().selected(), past.key);
     KeyChange change = new KeyChange(keyspace, revision, past.key, rawKey);
     if (change.mayScanLong()) {
-      if (keyspace.budget().isWrite()) {
-        return false;
-      }
+      // Nodes differ here, so this may only move a read to another thread.
+
       keyspace.budget().requireShort(Long.MAX_VALUE);
     }
     return change.unknown() == null && change.diff(page);
