@@ -16,7 +16,9 @@ import heartwood.server.version.Feature;
 import heartwood.storage.Past;
 import heartwood.storage.Row;
 import java.nio.ByteBuffer;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -63,6 +65,7 @@ public final class KeyDiff {
 
   private static final long INSIDE_REVISION = 1L << 61;
   private static final int REVISION_BITS = 38;
+  private static final int MAX_HOT_KEYS = 10_000;
 
   /** How a key differs. */
   public enum Change {
@@ -106,6 +109,10 @@ public final class KeyDiff {
   private @Nullable MissingKeys missing;
   private @Nullable Predicate<byte[]> transients;
   private List<Namespaces.Span> spans = List.of();
+
+  /** The last writes of hot keys. Empty before cluster version 5, so old entries cost the same. */
+  private final Map<ByteBuffer, Long> laterWrites = new HashMap<>();
+
   private boolean hasRoom;
   private long visitedRows;
 
@@ -355,8 +362,20 @@ public final class KeyDiff {
   }
 
   private boolean isLastChange(byte[] rawKey, long revision) {
+    ByteBuffer row = ByteBuffer.wrap(rawKey);
+    if (revision < laterWrites.getOrDefault(row, 0L)) {
+      return false;
+    }
     try (Past.Versions versions = past.versions(rawKey, revision, secondRevision)) {
-      return !versions.next() || (versions.born() <= revision && versions.died() > secondRevision);
+      if (!versions.next()) {
+        return true;
+      }
+      if (versions.born() > revision
+          && laterWrites.size() < MAX_HOT_KEYS
+          && present.has(Feature.WRITE_MARKS)) {
+        laterWrites.put(row, versions.born());
+      }
+      return versions.born() <= revision && versions.died() > secondRevision;
     }
   }
 
