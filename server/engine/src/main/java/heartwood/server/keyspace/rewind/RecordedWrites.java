@@ -109,7 +109,7 @@ final class RecordedWrites implements WriteRules {
         || isLaterMerge(revision));
   }
 
-  /** Makes a slice pay for the searches in large revisions since the last call. */
+  /** Makes a slice pay for the searches in the list of changes since the last call. */
   void charge(Slice slice) {
     slice.takeRows(probeCount, 0);
     probeCount = 0;
@@ -123,6 +123,7 @@ final class RecordedWrites implements WriteRules {
   }
 
   private int read(long revision) {
+    probeCount++;
     boolean hasReset;
     try (Past.Changes changes = past.keyspace.past().changes(revision - 1, revision)) {
       if (!changes.next()) {
