@@ -130,7 +130,7 @@ public final class DamageWrites {
     if (change.mayScanLong()) {
       // Nodes differ here, so this may only move a read to another thread.
 
-      keyspace.budget().requireShort(Long.MAX_VALUE);
+      keyspace.budget().requireShort(Integer.MAX_VALUE);
     }
     return change.unknown() == null && change.diff(page);
   }
