@@ -118,7 +118,8 @@ class ConflictLine {
 
   /** Reads the conflicts of the key in pages. Only the last page may be empty. */
   #units(mode) {
-    const [withSums, plain] = [['WITHSUMS'], []].map(options => conflictPages(this.#plan, this.#conflict, mode, ...options));
+    const [withSums, plain] = [['WITHSUMS', 'MATCH', this.#plan.pattern], []]
+      .map(options => conflictPages(this.#plan, this.#conflict, mode, ...options));
     let cursor = '0';
     return {
       isDone: false,
@@ -139,7 +140,7 @@ class ConflictLine {
     const isCounter = [before, now].every(value => value?.[0] === 'string' && /^\d+$/.test(value[4][0]));
     const kinds = [whole, ...parts].map(unit => unit?.[0]);
     return [
-      kinds.includes('move') && 'The damage moved data here, and its source has a conflict. This may be the only copy.',
+      kinds.includes('move') && 'The damage moved data here, and its source does not come back. This may be the only copy.',
       kinds.includes('doubt') && 'A later write depended on the damaged value, so a merge may not undo everything.',
       isCounter && BigInt(now[4][0]) < BigInt(before[4][0]) && 'If this is a counter and you keep it, it can hand out old ids again.',
       canMerge && parts.length > 0 && this.#conflict.isRecreated && 'The key was created again. If it is another record now, a merge blends the two.',

@@ -17,6 +17,27 @@ class UndoRulesTest extends UndoExamples {
     super(new DispatchRig().lead().upgrade());
   }
 
+  @ParameterizedTest
+  @CsvSource({"dead, ''", "*, EXCLUDE wait*"})
+  void aTargetStaysWhileItsSourceIsLeftOut(String pattern, String excluded) {
+    call("RPUSH waiting job");
+    damage(BAD + "LMOVE waiting dead LEFT LEFT");
+    String options = (BY + " " + excluded).strip();
+
+    assertThat(rewind("MATCH " + pattern, options)).contains("dead skipped");
+    assertThat(conflicts("dead", options + " MATCH " + pattern)).startsWith("0 move");
+
+    undo("waiting");
+    assertThat(rewind("MATCH " + pattern, options)).contains("dead deleted");
+  }
+
+  @Test
+  void aGoodMoveOntoABadMemberIsNamed() {
+    damage("SADD from m", BAD + "SADD into m", "SMOVE from into m");
+
+    assertThat(undo("into")).endsWith(" 1");
+  }
+
   @Test
   void laterWritesOfHotKeysAreNotAllRead() {
     damage(BAD + "INCRBY hits 1000", "HINCRBY other n 1");

@@ -129,7 +129,8 @@ record Rewind(
     }
     List<byte[]> command = conflictsOf(key, pageSize);
     if (explains) {
-      command.add(Words.word("WITHSUMS"));
+      command.addAll(Words.of("WITHSUMS", "MATCH", selection.pattern()));
+      selection.addExcluded(command);
     }
     return () -> {
       Iterator<Conflict> all =

@@ -25,6 +25,10 @@ public final class GlobPattern {
     this.matchesAll = pattern.length == 1 && pattern[0] == '*';
   }
 
+  public byte[] bytes() {
+    return pattern.clone();
+  }
+
   /** Whether the pattern matches a text. At least one of the two must be short. */
   public boolean matches(byte[] text) {
     return matches(text, null);

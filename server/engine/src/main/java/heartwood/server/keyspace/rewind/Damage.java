@@ -2,9 +2,14 @@ package heartwood.server.keyspace.rewind;
 
 import static java.util.Objects.requireNonNull;
 
+import heartwood.server.keyspace.Keyspace;
+import heartwood.server.keyspace.name.GlobPattern;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param client a pattern for the author's client name; null: any
  * @param isOnlyRewound whether only REWIND counts as the author
  * @param hasLegacyRules whether the command began before cluster version 5: see {@link LegacyRules}
+ * @param patterns that of MATCH, and then those of EXCLUDE; empty if the command names its keys
  */
 public record Damage(
     long toRevision,
@@ -25,7 +31,8 @@ public record Damage(
     @Nullable String user,
     @Nullable String client,
     boolean isOnlyRewound,
-    boolean hasLegacyRules) {
+    boolean hasLegacyRules,
+    List<GlobPattern> patterns) {
 
   /** What happens to a key that was damaged and then written again. */
   public enum Policy {
@@ -57,6 +64,26 @@ public record Damage(
     return user != null || client != null || isOnlyRewound;
   }
 
+  /** The same damage, for a rewind of only some keys. */
+  public Damage within(GlobPattern match, List<GlobPattern> excluded) {
+    return new Damage(
+        toRevision,
+        toStampMillis,
+        untilRevision,
+        policy,
+        user,
+        client,
+        isOnlyRewound,
+        hasLegacyRules,
+        Stream.concat(Stream.of(match), excluded.stream()).toList());
+  }
+
+  /** Whether the patterns keep a key out of the rewind. */
+  boolean leavesOut(byte[] key, Keyspace keyspace) {
+    return IntStream.range(0, patterns.size())
+        .anyMatch(i -> patterns.get(i).matches(key, keyspace.budget()) == (i > 0));
+  }
+
   void encode(StateWriter out) {
     out.number(toRevision).number(toStampMillis).number(untilRevision);
     for (String text : Arrays.asList(policy.name(), user, client)) {
@@ -66,6 +93,10 @@ public record Damage(
       }
     }
     out.flag(isOnlyRewound);
+    if (!hasLegacyRules) {
+      out.count(patterns.size());
+      patterns.forEach(each -> out.bytes(each.bytes()));
+    }
   }
 
   static Damage decode(ByteBuffer in, boolean hasLegacyRules) {
@@ -77,7 +108,10 @@ public record Damage(
         textIn(in),
         textIn(in),
         StateWriter.flagIn(in),
-        hasLegacyRules);
+        hasLegacyRules,
+        Stream.generate(() -> new GlobPattern(StateWriter.bytesIn(in)))
+            .limit(hasLegacyRules ? 0 : in.getInt())
+            .toList());
   }
 
   private static @Nullable String textIn(ByteBuffer in) {

@@ -271,6 +271,11 @@ final class KeyUndo {
     return trace.key.isWrittenLater() && past.damage.policy() != Damage.Policy.RESTORE;
   }
 
+  /** Whether a unit may still wait for its old value. */
+  boolean hasWork() {
+    return merge == null ? phase == Phase.WHOLE : merge.hasRestored();
+  }
+
   /** Whether every damaged unit gets its old value. */
   boolean restoresAllUnits() {
     if (facts == null || phase == Phase.UNDAMAGED) {

@@ -237,7 +237,9 @@ final class MoveCheck {
       slice.takeRows(SOURCE_ROWS, 0);
       judge = new KeyUndo(source, UnitMerge.Place.NOWHERE, null);
     } else if (judge.advance(slice)) {
-      mustStay = !judge.restoresAllUnits();
+      mustStay =
+          !judge.restoresAllUnits()
+              || (judge.hasWork() && source.damage.leavesOut(source.key, source.keyspace));
       judge = null;
       sourceRevision = source.damage.untilRevision();
     }

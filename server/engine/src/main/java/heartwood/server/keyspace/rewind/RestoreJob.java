@@ -4,6 +4,7 @@ import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.history.LaterWrites;
 import heartwood.server.keyspace.job.Job;
 import heartwood.server.keyspace.limit.Slice;
+import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -71,7 +72,8 @@ final class RestoreJob extends RewindJob {
             null,
             null,
             false,
-            false);
+            false,
+            List.of());
     long last = LaterWrites.last(keyspace, target.key, until, keyspace.lastRevision());
     return LaterWrites.last(keyspace, target.key, target.revision, until) != 0
         && (last == 0

@@ -79,6 +79,10 @@ public final class SetCommands {
       tellRemoval(keyspace, "srem", source);
       if (destination.add(member)) {
         keyspace.events().ofKey(NotificationClass.SET, "sadd", destination.entry());
+      } else if (keyspace.has(Feature.WRITE_MARKS)) {
+        // The destination has the only copy now, which an undo must not remove in silence.
+        keyspace.writer().recorder().onUnits(0, 1);
+        keyspace.writer().save(destination.entry());
       }
     }
     reply.integer(isMember ? 1 : 0);

@@ -143,14 +143,13 @@ final class DamageCommands {
     boolean isOnlyRewound = false;
     ConflictPage.Form form = ConflictPage.Form.CONFLICTS;
     boolean listsWrites = false;
+    TimelineCommands.PageOptions keys = new TimelineCommands.PageOptions();
     byte[] cursor = {};
     long count = TimelineCommands.DEFAULT_COUNT;
     for (int i = 5; i < args.count(); i++) {
       // In a transaction that writes, all nodes run this, so older ones must know the option.
-      boolean takesForm =
-          form == ConflictPage.Form.CONFLICTS
-              && !listsWrites
-              && (keyspace.has(Feature.WRITE_MARKS) || !keyspace.isWriting());
+      boolean knowsAll = keyspace.has(Feature.WRITE_MARKS) || !keyspace.isWriting();
+      boolean takesForm = knowsAll && form == ConflictPage.Form.CONFLICTS && !listsWrites;
       if (options.tryTake(args, i)) {
         i++;
       } else if (takesForm && args.is(i, "withsums")) {
@@ -159,6 +158,10 @@ final class DamageCommands {
         form = ConflictPage.Form.PREVIEW;
       } else if (takesForm && args.is(i, "writes")) {
         listsWrites = true;
+      } else if (knowsAll && args.is(i, "match") && i + 1 < args.count()) {
+        keys.pattern = new GlobPattern(args.bytes(++i));
+      } else if (knowsAll && args.is(i, "exclude") && i + 1 < args.count()) {
+        keys.exclude(args.bytes(++i));
       } else if (args.is(i, "onlyrewound")) {
         isOnlyRewound = true;
       } else if (args.is(i, "cursor") && i + 1 < args.count()) {
@@ -172,8 +175,14 @@ final class DamageCommands {
     Interval interval = Interval.at(args, 3, keyspace, cursor.length);
     Timeline.Point to = interval.to();
     Damage damage =
-        options.damage(
-            keyspace, to.revision(), to.stampMillis(), interval.until().revision(), isOnlyRewound);
+        options
+            .damage(
+                keyspace,
+                to.revision(),
+                to.stampMillis(),
+                interval.until().revision(),
+                isOnlyRewound)
+            .within(keys.pattern, keys.excluded);
     if (listsWrites) {
       Predicate<byte[]> mayRead = key -> keyspace.rights().mayRead(args, key);
       replyWrites(

@@ -7,6 +7,7 @@ import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.rewind.Damage;
 import heartwood.server.keyspace.rewind.RewindJob;
 import heartwood.server.version.Feature;
+import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
@@ -77,6 +78,7 @@ final class DamageOptions {
         user,
         client,
         isOnlyRewound,
-        !keyspace.has(Feature.WRITE_MARKS));
+        !keyspace.has(Feature.WRITE_MARKS),
+        List.of());
   }
 }

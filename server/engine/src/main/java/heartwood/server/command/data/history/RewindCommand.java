@@ -362,8 +362,11 @@ public final class RewindCommand {
       Damage damage =
           options.damage.isEmpty()
               ? null
-              : options.damage.damage(
-                  keyspace, point.revision(), point.stampMillis(), until, options.isOnlyRewound);
+              : options
+                  .damage
+                  .damage(
+                      keyspace, point.revision(), point.stampMillis(), until, options.isOnlyRewound)
+                  .within(options.page.pattern, options.page.excluded);
       // An author's key may exist at neither moment. The job finds out who wrote each key.
       boolean hasAuthor = damage != null && damage.hasAuthor();
       if (hasAuthor) {

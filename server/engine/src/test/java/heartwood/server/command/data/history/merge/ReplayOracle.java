@@ -113,12 +113,6 @@ final class ReplayOracle {
         exempt.addAll(command.keys()); // The damaged type decides whether the others change.
       }
     }
-    if (command.line().startsWith("SMOVE")) {
-      String hasMember = "SISMEMBER " + target + " " + command.words().get(3);
-      if (probe.call(hasMember).equals("1") && replay.call(hasMember).equals("0")) {
-        exempt.add(target); // The command changes nothing in this key.
-      }
-    }
     if (command.line().equals("FLUSHDB")) {
       command.keys().forEach(key -> runGood(new Command("DEL " + key)));
     } else {
