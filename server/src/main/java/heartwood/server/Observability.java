@@ -76,7 +76,8 @@ final class Observability {
             clusterState,
             counters,
             faults,
-            caller);
+            caller,
+            core.engine.logins());
   }
 
   private int adminPort() {

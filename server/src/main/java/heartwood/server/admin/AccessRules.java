@@ -12,7 +12,6 @@ import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
-import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Supplier;
@@ -126,21 +125,11 @@ final class AccessRules {
     }
     String[] words = given.split(" ", 2);
     String secret = words.length == 2 ? words[1].trim() : "";
-    if (words[0].equalsIgnoreCase("Basic")) {
-      secret = password(secret);
-    }
-    byte[] hash = PasswordHash.of(secret.getBytes(StandardCharsets.UTF_8));
+    BasicLogin login = BasicLogin.of(headers);
+    byte[] hash =
+        PasswordHash.of(login == null ? secret.getBytes(StandardCharsets.UTF_8) : login.password());
     return Stream.of(now.get(Directives.ADMIN_TOKEN), now.get(Directives.ADMIN_TOKEN_EXTRA))
         .anyMatch(token -> !token.isEmpty() && MessageDigest.isEqual(PasswordHash.of(token), hash));
-  }
-
-  private static String password(String credentials) {
-    try {
-      String text = new String(Base64.getDecoder().decode(credentials), StandardCharsets.UTF_8);
-      return text.substring(text.indexOf(':') + 1);
-    } catch (IllegalArgumentException e) {
-      return "";
-    }
   }
 
   /**

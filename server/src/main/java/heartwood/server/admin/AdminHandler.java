@@ -26,6 +26,7 @@ import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.QueryStringDecoder;
 import io.netty.util.ReferenceCounted;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -34,6 +35,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -64,7 +66,14 @@ final class AdminHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
   static final String EVENTS = "/v1/events";
   static final String LAST_EVENT_ID = "last-event-id";
 
+  /** What a user may GET without the token. */
+  private static final Set<String> OPEN_TO_USERS = Set.of("/v1/status", "/v1/past", EVENTS);
+
+  /** How often the token or the user of an open event stream is checked again. */
+  private static final int RECHECK_MILLIS = 250;
+
   private final AccessRules rules;
+  private final UserAccess users;
   private final NodeReporter reporter;
   private final EventStream events;
   private final EventRelay relay;
@@ -83,6 +92,7 @@ final class AdminHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
 
   AdminHandler(
       AccessRules rules,
+      UserAccess users,
       NodeReporter reporter,
       EventStream events,
       EventRelay relay,
@@ -90,6 +100,7 @@ final class AdminHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
       Function<CommandRequest, CompletableFuture<List<Reply>>> commands,
       FaultRequests faults) {
     this.rules = rules;
+    this.users = users;
     this.reporter = reporter;
     this.events = events;
     this.relay = relay;
@@ -196,8 +207,12 @@ final class AdminHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
       return redirect;
     } else if (path.equals("/livez") || path.equals("/readyz")) {
       return checks(path.substring(1), uri);
-    } else if (!rules.hasToken(request.headers())) {
-      return refusalWithoutToken(request);
+    } else if (!OPEN_TO_USERS.contains(path) && !rules.hasToken(request.headers())) {
+      return unauthorized(tokenProblem(request.headers()));
+    }
+    String refusal = refusal(context, request.headers());
+    if (refusal != null) {
+      return unauthorized(refusal);
     }
     return switch (path) {
       case "/v1/status" -> ok(JSON, JsonText.of(reporter.report()) + "\n");
@@ -208,9 +223,24 @@ final class AdminHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
     };
   }
 
-  private static FullHttpResponse refusalWithoutToken(FullHttpRequest request) {
-    boolean isWrong = request.headers().contains(HttpHeaderNames.AUTHORIZATION);
-    String text = isWrong ? "Wrong admin-token.\n" : "An admin-token is required.\n";
+  /** Why a request may not see the status; null if it has the token, or a user that may. */
+  private @Nullable String refusal(ChannelHandlerContext context, HttpHeaders headers) {
+    if (rules.hasToken(headers)) {
+      return null;
+    }
+    BasicLogin login = BasicLogin.of(headers);
+    return login == null
+        ? tokenProblem(headers)
+        : users.refusal(login, (InetSocketAddress) context.channel().remoteAddress());
+  }
+
+  private static String tokenProblem(HttpHeaders headers) {
+    return headers.contains(HttpHeaderNames.AUTHORIZATION)
+        ? "Wrong admin-token.\n"
+        : "An admin-token is required.\n";
+  }
+
+  private static FullHttpResponse unauthorized(String text) {
     FullHttpResponse refusal = text(HttpResponseStatus.UNAUTHORIZED, text);
     // Not Basic: a browser would ask for a password, but the dashboard has its own form for it.
     refusal.headers().set(HttpHeaderNames.WWW_AUTHENTICATE, "Bearer");
@@ -219,8 +249,10 @@ final class AdminHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
 
   private @Nullable FullHttpResponse runCommands(
       ChannelHandlerContext context, FullHttpRequest request, boolean isBatch) {
-    if (!rules.hasToken(request.headers())) {
-      return refusalWithoutToken(request);
+    boolean hasToken = rules.hasToken(request.headers());
+    String refusal = hasToken ? null : refusal(context, request.headers());
+    if (refusal != null) {
+      return unauthorized(refusal);
     }
     CommandRequest wanted = CommandRequest.of(request, isBatch);
     if (wanted == null) {
@@ -235,6 +267,27 @@ final class AdminHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
       return text(
           HttpResponseStatus.FORBIDDEN, "The user rescue cannot log in through the admin port.\n");
     }
+    return hasToken ? run(context, request, wanted) : runAsUser(context, request, wanted);
+  }
+
+  private @Nullable FullHttpResponse runAsUser(
+      ChannelHandlerContext context, FullHttpRequest request, CommandRequest wanted) {
+    if (!users.allowsCommands()) {
+      return text(
+          HttpResponseStatus.FORBIDDEN,
+          "Commands need the admin-token here, because clients need a certificate.\n");
+    }
+    BasicLogin login = BasicLogin.of(request.headers());
+    CommandRequest confined = login == null ? null : wanted.confinedTo(login);
+    return confined == null
+        ? text(
+            HttpResponseStatus.FORBIDDEN,
+            "Changing the user needs the admin-token. Log in as the other user instead.\n")
+        : run(context, request, confined);
+  }
+
+  private @Nullable FullHttpResponse run(
+      ChannelHandlerContext context, FullHttpRequest request, CommandRequest wanted) {
     CompletableFuture<List<Reply>> call = commands.apply(wanted);
     running = call;
     call.whenCompleteAsync(
@@ -250,7 +303,7 @@ final class AdminHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
   private @Nullable FullHttpResponse causeFault(
       ChannelHandlerContext context, FullHttpRequest request) {
     if (!rules.hasToken(request.headers())) {
-      return refusalWithoutToken(request);
+      return unauthorized(tokenProblem(request.headers()));
     }
     faults
         .answer(request)
@@ -335,6 +388,18 @@ final class AdminHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
     setCommonHeaders(context, request.headers(), response.headers());
     HttpUtil.setKeepAlive(response, false); // Closing ends the stream, so no chunks are needed.
     context.write(response);
+    closeOnceRefused(context, request.headers());
+  }
+
+  private void closeOnceRefused(ChannelHandlerContext context, HttpHeaders headers) {
+    if (context.channel().isActive() && refusal(context, headers) == null) {
+      context
+          .executor()
+          .schedule(
+              () -> closeOnceRefused(context, headers), RECHECK_MILLIS, TimeUnit.MILLISECONDS);
+    } else {
+      context.close();
+    }
   }
 
   /**

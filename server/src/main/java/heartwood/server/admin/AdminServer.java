@@ -1,9 +1,11 @@
 package heartwood.server.admin;
 
+import heartwood.server.command.acl.Logins;
 import heartwood.server.config.BindAddress;
 import heartwood.server.config.Directives;
 import heartwood.server.config.LiveConfig;
 import heartwood.server.config.ServerConfig;
+import heartwood.server.config.TlsDirectives;
 import heartwood.server.fault.Faults;
 import heartwood.server.net.ProxyCaller;
 import heartwood.server.net.peer.HostResolver;
@@ -54,6 +56,7 @@ public final class AdminServer implements AutoCloseable {
   private final NodeTls tls;
   private final NodeReporter reporter;
   private final AccessRules rules;
+  private final UserAccess users;
   private final Metrics metrics;
   private final Faults faults;
   private final ProxyCaller proxy;
@@ -74,13 +77,20 @@ public final class AdminServer implements AutoCloseable {
       ClusterView view,
       NodeStatistics statistics,
       Faults faults,
-      ProxyCaller proxy) {
+      ProxyCaller proxy,
+      Logins logins) {
     this.node = node;
     this.config = config.current();
     this.sockets = sockets;
     this.tls = tls;
     this.reporter = reporter;
     this.rules = new AccessRules(config::current, reporter::members);
+    this.users =
+        new UserAccess(
+            logins,
+            () ->
+                tls.isRequired(TlsPort.CLIENTS)
+                    && config.current().get(TlsDirectives.AUTH_CLIENTS).equals("yes"));
     this.faults = faults;
     this.proxy = proxy;
     this.metrics = new Metrics(reporter, view, statistics);
@@ -154,6 +164,7 @@ public final class AdminServer implements AutoCloseable {
                     .addLast(
                         new AdminHandler(
                             rules,
+                            users,
                             reporter,
                             events,
                             relay,

@@ -121,11 +121,38 @@ record CommandRequest(
    */
   boolean logsInAsRescue() {
     return commands.stream()
-        .map(words -> words.stream().map(word -> new String(word, ISO_8859_1)).toList())
+        .map(CommandRequest::textOf)
         .anyMatch(
             words ->
                 (words.get(0).equalsIgnoreCase("auth") || words.get(0).equalsIgnoreCase("hello"))
                     && words.contains(User.RESCUE.name()));
+  }
+
+  /**
+   * This request on a connection that logs in first. Null if a command could leave that user: the
+   * default user may need no password, and only the token gives access to it.
+   */
+  @Nullable CommandRequest confinedTo(BasicLogin login) {
+    List<String> auth = List.of("AUTH", login.user(), new String(login.password(), ISO_8859_1));
+    if (commands.stream()
+        .map(CommandRequest::textOf)
+        .anyMatch(words -> changesUser(words) && !words.equals(auth))) {
+      return null;
+    }
+    List<List<byte[]>> all = new ArrayList<>(commands);
+    all.add(0, bytesOf(auth));
+    return new CommandRequest(all, setupCount + 1, clientName, isBatch, isExact, timeoutSeconds);
+  }
+
+  private static boolean changesUser(List<String> words) {
+    String name = words.get(0);
+    return name.equalsIgnoreCase("auth")
+        || name.equalsIgnoreCase("reset")
+        || (name.equalsIgnoreCase("hello") && words.size() > 2);
+  }
+
+  private static List<String> textOf(List<byte[]> words) {
+    return words.stream().map(word -> new String(word, ISO_8859_1)).toList();
   }
 
   private static List<byte[]> bytesOf(List<String> words) {

@@ -34,8 +34,8 @@ import java.util.function.Consumer;
  * a reverse proxy. Confined to the admin loop.
  *
  * <p>The relay connects only to the admin port of a member, and asks only for its events. It sends
- * the browser's token, so the other member makes its own access decision. It uses TLS if the
- * browser does.
+ * the browser's token or login, so the other member makes its own access decision. It uses TLS if
+ * the browser does.
  */
 final class EventRelay {
   private static final int MAX_RELAYS = 32;

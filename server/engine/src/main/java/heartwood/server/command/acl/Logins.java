@@ -117,6 +117,21 @@ public final class Logins {
     return new Login(user.number(), name, unconfirmed);
   }
 
+  /**
+   * The enabled user that has this password, or null. A user that accepts any password proves
+   * nothing. Configured users count before the cluster has taken them.
+   */
+  public @Nullable User provenUser(String name, byte[] password) {
+    String hash = Rules.hashOf(password);
+    User stored = users.table().named(name);
+    User user = stored == null ? null : resolve(stored);
+    List<String> configured = spread().configuredUsers().get(name);
+    if (configured != null && users.table().revision() == 0) {
+      user = User.empty(Login.DEFAULT_NUMBER, name).with(configured);
+    }
+    return user != null && !user.needsNoPassword() && user.accepts(hash) ? user : null;
+  }
+
   /** Returns null unless the password is that of {@code rescue-password}. */
   public @Nullable Login checkRescue(byte[] password) {
     String wanted = sources.rescuePassword().get();
