@@ -75,7 +75,7 @@ public record ClusterDir(Path path, List<Node> nodes) {
     return secret(user + "-password", ClientOptions.environmentPassword());
   }
 
-  String secret(String name, String ifAbsent) {
+  public String secret(String name, String ifAbsent) {
     Path file = path.resolve(name);
     try {
       return Files.exists(file) ? Files.readString(file).strip() : ifAbsent;

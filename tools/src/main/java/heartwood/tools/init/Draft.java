@@ -5,6 +5,7 @@ import heartwood.storage.PrivateFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 
 /**
  * A hidden folder in which files are written and checked before they get their names. So a run that
@@ -28,6 +29,13 @@ final class Draft implements AutoCloseable {
   void writeSecret(String name, String secret) throws IOException {
     PrivateFiles.write(path.resolve(name), secret);
     Directories.sync(path.resolve(name));
+  }
+
+  /** Puts one secret into the directory at once. A reader finds the old or the new one. */
+  void replaceSecret(String name, String secret) throws IOException {
+    writeSecret(name, secret);
+    Files.move(path.resolve(name), directory.resolve(name), StandardCopyOption.ATOMIC_MOVE);
+    Directories.sync(directory);
   }
 
   /** Moves everything into the directory. Fails rather than replace a file. */

@@ -124,6 +124,18 @@ public final class InitCommand implements Callable<Integer> {
       description = "Add the archive's user and files to a cluster that lacks them.")
   private boolean addsArchiver;
 
+  @Option(
+      names = "--rotate",
+      paramLabel = "SECRET",
+      description = "Make a new admin-token or USER-password in DIR. The old one still works.")
+  private @Nullable String rotated;
+
+  @Option(
+      names = "--drop-old",
+      paramLabel = "SECRET",
+      description = "After --rotate: accept only the admin-token or USER-password in DIR.")
+  private @Nullable String dropped;
+
   @Mixin private ClusterDirOption clusterDir = new ClusterDirOption();
   @Mixin private ConnectOptions connect = new ConnectOptions();
 
@@ -137,9 +149,18 @@ public final class InitCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException, InterruptedException {
     long changeCount =
-        Stream.of(adds, replaced != null, removed != null, addsArchiver).filter(is -> is).count();
+        Stream.of(
+                adds,
+                replaced != null,
+                removed != null,
+                addsArchiver,
+                rotated != null,
+                dropped != null)
+            .filter(is -> is)
+            .count();
     if (changeCount > 1) {
-      throw Failure.usage("choose one of --add, --replace, --remove and --archiver");
+      throw Failure.usage(
+          "choose one of --add, --replace, --remove, --archiver, --rotate and --drop-old");
     }
     requireValidArguments();
     InitReport report = changeCount == 0 ? createCluster() : changeCluster();
@@ -156,9 +177,9 @@ public final class InitCommand implements Callable<Integer> {
     if (isLearner && !adds) {
       throw Failure.usage("--learner needs --add, and a cluster that runs");
     }
-    if (removed != null || addsArchiver) {
+    if (removed != null || addsArchiver || rotated != null || dropped != null) {
       if (!hosts.isEmpty()) {
-        throw Failure.usage("--remove and --archiver take no further HOST");
+        throw Failure.usage("--remove, --archiver, --rotate and --drop-old take no further HOST");
       }
     } else if (hosts.isEmpty()) {
       throw Failure.usage("name the HOST of each new node");
@@ -253,6 +274,10 @@ public final class InitCommand implements Callable<Integer> {
       change.replace(Hosts.canonical(replaced), hosts.get(0));
     } else if (removed != null) {
       change.remove(Hosts.canonical(removed));
+    } else if (rotated != null) {
+      new Rotation(cluster, connect, rotated, report).addNew();
+    } else if (dropped != null) {
+      new Rotation(cluster, connect, dropped, report).dropOld();
     } else if (addsArchiver) {
       change.addArchiver();
     } else if (isLearner) {

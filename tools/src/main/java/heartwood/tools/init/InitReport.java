@@ -123,6 +123,29 @@ final class InitReport {
             "Its key stays valid. If others may get that, change the CA: see docs/security.md.\n\n");
   }
 
+  void rotated(String file) {
+    text.append(
+        """
+        %s has the new secret. The old one still works.
+        When all its clients have the new one:
+          heartwood init --cluster-dir %s --drop-old %s
+        """
+            .formatted(directory.resolve(file), ShellWord.of(directory), ShellWord.of(file)));
+  }
+
+  void oldTokenDropped() {
+    text.append("The nodes accept only the new token, and have saved it.\n");
+  }
+
+  void oldPasswordsDropped(String user) {
+    text.append(
+        """
+        The user %s has only the new password. Clients that are logged in stay.
+        Copy each folder's users.acl to its machine, or ACL LOAD would bring the old one back.
+        """
+            .formatted(user));
+  }
+
   void archiver() {
     text.append(
         """

@@ -166,8 +166,17 @@ record NodeFolder(
   }
 
   static void setPeers(Path folder, List<PeerAddress> peers) throws IOException {
+    setDirective(folder, "cluster-peers", text(peers));
+  }
+
+  /** An empty value removes the line. */
+  static void setDirective(Path folder, String directive, String value) throws IOException {
     List<String> lines = new ArrayList<>(TextFile.lines(folder.resolve(CONFIG)));
-    set(lines, "cluster-peers", text(peers));
+    if (value.isEmpty()) {
+      lines.removeIf(line -> directiveOf(line).equals(directive));
+    } else {
+      set(lines, directive, value);
+    }
     ConfigFile.replace(folder.resolve(CONFIG), lines);
   }
 

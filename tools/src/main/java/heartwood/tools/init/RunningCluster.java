@@ -37,6 +37,10 @@ final class RunningCluster implements AutoCloseable {
         .toList();
   }
 
+  List<String> hosts() {
+    return Words.list(call("RAFT", "MEMBERS")).stream().map(each -> field(each, "host")).toList();
+  }
+
   boolean hasMemberAt(String host) {
     return !membersAt(host).isEmpty();
   }
@@ -63,6 +67,27 @@ final class RunningCluster implements AutoCloseable {
     if (error != null && !hasMemberAt(address.host())) {
       throw Failure.failed("the cluster has not added " + address.host() + ": " + error);
     }
+  }
+
+  /** A directive of the connected node. */
+  String setting(String directive) {
+    List<Reply> pair = Words.list(call("CONFIG", "GET", directive));
+    return pair.isEmpty() ? "" : Words.text(pair.get(1));
+  }
+
+  /** Changes a directive of the connected node, also in its file. */
+  void saveSetting(String directive, String value) {
+    call("CONFIG", "SET", directive, value);
+    call("CONFIG", "REWRITE");
+  }
+
+  /** The user as in an ACL file. Fails if there is none. */
+  String userLine(String name) {
+    return Words.list(call("ACL", "LIST")).stream()
+        .map(Words::text)
+        .filter(line -> line.startsWith("user " + name + " "))
+        .findFirst()
+        .orElseThrow(() -> Failure.failed("the cluster has no user " + name));
   }
 
   boolean hasUser(String name) {

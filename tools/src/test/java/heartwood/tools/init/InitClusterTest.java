@@ -145,6 +145,49 @@ class InitClusterTest {
     assertThat(out.resolve("archiver/heartwood-archive.service")).exists();
   }
 
+  @Test
+  @SuppressWarnings("try") // The node is reached through its port.
+  void oldSecretsWorkUntilTheyAreDropped(@TempDir Path out) throws Exception {
+    ToolRun.succeeding("init", "--out", out, "--port", port, "127.0.0.1");
+    ClientTls tls = new ClientTls(Authorities.read("" + out.resolve("ca.crt"), ""), null, "");
+    ClientOptions stranger = ClientOptions.of("127.0.0.1", port).withTls(tls);
+    String oldPassword = secret(out, "archive-password");
+    String oldToken = secret(out, "admin-token");
+
+    try (ServerNode node = start(out.resolve("127.0.0.1"))) {
+      ToolRun.succeeding("init", "--cluster-dir", out, "--rotate", "archive-password");
+      ToolRun.succeeding("init", "--cluster-dir", out, "--rotate", "admin-token");
+      String password = secret(out, "archive-password");
+      String token = secret(out, "admin-token");
+      ToolRun.succeeding("init", "--cluster-dir", out, "--rotate", "admin-token");
+      assertThat(List.of(statusCode(tls, oldToken), statusCode(tls, token))).containsOnly(200);
+      assertThat(List.of(oldPassword, password)).allMatch(each -> logsIn(stranger, each));
+
+      ToolRun.succeeding("init", "--cluster-dir", out, "--drop-old", "archive-password");
+      ToolRun.succeeding("init", "--cluster-dir", out, "--drop-old", "admin-token");
+      Files.writeString(out.resolve("archive-password"), oldPassword);
+      Files.writeString(out.resolve("admin-token"), oldToken);
+      for (String outdated : List.of("archive-password", "admin-token")) {
+        assertThat(ToolRun.failing("init", "--cluster-dir", out, "--drop-old", outdated))
+            .contains("does not accept");
+      }
+
+      assertThat(List.of(statusCode(tls, oldToken), statusCode(tls, token)))
+          .containsExactly(401, 200);
+      assertThat(List.of(oldPassword, password))
+          .filteredOn(each -> logsIn(stranger, each))
+          .containsExactly(password);
+      assertThat(ToolRun.failing("init", "--cluster-dir", out, "--rotate", "typo-password"))
+          .contains("no user typo");
+    }
+  }
+
+  private static boolean logsIn(ClientOptions stranger, String password) {
+    try (RetryingClient client = RetryingClient.connect(List.of(stranger))) {
+      return Words.error(client.call("AUTH", "archive", password)) == null;
+    }
+  }
+
   private static void awaitMembers(ClientOptions admin, String... expected) {
     try (RetryingClient client = RetryingClient.connect(List.of(admin))) {
       Supplier<List<String>> members =
