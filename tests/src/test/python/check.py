@@ -39,6 +39,7 @@ GROUPS = {
     },
     "Packages": {
         "tarball": ("packages", "the tarball in a read-only folder"),
+        "second-year": ("second_year", "the manual's commands for init's cluster, from renewal to a restore; needs root"),
         "deb": ("packages", "installs the Debian package on this machine, and removes it; needs root"),
         "image": ("packages", "the container image; needs root"),
         "arm64": ("packages", "the tarball on an emulated ARM64"),

@@ -39,7 +39,8 @@ record ReverseProxy(Process process, int port) implements AutoCloseable {
         directory.resolve("recipe.conf"),
         recipe("nginx.conf", cluster)
             .replace("443 ssl http2", "127.0.0.1:" + port)
-            .replaceAll("ssl_certificate.*", ""));
+            .replace("https://", "http://")
+            .replaceAll("(ssl_certificate|proxy_ssl_).*", ""));
     Path config = Files.writeString(directory.resolve("nginx.conf"), NGINX);
     return start(port, directory, "nginx", "-e", "stderr", "-p", "" + directory, "-c", "" + config);
   }
@@ -50,6 +51,7 @@ record ReverseProxy(Process process, int port) implements AutoCloseable {
     String recipe =
         recipe("haproxy.cfg", cluster)
             .replace("10.0.0.10:6379", "127.0.0.1:" + port)
+            .replace("default-server check-ssl ca-file ca.crt", "")
             .replace("inter 1s", "inter 1m") // A busy machine must not fail the checks.
             .replace("timeout connect 1s", "timeout connect 1m");
     Path config =
@@ -62,9 +64,9 @@ record ReverseProxy(Process process, int port) implements AutoCloseable {
     for (int node = 1; node <= 3; node++) {
       MemberAddress member = cluster.address(node);
       text =
-          text.replace("10.0.0." + node + ":7301", "127.0.0.1:" + member.adminPort())
+          text.replace("10.0.0." + node + ":6382", "127.0.0.1:" + member.adminPort())
               .replace(
-                  "10.0.0." + node + ":7101 check port 7301",
+                  "10.0.0." + node + ":6379 check port 6382",
                   "127.0.0.1:" + member.proxyPort() + " check port " + member.adminPort());
     }
     return text;
