@@ -10,15 +10,19 @@ const MEGABYTE = 1024 * 1024;
 const SPAN_SECONDS = [60, 120, 300, 600, SECONDS];
 const STEP_SECONDS = { ArrowLeft: -5, ArrowRight: 5, PageUp: -60, PageDown: 60, Home: -SECONDS, End: SECONDS };
 
+/** Above this top, a latency chart is logarithmic, so that one stall does not flatten the rest. */
+const LINEAR_MILLIS = 100;
+const LOG_FLOOR_MILLIS = 0.1;
+
 /** series: the first is drawn strongest. least: the top of a chart is never lower. axisUnit: if tell writes the unit. */
 const CHARTS = [
+  { name: 'Commands', what: 'reads and writes', unit: '/s', series: ['commands'], least: 10 },
   { name: 'Writes', unit: '/s', series: ['writes'], least: 10 },
   { name: 'Write latency', what: 'p99 · p50', unit: 'ms', series: ['writeP99Millis', 'writeP50Millis'], least: 5, tell: tenths },
   { name: 'Fsync latency', what: 'p99', unit: 'ms', series: ['syncP99Millis'], least: 5, tell: tenths },
   { name: 'Replication lag', axisUnit: 'entries', series: ['behind'], least: 10, tell: entries }
 ];
 const MORE_CHARTS = [
-  { name: 'Commands', unit: '/s', series: ['commands'], least: 10 },
   { name: 'Apply queue', axisUnit: 'entries', series: ['applyQueue'], least: 10, tell: entries },
   { name: 'Memory', unit: 'MB', series: ['memoryBytes'], least: 10, divisor: MEGABYTE, tell: tenths },
   { name: 'Disk used', unit: 'MB', series: ['diskBytes'], least: 10, divisor: MEGABYTE, tell: tenths },
@@ -154,17 +158,20 @@ export class Charts {
   }
 
   #drawChart(chart, row, seconds) {
-    const { left, full, width, rowHeight, isNarrow } = this.#frame;
+    const { left, width, rowHeight, isNarrow } = this.#frame;
     const base = 34 + (row + 1) * rowHeight - 6;
     const height = rowHeight - (isNarrow ? 24 : 14);
     const lines = chart.series.map(name =>
       seconds.map(second => (second?.[name] === undefined ? -1 : second[name] / (chart.divisor ?? 1))));
     const top = niceTop(Math.max(chart.least, ...lines.flat()));
+    const isLog = chart.unit === 'ms' && top > LINEAR_MILLIS;
+    const share = value => (isLog ? Math.log1p(value / LOG_FLOOR_MILLIS) / Math.log1p(top / LOG_FLOOR_MILLIS) : value / top);
+    const what = `${chart.what ?? ''}${isLog ? ', log scale' : ''}`;
     const path = values => {
       let isDown = false;
       return values.map((value, i) => {
         const step = value < 0 ? ''
-          : `${isDown ? 'L' : 'M'}${this.#x(i).toFixed(1)} ${(base - value / top * height).toFixed(1)}`;
+          : `${isDown ? 'L' : 'M'}${this.#x(i).toFixed(1)} ${(base - share(value) * height).toFixed(1)}${isDown ? '' : 'h1'}`;
         isDown = value >= 0;
         return step;
       }).join('');
@@ -173,12 +180,12 @@ export class Charts {
     const scale = `${count(top)} ${chart.axisUnit ?? chart.unit}`;
     const names = isNarrow
       ? [
-        svg('text', { class: 'dim', x: 0, y: ceiling - 5 }, `${chart.name} ${chart.what ?? ''}`),
+        svg('text', { class: 'dim', x: 0, y: ceiling - 5 }, `${chart.name}${what && `: ${what}`}`),
         svg('text', { class: 'faint', x: 0, y: ceiling + 12 }, scale)
       ]
       : [
         svg('text', { class: 'dim', x: 0, y: ceiling + 24 }, chart.name),
-        svg('text', { class: 'faint', x: 0, y: ceiling + 38 }, chart.what ?? ''),
+        svg('text', { class: 'faint', x: 0, y: ceiling + 38 }, what),
         svg('text', { class: 'faint right', x: left - 6, y: ceiling + 9 }, scale),
         svg('text', { class: 'faint right', x: left - 6, y: base }, '0')
       ];

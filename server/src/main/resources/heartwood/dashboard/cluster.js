@@ -77,15 +77,15 @@ export class Cluster {
   /** For each other member: its stream, and the addresses that the stream tries in turn. */
   #others = new Map();
   #listener;
-  #token;
+  #authorization;
 
   /**
    * @param listener onChange(), onMessages(node, messages), onTokenNeeded()
-   * @param token gives the admin-token, or null
+   * @param authorization gives the value of that header, or null
    */
-  constructor(listener, token) {
+  constructor(listener, authorization) {
     this.#listener = listener;
-    this.#token = token;
+    this.#authorization = authorization;
   }
 
   open() {
@@ -106,7 +106,7 @@ export class Cluster {
           this.#listener.onTokenNeeded();
         }
       }
-    }, this.#token);
+    }, this.#authorization);
     this.#listenToMembers(); // The home node may have died while the page was hidden.
   }
 
@@ -204,7 +204,7 @@ export class Cluster {
         this.view(name).refusesToken = isTokenRefused;
         this.#lose(name);
       }
-    }, this.#token);
+    }, this.#authorization);
   }
 
   #leave(name) {

@@ -1,5 +1,6 @@
 // Recent events, as the nodes report them.
 
+import { counted } from './data/elements.js';
 import { html, say, set } from './svg.js';
 import { clock } from './words.js';
 
@@ -9,6 +10,10 @@ const FEW = 8;
 
 /** Slow commands are counted apart, so that they cannot push out an election. */
 const FEW_SLOW = 2;
+
+/** Events of these kinds belong to an election that follows within this time. */
+const ELECTION_KINDS = ['started', 'silent', 'back', 'leaderless', 'elected'];
+const ELECTION_MILLIS = 30_000;
 
 export class Events {
   #list;
@@ -36,11 +41,11 @@ export class Events {
    */
   draw(all, report) {
     const canUndo = event => event.kind === 'flush' && !event.change.isUndone && event.change.revision > report?.history.horizonRevision;
-    const newest = few(all);
+    const newest = few(foldElections(all));
     const shown = this.#showsAll ? all : newest;
     this.#button.hidden = all.length === newest.length;
     say(this.#button, this.#showsAll ? 'Show fewer' : `Show all ${all.length}`);
-    const text = shown.map(event => event.atMillis + event.text + canUndo(event)).join();
+    const text = shown.map(event => event.atMillis + event.text + event.foldedCount + canUndo(event)).join();
     if (text !== this.#text) {
       this.#text = text;
       this.#list.replaceChildren(...shown.map(event => this.#make(event, canUndo(event))));
@@ -49,7 +54,8 @@ export class Events {
 
   #make(event, canUndo) {
     const button = html('button', {},
-      html('time', {}, clock(event.atMillis)), html('span', {}, event.text));
+      html('time', {}, clock(event.atMillis)), html('span', {}, event.text,
+        event.foldedCount ? html('small', {}, ` with ${counted(event.foldedCount, 'related event')}`) : ''));
     button.addEventListener('click', () => {
       for (const other of this.#list.querySelectorAll('button')) {
         set(other, { 'aria-current': other === button });
@@ -61,6 +67,23 @@ export class Events {
 }
 
 const undoLink = flush => html('a', { href: `data.html#undo=${flush.change.revision}` }, 'Undo…');
+
+/** Makes one line of an election and what led to it. */
+function foldElections(all) {
+  const lines = [];
+  let election = null;
+  for (const event of all) {
+    if (election && ELECTION_KINDS.includes(event.kind) && election.atMillis - event.atMillis < ELECTION_MILLIS) {
+      election.foldedCount++;
+    } else if (event.kind === 'elected') {
+      election = { ...event, foldedCount: 0 };
+      lines.push(election);
+    } else {
+      lines.push(event);
+    }
+  }
+  return lines;
+}
 
 /** The newest events of both sorts, in their order. */
 function few(all) {

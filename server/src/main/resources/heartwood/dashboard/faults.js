@@ -1,6 +1,7 @@
 // Fault injection, to see what the cluster does. Nodes offer it only with --dev.
 
 import { originOf } from './addresses.js';
+import { AUTHORIZATION } from './nodes.js';
 import { html, say, set } from './svg.js';
 import { call } from './commands.js';
 import { list } from './words.js';
@@ -128,11 +129,11 @@ export class Faults {
       throw new Error(`No node offers to ${fault} ${name}.`);
     }
     const origin = asked.name === this.#cluster.home ? '.' : originOf(asked.member);
-    const token = sessionStorage.getItem('heartwood-admin-token');
+    const authorization = sessionStorage.getItem(AUTHORIZATION);
     const response = await fetch(`${origin}/v1/fault`, {
       method: 'POST',
       body: new URLSearchParams({ fault, node: name.slice(1), ...more }),
-      headers: token ? { Authorization: `Bearer ${token}` } : {}
+      headers: authorization ? { authorization } : {}
     });
     if (!response.ok) {
       throw new Error(await response.text());

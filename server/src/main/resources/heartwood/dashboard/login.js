@@ -1,13 +1,14 @@
-// The login form, and the part of the header that says who is logged in. The admin-token opens the
-// status, and a user opens the data. The browser tab keeps both until it is closed.
+// The login form, and the part of the header that says who is logged in. A user opens the data, and
+// with the right to INFO also the status. The admin-token opens the status too. The browser tab keeps
+// both until it is closed.
 
 import { bytesOf, readable } from './bytes.js';
 import { LoginRefused, keepLogin, keptLogin, loginChanges, send } from './commands.js';
 import { button, byId } from './data/elements.js';
-import { TOKEN, TokenNeeded, status } from './nodes.js';
+import { AUTHORIZATION, TokenNeeded, status } from './nodes.js';
 import { html, say, set } from './svg.js';
 
-const WRONG_TOKEN = 'The token is wrong. Enter the admin-token of the nodes’ configuration.';
+const WRONG_TOKEN = 'The token is wrong. Enter the token itself, and not its sha256: hash.';
 const WRONG_LOGIN = 'The user or the password is wrong, or the user is disabled.';
 
 /** The characters that an HTTP header can hold. */
@@ -20,7 +21,8 @@ export class Login {
   #token = html('input', { id: 'login-token', type: 'password', autocomplete: 'off' });
   #user = html('input', { id: 'login-user', autocomplete: 'username', autocapitalize: 'none', spellcheck: false, placeholder: 'default' });
   #password = html('input', { id: 'login-password', type: 'password', autocomplete: 'current-password' });
-  #tokenPart = html('div', {}, field('Admin token', this.#token), hint('The admin-token of the nodes. It opens their status.'));
+  #tokenPart = html('div', { class: 'token' }, field('Admin token (optional)', this.#token),
+    hint('It opens the status without a user. heartwood init writes it to the file admin-token.'));
   #error = html('p', { id: 'login-error', class: 'alarm', role: 'alert' });
   #dialog = html('dialog', { id: 'login', 'aria-labelledby': 'login-title' });
   #onLogin;
@@ -39,9 +41,9 @@ export class Login {
     // The inputs have no names, so no browser can put them into an address.
     const form = html('form', {},
       html('h2', { id: 'login-title' }, 'Log in'),
-      this.#tokenPart,
       html('div', {}, field('User', this.#user), field('Password', this.#password),
-        hint(`A user of the database, as for AUTH. It opens the data and commands.${needsUser ? '' : ' The status needs none.'}`)),
+        hint('A user of the database, as for AUTH. heartwood init creates admin, with the password in the file admin-password.')),
+      this.#tokenPart,
       this.#error,
       html('div', { class: 'actions' }, html('button', { class: 'primary' }, 'Log in'),
         button({ id: 'login-close' }, () => this.#dialog.close(), 'Close')));
@@ -77,8 +79,8 @@ export class Login {
     }
     if (error instanceof TokenNeeded && !this.#needsToken) {
       this.#needsToken = true;
-      this.#open(sessionStorage.getItem(TOKEN) ? WRONG_TOKEN : '');
-      sessionStorage.removeItem(TOKEN);
+      this.#open(sessionStorage.getItem(AUTHORIZATION) ? 'The node no longer accepts your login.' : '');
+      sessionStorage.removeItem(AUTHORIZATION);
     } else if (error instanceof LoginRefused && asksForUser) {
       this.#open(password ? WRONG_LOGIN : '');
     }
@@ -88,21 +90,22 @@ export class Login {
   #open(error = '') {
     this.#tokenPart.hidden = !this.#needsToken;
     this.#dialog.showModal();
-    this.#refuse(error, this.#needsToken ? this.#token : this.#user);
+    this.#refuse(error, this.#user);
   }
 
   async #submit() {
     this.#attempt++;
     this.#refuse('', null);
     try {
-      if (this.#needsToken) {
-        await this.#takeToken(this.#token.value.trim());
-      }
+      const token = this.#token.value.trim();
       const login = { user: bytesOf(this.#user.value.trim()), password: bytesOf(this.#password.value) };
-      if (login.user || login.password || this.#needsUser) {
-        await ping(login);
-        keepLogin(login.user, login.password);
+      if (this.#needsToken && !token && login.password) {
+        const user = login.user || 'default';
+        await this.#enter(`Basic ${btoa(`${user}:${login.password}`)}`);
+        keepLogin(user, login.password);
         this.#onLogin();
+      } else {
+        await this.#submitApart(token, login);
       }
       this.#draw(false);
       this.#dialog.close();
@@ -114,27 +117,44 @@ export class Login {
     }
   }
 
-  async #takeToken(token) {
-    if (!HEADER_TEXT.test(token)) {
+  /** Checks the token, if the node needs one, and then the user, who needs no right to the status. */
+  async #submitApart(token, login) {
+    if (this.#needsToken) {
+      await this.#enter(`Bearer ${token}`);
+      this.#onLogin();
+    }
+    if (login.user || login.password || this.#needsUser) {
+      await ping(login);
+      keepLogin(login.user, login.password);
+      this.#onLogin();
+    }
+  }
+
+  /** Throws TokenNeeded unless this header opens the status. */
+  async #enter(authorization) {
+    if (!HEADER_TEXT.test(authorization)) {
       throw new TokenNeeded();
     }
-    sessionStorage.setItem(TOKEN, token);
+    sessionStorage.setItem(AUTHORIZATION, authorization);
     await status();
     this.#needsToken = false;
     this.#tokenPart.hidden = true;
     this.#draw(false);
-    this.#onLogin();
   }
 
   #explain(error) {
     if (error instanceof TokenNeeded) {
-      sessionStorage.removeItem(TOKEN);
+      sessionStorage.removeItem(AUTHORIZATION);
       this.#needsToken = true;
       this.#tokenPart.hidden = false;
-      this.#refuse(this.#token.value ? WRONG_TOKEN : 'Enter the admin-token.', this.#token);
+      if (this.#token.value.trim()) {
+        this.#refuse(WRONG_TOKEN, this.#token);
+      } else {
+        this.#refuse(this.#password.value ? error.message : 'Enter a user and its password, or the admin token.', this.#password);
+      }
     } else if (error instanceof LoginRefused) {
       const isEmpty = !this.#user.value && !this.#password.value;
-      const token = sessionStorage.getItem(TOKEN) ? 'The token is right. ' : '';
+      const token = sessionStorage.getItem(AUTHORIZATION) ? 'The token is right. ' : '';
       this.#refuse(token + (isEmpty ? 'The data also needs a user and its password.' : WRONG_LOGIN), isEmpty ? this.#user : this.#password);
     } else {
       this.#refuse(`The login could not be checked. ${error.message}`, null);
@@ -155,7 +175,7 @@ export class Login {
   #draw(isRefused) {
     const { user, password } = keptLogin();
     const name = user || password ? readable(user || 'default') : '';
-    const hasToken = Boolean(sessionStorage.getItem(TOKEN));
+    const hasToken = Boolean(sessionStorage.getItem(AUTHORIZATION));
     say(this.#who, this.#needsToken ? '' : isRefused ? `The login of ${name} is no longer valid`
       : name ? `Logged in as ${name}` : hasToken ? 'Logged in with the token only' : '');
     set(this.#who, { class: isRefused ? 'alarm' : '' });

@@ -1,7 +1,8 @@
 // The dashboard. It listens to every node (cluster.js), combines their reports
-// (picture.js), and has each part of the page draw its share of it. Its two screens, the overview
-// and Raft, are one document, so that both outlive the node that served it.
+// (picture.js), and has each part of the page draw its share of it. Its screens (overview,
+// activity and Raft) are one document, so that all outlive the node that served it.
 
+import { Activity } from './activity/screen.js';
 import { originOf } from './addresses.js';
 import { Charts } from './charts.js';
 import { Cluster } from './cluster.js';
@@ -12,7 +13,7 @@ import { FlushNotice } from './flushes.js';
 import { Lanes } from './lanes.js';
 import { Login } from './login.js';
 import { Messages, TRAVEL_MILLIS } from './messages.js';
-import { TOKEN } from './nodes.js';
+import { AUTHORIZATION } from './nodes.js';
 import { Overview } from './overview.js';
 import { pictureOf } from './picture.js';
 import { Ring } from './ring.js';
@@ -28,15 +29,18 @@ const PICTURE_MILLIS = 100;
 const $ = id => document.getElementById(id);
 
 const showsRaft = () => ['#raft', '#cluster'].includes(location.hash);
+const showsActivity = () => location.hash === '#activity';
+const showsOverview = () => !showsRaft() && !showsActivity();
 
 const cluster = new Cluster({
   onChange: () => { isChanged = true; },
   onMessages: (node, sent) => showsRaft() && messages.show(node, sent),
   onTokenNeeded: () => login.onTokenRefused()
-}, () => sessionStorage.getItem(TOKEN));
+}, () => sessionStorage.getItem(AUTHORIZATION));
 
 const login = new Login(false, () => cluster.needsToken && cluster.open());
 const overview = new Overview();
+const activity = new Activity(cluster);
 const flushNotice = new FlushNotice();
 const state = new State($('title'), $('why'), $('todo'), $('figures'));
 const lanes = new Lanes($('lanes'), $('axis'), $('scale'), (first, last) => way.choose(first, last));
@@ -81,16 +85,20 @@ function drawPicture(picture) {
   const dataPage = `${standIn ? `${originOf(standIn.member)}/` : ''}data.html`;
   set($('to-data'), { href: dataPage });
   flushNotice.draw(live.map(({ view }) => view.report), dataPage);
-  $('overview').hidden = showsRaft() || picture.nodes.length === 0;
+  $('busy').hidden = !showsActivity() || picture.nodes.length === 0;
+  $('overview').hidden = !showsOverview() || picture.nodes.length === 0;
   $('cluster').hidden = !showsRaft() || picture.nodes.length === 0;
   $('time').hidden = $('figures').hidden = picture.nodes.length === 0;
-  set($('to-overview'), { 'aria-current': showsRaft() ? null : 'page' });
+  set($('to-overview'), { 'aria-current': showsOverview() ? 'page' : null });
+  set($('to-activity'), { 'aria-current': showsActivity() ? 'page' : null });
   set($('to-raft'), { 'aria-current': showsRaft() ? 'page' : null });
   if (showsRaft()) {
     ring.draw(picture);
     faults.draw(picture);
     lanes.draw(picture);
     way.draw(cluster);
+  } else if (showsActivity()) {
+    activity.draw(picture);
   } else {
     overview.draw(picture);
   }
@@ -121,7 +129,7 @@ function slowness({ nodes }) {
 $('morecharts').addEventListener('click', () => {
   const showsAll = charts.toggleAll();
   set($('morecharts'), { 'aria-expanded': showsAll });
-  say($('morecharts'), showsAll ? 'Show fewer' : 'Show commands, apply queue, memory, disk, history size');
+  say($('morecharts'), showsAll ? 'Show fewer' : 'Show apply queue, memory, disk, history size');
 });
 
 addEventListener('hashchange', () => { isChanged = true; });

@@ -3,7 +3,8 @@
 
 import { isServedDirectlyBy, mayConnectTo, originOf } from './addresses.js';
 
-export const TOKEN = 'heartwood-admin-token';
+/** Under this name the tab keeps the header that opens the admin port: the token, or a user's login. */
+export const AUTHORIZATION = 'heartwood-authorization';
 
 /** Relative, so that the page works under any path of a proxy. */
 const HOME = '';
@@ -37,14 +38,14 @@ export let nodeName = '';
  * @param {string} path
  * @param {string | null} form the body of a POST; null for a GET
  * @param {number} timeoutSeconds
+ * @param {string} address of an admin port, if the request is for one node only
  */
-export async function request(path, form, timeoutSeconds) {
-  const [address] = addresses;
+export async function request(path, form, timeoutSeconds, address = addresses[0]) {
   const headers = new Headers(form === null ? {} : { 'Content-Type': 'application/x-www-form-urlencoded' });
-  const token = sessionStorage.getItem(TOKEN);
+  const authorization = sessionStorage.getItem(AUTHORIZATION);
   // With this header, the browser sends nothing to another address until that has accepted the page's origin.
-  if (token || address !== HOME) {
-    headers.set('Authorization', `Bearer ${token ?? ''}`);
+  if (authorization || address !== HOME) {
+    headers.set('Authorization', authorization ?? 'Bearer ');
   }
   let response;
   let text;

@@ -178,6 +178,7 @@ export class Overview {
 function drawWarnings(warnings) {
   const lines = byId('warnings');
   byId('attention').hidden = warnings.length === 0;
+  byId('tools-note').hidden = !warnings.some(({ remedy }) => remedy.includes('heartwood '));
   while (lines.children.length > warnings.length) {
     lines.lastElementChild.remove();
   }

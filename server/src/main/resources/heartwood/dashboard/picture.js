@@ -133,7 +133,7 @@ function gapOf({ name, member, view }) {
       : gap(`it runs version ${view.report.version}`, 'Upgrade it, or use the Prometheus alerts until then.');
   }
   return !member.adminPort ? gap('no admin port of it is known', 'Give its address an admin port.')
-    : view.refusesToken ? gap('it refuses the token', 'Give all nodes the same admin-token.')
+    : view.refusesToken ? gap('it refuses the login', 'Log in with the admin-token, and give all nodes the same one.')
       : gap('it runs, but does not answer this page', 'Let this browser or the other nodes reach its admin port.');
 }
 
@@ -152,7 +152,7 @@ function silence(cluster) {
   const last = lastHeard(cluster);
   const said = (title, cause = '', advice = '') => ({ state: 'waiting', title, cause, advice, mayFail: 0 });
   if (cluster.needsToken) {
-    return said('Log in to see the cluster.', 'The nodes require their admin-token.');
+    return said('Log in to see the cluster.', 'The nodes require a user’s password or their admin-token.');
   }
   if (!last || cluster.isConnecting) {
     return said('Waiting for the node’s first answer.');

@@ -18,7 +18,7 @@ export class Stream {
   #urls;
   #failureCount = 0;
   #listener;
-  #token;
+  #authorization;
   #abort = new AbortController();
   #lastId = null;
   #retryMillis = FIRST_RETRY_MILLIS;
@@ -28,12 +28,12 @@ export class Stream {
   /**
    * @param urls the addresses of the events, which are tried in turn; they may be relative to the page
    * @param listener onEvent(type, data, url), onLost(isTokenRefused)
-   * @param token gives the admin-token, or null
+   * @param authorization gives the value of that header, or null
    */
-  constructor(urls, listener, token) {
+  constructor(urls, listener, authorization) {
     this.#urls = urls;
     this.#listener = listener;
-    this.#token = token;
+    this.#authorization = authorization;
     this.#run();
   }
 
@@ -82,8 +82,8 @@ export class Stream {
 
   #headers() {
     const headers = {};
-    if (this.#token()) {
-      headers.Authorization = `Bearer ${this.#token()}`;
+    if (this.#authorization()) {
+      headers.Authorization = this.#authorization();
     }
     if (this.#lastId) {
       headers['Last-Event-ID'] = this.#lastId;

@@ -245,6 +245,7 @@ export class RestoreDialog {
     byId('restore-undo').hidden = undo === null;
     say(byId('restore-close'), state !== 'running' ? (hasRun ? 'Close' : 'Cancel') : job.isStopped ? 'Stopping…' : 'Stop');
     byId('restore-command').parentElement.hidden = !hasRun;
+    byId('restore-access').hidden = plan.key !== undefined;
     say(byId('restore-advice'), state === 'done' ? 'To undo this later:' : 'If this is interrupted, reload this page, or run:');
     say(byId('restore-command'), commandOf(state === 'done' ? undo : plan, this.#listener.addresses()));
   }

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 class ConsoleScreenshots {
   private static final Duration BOUND = Duration.ofMinutes(2);
-  private static final Duration LOAD = Duration.ofSeconds(85);
+  private static final Duration LOAD = Duration.ofSeconds(45);
   private static final String TOKEN = "open-sesame";
 
   private final Path folder = Path.of(System.getProperty("screenshots.dir", "target/screenshots"));
@@ -57,11 +57,10 @@ class ConsoleScreenshots {
       browser.navigate("https://127.0.0.1:" + cluster.address(1).adminPort() + "/");
       browser.await("document.querySelector('#login')?.open");
       browser.write("#login-user", "ada");
-      browser.write("#login-password", "secret");
-      browser.enter("#login-token", "wrong");
+      browser.enter("#login-password", "wrong");
       browser.awaitText("#login-error", "wrong");
-      save(browser, "login", 1400, "light");
-      browser.enter("#login-token", TOKEN);
+      saveAll(browser, "login");
+      browser.enter("#login-password", "secret");
       browser.awaitText("#who", "ada");
 
       // The load goes on during the pictures, because the figures are those of the last second.
@@ -78,8 +77,9 @@ class ConsoleScreenshots {
       } finally {
         load.shutdownNow();
       }
+      saveActivity(cluster, browser);
       browser.click("#to-raft");
-      save(browser, "raft", 1400, "light");
+      save(browser, "raft", 1366, "light");
       browser.click("#to-overview");
 
       cluster.stop(2);
@@ -91,6 +91,41 @@ class ConsoleScreenshots {
       browser.awaitText("#warnings", "is full");
       browser.awaitText("#title", "no node to spare");
       saveAll(browser, "ailing");
+      logInAgain(browser);
+      browser.enter("#login-token", TOKEN);
+      browser.awaitText("#who", "token only");
+      save(browser, "token-only", 1366, "light");
+      logInAgain(browser);
+      browser.write("#login-user", "shop");
+      browser.enter("#login-password", "shop");
+      browser.click("#to-activity");
+      browser.awaitText("#coverage", "Covers");
+      saveAll(browser, "activity-limited");
+    }
+  }
+
+  private static void logInAgain(Browser browser) {
+    browser.click("#log-out");
+    browser.await("document.querySelector('#login')?.open");
+  }
+
+  @SuppressWarnings("try") // The clients only have to run.
+  private void saveActivity(LocalCluster cluster, Browser browser) throws IOException {
+    cluster.call(1, "ACL", "SETUSER", "shop", "on", ">shop", "~cart:*", "+get", "+set", "+info");
+    cluster.call(1, "ACL", "SETUSER", "reports", "on", ">reports", "~*", "+@read");
+    cluster.call(1, "SET", "catalog", "x".repeat(900_000));
+    cluster.call(3, "CONFIG", "SET", "slowlog-log-slower-than", "1000", "slowlog-max-len", "4");
+    try (BusyClient writer =
+            new BusyClient(
+                cluster, 1, "shop", "checkout", 40, "SET", "cart:1042", "x".repeat(4000));
+        BusyClient reader = new BusyClient(cluster, 2, "shop", "storefront", 5, "GET", "cart:77");
+        BusyClient report =
+            new BusyClient(cluster, 3, "reports", "nightly-report", 200, "KEYS", "order:*")) {
+      browser.click("#to-activity");
+      browser.awaitText("#coverage", "Covers");
+      browser.click("#measure-deep");
+      browser.awaitText("#coverage", "Covers");
+      saveAll(browser, "activity");
     }
   }
 
@@ -111,8 +146,8 @@ class ConsoleScreenshots {
 
   private void saveAll(Browser browser, String name) throws IOException {
     for (String theme : List.of("light", "dark")) {
-      save(browser, name + "-" + theme + "-wide", 1400, theme);
-      save(browser, name + "-" + theme + "-narrow", 400, theme);
+      save(browser, name + "-" + theme + "-wide", 1366, theme);
+      save(browser, name + "-" + theme + "-narrow", 390, theme);
     }
   }
 

@@ -7,9 +7,11 @@ import heartwood.tests.rig.Certificates;
 import heartwood.tests.rig.LocalCluster;
 import heartwood.testsupport.Installed;
 import heartwood.tools.status.StatusSource;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -43,10 +45,33 @@ class ConsoleTest {
     certificates = new Certificates(directory);
     cluster =
         LocalCluster.withAdminPorts(
-            3, certificates.flags("--tls-admin", "require", "--admin-token", TOKEN));
+            3,
+            certificates.flags(
+                "--tls-admin",
+                "require",
+                "--admin-token",
+                TOKEN,
+                "--slowlog-log-slower-than",
+                "0"));
     cluster.awaitVersion();
     cluster.call(1, "SET", "greeting", "hello");
     cluster.call(1, "ACL", "SETUSER", "ada", "on", ">" + PASSWORD, "~*", "+@all");
+    cluster.call(1, "ACL", "SETUSER", "shop", "on", ">shop", "~*", "+get");
+    cluster.call(
+        1,
+        "ACL",
+        "SETUSER",
+        "carts",
+        "on",
+        ">carts",
+        "~cart:*",
+        "+@read",
+        "+info",
+        "+slowlog|get",
+        "+hotkeys");
+    cluster.call(1, "ACL", "SETUSER", "guest", "on", ">guest", "+info", "+acl|setuser");
+    cluster.call(1, "SET", "cart:<b>, 1", "x".repeat(300_000));
+    cluster.call(1, "SET", "salaries", "x".repeat(300_000));
     cluster.call(1, "ACL", "SETUSER", "default", "off");
     browser = Browser.open("about:blank");
     browser.trustCertificates();
@@ -148,6 +173,9 @@ class ConsoleTest {
   void pageThatReachesOnlyItsOwnNodeSaysThatOnlyThisNodeIsSilent() {
     browser.block(addressOf(home % 3 + 1) + "*", addressOf((home + 1) % 3 + 1) + "*");
     logIn();
+    browser.click("#to-activity");
+    measureUntil("#measure", "Covers n" + home + ", for", "This page cannot send commands there");
+    browser.click("#to-overview");
 
     killHome();
 
@@ -159,15 +187,102 @@ class ConsoleTest {
     assertThat(browser.text("#ring")).doesNotContain("stopped");
   }
 
+  @Test
+  void userWithoutTheRightToTheStatusNeedsTheToken() {
+    load("data.html");
+
+    submit("", "ada", "wrong");
+    browser.awaitText("#login-error", "The user or the password is wrong");
+    submit("", "shop", "shop");
+    browser.awaitText("#login-error", "it needs the right +info");
+    assertThat(browser.evaluate("JSON.stringify(sessionStorage)")).doesNotContain("Basic", "shop");
+
+    submit(TOKEN, "shop", "shop");
+    browser.awaitText("#who", "Logged in as shop");
+  }
+
+  @Test
+  void pageAsksAgainOnceItsUserIsDisabled() {
+    logIn("guest", "guest");
+
+    // Unlike the command bar, this repeats the command after an election.
+    browser.evaluate(
+        "import('./commands.js').then(page => page.call(['ACL', 'SETUSER', 'guest', 'off'])).catch(() => {})");
+
+    browser.awaitText("#login-error", "The node no longer accepts your login.");
+  }
+
+  @Test
+  @SuppressWarnings("try") // The client only has to run.
+  void activityNamesTheBusyClientOfAnotherNode() throws IOException {
+    int other = home % 3 + 1;
+    try (BusyClient client =
+        new BusyClient(cluster, other, "shop", "till-7", 20, "GET", "greeting")) {
+      logIn();
+      browser.click("#to-activity");
+
+      measureUntil(
+          "#measure-deep",
+          "Covers n1, n2 and n3",
+          "GET on n" + other,
+          "GET greeting till-7, user shop",
+          "till-7 127.0.0.1:",
+          "Calls/sshop 1",
+          "salaries db 0",
+          "greeting on n" + other);
+    }
+  }
+
+  @Test
+  @SuppressWarnings("try") // The client only has to run.
+  void activityShowsALimitedUserOnlyItsOwnKeys() throws IOException {
+    try (BusyClient client =
+        new BusyClient(cluster, home, "shop", "till-7", 20, "GET", "greeting")) {
+      logIn("carts", "carts");
+      browser.click("#to-activity");
+
+      measureUntil(
+          "#measure-deep",
+          "\"cart:<b>, 1\" db 0",
+          "GET till-7",
+          "No key that you may read stands out.");
+
+      assertThat(browser.text("#top-clients")).contains("needs the right +client|list");
+      assertThat(browser.evaluate("document.body.innerHTML"))
+          .doesNotContain("salaries", "greeting");
+    }
+  }
+
+  /** A stalled node may miss a measurement, so this repeats it. */
+  private void measureUntil(String button, String... texts) {
+    browser.await("document.querySelector('#coverage').textContent !== ''");
+    Await.until(
+        () -> List.of(texts) + " in " + browser.text("#busy"),
+        BOUND,
+        () -> {
+          browser.await("!document.querySelector('#measure').disabled");
+          boolean isShown = Stream.of(texts).allMatch(browser.text("#busy")::contains);
+          if (!isShown) {
+            browser.click(button);
+          }
+          return isShown;
+        });
+  }
+
   private void killHome() {
     isHomeKilled = true;
     cluster.kill(home);
   }
 
   private void logIn() {
+    logIn("ada", PASSWORD);
+  }
+
+  /** Logs in without the token. */
+  private void logIn(String user, String password) {
     load("");
-    submit(TOKEN, "ada", PASSWORD);
-    browser.awaitText("#who", "Logged in as ada");
+    submit("", user, password);
+    browser.awaitText("#who", "Logged in as " + user);
     for (int node = 1; node <= 3; node++) {
       awaitFiguresOf(node);
     }

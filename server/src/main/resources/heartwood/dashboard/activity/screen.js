@@ -1,0 +1,103 @@
+// The Activity screen, which answers "why is it slow?". It measures when it is first opened, and then
+// only on request, so a forgotten tab costs the cluster nothing.
+
+import { originOf } from '../addresses.js';
+import { loginChanges, keptLogin } from '../commands.js';
+import { byId } from '../data/elements.js';
+import { html, say } from '../svg.js';
+import { clock, list } from '../words.js';
+import { WINDOW_SECONDS, measure } from './measure.js';
+import { TABLES } from './tables.js';
+
+const MAX_ROWS = 6;
+
+/** How long the first measurement waits for the streams of all nodes. */
+const CONNECT_MILLIS = 3000;
+
+export class Activity {
+  #cluster;
+  #nodes = [];
+  #buttons = [byId('measure'), byId('measure-deep')];
+  /** The measurement that is running or shown; null if there is none for the present login. */
+  #current = null;
+
+  constructor(cluster) {
+    this.#cluster = cluster;
+    byId('measure').addEventListener('click', () => this.#measure(false));
+    byId('measure-deep').addEventListener('click', () => this.#measure(true));
+    loginChanges.addEventListener('change', () => {
+      if (this.#current?.login !== JSON.stringify(keptLogin())) {
+        this.#current = null;
+        byId('rankings').replaceChildren();
+      }
+    });
+  }
+
+  draw({ nodes }) {
+    this.#nodes = nodes;
+    const live = nodes.map(({ view }) => view).filter(view => view.isLive);
+    if (!this.#current && live.some(view => live.length === nodes.length || Date.now() - view.liveSince > CONNECT_MILLIS)) {
+      this.#measure(false);
+    }
+  }
+
+  async #measure(isDeep) {
+    const own = this.#current = { login: JSON.stringify(keptLogin()) };
+    this.#buttons.forEach(button => { button.disabled = true; });
+    say(byId('coverage'), 'Measuring…');
+    const results = await Promise.all(this.#nodes.map(node =>
+      this.#measureNode(node, isDeep).then(parts => ({ name: node.name, parts, gap: '' }), error => ({ name: node.name, parts: null, gap: error.message }))));
+    if (own !== this.#current) {
+      return;
+    }
+    const covered = results.filter(({ parts }) => parts);
+    const summary = `Covers ${list(covered.map(({ name }) => name))}, for ${WINDOW_SECONDS} seconds until ${clock(Date.now())}.`;
+    byId('coverage').replaceChildren(covered.length > 0 ? summary : '',
+      ...gapsOf(results).map(([gap, names]) => html('span', { class: 'alarm' }, ` Unknown for ${list(names)}. ${gap}`)));
+    byId('rankings').replaceChildren(...(covered.length > 0 ? TABLES : []).map(table => sectionOf(table, covered)));
+    this.#buttons.forEach(button => { button.disabled = false; });
+  }
+
+  async #measureNode({ name, member, view }, isDeep) {
+    const isHome = name === this.#cluster.home;
+    if (!view.isLive || !(isHome || view.isDirect)) {
+      throw new Error(view.isLive ? 'This page cannot send commands there: open that node’s own page.' : 'This page gets no answer from there.');
+    }
+    return measure({ name, address: isHome ? '' : `${originOf(member)}/`, clientCount: view.report.load.clients }, isDeep);
+  }
+}
+
+/** Each reason for missing rows, with the names of its nodes. */
+function gapsOf(results) {
+  const gaps = new Set(results.map(({ gap }) => gap).filter(Boolean));
+  return [...gaps].map(gap => [gap, results.filter(result => result.gap === gap).map(({ name }) => name)]);
+}
+
+function sectionOf(table, covered) {
+  const parts = covered.map(({ name, parts: all }) => ({ name, ...all[table.part] }));
+  const found = parts.flatMap(part => part.rows);
+  const rows = (table.merge?.(found) ?? found).filter(row => row[table.weight] > 0)
+    .sort((a, b) => b[table.weight] - a[table.weight]).slice(0, MAX_ROWS);
+  const notes = gapsOf(parts).map(([gap, names]) => `Unknown${names.length < parts.length ? ` for ${list(names)}` : ''}. ${gap}`);
+  if (rows.length === 0 && notes.length === 0) {
+    notes.push(table.empty);
+  }
+  return html('section', { id: `top-${table.id}` },
+    html('div', { class: 'head' }, html('h3', {}, table.title), html('span', { class: 'note' }, table.note)),
+    rows.length > 0 ? tableOf(table, rows) : '',
+    ...notes.map(note => html('p', { class: 'note' }, note)));
+}
+
+function tableOf({ title, subject, columns, weight }, rows) {
+  const lineOf = row => {
+    const [name, note] = subject(row);
+    const bar = html('i', { 'aria-hidden': true });
+    bar.style.width = `${100 * row[weight] / rows[0][weight]}%`;
+    const cells = Object.values(columns).map(of => html('td', {}, of(row)));
+    cells.at(-1).append(bar);
+    return html('tr', {}, html('th', { scope: 'row' }, html('code', { title: name }, name), ' ', html('small', {}, note)), ...cells);
+  };
+  return html('table', { 'aria-label': title },
+    html('thead', {}, html('tr', {}, html('td'), ...Object.keys(columns).map(name => html('th', { scope: 'col' }, name)))),
+    html('tbody', {}, ...rows.map(lineOf)));
+}
