@@ -16,7 +16,7 @@ const LOG_FLOOR_MILLIS = 0.1;
 
 /** series: the first is drawn strongest. least: the top of a chart is never lower. axisUnit: if tell writes the unit. */
 const CHARTS = [
-  { name: 'Commands', what: 'reads and writes', unit: '/s', series: ['commands'], least: 10 },
+  { name: 'Commands', what: 'busiest node', unit: '/s', series: ['commands'], least: 10 },
   { name: 'Writes', unit: '/s', series: ['writes'], least: 10 },
   { name: 'Write latency', what: 'p99 · p50', unit: 'ms', series: ['writeP99Millis', 'writeP50Millis'], least: 5, tell: tenths },
   { name: 'Fsync latency', what: 'p99', unit: 'ms', series: ['syncP99Millis'], least: 5, tell: tenths },

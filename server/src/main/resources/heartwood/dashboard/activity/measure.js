@@ -14,6 +14,9 @@ const SLOW_ENTRIES = 128;
 /** The page's own connections have this name. */
 const OWN_NAME = 'heartwood-browser';
 
+/** The last commands of a connection that has done no work yet. The page's own have no name until then. */
+const LOGGING_IN = ['NULL', 'auth', 'hello'];
+
 /** The page logs in and measures with these commands. */
 const OWN_COMMANDS = /^(auth|hello|info|acl\|check|client\|list|slowlog\|get|hotkeys\|.*)$/;
 
@@ -26,24 +29,25 @@ const HOTKEYS = ['HOTKEYS', 'GET'];
 /** @typedef {{rows: any[], gap?: string}} Part */
 
 /**
- * @param {{name: string, address: string, clientCount: number}} node
+ * @param {{name: string, address: string, clientCount: number, isLeader: boolean}} node
  * @param {boolean} isDeep whether to read any number of clients, and to run HOTKEYS
  * @returns {Promise<Record<string, Part>>}
  */
-export async function measure({ name, address, clientCount }, isDeep) {
+export async function measure({ name, address, clientCount, isLeader }, isDeep) {
   const all = async commands => (await send(commands, { address })).map(replyOf);
   const rightsTo = commands => all(commands.map(words => ['ACL', 'CHECK', ...words]));
 
   // Asking first keeps refusals out of ACL LOG.
   const needed = [INFO, CLIENTS, SLOWLOG, START_HOTKEYS, HOTKEYS];
   const rights = await rightsTo(needed);
+  const rightTo = words => rights[needed.indexOf(words)];
   const processes = new Set();
   async function ask(words) {
-    const right = rights[needed.indexOf(words)];
+    const right = rightTo(words);
     if (right !== 'OK') {
       throw new Error(`Your user needs the right +${right[1]}.`);
     }
-    const replies = await all(rights[0] === 'OK' ? [['INFO', 'server'], words] : [words]);
+    const replies = await all(rightTo(INFO) === 'OK' ? [['INFO', 'server'], words] : [words]);
     processes.add(replies.length > 1 ? /^run_id:(\w+)/m.exec(replies[0])[1] : '');
     return replies.at(-1);
   }
@@ -58,12 +62,13 @@ export async function measure({ name, address, clientCount }, isDeep) {
   const parts = await Promise.all(Object.entries({
     slow: ask(SLOWLOG).then(slowCommandsOf),
     commands: info.then(commandsOf),
-    clients: isDeep || clientCount <= FEW_CLIENTS ? twice(() => ask(CLIENTS)).then(clientsOf)
+    clients: isDeep || clientCount <= FEW_CLIENTS || rightTo(CLIENTS) !== 'OK' ? twice(() => ask(CLIENTS)).then(clientsOf)
       : Promise.reject(new Error(`More than ${count(FEW_CLIENTS)} clients are connected: choose Measure in depth.`)),
     written: info.then(({ after }) => onlyReadable(writtenKeysOf(after))),
-    hot: isDeep ? ask(START_HOTKEYS).then(awaitWindow).then(() => ask(HOTKEYS)).then(hotKeysOf).then(onlyReadable)
+    hot: isDeep || rightTo(START_HOTKEYS) !== 'OK'
+      ? ask(START_HOTKEYS).then(awaitWindow).then(() => ask(HOTKEYS)).then(hotKeysOf).then(onlyReadable)
       : Promise.reject(new Error('Choose Measure in depth. It replaces the last result of HOTKEYS.'))
-  }).map(async ([part, reading]) => [part, await reading.then(rows => ({ rows: rows.map(row => ({ ...row, node: name })) }), gapOf)]));
+  }).map(async ([part, reading]) => [part, await reading.then(rows => ({ rows: rows.map(row => ({ ...row, node: name, isLeader })) }), gapOf)]));
   if (processes.size > 1) {
     throw new Error('It has restarted, or several nodes answer at this address.');
   }
@@ -108,7 +113,7 @@ function commandsOf({ before, after, seconds }) {
 function clientsOf({ before, after, seconds }) {
   const parse = list => list.split('\n').filter(Boolean).map(line => fieldsOf(line, ' '));
   const earlier = new Map(parse(before).map(client => [client.id, client]));
-  return parse(after).filter(({ name }) => name !== OWN_NAME).map(now => {
+  return parse(after).filter(({ name, cmd }) => name !== OWN_NAME && !LOGGING_IN.includes(cmd)).map(now => {
     const rate = field => growth(earlier.get(now.id), now, field) / seconds;
     return { name: now.name, address: now.addr, user: now.user, calls: rate('tot-cmds'), bytes: rate('tot-net-in') + rate('tot-net-out') };
   });

@@ -10,6 +10,7 @@ import { WINDOW_SECONDS, measure } from './measure.js';
 import { TABLES } from './tables.js';
 
 const MAX_ROWS = 6;
+const LEADER_ROWS = 4;
 
 /** How long the first measurement waits for the streams of all nodes. */
 const CONNECT_MILLIS = 3000;
@@ -58,12 +59,12 @@ export class Activity {
     this.#buttons.forEach(button => { button.disabled = false; });
   }
 
-  async #measureNode({ name, member, view }, isDeep) {
+  async #measureNode({ name, member, view, isLeader }, isDeep) {
     const isHome = name === this.#cluster.home;
     if (!view.isLive || !(isHome || view.isDirect)) {
       throw new Error(view.isLive ? 'This page cannot send commands there: open that node’s own page.' : 'This page gets no answer from there.');
     }
-    return measure({ name, address: isHome ? '' : `${originOf(member)}/`, clientCount: view.report.load.clients }, isDeep);
+    return measure({ name, address: isHome ? '' : `${originOf(member)}/`, clientCount: view.report.load.clients, isLeader }, isDeep);
   }
 }
 
@@ -76,8 +77,10 @@ function gapsOf(results) {
 function sectionOf(table, covered) {
   const parts = covered.map(({ name, parts: all }) => ({ name, ...all[table.part] }));
   const found = parts.flatMap(part => part.rows);
-  const rows = (table.merge?.(found) ?? found).filter(row => row[table.weight] > 0)
-    .sort((a, b) => b[table.weight] - a[table.weight]).slice(0, MAX_ROWS);
+  const ranked = (table.merge?.(found) ?? found).filter(row => row[table.weight] > 0).sort((a, b) => b[table.weight] - a[table.weight]);
+  // A follower's times include waiting for the leader, so they would rank the victims above the cause.
+  const first = table.weight === 'micros' ? ranked.filter(row => row.isLeader).slice(0, LEADER_ROWS) : [];
+  const rows = [...new Set([...first, ...ranked.slice(0, MAX_ROWS)])].slice(0, MAX_ROWS);
   const notes = gapsOf(parts).map(([gap, names]) => `Unknown${names.length < parts.length ? ` for ${list(names)}` : ''}. ${gap}`);
   if (rows.length === 0 && notes.length === 0) {
     notes.push(table.empty);
@@ -92,7 +95,7 @@ function tableOf({ title, subject, columns, weight }, rows) {
   const lineOf = row => {
     const [name, note] = subject(row);
     const bar = html('i', { 'aria-hidden': true });
-    bar.style.width = `${100 * row[weight] / rows[0][weight]}%`;
+    bar.style.width = `${100 * row[weight] / Math.max(...rows.map(each => each[weight]))}%`;
     const cells = Object.values(columns).map(of => html('td', {}, of(row)));
     cells.at(-1).append(bar);
     return html('tr', {}, html('th', { scope: 'row' }, html('code', { title: name }, name), ' ', html('small', {}, note)), ...cells);

@@ -7,6 +7,7 @@ import { count, size, tenths } from '../words.js';
 const millis = micros => `${micros < 1000 ? (micros / 1000).toFixed(2) : tenths(micros / 1000)} ms`;
 const bytes = number => (number < 2 ** 20 ? `${tenths(number / 1024)} KB` : size(number).join(' '));
 const rate = calls => (calls > 0 && calls < 10 ? tenths(calls) : count(calls));
+const timedOn = ({ node, isLeader }) => `on ${node}, ${isLeader ? 'the leader' : 'including waits for the leader'}`;
 const clientOf = ({ name, address }) => name || address;
 
 /**
@@ -15,12 +16,12 @@ const clientOf = ({ name, address }) => name || address;
  */
 export const TABLES = [
   {
-    id: 'commands', title: 'Commands', note: 'by total time', part: 'commands', weight: 'micros', empty: 'No command ran.',
-    subject: row => [row.name.toUpperCase().replace('|', ' '), `on ${row.node}`],
+    id: 'commands', title: 'Commands', note: 'by total time, the leader first', part: 'commands', weight: 'micros', empty: 'No command ran.',
+    subject: row => [row.name.toUpperCase().replace('|', ' '), timedOn(row)],
     columns: { 'Calls/s': row => rate(row.calls), Mean: row => millis(row.micros / row.calls), 'Time/s': row => millis(row.micros) }
   },
   {
-    id: 'slow', title: 'Slow commands', note: 'the longest in the slow log', part: 'slow', weight: 'micros', empty: 'The slow log has none.',
+    id: 'slow', title: 'Slow commands', note: 'the longest, the leader first', part: 'slow', weight: 'micros', empty: 'The slow log has none.',
     subject: row => [row.words.map(quoted).join(' '), `${clientOf(row)}, user ${quoted(row.user)}, on ${row.node}`],
     columns: { When: row => timeOf(row.atMillis), Took: row => millis(row.micros) }
   },
@@ -44,8 +45,8 @@ export const TABLES = [
     columns: { Written: row => bytes(row.bytes) }
   },
   {
-    id: 'hot', title: 'Hot keys', note: 'by the time of reads and writes', part: 'hot', weight: 'micros', empty: 'No key that you may read stands out.',
-    subject: row => [quoted(row.key), `on ${row.node}`],
+    id: 'hot', title: 'Hot keys', note: 'by total time, the leader first', part: 'hot', weight: 'micros', empty: 'No key that you may read stands out.',
+    subject: row => [quoted(row.key), timedOn(row)],
     columns: { 'Time/s': row => millis(row.micros) }
   }
 ];

@@ -80,6 +80,12 @@ class ConsoleScreenshots {
       saveActivity(cluster, browser);
       browser.click("#to-raft");
       save(browser, "raft", 1366, "light");
+      cluster.makeLeader(3);
+      cluster.kill(3);
+      cluster.call(1, "SET", "after", "the election");
+      browser.awaitText("#title", "no node to spare");
+      save(browser, "leader-killed", 1366, "light");
+      cluster.start(3);
       browser.click("#to-overview");
 
       cluster.stop(2);
@@ -114,7 +120,7 @@ class ConsoleScreenshots {
     cluster.call(1, "ACL", "SETUSER", "shop", "on", ">shop", "~cart:*", "+get", "+set", "+info");
     cluster.call(1, "ACL", "SETUSER", "reports", "on", ">reports", "~*", "+@read");
     cluster.call(1, "SET", "catalog", "x".repeat(900_000));
-    cluster.call(3, "CONFIG", "SET", "slowlog-log-slower-than", "1000", "slowlog-max-len", "4");
+    cluster.call(cluster.awaitLeader(), "CONFIG", "SET", "slowlog-log-slower-than", "10000");
     try (BusyClient writer =
             new BusyClient(
                 cluster, 1, "shop", "checkout", 40, "SET", "cart:1042", "x".repeat(4000));

@@ -227,7 +227,7 @@ class ConsoleTest {
           "GET on n" + other,
           "GET greeting till-7, user shop",
           "till-7 127.0.0.1:",
-          "Calls/sshop 1",
+          "shop 1",
           "salaries db 0",
           "greeting on n" + other);
     }
