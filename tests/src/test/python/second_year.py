@@ -286,9 +286,8 @@ class Year(Operator):
         self.rig.until("further writes", lambda: len(self.acknowledged) >= count)
 
     def await_archive(self) -> None:
-        self.call("INCR", "marker")
-        revision = self.call("TIMELINE", "REVISION", "marker")
-        self.rig.until("the archive", lambda: self.call("INFO", "persistence")["archive_last_index"] >= revision, 0.5)
+        index = max(self.call("INFO", "raft", host=host)["raft_commit_index"] for host in self.hosts())
+        self.rig.until("the archive", lambda: self.call("INFO", "persistence")["archive_last_index"] >= index, 0.5)
 
     def secret(self, name: str) -> str:
         return (self.folder / name).read_text()
