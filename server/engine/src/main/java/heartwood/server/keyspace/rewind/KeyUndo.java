@@ -310,7 +310,7 @@ final class KeyUndo {
       return known == null ? null : result(ValueRestorer.Outcome.UNCHANGED, 0, 0);
     }
     long conflicts = merged.conflicts() + (known.ofExpiry() == Verdict.CONFLICT ? 1 : 0);
-    conflicts += trace.isInDoubt() ? 1 : 0;
+    conflicts = Math.max(conflicts, trace.isInDoubt() ? 1 : 0); // A doubt is not a further unit.
     ValueRestorer.Outcome outcome = ValueRestorer.Outcome.MERGED;
     if (!merged.hasRestored() && known.ofExpiry() != Verdict.RESTORED) {
       outcome = conflicts > 0 ? ValueRestorer.Outcome.SKIPPED : ValueRestorer.Outcome.UNCHANGED;

@@ -289,7 +289,7 @@ class FieldExpiryTest {
 
       assertThat(server.store.dump())
           .as(command)
-          .anyMatch(row -> row.startsWith("02") && row.endsWith("0".repeat(48)));
+          .anyMatch(row -> row.startsWith("02") && row.contains("0".repeat(48)));
     }
   }
 

@@ -105,6 +105,9 @@ final class MergeRun {
   private void requireListedConflicts(Object results, boolean isExact) {
     for (Object each : list(results)) {
       List<Object> listed = conflictsOf(unquoted(list(each).get(0)));
+      if (listed.size() > 1 && unquoted(list(listed.get(0)).get(0)).equals("doubt")) {
+        listed.remove(0); // It counts only if no unit does.
+      }
       int count = (int) number(list(each).get(4));
       assertThat(listed)
           .as("conflicts of %s", each)
