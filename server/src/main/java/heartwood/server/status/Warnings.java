@@ -374,7 +374,7 @@ final class Warnings {
           NOTICE,
           null,
           "This cluster has had no backup.",
-          "Keep heartwood archive --to archive running, or make a daily backup, as with heartwood backup --to monday.backup.");
+          "Run heartwood archive --to archive, or make a daily backup, as with heartwood backup --to monday.backup.");
     } else if (lasts("no base", HOUR_SECONDS)) {
       warn("BackupOld", WARNING, null, "The archive has no base backup to restore from.", remedy);
     }
