@@ -81,6 +81,17 @@ class UndoRulesTest extends UndoExamples {
   }
 
   @Test
+  void sumsReadFewVersionsInATransactionThatWrites() {
+    call("HSET h" + each(100, " f# 0"));
+    damage(BAD + "HINCRBY h n 1000", "HINCRBY h n 1", BAD + each(100, "HINCRBY h n 1|") + "PING");
+    assertThat(conflicts("h", BY + " WITHSUMS")).endsWith(" 1101 1100");
+
+    String sums = String.join(" ", "TIMELINE CONFLICTS h", to, until, BY, "WITHSUMS");
+
+    assertThat(call("MULTI|INCR other|" + sums + "|EXEC")).endsWith(" 1101 nil");
+  }
+
+  @Test
   void anOverwriteInALargeTransactionIsNoConflict() {
     String bad = BAD + "MSET" + each(300, " a# bad");
     damage(bad, "MULTI|" + each(300, "SET a# good|EXPIRE a# 999|") + "EXEC", bad);

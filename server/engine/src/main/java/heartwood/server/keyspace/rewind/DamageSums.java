@@ -12,8 +12,14 @@ import org.jspecify.annotations.Nullable;
  * keyspace, for one page.
  */
 final class DamageSums {
-  /** All sums of a page together read at most this many versions. */
-  private static final int MAX_VERSIONS = 100_000;
+  /** All sums of a page together read at most this many rows. */
+  private static final int MAX_ROWS = 100_000;
+
+  /** Inside a write, the work cannot leave the apply thread. */
+  private static final int MAX_ROWS_IN_WRITE = 1000;
+
+  /** Each version of a packed value is decoded whole. So many members cost as much as a row. */
+  private static final int MEMBERS_A_ROW = 8;
 
   private static final Pattern NUMBER = Pattern.compile("-?\\d{1,40}(\\.\\d{1,40})?");
 
@@ -24,7 +30,7 @@ final class DamageSums {
   }
 
   private final DamagedKey past;
-  private int versionCount;
+  private long rowCount;
 
   DamageSums(DamagedKey past) {
     this.past = past;
@@ -35,6 +41,7 @@ final class DamageSums {
     if (!run.isMixed() && !past.damage.hasLegacyRules()) {
       return difference(values.at(run.before()), values.at(run.after()));
     }
+    long maxRows = past.keyspace.budget().isWrite() ? MAX_ROWS_IN_WRITE : MAX_ROWS;
     BigDecimal[] sum = {BigDecimal.ZERO};
     boolean isWhole =
         past.walk(
@@ -49,8 +56,9 @@ final class DamageSums {
                   return false;
                 }
                 sum[0] = sum[0].add(step);
+                rowCount += past.at(revision).entry().isPacked() ? newer.size() / MEMBERS_A_ROW : 0;
               }
-              return ++versionCount < MAX_VERSIONS;
+              return ++rowCount < maxRows;
             });
     return isWhole ? sum[0] : null;
   }
