@@ -97,6 +97,9 @@ class RevisionsTest {
             "SET lock 1,DEL lock,TIMELINE PURGE lock",
             "MULTI,SET lock 1,DEL lock,EXEC",
             "MULTI,SET lock 1,FLUSHDB,EXEC",
+            "SET other 1,MULTI,FLUSHDB,SET lock 1,FLUSHDB,EXEC",
+            "MULTI,SWAPDB 0 1,SET lock 1,SWAPDB 0 1,EXEC",
+            "SELECT 1,SET lock 1,SELECT 0,MULTI,SWAPDB 0 1,DEL lock,EXEC",
             "SELECT 1,SET lock 1,SWAPDB 0 1,SWAPDB 0 1");
     List<String> others =
         List.of(

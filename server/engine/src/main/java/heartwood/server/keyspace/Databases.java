@@ -119,6 +119,11 @@ public final class Databases {
     return each.expiring() > 0 || each.elementsExpiring() > 0;
   }
 
+  /** See {@link Namespaces#isRemapped}. */
+  boolean isRemapped() {
+    return namespaces().isRemapped();
+  }
+
   /** The number of the database that has these counts. */
   int numberOf(NamespaceCounts sought) {
     if (sought.namespace == selectedCounts.namespace) {

@@ -144,6 +144,11 @@ public final class Namespaces {
     return NO_DATABASE;
   }
 
+  /** Whether the current revision has flushed or swapped a database. */
+  boolean isRemapped() {
+    return keptOfDatabases != null;
+  }
+
   int databaseCount() {
     return ofDatabases.length;
   }

@@ -35,6 +35,8 @@ public record RecentCreations(Keyspace keyspace) {
         entry.exists()
             ? entry.version() == 0 && lacksHistory(entry)
             : entry.version() == keyspace.context().revision();
+    // Nor does it show what a database held between the steps of one revision.
+    isNeeded |= keyspace.databases().isRemapped();
     if (isNeeded && keyspace.has(Feature.COMPLETE_WATCH)) {
       add(hashOf(keyspace.databases().numberOf(entry.counts), entry.key));
     }
