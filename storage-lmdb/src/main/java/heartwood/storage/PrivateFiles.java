@@ -86,6 +86,17 @@ public final class PrivateFiles {
     }
   }
 
+  /** Gives a draft the owner of the file that it replaces, who could not read it otherwise. */
+  public static void keepOwner(Path file, Path draft) {
+    try {
+      if (isPosix(draft)) {
+        Files.setAttribute(draft, "posix:owner", Files.getOwner(file), LinkOption.NOFOLLOW_LINKS);
+      }
+    } catch (IOException e) {
+      return; // The file is new, or this user is not root.
+    }
+  }
+
   /**
    * Removes the permissions of everyone but the owner from a file, or from a directory and
    * everything in it. Does not follow links inside. Skips files that belong to another user or

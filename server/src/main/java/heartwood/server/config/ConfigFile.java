@@ -1,5 +1,6 @@
 package heartwood.server.config;
 
+import heartwood.storage.PrivateFiles;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -23,6 +24,7 @@ public final class ConfigFile {
     try {
       Files.write(draft, lines);
       try (FileChannel channel = FileChannel.open(draft, StandardOpenOption.WRITE)) {
+        PrivateFiles.keepOwner(file, draft);
         channel.force(true);
       }
       Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);

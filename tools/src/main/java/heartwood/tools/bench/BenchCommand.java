@@ -176,13 +176,13 @@ public final class BenchCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException {
+    connect.ignoreVariable(); // A forgotten variable must not put load on a cluster.
     List<Load> chosen = Loads.named(loads);
     List<Concurrency> shapes = clients.stream().map(Concurrency::parse).toList();
     checkServers(chosen);
     sizes.forEach(size -> require(size >= 0 && size <= 1 << 28, "--size " + size));
     keyCounts.forEach(keys -> require(keys >= 1 && keys <= 1_000_000_000, "--keys " + keys));
     require(!chosen.isEmpty() && !shapes.isEmpty() && !sizes.isEmpty(), "an empty list");
-    connect.ignoreVariable(); // A forgotten variable must not put load on a cluster.
     if (!connect.isNamed() && connect.withoutAddress().isTls()) {
       throw Failure.usage("--tls needs --port");
     }

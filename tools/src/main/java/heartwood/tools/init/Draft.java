@@ -34,6 +34,7 @@ final class Draft implements AutoCloseable {
   /** Puts one secret into the directory at once. A reader finds the old or the new one. */
   void replaceSecret(String name, String secret) throws IOException {
     writeSecret(name, secret);
+    PrivateFiles.keepOwner(directory.resolve(name), path.resolve(name));
     Files.move(path.resolve(name), directory.resolve(name), StandardCopyOption.ATOMIC_MOVE);
     Directories.sync(directory);
   }

@@ -1,8 +1,14 @@
 package heartwood.tools.bench;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import heartwood.tools.Main;
 import heartwood.tools.console.Failure;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine;
@@ -22,5 +28,26 @@ class BenchOptionsTest {
     BenchCommand command = CommandLine.populateCommand(new BenchCommand(), line.split(" ", -1));
 
     assertThatThrownBy(command::call).isInstanceOf(Failure.class).hasMessageContaining(reason);
+  }
+
+  @Test
+  @Tag("slow")
+  @Tag("long")
+  void noCheckReadsTheVariableOfInitsFolder(@TempDir Path empty) throws Exception {
+    Path output = empty.resolve("output");
+    ProcessBuilder builder =
+        new ProcessBuilder(
+            System.getProperty("java.home") + "/bin/java",
+            "-cp",
+            System.getProperty("java.class.path"),
+            Main.class.getName(),
+            "bench",
+            "--kill",
+            "--rounds=0");
+    builder.environment().put("HEARTWOOD_CLUSTER_DIR", empty.toString());
+
+    builder.redirectErrorStream(true).redirectOutput(output.toFile()).start().waitFor();
+
+    assertThat(output).content().contains("--rounds 0");
   }
 }

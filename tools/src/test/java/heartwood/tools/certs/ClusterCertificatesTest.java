@@ -1,6 +1,7 @@
 package heartwood.tools.certs;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.abort;
 
 import heartwood.server.net.tls.Authorities;
 import heartwood.tools.backup.ToolRun;
@@ -39,6 +40,20 @@ class ClusterCertificatesTest {
     assertThat(Subject.read(cluster.resolve("shop.crt"))).isEqualTo(Subject.client("shop"));
     assertThat(certs("--renew", "--drop-name", "b").requireExit(ExitCode.USAGE))
         .contains("needs the name b");
+  }
+
+  @Test
+  void renewalByRootLeavesAKeyToItsOwner() throws IOException {
+    Path key = cluster.resolve("a/node.key");
+    try {
+      Files.setAttribute(key, "unix:uid", 4321);
+    } catch (IOException e) {
+      abort("only root may change a file's owner");
+    }
+
+    certs("--renew").requireExit(ExitCode.OK);
+
+    assertThat(Files.getAttribute(key, "unix:uid")).isEqualTo(4321);
   }
 
   @Test
