@@ -87,6 +87,15 @@ public final class TargetOptions {
     return connect;
   }
 
+  /** Like {@link #withoutAddress}, but only warns of {@code -p}, which scripts may still give. */
+  public ConnectOptions ignoringPorts() {
+    if (!ports.isEmpty()) {
+      System.err.println("heartwood: -p is ignored, because --dir names the nodes");
+      ports = List.of();
+    }
+    return withoutAddress();
+  }
+
   /**
    * The folder that gives the login; null if there is none. A user may have forgotten the variable,
    * so its folder does not apply to the addresses of other servers.

@@ -55,7 +55,7 @@ public final class DefragCommand implements Callable<Integer> {
     List<ClientOptions> targets =
         directory == null
             ? connect.seeds()
-            : ClusterFiles.open(directory).with(connect.withoutAddress()).clients();
+            : ClusterFiles.open(directory).with(connect.ignoringPorts()).clients();
     ToolRights.DEFRAG.require(targets);
     boolean isFolder = directory != null || (connect.isNamed() && !connect.hasAddress());
     if (!isFolder && !isWholeCluster) {

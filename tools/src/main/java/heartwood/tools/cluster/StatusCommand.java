@@ -52,7 +52,7 @@ public final class StatusCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     if (directory != null) {
-      return show(ClusterFiles.open(directory).with(connect.withoutAddress()), isJson);
+      return show(ClusterFiles.open(directory).with(connect.ignoringPorts()), isJson);
     }
     return show(connect.isNamed() ? ask(connect.seeds()) : found(), isJson);
   }

@@ -85,7 +85,7 @@ public final class WatchCommand implements Callable<Integer> {
     if (directory == null) {
       return AdminPorts.of(connect, token());
     }
-    ClusterFiles files = ClusterFiles.open(directory).with(connect.withoutAddress());
+    ClusterFiles files = ClusterFiles.open(directory).with(connect.ignoringPorts());
     if (files.adminAddresses().isEmpty()) {
       throw Failure.failed(
           "the nodes in " + directory + " have no admin-port. Set one in each node.conf.");

@@ -110,6 +110,16 @@ class TargetOptionsTest {
   }
 
   @Test
+  void localDirectoryCountsBeforeAPort(@TempDir Path local) throws IOException {
+    Files.writeString(
+        Files.createDirectory(local.resolve("node-1")).resolve("node.conf"), "port wrong");
+
+    for (String tool : List.of("status", "watch", "defrag")) {
+      assertThat(ToolRun.of(tool, "--dir", local, "-p", "no-port").text()).contains("node.conf");
+    }
+  }
+
+  @Test
   void nodesIgnoreTheVariable() throws Exception {
     List<String> remarks = new ArrayList<>();
 
