@@ -27,7 +27,7 @@ def hot_undo(rig: Rig) -> None:
     node.await_version()
 
     def increment(count: int) -> None:
-        for command in ["INCR", "hits"], ["HINCRBY", "totals", "hits", 1]:
+        for command in ["INCR", "hits"], ["HINCRBY", "totals", "hits", "1"]:
             node.benchmark(f"-n {count} -P 50 -c 10", *command)
 
     node.call("SET", "price", 10)
