@@ -1,10 +1,12 @@
 package heartwood.server.local;
 
+import heartwood.server.command.Arguments;
 import heartwood.server.command.Connection;
 import heartwood.server.command.RedisText;
 import heartwood.server.command.acl.Denial.Reason;
 import heartwood.server.command.acl.Users;
 import heartwood.server.command.settings.SharedSetting;
+import heartwood.server.keyspace.Rights;
 import heartwood.server.keyspace.event.BusiestKeys;
 import heartwood.server.keyspace.settings.SharedLimit;
 import heartwood.server.report.BackupStatus;
@@ -295,8 +297,13 @@ final class StatisticsSections {
     lines.put("overlay_limit_bytes", storage.overlayLimitBytes());
     lines.put("log_limit_bytes", storage.logLimitBytes());
     lines.put("replay_estimate_ms", storage.replayMillis());
-    for (int i = 0; i < history.busiestKeys().size(); i++) {
-      BusiestKeys.Key key = history.busiestKeys().get(i);
+    Rights rights = users.rightsOf(connection.userNumber(), null);
+    List<BusiestKeys.Key> readable =
+        history.busiestKeys().stream()
+            .filter(key -> rights.mayRead(Arguments.of("info"), key.beginning()))
+            .toList();
+    for (int i = 0; i < readable.size(); i++) {
+      BusiestKeys.Key key = readable.get(i);
       lines.put(
           "history_top_key" + i,
           "db=" + key.database() + ",key=" + key.name() + ",written_bytes=" + key.writtenBytes());

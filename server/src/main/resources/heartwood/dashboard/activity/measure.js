@@ -52,7 +52,7 @@ export async function measure({ name, address, clientCount, isLeader }, isDeep) 
     return replies.at(-1);
   }
 
-  // INFO and HOTKEYS name keys whatever the user's key patterns are.
+  // HOTKEYS, and INFO on an older node, name keys whatever the user's key patterns are.
   async function onlyReadable(rows) {
     const answers = await Promise.all(rows.map(({ key }) => rightsTo([['GET', key]])));
     return rows.filter((_, i) => answers[i][0] === 'OK');

@@ -1,6 +1,9 @@
 package heartwood.server.keyspace.event;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import heartwood.storage.Hash64;
+import java.net.URLDecoder;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -31,7 +34,14 @@ public final class BusiestKeys {
    *
    * @param name its first 128 bytes; those that would break a line of INFO are written like \x2c
    */
-  public record Key(int database, String name, long writtenBytes) {}
+  public record Key(int database, String name, long writtenBytes) {
+    /** The bytes that the name stands for. */
+    public byte[] beginning() {
+      return URLDecoder.decode(
+              name.replace("%", "%25").replace("+", "%2b").replace("\\x", "%"), ISO_8859_1)
+          .getBytes(ISO_8859_1);
+    }
+  }
 
   private record Name(int database, String text) {}
 
