@@ -397,20 +397,6 @@ class UsersTest {
   }
 
   @Test
-  void infoNamesOnlyKeysThatTheUserMayRead() {
-    ScriptedClient watcher = rig.proxiedClient();
-    ask(watcher, "ACL SETUSER shop on nopass ~cart:* +info");
-    ask(watcher, "ACL SETUSER mailer on nopass ~queue:* +info");
-
-    ask(watcher, "AUTH mailer any");
-    assertThat(ask(watcher, "INFO history")).contains("queue:mail");
-    ask(watcher, "AUTH shop any");
-    assertThat(ask(watcher, "INFO history"))
-        .contains("history_authors")
-        .doesNotContain("queue:mail");
-  }
-
-  @Test
   void rescueUserRepairsALockedCluster() {
     ok("ACL SETUSER default off -@all");
     ScriptedClient rescuer = rig.unknownClient();

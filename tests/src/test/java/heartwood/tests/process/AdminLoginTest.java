@@ -70,6 +70,23 @@ class AdminLoginTest {
   }
 
   @Test
+  void infoNamesOnlyKeysThatTheUserMayRead() {
+    String mailer = user("mailer", "~mail=+%");
+    String info = "word=INFO&word=history";
+    Await.until(
+        "a busy key",
+        BOUND,
+        () -> {
+          NODE.call(1, "SET", "mail=+%", "x".repeat(100_000));
+          return post(NODE, "/v1/command", mailer, info).contains("key=mail");
+        });
+
+    assertThat(post(NODE, "/v1/command", user("shop", "~cart:*"), info))
+        .contains("history_authors")
+        .doesNotContain("key=mail");
+  }
+
+  @Test
   void streamEndsWithItsUserOrToken() {
     NODE.call(1, "CONFIG", "SET", "admin-token-extra", "old");
     CompletableFuture<?> ofToken = stream("Bearer old");
