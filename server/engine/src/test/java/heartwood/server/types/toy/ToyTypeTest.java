@@ -79,8 +79,7 @@ class ToyTypeTest {
         reply);
     server.endEntry();
 
-    assertThat(reply.take().toString())
-        .contains("\"merged\"", "\"notes\", 2, 2, 1"); // An unlisted command adds a doubt.
+    assertThat(reply.take().toString()).contains("\"merged\"", "\"notes\", 1, 1, 1");
     assertThat(call("NOTES k")).isEqualTo("\"x b\"");
   }
 

@@ -128,6 +128,7 @@ class DiffModelTest extends DiffRig {
     for (int version : new int[] {4, VersionedStore.LAST_RULES}) {
       store.takeRules(version);
       long whole = run("FLUSHALL", edits.get(0)) + 1;
+      server.endEntry();
       for (int i = 0; i < STEPS / (version == 4 ? 50 : 10); i++) {
         step(edit);
       }
