@@ -46,7 +46,7 @@ import picocli.CommandLine.Spec;
       "session-hash (HSET and EXPIRE). A job queue, with two scripts for each job: jobs.",
       "Each pop follows a push. Keys begin with bench:, and stay on a server given by --port.",
       "",
-      "Without -h, -p or --cluster-dir it starts a new cluster. It ignores HEARTWOOD_CLUSTER_DIR.",
+      "Without -p or --cluster-dir it starts a new cluster. It ignores HEARTWOOD_CLUSTER_DIR.",
       "Example: heartwood bench --against redis --loads set,get --clients 1,50,50x16"
     })
 public final class BenchCommand implements Callable<Integer> {
@@ -177,6 +177,7 @@ public final class BenchCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException {
     connect.ignoreVariable(); // A forgotten variable must not put load on a cluster.
+    connect.requirePortWithHost();
     List<Load> chosen = Loads.named(loads);
     List<Concurrency> shapes = clients.stream().map(Concurrency::parse).toList();
     checkServers(chosen);

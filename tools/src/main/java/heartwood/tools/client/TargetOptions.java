@@ -58,6 +58,16 @@ public final class TargetOptions {
     clusterDir.ignoreVariable();
   }
 
+  /** For a tool that must not guess a port. The default host alone then names no server. */
+  public void requirePortWithHost() {
+    if (host != null && ports.isEmpty() && !clusterDir.isGiven()) {
+      if (!host.equals("127.0.0.1")) {
+        throw Failure.usage("--host needs --port");
+      }
+      host = null;
+    }
+  }
+
   /** Makes a repeated {@code -p} replace the earlier ones, as in redis-cli. */
   public void keepLastPort() {
     ports = ports.subList(Math.max(0, ports.size() - 1), ports.size());

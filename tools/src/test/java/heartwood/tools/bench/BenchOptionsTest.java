@@ -22,6 +22,8 @@ class BenchOptionsTest {
     "--against=redis --against=etcd --loads=incr, etcd has only",
     "--port=1 --kill, cannot be used with --port",
     "--port=1 --config=history-retention=0, cannot be used with --port",
+    "--host=localhost --rounds=0, --host needs --port",
+    "--host=127.0.0.1 --tls, --tls needs --port",
     "--cold --checkpoint, cannot be used with --checkpoint"
   })
   void impossibleRunsAreRefusedBeforeAServerStarts(String line, String reason) {
