@@ -37,11 +37,12 @@ data:
   ordinal: {{ quote . }}
 {{- end }}
 ---
-# A rollback renders nothing, but runs the hooks of its target. This one collides with the next pod's marker.
+# A rollback renders nothing, but runs the hooks of its target. This one collides with the marker of the first pod
+# that the target would not run.
 apiVersion: v1
 kind: ConfigMap
 metadata:
-  name: {{ $name }}-{{ $replicas }}-is-a-member
+  name: {{ $name }}-{{ if and .Values.stopped $live }}0{{ else }}{{ $replicas }}{{ end }}-is-a-member
   namespace: {{ .Release.Namespace | quote }}
   annotations:
     helm.sh/hook: pre-rollback
