@@ -123,6 +123,8 @@ class Year(Operator):
             self.change_certificates(*block.splitlines())
             self.hand_out("ca.crt")
             self.reload_haproxy()
+            self.daemons["archive"].kill()
+            self.start_archive()
             self.await_writes()
         assert old not in self.secret("ca.crt"), "the old CA is still trusted"
 
