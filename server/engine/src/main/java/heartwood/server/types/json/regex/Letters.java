@@ -1,6 +1,7 @@
 package heartwood.server.types.json.regex;
 
 import heartwood.server.types.json.regex.Term.Letter;
+import heartwood.server.unicode.Unicode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntPredicate;

@@ -2,6 +2,7 @@ package heartwood.server.types.json.regex;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import heartwood.server.unicode.Unicode;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnJre;

@@ -1,4 +1,4 @@
-package heartwood.server.types.json.regex;
+package heartwood.server.unicode;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.util.Objects.requireNonNull;
@@ -14,9 +14,9 @@ import java.util.List;
  * version in each JDK, but all nodes must match the same characters. So the tables are a resource,
  * which must never change. Stateless.
  */
-final class Unicode {
+public final class Unicode {
   /** A set of categories has a bit for each, in this order. */
-  static final List<String> CATEGORIES =
+  public static final List<String> CATEGORIES =
       List.of(
           "Cn", "Lu", "Ll", "Lt", "Lm", "Lo", "Mn", "Me", "Mc", "Nd", "Nl", "No", "Zs", "Zl", "Zp",
           "Cc", "Cf", "Co", "Cs", "Pd", "Ps", "Pe", "Pc", "Po", "Sm", "Sc", "Sk", "So", "Pi", "Pf");
@@ -58,7 +58,7 @@ final class Unicode {
   private Unicode() {}
 
   /** The set of all categories whose names begin with one of the prefixes. */
-  static int categories(String... prefixes) {
+  public static int categories(String... prefixes) {
     int set = 0;
     for (String prefix : prefixes) {
       for (int i = 0; i < CATEGORIES.size(); i++) {
@@ -68,12 +68,12 @@ final class Unicode {
     return set;
   }
 
-  static boolean isIn(int categories, int codePoint) {
+  public static boolean isIn(int categories, int codePoint) {
     return (categories & (1 << CATEGORY.at(codePoint))) != 0;
   }
 
   /** Characters that differ only in case form a ring. Returns the next one in it. */
-  static int nextCase(int codePoint) {
+  public static int nextCase(int codePoint) {
     return codePoint + CASE_DISTANCE.at(codePoint);
   }
 }
