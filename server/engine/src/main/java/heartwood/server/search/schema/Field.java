@@ -1,0 +1,60 @@
+package heartwood.server.search.schema;
+
+import static java.util.Objects.requireNonNull;
+
+import java.util.Collections;
+import java.util.EnumSet;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One field of a schema. Immutable.
+ *
+ * @param position its place in the schema, from 0
+ * @param identifier the hash field or JSON path that has its values
+ * @param attribute its name in queries
+ * @param separator of a TAG: one char, or empty if values are not split
+ * @param weight of a TEXT; otherwise 1
+ * @param vectorOptions null unless it is a VECTOR
+ */
+public record Field(
+    int position,
+    String identifier,
+    String attribute,
+    FieldType type,
+    Set<Flag> flags,
+    String separator,
+    double weight,
+    @Nullable VectorOptions vectorOptions) {
+  /** The options without a value, in an order that RediSearch accepts. */
+  public enum Flag {
+    CASESENSITIVE,
+    NOSTEM,
+    WITHSUFFIXTRIE,
+    INDEXEMPTY,
+    INDEXMISSING,
+    SORTABLE,
+    UNF,
+    NOINDEX
+  }
+
+  public Field {
+    Set<Flag> ordered = EnumSet.noneOf(Flag.class);
+    ordered.addAll(flags);
+    flags = Collections.unmodifiableSet(ordered);
+  }
+
+  public boolean has(Flag flag) {
+    return flags.contains(flag);
+  }
+
+  /** Whether its strings are sorted and grouped in lower case. */
+  public boolean sortsFolded() {
+    return has(Flag.SORTABLE) && !has(Flag.UNF);
+  }
+
+  /** The options of a field that is a VECTOR. */
+  public VectorOptions vector() {
+    return requireNonNull(vectorOptions);
+  }
+}

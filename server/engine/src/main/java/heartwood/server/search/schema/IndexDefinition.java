@@ -1,0 +1,60 @@
+package heartwood.server.search.schema;
+
+import java.util.Collections;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What FT.CREATE defines. Immutable.
+ *
+ * @param prefixes at least one; the empty prefix covers all keys
+ * @param stopWords in lower case and sorted
+ * @param score the score of every document
+ * @param options words that only tune RediSearch, and are only shown
+ */
+public record IndexDefinition(
+    String name,
+    IndexedType keyType,
+    List<String> prefixes,
+    Set<String> stopWords,
+    double score,
+    List<String> options,
+    List<Field> fields) {
+  public IndexDefinition {
+    prefixes = List.copyOf(prefixes);
+    stopWords = Collections.unmodifiableSet(new LinkedHashSet<>(new TreeSet<>(stopWords)));
+    options = List.copyOf(options);
+    fields = List.copyOf(fields);
+  }
+
+  /** The field that has this name in queries, or null. */
+  public @Nullable Field field(String attribute) {
+    for (Field field : fields) {
+      if (field.attribute().equals(attribute)) {
+        return field;
+      }
+    }
+    return null;
+  }
+
+  /** Whether a key's name begins with one of the prefixes. */
+  public boolean covers(byte[] key) {
+    for (String prefix : prefixes) {
+      if (startsWith(key, prefix)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private static boolean startsWith(byte[] key, String prefix) {
+    int same = 0;
+    while (same < key.length && same < prefix.length() && key[same] == (byte) prefix.charAt(same)) {
+      same++;
+    }
+    return same == prefix.length();
+  }
+}
