@@ -1,5 +1,7 @@
 package heartwood.server.types.zset.geo;
 
+import heartwood.server.command.data.common.GeoPoint;
+
 /** The area of a search, around a place. Lengths are in metres. Immutable. */
 sealed interface GeoArea permits GeoArea.Circle, GeoArea.Box, GeoPolygon {
   /** {@link #metresFromCentre} of a place that is not in the area. */

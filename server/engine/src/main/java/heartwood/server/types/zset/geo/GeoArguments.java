@@ -2,6 +2,7 @@ package heartwood.server.types.zset.geo;
 
 import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandException;
+import heartwood.server.command.data.common.GeoPoint;
 import heartwood.server.types.zset.Scores;
 import java.math.BigDecimal;
 import java.math.RoundingMode;

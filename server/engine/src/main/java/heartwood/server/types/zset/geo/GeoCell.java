@@ -1,5 +1,6 @@
 package heartwood.server.types.zset.geo;
 
+import heartwood.server.command.data.common.GeoPoint;
 import java.nio.charset.StandardCharsets;
 
 /**

@@ -5,6 +5,7 @@ import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandTable;
 import heartwood.server.command.Errors;
 import heartwood.server.command.Numbers;
+import heartwood.server.command.data.common.GeoPoint;
 import heartwood.server.command.data.common.LongDouble;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.types.zset.SortedSetCommands;

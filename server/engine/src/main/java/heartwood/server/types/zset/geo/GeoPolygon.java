@@ -1,5 +1,6 @@
 package heartwood.server.types.zset.geo;
 
+import heartwood.server.command.data.common.GeoPoint;
 import java.util.DoubleSummaryStatistics;
 import java.util.List;
 import java.util.stream.Stream;

@@ -5,6 +5,7 @@ import heartwood.server.command.CommandException;
 import heartwood.server.command.Errors;
 import heartwood.server.command.Numbers;
 import heartwood.server.command.data.common.FoundBytes;
+import heartwood.server.command.data.common.GeoPoint;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.types.zset.Scores;
 import heartwood.server.types.zset.SortedSetValue;

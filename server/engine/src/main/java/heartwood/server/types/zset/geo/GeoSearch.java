@@ -2,6 +2,7 @@ package heartwood.server.types.zset.geo;
 
 import heartwood.resp.ReplySink;
 import heartwood.server.command.data.common.FoundBytes;
+import heartwood.server.command.data.common.GeoPoint;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.types.zset.ScorePoint;
 import heartwood.server.types.zset.ScoredMember;

@@ -1,0 +1,122 @@
+package heartwood.server.search.query;
+
+import heartwood.server.command.Errors;
+import heartwood.server.search.schema.Document;
+import heartwood.server.search.schema.Field;
+import heartwood.server.search.schema.VectorOptions;
+import heartwood.server.search.schema.VectorOptions.ElementType;
+import heartwood.server.search.schema.VectorOptions.Metric;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.Arrays;
+
+/**
+ * The vector of a query, which measures its distance to the vectors of a field. Confined to one
+ * thread.
+ *
+ * <p>Four running sums let the CPU overlap the additions. Their order is fixed, so every node
+ * computes the same bits.
+ */
+public final class VectorTarget {
+  private final Field field;
+  private final VectorOptions options;
+  private final double squaredLength;
+
+  // Both are padded with zeros to a multiple of four.
+  private final double[] target;
+  private final double[] other;
+
+  VectorTarget(Field field, byte[] vector) {
+    this.field = field;
+    options = field.vector();
+    Errors.require(
+        vector.length == options.vectorBytes(),
+        "Error parsing vector similarity query: query vector blob size ("
+            + vector.length
+            + ") does not match index's expected size ("
+            + options.vectorBytes()
+            + ").");
+    other = new double[(options.dimensions() + 3) / 4 * 4];
+    load(ByteBuffer.wrap(vector).order(ByteOrder.LITTLE_ENDIAN), 0);
+    target = other.clone();
+    Errors.require(
+        Arrays.stream(target).allMatch(Double::isFinite),
+        "Error parsing vector similarity query: query vector has a number that is not finite");
+    squaredLength = product(target, target);
+  }
+
+  public Field field() {
+    return field;
+  }
+
+  /** The distance to the document's nearest vector, or NaN if it has none. */
+  public double distanceTo(Document document) {
+    return document.vectors(field).stream()
+        .mapToDouble(vector -> distanceTo(ByteBuffer.wrap(vector)))
+        .min()
+        .orElse(Double.NaN);
+  }
+
+  /**
+   * The distance to the nearest of the vectors between a buffer's position and its limit. It has
+   * the precision of the field's numbers, and is never NaN. Costs about a step for each byte.
+   */
+  public double distanceTo(ByteBuffer vectors) {
+    ByteBuffer bytes = vectors.slice().order(ByteOrder.LITTLE_ENDIAN);
+    double nearest = Double.POSITIVE_INFINITY;
+    for (int offset = 0; offset < bytes.limit(); offset += options.vectorBytes()) {
+      load(bytes, offset);
+      double distance = distance();
+      if (distance < nearest) { // An overflow gives NaN, which counts as infinitely far.
+        nearest = distance;
+      }
+    }
+    return rounded(nearest);
+  }
+
+  /** A distance in the precision of the field's numbers. */
+  double rounded(double distance) {
+    return options.elementType() == ElementType.FLOAT32 ? (float) distance : distance;
+  }
+
+  private void load(ByteBuffer bytes, int offset) {
+    int count = options.dimensions();
+    if (options.elementType() == ElementType.FLOAT32) {
+      for (int i = 0; i < count; i++) {
+        other[i] = bytes.getFloat(offset + i * Float.BYTES);
+      }
+    } else {
+      for (int i = 0; i < count; i++) {
+        other[i] = bytes.getDouble(offset + i * Double.BYTES);
+      }
+    }
+  }
+
+  private double distance() {
+    if (options.metric() == Metric.IP) {
+      return 1 - product(target, other);
+    }
+    if (options.metric() == Metric.COSINE) {
+      double lengths = Math.sqrt(squaredLength * product(other, other));
+      return lengths == 0 ? 1 : Math.max(0, 1 - product(target, other) / lengths);
+    }
+    for (int i = 0; i < other.length; i++) {
+      other[i] -= target[i];
+    }
+    return product(other, other);
+  }
+
+  private static double product(double[] left, double[] right) {
+    double a = 0;
+    double b = 0;
+    double c = 0;
+    double d = 0;
+    for (int i = 0; i < left.length - 3; i += 4) {
+      a += left[i] * right[i];
+      b += left[i + 1] * right[i + 1];
+      c += left[i + 2] * right[i + 2];
+      d += left[i + 3] * right[i + 3];
+    }
+    return (a + b) + (c + d);
+  }
+}
