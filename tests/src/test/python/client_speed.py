@@ -12,12 +12,13 @@ from rig.builds import BUILD_HELP, launcher_of
 from rig.servers import Server, leader_of, start_cluster, start_server
 
 # The number of nodes, the jobs or requests of a round, and the flags of redis-benchmark.
-LOADS = {"bullmq": (1, 20_000, ""), "zadd": (3, 100_000, "-t zadd"), "lpush": (3, 500_000, "-t lpush -P 16")}
+LOADS = {"bullmq": (1, 20_000, ""), "zadd": (3, 100_000, "-t zadd"), "lpush": (3, 500_000, "-t lpush -P 16"),
+         "zadd-scores": (3, 200_000, "-P 16 ZADD scores __rand_int__ member:__rand_int__"), "set": (3, 500_000, "-t set -P 16")}
 
 
 def per_second(server: Server, count: int, flags: str) -> float:
     if flags:
-        return server.benchmark(f"{flags} -r 100000 -n {count}")["rps"]
+        return server.benchmark(f"-r 100000 -n {count} {flags}")["rps"]
     return count * 1000 / int(re.findall(r"ms=(\d+)", run(*bullmq_command(), "flow", server.port, count))[0])
 
 

@@ -25,7 +25,7 @@ class BenchCommandTest {
       "ping,set,get,incr,mset,hset,hget,lpush,rpush,lpop,rpop,lrange,sadd,zadd,zrange,xadd,"
           + "ycsb-a,ycsb-b,ycsb-c,ycsb-d,ycsb-e,ycsb-f,overwrite,hgetall,update-hash,create-hash,"
           + "update-zset,create-zset,update-large-hash,update-large-zset,"
-          + "session-set,session-hash,jobs";
+          + "session-set,session-hash,jobs,mixed";
 
   private final StringWriter table = new StringWriter();
   private final StringWriter progress = new StringWriter();

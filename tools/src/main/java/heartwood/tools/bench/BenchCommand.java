@@ -44,6 +44,7 @@ import picocli.CommandLine.Spec;
       "with --keys elements: update-large-hash, update-large-zset.",
       "Sessions that expire after --ttl, beside --keys that stay: session-set (SET with EX),",
       "session-hash (HSET and EXPIRE). A job queue, with two scripts for each job: jobs.",
+      "Reads and writes of five types, with sessions, on data of a bounded size: mixed.",
       "Each pop follows a push. Keys begin with bench:, and stay on a server given by --port.",
       "",
       "Without -p or --cluster-dir it starts a new cluster. It ignores HEARTWOOD_CLUSTER_DIR.",

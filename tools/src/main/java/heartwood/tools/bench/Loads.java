@@ -39,6 +39,9 @@ final class Loads {
   private static final byte[] LARGE_SORTED = bytes("bench:large-zset");
   private static final byte[] SESSION = bytes("bench:session:");
   private static final byte[] HASH_SESSION = bytes("bench:hash-session:");
+  private static final byte[] RECENT = bytes("bench:recent");
+  private static final byte[] EVENTS = bytes("bench:events");
+  private static final byte[] THOUSAND = bytes("1000");
   private static final byte[] DAY_SECONDS = bytes("86400");
   private static final byte[] FIELD = bytes("field");
   private static final byte[][] FIELDS = new byte[10][];
@@ -90,6 +93,7 @@ final class Loads {
     sessions("session-set", 1, Loads::setSession);
     sessions("session-hash", 2, Loads::putSession);
     ALL.put("jobs", new JobQueue().load());
+    add("mixed", filling(Loads::fillMixed), Loads::mixed);
     ycsb("ycsb-a", 0.5, Loads::read, Loads::update);
     ycsb("ycsb-b", 0.95, Loads::read, Loads::update);
     ycsb("ycsb-c", 1, Loads::read, Loads::update);
@@ -156,6 +160,40 @@ final class Loads {
     byte[] key = numbered(HASH_SESSION, number);
     return request(out, bytes("HSET"), key, FIELD, draw.value())
         + request(out, bytes("EXPIRE"), key, ttl);
+  }
+
+  private static int fillMixed(ByteBuf out, RandomRequestParts draw) {
+    long number = draw.key();
+    return request(out, bytes("SET"), numbered(KEY, number), draw.value())
+        + request(out, bytes("HSET"), numbered(HASH, number), FIELD, draw.value())
+        + setScore(out, draw, LARGE_SORTED, number);
+  }
+
+  /**
+   * Reads and writes five types. Sessions expire and the rest is trimmed, so the data is bounded.
+   */
+  private static int mixed(ByteBuf out, RandomRequestParts draw) {
+    return switch (draw.below(12)) {
+      case 0, 1 -> request(out, bytes("SET"), key(draw), draw.value());
+      case 2 -> setSession(out, draw, draw.newKey(), draw.ttlSeconds());
+      case 3 -> request(out, bytes("HSET"), hash(draw), FIELD, draw.value());
+      case 4 -> setScore(out, draw, LARGE_SORTED, draw.key());
+      case 5 -> request(out, bytes("LPUSH"), RECENT, draw.value());
+      case 6 -> request(out, bytes("LTRIM"), RECENT, ZERO, THOUSAND);
+      case 7 ->
+          request(
+              out,
+              bytes("XADD"),
+              EVENTS,
+              bytes("MAXLEN"),
+              THOUSAND,
+              bytes("*"),
+              FIELD,
+              draw.value());
+      case 8 -> request(out, bytes("HGETALL"), hash(draw));
+      case 9 -> request(out, bytes("ZRANGE"), LARGE_SORTED, ZERO, bytes("9"));
+      default -> request(out, bytes("GET"), key(draw));
+    };
   }
 
   private static Load filling(Writer requests) {
