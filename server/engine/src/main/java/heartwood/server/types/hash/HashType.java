@@ -6,6 +6,7 @@ import heartwood.rdb.ValueVisitor;
 import heartwood.server.command.CommandException;
 import heartwood.server.command.CommandTable;
 import heartwood.server.command.data.DataType;
+import heartwood.server.command.data.DocumentType;
 import heartwood.server.command.data.PayloadCheck;
 import heartwood.server.keyspace.FieldExpiries;
 import heartwood.server.keyspace.KeyEntry;
@@ -20,7 +21,7 @@ import heartwood.server.keyspace.diff.ValuePair;
 import java.nio.ByteBuffer;
 
 /** The type of hashes. Their members are fields, which may expire. */
-public enum HashType implements DataType, MemberType {
+public enum HashType implements DataType, MemberType, DocumentType {
   HASH;
 
   @Override
@@ -50,7 +51,7 @@ public enum HashType implements DataType, MemberType {
   }
 
   @Override
-  public void forEach(Keyspace keyspace, KeyEntry entry, Visitor visitor) {
+  public void forEach(Keyspace keyspace, KeyEntry entry, MemberType.Visitor visitor) {
     HashValue hash = HashValue.open(keyspace, entry);
     boolean mayExpire = entry.expiringElements() > 0;
     hash.forEach(
@@ -103,6 +104,11 @@ public enum HashType implements DataType, MemberType {
   @Override
   public boolean diff(ValuePair values, DiffPage page) {
     return MemberDiff.diff(this, value -> value, values, page);
+  }
+
+  @Override
+  public Content content(Keyspace keyspace, KeyEntry entry) {
+    return new HashContent(keyspace, HashValue.open(keyspace, entry));
   }
 
   @Override

@@ -6,6 +6,7 @@ import heartwood.rdb.ValueType;
 import heartwood.rdb.ValueVisitor;
 import heartwood.server.command.CommandTable;
 import heartwood.server.command.data.DataType;
+import heartwood.server.command.data.DocumentType;
 import heartwood.server.command.data.PayloadCheck;
 import heartwood.server.keyspace.KeyEntry;
 import heartwood.server.keyspace.Keyspace;
@@ -23,7 +24,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The type of JSON documents. */
-public enum JsonType implements DataType, TreeType {
+public enum JsonType implements DataType, TreeType, DocumentType {
   JSON;
 
   /** So many bytes take about as long to compare as a row. Logged rewinds depend on this number. */
@@ -104,12 +105,16 @@ public enum JsonType implements DataType, TreeType {
       } else if (path.isLegacy()) {
         return JsonPrinter.compact(matches.get(0), meter);
       }
-      JsonPrinter printer = new JsonPrinter(meter);
-      printer.beginArray();
-      matches.forEach(each -> each.emit(printer));
-      printer.endArray();
-      return printer.toArray();
+      return asArray(matches, meter);
     };
+  }
+
+  static byte[] asArray(List<JsonValue> matches, JsonMeter meter) {
+    JsonPrinter printer = new JsonPrinter(meter);
+    printer.beginArray();
+    matches.forEach(each -> each.emit(printer));
+    printer.endArray();
+    return printer.toArray();
   }
 
   @Override
@@ -130,6 +135,16 @@ public enum JsonType implements DataType, TreeType {
   @Override
   public boolean diff(ValuePair values, DiffPage page) {
     return JsonDiff.diff(values, page);
+  }
+
+  @Override
+  public void requireIdentifier(Keyspace keyspace, byte[] identifier) {
+    JsonContent.path(identifier, new StepLimit(keyspace));
+  }
+
+  @Override
+  public Content content(Keyspace keyspace, KeyEntry entry) {
+    return new JsonContent(keyspace, entry);
   }
 
   @Override
