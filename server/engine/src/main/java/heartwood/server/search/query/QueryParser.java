@@ -1,0 +1,47 @@
+package heartwood.server.search.query;
+
+import heartwood.server.command.CommandException;
+import heartwood.server.search.schema.FieldType;
+import heartwood.server.search.schema.IndexDefinition;
+import java.util.List;
+import java.util.Map;
+import java.util.function.LongConsumer;
+
+/**
+ * Parses the queries of one command. Each method throws {@link CommandException} for a query that
+ * is malformed, unsupported or too large. Confined to the thread of its meters.
+ */
+public final class QueryParser {
+  private final QueryContext context;
+
+  /**
+   * @param isVerbatim whether words match without stemming
+   * @param steps counts steps of about a nanosecond; may throw
+   * @param memory counts bytes that are held until the command ends; may throw
+   */
+  public QueryParser(
+      IndexDefinition index,
+      Map<String, byte[]> parameters,
+      int dialect,
+      boolean isVerbatim,
+      LongConsumer steps,
+      LongConsumer memory) {
+    context = new QueryContext(index, parameters, dialect, isVerbatim, steps, memory);
+  }
+
+  public ParsedQuery parse(byte[] query) {
+    return new Grammar(new QueryScanner(query, context), context).query();
+  }
+
+  /** The option FILTER. */
+  public Query numericFilter(String field, String min, String max) {
+    return NumberClauses.range(context.field(field, FieldType.NUMERIC), min, max);
+  }
+
+  /** The option GEOFILTER. */
+  public Query geoFilter(
+      String field, String longitude, String latitude, String radius, String unit) {
+    return NumberClauses.circle(
+        context.field(field, FieldType.GEO), List.of(longitude, latitude, radius, unit));
+  }
+}
