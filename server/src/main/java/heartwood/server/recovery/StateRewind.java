@@ -10,6 +10,7 @@ import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.limit.ImportRunningException;
 import heartwood.server.keyspace.rewind.ExactRewind;
 import heartwood.server.keyspace.script.FunctionLibraries;
+import heartwood.server.search.index.Indexer;
 import heartwood.server.types.DataTypes;
 import heartwood.storage.Applied;
 import heartwood.storage.WriteTxn;
@@ -21,7 +22,7 @@ import heartwood.storage.version.VersionedStore;
  */
 final class StateRewind {
   private final VersionedStore store;
-  private final Keyspace keyspace = new Keyspace(DataTypes.ALL);
+  private final Keyspace keyspace = new Keyspace(DataTypes.ALL, Indexer::new);
   private final Timeline.Point point;
   private final Omissions omissions = new Omissions();
 

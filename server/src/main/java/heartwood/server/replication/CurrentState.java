@@ -7,6 +7,7 @@ import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.RevisionGaps;
 import heartwood.server.keyspace.Rights;
 import heartwood.server.keyspace.limit.MemoryBounds;
+import heartwood.server.search.index.Indexer;
 import heartwood.server.types.DataTypes;
 import heartwood.storage.Applied;
 import heartwood.storage.version.VersionedStore;
@@ -28,7 +29,7 @@ public final class CurrentState {
   private volatile VersionedStore store;
   private final Users users;
   private final LongAdder internalErrors;
-  private Keyspace keyspace = new Keyspace(DataTypes.ALL);
+  private Keyspace keyspace = new Keyspace(DataTypes.ALL, Indexer::new);
   private CommandExecutor executor;
   private boolean isInitialized;
   private long revision;
@@ -44,7 +45,7 @@ public final class CurrentState {
   /** Loads another store, and returns its applied index and stamp. */
   public Applied load(VersionedStore newStore) {
     store = newStore;
-    keyspace = new Keyspace(DataTypes.ALL);
+    keyspace = new Keyspace(DataTypes.ALL, Indexer::new);
     keyspace.budget().limitRows(MAX_SHORT_ROWS);
     keyspace.meter().afford(MemoryBounds.AFFORDABLE_BUDGET_BYTES);
     executor = new CommandExecutor(keyspace, internalErrors);

@@ -10,6 +10,7 @@ import heartwood.server.command.SilentSink;
 import heartwood.server.command.spec.KeyPositions;
 import heartwood.server.keyspace.CommandContext;
 import heartwood.server.keyspace.Keyspace;
+import heartwood.server.search.index.Indexer;
 import heartwood.server.types.DataCommands;
 import heartwood.server.types.DataTypes;
 import heartwood.storage.WriteTxn;
@@ -60,7 +61,7 @@ final class DryRun {
       Keyspace.initialize(txn, new byte[16], Keyspace.DEFAULT_DATABASES);
       txn.commit();
     }
-    Keyspace keyspace = new Keyspace(DataTypes.ALL);
+    Keyspace keyspace = new Keyspace(DataTypes.ALL, Indexer::new);
     keyspace.load(store);
     executor = new CommandExecutor(keyspace);
     run(Words.of("IMPORT", "BEGIN", ""), true);

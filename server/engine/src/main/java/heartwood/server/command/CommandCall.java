@@ -102,6 +102,7 @@ public final class CommandCall {
       keyspace.databases().select(database);
       command.run(args, keyspace, reply);
       keyspace.writer().flush();
+      keyspace.indexes().update();
       return true;
     } catch (CommandException e) {
       refusal = e.reply();

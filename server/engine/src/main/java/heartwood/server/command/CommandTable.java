@@ -53,6 +53,7 @@ public final class CommandTable {
           "hyperloglog",
           "stream",
           "json",
+          "search",
           "scripting",
           "transactions",
           "history",

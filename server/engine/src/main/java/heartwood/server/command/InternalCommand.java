@@ -39,6 +39,8 @@ public enum InternalCommand {
       1509, "config|set", Feature.SHARED_LIMITS, Set.of(TAKES_EFFECT_LOCALLY), WRITE, ADMIN),
   RESTORE_STREAM_PART(1660, "restore", Feature.STREAM_PARTS, WRITE, DENYOOM),
   SET_LIMIT(1681, "config|set", Feature.SHARED_LIMITS, Set.of(TAKES_EFFECT_LOCALLY), WRITE, ADMIN),
+  DROP_BEGIN(2020, "ft.dropindex", Feature.SEARCH, WRITE),
+  DROP_SLICE(2021, "ft.dropindex", Feature.SEARCH, WRITE),
 
   // Without DENYOOM, so that a full disk does not prevent a revocation.
   SET_USER(

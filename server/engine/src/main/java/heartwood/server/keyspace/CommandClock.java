@@ -1,5 +1,8 @@
 package heartwood.server.keyspace;
 
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
 /**
  * The current time for a command, and the expiry times that its answer depends on. If one of these
  * has passed since the stamp, a read must wait until the log's time has moved past it. Confined to
@@ -26,6 +29,17 @@ public final class CommandClock {
   /** No expiry is due until the next begin: see {@link ImportMode}. */
   void suspendExpiry() {
     expiredUntilMillis = 0;
+  }
+
+  /** Reads what is stored, including the fields that have expired. */
+  public <T extends @Nullable Object> T withoutExpiry(Supplier<T> read) {
+    long millis = expiredUntilMillis;
+    suspendExpiry();
+    try {
+      return read.get();
+    } finally {
+      expiredUntilMillis = millis;
+    }
   }
 
   /** Whether an expiry has passed. {@link KeyEntry#NO_EXPIRY} never has. */

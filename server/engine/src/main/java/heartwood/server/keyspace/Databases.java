@@ -32,13 +32,14 @@ public final class Databases {
     selectedCounts = counts(database);
   }
 
-  /** Deletes all keys of a database, in time that does not depend on their number. */
+  /** Deletes all keys and indexes of a database, in time that does not depend on their size. */
   public void flush(int database) {
     keyspace.importMode().requireWritable();
     keyspace.writer().flush();
     keyspace.changes().addAll();
     NamespaceCounts dead = counts(database);
-    if (dead.keys() == 0) {
+    boolean hadIndexes = keyspace.indexes().dropAll(dead.namespace);
+    if (dead.keys() == 0 && !hadIndexes) {
       return;
     }
     keyspace.writer().onWrite();
@@ -147,6 +148,11 @@ public final class Databases {
    */
   public NamespaceCounts counts(int database) {
     return namespaces().of(database, keyspace.reads());
+  }
+
+  /** The namespace of a database, even while no command is running. */
+  public int namespace(int database) {
+    return namespaces().namespace(database);
   }
 
   private Namespaces namespaces() {

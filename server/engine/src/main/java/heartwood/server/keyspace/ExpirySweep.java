@@ -21,7 +21,10 @@ public final class ExpirySweep {
     this.stampMillis = keyspace.context().stampMillis();
   }
 
-  /** Deletes up to a number of keys and fields, and returns how many it deleted. */
+  /**
+   * Deletes up to a number of keys and fields, and returns how many it deleted. The rows of their
+   * secondary indexes count too.
+   */
   public int run(int budgetItems) {
     if (keyspace.importMode().isOn()) {
       return 0;
@@ -42,10 +45,12 @@ public final class ExpirySweep {
   private int sweepKeys(NamespaceCounts each, int budgetKeys) {
     List<byte[]> due =
         ExpiryIndex.KEYS.due(keyspace.reads(), each.namespace, stampMillis, budgetKeys);
-    for (byte[] rawKey : due) {
-      keyspace.writer().remove(listed(rawKey, each));
+    long swept = 0;
+    for (int i = 0; i < due.size() && swept < budgetKeys; i++) {
+      keyspace.writer().remove(listed(due.get(i), each));
+      swept += 1 + keyspace.indexes().update();
     }
-    return due.size();
+    return (int) Math.min(swept, budgetKeys);
   }
 
   /**
@@ -55,17 +60,19 @@ public final class ExpirySweep {
     List<byte[]> due =
         ExpiryIndex.FIELDS.due(keyspace.reads(), each.namespace, stampMillis, budgetFields);
     int swept = 0;
+    long indexRows = 0;
     for (byte[] rawKey : due) {
-      if (swept == budgetFields || isLarge()) {
+      if (swept + indexRows >= budgetFields || isLarge()) {
         break;
       }
       KeyEntry entry = listed(rawKey, each);
       swept += new FieldExpiries(keyspace, entry).sweep(budgetFields - swept);
       keyspace.events().ofKey(NotificationClass.HASH, "hexpired", entry);
       keyspace.writer().save(entry);
+      indexRows += keyspace.indexes().update();
     }
     keyspace.writer().countExpiredFields(swept);
-    return swept;
+    return (int) Math.min(swept + indexRows, budgetFields);
   }
 
   /** Each hash gets a new metadata row, which holds its whole name, however long. */

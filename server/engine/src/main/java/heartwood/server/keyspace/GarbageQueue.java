@@ -62,6 +62,11 @@ public final class GarbageQueue {
     txn.put(purgedKey(objectId), FORMAT);
   }
 
+  /** Queues a dropped index. Its rows have no history, so they need not wait for the horizon. */
+  public static void addIndex(WriteTxn txn, long indexId) {
+    txn.put(KeyLayout.deadKey(PURGED, KeyLayout.DEAD_INDEX, indexId), FORMAT);
+  }
+
   static void add(WriteTxn txn, byte kind, long id) {
     txn.put(KeyLayout.deadKey(txn.revision(), kind, id), FORMAT);
   }
@@ -100,6 +105,8 @@ public final class GarbageQueue {
       case KeyLayout.DEAD_OBJECT -> key.getLong(1) == PURGED ? sweepPurged(id) : sweepObject(id);
       case KeyLayout.DEAD_NAMESPACE -> sweepNamespace((int) id);
       case KeyLayout.DEAD_FOOTPRINT -> true;
+      case KeyLayout.DEAD_INDEX ->
+          sweepRange(KeyLayout.indexPosition(id), KeyLayout.indexPosition(id + 1));
       default -> sweepFloor(deadKey, key.getLong(1));
     };
   }

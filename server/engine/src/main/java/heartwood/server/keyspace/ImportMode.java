@@ -77,8 +77,8 @@ public final class ImportMode {
     return isImporterWriting && keyspace.has(Feature.LENIENT_STREAM_IMPORT);
   }
 
-  /** Called before every change of keys. */
-  void requireWritable() {
+  /** Called before every change of keys or indexes. */
+  public void requireWritable() {
     if (isOn && !isImporterWriting) {
       throw new ImportRunningException();
     }

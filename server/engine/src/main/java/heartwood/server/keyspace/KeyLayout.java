@@ -34,6 +34,7 @@ import org.jspecify.annotations.Nullable;
  *              01 │ 10                                         → see SharedLimit
  *              01 │ 19                                         → see SharedLimit
  *              01 │ 1B                                         → see ImportMode
+ *              01 │ 1C or 1D │ namespace 4 │ name …            → an index or alias, see Catalog
  *              01 │ 40…                                        not used by the keyspace
  *   DIRECTORY  02 │ namespace 4 │ slot 2 │ hash 8 │ key …      → see MetadataRow
  *   ELEMENT    03 │ object id 8 │ kind 1 │ …                   → a part of a value
@@ -45,7 +46,7 @@ import org.jspecify.annotations.Nullable;
  *   FIELDS     06 │ namespace 4 │ expiry 8 │ slot 2 │ hash 8 │ key …     → format 1
  *   DEAD       41 │ revision 8 │ kind 1 │ id 8                 → format 1; kind 1 object, 2 namespace
  *                                                              kind 3: format 1 │ FLOOR without 43
- *                                                              kind 4: see Footprints
+ *                                                              kind 4: see Footprints; 5: an index
  *   COUNTER    42 │ 01                                         → next object id
  *              42 │ 02                                         → number of floors
  *              42 │ 03                                         → the budget, see RevisionMeter
@@ -62,6 +63,7 @@ import org.jspecify.annotations.Nullable;
  *   USER       46 │ …                                          → see UserRows
  *   ONCE       47 or 48 │ …                                    → see OnceTokens
  *   AUTHOR     49 │ number 4                                   → see AuthorTable
+ *   INDEX      4A │ index id 8 │ …                             → see IndexLayout
  * </pre>
  *
  * <p>EXPIRY lists a key under the time at which it will be gone. This is its own expiry or, with
@@ -97,6 +99,7 @@ public final class KeyLayout {
   public static final byte USER = 0x46;
   public static final byte ONCE_TOKEN = 0x47;
   public static final byte ONCE_REPLY = 0x48;
+  public static final byte INDEX = 0x4A;
 
   private static final byte FIRST_WITHOUT_PAST = 0x40;
 
@@ -109,6 +112,8 @@ public final class KeyLayout {
 
   static final byte META_EXCLUSIONS = 8;
   static final byte META_IMPORT = 0x1B;
+  public static final byte META_INDEX = 0x1C;
+  public static final byte META_ALIAS = 0x1D;
 
   static final byte COUNTER_NEXT_OBJECT = 1;
   static final byte COUNTER_FLOORS = 2;
@@ -134,6 +139,7 @@ public final class KeyLayout {
   public static final byte DEAD_NAMESPACE = 2;
   static final byte DEAD_FLOOR = 3;
   static final byte DEAD_FOOTPRINT = 4;
+  static final byte DEAD_INDEX = 5;
 
   /** Bytes before the key in a metadata row, and before the member in a hashed element. */
   public static final int DIRECTORY_HEAD = 15;
@@ -263,6 +269,10 @@ public final class KeyLayout {
     raw[0] = table;
     putInt(raw, 1, namespace);
     return raw;
+  }
+
+  static byte[] indexPosition(long indexId) {
+    return ByteBuffer.allocate(9).put(INDEX).putLong(indexId).array();
   }
 
   public static byte[] objectPosition(long objectId) {

@@ -110,6 +110,7 @@ public final class KeyWriter {
    */
   void finish() {
     flush();
+    keyspace.indexes().update();
     footprints.finish();
     if (!grown.isEmpty()) {
       VersionTrimmer trimming =
@@ -271,6 +272,7 @@ public final class KeyWriter {
     writeCount++;
     announce(entry, entry.exists(), false);
     keyspace.changes().add(entry.key);
+    keyspace.indexes().onSave(entry.counts.namespace, entry.key, entry.rawKey);
     WriteTxn txn = keyspace.writes();
     CommandClock clock = keyspace.clock();
     if (clock.isDue(entry.goneAt())) {
@@ -484,6 +486,12 @@ public final class KeyWriter {
     writeCount++;
     writtenBytes += value.length;
     keyspace.writes().put(rawKey, value);
+  }
+
+  /** Writes a row of a secondary index. It counts as a stored item, so that sweeps keep up. */
+  public void putIndexRow(byte[] rawKey, byte[] value) {
+    putRow(rawKey, value);
+    storedItems.add(1);
   }
 
   /** Queues an object that no moment refers to, so the next sweep deletes it. */

@@ -18,6 +18,7 @@ import heartwood.storage.Store;
 import heartwood.storage.WriteTxn;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.function.Function;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -66,6 +67,7 @@ public final class Keyspace {
   private final DestructiveWrites destructiveWrites = new DestructiveWrites();
   private final ImportMode importMode = new ImportMode(this);
   private final ScriptCount scripts = new ScriptCount();
+  private KeyIndexes indexes = KeyIndexes.NONE;
 
   /** Null until an initialized store is loaded. */
   private @Nullable KeyspaceState state;
@@ -104,6 +106,12 @@ public final class Keyspace {
    */
   public Keyspace(List<? extends KeyType> types) {
     this(new KeyTypes(types));
+  }
+
+  /** A keyspace that may change keys, and so must update their indexes. */
+  public Keyspace(List<? extends KeyType> types, Function<Keyspace, KeyIndexes> indexer) {
+    this(types);
+    indexes = indexer.apply(this);
   }
 
   private Keyspace(KeyTypes types) {
@@ -178,6 +186,8 @@ public final class Keyspace {
     reads = null;
     writes = null;
     writer.discard();
+    indexes.discard();
+    indexes.reload();
   }
 
   /** Begins a revision. This keyspace commits or closes the transaction. */
@@ -266,6 +276,7 @@ public final class Keyspace {
     changes.keep();
     scripts.keep();
     importMode.keep();
+    indexes.keep();
   }
 
   private void maybeRecordAuthor(WriteTxn txn) {
@@ -286,6 +297,7 @@ public final class Keyspace {
     changes.discard();
     scripts.discard();
     importMode.discard();
+    indexes.discard();
     destructiveWrites.discard();
     calls.onDiscard();
     state().discard();
@@ -403,6 +415,10 @@ public final class Keyspace {
 
   public ImportMode importMode() {
     return importMode;
+  }
+
+  public KeyIndexes indexes() {
+    return indexes;
   }
 
   public Databases databases() {

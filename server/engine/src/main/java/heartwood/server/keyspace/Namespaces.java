@@ -149,6 +149,10 @@ public final class Namespaces {
     return keptOfDatabases != null;
   }
 
+  int namespace(int database) {
+    return ofDatabases[database];
+  }
+
   int databaseCount() {
     return ofDatabases.length;
   }

@@ -2,6 +2,7 @@ package heartwood.server.keyspace;
 
 import heartwood.resp.Request;
 import heartwood.server.keyspace.limit.ForbiddenKeyException;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,6 +56,16 @@ public interface Rights {
   /** Whether a request may show a key that it does not name. */
   default boolean mayRead(Request request, byte[] key) {
     return true;
+  }
+
+  /** Whether a request may read every key with one of these prefixes, or also write it. */
+  default boolean mayUsePrefixes(Request request, List<byte[]> prefixes, boolean writes) {
+    return true;
+  }
+
+  /** The error for keys that the user may not access. The ACL log shows them under this name. */
+  default String refuseKey(byte[] name) {
+    throw new IllegalStateException("a user without restrictions was refused");
   }
 
   /**

@@ -24,6 +24,7 @@ import heartwood.server.command.script.ScriptCommands;
 import heartwood.server.command.settings.SharedSetting;
 import heartwood.server.command.tracking.AttributedCommands;
 import heartwood.server.command.transaction.TransactionCommands;
+import heartwood.server.search.command.SearchCommands;
 import heartwood.server.types.mixed.SortCommands;
 import heartwood.server.types.mixed.SortedSetAlgebraCommands;
 import heartwood.server.types.string.hyperloglog.HyperLogLogCommands;
@@ -54,6 +55,7 @@ public final class DataCommands {
     SortedSetAlgebraCommands.register(table);
     GeoCommands.register(table);
     HyperLogLogCommands.register(table);
+    SearchCommands.register(table);
 
     HistoryCommand.register(table);
     TimelineCommands.register(table);

@@ -193,6 +193,9 @@ public enum Feature {
   /** Conditions see a swap, an expired field, and a key that was created and deleted. */
   COMPLETE_WATCH(5),
 
+  /** The cluster has secondary indexes. */
+  SEARCH(5),
+
   /** After a restore or recovery, revisions continue at a number from the clock. */
   ORDERED_RESTORES(5);
 

@@ -8,6 +8,8 @@ import heartwood.server.keyspace.ExpirySweep;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.MapStore;
 import heartwood.server.keyspace.author.Author;
+import heartwood.server.search.index.Backfill;
+import heartwood.server.search.index.Indexer;
 import heartwood.server.types.DataCommands;
 import heartwood.server.types.DataTypes;
 import heartwood.storage.Applied;
@@ -47,7 +49,7 @@ public final class DataServer implements Server {
 
   public DataServer() {
     table = TABLE;
-    keyspace = new Keyspace(DataTypes.ALL);
+    keyspace = new Keyspace(DataTypes.ALL, Indexer::new);
     executor = new CommandExecutor(keyspace);
     present = store;
     isEntryEndedByCaller = false;
@@ -60,7 +62,7 @@ public final class DataServer implements Server {
 
   public DataServer(Store anyStore, CommandTable table, List<DataType> types) {
     this.table = table;
-    keyspace = new Keyspace(types);
+    keyspace = new Keyspace(types, Indexer::new);
     executor = new CommandExecutor(keyspace);
     present = anyStore;
     isEntryEndedByCaller = true;
@@ -76,7 +78,7 @@ public final class DataServer implements Server {
 
   private DataServer(Store store, Applied applied) {
     table = TABLE;
-    keyspace = new Keyspace(DataTypes.ALL);
+    keyspace = new Keyspace(DataTypes.ALL, Indexer::new);
     executor = new CommandExecutor(keyspace);
     present = store;
     isEntryEndedByCaller = true;
@@ -166,6 +168,16 @@ public final class DataServer implements Server {
     new ExpirySweep(keyspace).run(budgetKeys);
     keyspace.commit();
     maybeEndEntry();
+  }
+
+  /** Does a slice of a backfill, as a sweep entry does. Returns whether more is left. */
+  public boolean backfill(long maxRows) {
+    revision++;
+    keyspace.begin(present.write(revision), context());
+    new Backfill(keyspace).run(maxRows);
+    keyspace.commit();
+    maybeEndEntry();
+    return new Backfill(keyspace).isDue();
   }
 
   /** Sets the memory that one command may hold, as an entry of the leader does. */

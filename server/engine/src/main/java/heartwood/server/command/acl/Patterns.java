@@ -78,6 +78,13 @@ final class Patterns {
     return false;
   }
 
+  /** Whether one pattern matches every name with this prefix, and grants all of the access. */
+  boolean allowsPrefix(byte[] prefix, int access) {
+    return grants.values().stream()
+        .anyMatch(
+            grant -> (grant.access() & access) == access && grant.pattern().matchesAllWith(prefix));
+  }
+
   boolean allowsAny(int access) {
     Grant any = grants.get(ANY);
     return any != null && (any.access() & access) == access;

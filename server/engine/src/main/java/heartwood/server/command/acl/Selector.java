@@ -150,6 +150,10 @@ public final class Selector {
     return keys.allows(key, access);
   }
 
+  boolean allowsPrefix(byte[] prefix, int access) {
+    return keys.allowsPrefix(prefix, access);
+  }
+
   boolean mayReadAnyKey() {
     return keys.allowsAny(Patterns.READ);
   }

@@ -13,6 +13,7 @@ import heartwood.server.keyspace.Rights;
 import heartwood.server.keyspace.limit.ForbiddenKeyException;
 import heartwood.server.version.ClusterVersion;
 import heartwood.storage.ReadTxn;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.IntStream;
@@ -231,6 +232,14 @@ public final class Users {
           .anyMatch(selector -> selector.allowsKey(key, Patterns.READ));
     }
 
+    @Override
+    public boolean mayUsePrefixes(Request request, List<byte[]> prefixes, boolean writes) {
+      int access = writes ? Patterns.READ_WRITE : Patterns.READ;
+      return selectorsAllowing(request)
+          .anyMatch(
+              selector -> prefixes.stream().allMatch(each -> selector.allowsPrefix(each, access)));
+    }
+
     private Stream<Selector> selectorsAllowing(Request request) {
       CommandSpec command = commands.called(request);
       return user.selectors().stream()
@@ -246,8 +255,12 @@ public final class Users {
           return;
         }
       }
-      throw new ForbiddenKeyException(
-          refuse(new Denial(Denial.Reason.KEY, Selector.shown(key), 0), Place.TOPLEVEL));
+      throw new ForbiddenKeyException(refuseKey(key));
+    }
+
+    @Override
+    public String refuseKey(byte[] name) {
+      return refuse(new Denial(Denial.Reason.KEY, Selector.shown(name), 0), Place.TOPLEVEL);
     }
 
     private String refuse(Denial denial, Place place) {

@@ -29,6 +29,7 @@ public enum AclCategory {
   TRANSACTION,
   SCRIPTING,
   JSON,
+  SEARCH,
   /** Commands that read or change the past. Redis has no such category. */
   HISTORY;
 

@@ -47,6 +47,7 @@ public final class CommandFile {
           Map.entry("sorted-set", AclCategory.SORTEDSET),
           Map.entry("stream", AclCategory.STREAM),
           Map.entry("json", AclCategory.JSON),
+          Map.entry("search", AclCategory.SEARCH),
           Map.entry("bitmap", AclCategory.BITMAP),
           Map.entry("hyperloglog", AclCategory.HYPERLOGLOG),
           Map.entry("geo", AclCategory.GEO),

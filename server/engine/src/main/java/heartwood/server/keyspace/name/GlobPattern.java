@@ -96,6 +96,15 @@ public final class GlobPattern {
     return new GlobPattern(beginning);
   }
 
+  /** Whether it matches every text with a prefix: it matches the prefix, and ends with a star. */
+  public boolean matchesAllWith(byte[] prefix) {
+    boolean endsWithStar = false;
+    for (int p = 0; p < pattern.length; p = endOfElement(p)) {
+      endsWithStar = pattern[p] == '*';
+    }
+    return endsWithStar && matches(prefix);
+  }
+
   /** The longest run of bytes that every matching text contains; the last one of equal length. */
   public byte[] longestLiteral() {
     byte[] longest = new byte[0];

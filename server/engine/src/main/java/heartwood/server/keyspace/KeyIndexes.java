@@ -1,0 +1,54 @@
+package heartwood.server.keyspace;
+
+/**
+ * The secondary indexes, as the keyspace that writes sees them. The default methods are those of a
+ * keyspace without indexes. Confined to the thread of its keyspace.
+ */
+public interface KeyIndexes {
+  /** For a keyspace that changes no keys. */
+  KeyIndexes NONE = new KeyIndexes() {};
+
+  /** Whether no database has an index. */
+  default boolean isEmpty() {
+    return true;
+  }
+
+  /** Notes a key that was written or deleted. */
+  default void onSave(int namespace, byte[] key, byte[] rawKey) {}
+
+  /**
+   * Updates the indexes for the noted keys. No value may be open. Returns the work, in rows. It is
+   * the same on every node.
+   */
+  default long update() {
+    return 0;
+  }
+
+  /** Drops the indexes of a namespace. Returns whether it had any. */
+  default boolean dropAll(int namespace) {
+    return false;
+  }
+
+  /** About how many bytes of index rows it takes to give a key its value of a moment. */
+  default long bytesToRewind(Keyspace then, KeyEntry was) {
+    return 0;
+  }
+
+  /**
+   * Brings back the indexes and aliases that the selected database had at one moment, but has
+   * neither at another nor now.
+   */
+  default void restore(Keyspace then, Keyspace until) {}
+
+  /** Drops the indexes and aliases of the selected database that differ from those of a moment. */
+  default void dropChangedSince(Keyspace then) {}
+
+  /** Called after a commit. */
+  default void keep() {}
+
+  /** Forgets everything since the last commit. */
+  default void discard() {}
+
+  /** Called when the keyspace loads another state. */
+  default void reload() {}
+}

@@ -1,0 +1,106 @@
+package heartwood.server.search.command;
+
+import heartwood.resp.ReplySink;
+import heartwood.server.command.Arguments;
+import heartwood.server.command.CommandException;
+import heartwood.server.command.CommandTable;
+import heartwood.server.keyspace.Keyspace;
+import heartwood.server.search.index.Backfill;
+import heartwood.server.search.index.Catalog;
+import heartwood.server.search.index.CatalogWriter;
+import heartwood.server.search.index.Index;
+import heartwood.server.search.schema.ByteStrings;
+import heartwood.server.search.schema.DefinitionParser;
+import heartwood.server.search.schema.Documents;
+import heartwood.server.search.schema.IndexDefinition;
+import java.util.ArrayList;
+import java.util.List;
+
+/** The commands that define and list indexes and aliases. The errors are those of RediSearch. */
+final class IndexCommands {
+  private static final String UNKNOWN_TARGET = "Unknown index name (or name is an alias itself)";
+  private static final String UNKNOWN_ALIAS = "Alias does not exist";
+
+  private IndexCommands() {}
+
+  static void register(CommandTable table) {
+    table.write("ft.create", IndexCommands::create);
+    table.write("ft.alter", IndexCommands::alter);
+    table.write("ft.aliasadd", IndexCommands::addAlias);
+    table.write("ft.aliasupdate", IndexCommands::updateAlias);
+    table.write("ft.aliasdel", IndexCommands::deleteAlias);
+    table.read("ft._list", IndexCommands::list);
+  }
+
+  /** FT.CREATE index [option ...] SCHEMA field ... Some clients repeat it before every write. */
+  private static void create(Arguments args, Keyspace keyspace, ReplySink reply) {
+    if (Catalog.of(keyspace).isTaken(ByteStrings.of(args, 1))) {
+      throw new CommandException("Index already exists");
+    }
+    IndexDefinition definition = DefinitionParser.create(args);
+    Documents.requireIdentifiers(definition, keyspace);
+    IndexAccess.require(args, keyspace, definition, true);
+    new Backfill(keyspace).begin(new CatalogWriter(keyspace).create(definition));
+    reply.ok();
+  }
+
+  /** FT.ALTER index SCHEMA ADD field ... */
+  private static void alter(Arguments args, Keyspace keyspace, ReplySink reply) {
+    Index old = IndexAccess.writable(args, 1, keyspace, IndexAccess.UNKNOWN);
+    IndexDefinition definition = DefinitionParser.alter(old.definition(), args);
+    Documents.requireIdentifiers(definition, keyspace);
+    new Backfill(keyspace).begin(new CatalogWriter(keyspace).replace(old, definition));
+    reply.ok();
+  }
+
+  /** FT.ALIASADD alias index. */
+  private static void addAlias(Arguments args, Keyspace keyspace, ReplySink reply) {
+    if (isAlias(args, 1, keyspace)) {
+      throw new CommandException("Alias already exists");
+    }
+    updateAlias(args, keyspace, reply);
+  }
+
+  /** FT.ALIASUPDATE alias index: needs the rights for the alias's old index too. */
+  private static void updateAlias(Arguments args, Keyspace keyspace, ReplySink reply) {
+    if (isAlias(args, 2, keyspace)) {
+      throw new CommandException(UNKNOWN_TARGET);
+    }
+    Index index = IndexAccess.writable(args, 2, keyspace, UNKNOWN_TARGET);
+    String alias = ByteStrings.of(args, 1);
+    if (isAlias(args, 1, keyspace)) {
+      IndexAccess.writable(args, 1, keyspace, UNKNOWN_ALIAS);
+    } else if (Catalog.of(keyspace).isTaken(alias)) {
+      throw new CommandException("Alias conflicts with an existing index name");
+    }
+    new CatalogWriter(keyspace).putAlias(alias, index.name());
+    reply.ok();
+  }
+
+  /** FT.ALIASDEL alias. */
+  private static void deleteAlias(Arguments args, Keyspace keyspace, ReplySink reply) {
+    if (!isAlias(args, 1, keyspace)) {
+      throw new CommandException(UNKNOWN_ALIAS);
+    }
+    IndexAccess.writable(args, 1, keyspace, UNKNOWN_ALIAS);
+    new CatalogWriter(keyspace).dropAlias(ByteStrings.of(args, 1));
+    reply.ok();
+  }
+
+  private static boolean isAlias(Arguments args, int argument, Keyspace keyspace) {
+    return Catalog.of(keyspace).targetOf(ByteStrings.of(args, argument)) != null;
+  }
+
+  /** FT._LIST: the indexes that the user may read. */
+  private static void list(Arguments args, Keyspace keyspace, ReplySink reply) {
+    List<Index> shown = new ArrayList<>();
+    for (Index index : Catalog.of(keyspace).all()) {
+      keyspace.budget().willVisit(index.definition().fields().size());
+      if (IndexAccess.isAllowed(args, keyspace, index.definition(), false)) {
+        shown.add(index);
+      }
+    }
+    reply.set(shown.size());
+    shown.forEach(index -> reply.bulk(ByteStrings.bytes(index.name())));
+  }
+}

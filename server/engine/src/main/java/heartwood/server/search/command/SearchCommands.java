@@ -1,0 +1,13 @@
+package heartwood.server.search.command;
+
+import heartwood.server.command.CommandTable;
+
+/** Registers the FT commands. */
+public final class SearchCommands {
+  private SearchCommands() {}
+
+  public static void register(CommandTable table) {
+    IndexCommands.register(table);
+    DropCommand.register(table);
+  }
+}

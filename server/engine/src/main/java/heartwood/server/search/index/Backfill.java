@@ -1,0 +1,92 @@
+package heartwood.server.search.index;
+
+import heartwood.server.keyspace.KeyLayout;
+import heartwood.server.keyspace.Keyspace;
+import heartwood.server.keyspace.MetadataRow;
+import heartwood.server.keyspace.limit.ReadBudget;
+import heartwood.storage.Cursor;
+import java.util.Comparator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Adds the keys that are older than an index, in slices. The position is a row of the index, so any
+ * leader goes on with it. Confined to the thread of its keyspace.
+ *
+ * <p>It waits for the end of an import, because the importer builds a large document by many edits.
+ */
+public final class Backfill {
+  /** The work of the command that creates an index. A small database needs no more. */
+  private static final int FIRST_SLICE_ROWS = 1024;
+
+  private static final int PAGE_ROWS = 64;
+
+  private final Keyspace keyspace;
+
+  public Backfill(Keyspace keyspace) {
+    this.keyspace = keyspace;
+  }
+
+  /** Whether {@link #run} has work. */
+  public boolean isDue() {
+    return !keyspace.indexes().isEmpty() && oldestUnfinished() != null;
+  }
+
+  /** Does about this many rows of work, and at least one key. */
+  public void run(long maxRows) {
+    Index index = oldestUnfinished();
+    if (index != null) {
+      advance(index, maxRows);
+    }
+  }
+
+  /** Does the first slice of a new index. */
+  public void begin(Index index) {
+    if (!keyspace.importMode().isOn()) {
+      advance(index, FIRST_SLICE_ROWS);
+    }
+  }
+
+  private @Nullable Index oldestUnfinished() {
+    if (keyspace.importMode().isOn()) {
+      return null;
+    }
+    ReadBudget unlimited = new ReadBudget();
+    return Indexer.of(keyspace).all().stream()
+        .filter(each -> new IndexRows(keyspace.latest(), each, unlimited).head().position() != null)
+        .min(Comparator.comparingLong(Index::id))
+        .orElse(null);
+  }
+
+  void advance(Index index, long maxRows) {
+    IndexWriter writer = new IndexWriter(keyspace, index);
+    Work work = new Work(keyspace);
+    byte[] position = writer.head().position();
+    while (position != null && work.rows() <= maxRows) {
+      position = step(index, position, writer);
+    }
+    writer.finish(position);
+  }
+
+  /** Indexes the next covered key, or skips a page of others. Returns the next position. */
+  private byte @Nullable [] step(Index index, byte[] from, IndexWriter writer) {
+    byte[] end =
+        KeyLayout.after(KeyLayout.namespacePosition(KeyLayout.DIRECTORY, index.namespace()));
+    byte[] key;
+    byte[] rawKey;
+    try (Cursor rows = keyspace.reads().scan(from, end)) {
+      int count = 0;
+      do {
+        if (!rows.next()) {
+          return null;
+        }
+        key = MetadataRow.keyOf(rows.key(), rows.value());
+        keyspace.budget().willVisit(1 + key.length / Work.ROW_BYTES);
+      } while (++count < PAGE_ROWS && !index.definition().covers(key));
+      rawKey = KeyLayout.bytes(rows.key());
+    }
+    if (index.definition().covers(key)) {
+      writer.update(key, rawKey);
+    }
+    return KeyLayout.after(rawKey);
+  }
+}

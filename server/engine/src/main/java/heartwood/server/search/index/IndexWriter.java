@@ -1,0 +1,152 @@
+package heartwood.server.search.index;
+
+import heartwood.server.keyspace.Keyspace;
+import heartwood.server.search.schema.Document;
+import heartwood.server.search.schema.DocumentCodec;
+import heartwood.server.search.schema.Documents;
+import heartwood.server.search.schema.Field;
+import heartwood.server.search.schema.FieldType;
+import heartwood.storage.Row;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.List;
+import java.util.SortedMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Writes the difference between keys and their rows in one index. Confined to the thread of its
+ * keyspace, valid until {@link #finish}.
+ */
+final class IndexWriter {
+  private final Keyspace keyspace;
+  private final Index index;
+  private final IndexRows rows;
+  private final IndexHead stored;
+  private long documents;
+  private long failures;
+  private long textLength;
+  private long nextNumber;
+
+  IndexWriter(Keyspace keyspace, Index index) {
+    this.keyspace = keyspace;
+    this.index = index;
+    rows = new IndexRows(keyspace.reads(), index, keyspace.budget());
+    stored = rows.head();
+    documents = stored.documents();
+    failures = stored.failures();
+    textLength = stored.textLength();
+    nextNumber = stored.nextNumber();
+  }
+
+  /** The head before this writer's changes. */
+  IndexHead head() {
+    return stored;
+  }
+
+  /** Updates the rows of a key that one of the prefixes covers. */
+  void update(byte[] key, byte[] rawKey) {
+    Document read = keyspace.clock().withoutExpiry(() -> read(key, rawKey));
+    String failure = read == null ? null : read.failure();
+    if (failure != null || failures > 0) {
+      byte[] row =
+          failure == null ? null : IndexLayout.sized(key, failure.getBytes(StandardCharsets.UTF_8));
+      failures += replace(IndexLayout.of(index, IndexLayout.FAILURE, rawKey), row);
+    }
+    Document document = failure == null ? read : null;
+    long number = rows.numberOf(rawKey);
+    byte[] keyRow = IndexLayout.of(index, IndexLayout.KEY, rawKey);
+    if (number != IndexRows.NONE) {
+      writeDocument(key, number, rows.documentRow(number), document);
+      if (document == null) {
+        write(keyRow, null);
+        documents--;
+      }
+    } else if (document != null) {
+      write(keyRow, IndexLayout.numbered(new byte[0], nextNumber));
+      writeDocument(key, nextNumber++, null, document);
+      documents++;
+    }
+  }
+
+  /** Null if the key is absent or has another type. It checks no rights and counts no hit. */
+  private @Nullable Document read(byte[] key, byte[] rawKey) {
+    Row row = keyspace.reads().get(rawKey);
+    return row == null
+        ? null
+        : Documents.extract(index.definition(), keyspace, keyspace.decode(key, rawKey, row, 0));
+  }
+
+  private void writeDocument(
+      byte[] key, long number, @Nullable ByteBuffer oldRow, @Nullable Document document) {
+    byte[] row =
+        document == null
+            ? null
+            : IndexLayout.sized(key, DocumentCodec.encode(index.definition(), document));
+    if (!isSame(oldRow, row)) {
+      Document old = oldRow == null ? null : rows.decode(number, oldRow).document();
+      write(IndexLayout.numbered(IndexLayout.of(index, IndexLayout.DOCUMENT), number), row);
+      writePostings(Postings.of(index, number, old), Postings.of(index, number, document));
+      textLength += lengthOf(document) - lengthOf(old);
+    }
+    for (Field field : index.definition().fields()) {
+      if (field.type() == FieldType.VECTOR) {
+        List<byte[]> vectors = document == null ? List.of() : document.vectors(field);
+        replace(
+            IndexLayout.numbered(IndexLayout.of(index, IndexLayout.BULK, field), number),
+            vectors.isEmpty() ? null : IndexLayout.join(vectors));
+      }
+    }
+  }
+
+  private long lengthOf(@Nullable Document document) {
+    long length = 0;
+    for (Field field : index.definition().fields()) {
+      if (document != null && !field.has(Field.Flag.NOINDEX)) {
+        for (List<String> tokens : document.texts(field)) {
+          length += tokens.size();
+        }
+      }
+    }
+    return length;
+  }
+
+  private void writePostings(SortedMap<byte[], byte[]> old, SortedMap<byte[], byte[]> wanted) {
+    wanted.forEach(
+        (rawKey, value) -> {
+          if (!Arrays.equals(old.remove(rawKey), value)) {
+            write(rawKey, value);
+          }
+        });
+    old.keySet().forEach(rawKey -> write(rawKey, null));
+  }
+
+  /** Stores the counts and the backfill's position, if they have changed. */
+  void finish(byte @Nullable [] position) {
+    byte[] head = new IndexHead(documents, failures, textLength, nextNumber, position).encode();
+    if (!Arrays.equals(head, stored.encode())) {
+      write(IndexLayout.of(index, IndexLayout.HEAD), head);
+    }
+  }
+
+  /** Writes a row if it differs. Returns 1 if it is new, -1 if it was deleted, and else 0. */
+  private int replace(byte[] rawKey, byte @Nullable [] value) {
+    ByteBuffer old = rows.get(rawKey);
+    if (!isSame(old, value)) {
+      write(rawKey, value);
+    }
+    return (value == null ? 0 : 1) - (old == null ? 0 : 1);
+  }
+
+  private static boolean isSame(@Nullable ByteBuffer old, byte @Nullable [] value) {
+    return value == null ? old == null : ByteBuffer.wrap(value).equals(old);
+  }
+
+  private void write(byte[] rawKey, byte @Nullable [] value) {
+    if (value == null) {
+      keyspace.writer().deleteRow(rawKey);
+    } else {
+      keyspace.writer().putIndexRow(rawKey, value);
+    }
+  }
+}

@@ -1,0 +1,166 @@
+package heartwood.server.search.index;
+
+import heartwood.server.keyspace.KeyEntry;
+import heartwood.server.keyspace.KeyIndexes;
+import heartwood.server.keyspace.KeyLayout;
+import heartwood.server.keyspace.Keyspace;
+import heartwood.server.search.schema.Document;
+import heartwood.server.search.schema.DocumentCodec;
+import heartwood.server.search.schema.Documents;
+import heartwood.server.search.schema.Field;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps the indexes of a keyspace up to date. A write only notes its key, and the end of the
+ * command updates the rows. Confined to the thread of its keyspace.
+ */
+public final class Indexer implements KeyIndexes {
+  private final Keyspace keyspace;
+
+  /** The changed keys that an index covers, by their raw keys, in the order of their writes. */
+  private Map<ByteBuffer, byte[]> noted = new LinkedHashMap<>();
+
+  /** The indexes of all databases, by id. Null until they are read, which counts as no work. */
+  private @Nullable List<Index> indexes;
+
+  /** The indexes at the last commit, if this revision has changed them; else null. */
+  private @Nullable List<Index> keptIndexes;
+
+  public Indexer(Keyspace keyspace) {
+    this.keyspace = keyspace;
+  }
+
+  static Indexer of(Keyspace keyspace) {
+    return (Indexer) keyspace.indexes();
+  }
+
+  List<Index> all() {
+    if (indexes == null) {
+      indexes = Catalog.readAll(keyspace.latest());
+      indexes.sort(Comparator.comparingLong(Index::id));
+    }
+    return indexes;
+  }
+
+  List<Index> in(int namespace) {
+    return all().stream().filter(index -> index.namespace() == namespace).toList();
+  }
+
+  /** The list of all indexes, for a change. Called before the catalog's rows change. */
+  List<Index> edit() {
+    if (keptIndexes == null) {
+      keptIndexes = List.copyOf(all());
+    }
+    return all();
+  }
+
+  @Override
+  public boolean isEmpty() {
+    return all().isEmpty();
+  }
+
+  @Override
+  public void onSave(int namespace, byte[] key, byte[] rawKey) {
+    List<Index> all = all();
+    for (int i = 0; i < all.size(); i++) {
+      if (all.get(i).covers(namespace, key)) {
+        noted.put(ByteBuffer.wrap(rawKey), key);
+        return;
+      }
+    }
+  }
+
+  @Override
+  public long update() {
+    if (noted.isEmpty()) {
+      return 0;
+    }
+    Work work = new Work(keyspace);
+    noted.forEach((rawKey, key) -> update(rawKey.getInt(1), key, KeyLayout.bytes(rawKey)));
+    noted = new LinkedHashMap<>(); // Clearing would take as long as its largest size ever.
+    return work.rows();
+  }
+
+  private void update(int namespace, byte[] key, byte[] rawKey) {
+    for (Index index : all()) {
+      if (index.covers(namespace, key)) {
+        IndexWriter writer = new IndexWriter(keyspace, index);
+        if (writer.head().hasReached(rawKey)) {
+          writer.update(key, rawKey);
+          writer.finish(writer.head().position());
+        }
+      }
+    }
+  }
+
+  @Override
+  public boolean dropAll(int namespace) {
+    List<Index> dropped = in(namespace);
+    dropped.forEach(new CatalogWriter(keyspace, namespace)::drop);
+    return !dropped.isEmpty();
+  }
+
+  @Override
+  public long bytesToRewind(Keyspace then, KeyEntry was) {
+    long bytes = 0;
+    for (Index index : in(keyspace.databases().counts().namespace)) {
+      if (index.definition().covers(was.key)) {
+        bytes += bytesOf(index, then, was) + bytesOf(index, keyspace, keyspace.find(was.key));
+      }
+    }
+    return bytes;
+  }
+
+  private static long bytesOf(Index index, Keyspace moment, KeyEntry entry) {
+    Document document = Documents.extract(index.definition(), moment, entry);
+    if (document == null) {
+      return 0;
+    }
+    long bytes = 2L * (Work.ROW_BYTES + entry.key.length);
+    if (document.failure() == null) {
+      bytes += DocumentCodec.encode(index.definition(), document).length;
+      for (Map.Entry<byte[], byte[]> row : Postings.of(index, 0, document).entrySet()) {
+        bytes += Work.ROW_BYTES + row.getKey().length + row.getValue().length;
+      }
+      for (Field field : index.definition().fields()) {
+        bytes += document.vectors(field).stream().mapToLong(vector -> vector.length).sum();
+      }
+    }
+    return bytes;
+  }
+
+  @Override
+  public void restore(Keyspace then, Keyspace until) {
+    new CatalogWriter(keyspace).restore(Catalog.of(then), Catalog.of(until));
+  }
+
+  @Override
+  public void dropChangedSince(Keyspace then) {
+    new CatalogWriter(keyspace).dropAllBut(Catalog.of(then));
+  }
+
+  @Override
+  public void keep() {
+    keptIndexes = null;
+  }
+
+  @Override
+  public void discard() {
+    noted.clear();
+    if (keptIndexes != null) {
+      indexes = new ArrayList<>(keptIndexes);
+      keptIndexes = null;
+    }
+  }
+
+  @Override
+  public void reload() {
+    indexes = null;
+  }
+}

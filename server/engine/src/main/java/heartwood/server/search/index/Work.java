@@ -1,0 +1,28 @@
+package heartwood.server.search.index;
+
+import heartwood.server.keyspace.Keyspace;
+
+/**
+ * Measures what a revision reads and writes from now on, in rows. The result is the same on every
+ * node. Confined to the thread of its keyspace, valid within one revision.
+ */
+final class Work {
+  /** About what the writer counts for a short row. */
+  static final int ROW_BYTES = 256;
+
+  private final Keyspace keyspace;
+  private final long rowsBefore;
+
+  Work(Keyspace keyspace) {
+    this.keyspace = keyspace;
+    rowsBefore = total();
+  }
+
+  long rows() {
+    return total() - rowsBefore;
+  }
+
+  private long total() {
+    return keyspace.budget().visitedRows() + keyspace.writer().writtenBytes() / ROW_BYTES;
+  }
+}
