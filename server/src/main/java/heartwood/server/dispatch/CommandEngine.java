@@ -9,7 +9,6 @@ import heartwood.raft.node.NodeClock;
 import heartwood.raft.node.RaftNode;
 import heartwood.server.command.ClientPause;
 import heartwood.server.command.CommandTable;
-import heartwood.server.command.SlicedRewind;
 import heartwood.server.command.acl.Logins;
 import heartwood.server.dispatch.blocking.BlockedClients;
 import heartwood.server.dispatch.blocking.FeedWaits;
@@ -221,9 +220,7 @@ public final class CommandEngine {
             blocked,
             new FeedWaits(state.feeds(), reads, apply, clock.monotonicNanos()),
             new SliceQueue(
-                table.requireId(SlicedRewind.SLICE),
-                step -> raftLoop.execute(() -> writes.submit(step)),
-                freeSpace::refusal),
+                table, step -> raftLoop.execute(() -> writes.submit(step)), freeSpace::refusal),
             new MembershipRequests(newNode, self, apply, completion),
             completion,
             state.applied());
@@ -291,13 +288,16 @@ public final class CommandEngine {
 
   /** On the apply thread, so it runs after the last sweep. */
   private void maybeSweep() {
-    boolean wantsSweep = sweepThrottle.tryBegin(freeSpace.isTight().getAsBoolean());
+    boolean backfills = state.sweeper().wantsBackfill() && freeSpace.refusal() == null;
+    boolean wantsSweep = sweepThrottle.tryBegin(freeSpace.isTight().getAsBoolean(), backfills);
     threads
         .raftLoop()
         .execute(
             () -> {
               asksForSweep = false;
-              if (wantsSweep) {
+              if (wantsSweep && backfills) {
+                writes.proposeBackfill();
+              } else if (wantsSweep) {
                 writes.proposeSweep();
               }
             });

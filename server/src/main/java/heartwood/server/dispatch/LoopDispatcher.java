@@ -383,7 +383,7 @@ public final class LoopDispatcher implements Dispatcher {
     if (spec.mayWait(request)) {
       return blocking.take(client, spec, request, true);
     }
-    if (sliced.takes(spec)) {
+    if (sliced.takes(spec, request)) {
       return sliced.take(client, spec, request);
     }
     if (!enterPaced(client, Lane.LOG, spec, request)) {

@@ -3,7 +3,8 @@ package heartwood.server.dispatch;
 import heartwood.resp.Request;
 import heartwood.server.command.CommandSpec;
 import heartwood.server.command.CommandTable;
-import heartwood.server.command.SlicedRewind;
+import heartwood.server.command.OnceRequest;
+import heartwood.server.command.SlicedDrop;
 import heartwood.server.command.spec.CommandTrait;
 import heartwood.server.dispatch.client.DispatchedClient;
 import heartwood.server.dispatch.client.InFlightCommands.Lane;
@@ -15,10 +16,11 @@ import heartwood.server.version.Feature;
 import java.util.function.Supplier;
 
 /**
- * Sends REWIND into this leader's log as a {@link SlicedWrite}. Confined to an event loop.
+ * Sends REWIND, or FT.DROPINDEX with DD, into this leader's log as a {@link SlicedWrite}. Confined
+ * to an event loop.
  *
- * <p>REWIND travels alone: it begins when all earlier commands of its client are answered, and
- * later ones wait for its reply. Otherwise they would run before its last slice.
+ * <p>It travels alone: it begins when all earlier commands of its client are answered, and later
+ * ones wait for its reply. Otherwise they would run before its last slice.
  */
 final class SlicedPath {
   private final CommandTable table;
@@ -33,7 +35,11 @@ final class SlicedPath {
     this.threads = threads;
   }
 
-  boolean takes(CommandSpec spec) {
+  boolean takes(CommandSpec spec, Request request) {
+    if (spec.id() == SlicedDrop.DROPINDEX) {
+      // A token must commit with its whole command.
+      return SlicedDrop.deletesDocuments(request) && OnceRequest.tokenOf(request) == null;
+    }
     return spec.has(CommandTrait.SLICED) && routes.applied().has(Feature.SLICED_REWIND);
   }
 
@@ -46,8 +52,7 @@ final class SlicedPath {
     asked.term(client.inFlight().term());
     asked.addWrite(client, spec, request);
     CommandBatch first =
-        new SlicedWrite(asked, routes.slices())
-            .step(table.requireId(SlicedRewind.BEGIN), SlicedRewind.begin(request, limits.get()));
+        new SlicedWrite(asked, routes.slices()).begin(table, request, limits.get());
     threads.raftLoop().execute(() -> routes.writes().submit(first));
     return Outcome.TAKEN;
   }

@@ -156,6 +156,11 @@ public final class EntryFormat {
     return scale == 0 ? Long.MAX_VALUE : StepBudget.stepsOf(scale);
   }
 
+  /** A sweep has no commands. If it has a step budget, that is for the backfill of an index. */
+  public static boolean backfills(byte[] payload) {
+    return isSweep(payload) && budgetSteps(payload) != Long.MAX_VALUE;
+  }
+
   static boolean hasNames(byte[] payload) {
     return (payload[1] & NAMES) != 0;
   }

@@ -1,7 +1,6 @@
 package heartwood.server.replication;
 
-import heartwood.server.command.CommandSpec;
-import heartwood.server.command.SlicedRewind;
+import heartwood.server.command.CommandTable;
 import java.util.ArrayDeque;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -13,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * apply thread.
  */
 public final class SliceQueue {
-  private final CommandSpec slice;
+  private final CommandTable table;
   private final Consumer<CommandBatch> submit;
   private final Supplier<@Nullable String> refusalOfData;
 
@@ -23,13 +22,12 @@ public final class SliceQueue {
   private @Nullable SlicedWrite inFlight;
 
   /**
-   * @param slice the internal command that does a slice
    * @param submit hands a batch to the write path
    * @param refusalOfData the error for commands that may add data; null while there is room for it
    */
   public SliceQueue(
-      CommandSpec slice, Consumer<CommandBatch> submit, Supplier<@Nullable String> refusalOfData) {
-    this.slice = slice;
+      CommandTable table, Consumer<CommandBatch> submit, Supplier<@Nullable String> refusalOfData) {
+    this.table = table;
     this.submit = submit;
     this.refusalOfData = refusalOfData;
   }
@@ -55,7 +53,7 @@ public final class SliceQueue {
     if (inFlight == null && !waiting.isEmpty()) {
       SlicedWrite next = waiting.removeFirst();
       inFlight = next;
-      submit.accept(next.step(slice, SlicedRewind.slice(next.job())));
+      submit.accept(next.nextSlice(table));
     }
   }
 }

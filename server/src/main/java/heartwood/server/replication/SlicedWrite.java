@@ -2,6 +2,11 @@ package heartwood.server.replication;
 
 import heartwood.resp.Request;
 import heartwood.server.command.CommandSpec;
+import heartwood.server.command.CommandTable;
+import heartwood.server.command.InternalCommand;
+import heartwood.server.command.SlicedDrop;
+import heartwood.server.command.SlicedRewind;
+import heartwood.server.keyspace.job.JobLimits;
 import heartwood.server.keyspace.job.Jobs;
 
 /**
@@ -31,9 +36,36 @@ public final class SlicedWrite {
     this.queue = queue;
   }
 
-  /** The batch for one step. */
-  public CommandBatch step(CommandSpec spec, Request step) {
+  /** Whether a logged command is the first step of a sliced write. */
+  public static boolean isBegin(CommandSpec logged) {
+    return logged.id() == SlicedRewind.BEGIN || logged.id() == InternalCommand.DROP_BEGIN.id();
+  }
+
+  /** Whether it is one of the later steps. */
+  public static boolean isSlice(CommandSpec logged) {
+    return logged.id() == SlicedRewind.SLICE || logged.id() == InternalCommand.DROP_SLICE.id();
+  }
+
+  /** The batch for the first step. */
+  public CommandBatch begin(CommandTable table, Request asked, JobLimits limits) {
+    return isDrop()
+        ? step(table.get(InternalCommand.DROP_BEGIN), SlicedDrop.begin(asked, limits))
+        : step(table.get(InternalCommand.REWIND_BEGIN), SlicedRewind.begin(asked, limits));
+  }
+
+  CommandBatch nextSlice(CommandTable table) {
+    return isDrop()
+        ? step(table.get(InternalCommand.DROP_SLICE), SlicedDrop.slice(request.arguments(0), job))
+        : step(table.get(InternalCommand.REWIND_SLICE), SlicedRewind.slice(job));
+  }
+
+  private CommandBatch step(CommandSpec spec, Request step) {
     return request.withStep(this, spec, step);
+  }
+
+  /** Whether it is FT.DROPINDEX, and not REWIND. Then each step takes effect, and frees space. */
+  public boolean isDrop() {
+    return request.spec(0).id() == SlicedDrop.DROPINDEX;
   }
 
   /** The batch with the client's own command. */
@@ -44,10 +76,6 @@ public final class SlicedWrite {
   /** Whether a step was applied. */
   public boolean hasBegun() {
     return job != 0;
-  }
-
-  long job() {
-    return job;
   }
 
   /** The last step was not applied here, so no step follows. */
@@ -65,7 +93,7 @@ public final class SlicedWrite {
       return;
     }
     replies.cancel();
-    String refusal = queue.refusal();
+    String refusal = isDrop() ? null : queue.refusal();
     if (refusal == null) {
       queue.add(this);
     } else {

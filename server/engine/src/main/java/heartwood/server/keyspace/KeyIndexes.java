@@ -8,6 +8,9 @@ public interface KeyIndexes {
   /** For a keyspace that changes no keys. */
   KeyIndexes NONE = new KeyIndexes() {};
 
+  /** About the memory that the write of a short row takes. */
+  int ROW_BYTES = 256;
+
   /** Whether no database has an index. */
   default boolean isEmpty() {
     return true;

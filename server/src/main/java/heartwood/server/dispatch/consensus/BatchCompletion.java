@@ -3,6 +3,7 @@ package heartwood.server.dispatch.consensus;
 import heartwood.raft.message.Member;
 import heartwood.resp.ReplySink;
 import heartwood.server.command.Arguments;
+import heartwood.server.command.SlicedDrop;
 import heartwood.server.command.spec.KeyPositions;
 import heartwood.server.dispatch.client.DispatchedClient;
 import heartwood.server.dispatch.client.ErrorReplies;
@@ -136,8 +137,9 @@ public final class BatchCompletion {
       if (isUnknown || !sliced.hasBegun()) {
         batches.add(request);
       } else {
-        observeBegun(request, 0, ErrorReplies.INTERRUPTED);
-        fail(request, 0, ErrorReplies.INTERRUPTED);
+        String error = sliced.isDrop() ? SlicedDrop.INTERRUPTED : ErrorReplies.INTERRUPTED;
+        observeBegun(request, 0, error);
+        fail(request, 0, error);
       }
     }
     return batches;

@@ -2,7 +2,6 @@ package heartwood.server.dispatch.consensus;
 
 import heartwood.raft.core.SplitMix64;
 import heartwood.raft.node.RaftNode;
-import heartwood.server.command.SlicedRewind;
 import heartwood.server.dispatch.turns.WriteQueue;
 import heartwood.server.replication.CommandBatch;
 import heartwood.server.replication.Cut;
@@ -10,6 +9,7 @@ import heartwood.server.replication.EntryFormat;
 import heartwood.server.replication.EntryProposal;
 import heartwood.server.replication.EntryProposal.Outcome;
 import heartwood.server.replication.EntryProposal.Tries;
+import heartwood.server.replication.SlicedWrite;
 import heartwood.server.replication.StepBudget;
 import heartwood.server.version.Feature;
 import java.util.ArrayDeque;
@@ -213,6 +213,12 @@ public final class WritePath {
     lastSweep = propose(List.of(), EntryFormat.SWEEP, clockMillis.getAsLong());
   }
 
+  /** Proposes a sweep that also does a slice of an index's backfill. */
+  public void proposeBackfill() {
+    int flags = EntryFormat.SWEEP | EntryFormat.flagsOf(queue.budget());
+    lastSweep = propose(List.of(), flags, clockMillis.getAsLong());
+  }
+
   /** Whether a sweep is proposed and not finished. Clients are served between two sweeps. */
   public boolean isSweeping() {
     return lastSweep != null && lastSweep.outcome() == Outcome.OPEN;
@@ -313,7 +319,7 @@ public final class WritePath {
    */
   private static boolean mustBeginEntry(CommandBatch batch, long entryBytes) {
     return entryBytes + batch.bytes() > MAX_ENTRY_BYTES
-        || (batch.sliced() != null && batch.spec(0).id() == SlicedRewind.SLICE);
+        || (batch.sliced() != null && SlicedWrite.isSlice(batch.spec(0)));
   }
 
   /** Whether the log has room for this many bytes plus the retries of blocked clients. */

@@ -5,11 +5,11 @@ import static java.util.Objects.requireNonNull;
 import heartwood.resp.ReplySink;
 import heartwood.server.command.BlockedRetry;
 import heartwood.server.command.CommandSpec;
-import heartwood.server.command.SlicedRewind;
 import heartwood.server.keyspace.job.Jobs;
 import heartwood.server.keyspace.limit.MemoryBounds;
 import heartwood.server.replication.CurrentState;
 import heartwood.server.replication.ReplyCapture;
+import heartwood.server.replication.SlicedWrite;
 import heartwood.server.replication.read.Reads;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -120,10 +120,10 @@ public final class ForwardOutcomes {
     WatchedCommand write = requireNonNull(current);
     current = null;
     byte[] reply = requireNonNull(currentOrigin).capture().end();
-    if (logged.id() == SlicedRewind.BEGIN) {
+    if (SlicedWrite.isBegin(logged)) {
       write.job = state.revision();
     }
-    boolean isStep = logged.id() == SlicedRewind.BEGIN || logged.id() == SlicedRewind.SLICE;
+    boolean isStep = SlicedWrite.isBegin(logged) || SlicedWrite.isSlice(logged);
     if (hasReply && (!isStep || isLastStep(write, reply))) {
       keep(write, reply);
     }

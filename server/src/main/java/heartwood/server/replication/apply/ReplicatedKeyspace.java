@@ -359,7 +359,8 @@ public final class ReplicatedKeyspace implements StateMachine {
 
   @Override
   public boolean isUnburdened() {
-    return !mustWait(0) && !reads.hasWaiting();
+    // With an index, even a quick write may have to read a large document.
+    return !mustWait(0) && !reads.hasWaiting() && state.keyspace().indexes().isEmpty();
   }
 
   /** Blocks while the overlays are full, or too far ahead of the running checkpoint. */
@@ -432,6 +433,9 @@ public final class ReplicatedKeyspace implements StateMachine {
     if (offset != commandsEnd && !isStopped && !isCut()) {
       throw new MalformedException(
           "entry " + entry + ": commands end at " + offset + " (expected: " + commandsEnd + ")");
+    }
+    if (EntryFormat.backfills(payload) && !isStopped) {
+      sweeper.backfill(EntryFormat.budgetSteps(payload), seed);
     }
     long storedItems = keyspace.writer().storedItemCount() - storedBefore;
     sweeper.endEntry(EntryFormat.isSweep(payload) && !isStopped, storedItems, seed, lastRevision);

@@ -8,6 +8,7 @@ import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.job.Jobs;
 import heartwood.server.keyspace.settings.HistorySettings;
 import heartwood.server.replication.CurrentState;
+import heartwood.server.search.index.Backfill;
 import heartwood.server.version.Feature;
 import heartwood.storage.Past;
 import heartwood.storage.WriteTxn;
@@ -41,6 +42,9 @@ public final class Sweeper {
 
   /** The largest share of one entry. */
   private static final int MAX_SHARE = 64 * SWEEP_ITEMS;
+
+  /** By default a slice has 8,192 rows of work, which is about 700 small documents. */
+  private static final int BUDGET_STEPS_A_BACKFILL_ROW = 2048;
 
   private final CurrentState state;
   private final LongSupplier clockMillis;
@@ -101,10 +105,26 @@ public final class Sweeper {
     if (isSweep) {
       isSweepUnfinished =
           usedAllItems
+              || wantsBackfill()
               || hasDead()
               || hasUnusedAuthors()
               || OnceTokens.hasExpired(state.store().read(), timestampMillis);
     }
+  }
+
+  /** Does a slice of a backfill, for a sweep entry that has a step budget. */
+  void backfill(long budgetSteps, long seed) {
+    long revision = state.nextRevision();
+    Keyspace keyspace = state.keyspace();
+    keyspace.begin(
+        state.store().write(revision), new CommandContext(state.stampMillis(), seed, revision));
+    new Backfill(keyspace).run(budgetSteps / BUDGET_STEPS_A_BACKFILL_ROW);
+    keyspace.commit();
+  }
+
+  /** Whether an index waits for a slice of its backfill. */
+  public boolean wantsBackfill() {
+    return state.isInitialized() && new Backfill(state.keyspace()).isDue();
   }
 
   private int shareOf(long storedItems) {

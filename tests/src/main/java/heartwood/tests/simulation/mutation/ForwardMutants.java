@@ -28,11 +28,11 @@ final class ForwardMutants {
         forward(
             "runs a read after the next write",
             OUTCOMES,
-            "    if (logged.id() == SlicedRewind.BEGIN) {",
+            "    if (SlicedWrite.isBegin(logged)) {",
             "    for (WatchedCommand read : write.readsBefore) {"
                 + " reads.tryReadNow(read.spec, read.bytes, begin(currentOrigin, read));"
                 + " keep(read, currentOrigin.capture().end()); }"
-                + " if (logged.id() == SlicedRewind.BEGIN) {"),
+                + " if (SlicedWrite.isBegin(logged)) {"),
         forward(
             "runs a held command after the fence",
             DISPATCHER,

@@ -3,6 +3,8 @@ package heartwood.server.keyspace.rewind;
 import static java.util.Objects.requireNonNull;
 
 import heartwood.server.keyspace.Keyspace;
+import heartwood.server.keyspace.author.Author;
+import heartwood.server.keyspace.history.RevisionAuthors;
 import heartwood.server.keyspace.name.GlobPattern;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -62,6 +64,22 @@ public record Damage(
   /** Whether only some writes of the interval are undone. */
   public boolean hasAuthor() {
     return user != null || client != null || isOnlyRewound;
+  }
+
+  /** Whether the user and the client match the author of a revision. */
+  public boolean isByAuthor(RevisionAuthors authors, long revision) {
+    if (user == null && client == null) {
+      return true;
+    }
+    Author author = authors.of(revision);
+    if (author == null || (user != null && !user.equals(author.user()))) {
+      return false;
+    }
+    String name = author.client();
+    return client == null
+        || (name != null
+            && new GlobPattern(client.getBytes(StandardCharsets.UTF_8))
+                .matches(name.getBytes(StandardCharsets.UTF_8)));
   }
 
   /** The same damage, for a rewind of only some keys. */

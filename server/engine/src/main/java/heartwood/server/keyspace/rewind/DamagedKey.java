@@ -4,15 +4,12 @@ import heartwood.server.keyspace.ExpirySweep;
 import heartwood.server.keyspace.KeyEntry;
 import heartwood.server.keyspace.KeyType;
 import heartwood.server.keyspace.Keyspace;
-import heartwood.server.keyspace.author.Author;
 import heartwood.server.keyspace.author.WriteMark;
 import heartwood.server.keyspace.collection.UnitType;
 import heartwood.server.keyspace.history.HistoryEvent;
 import heartwood.server.keyspace.history.KeyHistory;
 import heartwood.server.keyspace.history.RevisionAuthors;
 import heartwood.server.keyspace.history.TreeType;
-import heartwood.server.keyspace.name.GlobPattern;
-import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.BiPredicate;
@@ -55,7 +52,6 @@ final class DamagedKey {
   long revivedUntilMillis;
 
   private final RevisionAuthors authors;
-  private final @Nullable GlobPattern clients;
   private final Map<Long, Units> open = new HashMap<>();
 
   DamagedKey(Keyspace keyspace, Damage damage, Damage.Operations operations, byte[] key) {
@@ -66,8 +62,6 @@ final class DamagedKey {
     this.rules = damage.hasLegacyRules() ? new LegacyRules(keyspace, operations, key) : recorded;
     this.start = damage.toRevision();
     this.authors = new RevisionAuthors(keyspace);
-    String client = damage.client();
-    this.clients = client == null ? null : new GlobPattern(client.getBytes(StandardCharsets.UTF_8));
   }
 
   /** The writes up to this revision need not be read. Without an author, values say enough. */
@@ -82,16 +76,7 @@ final class DamagedKey {
             && !operations.isRewind(KeyHistory.firstOperationOf(keyspace, revision)))) {
       return false;
     }
-    if (damage.user() == null && clients == null) {
-      return true;
-    }
-    Author author = authors.of(revision);
-    if (author == null || (damage.user() != null && !damage.user().equals(author.user()))) {
-      return false;
-    }
-    String client = author.client();
-    return clients == null
-        || (client != null && clients.matches(client.getBytes(StandardCharsets.UTF_8)));
+    return damage.isByAuthor(authors, revision);
   }
 
   /** Whether a value had not expired at a revision. Most values need no search for its time. */

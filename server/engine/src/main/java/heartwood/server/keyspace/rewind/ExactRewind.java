@@ -19,8 +19,8 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * Gives all databases exactly the keys of a moment, less what has expired since. It serves a
- * restore, so it has no clients and may take many revisions. Confined to the thread of its
+ * Gives all databases exactly the keys and indexes of a moment, less what has expired since. It
+ * serves a restore, so it has no clients and may take many revisions. Confined to the thread of its
  * keyspace.
  *
  * <p>An undo keeps a key's later value if the old one has expired or is unknown. A restore must
@@ -117,6 +117,7 @@ public final class ExactRewind {
         rules.exclusions());
     Runnable pause =
         () -> {
+          keyspace.indexes().update();
           if (keyspace.writes().bytes() >= SLICE_BYTES) {
             int database = keyspace.databases().selected();
             nextRevision.run();
@@ -125,6 +126,7 @@ public final class ExactRewind {
         };
     for (int database = 0; database < keyspace.databases().count(); database++) {
       select(database);
+      keyspace.indexes().dropChangedSince(then);
       forEachKey(
           keyspace,
           this::isWrittenSince,
@@ -133,6 +135,10 @@ public final class ExactRewind {
             pause.run();
           });
       forEachKey(then, this::isKnown, key -> copy(key, pause));
+    }
+    for (int database = 0; database < keyspace.databases().count(); database++) {
+      select(database);
+      keyspace.indexes().restore(then, keyspace);
     }
     return expiredKeyCount;
   }

@@ -50,19 +50,24 @@ public abstract sealed class RewindJob permits RestoreJob, UndoJob {
   /** The job began in cluster version 5 or later. Otherwise it keeps its old rules to its end. */
   private static final int READS_MARKS = 2;
 
+  private static final int RESTORES_INDEXES = 4;
+
   /**
    * What a command asks for.
    *
    * @param moments for each key, from {@link Keyspace#at}
    * @param missing further keys, which the reply only names
    * @param confirmedRevision the database must not change after it; or {@link #NONE}
+   * @param indexRevision the moment of all keys, if its lost indexes come back too; or {@link
+   *     #NONE}
    */
   public record Plan(
       List<byte[]> keys,
       List<Keyspace> moments,
       List<MissingKeys.Key> missing,
       Mode mode,
-      long confirmedRevision) {}
+      long confirmedRevision,
+      long indexRevision) {}
 
   /**
    * What stays the same throughout a job.
@@ -90,6 +95,7 @@ public abstract sealed class RewindJob permits RestoreJob, UndoJob {
   record Head(
       Mode mode,
       boolean hasLegacyRules,
+      boolean restoresIndexes,
       long confirmedRevision,
       long firstStampMillis,
       int keyCount) {}
@@ -123,7 +129,8 @@ public abstract sealed class RewindJob permits RestoreJob, UndoJob {
   /** Begins a job in the selected database. */
   public static RewindJob begin(
       Keyspace keyspace, Plan plan, JobLimits limits, Damage.Operations operations) {
-    long oldest = keyspace.lastRevision();
+    boolean restoresIndexes = plan.indexRevision() != NONE;
+    long oldest = restoresIndexes ? plan.indexRevision() : keyspace.lastRevision();
     for (Keyspace moment : plan.moments()) {
       oldest = Math.min(oldest, moment.context().revision());
     }
@@ -132,6 +139,7 @@ public abstract sealed class RewindJob permits RestoreJob, UndoJob {
         new Head(
             plan.mode(),
             !keyspace.has(Feature.WRITE_MARKS),
+            restoresIndexes,
             plan.confirmedRevision(),
             keyspace.context().stampMillis(),
             plan.keys().size() + plan.missing().size());
@@ -170,7 +178,9 @@ public abstract sealed class RewindJob permits RestoreJob, UndoJob {
     Mode mode =
         new Mode(
             (flags & IS_DRY_RUN) != 0, StateWriter.flagIn(in), in.getLong(), in.getLong(), damage);
-    Head head = new Head(mode, hasLegacyRules, in.getLong(), in.getLong(), in.getInt());
+    boolean restoresIndexes = (flags & RESTORES_INDEXES) != 0;
+    Head head =
+        new Head(mode, hasLegacyRules, restoresIndexes, in.getLong(), in.getLong(), in.getInt());
     RewindJob found =
         damage == null
             ? new RestoreJob(keyspace, job, head, operations)
@@ -288,6 +298,11 @@ public abstract sealed class RewindJob permits RestoreJob, UndoJob {
         job.drop(target.objectId()); // The key was skipped, or its old value has expired.
       }
     }
+    if (head.restoresIndexes()) {
+      Keyspace until =
+          mode.untilRevision() == NONE ? keyspace : keyspace.at(mode.untilRevision(), 0);
+      keyspace.indexes().restore(keyspace.at(oldestRevision(), 0), until);
+    }
     job.end(targets.length);
     keyspace.destructiveWrites().endRewind(job.id());
     return results;
@@ -331,7 +346,10 @@ public abstract sealed class RewindJob permits RestoreJob, UndoJob {
       }
     }
     StateWriter out = new StateWriter();
-    out.flags((mode.isDryRun() ? IS_DRY_RUN : 0) | (head.hasLegacyRules() ? 0 : READS_MARKS));
+    out.flags(
+        (mode.isDryRun() ? IS_DRY_RUN : 0)
+            | (head.hasLegacyRules() ? 0 : READS_MARKS)
+            | (head.restoresIndexes() ? RESTORES_INDEXES : 0));
     out.flag(mode.listsKeys()).number(mode.cursor()).number(mode.untilRevision());
     out.number(confirmedRevision).number(head.firstStampMillis()).count(targets.length).count(next);
     saveRest(out);

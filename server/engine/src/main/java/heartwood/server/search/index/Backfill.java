@@ -1,5 +1,6 @@
 package heartwood.server.search.index;
 
+import heartwood.server.keyspace.KeyIndexes;
 import heartwood.server.keyspace.KeyLayout;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.MetadataRow;
@@ -80,7 +81,7 @@ public final class Backfill {
           return null;
         }
         key = MetadataRow.keyOf(rows.key(), rows.value());
-        keyspace.budget().willVisit(1 + key.length / Work.ROW_BYTES);
+        keyspace.budget().willVisit(1 + key.length / KeyIndexes.ROW_BYTES);
       } while (++count < PAGE_ROWS && !index.definition().covers(key));
       rawKey = KeyLayout.bytes(rows.key());
     }

@@ -1,6 +1,7 @@
 package heartwood.server.search.index;
 
 import heartwood.server.keyspace.KeyEntry;
+import heartwood.server.keyspace.KeyIndexes;
 import heartwood.server.keyspace.KeyLayout;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.event.NotificationClass;
@@ -25,7 +26,7 @@ public final class DocumentRemoval {
     byte[] position = from.length > 0 ? from : KeyLayout.directoryPosition(index.namespace(), 0, 0);
     byte[] end = KeyLayout.after(IndexLayout.of(index, IndexLayout.KEY));
     Work work = new Work(keyspace);
-    while (work.rows() <= maxBytes / Work.ROW_BYTES) {
+    while (work.rows() <= maxBytes / KeyIndexes.ROW_BYTES) {
       long number;
       try (Cursor keys =
           keyspace.reads().scan(IndexLayout.of(index, IndexLayout.KEY, position), end)) {

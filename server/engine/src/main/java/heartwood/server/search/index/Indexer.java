@@ -122,11 +122,11 @@ public final class Indexer implements KeyIndexes {
     if (document == null) {
       return 0;
     }
-    long bytes = 2L * (Work.ROW_BYTES + entry.key.length);
+    long bytes = 2L * (ROW_BYTES + entry.key.length);
     if (document.failure() == null) {
       bytes += DocumentCodec.encode(index.definition(), document).length;
       for (Map.Entry<byte[], byte[]> row : Postings.of(index, 0, document).entrySet()) {
-        bytes += Work.ROW_BYTES + row.getKey().length + row.getValue().length;
+        bytes += ROW_BYTES + row.getKey().length + row.getValue().length;
       }
       for (Field field : index.definition().fields()) {
         bytes += document.vectors(field).stream().mapToLong(vector -> vector.length).sum();

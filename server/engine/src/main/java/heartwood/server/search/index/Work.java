@@ -1,5 +1,6 @@
 package heartwood.server.search.index;
 
+import heartwood.server.keyspace.KeyIndexes;
 import heartwood.server.keyspace.Keyspace;
 
 /**
@@ -7,9 +8,6 @@ import heartwood.server.keyspace.Keyspace;
  * node. Confined to the thread of its keyspace, valid within one revision.
  */
 final class Work {
-  /** About what the writer counts for a short row. */
-  static final int ROW_BYTES = 256;
-
   private final Keyspace keyspace;
   private final long rowsBefore;
 
@@ -23,6 +21,7 @@ final class Work {
   }
 
   private long total() {
-    return keyspace.budget().visitedRows() + keyspace.writer().writtenBytes() / ROW_BYTES;
+    return keyspace.budget().visitedRows()
+        + keyspace.writer().writtenBytes() / KeyIndexes.ROW_BYTES;
   }
 }

@@ -26,7 +26,7 @@ final class RewindAs {
     }
     requireAbsent(keyspace, newKey);
     Mode mode = new Mode(RewindAsForm.isDryRun(args), true, RewindJob.NONE, RewindJob.NONE, null);
-    Plan plan = new Plan(List.of(newKey), moments, List.of(), mode, RewindJob.NONE);
+    Plan plan = new Plan(List.of(newKey), moments, List.of(), mode, RewindJob.NONE, RewindJob.NONE);
     RewindJob job = RewindJob.begin(keyspace, plan, limits, operations);
     job.copyFrom(key);
     return job;

@@ -13,7 +13,9 @@ import heartwood.server.command.Timeline;
 import heartwood.server.keyspace.BelowFloorException;
 import heartwood.server.keyspace.CommandContext;
 import heartwood.server.keyspace.KeyEntry;
+import heartwood.server.keyspace.KeyIndexes;
 import heartwood.server.keyspace.Keyspace;
+import heartwood.server.keyspace.Namespaces;
 import heartwood.server.keyspace.RevisionMeter;
 import heartwood.server.keyspace.event.DestructiveWrites.Undo;
 import heartwood.server.keyspace.history.HistoryEvent;
@@ -21,6 +23,7 @@ import heartwood.server.keyspace.history.KeyDiff;
 import heartwood.server.keyspace.history.KeyHistory;
 import heartwood.server.keyspace.history.LaterWrites;
 import heartwood.server.keyspace.history.MissingKeys;
+import heartwood.server.keyspace.history.RevisionAuthors;
 import heartwood.server.keyspace.name.GlobPattern;
 import heartwood.server.keyspace.rewind.Damage;
 import heartwood.server.keyspace.rewind.RewindJob;
@@ -37,6 +40,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * REWIND: restores keys to old values, as a new revision. The word TO decides between its forms:
@@ -176,7 +180,7 @@ public final class RewindCommand {
       damage = options.damage(keyspace, then.revision(), then.stampMillis(), until, false);
     }
     Mode mode = new Mode(isDryRun, true, RewindJob.NONE, until, damage);
-    return new Plan(keys, moments, List.of(), mode, RewindJob.NONE);
+    return new Plan(keys, moments, List.of(), mode, RewindJob.NONE, RewindJob.NONE);
   }
 
   private static void requireOrder(long toRevision, long untilRevision) {
@@ -402,12 +406,27 @@ public final class RewindCommand {
         keyspace.destructiveWrites().beginLastPage(undo, keyspace.context().revision());
       }
       Mode mode = new Mode(options.isDryRun, options.listsKeys, next, until, damage);
+      boolean restoresIndexes =
+          keyspace.has(Feature.SEARCH)
+              && next == 0
+              && !options.isDryRun
+              && (undoesAll || undoesFlush(point.revision(), endRevision, damage));
       return new Plan(
           keys,
           Collections.nCopies(keys.size(), then),
           List.copyOf(missing.values()),
           mode,
-          confirmedRevision);
+          confirmedRevision,
+          restoresIndexes ? point.revision() : RewindJob.NONE);
+    }
+
+    /** Whether a flush or swap of the database is among the writes that are undone. */
+    private boolean undoesFlush(long to, long until, @Nullable Damage damage) {
+      RevisionAuthors authors = new RevisionAuthors(keyspace);
+      return !options.isOnlyRewound
+          && Namespaces.spans(keyspace.past(), keyspace.databases().selected(), to, until).stream()
+              .filter(span -> span.first() > to)
+              .anyMatch(span -> damage == null || damage.isByAuthor(authors, span.first()));
     }
 
     /** Returns whether the page has room for more. */
@@ -416,6 +435,9 @@ public final class RewindCommand {
       KeyEntry was = then.find(key);
       pageRows += rowsOf(was) + (options.damage.isEmpty() ? 0 : UNDO_ROWS);
       pageBytes += ValueRestorer.keyBytes(was) + (options.damage.isEmpty() ? 0 : UNDO_BYTES);
+      long indexBytes = keyspace.indexes().bytesToRewind(then, was);
+      pageRows += indexBytes / KeyIndexes.ROW_BYTES;
+      pageBytes += indexBytes;
       return hasRoom();
     }
 
