@@ -93,7 +93,7 @@ public final class Databases {
   }
 
   /** The number of metadata rows in the selected database, including those of expired keys. */
-  long rowCount() {
+  public long rowCount() {
     return namespaces().counted(selected, keyspace.reads()).keys();
   }
 

@@ -38,6 +38,8 @@ public final class RevisionMeter {
 
   private static final long SMALL_COMMAND_BYTES = 64 << 10;
 
+  private static final int STEPS_A_BUDGET_BYTE = 8;
+
   /** The values of a running script. Their size is an estimate that includes garbage. */
   public interface ScriptMemory {
     long estimatedBytes();
@@ -97,6 +99,15 @@ public final class RevisionMeter {
   /** The most memory that one command may hold. */
   public long budgetBytes() {
     return budgetBytes;
+  }
+
+  /**
+   * The steps that the JSON paths and searches of one command may take together. The limit grows
+   * with the budget, as the largest document does. All nodes must agree on it, and on each count of
+   * steps, so a change of either needs a new cluster version.
+   */
+  public long maxLimitedSteps() {
+    return STEPS_A_BUDGET_BYTE * budgetBytes;
   }
 
   /** Begins a revision or a read. Nothing is metered until {@link #start}. */

@@ -7,7 +7,7 @@ package heartwood.server.keyspace.limit;
  */
 public final class ReadBudget {
   /** This many steps, of about a nanosecond each, cost as much as visiting one row. */
-  private static final int STEPS_A_ROW = 300;
+  public static final int STEPS_A_ROW = 300;
 
   private long maxRows = Long.MAX_VALUE;
   private boolean isWrite;

@@ -9,5 +9,6 @@ public final class SearchCommands {
   public static void register(CommandTable table) {
     IndexCommands.register(table);
     DropCommand.register(table);
+    QueryCommands.register(table);
   }
 }

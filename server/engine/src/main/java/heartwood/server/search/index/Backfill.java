@@ -4,7 +4,6 @@ import heartwood.server.keyspace.KeyIndexes;
 import heartwood.server.keyspace.KeyLayout;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.MetadataRow;
-import heartwood.server.keyspace.limit.ReadBudget;
 import heartwood.storage.Cursor;
 import java.util.Comparator;
 import org.jspecify.annotations.Nullable;
@@ -51,9 +50,9 @@ public final class Backfill {
     if (keyspace.importMode().isOn()) {
       return null;
     }
-    ReadBudget unlimited = new ReadBudget();
     return Indexer.of(keyspace).all().stream()
-        .filter(each -> new IndexRows(keyspace.latest(), each, unlimited).head().position() != null)
+        .filter(
+            each -> new IndexRows(keyspace.latest(), each, steps -> {}).head().position() != null)
         .min(Comparator.comparingLong(Index::id))
         .orElse(null);
   }

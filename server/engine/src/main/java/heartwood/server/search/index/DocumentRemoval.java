@@ -22,7 +22,7 @@ public final class DocumentRemoval {
    * @return where to go on; null if no document is left
    */
   public static byte @Nullable [] run(Keyspace keyspace, Index index, byte[] from, long maxBytes) {
-    IndexRows rows = new IndexRows(keyspace.reads(), index, keyspace.budget());
+    IndexRows rows = new IndexRows(keyspace.reads(), index, keyspace.budget()::onSteps);
     byte[] position = from.length > 0 ? from : KeyLayout.directoryPosition(index.namespace(), 0, 0);
     byte[] end = KeyLayout.after(IndexLayout.of(index, IndexLayout.KEY));
     Work work = new Work(keyspace);

@@ -21,7 +21,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the rows of one index, and counts each in a budget. Visitors must not write. Confined to
+ * Reads the rows of one index, and counts the steps of that. Visitors must not write. Confined to
  * the thread of its transaction.
  */
 public final class IndexRows {
@@ -54,12 +54,12 @@ public final class IndexRows {
 
   private final ReadTxn txn;
   private final Index index;
-  private final ReadBudget budget;
+  private final LongConsumer steps;
 
-  public IndexRows(ReadTxn txn, Index index, ReadBudget budget) {
+  public IndexRows(ReadTxn txn, Index index, LongConsumer steps) {
     this.txn = txn;
     this.index = index;
-    this.budget = budget;
+    this.steps = steps;
   }
 
   public IndexHead head() {
@@ -70,11 +70,6 @@ public final class IndexRows {
   public long numberOf(byte[] rawKey) {
     ByteBuffer row = get(IndexLayout.of(index, IndexLayout.KEY, rawKey));
     return row == null ? NONE : IndexLayout.numberIn(row);
-  }
-
-  /** Whether a raw metadata key is among the failures. */
-  public boolean hasFailed(byte[] rawKey) {
-    return get(IndexLayout.of(index, IndexLayout.FAILURE, rawKey)) != null;
   }
 
   public byte[] key(long number) {
@@ -91,7 +86,7 @@ public final class IndexRows {
   }
 
   Stored decode(long number, ByteBuffer row) {
-    budget.onSteps(row.remaining());
+    steps.accept(row.remaining());
     return new Stored(
         number, IndexLayout.takeSized(row), DocumentCodec.decode(index.definition(), row));
   }
@@ -99,11 +94,6 @@ public final class IndexRows {
   /** A document's vectors in a field, joined; or null. Valid until the next write. */
   public @Nullable ByteBuffer vectors(Field field, long number) {
     return get(IndexLayout.numbered(IndexLayout.of(index, IndexLayout.BULK, field), number));
-  }
-
-  /** Visits all document numbers in ascending order. */
-  public void forEachNumber(LongConsumer visitor) {
-    scan(IndexLayout.of(index, IndexLayout.DOCUMENT), row -> visitor.accept(numberOf(row)));
   }
 
   /** Visits the documents by ascending number, while the visitor returns true. */
@@ -211,7 +201,7 @@ public final class IndexRows {
         IndexLayout.of(index, IndexLayout.BULK, field),
         row -> {
           ByteBuffer terms = row.value().slice();
-          budget.onSteps(terms.remaining());
+          steps.accept(terms.remaining());
           while (terms.hasRemaining()) {
             int length = (int) Varint.get(terms);
             int start = terms.position();
@@ -259,13 +249,13 @@ public final class IndexRows {
   private void scanWhile(byte[] firstPrefix, byte[] lastPrefix, Predicate<Cursor> visitor) {
     try (Cursor rows = txn.scan(firstPrefix, KeyLayout.after(lastPrefix))) {
       do {
-        budget.onRow();
+        steps.accept(ReadBudget.STEPS_A_ROW);
       } while (rows.next() && visitor.test(rows));
     }
   }
 
   @Nullable ByteBuffer get(byte[] rawKey) {
-    budget.onRow();
+    steps.accept(ReadBudget.STEPS_A_ROW);
     Row row = txn.get(rawKey);
     return row == null ? null : row.value().slice();
   }

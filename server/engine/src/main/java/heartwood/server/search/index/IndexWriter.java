@@ -31,7 +31,7 @@ final class IndexWriter {
   IndexWriter(Keyspace keyspace, Index index) {
     this.keyspace = keyspace;
     this.index = index;
-    rows = new IndexRows(keyspace.reads(), index, keyspace.budget());
+    rows = new IndexRows(keyspace.reads(), index, keyspace.budget()::onSteps);
     stored = rows.head();
     documents = stored.documents();
     failures = stored.failures();
@@ -100,15 +100,7 @@ final class IndexWriter {
   }
 
   private long lengthOf(@Nullable Document document) {
-    long length = 0;
-    for (Field field : index.definition().fields()) {
-      if (document != null && !field.has(Field.Flag.NOINDEX)) {
-        for (List<String> tokens : document.texts(field)) {
-          length += tokens.size();
-        }
-      }
-    }
-    return length;
+    return document == null ? 0 : index.definition().textLength(document);
   }
 
   private void writePostings(SortedMap<byte[], byte[]> old, SortedMap<byte[], byte[]> wanted) {

@@ -40,6 +40,17 @@ public record IndexDefinition(
     return null;
   }
 
+  /** The number of tokens in a document's indexed TEXT fields. */
+  public int textLength(Document document) {
+    int length = 0;
+    for (Field field : fields) {
+      for (List<String> tokens : document.texts(field)) {
+        length += field.has(Field.Flag.NOINDEX) ? 0 : tokens.size();
+      }
+    }
+    return length;
+  }
+
   /** Whether a key's name begins with one of the prefixes. */
   public boolean covers(byte[] key) {
     for (String prefix : prefixes) {

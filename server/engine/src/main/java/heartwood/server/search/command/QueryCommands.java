@@ -1,0 +1,101 @@
+package heartwood.server.search.command;
+
+import heartwood.resp.ReplySink;
+import heartwood.server.command.Arguments;
+import heartwood.server.command.CommandException;
+import heartwood.server.command.CommandTable;
+import heartwood.server.command.Errors;
+import heartwood.server.keyspace.Keyspace;
+import heartwood.server.search.find.Match;
+import heartwood.server.search.find.Ranked;
+import heartwood.server.search.find.Search;
+import heartwood.server.search.find.SearchMeter;
+import heartwood.server.search.index.Index;
+import heartwood.server.search.query.Explanation;
+import heartwood.server.search.query.ParsedQuery;
+import heartwood.server.search.query.Scores;
+import heartwood.server.search.query.VectorTarget;
+import heartwood.server.search.schema.ByteStrings;
+import heartwood.server.search.schema.Field;
+import heartwood.server.search.schema.FieldType;
+import heartwood.server.search.schema.IndexDefinition;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.function.ToDoubleFunction;
+import org.jspecify.annotations.Nullable;
+
+/** FT.SEARCH, FT.EXPLAIN and FT.TAGVALS. Stateless. */
+final class QueryCommands {
+  private QueryCommands() {}
+
+  static void register(CommandTable table) {
+    table.read("ft.search", QueryCommands::search);
+    table.read("ft.explain", QueryCommands::explain);
+    table.read("ft.tagvals", QueryCommands::tagValues);
+  }
+
+  /** FT.SEARCH index query [option ...]: replies with the number of matches, and a page of them. */
+  private static void search(Arguments args, Keyspace keyspace, ReplySink reply) {
+    Index index = IndexAccess.readable(args, keyspace);
+    Search search = new Search(keyspace, index);
+    SearchRequest request = new SearchRequest(args, index.definition(), search.meter());
+    ParsedQuery query = request.query;
+    Function<Match, Ranked> sorting = sorting(request);
+    long end = request.count == 0 ? 0 : (long) request.offset + request.count;
+    boolean isByScore = end > 0 && sorting == null && Scores.hasText(query.filter());
+    ToDoubleFunction<Match> scores =
+        isByScore || request.hasScores ? search.scores(query, request.options.scorer()) : any -> 0;
+    Search.Page page;
+    if (isByScore) {
+      page = search.first(query, end, each -> Ranked.by(each, -scores.applyAsDouble(each)), false);
+    } else if (end > 0 && sorting != null) {
+      page = search.first(query, end, sorting, request.isDescending);
+    } else {
+      page = search.first(query, end);
+    }
+    new SearchReply(request, scores, search.meter(), reply).write(page);
+  }
+
+  /** Null without SORTBY. */
+  private static @Nullable Function<Match, Ranked> sorting(SearchRequest request) {
+    String name = request.sortBy;
+    if (name == null) {
+      return null;
+    }
+    VectorTarget target = request.distance(name);
+    if (target != null) {
+      return match -> Ranked.by(match, match.distanceTo(target));
+    }
+    Field field = request.index.field(name);
+    if (field == null) {
+      throw new CommandException(
+          "Property `" + ByteStrings.shown(name) + "` not loaded nor in schema");
+    }
+    Errors.require(
+        field.type() != FieldType.GEO && field.type() != FieldType.VECTOR,
+        "ERR SORTBY a " + field.type() + " field is not supported");
+    return match -> Ranked.by(match, field);
+  }
+
+  /** FT.EXPLAIN index query [option ...]: replies with the parsed query as text. */
+  private static void explain(Arguments args, Keyspace keyspace, ReplySink reply) {
+    IndexDefinition index = IndexAccess.readable(args, keyspace).definition();
+    SearchRequest request = new SearchRequest(args, index, new SearchMeter(keyspace));
+    reply.bulk(ByteStrings.bytes(Explanation.of(request.query)));
+  }
+
+  /** FT.TAGVALS index field: replies with the distinct tags. */
+  private static void tagValues(Arguments args, Keyspace keyspace, ReplySink reply) {
+    Index index = IndexAccess.readable(args, keyspace);
+    Field field = index.definition().field(ByteStrings.of(args, 2));
+    if (field == null) {
+      throw new CommandException("No such field");
+    }
+    Errors.require(field.type() == FieldType.TAG, "Not a tag field");
+    SortedSet<String> tags =
+        field.has(Field.Flag.NOINDEX) ? new TreeSet<>() : new Search(keyspace, index).tags(field);
+    reply.set(tags.size());
+    tags.forEach(tag -> reply.bulk(ByteStrings.bytes(tag)));
+  }
+}

@@ -1,0 +1,159 @@
+package heartwood.server.search.command;
+
+import static heartwood.server.search.command.QueryOptions.number;
+import static heartwood.server.search.command.QueryOptions.word;
+
+import heartwood.server.command.Arguments;
+import heartwood.server.command.CommandException;
+import heartwood.server.command.Errors;
+import heartwood.server.search.find.SearchMeter;
+import heartwood.server.search.query.ParsedQuery;
+import heartwood.server.search.query.Query;
+import heartwood.server.search.query.QueryParser;
+import heartwood.server.search.query.VectorTarget;
+import heartwood.server.search.schema.ByteStrings;
+import heartwood.server.search.schema.IndexDefinition;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** The query and the options of FT.SEARCH and FT.EXPLAIN. Confined to one command. */
+final class SearchRequest {
+  private static final int QUERY = 2;
+  private static final int BYTES_AN_ITEM = 160;
+
+  private static final List<String> UNSUPPORTED =
+      List.of(
+          "expander",
+          "explainscore",
+          "format",
+          "highlight",
+          "infields",
+          "inkeys",
+          "inorder",
+          "nostopwords",
+          "payload",
+          "slop",
+          "summarize",
+          "withcursor",
+          "withpayloads");
+
+  /** A field of RETURN: an attribute, a distance or an identifier, and its name in the reply. */
+  record Returned(String source, String name) {}
+
+  final IndexDefinition index;
+  final QueryOptions options;
+  final ParsedQuery query;
+
+  /** Empty for all fields. */
+  final List<Returned> returned = new ArrayList<>();
+
+  boolean hasContent = true;
+  boolean hasScores;
+  boolean hasSortKeys;
+  @Nullable String sortBy;
+  boolean isDescending;
+  int offset;
+  int count = 10;
+
+  private final Arguments args;
+  private final SearchMeter meter;
+
+  /** They are parsed last, because the dialect may follow them. */
+  private final List<Function<QueryParser, Query>> filters = new ArrayList<>();
+
+  SearchRequest(Arguments args, IndexDefinition index, SearchMeter meter) {
+    this.args = args;
+    this.index = index;
+    this.meter = meter;
+    options = new QueryOptions(meter);
+    for (int position = QUERY + 1; position < args.count(); ) {
+      meter.collect(BYTES_AN_ITEM);
+      int next = options.read(args, position);
+      position = next > position ? next : read(position);
+    }
+    QueryParser parser = options.parser(index);
+    ParsedQuery parsed = parser.parse(args.bytes(QUERY));
+    List<Query> parts = new ArrayList<>(List.of(parsed.filter()));
+    filters.forEach(filter -> parts.add(filter.apply(parser)));
+    query =
+        filters.isEmpty()
+            ? parsed
+            : new ParsedQuery(new Query.And(parts), parsed.nearest(), parsed.distances());
+  }
+
+  /** The target of the distance that has this name, or null. */
+  @Nullable VectorTarget distance(String name) {
+    for (ParsedQuery.Distance distance : query.distances()) {
+      if (distance.name().equals(name)) {
+        return distance.target();
+      }
+    }
+    return null;
+  }
+
+  /** Reads one option, and returns the position after it. */
+  private int read(int at) {
+    if (args.is(at, "limit")) {
+      offset = number(args, at, 1);
+      count = number(args, at, 2);
+      return at + 3;
+    } else if (args.is(at, "return")) {
+      return readReturn(at);
+    } else if (args.is(at, "sortby")) {
+      return readSortBy(at);
+    } else if (args.is(at, "filter")) {
+      filters.add(
+          parser -> parser.numericFilter(word(args, at, 1), word(args, at, 2), word(args, at, 3)));
+      return at + 4;
+    } else if (args.is(at, "geofilter")) {
+      filters.add(parser -> geoFilter(parser, at));
+      return at + 6;
+    } else if (args.is(at, "nocontent")) {
+      hasContent = false;
+    } else if (args.is(at, "withscores")) {
+      hasScores = true;
+    } else if (args.is(at, "withsortkeys")) {
+      hasSortKeys = true;
+    } else if (!args.is(at, "withcount") && !args.is(at, "withoutcount")) { // Totals are exact.
+      String option = ByteStrings.shown(ByteStrings.of(args, at));
+      throw new CommandException(
+          UNSUPPORTED.stream().anyMatch(each -> args.is(at, each))
+              ? "ERR " + option + " is not supported"
+              : "Unknown argument `" + option + "` at position " + (at - QUERY) + " for <main>");
+    }
+    return at + 1;
+  }
+
+  private Query geoFilter(QueryParser parser, int at) {
+    return parser.geoFilter(
+        word(args, at, 1),
+        word(args, at, 2),
+        word(args, at, 3),
+        word(args, at, 4),
+        word(args, at, 5));
+  }
+
+  private int readSortBy(int at) {
+    Errors.require(sortBy == null, "Multiple SORTBY steps are not allowed");
+    String name = word(args, at, 1);
+    sortBy = name.startsWith("@") && index.field(name) == null ? name.substring(1) : name;
+    int next = at + 2;
+    isDescending = next < args.count() && args.is(next, "desc");
+    return isDescending || (next < args.count() && args.is(next, "asc")) ? next + 1 : next;
+  }
+
+  private int readReturn(int at) {
+    int end = QueryOptions.endOfCounted(args, at);
+    hasContent &= end > at + 2;
+    for (int source = at + 2; source < end; ) {
+      int name = source + 1 < end && args.is(source + 1, "as") ? source + 2 : source;
+      Errors.require(name < end, "RETURN path AS name - must be accompanied with NAME");
+      meter.collect((long) BYTES_AN_ITEM + args.length(source) + args.length(name));
+      returned.add(new Returned(ByteStrings.of(args, source), ByteStrings.of(args, name)));
+      source = name + 1;
+    }
+    return end;
+  }
+}

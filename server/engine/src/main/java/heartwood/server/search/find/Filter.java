@@ -1,0 +1,57 @@
+package heartwood.server.search.find;
+
+import heartwood.server.search.query.Matcher;
+import heartwood.server.search.query.Query;
+import heartwood.server.search.schema.Document;
+import java.util.ArrayList;
+import java.util.List;
+
+/** A query that is checked against single matches. Confined to one command. */
+final class Filter {
+  private final Query query;
+  private final Matcher matcher;
+  private final List<Query.Text> words = new ArrayList<>();
+  private boolean needsVectors;
+
+  Filter(Query query, SearchMeter meter) {
+    this.query = query;
+    matcher = new Matcher(meter::steps);
+    inspect(query);
+  }
+
+  private void inspect(Query part) {
+    if (part instanceof Query.And and) {
+      and.parts().forEach(this::inspect);
+    } else if (part instanceof Query.Or or) {
+      or.parts().forEach(this::inspect);
+    } else if (part instanceof Query.Not not) {
+      inspect(not.part());
+    } else if (part instanceof Query.Maybe maybe) {
+      inspect(maybe.part());
+    } else if (part instanceof Query.Weighted weighted) {
+      inspect(weighted.part());
+    } else if (part instanceof Query.Phrase phrase) {
+      inspect(phrase.words());
+    } else if (part instanceof Query.Text word) {
+      words.add(word);
+    }
+    needsVectors |= part instanceof Query.VectorRange;
+  }
+
+  Query query() {
+    return query;
+  }
+
+  List<Query.Text> words() {
+    return words;
+  }
+
+  /** A document with all the values that the query reads. */
+  Document documentOf(Match match) {
+    return needsVectors ? match.documentWithVectors() : match.document();
+  }
+
+  boolean matches(Document document) {
+    return matcher.matches(query, document);
+  }
+}

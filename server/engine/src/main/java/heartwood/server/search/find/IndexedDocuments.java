@@ -1,0 +1,171 @@
+package heartwood.server.search.find;
+
+import heartwood.server.search.index.Index;
+import heartwood.server.search.index.IndexHead;
+import heartwood.server.search.index.IndexRows;
+import heartwood.server.search.query.Query;
+import heartwood.server.search.query.VectorTarget;
+import heartwood.server.search.schema.Field;
+import heartwood.storage.ReadTxn;
+import java.util.Arrays;
+import java.util.SortedSet;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+
+/** The documents in an index's rows, without stale and hidden keys. Confined to one command. */
+final class IndexedDocuments {
+  /** Looking up a row takes about as long as scanning this many. */
+  private static final int ROWS_A_LOOKUP = 4;
+
+  private final KeyReader keys;
+  private final SearchMeter meter;
+  private final IndexRows rows;
+  private final IndexHead head;
+  private final Planner planner;
+  private final SortedSet<byte[]> staleKeys;
+
+  /** The complement of the stale keys' numbers. */
+  private final Candidates fresh;
+
+  IndexedDocuments(KeyReader keys, Index index, IndexHead head, SortedSet<byte[]> staleKeys) {
+    this.keys = keys;
+    this.head = head;
+    this.staleKeys = staleKeys;
+    meter = keys.meter();
+    ReadTxn latest = keys.keyspace().present().latest();
+    rows = new IndexRows(latest, index, meter::steps);
+    planner = new Planner(latest, index, meter);
+    Candidates.Builder stale = new Candidates.Builder(meter);
+    for (byte[] rawKey : staleKeys) {
+      long number = rows.numberOf(rawKey);
+      if (number != IndexRows.NONE) {
+        stale.add(number);
+      }
+    }
+    fresh = stale.build().complement();
+  }
+
+  /** The number of a key, stale or not, or {@link IndexRows#NONE}. */
+  long numberOf(byte[] key) {
+    return rows.numberOf(keys.rawKey(key));
+  }
+
+  long count(Query query) {
+    return visit(new Filter(query, meter), 0, match -> {});
+  }
+
+  /** Visits the first matches by number, and returns the count of all. */
+  long visit(Filter filter, long wanted, Consumer<Match> visitor) {
+    Candidates candidates = candidates(filter);
+    boolean isCounted = candidates.isExact() && !keys.mayHide();
+    long[] count = {0};
+    visitWhile(
+        candidates,
+        match -> {
+          if (isMatch(match, candidates, filter) && count[0]++ < wanted) {
+            visitor.accept(match);
+          }
+          return !isCounted || count[0] < wanted;
+        });
+    return isCounted ? candidates.size(head.documents()) : count[0];
+  }
+
+  /** Visits the matches with their distances. Those without a vector may be left out. */
+  void visitDistances(Filter filter, VectorTarget target, Consumer<Ranked> visitor) {
+    Candidates candidates = candidates(filter);
+    if (candidates.size(head.documents()) < head.documents() / ROWS_A_LOOKUP) {
+      visitWhile(
+          candidates,
+          match -> {
+            if (isMatch(match, candidates, filter)) {
+              visitor.accept(Ranked.by(match, match.distanceTo(target)));
+            }
+            return true;
+          });
+      return;
+    }
+    rows.forEachVector(
+        target.field(),
+        (number, vectors) -> {
+          Match match = new Match(keys, rows, number);
+          if (candidates.contains(number) && isMatch(match, candidates, filter)) {
+            meter.steps(vectors.remaining());
+            visitor.accept(Ranked.by(match, target.distanceTo(vectors)));
+          }
+        });
+  }
+
+  private Candidates candidates(Filter filter) {
+    Candidates all = planner.candidates(filter.query());
+    return staleKeys.isEmpty() ? all : all.intersect(fresh, meter);
+  }
+
+  private void visitWhile(Candidates candidates, Predicate<Match> visitor) {
+    if (candidates.isComplement()) {
+      rows.forEachDocument(
+          row ->
+              !candidates.contains(row.number())
+                  || visitor.test(
+                      new Match(keys, rows, row.number()).with(row.key(), row.document())));
+      return;
+    }
+    for (long number : candidates.numbers()) {
+      if (!visitor.test(new Match(keys, rows, number))) {
+        return;
+      }
+    }
+  }
+
+  private boolean isMatch(Match candidate, Candidates candidates, Filter filter) {
+    return !isHidden(candidate)
+        && (candidates.isExact() || filter.matches(filter.documentOf(candidate)));
+  }
+
+  private boolean isHidden(Match candidate) {
+    return keys.mayHide() && keys.isHidden(candidate.key());
+  }
+
+  /** The number of tokens in all documents. */
+  long textLength() {
+    if (keys.mayHide()) {
+      long[] sum = {0};
+      Filter all = new Filter(Query.ALL, meter);
+      visit(all, Long.MAX_VALUE, match -> sum[0] += keys.definition().textLength(match.document()));
+      return sum[0];
+    }
+    return head.textLength()
+        - Arrays.stream(fresh.numbers())
+            .map(stale -> keys.definition().textLength(rows.document(stale).document()))
+            .sum();
+  }
+
+  /** Visits each tag of each document, as long as that tag is wanted. */
+  void visitTags(Field field, Predicate<String> isWanted, Consumer<String> visitor) {
+    rows.forEachTerm(
+        field,
+        "",
+        false,
+        (tag, number, frequency) -> {
+          if (isWanted.test(tag)
+              && fresh.contains(number)
+              && !isHidden(new Match(keys, rows, number))) {
+            visitor.accept(tag);
+          }
+        });
+  }
+
+  /** Visits the first keys that could not be indexed, and returns the count of all. */
+  long visitFailures(int wanted, BiConsumer<byte[], String> visitor) {
+    boolean isCounted = staleKeys.isEmpty() && !keys.mayHide();
+    long[] count = {0};
+    rows.forEachFailure(
+        (key, reason) -> {
+          if (!staleKeys.contains(keys.rawKey(key)) && !keys.isHidden(key) && count[0]++ < wanted) {
+            visitor.accept(key, reason);
+          }
+          return !isCounted || count[0] < wanted;
+        });
+    return isCounted ? head.failures() : count[0];
+  }
+}

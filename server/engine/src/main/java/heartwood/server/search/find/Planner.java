@@ -1,0 +1,200 @@
+package heartwood.server.search.find;
+
+import heartwood.server.keyspace.limit.ReadBudget;
+import heartwood.server.search.index.Index;
+import heartwood.server.search.index.IndexRows;
+import heartwood.server.search.query.Query;
+import heartwood.server.search.schema.Field;
+import heartwood.server.search.text.TermPattern;
+import heartwood.storage.ReadTxn;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.IdentityHashMap;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the candidates of a query in the rows of an index. Confined to one command.
+ *
+ * <p>An intersection should cost about as much as its narrowest part, but no statistics say which
+ * that is. So each part is tried with an allowance of steps, which grows until one part fits. The
+ * others are then read only if that is cheaper than checking the remaining documents.
+ */
+final class Planner {
+  private static final long FIRST_ALLOWANCE_STEPS = 32L * ReadBudget.STEPS_A_ROW;
+  private static final int ALLOWANCE_GROWTH = 4;
+  private static final long STEPS_A_CHECK = 4L * ReadBudget.STEPS_A_ROW;
+  private static final int STEPS_A_PART = 500;
+  private static final int STEPS_A_POINT = 300;
+
+  /** Ends the scans of a part. Carries no stack trace. */
+  private static final class OverAllowanceException extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+
+    OverAllowanceException() {
+      super(null, null, false, false);
+    }
+  }
+
+  private final IndexRows rows;
+  private final SearchMeter meter;
+
+  /** Scoring asks for each word again. */
+  private final IdentityHashMap<Query, Candidates> words = new IdentityHashMap<>();
+
+  private long spentSteps;
+  private long maxSteps = Long.MAX_VALUE;
+
+  Planner(ReadTxn txn, Index index, SearchMeter meter) {
+    this.meter = meter;
+    rows = new IndexRows(txn, index, this::onSteps);
+  }
+
+  Candidates candidates(Query query) {
+    onSteps(STEPS_A_PART);
+    if (query instanceof Query.All || query instanceof Query.Maybe) {
+      return Candidates.ALL;
+    } else if (query instanceof Query.And and) {
+      return intersection(and.parts());
+    } else if (query instanceof Query.Or or) {
+      return union(or.parts());
+    } else if (query instanceof Query.Not not) {
+      Candidates negated = candidates(not.part());
+      return negated.isExact() ? negated.complement() : Candidates.ALL.inexact();
+    } else if (query instanceof Query.Weighted weighted) {
+      return candidates(weighted.part());
+    } else if (query instanceof Query.Phrase phrase) {
+      return candidates(phrase.words()).inexact(); // Postings have no positions.
+    }
+    return query instanceof Query.Text ? words.computeIfAbsent(query, this::scan) : scan(query);
+  }
+
+  private Candidates intersection(List<Query> parts) {
+    Candidates found = Candidates.ALL;
+    List<Query> open = parts;
+    for (long allowance = FIRST_ALLOWANCE_STEPS; !open.isEmpty(); allowance *= ALLOWANCE_GROWTH) {
+      List<Query> postponed = new ArrayList<>();
+      for (Query part : open) {
+        if (!found.isComplement()) {
+          Candidates next = tryWithin(STEPS_A_CHECK * found.numbers().length, part);
+          found = next == null ? found.inexact() : found.intersect(next, meter);
+          continue;
+        }
+        Candidates next = open.size() == 1 ? candidates(part) : tryWithin(allowance, part);
+        if (next == null) {
+          postponed.add(part);
+        } else {
+          found = found.intersect(next, meter);
+        }
+      }
+      open = postponed;
+    }
+    return found;
+  }
+
+  private @Nullable Candidates tryWithin(long allowanceSteps, Query part) {
+    long outerMax = maxSteps;
+    maxSteps = Math.min(outerMax, spentSteps + allowanceSteps);
+    try {
+      return candidates(part);
+    } catch (OverAllowanceException e) {
+      if (spentSteps > outerMax) {
+        throw e;
+      }
+      return null;
+    } finally {
+      maxSteps = outerMax;
+    }
+  }
+
+  private void onSteps(long steps) {
+    meter.steps(steps);
+    spentSteps += steps;
+    if (spentSteps > maxSteps) {
+      throw new OverAllowanceException();
+    }
+  }
+
+  /** By De Morgan's law. Plain sets are joined first, so that many of them need only one sort. */
+  private Candidates union(List<Query> parts) {
+    Candidates.Builder listed = new Candidates.Builder(meter);
+    Candidates inNone = Candidates.ALL;
+    for (Query part : parts) {
+      Candidates next = candidates(part);
+      if (next.isComplement()) {
+        inNone = inNone.intersect(next.complement(), meter);
+      } else {
+        Arrays.stream(next.numbers()).forEach(listed::add);
+        inNone = next.isExact() ? inNone : inNone.inexact();
+      }
+    }
+    return inNone.intersect(listed.build().complement(), meter).complement();
+  }
+
+  private Candidates scan(Query leaf) {
+    Candidates.Builder found = new Candidates.Builder(meter);
+    if (leaf instanceof Query.Text text) {
+      text.fields().forEach(field -> scanTerms(field, text.patternIn(field), found));
+    } else if (leaf instanceof Query.Tag tag) {
+      scanTerms(tag.field(), tag.pattern(), found);
+    } else if (leaf instanceof Query.Range range) {
+      rows.forEachInRange(range.field(), range.min(), range.max(), found::add);
+    } else if (leaf instanceof Query.Circle circle) {
+      scanPoints(circle, found);
+    } else if (leaf instanceof Query.VectorRange range) {
+      scanVectors(range, found);
+    } else if (leaf instanceof Query.Missing missing) {
+      rows.forEachMissing(missing.field(), found::add);
+    } else {
+      throw new AssertionError(leaf);
+    }
+    return found.build();
+  }
+
+  private void scanTerms(Field field, TermPattern pattern, Candidates.Builder found) {
+    rows.forEachTerm(
+        field,
+        pattern.prefix(),
+        pattern.isExact(),
+        new IndexRows.TermVisitor() {
+          private @Nullable String last;
+          private boolean isMatch;
+
+          @Override
+          public void term(String term, long number, int frequency) {
+            if (!term.equals(last)) { // The postings of a term are adjacent.
+              last = term;
+              onSteps(term.length());
+              isMatch = pattern.matches(term, Planner.this::onSteps);
+            }
+            if (isMatch) {
+              found.add(number);
+            }
+          }
+        });
+  }
+
+  private void scanPoints(Query.Circle circle, Candidates.Builder found) {
+    rows.forEachPoint(
+        circle.field(),
+        circle.latitude() - circle.radiusDegrees(),
+        circle.latitude() + circle.radiusDegrees(),
+        (longitude, latitude, number) -> {
+          onSteps(STEPS_A_POINT);
+          if (circle.contains(longitude, latitude)) {
+            found.add(number);
+          }
+        });
+  }
+
+  private void scanVectors(Query.VectorRange range, Candidates.Builder found) {
+    rows.forEachVector(
+        range.target().field(),
+        (number, vectors) -> {
+          onSteps(vectors.remaining());
+          if (range.target().distanceTo(vectors) <= range.radius()) {
+            found.add(number);
+          }
+        });
+  }
+}

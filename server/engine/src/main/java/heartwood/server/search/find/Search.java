@@ -1,0 +1,193 @@
+package heartwood.server.search.find;
+
+import heartwood.server.keyspace.Keyspace;
+import heartwood.server.search.index.Catalog;
+import heartwood.server.search.index.Index;
+import heartwood.server.search.index.IndexHead;
+import heartwood.server.search.index.IndexRows;
+import heartwood.server.search.query.ParsedQuery;
+import heartwood.server.search.query.Query;
+import heartwood.server.search.query.Scorer;
+import heartwood.server.search.query.Scores;
+import heartwood.server.search.schema.Field;
+import heartwood.server.search.schema.IndexDefinition;
+import heartwood.storage.ReadTxn;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.ToDoubleFunction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Answers queries on one index, as a keyspace shows its keys. That may be a view of the past.
+ * Confined to one command, valid until the next write.
+ */
+public final class Search {
+  /** Above all real document numbers. */
+  private static final long FIRST_UNNUMBERED = 1L << 62;
+
+  private static final int BYTES_A_TAG = 96;
+
+  /** The first matches, and the count of all. */
+  public record Page(long total, List<Ranked> matches) {}
+
+  /** The exact counts of an index, and its first failures. */
+  public record Census(long documents, long failureCount, List<Failure> failures) {}
+
+  /** A key that could not be indexed. */
+  public record Failure(byte[] key, String reason) {}
+
+  private final SearchMeter meter;
+  private final KeyReader keys;
+  private final StaleKeys stale;
+
+  /** Null if all keys are stale. */
+  private final @Nullable IndexedDocuments indexed;
+
+  public Search(Keyspace keyspace, Index index) {
+    meter = new SearchMeter(keyspace);
+    keys = new KeyReader(keyspace, index.definition(), meter);
+    ReadTxn latest = keyspace.present().latest();
+    boolean hasRows = !keys.isPast() || new Catalog(latest, keys.namespace()).has(index);
+    IndexHead head = hasRows ? new IndexRows(latest, index, meter::steps).head() : null;
+    stale = new StaleKeys(keys, head);
+    indexed =
+        head == null || stale.areAll()
+            ? null
+            : new IndexedDocuments(keys, index, head, stale.listed());
+  }
+
+  public SearchMeter meter() {
+    return meter;
+  }
+
+  public long count(ParsedQuery query) {
+    return visit(query, 0, match -> {});
+  }
+
+  /** Visits all matches. Their order is the same on all nodes, and in the past it never changes. */
+  public void forEach(ParsedQuery query, Consumer<Match> visitor) {
+    if (keys.isPast() && query.nearest() == null) {
+      visitKept(first(query, Long.MAX_VALUE).matches(), each -> visitor.accept(each.match()));
+    } else {
+      visit(query, Long.MAX_VALUE, visitor);
+    }
+  }
+
+  /** The first matches by document number, or in the past by key. */
+  public Page first(ParsedQuery query, long count) {
+    TopMatches top = new TopMatches(count, false, meter);
+    long wanted = keys.isPast() && count > 0 ? Long.MAX_VALUE : count;
+    long total = visit(query, wanted, match -> top.offer(Ranked.by(match, Double.NaN)));
+    return new Page(total, top.sorted());
+  }
+
+  /** The first matches by a value. */
+  public Page first(
+      ParsedQuery query, long count, Function<Match, Ranked> ranking, boolean isDescending) {
+    TopMatches top = new TopMatches(count, isDescending, meter);
+    long total = visit(query, Long.MAX_VALUE, match -> top.offer(ranking.apply(match)));
+    return new Page(total, top.sorted());
+  }
+
+  /** Visits matches that stay in memory, and drops the values that the visitor has read. */
+  public static void visitKept(List<Ranked> kept, Consumer<Ranked> visitor) {
+    for (Ranked each : kept) {
+      visitor.accept(each);
+      each.match().shrink();
+    }
+  }
+
+  /** Visits at least the first matches by number, and returns the count of all. */
+  private long visit(ParsedQuery query, long wanted, Consumer<Match> visitor) {
+    Filter filter = new Filter(query.filter(), meter);
+    ParsedQuery.Nearest nearest = query.nearest();
+    if (nearest != null) {
+      List<Ranked> found = nearest(filter, nearest);
+      visitKept(found, each -> visitor.accept(each.match()));
+      return found.size();
+    }
+    long count = indexed == null ? 0 : indexed.visit(filter, wanted, visitor);
+    return count + visitStale(filter, visitor);
+  }
+
+  private List<Ranked> nearest(Filter filter, ParsedQuery.Nearest nearest) {
+    TopMatches top = new TopMatches(nearest.count(), false, meter);
+    if (indexed != null) {
+      indexed.visitDistances(filter, nearest.target(), top::offer);
+    }
+    visitStale(filter, match -> top.offer(Ranked.by(match, match.distanceTo(nearest.target()))));
+    return top.sorted().stream().filter(each -> !each.isMissing()).toList();
+  }
+
+  /** Keys without a number come in the order in which the backfill will number them. */
+  private long visitStale(Filter filter, Consumer<Match> visitor) {
+    long[] count = {0};
+    stale.forEach(
+        (key, document) -> {
+          if (filter.matches(document)) {
+            long number = indexed == null ? IndexRows.NONE : indexed.numberOf(key);
+            number = number == IndexRows.NONE ? FIRST_UNNUMBERED + count[0] : number;
+            count[0]++;
+            visitor.accept(new Match(keys, null, number).with(key, document));
+          }
+        });
+    return count[0];
+  }
+
+  /** Scores the matches of a query. */
+  public ToDoubleFunction<Match> scores(ParsedQuery query, Scorer scorer) {
+    IndexDefinition definition = keys.definition();
+    if (!Scores.hasText(query.filter())) {
+      return match -> definition.score();
+    }
+    Filter filter = new Filter(query.filter(), meter);
+    ScoreStatistics statistics = new ScoreStatistics(filter.words(), indexed, stale, keys);
+    Scores scores = new Scores(scorer, query.filter(), definition, statistics, meter::steps);
+    return match -> scores.of(filter.documentOf(match));
+  }
+
+  /** The distinct tags of an indexed TAG field. */
+  public SortedSet<String> tags(Field field) {
+    SortedSet<String> tags = new TreeSet<>();
+    Consumer<String> add =
+        tag -> {
+          if (tags.add(tag)) {
+            meter.collect(BYTES_A_TAG + tag.length());
+          }
+        };
+    if (indexed != null) {
+      indexed.visitTags(field, tag -> !tags.contains(tag), add);
+    }
+    stale.forEach((key, document) -> document.tags(field).forEach(add));
+    return tags;
+  }
+
+  public Census census(int maxFailures) {
+    List<Failure> failures = new ArrayList<>();
+    BiConsumer<byte[], String> list =
+        (key, reason) -> {
+          if (failures.size() < maxFailures) {
+            meter.collect(key.length);
+            failures.add(new Failure(key, reason));
+          }
+        };
+    long[] documents = {indexed == null ? 0 : indexed.count(Query.ALL)};
+    long[] failureCount = {indexed == null ? 0 : indexed.visitFailures(maxFailures, list)};
+    stale.forEach(
+        (key, document) -> {
+          String reason = document.failure();
+          if (reason == null) {
+            documents[0]++;
+          } else {
+            failureCount[0]++;
+            list.accept(key, reason);
+          }
+        });
+    return new Census(documents[0], failureCount[0], failures);
+  }
+}

@@ -1,0 +1,56 @@
+package heartwood.server.search.find;
+
+import heartwood.server.command.DiscardException;
+import heartwood.server.command.Errors;
+import heartwood.server.keyspace.Keyspace;
+import heartwood.server.keyspace.limit.ReadBudget;
+
+/**
+ * Limits the work and the memory of one search. A step is about a nanosecond. In a write, all nodes
+ * must agree on each count, so a change of a cost needs a cluster version. Confined to one command.
+ */
+public final class SearchMeter {
+  private static final long STEPS_A_MILLISECOND = 1_000_000;
+
+  private final Keyspace keyspace;
+  private final ReadBudget budget;
+  private long chargedRows;
+  private long stepsUntilTimeout = Long.MAX_VALUE;
+
+  public SearchMeter(Keyspace keyspace) {
+    this.keyspace = keyspace;
+    budget = keyspace.budget();
+    chargedRows = budget.visitedRows();
+  }
+
+  /** Ends a read after this much estimated work, because commands have no clock. 0 is no limit. */
+  public void setTimeout(int millis) {
+    stepsUntilTimeout = millis == 0 ? Long.MAX_VALUE : millis * STEPS_A_MILLISECOND;
+  }
+
+  /** Counts work, together with what the types have reported to the budget since the last call. */
+  public void steps(long steps) {
+    budget.onSteps(steps);
+    long rows = budget.visitedRows();
+    long more = (rows - chargedRows) * ReadBudget.STEPS_A_ROW;
+    chargedRows = rows;
+    if (!budget.isWrite()) {
+      stepsUntilTimeout -= more;
+      Errors.require(stepsUntilTimeout >= 0, "Timeout limit was reached");
+    } else if (budget.addLimitedSteps(more) > keyspace.meter().maxLimitedSteps()) {
+      throw new DiscardException(
+          "ERR searches used up their budget of "
+              + keyspace.meter().maxLimitedSteps()
+              + " steps, nothing was written");
+    }
+  }
+
+  void onRow() {
+    steps(ReadBudget.STEPS_A_ROW);
+  }
+
+  /** Counts memory that is held until the command ends. */
+  public void collect(long bytes) {
+    keyspace.meter().collect(bytes);
+  }
+}
