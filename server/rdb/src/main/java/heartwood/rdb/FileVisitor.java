@@ -10,6 +10,9 @@ public interface FileVisitor {
   /** The source code of a function library. */
   default void function(byte[] code) {}
 
+  /** The definition of a search index. */
+  default void index(SavedIndex index) {}
+
   /**
    * A key. Returns the visitor for its value.
    *

@@ -13,7 +13,7 @@ package heartwood.rdb;
  */
 final class JsonEncoding {
   private static final long NAME = 0x45e25238df912c00L;
-  private static final long ENCODING_BITS = 0x3ff;
+  static final long ENCODING_BITS = 0x3ff;
   static final long TEXT_ID = NAME | 3;
   private static final long CBOR_ID = NAME | 4;
 

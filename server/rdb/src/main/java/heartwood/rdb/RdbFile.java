@@ -4,6 +4,10 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import heartwood.rdb.RdbException.Kind;
 import java.io.InputStream;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -65,6 +69,28 @@ public final class RdbFile {
     return input.offset();
   }
 
+  /** Reads only the beginning of a file that Heartwood has written, and returns its indexes. */
+  public static List<SavedIndex> readOwnIndexes(InputStream stream, long size) throws RdbException {
+    RdbInput input = new RdbInput(stream, size, MemoryLimit.NONE);
+    readVersion(input);
+    List<SavedIndex> indexes = new ArrayList<>();
+    while (input.unsignedByte() == Codes.AUX) {
+      readAux(input, indexes::add, (name, value) -> {});
+    }
+    return indexes;
+  }
+
+  private static void readAux(
+      RdbInput input, Consumer<SavedIndex> onIndex, BiConsumer<byte[], byte[]> onOther)
+      throws RdbException {
+    byte[] name = input.string();
+    if (new String(name, ISO_8859_1).equals(SavedIndex.FIELD)) {
+      onIndex.accept(SavedIndex.decode(input.string(), input.memory()));
+    } else {
+      onOther.accept(name, input.string());
+    }
+  }
+
   private static int readVersion(RdbInput input) throws RdbException {
     byte[] header = new byte[HEADER_BYTES];
     input.fill(header);
@@ -86,13 +112,13 @@ public final class RdbFile {
       case Codes.SELECTDB -> readDatabase();
       case Codes.EXPIRETIME -> expiry = Math.max(1, input.littleEndian(4) * 1000);
       case Codes.EXPIRETIME_MS -> expiry = Math.max(1, input.littleEndian(8));
-      case Codes.AUX -> visitor.aux(input.string(), input.string());
+      case Codes.AUX -> readAux(input, visitor::index, visitor::aux);
       case Codes.FUNCTION -> visitor.function(input.string());
       case Codes.FREQ -> input.unsignedByte();
       case Codes.IDLE, Codes.RAM_LRU -> skipNumbers(1);
       case Codes.RESIZEDB -> skipNumbers(2);
       case Codes.SLOT_INFO -> skipNumbers(3);
-      case Codes.MODULE_AUX -> skipModuleAux(offset);
+      case Codes.MODULE_AUX -> readModuleAux(offset);
       case Codes.KEY_META -> {
         if (dialect == Dialect.VALKEY) {
           visitor.unsupported(UnsupportedData.skipSlotImport(input), null, offset);
@@ -126,8 +152,12 @@ public final class RdbFile {
     }
   }
 
-  private void skipModuleAux(long offset) throws RdbException {
+  private void readModuleAux(long offset) throws RdbException {
     long moduleId = input.number();
+    if (SearchEncoding.isSearch(moduleId)) {
+      SearchEncoding.read(moduleId, input, visitor, offset);
+      return;
+    }
     String what = UnsupportedData.skipModuleAux(moduleId, input);
     if (!JsonEncoding.isJson(moduleId)) { // No document in encoding 3 or 4 depends on it.
       visitor.unsupported(what, null, offset);

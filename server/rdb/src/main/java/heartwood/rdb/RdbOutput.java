@@ -86,7 +86,7 @@ final class RdbOutput {
     drain();
   }
 
-  private void drain() {
+  void drain() {
     crc = Crc64.update(crc, buffer, 0, position);
     try {
       stream.write(buffer, 0, position);

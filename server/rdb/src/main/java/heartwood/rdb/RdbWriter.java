@@ -71,6 +71,13 @@ public final class RdbWriter {
     output.string(value.getBytes(UTF_8));
   }
 
+  /** Writes the definition of an index. Only auxiliary fields may come before it. */
+  public void index(SavedIndex index) {
+    beginRecord(Codes.AUX);
+    output.string(SavedIndex.FIELD.getBytes(UTF_8));
+    output.string(index.encode());
+  }
+
   /** Writes the source code of a function library. */
   public void function(byte[] code) {
     beginRecord(Codes.FUNCTION);

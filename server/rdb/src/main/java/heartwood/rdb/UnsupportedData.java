@@ -30,19 +30,19 @@ final class UnsupportedData {
   }
 
   static String skipModuleValue(long moduleId, RdbInput input) throws RdbException {
-    skipModuleItems(input);
+    new ModuleItems(input).skipRest();
     return MODULE_VALUE + moduleName(moduleId);
   }
 
   static String skipModuleAux(long moduleId, RdbInput input) throws RdbException {
-    skipModuleItems(input);
+    new ModuleItems(input).skipRest();
     return "data of the module type " + moduleName(moduleId);
   }
 
   static String skipKeyMetadata(RdbInput input) throws RdbException {
     for (long rest = input.count(); rest > 0; rest--) {
       input.bigEndian(4);
-      skipModuleItems(input);
+      new ModuleItems(input).skipRest();
     }
     return "key metadata of a module";
   }
@@ -60,26 +60,12 @@ final class UnsupportedData {
   }
 
   /** An id has nine letters of six bits each, and then ten bits for a version. */
-  private static String moduleName(long id) {
+  static String moduleName(long id) {
     StringBuilder name = new StringBuilder();
     for (int shift = 58; shift >= 10; shift -= 6) {
       name.append(NAME_LETTERS.charAt((int) (id >>> shift) & 63));
     }
     return name.toString();
-  }
-
-  private static void skipModuleItems(RdbInput input) throws RdbException {
-    for (long tag = input.number(); tag != 0; tag = input.number()) {
-      if (tag == 1 || tag == 2) { // An integer.
-        input.number();
-      } else if (tag == 3 || tag == 4) { // A float or a double.
-        input.bigEndian(tag == 3 ? 4 : 8);
-      } else if (tag == 5) {
-        input.skipString();
-      } else {
-        throw input.damaged("unknown module opcode " + tag);
-      }
-    }
   }
 
   private static void skipArray(RdbInput input) throws RdbException {

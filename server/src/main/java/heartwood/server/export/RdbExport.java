@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import heartwood.rdb.KeyText;
 import heartwood.rdb.RdbFormat;
 import heartwood.rdb.RdbWriter;
+import heartwood.rdb.SavedIndex;
 import heartwood.server.command.CommandException;
 import heartwood.server.command.Moment;
 import heartwood.server.command.Timeline;
@@ -14,6 +15,9 @@ import heartwood.server.keyspace.KeyEntry;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.script.FunctionLibraries;
 import heartwood.server.local.Exports;
+import heartwood.server.search.index.Catalog;
+import heartwood.server.search.index.Index;
+import heartwood.server.search.schema.DefinitionCodec;
 import java.io.OutputStream;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Writes the keys and functions of a keyspace as an RDB file. Confined to one thread. */
+/** Writes the keys, indexes and functions of a keyspace as an RDB file. Confined to one thread. */
 final class RdbExport {
   private static final Logger logger = LoggerFactory.getLogger(RdbExport.class);
 
@@ -49,6 +53,7 @@ final class RdbExport {
   private final boolean hasKeys;
   private final boolean mustBeLoadable;
   private final List<byte[]> libraries = new ArrayList<>();
+  private final List<SavedIndex> indexes = new ArrayList<>();
 
   /** Why Redis cannot load a file that was not requested for a certain server. */
   private final List<String> warnings = new ArrayList<>();
@@ -78,9 +83,18 @@ final class RdbExport {
                 + " or purged: use --allow-missing to export the others");
       }
       totalKeys += keyspace.databases().size();
+      addIndexes(database);
     }
     if (request.hasFunctions()) {
       addLibraries(current, request.format());
+    }
+  }
+
+  private void addIndexes(int database) {
+    Catalog catalog = Catalog.of(keyspace);
+    for (Index index : catalog.all()) {
+      List<String> arguments = DefinitionCodec.arguments(index.definition());
+      indexes.add(new SavedIndex(database, arguments, catalog.aliasesOf(index)));
     }
   }
 
@@ -125,6 +139,10 @@ final class RdbExport {
     writer.aux("heartwood-revision", Long.toString(keyspace.context().revision()));
     writer.aux("ctime", Long.toString(keyspace.context().stampMillis() / 1000));
     warnings.forEach(warning -> writer.aux(WARNING, warning));
+    for (SavedIndex index : indexes) {
+      writer.aux(WARNING, "only Heartwood loads " + SavedIndex.describe(index.name()));
+      writer.index(index);
+    }
     libraries.forEach(writer::function);
     for (int database = 0; hasKeys && database < keyspace.databases().count(); database++) {
       keyspace.databases().select(database);

@@ -98,18 +98,24 @@ public final class ExportCommand implements Callable<Integer> {
         moment.equalsIgnoreCase("now") ? ToolRights.EXPORT : ToolRights.EXPORT.and("EXPORT AT @1");
     rights.require(connect.all());
     boolean isStandard = target.equals("-");
+    Path scriptFile = isStandard ? null : Path.of(target + ".indexes");
     long bytes;
+    IndexScript script;
     try (Output output =
             isStandard ? OutputFile.standard() : OutputFile.create(Path.of(target), mayReplace);
         RedisClient client = connectToFirst()) {
       RespConnection connection = client.connection();
       connection.send(request());
-      InputStream in = new BufferedInputStream(connection.rawInput());
+      BufferedInputStream in = new BufferedInputStream(connection.rawInput());
       bytes = awaitFile(in);
       if (keyCount == 0 && !moment.equalsIgnoreCase("now") && !MomentOption.isRevision(moment)) {
         throw MomentOption.withoutKeys("--at", moment);
       }
+      script = IndexScript.peek(in, bytes);
       copy(in, bytes, output.stream());
+      if (scriptFile != null) {
+        script.write(scriptFile, mayReplace);
+      }
       output.commit();
     }
     CommandLine line = requireNonNull(spec).commandLine();
@@ -125,6 +131,7 @@ public final class ExportCommand implements Callable<Integer> {
     if (skipsFunctions) {
       report.println("The file has no function libraries.");
     }
+    script.report(scriptFile, report);
     report.flush();
     return ExitCode.OK;
   }

@@ -39,6 +39,7 @@ final class BatchWriter {
 
   private final RetryingClient cluster;
   private final Settings settings;
+  private final int clusterVersion;
   private final ArrayDeque<Batch> inFlight = new ArrayDeque<>();
   private final List<Mark> marks;
   private final ByteBuf commands = Unpooled.buffer();
@@ -65,6 +66,7 @@ final class BatchWriter {
   private BatchWriter(RetryingClient cluster, Settings settings, Position position) {
     this.cluster = cluster;
     this.settings = settings;
+    clusterVersion = SourceCheck.clusterVersionIn(cluster.info("raft"));
     marks = new ArrayList<>(position.marks());
     skipped = position.skipped();
     sent = position;
@@ -134,7 +136,7 @@ final class BatchWriter {
   static void requireReplaceable(RetryingClient cluster, Settings settings) {
     if (!settings.replaces()) {
       throw Failure.failed(
-          "the cluster has keys or functions. Use --replace to import over them: those with the"
+          "the cluster has keys, functions or indexes. Use --replace to import over them: those with the"
               + " same name are replaced, and the others stay.");
     }
     for (int database : RemoteValues.keyCounts(cluster).keySet()) {
@@ -170,6 +172,10 @@ final class BatchWriter {
     String advice = error.contains("command-budget") ? " Try a smaller --batch-bytes." : "";
     return Failure.failed(
         "the cluster refused a batch: " + error.replaceFirst("^ERR ", "") + "." + advice);
+  }
+
+  int clusterVersion() {
+    return clusterVersion;
   }
 
   /** The last position that the cluster has confirmed. */

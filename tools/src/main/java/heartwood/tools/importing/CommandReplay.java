@@ -22,6 +22,7 @@ final class CommandReplay implements CommandStream.Visitor {
   private final BatchWriter writer;
   private final int shard;
   private final Unsupported unsupported;
+  private final IndexCheck indexes;
   private final boolean keepsEmptyRoot;
   private final List<Step> transaction = new ArrayList<>();
   private long transactionBytes;
@@ -33,6 +34,7 @@ final class CommandReplay implements CommandStream.Visitor {
     this.writer = writer;
     this.shard = shard;
     this.unsupported = unsupported;
+    indexes = new IndexCheck(writer.clusterVersion());
     this.keepsEmptyRoot = keepsEmptyRoot;
   }
 
@@ -73,12 +75,15 @@ final class CommandReplay implements CommandStream.Visitor {
   }
 
   private void hold(String name, int database, List<byte[]> command) {
-    String skipped = ReplicatedForms.unsupported(command);
+    String skipped = ReplicatedForms.unsupported(command, indexes);
     if (skipped != null) {
       unsupported.skip(skipped);
     }
     commandCount++;
     clientWriteCount += DELETIONS.contains(name) ? 0 : 1;
+    if (skipped != null && ReplicatedSearch.isSearch(name)) {
+      return;
+    }
     Position position = writer.confirmed();
     boolean hasShards = position.marks().size() > 1;
     if (hasShards && name.equals("function")) {

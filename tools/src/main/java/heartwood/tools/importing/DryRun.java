@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Tries commands with a node's own code, on a store in memory. The store keeps function libraries
- * but no keys, so this finds the errors that do not depend on a key's value. Confined to one
- * thread.
+ * and indexes but no keys, so this finds the errors that do not depend on a key's value. Confined
+ * to one thread.
  */
 final class DryRun {
   private static final CommandTable TABLE = new CommandTable();
@@ -88,14 +88,22 @@ final class DryRun {
     if (SCRIPTS.contains(name)) {
       return null;
     }
-    List<byte[]> batch = Words.of("IMPORT", "APPLY", "", "", command.size());
-    batch.addAll(command);
     boolean isFunction = name.equals("function");
     hasLoadedFunctions |= isFunction;
-    String error = run(batch, isFunction);
+    String error = apply(0, List.of(command), isFunction);
     return error == null || NEEDS_DATA.matcher(error).find()
         ? null
         : error.replaceFirst("^ERR (cannot import )?", "");
+  }
+
+  /** Runs commands as one batch of an import, and returns its error or null. */
+  @Nullable String apply(int database, List<List<byte[]>> commands, boolean isKept) {
+    List<byte[]> batch = Words.of("IMPORT", "APPLY", "", "", 2, "SELECT", database);
+    for (List<byte[]> command : commands) {
+      batch.add(Words.word(command.size()));
+      batch.addAll(command);
+    }
+    return run(batch, isKept);
   }
 
   boolean hasLoadedFunctions() {

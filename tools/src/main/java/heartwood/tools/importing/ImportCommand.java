@@ -61,7 +61,8 @@ public final class ImportCommand implements Callable<Integer> {
 
   @Option(
       names = "--skip-unsupported",
-      description = "Leave out the data and commands of modules other than JSON, and list them.")
+      description =
+          "Leave out the module data, commands and indexes that Heartwood cannot hold, and list them.")
   private boolean skipsUnsupported;
 
   @Option(names = "--scan", description = "Use SCAN and DUMP, not PSYNC. Stop the writers first.")

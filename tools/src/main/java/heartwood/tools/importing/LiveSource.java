@@ -52,6 +52,7 @@ final class LiveSource implements Source {
     requireCurrent();
     for (RetryingClient server : shards.servers()) {
       Libraries.of(server).forEach(check::function);
+      RemoteIndexes.read(server, check, settings);
       long total = RemoteValues.keyCount(server);
       try (Progress progress = Progress.beginKeys("checking", total)) {
         new RemoteValues(server).readAll(check, progress::add);
@@ -99,7 +100,8 @@ final class LiveSource implements Source {
     }
     for (int i = 0; i < shardCount(); i++) {
       RetryingClient server = shards.servers().get(i);
-      settings.report("Imported %s from %s.", ScanCopy.run(server, i, writer, unsupported), server);
+      String summary = ScanCopy.run(server, i, writer, unsupported, settings);
+      settings.report("Imported %s from %s.", summary, server);
     }
     Libraries.settle(shards.servers(), cluster, writer, settings);
     compare(writer, List.of());

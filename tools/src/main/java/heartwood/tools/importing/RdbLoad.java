@@ -1,24 +1,27 @@
 package heartwood.tools.importing;
 
 import heartwood.rdb.FileVisitor;
+import heartwood.rdb.SavedIndex;
 import heartwood.rdb.ValueVisitor;
 import heartwood.tools.client.Words;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** Imports keys and function libraries, and counts them. Confined to one thread. */
+/** Imports keys, indexes and function libraries, and counts them. Confined to one thread. */
 final class RdbLoad implements FileVisitor {
   static final ValueVisitor IGNORED = new ValueVisitor() {};
 
   private final BatchWriter writer;
   private final int shard;
   private final Unsupported unsupported;
+  private final IndexCheck indexes;
   private final long expiredUntilMillis;
   private final long recordsBefore;
   private long records;
   private long keyCount;
   private long expiredCount;
   private long libraryCount;
+  private long indexCount;
 
   /**
    * Skips the records that the shard's mark counts as done.
@@ -30,6 +33,7 @@ final class RdbLoad implements FileVisitor {
     this.writer = writer;
     this.shard = shard;
     this.unsupported = unsupported;
+    indexes = new IndexCheck(writer.clusterVersion());
     this.expiredUntilMillis = expiredUntilMillis;
     recordsBefore = writer.mark(shard).records();
   }
@@ -39,6 +43,20 @@ final class RdbLoad implements FileVisitor {
     libraryCount++;
     if (++records > recordsBefore) {
       writer.add(0, Words.of("FUNCTION", "LOAD", "REPLACE", code));
+      onRecordDone();
+    }
+  }
+
+  @Override
+  public void index(SavedIndex index) {
+    String skipped = indexes.unsupported(index);
+    indexCount += skipped == null ? 1 : 0;
+    if (++records > recordsBefore) {
+      if (skipped == null) {
+        index.commands().forEach(command -> writer.add(index.database(), command));
+      } else {
+        unsupported.skip(skipped);
+      }
       onRecordDone();
     }
   }
@@ -76,6 +94,7 @@ final class RdbLoad implements FileVisitor {
   /** Such as {@code 3 keys and 1 function library}. */
   String summary() {
     return count(keyCount, "key", "keys")
+        + (indexCount == 0 ? "" : " and " + count(indexCount, "index", "indexes"))
         + (libraryCount == 0
             ? ""
             : " and " + count(libraryCount, "function library", "function libraries"))

@@ -54,8 +54,11 @@ final class ReplicatedForms {
   }
 
   /** Describes the data of a command that Heartwood cannot hold. Null if there is none. */
-  static @Nullable String unsupported(List<byte[]> command) {
+  static @Nullable String unsupported(List<byte[]> command, IndexCheck indexes) {
     String name = Words.name(command);
+    if (ReplicatedSearch.isSearch(name)) {
+      return indexes.unsupported(command);
+    }
     if (!DryRun.isKnown(name) && !isIgnored(name)) {
       return describe(command);
     }
@@ -97,6 +100,11 @@ final class ReplicatedForms {
   static List<Step> steps(
       int database, List<byte[]> command, boolean hasSkipped, boolean keepsEmptyRoot) {
     String name = Words.name(command);
+    if (ReplicatedSearch.isSearch(name)) {
+      return ReplicatedSearch.commands(command).stream()
+          .map(each -> new Step(database, each))
+          .toList();
+    }
     boolean isSkipped =
         !DryRun.isKnown(name) || (namesReservedKey(command) && DryRun.keysOf(command).size() == 1);
     if (isSkipped || isIgnored(name)) {

@@ -17,13 +17,21 @@ final class ScanCopy {
   private ScanCopy() {}
 
   /** Returns a summary of what it has imported. */
-  static String run(RetryingClient server, int shard, BatchWriter writer, Unsupported unsupported) {
+  static String run(
+      RetryingClient server,
+      int shard,
+      BatchWriter writer,
+      Unsupported unsupported,
+      Settings settings) {
     // A page is repeated as a whole after a crash, so no records count as done.
     Mark start = writer.mark(shard);
     writer.setMark(shard, Mark.startOf(ORIGIN, start.part()).at(start.offset(), start.database()));
     RdbLoad load = new RdbLoad(writer, shard, unsupported, 0);
     if (start.part() == 0) {
       Libraries.of(server).forEach(load::function);
+      if (start.offset() == 0 && start.database() == 0) {
+        RemoteIndexes.read(server, load, settings);
+      }
       copyKeys(server, shard, writer, load);
     }
     writer.setMark(shard, Mark.startOf(ORIGIN, 1));

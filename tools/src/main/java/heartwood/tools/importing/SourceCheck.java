@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import heartwood.rdb.EntryId;
 import heartwood.rdb.FileVisitor;
 import heartwood.rdb.KeyText;
+import heartwood.rdb.SavedIndex;
 import heartwood.rdb.ValueVisitor;
 import heartwood.resp.Reply;
 import heartwood.server.command.CommandException;
@@ -35,6 +36,7 @@ final class SourceCheck implements FileVisitor {
   private final long maxElementBytes;
   private final int clusterVersion;
   private final JsonRules jsonRules;
+  private final IndexCheck indexes;
   private final DryRun dryRun = new DryRun();
   private final Set<ByteBuffer> libraries = new HashSet<>();
   private NamedCount problems = NamedCount.NONE;
@@ -48,11 +50,16 @@ final class SourceCheck implements FileVisitor {
     this.settings = settings;
     this.cluster = cluster;
     Map<String, String> info = cluster.info("all");
-    clusterVersion = Integer.parseInt(info.getOrDefault("raft_cluster_version", "0"));
+    clusterVersion = clusterVersionIn(info);
+    indexes = new IndexCheck(clusterVersion);
     jsonRules = new JsonRules(settings);
     long budgetBytes = Long.parseLong(info.getOrDefault("raft_command_budget", "0"));
     long requestBytes = budgetBytes / MemoryBounds.BUDGET_PER_COMMAND;
     maxElementBytes = Math.max(BATCH_RESERVE_BYTES, requestBytes - BATCH_RESERVE_BYTES);
+  }
+
+  static int clusterVersionIn(Map<String, String> info) {
+    return Integer.parseInt(info.getOrDefault("raft_cluster_version", "0"));
   }
 
   @Override
@@ -83,6 +90,14 @@ final class SourceCheck implements FileVisitor {
             refusal.endsWith("already exists") ? " with other code on another shard" : "";
         onProblem("the command " + refusal + cause, false);
       }
+    }
+  }
+
+  @Override
+  public void index(SavedIndex index) {
+    String unsupported = indexes.unsupported(index);
+    if (unsupported != null) {
+      onProblem(unsupported, true);
     }
   }
 
@@ -158,7 +173,7 @@ final class SourceCheck implements FileVisitor {
     commandCount++;
     jsonRules.onCommand(command);
     checkDatabase(database);
-    String unsupported = ReplicatedForms.unsupported(command);
+    String unsupported = ReplicatedForms.unsupported(command, indexes);
     if (unsupported != null) {
       onProblem(unsupported, true);
     } else if (byteCount(command) > maxElementBytes) {
@@ -183,6 +198,7 @@ final class SourceCheck implements FileVisitor {
 
   private boolean hasData() {
     return RemoteValues.keyCount(cluster) > 0
+        || RemoteIndexes.hasAny(cluster)
         || (cluster.call("FUNCTION", "LIST") instanceof Reply.Array loaded
             && !loaded.elements().isEmpty());
   }

@@ -34,6 +34,9 @@ final class IndexCommands {
 
   /** FT.CREATE index [option ...] SCHEMA field ... Some clients repeat it before every write. */
   private static void create(Arguments args, Keyspace keyspace, ReplySink reply) {
+    if (keyspace.importMode().trustsSource()) {
+      dropNamesake(args, keyspace);
+    }
     if (Catalog.of(keyspace).isTaken(ByteStrings.of(args, 1))) {
       throw new CommandException("Index already exists");
     }
@@ -42,6 +45,14 @@ final class IndexCommands {
     IndexAccess.require(args, keyspace, definition, true);
     new Backfill(keyspace).begin(new CatalogWriter(keyspace).create(definition));
     reply.ok();
+  }
+
+  /** An imported index replaces the one of its name, as an imported key does. */
+  private static void dropNamesake(Arguments args, Keyspace keyspace) {
+    if (Catalog.of(keyspace).isTaken(ByteStrings.of(args, 1)) && !isAlias(args, 1, keyspace)) {
+      new CatalogWriter(keyspace)
+          .drop(IndexAccess.writable(args, 1, keyspace, IndexAccess.UNKNOWN));
+    }
   }
 
   /** FT.ALTER index SCHEMA ADD field ... */

@@ -14,6 +14,7 @@ import heartwood.server.command.SilentSink;
 import heartwood.server.command.spec.CommandFlag;
 import heartwood.server.command.spec.CommandTrait;
 import heartwood.server.keyspace.Keyspace;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,6 +22,10 @@ import org.jspecify.annotations.Nullable;
  * copy would differ: it discards the whole batch. Confined to one command.
  */
 final class ImportBatch {
+  /** Each shard of a source repeats a command on an index, and the index may have been skipped. */
+  private static final Pattern HARMLESS_FOR_INDEXES =
+      Pattern.compile("Unknown [Ii]ndex name|Alias does not exist|Duplicate field in schema");
+
   private final CommandTable table;
   private final Keyspace keyspace;
   private final ErrorSink replies = new ErrorSink();
@@ -76,6 +81,11 @@ final class ImportBatch {
     }
     if (spec.isWrite()) { // Redis also replicates PFCOUNT and PUBLISH, which change no data here.
       CommandCall.inner(spec, command, database, keyspace, replies);
+    }
+    if (replies.error != null
+        && spec.name().matches("ft\\.(alter|dropindex|alias.*)")
+        && HARMLESS_FOR_INDEXES.matcher(replies.error).lookingAt()) {
+      replies.error = null;
     }
     return replies.error;
   }

@@ -41,7 +41,9 @@ public final class ImportCommands {
     table.read("import|read", ImportRead::run);
   }
 
-  /** IMPORT BEGIN position [REPLACE]. Without REPLACE, there may be no keys and no functions. */
+  /**
+   * IMPORT BEGIN position [REPLACE]. Without REPLACE, there may be no keys, functions or indexes.
+   */
   private static void begin(Arguments args, Keyspace keyspace, ReplySink reply) {
     if (args.count() > 4 || (args.count() == 4 && !args.is(3, "replace"))) {
       throw Errors.syntax();
@@ -63,7 +65,7 @@ public final class ImportCommands {
         return false;
       }
     }
-    return new FunctionLibraries(keyspace).libraryNames().isEmpty();
+    return new FunctionLibraries(keyspace).libraryNames().isEmpty() && keyspace.indexes().isEmpty();
   }
 
   /** IMPORT APPLY expected next [count word [word ...]] ...: applies all commands, or none. */
