@@ -53,6 +53,7 @@ GROUPS = {
         "speed": ("speed", "throughput of three nodes beside Redis and etcd"),
         "client-speed": ("client_speed", "throughput with BullMQ or redis-benchmark beside Redis"),
         "json-speed": ("json_speed", "CPU time of JSON commands beside Kvrocks"),
+        "search-speed": ("search_speed", "CPU time of indexed writes and searches beside Kvrocks"),
         "sessions": ("sessions", "CPU time of expiring sessions among 5 million keys, beside Kvrocks"),
         "cpu-cost": ("cpu_cost", "CPU time of SET, GET, HSET, LPUSH and XADD beside the last release"),
         "show-cost": ("diffs", "TIMELINE SHOW in keys of a thousand and of a million elements"),

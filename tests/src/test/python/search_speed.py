@@ -1,0 +1,152 @@
+"""Measures the CPU time of indexed writes and of searches in one node, beside Kvrocks, and checks it against targets.
+
+The documents are hashes with two tags and two numbers. The time is that of all threads except the JIT compiler. Writes
+are pipelined, and include the node's checkpoint. Searches are sent one at a time. Kvrocks counts only the matches on
+the page that it returns. It has neither history nor exact vector search, so it is left out of those rows.
+"""
+import random
+import statistics
+import struct
+from collections.abc import Callable, Iterable, Sequence
+from itertools import islice
+from typing import Any
+
+from rig import Rig, expect_speed, peer, require_linux
+from rig.servers import Node, start_server
+
+Command = Sequence[object]
+SCHEMA = 'SCHEMA team TAG city TAG age NUMERIC price NUMERIC'.split()
+PIPELINE, DIMENSIONS, ROUNDS, MAX_GROWTH = 500, 384, 5, 2
+
+
+class Measured:
+    def __init__(self, node: Node, is_ours: bool) -> None:
+        self.node, self.is_ours = node, is_ours
+        self.client: Any = node.client()
+        self.socket = node.sockets(1)[0]
+        self.replies = self.socket.makefile('rb')
+        node.await_reply('FT.CREATE', 'idx', 'ON', 'HASH', 'PREFIX', 1, 'doc:', *SCHEMA)
+
+    def write(self, lines: Iterable[str]) -> float:
+        """Sends inline commands that reply with an integer. Returns the CPU time for one."""
+        before, count, rest = self.node.cpu_micros_without_jit(), 0, iter(lines)
+        while part := list(islice(rest, PIPELINE)):
+            self.socket.sendall('\r\n'.join([*part, '']).encode())
+            for _ in part:
+                reply = self.replies.readline()
+                assert reply.startswith(b':'), reply
+            count += len(part)
+        self.await_checkpoint()
+        return (self.node.cpu_micros_without_jit() - before) / count
+
+    def await_checkpoint(self) -> None:
+        if self.is_ours:
+            applied = self.client.info('raft')['raft_applied_index']
+            self.node.rig.until('a checkpoint', lambda: self.client.info('raft')['raft_snapshot_index'] >= applied, 0.2)
+
+    def search(self, command: Callable[[], Command], total: int, count: int) -> float:
+        """Returns the CPU time for one search: the median of the rounds, after as many to warm up."""
+        rounds = []
+        for _ in range(2 * ROUNDS):
+            before = self.node.cpu_micros_without_jit()
+            for _ in range(count if self.is_ours else max(1, count // 10)):
+                reply = self.client.execute_command(*command())
+                assert len(reply) == 1 + 2 * min(10, total) and (reply[0] == total or not self.is_ours), reply[:3]
+            spent = self.node.cpu_micros_without_jit() - before
+            rounds.append(spent / (count if self.is_ours else max(1, count // 10)))
+        return statistics.median(rounds[ROUNDS:])
+
+
+def insert(prefix: str, number: int) -> str:
+    """A team has ten documents, a city a tenth of all, and an age a hundredth."""
+    return (f'HSET {prefix}:{number} team t{number // 10} city c{number % 10} age {number // 10 % 100} '
+            f'price {random.randrange(10 ** 6)} note none')
+
+
+def update(field: str) -> Callable[[str, int], str]:
+    return lambda prefix, number: f'HSET {prefix}:{number} {field} {random.randrange(10 ** 6)}'
+
+
+def random_vector() -> bytes:
+    return struct.pack(f'<{DIMENSIONS}f', *random.randbytes(DIMENSIONS))
+
+
+class Comparison:
+    def __init__(self, ours: Measured, theirs: Measured, documents: int) -> None:
+        self.ours, self.both, self.documents = ours, [ours, theirs], documents
+        self.misses: list[str] = []
+
+    def report(self, name: str, target: float, ours: float, theirs: float | None = None) -> None:
+        print(f'{name:48} Heartwood {ours:9.0f} us, target {target:9.0f} us' + (f', Kvrocks {theirs:7.0f} us' if theirs else ''))
+        if ours > target:
+            self.misses.append(name)
+
+    def ten_matches(self) -> Command:
+        return 'FT.SEARCH', 'idx', f'@team:{{t{random.randrange(self.documents // 10)}}}'
+
+    def ten_of_a_wide_range(self) -> Command:
+        return 'FT.SEARCH', 'idx', f'@age:[0 100] {self.ten_matches()[2]}'
+
+    def writes(self) -> None:
+        """The first half of the documents warms up."""
+        half = self.documents // 2
+        loads = [('an insert', insert, 60), ('an update of an indexed field', update('price'), 40),
+                 ('an update of another field', update('note'), 20)]
+        for server in self.both:
+            server.write(line(prefix, number) for _, line, _ in loads for number in range(half) for prefix in ('doc', 'raw'))
+        for name, line, target in loads:
+            costs = [[server.write(line(prefix, number) for number in range(half, self.documents)) for prefix in ('doc', 'raw')]
+                     for server in self.both]
+            self.report(f'the index adds to {name}', target, *(indexed - plain for indexed, plain in costs))
+
+    def searches(self) -> None:
+        city, tenth = ('FT.SEARCH', 'idx', '@city:{c3}'), self.documents // 10
+        loads: list[tuple[str, Callable[[], Command], int, int, int]] = [
+            ('a tag', self.ten_matches, 10, 1500, 250),
+            ('a tag', lambda: city, tenth, 30, 5000),
+            ('a tag, sorted', lambda: (*city, 'SORTBY', 'price'), tenth, 10, 25_000),
+            ('a tag and a range', lambda: ('FT.SEARCH', 'idx', '@city:{c3} @age:[42 42]'), tenth // 100, 30, 6000)]
+        for name, command, total, count, target in loads:
+            self.report(f'{name}, {total} matches', target, *(server.search(command, total, count) for server in self.both))
+
+    def history(self) -> None:
+        moment = f"@{self.ours.client.execute_command('AT', 'now', 'WITHREV')[0]}"
+        few = self.documents // 100
+        for changed, count, target in (range(few), 20, 20_000), (range(few, self.documents), 1, 1_420_000):
+            self.ours.write(update('price')('doc', number) for number in changed)
+            micros = self.ours.search(lambda: ('AT', moment, *self.ten_matches()), 10, count)
+            self.report(f'AT, after {changed.stop} changes', target, micros)
+
+    def vectors(self) -> None:
+        self.ours.node.call(*f'FT.CREATE vectors PREFIX 1 vec: SCHEMA v VECTOR FLAT 6 TYPE FLOAT32 DIM {DIMENSIONS}'.split(),
+                            'DISTANCE_METRIC', 'COSINE')
+        pipeline = self.ours.client.pipeline(transaction=False)
+        for first in range(0, self.documents, PIPELINE):
+            for number in range(first, first + PIPELINE):
+                pipeline.hset(f'vec:{number}', 'v', random_vector())
+            pipeline.execute()
+        self.ours.await_checkpoint()
+        nearest = 'FT.SEARCH', 'vectors', '*=>[KNN 10 @v $b]', 'DIALECT', 2, 'PARAMS', 2, 'b'
+        micros = self.ours.search(lambda: (*nearest, random_vector()), 10, 2)
+        self.report(f'KNN among {self.documents} x {DIMENSIONS}', 200_000, micros)
+
+    def growth(self) -> None:
+        queries = {'a tag': self.ten_matches, 'a tag and a wide range': self.ten_of_a_wide_range}
+        before = {name: self.ours.search(query, 10, 500) for name, query in queries.items()}
+        self.ours.write(insert('doc', number) for number in range(self.documents, 10 * self.documents))
+        self.documents *= 10
+        for name, query in queries.items():
+            self.report(f'{name}, 10 of {self.documents}', MAX_GROWTH * before[name], self.ours.search(query, 10, 500))
+
+
+def search_speed(rig: Rig) -> None:
+    rig.option('--documents', 100_000, 'a multiple of 1,000; the part "growth" makes ten times as many')
+    rig.option('--parts', ['searches', 'history', 'vectors', 'growth'], 'what to measure after the writes')
+    options = rig.parse()
+    require_linux()
+    theirs = Measured(start_server(rig, 'kvrocks', program=[peer('kvrocks', 'kvrocks')]), False)
+    ours = Measured(start_server(rig, 'node', '--checkpoint-idle-seconds', 1), True)
+    comparison = Comparison(ours, theirs, options.documents)
+    for part in 'writes', *options.parts:
+        getattr(comparison, part)()
+    expect_speed(not comparison.misses, f"above the target: {'; '.join(comparison.misses)}")
