@@ -32,7 +32,6 @@ final class RegisterProposal implements Proposal {
   }
 
   void executed(LogEntry entry, long counter) {
-    require(isCommitted, () -> operation + " is committed before it is executed");
     operation.answer();
     history.onExecuted(operation, entry.index(), counter);
     client.reply(operation, entry.index());

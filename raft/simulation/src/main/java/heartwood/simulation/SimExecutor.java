@@ -2,6 +2,7 @@ package heartwood.simulation;
 
 import heartwood.raft.node.StandInExecutor;
 import java.util.ArrayDeque;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 
@@ -19,6 +20,8 @@ public final class SimExecutor implements StandInExecutor {
   private final boolean letsStandIn;
   private final ArrayDeque<Runnable> tasks = new ArrayDeque<>();
   private boolean isScheduled;
+  private boolean isRunning;
+  private BooleanSupplier preempts = () -> false;
   private LongPredicate isHeld = waitedMicros -> false;
   private long heldMicros;
 
@@ -47,8 +50,18 @@ public final class SimExecutor implements StandInExecutor {
     isHeld = condition;
   }
 
+  /** Lets a task end before the thread that submits it goes on, as on another core. */
+  SimExecutor preemptingWhen(BooleanSupplier condition) {
+    preempts = condition;
+    return this;
+  }
+
   @Override
   public void execute(Runnable task) {
+    if (preempts.getAsBoolean() && !isRunning && isFree()) {
+      run(task);
+      return;
+    }
     tasks.addLast(task);
     if (!isScheduled) {
       isScheduled = true;
@@ -58,15 +71,24 @@ public final class SimExecutor implements StandInExecutor {
 
   @Override
   public boolean tryStandIn(Runnable task) {
-    if (!letsStandIn
-        || isScheduled
-        || isHeld.test(0)
-        || node.isPaused()
-        || !node.isIncarnation(incarnation)) {
+    if (!letsStandIn || !isFree()) {
       return false;
     }
-    task.run();
+    run(task);
     return true;
+  }
+
+  private boolean isFree() {
+    return !isScheduled && !isHeld.test(0) && !node.isPaused() && node.isIncarnation(incarnation);
+  }
+
+  private void run(Runnable task) {
+    isRunning = true;
+    try {
+      task.run();
+    } finally {
+      isRunning = false;
+    }
   }
 
   /** Runs a task at once if no other task is waiting, which saves an event. */
@@ -74,7 +96,7 @@ public final class SimExecutor implements StandInExecutor {
     if (isScheduled || node.isPaused()) {
       execute(task);
     } else if (node.isIncarnation(incarnation)) {
-      node.run(task);
+      node.run(() -> run(task));
     }
   }
 
@@ -101,6 +123,6 @@ public final class SimExecutor implements StandInExecutor {
       isScheduled = true;
       events.schedule(delayMicros.getAsLong(), this::runNext);
     }
-    node.run(task);
+    node.run(() -> run(task));
   }
 }

@@ -184,7 +184,8 @@ public final class SimNode implements SimDisk.Observer, NodeListener {
             ? new SimExecutor(this, mine, events, () -> random.skewedUpTo(100))
             : raftLoop,
         new SimExecutor(this, mine, events, this::diskMicros, random.chance(0.25)),
-        new SimExecutor(this, mine, events, () -> random.skewedUpTo(2_000), random.chance(0.5)),
+        new SimExecutor(this, mine, events, () -> random.skewedUpTo(2_000), random.chance(0.5))
+            .preemptingWhen(() -> random.chance(0.25)),
         new SimExecutor(this, mine, events, () -> random.skewedUpTo(5_000)),
         new SimExecutor(this, mine, events, this::diskMicros),
         task -> new SimExecutor(this, mine, events, () -> random.skewedUpTo(10_000)).execute(task));

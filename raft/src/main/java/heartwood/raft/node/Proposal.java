@@ -28,7 +28,10 @@ public interface Proposal {
     return false;
   }
 
-  /** Raft loop. The entry is committed and is being passed to the apply thread. */
+  /**
+   * Raft loop. The entry is committed, and was passed to the apply thread. That thread may have
+   * applied it already.
+   */
   void committed();
 
   /** The entry was not appended, or another one was committed at its index. It has no effect. */

@@ -102,6 +102,10 @@ final class DispatchRig implements NodeListener {
   boolean isLoopStuck;
   boolean isDiskStuck;
   boolean isApplyStuck;
+
+  /** Whether the apply thread ends Raft's tasks before the raft loop goes on. */
+  boolean isApplyEager;
+
   boolean areReadersStuck;
   boolean areBatchReadersStuck;
 
@@ -231,7 +235,7 @@ final class DispatchRig implements NodeListener {
             configuration,
             this::onSent,
             new NodeExecutors(
-                raftLoop::addLast, logWork::addLast, apply::addLast, snapshotWork::addLast),
+                raftLoop::addLast, logWork::addLast, this::submitToApply, snapshotWork::addLast),
             this,
             new LeaderLease(clock, LEASE_NANOS, () -> isLeaseWanted));
     engine.attachTo(node);
@@ -335,6 +339,13 @@ final class DispatchRig implements NodeListener {
     isApplyStuck = true;
     settle();
     runAll(apply);
+  }
+
+  private void submitToApply(Runnable task) {
+    apply.addLast(task);
+    if (isApplyEager) {
+      runAll(apply);
+    }
   }
 
   private static boolean runAll(ArrayDeque<Runnable> work) {

@@ -16,6 +16,23 @@ class WritePathTest {
   // ---- Entries ----
 
   @Test
+  void entryThatIsAppliedBeforeItIsMarkedAsCommittedIsAnsweredOnce() {
+    DispatchRig eager = new DispatchRig().lead();
+    ScriptedClient writer = eager.client();
+    eager.isPeerUp = false;
+    for (int entry = 0; entry < 2; entry++) {
+      writer.send("INCR n");
+      eager.tick();
+    }
+    eager.isApplyEager = true;
+
+    eager.reconnectPeer(); // One acknowledgement commits both entries.
+    eager.tick();
+
+    assertThat(writer.heard).containsExactly(":1", ":2");
+  }
+
+  @Test
   void writesArrivingWhileAnEntryIsInFlightFormTheNextEntry() {
     ScriptedClient[] clients = {rig.client(), rig.client(), rig.client(), rig.client()};
     long before = rig.node.core().lastIndex();

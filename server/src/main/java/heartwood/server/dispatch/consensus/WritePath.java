@@ -427,12 +427,13 @@ public final class WritePath {
   }
 
   private boolean hasEnded(EntryProposal entry) {
+    if (entry.outcome() == Outcome.OPEN) {
+      return false; // It may be applied already, but this loop is still to mark it as committed.
+    }
     if (entry.isApplied()) {
       return entry.cut() == null || isOver(entry.term());
     }
-    return entry.outcome() == Outcome.COMMITTED
-        ? !entry.hasClients()
-        : entry.outcome() != Outcome.OPEN;
+    return entry.outcome() != Outcome.COMMITTED || !entry.hasClients();
   }
 
   /**

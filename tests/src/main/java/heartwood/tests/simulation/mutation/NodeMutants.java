@@ -71,6 +71,11 @@ final class NodeMutants {
             "add(new Waiting(batch, 0, false, null, refusal));",
             "refusal.run();"),
         node(
+            "refuses an entry that is applied before it is marked as committed",
+            WRITE_PATH,
+            "return false; // It may be applied already",
+            "return entry.isApplied(); // It may be applied already"),
+        node(
             "calls what is unknown not executed",
             WRITE_PATH,
             "apply.execute(() -> completion.unknown(failed.batches()));",
