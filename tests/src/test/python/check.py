@@ -36,6 +36,9 @@ GROUPS = {
         "steady": ("steady", "an hour of mixed load with full history: memory, files and p99 must level off"),
         "hot-undo": ("hot_undo", "a preview and a rewind beside a hot key must not delay other clients"),
         "undo-oracle": ("java_programs", "an undo by writer must equal the replay without that writer, or name the key"),
+        "search-answers": ("search_queries", "replays a file of RediSearch's recorded answers"),
+        "search-fuzz": ("search_queries", "damaged queries for ten minutes, under a small heap"),
+        "search-model": ("search_queries", "each search must equal a plain scan, now and at past moments"),
         "mutants": ("java_programs", "planted bugs, which the simulation must find"),
     },
     "Packages": {
@@ -96,7 +99,7 @@ def main(words: list[str]) -> int:
     if words in ([], ["-h"], ["--help"]):
         print(__doc__, end="")
         for title, group in GROUPS.items():
-            print(f"\n{title}:", *(f"  {name:14}{summary}" for name, (_, summary) in group.items()), sep="\n")
+            print(f"\n{title}:", *(f"  {name:16}{summary}" for name, (_, summary) in group.items()), sep="\n")
         return 0
     names = list(itertools.takewhile(lambda word: word in CHECKS, words))
     if not names:

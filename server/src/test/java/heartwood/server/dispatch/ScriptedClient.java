@@ -76,6 +76,12 @@ final class ScriptedClient extends DispatchedClient implements ReplyReceiver {
     return this;
   }
 
+  /** Sends one command whose arguments may be binary. */
+  void sendBytes(byte[][] words) {
+    unread.addLast(Arguments.of(words));
+    resume();
+  }
+
   /** Whether it is not read from, for it has sent what cannot be taken yet. */
   boolean isHeld() {
     return !unread.isEmpty();
