@@ -13,7 +13,7 @@ async function use(RESP) {
   await client.connect();
   const { json } = client;
   const [key, other] = [`js${RESP}`, `js${RESP}:other`];
-  same((await client.moduleList()).map(module => module.name), ['ReJSON']);
+  same((await client.moduleList()).map(module => module.name), ['ReJSON', 'search']);
 
   same(await json.set(key, '$', DOCUMENT), 'OK');
   same(await json.set(key, '$', 1, { condition: 'NX' }), null);

@@ -18,8 +18,8 @@ for protocol in (2, 3):
     client = redis.Redis('127.0.0.1', int(sys.argv[1]), protocol=protocol, decode_responses=True, socket_timeout=60)
     documents = client.json()
     key, other = f'py{protocol}', f'py{protocol}:other'
-    same([module['name'] for module in client.info('modules')['modules']], ['ReJSON'])
-    same([module['name'] for module in client.module_list()], ['ReJSON'])
+    same([module['name'] for module in client.info('modules')['modules']], ['ReJSON', 'search'])
+    same([module['name'] for module in client.module_list()], ['ReJSON', 'search'])
 
     same(documents.set(key, Path.root_path(), DOCUMENT), True)
     same(documents.set(key, '$', 1, nx=True), None)

@@ -110,9 +110,9 @@ final class CommandCommands {
       }
     } else if (!args.is(3, "module")) {
       throw Errors.syntax();
-    } else if (args.text(4).equals(JsonModule.NAME)) {
+    } else {
       table.all().stream()
-          .filter(command -> command.facts().group().equals(JsonModule.GROUP))
+          .filter(command -> BuiltInModule.has(args.text(4), command.facts().group()))
           .forEach(found::add);
     }
     reply.array(found.size());

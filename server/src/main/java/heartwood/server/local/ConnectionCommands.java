@@ -272,7 +272,7 @@ final class ConnectionCommands {
     if (isSentinel) {
       reply.array(0);
     } else {
-      JsonModule.list(reply);
+      BuiltInModule.list(reply);
     }
   }
 

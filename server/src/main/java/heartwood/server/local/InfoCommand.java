@@ -57,7 +57,7 @@ final class InfoCommand {
             new NamedSection("Stats", true, statistics::stats),
             new NamedSection("Replication", true, ofCluster::replication),
             new NamedSection("CPU", true, statistics::cpu),
-            new NamedSection("Modules", true, (connection, lines) -> JsonModule.info(lines)),
+            new NamedSection("Modules", true, (connection, lines) -> BuiltInModule.info(lines)),
             new NamedSection("Commandstats", false, statistics::commands),
             new NamedSection("Errorstats", true, statistics::errors),
             new NamedSection("Latencystats", false, statistics::latencies),

@@ -28,7 +28,7 @@ final class ServerCommands {
     table.connection("slaveof", this::replicaOf);
     table.connection("monitor", ServerCommands::monitor);
     table.connection("lastsave", this::lastSave);
-    table.connection("module|list", (args, connection, reply) -> JsonModule.list(reply));
+    table.connection("module|list", (args, connection, reply) -> BuiltInModule.list(reply));
   }
 
   /** MONITOR: from now on, the client gets a line for each command that this node observes. */

@@ -23,6 +23,7 @@ class QuotaRefusalsTest {
       xack xackdel xdel xdelex xtrim xgroup|delconsumer xgroup|destroy
       function|delete function|flush script|flush timeline|unpin timeline|purge
       timeline|set import|begin import|end json.del json.forget json.clear json.arrpop json.arrtrim
+      ft.dropindex ft.aliasdel
       """;
 
   private final DispatchRig rig = new DispatchRig().lead().upgrade();

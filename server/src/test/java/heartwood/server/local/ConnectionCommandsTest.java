@@ -11,6 +11,8 @@ import org.junit.jupiter.api.Test;
 class ConnectionCommandsTest {
   private static final String JSON_MODULE =
       "$4 name $6 ReJSON $3 ver :80800 $4 path $0  $4 args *0";
+  private static final String SEARCH_MODULE =
+      "$4 name $6 search $3 ver :21020 $4 path $0  $4 args *0";
 
   @Test
   void rescueLogsInOnlyFromTheNodesOwnAddress() throws Exception {
@@ -25,11 +27,12 @@ class ConnectionCommandsTest {
   }
 
   @Test
-  void clientsFindTheJsonModule() throws Exception {
+  void clientsFindTheModules() throws Exception {
     FakeNode node = new FakeNode();
     FakeConnection client = node.connect(PortKind.PROXY);
 
-    assertThat(node.send(client, "MODULE LIST")).isEqualTo(lines("*1 *8 " + JSON_MODULE));
+    assertThat(node.send(client, "MODULE LIST"))
+        .isEqualTo(lines("*2 *8 " + JSON_MODULE + " *8 " + SEARCH_MODULE));
     assertThat(node.send(client, "INFO")).contains("# Modules\r\nmodule:name=ReJSON,ver=80800,");
   }
 
@@ -41,13 +44,13 @@ class ConnectionCommandsTest {
     assertThat(node.send(client, "HELLO"))
         .isEqualTo(
             lines("*14 $6 server $5 redis $7 version $5 7.4.0 $5 proto :2 $2 id :1 $4 mode")
-                + lines("$7 cluster $4 role $6 master $7 modules *1 *8")
-                + lines(JSON_MODULE));
+                + lines("$7 cluster $4 role $6 master $7 modules *2 *8")
+                + lines(JSON_MODULE + " *8 " + SEARCH_MODULE));
     assertThat(node.send(client, "hello 3 SETNAME me"))
         .isEqualTo(
             lines("%7 $6 server $5 redis $7 version $5 7.4.0 $5 proto :3 $2 id :1 $4 mode")
-                + lines("$7 cluster $4 role $6 master $7 modules *1 %4")
-                + lines(JSON_MODULE));
+                + lines("$7 cluster $4 role $6 master $7 modules *2 %4")
+                + lines(JSON_MODULE + " %4 " + SEARCH_MODULE));
     assertThat(client.state().version()).isEqualTo(RespVersion.RESP3);
     assertThat(client.state().name()).isEqualTo("me");
   }

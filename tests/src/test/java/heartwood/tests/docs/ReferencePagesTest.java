@@ -40,7 +40,7 @@ class ReferencePagesTest {
     String page = "heartwood-commands.md";
     List<CommandDescription> own =
         CommandTable.GROUPS.stream()
-            .filter(group -> !group.equals("json")) // Redis has these as a module.
+            .filter(group -> !group.matches("json|search")) // Redis has these as modules.
             .flatMap(group -> CommandFile.read(group).stream())
             .filter(CommandDescription::isOwn)
             .toList();

@@ -28,7 +28,7 @@ public final class TenantRequests {
   private static final List<Kind> KINDS =
       List.of(
           new Kind("string bitmap", "SET K V", "DEL K"),
-          new Kind("hash", "HSET K 1 V V 1", "HDEL K V"),
+          new Kind("hash search", "HSET K 1 V V 1", "HDEL K V"),
           new Kind("list", "RPUSH K V 1 V", "LREM K 0 V"),
           new Kind("set", "SADD K V 1", "SREM K V"),
           new Kind("sorted-set geo", "ZADD K V V V 1", "ZREM K V"),
@@ -61,6 +61,7 @@ public final class TenantRequests {
     List<String> commands = new ArrayList<>();
     KINDS.forEach(kind -> commands.add(filled(kind.write(), prefix, kind, number)));
     commands.add("XGROUP CREATE " + prefix + "6 1 0");
+    commands.add("FT.CREATE " + prefix + "index PREFIX 1 " + prefix + " SCHEMA 1 TAG");
     return commands;
   }
 
@@ -116,6 +117,8 @@ public final class TenantRequests {
       case "setting" -> "history-max-versions-per-key";
       case "parameter" -> "history-exclude-pattern";
       case "path" -> random.nextBoolean() ? "$" : "$..*";
+      case "index" -> key.replaceFirst("\\d", "index");
+      case "query" -> "*";
       case "server" -> "heartwood";
       case "host", "ip" -> "127.0.0.1";
       default -> random.nextInt(6) == 0 ? key : "1";

@@ -38,7 +38,7 @@ final class IndexAccess {
   }
 
   /** The current catalog of the selected database, also for a view of the past. */
-  static Catalog today(Keyspace keyspace) {
+  private static Catalog today(Keyspace keyspace) {
     Keyspace present = keyspace.present();
     return new Catalog(
         present.latest(), present.databases().namespace(keyspace.databases().selected()));

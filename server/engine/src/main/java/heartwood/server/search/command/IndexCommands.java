@@ -30,6 +30,7 @@ final class IndexCommands {
     table.write("ft.aliasupdate", IndexCommands::updateAlias);
     table.write("ft.aliasdel", IndexCommands::deleteAlias);
     table.read("ft._list", IndexCommands::list);
+    table.read("ft.info", IndexInfoCommand::run);
   }
 
   /** FT.CREATE index [option ...] SCHEMA field ... Some clients repeat it before every write. */
