@@ -32,6 +32,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>State Machine Safety: checked by {@link RegisterHistory}.
  *   <li>Commitment: newly committed entries are on the disks of a majority, and the last of them is
  *       from the leader's own term (§5.4.2).
+ *   <li>Leases: no leader reads by a lease after a later one has been elected.
  *   <li>Monotonicity: term and commit index of a process never decrease, nor does the durable term.
  *   <li>Plausibility: no node rejects another node's message as impossible.
  *   <li>Durability: when a message leaves, its sender's disk already has what the message claims.
@@ -125,6 +126,12 @@ final class ClusterInvariants {
     seen.leaderOfTerm = 0;
     seen.lastIndex = 0;
     seen.wasCut = false;
+  }
+
+  void onLeaseRead(RaftCore leader) {
+    require(
+        leaderByTerm.keySet().stream().allMatch(term -> term <= leader.currentTerm()),
+        () -> leader.self() + "'s lease ends before another leader is elected");
   }
 
   void afterStep(SimNode node) {

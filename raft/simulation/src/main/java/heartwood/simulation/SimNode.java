@@ -165,6 +165,9 @@ public final class SimNode implements SimDisk.Observer, NodeListener {
     }
     simulation.invariants().onStart(this);
     run(raft::start);
+    if (simulation.refusals().drawEarlyVotes()) {
+      onLoop(RaftNode::allowEarlyVotes);
+    }
     scheduleTick(mine);
     scheduleCheckpoint(mine);
   }
@@ -204,7 +207,17 @@ public final class SimNode implements SimDisk.Observer, NodeListener {
       crash();
     }
     if (raft != null) {
+      checkLeaseReads(raft);
       simulation.invariants().afterStep(this);
+    }
+  }
+
+  private void checkLeaseReads(RaftNode node) {
+    long leaseReads = node.readCounters().leaseReads();
+    if (leaseReads > seenLeaseReads) {
+      simulation.coverage().hit("read: by a lease", leaseReads - seenLeaseReads);
+      seenLeaseReads = leaseReads;
+      simulation.invariants().onLeaseRead(node.core());
     }
   }
 
@@ -219,6 +232,7 @@ public final class SimNode implements SimDisk.Observer, NodeListener {
       simulation.maybeLoseState(this);
     }
     simulation.logLosses().onCrash(this);
+    simulation.refusals().onCrash(this);
   }
 
   private void die() {
@@ -319,11 +333,6 @@ public final class SimNode implements SimDisk.Observer, NodeListener {
 
   private void tick(RaftNode node) {
     node.tick();
-    long leaseReads = node.readCounters().leaseReads();
-    if (leaseReads > seenLeaseReads) {
-      simulation.coverage().hit("read: by a lease", leaseReads - seenLeaseReads);
-      seenLeaseReads = leaseReads;
-    }
     long followerReads = node.readCounters().followerReads();
     if (followerReads > seenFollowerReads) {
       simulation.coverage().hit("read: at a follower", followerReads - seenFollowerReads);
@@ -359,6 +368,11 @@ public final class SimNode implements SimDisk.Observer, NodeListener {
     onLoop(node -> node.unreachable(peer));
   }
 
+  void connectionRefused(NodeId peer) {
+    simulation.trace().add(id.number(), "is refused by", peer, peer.number());
+    onLoop(node -> node.connectionRefused(peer));
+  }
+
   void transferLeadership() {
     onLoop(node -> node.transferLeadership(null));
   }
@@ -371,7 +385,7 @@ public final class SimNode implements SimDisk.Observer, NodeListener {
   void changeMembership(MembershipChange change) {
     onLoop(
         node -> {
-          if (simulation.isCalm()) {
+          if (simulation.isCalm() && plan.hasFaults()) {
             simulation.coverage().hit("membership: read too late");
           } else {
             node.changeMembership(change, request(change));

@@ -54,6 +54,7 @@ public final class Simulation implements SeededRun {
   private final ClusterInvariants invariants;
   private final AimedFaults aimed;
   private final LogLosses logLosses;
+  private final Refusals refusals;
   private boolean isCalm;
   private long steps;
   private long lastOperationId;
@@ -88,6 +89,7 @@ public final class Simulation implements SeededRun {
     this.plan = calmPlan != null ? calmPlan : FaultPlan.draw(random);
     this.trace = new Trace(events, out);
     this.logLosses = new LogLosses(this);
+    this.refusals = new Refusals(this);
     Configuration configuration = configuration();
     int memberCount = configuration.members().size();
     this.network = new SimNetwork(this, memberCount + plan.spareCount());
@@ -171,9 +173,9 @@ public final class Simulation implements SeededRun {
         seed, steps, trace.hash(), workload.acknowledgedWrites(), workload.completedReads());
   }
 
-  /** Whether leaders use leases in this run. They must not if the clocks differ too much. */
+  /** Whether leaders use leases now. They must not if the clocks differ too much. */
   boolean hasLeases() {
-    return ((seed & 1) == 1 || plan.aimed().hasLeases())
+    return ((seed & 1) == 1 || plan.aimed().hasLeases()) != refusals.isReadModeSwitched()
         && plan.driftPercent() <= FaultPlan.MAX_LEASE_DRIFT_PERCENT;
   }
 
@@ -228,6 +230,7 @@ public final class Simulation implements SeededRun {
       disturbLeader(someLeader());
     }
     aimed.disturb(someLeader());
+    refusals.disturb();
     if (random.chance(plan.transferChance())) {
       someLeader().transferLeadership();
     }
@@ -386,14 +389,16 @@ public final class Simulation implements SeededRun {
     int form = random.below(4);
     coverage.hit("broken for good, form " + form);
     switch (form) {
-      case 0 -> {
-        deadForGood.add(node);
-        node.crash();
-      }
+      case 0 -> killForGood(node);
       case 1 -> network.cutOff(node.id(), true, true);
       case 2 -> network.cutOff(node.id(), true, false);
       default -> network.cutOff(node.id(), false, true);
     }
+  }
+
+  void killForGood(SimNode node) {
+    deadForGood.add(node);
+    node.crash();
   }
 
   /** Whether the other nodes can elect a leader without this one. */
@@ -525,6 +530,10 @@ public final class Simulation implements SeededRun {
 
   LogLosses logLosses() {
     return logLosses;
+  }
+
+  Refusals refusals() {
+    return refusals;
   }
 
   AimedFaults aimed() {

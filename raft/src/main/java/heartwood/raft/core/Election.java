@@ -35,8 +35,11 @@ final class Election {
   /** The current election timeout. It is random each time, so that votes rarely split. */
   private int deadlineTicks;
 
-  /** The promise not to vote against a live leader. */
+  /** For how long the last leader still counts as alive. Unlike the promise, this can end early. */
+  private int leaderAliveTicks;
+
   private final VotePromise promise = new VotePromise();
+  private final EarlyElection early;
 
   /** Volatile state of candidates: the answers of the voters. */
   private final Map<NodeId, Boolean> votes = new HashMap<>();
@@ -45,6 +48,7 @@ final class Election {
     this.state = state;
     this.outbox = outbox;
     this.random = new SplitMix64(seed);
+    this.early = new EarlyElection(state, promise);
     resetTimer();
   }
 
@@ -52,6 +56,8 @@ final class Election {
 
   void tick() {
     elapsedTicks++;
+    leaderAliveTicks = Math.max(0, leaderAliveTicks - 1);
+    early.tick();
     promise.tick();
   }
 
@@ -89,14 +95,23 @@ final class Election {
 
   void onLeaderHeard() {
     elapsedTicks = 0;
-    promise.give(timeoutTicks());
+    leaderAliveTicks = timeoutTicks();
+    early.end();
   }
 
   /**
-   * After a restart the node does not know whether it heard from a leader recently, so it makes the
-   * {@link VotePromise} anyway.
+   * The leader's process is probably dead. But it may be behind a firewall, so the promise stays.
    */
-  void onRestart() {
+  void onLeaderRefused() {
+    leaderAliveTicks = 0;
+    early.maybeBegin();
+  }
+
+  EarlyElection early() {
+    return early;
+  }
+
+  void givePromise() {
     promise.give(timeoutTicks());
   }
 
@@ -123,7 +138,7 @@ final class Election {
    * asks for it.
    */
   boolean isBoundAgainst(RequestVote request) {
-    boolean leaderIsAlive = state.isLeader() || promise.holds();
+    boolean leaderIsAlive = state.isLeader() || leaderAliveTicks > 0 || promise.holds();
     return leaderIsAlive && !request.transfer();
   }
 
@@ -134,7 +149,13 @@ final class Election {
     outbox.send(from, new RequestVoteReply(state.currentTerm(), request.preVote(), false));
   }
 
-  void onRequestVote(NodeId from, RequestVote request) {
+  /** Answers a request, and returns whether the vote was granted. */
+  boolean onRequestVote(NodeId from, RequestVote request) {
+    if (early.outranks(from, request)) {
+      refuse(from, request);
+      early.onWorseCandidate();
+      return false;
+    }
     long currentTerm = state.currentTerm();
     NodeId votedFor = state.votedFor();
     boolean termIsOpen =
@@ -156,6 +177,7 @@ final class Election {
     }
     long term = request.preVote() && granted ? request.term() : currentTerm;
     outbox.send(from, new RequestVoteReply(term, request.preVote(), granted));
+    return granted;
   }
 
   // ---- Asking for votes ----

@@ -14,6 +14,7 @@ final class Heartbeats {
   private final ReadIndexQueue reads;
 
   private int elapsedTicks;
+  private boolean allowsEarlyVotes;
 
   /** Whether the leader has a newer commit index than it has sent to the followers. */
   private boolean commitNoticeDue;
@@ -26,6 +27,10 @@ final class Heartbeats {
     this.outbox = outbox;
     this.followers = followers;
     this.reads = reads;
+  }
+
+  void allowEarlyVotes() {
+    allowsEarlyVotes = true;
   }
 
   /** Counts a tick of the leader. */
@@ -59,6 +64,7 @@ final class Heartbeats {
   void send(NodeId peer, Progress progress) {
     long known = Math.min(state.commitIndex(), progress.matchIndex());
     progress.onCommitSent(known);
-    outbox.send(peer, new Heartbeat(state.currentTerm(), known, reads.round()));
+    boolean asksPromise = !allowsEarlyVotes || reads.backsLease();
+    outbox.send(peer, new Heartbeat(state.currentTerm(), known, reads.round(), asksPromise));
   }
 }

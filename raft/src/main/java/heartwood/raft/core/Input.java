@@ -57,11 +57,30 @@ public sealed interface Input {
    * Asks for an index at which a read is linearizable (thesis §6.4). The answer is {@code
    * ReadReady} or {@code ReadFailed} with the same or a higher id. Ids must ascend. A follower asks
    * its leader.
+   *
+   * @param backsLease whether a lease will rest on the answer, so that the voters must promise not
+   *     to vote early
    */
-  record ReadIndex(long readId) implements Input {}
+  record ReadIndex(long readId, boolean backsLease) implements Input {
+    /** A read on which a lease may rest. */
+    public ReadIndex(long readId) {
+      this(readId, true);
+    }
+  }
 
   /** Messages to a peer may have been lost, because its connection broke or its queue was full. */
   record Unreachable(NodeId peer) implements Input {}
+
+  /**
+   * The connection to a peer has closed, and a new one was refused. Its process is probably dead.
+   */
+  record ConnectionRefused(NodeId peer) implements Input {}
+
+  /**
+   * All members can decode heartbeats that ask for no promise. Until this input, each heartbeat of
+   * this node asks for one.
+   */
+  record AllowEarlyVotes() implements Input {}
 
   /** The runner has staged a snapshot for followers that need entries the log no longer has. */
   record SnapshotStaged(SnapshotId snapshot) implements Input {}

@@ -35,8 +35,8 @@ final class LeaderReads {
     this.queue = queue;
   }
 
-  void add(long readId) {
-    queue.add(readId);
+  void add(long readId, boolean backsLease) {
+    queue.add(readId, backsLease);
   }
 
   void onRequest(NodeId from, ReadIndexRequest request) {

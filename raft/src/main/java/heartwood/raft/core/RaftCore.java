@@ -32,6 +32,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  *   §5.2 elections     Election                        whom to vote for, counting votes
+ *                      EarlyElection                   who stands when a process has died
  *   §5.3 replication   Replication, Heartbeats         what a leader sends
  *                      FollowerLog                     what a follower accepts and acknowledges
  *   §5.4 commitment    LeaderLog                       what a leader appends and commits
@@ -140,11 +141,15 @@ public final class RaftCore {
     } else if (input instanceof Input.Persisted persisted) {
       onPersisted(persisted.sequence());
     } else if (input instanceof Input.ReadIndex read) {
-      onReadIndex(read.readId());
+      onReadIndex(read.readId(), read.backsLease());
     } else if (input instanceof Input.ReplicateNow) {
       followers.hurryAll();
     } else if (input instanceof Input.Unreachable unreachable) {
       replication.onUnreachable(unreachable.peer());
+    } else if (input instanceof Input.ConnectionRefused refused) {
+      onConnectionRefused(refused.peer());
+    } else if (input instanceof Input.AllowEarlyVotes) {
+      heartbeats.allowEarlyVotes();
     } else if (input instanceof Input.SnapshotStaged snapshot) {
       snapshots.onStaged(snapshot.snapshot());
     } else if (input instanceof Input.SnapshotNotStaged) {
@@ -250,7 +255,7 @@ public final class RaftCore {
     if (isAlone && state.mayCampaign() && state.disk().mayLead()) {
       campaign(true, false, "the only member");
     } else if (state.currentTerm() > 0) {
-      election.onRestart();
+      election.givePromise(); // The previous process may have given one.
     }
   }
 
@@ -263,6 +268,8 @@ public final class RaftCore {
       campaign(true, false, "no message from a leader for " + election.elapsedTicks() + " ticks");
     } else if (election.isOverdue() && state.leader() != null) {
       becomeFollower(state.currentTerm(), null, "the leader is silent");
+    } else {
+      maybeStandEarly();
     }
   }
 
@@ -304,6 +311,19 @@ public final class RaftCore {
     maybeWin();
   }
 
+  private void onConnectionRefused(NodeId peer) {
+    if (state.isFollower() && state.isLedBy(peer)) {
+      election.onLeaderRefused();
+      maybeStandEarly();
+    }
+  }
+
+  private void maybeStandEarly() {
+    if (election.early().takeTurn()) {
+      campaign(true, false, "the leader refuses connections");
+    }
+  }
+
   private void onRequestVote(NodeId from, RequestVote request) {
     if (election.isBoundAgainst(request)) {
       election.refuse(from, request);
@@ -312,9 +332,16 @@ public final class RaftCore {
     if (!request.preVote() && request.term() > state.currentTerm()) {
       becomeFollower(request.term(), null, "vote requested by " + from);
     }
-    election.onRequestVote(from, request);
+    boolean granted = election.onRequestVote(from, request);
     if (election.mustBreakDeadlock(request)) {
       campaign(true, false, "no voter wins, and " + from + " has an older log");
+    } else if (granted && election.early().isUnderWay()) {
+      election.early().onVoteGranted();
+      if (state.role() == Role.PRE_CANDIDATE) {
+        becomeFollower(state.currentTerm(), null, from + " is the better candidate");
+      }
+    } else {
+      maybeStandEarly();
     }
   }
 
@@ -407,8 +434,8 @@ public final class RaftCore {
 
   /**
    * Raft §5.2: a follower waits as long as it hears from its leader, but a large entry may take
-   * longer to arrive than an election timeout. So a part of a message restarts the timer and renews
-   * the promise not to vote for others, if it comes from the leader that this node already follows.
+   * longer to arrive than an election timeout. So a part of a message restarts the timer and keeps
+   * this node from voting for others, if it comes from the leader that this node already follows.
    * It changes no term, elects no leader and confirms no lease, whichever node has sent it.
    */
   private void onPartReceived(NodeId from) {
@@ -449,6 +476,9 @@ public final class RaftCore {
 
   private void onHeartbeat(NodeId from, Heartbeat heartbeat) {
     followLeader(from);
+    if (heartbeat.asksPromise()) {
+      election.givePromise();
+    }
     state.learnCommitIndex(Math.min(heartbeat.leaderCommit(), lastIndex()));
     outbox.send(from, new HeartbeatReply(state.currentTerm(), heartbeat.round()));
   }
@@ -517,9 +547,9 @@ public final class RaftCore {
 
   // ---- Linearizable reads: thesis §6.4 ----
 
-  private void onReadIndex(long readId) {
+  private void onReadIndex(long readId, boolean backsLease) {
     if (state.isLeader()) {
-      leaderReads.add(readId);
+      leaderReads.add(readId, backsLease);
     } else if (state.leader() != null) {
       forwardedReads.add(readId);
     } else {
@@ -531,7 +561,7 @@ public final class RaftCore {
 
   private void onTimeoutNow(NodeId from) {
     requireNoOtherLeader(from);
-    if (state.mayCampaign() && state.disk().shouldLead() && !state.isLimping(self())) {
+    if (state.isFitToTakeOver()) {
       campaign(false, true, "the leader hands over");
     }
   }

@@ -236,6 +236,14 @@ final class RaftState {
     return configuration().isVoter(self) || configurations.at(commitIndex).isVoter(self);
   }
 
+  /**
+   * Whether this node should stand without waiting for an election timeout, when there is a reason
+   * to.
+   */
+  boolean isFitToTakeOver() {
+    return mayCampaign() && disk.shouldLead() && !isLimping(self);
+  }
+
   void checkInvariants() {
     ensure(appliedIndex <= commitIndex, "appliedIndex <= commitIndex", this);
     ensure(commitIndex <= log.lastIndex(), "commitIndex <= lastIndex", this);

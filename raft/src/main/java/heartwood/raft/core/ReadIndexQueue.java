@@ -47,7 +47,13 @@ final class ReadIndexQueue {
 
   private Map<NodeId, Long> waitingRequestIds = new TreeMap<>();
 
-  void add(long readId) {
+  /** Whether a lease will rest on the current round, and on the next one. */
+  private boolean roundBacksLease;
+
+  private boolean waitingBacksLease;
+
+  void add(long readId, boolean backsLease) {
+    waitingBacksLease |= backsLease;
     waitingReadId = readId;
   }
 
@@ -76,6 +82,8 @@ final class ReadIndexQueue {
     roundReadId = waitingReadId;
     roundRequestIds = waitingRequestIds;
     roundIndex = commitIndex;
+    roundBacksLease = waitingBacksLease;
+    waitingBacksLease = false;
     waitingReadId = 0;
     waitingRequestIds = new TreeMap<>();
     return quickest;
@@ -87,6 +95,11 @@ final class ReadIndexQueue {
 
   boolean isOut() {
     return isOut;
+  }
+
+  /** Whether a lease may rest on the answer to a heartbeat that is sent now. */
+  boolean backsLease() {
+    return isOut && roundBacksLease;
   }
 
   void confirm(NodeId node, long confirmedRound) {
@@ -111,6 +124,7 @@ final class ReadIndexQueue {
   long fail() {
     long highest = Math.max(waitingReadId, isOut ? roundReadId : 0);
     isOut = false;
+    waitingBacksLease = false;
     waitingReadId = 0;
     waitingRequestIds = new TreeMap<>();
     confirmedBy.clear();

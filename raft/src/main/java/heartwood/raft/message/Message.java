@@ -68,8 +68,22 @@ public sealed interface Message {
    *
    * @param leaderCommit at most the last entry that the leader knows this follower to have
    * @param round the read round that a reply confirms (thesis §6.4)
+   * @param asksPromise whether a lease may rest on the reply. The follower then votes for no other
+   *     node for an election timeout, even if the leader seems dead
    */
-  record Heartbeat(long term, long leaderCommit, long round) implements Message {}
+  record Heartbeat(long term, long leaderCommit, long round, boolean asksPromise)
+      implements Message {
+    /** A heartbeat that asks for a promise. */
+    public Heartbeat(long term, long leaderCommit, long round) {
+      this(term, leaderCommit, round, true);
+    }
+
+    @Override
+    public String toString() {
+      String fields = "term=" + term + ", leaderCommit=" + leaderCommit + ", round=" + round;
+      return "Heartbeat[" + fields + (asksPromise ? "]" : ", no promise]");
+    }
+  }
 
   record HeartbeatReply(long term, long round) implements Message {}
 

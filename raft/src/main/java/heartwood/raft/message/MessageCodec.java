@@ -62,6 +62,9 @@ public final class MessageCodec {
   private static final byte SNAPSHOT_WANTED = 18;
   private static final byte TERM_WANTED = 19;
 
+  /** A type and not a field, so that older releases can decode the other heartbeats. */
+  private static final byte HEARTBEAT_WITHOUT_PROMISE = 20;
+
   private MessageCodec() {}
 
   /** An upper bound of the bytes that {@link #encode} writes. */
@@ -118,7 +121,9 @@ public final class MessageCodec {
           .putLong(rejected.conflictTerm())
           .putLong(rejected.conflictIndex());
     } else if (message instanceof Heartbeat heartbeat) {
-      head(target, HEARTBEAT, message).putLong(heartbeat.leaderCommit()).putLong(heartbeat.round());
+      head(target, heartbeat.asksPromise() ? HEARTBEAT : HEARTBEAT_WITHOUT_PROMISE, message)
+          .putLong(heartbeat.leaderCommit())
+          .putLong(heartbeat.round());
     } else if (message instanceof HeartbeatReply reply) {
       head(target, HEARTBEAT_REPLY, message).putLong(reply.round());
     } else if (message instanceof InstallSnapshot install) {
@@ -223,7 +228,8 @@ public final class MessageCodec {
       case APPEND_ENTRIES_ACCEPTED -> new AppendEntriesAccepted(term, source.getLong());
       case APPEND_ENTRIES_REJECTED ->
           new AppendEntriesRejected(term, source.getLong(), source.getLong(), source.getLong());
-      case HEARTBEAT -> new Heartbeat(term, source.getLong(), source.getLong());
+      case HEARTBEAT, HEARTBEAT_WITHOUT_PROMISE ->
+          new Heartbeat(term, source.getLong(), source.getLong(), type == HEARTBEAT);
       case HEARTBEAT_REPLY -> new HeartbeatReply(term, source.getLong());
       case INSTALL_SNAPSHOT -> new InstallSnapshot(term, decodeSnapshot(source));
       case TIMEOUT_NOW -> new TimeoutNow(term);
@@ -239,7 +245,7 @@ public final class MessageCodec {
       case PULL_ENTRIES -> new PullEntries(term, source.getLong(), source.getLong());
       case PULLED_ENTRIES -> decodePulledEntries(term, source);
       case SNAPSHOT_WANTED -> new SnapshotWanted(term, source.getLong(), source.getLong());
-      default -> throw new MalformedException("message type: " + type + " (expected: 1..19)");
+      default -> throw new MalformedException("message type: " + type + " (expected: 1..20)");
     };
   }
 

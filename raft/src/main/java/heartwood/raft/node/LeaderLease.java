@@ -7,9 +7,9 @@ import java.util.function.BooleanSupplier;
  * The time for which a leader can be sure that there is no other leader (thesis §6.4.1). Confined
  * to the raft loop.
  *
- * <p>A voter that confirms a round votes for no other node for an election timeout. So for that
- * time after the round was requested, measured by the voters' clocks, no other leader can be
- * elected. The lease lasts three quarters of (election timeout - one tick), so clocks may run a
+ * <p>A voter that confirms a round for a lease votes for no other node for an election timeout. So
+ * for that time after the round was requested, measured by the voters' clocks, no other leader can
+ * be elected. The lease lasts three quarters of (election timeout - one tick), so clocks may run a
  * seventh fast or slow before two leaders could serve reads.
  *
  * <p>The lease is checked when a read arrives, so a process that was suspended notices that it has
@@ -49,6 +49,10 @@ public final class LeaderLease {
     return (core.electionTimeoutTicks() - 1) * tickNanos * 3 / 4;
   }
 
+  boolean isWanted() {
+    return isWanted.getAsBoolean();
+  }
+
   NodeClock.Moment now() {
     return clock.now();
   }
@@ -68,7 +72,7 @@ public final class LeaderLease {
 
   /** Whether the leader of a term may answer a read that has already arrived. */
   boolean covers(long ofTerm) {
-    return isWanted.getAsBoolean() && term == ofTerm && clock.nanosSince(since) < lengthNanos;
+    return isWanted() && term == ofTerm && clock.nanosSince(since) < lengthNanos;
   }
 
   /** Whether it is time to renew the lease, so that no read has to wait for that. */

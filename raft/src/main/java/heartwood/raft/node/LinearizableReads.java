@@ -33,8 +33,11 @@ final class LinearizableReads {
    * A waiting read and the time of its arrival.
    *
    * @param term the term that this node leads, or 0 if it is not the leader
+   * @param backsLease whether its round asks the voters for promises. The read mode may change
+   *     before the round ends
    */
-  private record Waiting(long readId, ReadRequest request, NodeClock.Moment since, long term) {}
+  private record Waiting(
+      long readId, ReadRequest request, NodeClock.Moment since, long term, boolean backsLease) {}
 
   private static final ReadRequest RENEWAL =
       new ReadRequest() {
@@ -82,8 +85,9 @@ final class LinearizableReads {
   private void ask(ReadRequest request) {
     RaftCore core = node.core();
     long term = core.isLeader() ? core.currentTerm() : 0;
-    waiting.addLast(new Waiting(++lastReadId, request, lease.now(), term));
-    node.step(new Input.ReadIndex(lastReadId));
+    boolean backsLease = lease.isWanted();
+    waiting.addLast(new Waiting(++lastReadId, request, lease.now(), term, backsLease));
+    node.step(new Input.ReadIndex(lastReadId, backsLease));
   }
 
   /**
@@ -97,7 +101,9 @@ final class LinearizableReads {
     Waiting last = ready.get(ready.size() - 1); // The round began after this read had arrived.
     if (last.term() > 0) {
       counters.onRound();
-      lease.begin(last.since(), last.term());
+      if (last.backsLease()) {
+        lease.begin(last.since(), last.term());
+      }
     } else {
       ready.forEach(each -> counters.onFollowerReads(each.request().count()));
     }

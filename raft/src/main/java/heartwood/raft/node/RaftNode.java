@@ -269,6 +269,24 @@ public final class RaftNode {
   }
 
   /**
+   * Reports that the connection to a peer has closed, and that a new one was refused. If a majority
+   * reports that of the leader, it elects another as soon as its promises allow. A wrong report is
+   * safe.
+   */
+  public void connectionRefused(NodeId peer) {
+    step(new Input.ConnectionRefused(peer));
+  }
+
+  /**
+   * From now on, this node asks its followers for promises only when a lease needs them. So they
+   * can replace it at once after {@link #connectionRefused}. Call it only if all members run a
+   * release that has this method.
+   */
+  public void allowEarlyVotes() {
+    step(new Input.AllowEarlyVotes());
+  }
+
+  /**
    * Whether to propose an entry now. If not, let more commands join it; {@link
    * NodeListener#onProposalSlot} reports the next chance. Normally there is only one uncommitted
    * entry. Commands that arrive in the meantime form the next one, so a busy node writes larger

@@ -10,10 +10,10 @@ class ReadIndexQueueTest {
 
   @Test
   void aRoundCoversAllWaitingReadsAndLeavesLaterOnesToTheNext() {
-    reads.add(1);
-    reads.add(2);
+    reads.add(1, false);
+    reads.add(2, false);
     reads.begin(10);
-    reads.add(3);
+    reads.add(3, false);
 
     assertThat(reads.finish()).isEqualTo(new ReadIndexQueue.Round(2, 10, Map.of()));
     assertThat(reads.canBegin()).isTrue();
@@ -23,12 +23,12 @@ class ReadIndexQueueTest {
 
   @Test
   void onlyRepliesToTheCurrentRoundConfirmIt() {
-    reads.add(1);
+    reads.add(1, false);
     reads.begin(10);
     long first = reads.round();
     reads.confirm(TestNode.node(2), first);
     reads.finish();
-    reads.add(2);
+    reads.add(2, false);
     reads.begin(10);
 
     assertThat(reads.isConfirmedBy(TestNode.node(2))).isFalse();
@@ -40,9 +40,9 @@ class ReadIndexQueueTest {
 
   @Test
   void failureEmptiesTheQueue() {
-    reads.add(1);
+    reads.add(1, false);
     reads.begin(10);
-    reads.add(2);
+    reads.add(2, false);
 
     assertThat(reads.fail()).isEqualTo(2);
     assertThat(reads.fail()).isZero();

@@ -29,7 +29,8 @@ public final class RandomMessages {
       case 4 ->
           new Message.AppendEntriesRejected(
               term, random.nextLong(), random.nextLong(), random.nextLong());
-      case 5 -> new Message.Heartbeat(term, random.nextLong(), random.nextLong());
+      case 5 ->
+          new Message.Heartbeat(term, random.nextLong(), random.nextLong(), random.nextInt(2) == 0);
       case 6 -> new Message.HeartbeatReply(term, random.nextLong());
       case 7 -> new Message.InstallSnapshot(term, snapshot());
       case 8 -> new Message.TimeoutNow(term);

@@ -84,6 +84,18 @@ class LeaderLeaseTest {
   }
 
   @Test
+  void aRoundFromBeforeTheSwitchToLeasesBacksNone() {
+    isWanted = false;
+    read();
+    isWanted = true;
+    confirm();
+
+    read();
+
+    assertThat(answers).containsExactly("1 ready");
+  }
+
+  @Test
   void aLeaseBeginsWhenTheRoundIsRequestedNotWhenItIsConfirmed() {
     read();
     pass(LENGTH_NANOS - 1);

@@ -230,6 +230,21 @@ final class CoreMutants {
             "return ticksLeft > 0;",
             "return ticksLeft > 1_000_000;"),
         core(
+            "an early vote breaks a lease",
+            ELECTION,
+            "early.maybeBegin();",
+            "early.maybeBegin(); promise.give(0);"),
+        core(
+            "an early candidate breaks a lease",
+            RAFT + "core/EarlyElection.java",
+            "&& !promise.holds() ",
+            ""),
+        core(
+            "a switch of the read mode breaks a lease",
+            RAFT + "node/LinearizableReads.java",
+            "if (last.backsLease()) {",
+            "if (true) {"),
+        core(
             "a lease lasts twice as long",
             RAFT + "node/LeaderLease.java",
             "term == ofTerm && clock.nanosSince(since) < lengthNanos",
