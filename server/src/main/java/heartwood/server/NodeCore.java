@@ -118,6 +118,7 @@ final class NodeCore {
   private long lastTickNanos = System.nanoTime();
 
   private boolean hasTicked;
+  private boolean allowsEarlyVotes;
 
   /**
    * @param gossip makes the facts that this node sends to its peers; called on the raft loop
@@ -290,6 +291,7 @@ final class NodeCore {
         config,
         engine::clusterVersion,
         peer -> node.unreachable(peer),
+        peer -> node.connectionRefused(peer),
         gossip);
   }
 
@@ -407,6 +409,7 @@ final class NodeCore {
     hasTicked = true;
     node.setSnapshotBytesPerTick(NodeSettings.snapshotBytesPerTick(config.current()));
     node.setDiskHeadroomBytes(diskSpace.disk().headroomBytes());
+    maybeAllowEarlyVotes();
     node.tick();
     engine.tick();
     notifications.tick();
@@ -417,6 +420,13 @@ final class NodeCore {
     contacts.refresh(network.transport()::isConnected);
     transfer.giveWay(diskSpace.isLow());
     watchdog.tick();
+  }
+
+  private void maybeAllowEarlyVotes() {
+    if (!allowsEarlyVotes && engine.state().applied().has(Feature.EARLY_VOTES)) {
+      allowsEarlyVotes = true;
+      node.allowEarlyVotes();
+    }
   }
 
   private void observeRepairs() {

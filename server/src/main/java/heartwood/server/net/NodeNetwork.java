@@ -112,6 +112,7 @@ public final class NodeNetwork {
       LiveConfig config,
       IntSupplier clusterVersion,
       Consumer<NodeId> onUnreachable,
+      Consumer<NodeId> onRefused,
       Supplier<PeerGossip> gossip) {
     NodeTls tls = new NodeTls(identity.nodeId().toString(), config.current());
     config.prepareWith(tls::change);
@@ -139,6 +140,7 @@ public final class NodeNetwork {
             peers,
             raftLoop,
             onUnreachable,
+            onRefused,
             gossip,
             new PubSubRequestLinks(raftLoop, apply),
             compressor);

@@ -181,6 +181,9 @@ public enum Feature {
   /** A node with a damaged log starts as a suspect, and asks its leader for a new term. */
   SUSPECT_LOGS(5),
 
+  /** A heartbeat asks for a promise only if a lease needs it. */
+  EARLY_VOTES(5),
+
   /** A write records its footprint, and the name of the feed with diffs is reserved. */
   DIFFS(5),
 

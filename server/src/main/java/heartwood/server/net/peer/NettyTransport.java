@@ -41,6 +41,7 @@ public final class NettyTransport implements Transport {
   private final PeerNetwork network;
   private final EventLoop raftLoop;
   private final Consumer<NodeId> onUnreachable;
+  private final Consumer<NodeId> onRefused;
   private final Supplier<PeerGossip> gossip;
   private final PubSubRequestLinks pubSub;
   private final FrameCompressor compressor;
@@ -91,18 +92,21 @@ public final class NettyTransport implements Transport {
 
   /**
    * @param onUnreachable called on the loop when messages to a peer may have been lost
+   * @param onRefused called on the loop when a peer that was connected refuses a new connection
    * @param gossip the facts that this node tells its peers
    */
   public NettyTransport(
       PeerNetwork network,
       EventLoop raftLoop,
       Consumer<NodeId> onUnreachable,
+      Consumer<NodeId> onRefused,
       Supplier<PeerGossip> gossip,
       PubSubRequestLinks pubSub,
       FrameCompressor compressor) {
     this.network = network;
     this.raftLoop = raftLoop;
     this.onUnreachable = onUnreachable;
+    this.onRefused = onRefused;
     this.gossip = gossip;
     this.compressor = compressor;
     this.pubSub = pubSub;
@@ -198,8 +202,18 @@ public final class NettyTransport implements Transport {
 
   private PeerLink link(Member member, PeerFrames.Purpose purpose) {
     return new PeerLink(network, raftLoop, member, purpose) {
+      private boolean wasReady;
+
+      @Override
+      protected void onRefused() {
+        if (wasReady && isOpen && !isConnected(member.id())) {
+          onRefused.accept(member.id());
+        }
+      }
+
       @Override
       protected void onReady() {
+        wasReady = true;
         Channel connection = speaks(PeerFrames.COMPRESSED_PROTOCOL) ? ready() : null;
         if (purpose == PeerFrames.Purpose.ENTRIES && connection != null) {
           compressor.addTo(connection);

@@ -10,8 +10,10 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
+import io.netty.channel.ConnectTimeoutException;
 import io.netty.channel.EventLoop;
 import io.netty.channel.WriteBufferWaterMark;
+import java.net.ConnectException;
 import java.net.InetAddress;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -21,13 +23,15 @@ import org.jspecify.annotations.Nullable;
  * Confined to the link's event loop.
  *
  * @param onTlsFailure gets the reason why a handshake failed
+ * @param onRefused runs when nothing listens at the peer's address, or a firewall says so
  */
 record PeerDialer(
     PeerNetwork network,
     EventLoop loop,
     Member peer,
     RenewableLink link,
-    Consumer<String> onTlsFailure) {
+    Consumer<String> onTlsFailure,
+    Runnable onRefused) {
   private static final int CONNECT_TIMEOUT_MILLIS = 1000;
   private static final WriteBufferWaterMark WATER_MARK =
       new WriteBufferWaterMark(16 << 20, 32 << 20);
@@ -72,6 +76,10 @@ record PeerDialer(
             secure(connected.channel(), then);
           } else {
             then.accept(null);
+            if (done.cause() instanceof ConnectException
+                && !(done.cause() instanceof ConnectTimeoutException)) {
+              onRefused.run();
+            }
           }
         });
   }

@@ -34,6 +34,9 @@ public abstract class PeerLink {
   /** In TLS 1.3 the peer still has to verify this node's certificate. */
   private static final int TLS_WELCOME_TIMEOUT_MILLIS = 5000;
 
+  /** A dying process closes its sockets one by one, so its port may listen a moment longer. */
+  private static final int QUICK_RETRY_MILLIS = 2;
+
   private static final int FIRST_RETRY_MILLIS = 20;
   private static final int MAX_RETRY_MILLIS = 1000;
 
@@ -53,6 +56,11 @@ public abstract class PeerLink {
 
   /** Set from the start of a drain until the new connection is welcomed or lost. */
   private @Nullable CompletableFuture<Void> renewal;
+
+  /**
+   * Whether this is the control link's first attempt after a break. It shows if the peer has died.
+   */
+  private boolean isQuickRetry;
 
   private boolean isClosed;
   private boolean isFlushDue;
@@ -82,7 +90,7 @@ public abstract class PeerLink {
   }
 
   private PeerDialer dialer() {
-    return new PeerDialer(network, loop, peer, this::renew, this::onTlsFailure);
+    return new PeerDialer(network, loop, peer, this::renew, this::onTlsFailure, this::onRefused);
   }
 
   /** Makes a new connection the link's own, and says hello. Null if there is none to be had. */
@@ -112,6 +120,7 @@ public abstract class PeerLink {
   }
 
   private void onLost() {
+    isQuickRetry = isReady && purpose == PeerFrames.Purpose.CONTROL;
     isReady = false;
     endRenewal();
     onBroken();
@@ -251,6 +260,9 @@ public abstract class PeerLink {
   /** The connection broke, so sent messages may be lost. */
   protected abstract void onBroken();
 
+  /** The peer's address has refused a connection. */
+  protected void onRefused() {}
+
   /** Handles a frame from the peer. By default none is expected. */
   protected void onFrame(Frame frame) {
     throw new MalformedException("unexpected frame of kind " + frame.kind());
@@ -276,11 +288,18 @@ public abstract class PeerLink {
     if (isClosed) {
       return;
     }
+    if (isQuickRetry) {
+      loop.schedule(this::open, QUICK_RETRY_MILLIS, TimeUnit.MILLISECONDS);
+      return;
+    }
     loop.schedule(this::open, retryMillis, TimeUnit.MILLISECONDS);
     retryMillis = Math.min(retryMillis * 2, MAX_RETRY_MILLIS);
   }
 
   private void onTlsFailure(String reason) {
+    if (isQuickRetry) {
+      return; // A dying peer may reset the handshake. Any other fault shows again.
+    }
     if (!reason.endsWith(TlsFailures.CLOSED) || ++closedHandshakes > MAX_CLOSED_HANDSHAKES) {
       complain(reason);
     }
@@ -341,6 +360,7 @@ public abstract class PeerLink {
         return;
       }
       isReady = true;
+      isQuickRetry = false;
       peerProtocol = protocol;
       hasComplained = false;
       closedHandshakes = 0;
