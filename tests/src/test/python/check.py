@@ -54,6 +54,7 @@ GROUPS = {
     },
     "Benchmarks": {
         "speed": ("speed", "throughput of three nodes beside Redis and etcd"),
+        "failover": ("failover", "the pause and the lost writes after kill -9 of the leader, beside etcd and Sentinel"),
         "client-speed": ("client_speed", "throughput with BullMQ or redis-benchmark beside Redis"),
         "json-speed": ("json_speed", "CPU time of JSON commands beside Kvrocks"),
         "search-speed": ("search_speed", "CPU time of indexed writes and searches beside Kvrocks"),

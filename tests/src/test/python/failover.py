@@ -1,0 +1,267 @@
+"""Kills the leaders of Heartwood, etcd and Redis under Sentinel, interleaved. Each has three nodes and its defaults.
+
+Each follower has a client that writes new keys, one at a time. Its pause is the longest time between two
+acknowledgements from the kill on. Afterwards all acknowledged keys are looked up, and the dead node starts again.
+"""
+import abc
+import base64
+import contextlib
+import http.client
+import json
+import statistics
+import sys
+import threading
+import time
+from collections.abc import Callable, Iterator, Sequence
+from typing import Any
+
+import redis
+
+from rig import BOUND_SECONDS, HOST, Process, Rig, expect_speed, peer, require
+from rig.builds import BUILD_HELP, launcher_of
+from rig.servers import Node, Server, await_equal_digests, leader_of, three_members
+
+NODES = range(3)
+TARGET_MILLIS = 100  # A third of the election timeout.
+LOAD_SECONDS = 1.5  # Before each kill. Meanwhile the peers reconnect to the node that was killed last.
+RETRY_SECONDS = 0.01
+# etcd holds a write for 7 s if it was sent to the dead leader. An impatient client shows when it could write again.
+ETCD_PATIENCE_SECONDS = 0.1
+FAILURES = (redis.RedisError, http.client.HTTPException, OSError)
+
+Write = Callable[[str], object]
+
+
+class Cluster(abc.ABC):
+    def __init__(self, rig: Rig, name: str, kills: int) -> None:
+        self.rig, self.name, self.kills = rig, name, kills
+        self.processes = [self.start(node) for node in NODES]
+        self.pauses_millis: list[float] = []
+        self.acknowledged = self.failed = self.lost = 0
+
+    @abc.abstractmethod
+    def start(self, node: int) -> Process:
+        """Does not wait."""
+
+    @abc.abstractmethod
+    def await_leader(self) -> int:
+        """Also waits until both followers could take over."""
+
+    @abc.abstractmethod
+    def connect(self, node: int) -> contextlib.AbstractContextManager[Write]:
+        """Opens a client's connection."""
+
+    @abc.abstractmethod
+    def count_stored(self, node: int, keys: list[str]) -> int:
+        """Counts the keys that a client of this node finds."""
+
+
+@contextlib.contextmanager
+def connect_to(server: Server) -> Iterator[Write]:
+    client = server.client()
+    try:
+        yield lambda key: client.set(key, "")
+    finally:
+        client.connection_pool.disconnect()
+
+
+class Heartwood(Cluster):
+    def __init__(self, rig: Rig, name: str, kills: int, launcher: Sequence[str], flags: Sequence[str]) -> None:
+        self.launcher, self.nodes = launcher, three_members(rig, *flags)
+        for node in self.nodes:
+            node.name += f"-{node.port}"  # Several builds share the folder.
+            node.directory = rig.directory / node.name
+        super().__init__(rig, name, kills)
+
+    def start(self, node: int) -> Process:
+        self.nodes[node].start(program=[*self.launcher, "server"])
+        return self.nodes[node].process
+
+    def await_leader(self) -> int:
+        for node in self.nodes:
+            node.await_reply()
+            node.await_version()
+        await_equal_digests(self.nodes)
+        return leader_of(self.nodes)
+
+    def connect(self, node: int) -> contextlib.AbstractContextManager[Write]:
+        return connect_to(self.nodes[node])
+
+    def count_stored(self, node: int, keys: list[str]) -> int:
+        return int(self.nodes[node].call("EXISTS", *keys))
+
+
+class Sentinel(Cluster):
+    """The client of a node asks the Sentinel beside it for the master."""
+
+    def __init__(self, rig: Rig, kills: int) -> None:
+        self.program = peer("redis", "redis-server")
+        self.nodes = [Node(rig, f"redis{node}") for node in NODES]
+        self.sentinels = [Node(rig, f"sentinel{node}") for node in NODES]
+        self.master = self.nodes[0]
+        super().__init__(rig, "Redis under Sentinel", kills)
+        for sentinel in self.sentinels:
+            sentinel.directory.mkdir()
+            config = sentinel.directory / "sentinel.conf"
+            config.write_text(f"sentinel monitor check {HOST} {self.master.port} 2\n")
+            sentinel.start(program=[self.program, str(config), "--sentinel"])
+
+    def start(self, node: int) -> Process:
+        server = self.nodes[node]
+        server.directory.mkdir(exist_ok=True)
+        server.start(*[] if server is self.master else ["--replicaof", HOST, self.master.port], program=[self.program])
+        return server.process
+
+    def await_leader(self) -> int:
+        def is_complete() -> bool:
+            views = [sentinel.info("master0") for sentinel in self.sentinels]
+            return (all((view["status"], view["slaves"], view["sentinels"]) == ("ok", 2, 3) for view in views)
+                    and all(node.info("master_link_status") == "up" for node in self.nodes if node is not self.master))
+
+        for server in self.nodes + self.sentinels:
+            server.await_reply("PING")
+        self.rig.until("two replicas and three Sentinels", is_complete)
+        return self.nodes.index(self.master)
+
+    def master_for(self, node: int) -> Node:
+        port = int(self.sentinels[node].call("SENTINEL", "GET-MASTER-ADDR-BY-NAME", "check")[1])
+        return next(server for server in self.nodes if server.port == port)
+
+    def connect(self, node: int) -> contextlib.AbstractContextManager[Write]:
+        return connect_to(self.master_for(node))
+
+    def count_stored(self, node: int, keys: list[str]) -> int:
+        self.master = self.master_for(node)
+        return int(self.master.call("EXISTS", *keys))
+
+
+def encoded(key: str) -> str:
+    return base64.b64encode(key.encode()).decode()
+
+
+def post(connection: http.client.HTTPConnection, path: str, **body: object) -> Any:
+    connection.request("POST", f"/v3/{path}", json.dumps(body))
+    response = connection.getresponse()
+    if response.status != 200:
+        raise http.client.HTTPException(response.read())
+    return json.load(response)
+
+
+class Etcd(Cluster):
+    def __init__(self, rig: Rig, kills: int) -> None:
+        self.ports = [next(rig.ports) for _ in NODES]
+        self.peers = [f"http://{HOST}:{next(rig.ports)}" for _ in NODES]
+        super().__init__(rig, "etcd", kills)
+
+    def start(self, node: int) -> Process:
+        name, url = f"etcd{node}", f"http://{HOST}:{self.ports[node]}"
+        return Process(self.rig, name, "etcd", "--name", name, "--data-dir", self.rig.directory / name,
+                       "--listen-client-urls", url, "--advertise-client-urls", url,
+                       "--listen-peer-urls", self.peers[node], "--initial-advertise-peer-urls", self.peers[node],
+                       "--initial-cluster", ",".join(f"etcd{each}={self.peers[each]}" for each in NODES))
+
+    def call(self, node: int, path: str, **body: object) -> Any:
+        with contextlib.closing(http.client.HTTPConnection(HOST, self.ports[node], BOUND_SECONDS)) as connection:
+            return post(connection, path, **body)
+
+    def await_leader(self) -> int:
+        def leaders() -> list[int]:
+            with contextlib.suppress(*FAILURES):
+                states = [self.call(node, "maintenance/status") for node in NODES]
+                if len({(state.get("leader"), state["raftIndex"]) for state in states}) == 1:
+                    return [node for node in NODES if states[node].get("leader") == states[node]["header"]["member_id"]]
+            return []
+
+        return int(self.rig.until("a leader of etcd", leaders)[0])
+
+    @contextlib.contextmanager
+    def connect(self, node: int) -> Iterator[Write]:
+        with contextlib.closing(http.client.HTTPConnection(HOST, self.ports[node], ETCD_PATIENCE_SECONDS)) as connection:
+            yield lambda key: post(connection, "kv/put", key=encoded(key))
+
+    def count_stored(self, node: int, keys: list[str]) -> int:
+        found = self.call(node, "kv/range", key=encoded(min(keys)), range_end=encoded(max(keys) + "\0"))
+        return len({row["key"] for row in found.get("kvs", [])} & set(map(encoded, keys)))
+
+
+class Client(threading.Thread):
+    def __init__(self, cluster: Cluster, node: int, prefix: str) -> None:
+        super().__init__(daemon=True)
+        self.cluster, self.node, self.prefix = cluster, node, prefix
+        self.keys: list[str] = []
+        self.times: list[float] = []  # When each key was acknowledged.
+        self.failed = 0
+        self.ended = threading.Event()
+        cluster.rig.callback(self.ended.set)
+        self.start()
+
+    def run(self) -> None:
+        while not self.ended.wait(RETRY_SECONDS):
+            try:
+                with self.cluster.connect(self.node) as write:
+                    while not self.ended.is_set():
+                        key = f"{self.prefix}:{len(self.keys)}"
+                        write(key)
+                        self.keys.append(key)
+                        self.times.append(time.monotonic())
+            except FAILURES:
+                self.failed += 1
+
+    def await_writes(self, since: float) -> None:
+        """One acknowledgement would not do: it may come from the old leader."""
+        self.cluster.rig.until(f"writes to {self.cluster.name}", lambda: len(self.times) >= 5 and self.times[-5] > since)
+
+
+def kill_leader(cluster: Cluster, number: int) -> None:
+    leader = cluster.await_leader()
+    clients = [Client(cluster, node, f"{number}:{node}") for node in NODES if node != leader]
+    loaded = time.monotonic() + LOAD_SECONDS
+    for client in clients:
+        client.await_writes(loaded)
+    killed = time.monotonic()
+    cluster.processes[leader].kill()
+    dead = time.monotonic()
+    for client in clients:
+        client.await_writes(dead)
+        client.ended.set()
+    for client in clients:
+        client.join()
+        pause = max(end - start for start, end in zip(client.times, client.times[1:]) if end > killed)
+        cluster.pauses_millis.append(1000 * pause)
+        cluster.acknowledged += len(client.keys)
+        cluster.failed += client.failed
+        cluster.lost += len(client.keys) - cluster.count_stored(client.node, client.keys)
+    print(f"{cluster.name}:", *(f"{pause:.0f} ms" for pause in cluster.pauses_millis[-2:]), file=sys.stderr)
+    cluster.processes[leader] = cluster.start(leader)
+    cluster.await_leader()
+
+
+def failover(rig: Rig) -> None:
+    rig.option("--against", [], f"further builds, each {BUILD_HELP}")
+    rig.option("--kills", 9, "for each build")
+    rig.option("--etcd-kills", 9, "0 leaves etcd out")
+    rig.option("--sentinel-kills", 2, "each takes over 30 s; 0 leaves Redis out")
+    options = rig.parse("flags for Heartwood's nodes, with which no target is checked")
+    if not options.kills:
+        rig.parser.error("--kills must be at least 1")
+    require(*["etcd"] if options.etcd_kills else [])
+    builds = {"Heartwood": rig.heartwood} | {build: launcher_of(build) for build in options.against}
+    clusters: list[Cluster] = [Heartwood(rig, name, options.kills, builds[name], options.rest) for name in builds]
+    clusters += [Etcd(rig, options.etcd_kills)] if options.etcd_kills else []
+    clusters += [Sentinel(rig, options.sentinel_kills)] if options.sentinel_kills else []
+    for cluster in clusters:
+        cluster.await_leader()
+    for number in range(max(cluster.kills for cluster in clusters)):
+        for cluster in clusters:
+            if number < cluster.kills:
+                kill_leader(cluster, number)
+
+    medians = {cluster.name: statistics.median(cluster.pauses_millis) for cluster in clusters}
+    print("| server | kills | median pause, ms | longest, ms | failed attempts | acknowledged writes | lost |")
+    print("|---|---:|---:|---:|---:|---:|---:|")
+    for cluster in clusters:
+        print(f"| {cluster.name} | {cluster.kills} | {medians[cluster.name]:,.0f} | {max(cluster.pauses_millis):,.0f} "
+              f"| {cluster.failed:,} | {cluster.acknowledged:,} | {cluster.lost:,} |")
+    assert clusters[0].lost == 0, "Heartwood has lost acknowledged writes"
+    target = min(TARGET_MILLIS, medians["etcd"] / 10) if options.etcd_kills else TARGET_MILLIS
+    expect_speed(bool(options.rest) or medians["Heartwood"] <= target, f"the median pause is over {target:.0f} ms")
