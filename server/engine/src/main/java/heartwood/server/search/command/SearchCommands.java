@@ -10,5 +10,6 @@ public final class SearchCommands {
     IndexCommands.register(table);
     DropCommand.register(table);
     QueryCommands.register(table);
+    AggregateCommand.register(table);
   }
 }

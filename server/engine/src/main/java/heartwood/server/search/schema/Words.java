@@ -5,21 +5,26 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A cursor over the arguments of a definition. Confined to one command. */
-final class Words {
+/** A cursor over the arguments of a definition or a pipeline. Confined to one command. */
+public final class Words {
   private final List<String> words;
   private int position;
 
-  Words(List<String> words) {
+  public Words(List<String> words) {
     this.words = words;
   }
 
-  boolean hasNext() {
+  /** How many words have been taken. */
+  public int position() {
+    return position;
+  }
+
+  public boolean hasNext() {
     return position < words.size();
   }
 
   /** A coming word with its ASCII letters in upper case; empty beyond the end. The next is 0. */
-  String peek(int ahead) {
+  public String peek(int ahead) {
     if (position + ahead >= words.size()) {
       return "";
     }
@@ -32,7 +37,7 @@ final class Words {
     return new String(letters);
   }
 
-  boolean tryTake(String keyword) {
+  public boolean tryTake(String keyword) {
     boolean isNext = peek(0).equals(keyword);
     position += isNext ? 1 : 0;
     return isNext;
@@ -57,14 +62,14 @@ final class Words {
     return constant;
   }
 
-  String next(String option) {
+  public String next(String option) {
     if (!hasNext()) {
       throw bad(option, "Expected an argument, but none provided");
     }
     return words.get(position++);
   }
 
-  double number(String option, int min, int max) {
+  public double number(String option, int min, int max) {
     double number = Decimals.parse(next(option));
     if (!(number >= min && number <= max)) {
       throw bad(option, "Expected a number from " + min + " to " + max);
@@ -72,7 +77,7 @@ final class Words {
     return number;
   }
 
-  int integer(String option, int min, int max) {
+  public int integer(String option, int min, int max) {
     double number = number(option, min, max);
     if (number != (int) number) {
       throw bad(option, "Expected an integer");
@@ -81,7 +86,7 @@ final class Words {
   }
 
   /** A count, and then so many words. */
-  List<String> counted(String option, int maxCount) {
+  public List<String> counted(String option, int maxCount) {
     List<String> values = new ArrayList<>();
     for (int count = integer(option, 0, maxCount); count > 0; count--) {
       values.add(next(option));
@@ -89,11 +94,11 @@ final class Words {
     return values;
   }
 
-  static CommandException bad(String option, String reason) {
+  public static CommandException bad(String option, String reason) {
     return new CommandException("Bad arguments for " + option + ": " + reason);
   }
 
-  static CommandException unsupported(String what) {
+  public static CommandException unsupported(String what) {
     return new CommandException("ERR " + ByteStrings.shown(what) + " is not supported");
   }
 }

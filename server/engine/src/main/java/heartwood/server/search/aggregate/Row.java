@@ -1,0 +1,66 @@
+package heartwood.server.search.aggregate;
+
+import static heartwood.server.search.aggregate.Datum.Null.NULL;
+
+import heartwood.resp.ReplySink;
+import heartwood.server.search.find.SearchMeter;
+import heartwood.server.search.schema.ByteStrings;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/** The properties of one document or group, in the order in which it got them. */
+public final class Row {
+  private static final int EMPTY_BYTES = 176;
+
+  private final Map<String, Datum> properties = new LinkedHashMap<>();
+  private final SearchMeter meter;
+  private final PeakMemory inFlight;
+
+  /** Includes the intermediate results of its expressions. */
+  private long bytes = EMPTY_BYTES;
+
+  /**
+   * @param inFlight shared by rows that pass one after another. A stage counts those that it keeps.
+   */
+  Row(SearchMeter meter, PeakMemory inFlight) {
+    this.meter = meter;
+    this.inFlight = inFlight;
+  }
+
+  /** Counts the work of using the value. */
+  Datum read(String name) {
+    Datum value = properties.getOrDefault(name, NULL);
+    meter.steps(name.length() + value.bytes());
+    return value;
+  }
+
+  void put(String name, Datum value) {
+    allocate(name.length() + value.bytes());
+    properties.put(name, value);
+  }
+
+  void steps(long steps) {
+    meter.steps(steps);
+  }
+
+  /** Counts memory, and the work of filling it. */
+  void allocate(long more) {
+    bytes += more;
+    inFlight.holds(bytes);
+    meter.steps(more);
+  }
+
+  long bytes() {
+    return bytes;
+  }
+
+  /** Writes the properties as a map. */
+  public void reply(ReplySink reply) {
+    reply.map(properties.size());
+    properties.forEach(
+        (name, value) -> {
+          reply.bulk(ByteStrings.bytes(name));
+          value.reply(reply);
+        });
+  }
+}
