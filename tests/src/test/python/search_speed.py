@@ -46,14 +46,13 @@ class Measured:
 
     def search(self, command: Callable[[], Command], total: int, count: int) -> float:
         """Returns the CPU time for one search: the median of the rounds, after as many to warm up."""
-        rounds = []
+        rounds, count = [], count if self.is_ours else max(1, count // 10)
         for _ in range(2 * ROUNDS):
             before = self.node.cpu_micros_without_jit()
-            for _ in range(count if self.is_ours else max(1, count // 10)):
-                reply = self.client.execute_command(*command())
+            for _ in range(count):
+                reply = self.client.execute_command(*command(), 'LIMIT', 0, 10)
                 assert len(reply) == 1 + 2 * min(10, total) and (reply[0] == total or not self.is_ours), reply[:3]
-            spent = self.node.cpu_micros_without_jit() - before
-            rounds.append(spent / (count if self.is_ours else max(1, count // 10)))
+            rounds.append((self.node.cpu_micros_without_jit() - before) / count)
         return statistics.median(rounds[ROUNDS:])
 
 
@@ -145,7 +144,7 @@ def search_speed(rig: Rig) -> None:
     options = rig.parse()
     require_linux()
     theirs = Measured(start_server(rig, 'kvrocks', program=[peer('kvrocks', 'kvrocks')]), False)
-    ours = Measured(start_server(rig, 'node', '--checkpoint-idle-seconds', 1), True)
+    ours = Measured(start_server(rig, 'node', '--checkpoint-idle-seconds', 1, '--busy-poll-us', 0), True)
     comparison = Comparison(ours, theirs, options.documents)
     for part in 'writes', *options.parts:
         getattr(comparison, part)()
