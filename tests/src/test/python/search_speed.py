@@ -44,6 +44,10 @@ class Measured:
             applied = self.client.info('raft')['raft_applied_index']
             self.node.rig.until('a checkpoint', lambda: self.client.info('raft')['raft_snapshot_index'] >= applied, 0.2)
 
+    def is_indexing(self, index: str) -> bool:
+        info = self.client.execute_command('FT.INFO', index)
+        return int(info[info.index(b'indexing') + 1]) != 0
+
     def search(self, command: Callable[[], Command], total: int, count: int) -> float:
         """Returns the CPU time for one search: the median of the rounds, after as many to warm up."""
         rounds, count = [], count if self.is_ours else max(1, count // 10)
@@ -59,7 +63,7 @@ class Measured:
 def insert(prefix: str, number: int) -> str:
     """A team has ten documents, a city a tenth of all, and an age a hundredth."""
     return (f'HSET {prefix}:{number} team t{number // 10} city c{number % 10} age {number // 10 % 100} '
-            f'price {random.randrange(10 ** 6)} note none')
+            f'price {random.randrange(10 ** 6)} note category')
 
 
 def update(field: str) -> Callable[[str, int], str]:
@@ -130,7 +134,12 @@ class Comparison:
         self.report(f'KNN among {self.documents} x {DIMENSIONS}', 200_000, micros)
 
     def growth(self) -> None:
-        queries = {'a tag': self.ten_matches, 'a tag and a wide range': self.ten_of_a_wide_range}
+        self.ours.node.call(*'FT.CREATE notes PREFIX 1 doc: SCHEMA note TEXT'.split())
+        self.ours.write(f'HSET doc:{number} note {"cats" if number < 10 else "category"}' for number in range(self.documents))
+        self.ours.node.rig.until('the backfill', lambda: not self.ours.is_indexing('notes'), 0.5)
+        queries: dict[str, Callable[[], Command]] = {
+            'a tag': self.ten_matches, 'a tag and a wide range': self.ten_of_a_wide_range,
+            'a word': lambda: ('FT.SEARCH', 'notes', 'cat')}
         before = {name: self.ours.search(query, 10, 500) for name, query in queries.items()}
         self.ours.write(insert('doc', number) for number in range(self.documents, 10 * self.documents))
         self.documents *= 10

@@ -10,7 +10,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** The value of a property or an expression. Immutable. */
-sealed interface Datum {
+public sealed interface Datum {
 
   /** A datum's objects, and its place in a map. */
   int OVERHEAD_BYTES = 112;

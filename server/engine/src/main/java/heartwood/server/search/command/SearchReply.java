@@ -4,6 +4,7 @@ import heartwood.resp.DoubleText;
 import heartwood.resp.ReplySink;
 import heartwood.resp.RespVersion;
 import heartwood.server.command.data.DocumentType;
+import heartwood.server.search.aggregate.Datum;
 import heartwood.server.search.find.Match;
 import heartwood.server.search.find.Ranked;
 import heartwood.server.search.find.Search;
@@ -181,6 +182,6 @@ final class SearchReply {
 
   private static byte @Nullable [] distance(Match match, VectorTarget target) {
     double distance = match.distanceTo(target);
-    return Double.isNaN(distance) ? null : ByteStrings.bytes(DoubleText.of(distance));
+    return Double.isNaN(distance) ? null : ByteStrings.bytes(Datum.of(distance).text());
   }
 }

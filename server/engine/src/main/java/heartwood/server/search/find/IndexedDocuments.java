@@ -6,6 +6,7 @@ import heartwood.server.search.index.IndexRows;
 import heartwood.server.search.query.Query;
 import heartwood.server.search.query.VectorTarget;
 import heartwood.server.search.schema.Field;
+import heartwood.server.search.text.TermPattern;
 import heartwood.storage.ReadTxn;
 import java.util.Arrays;
 import java.util.SortedSet;
@@ -15,9 +16,6 @@ import java.util.function.Predicate;
 
 /** The documents in an index's rows, without stale and hidden keys. Confined to one command. */
 final class IndexedDocuments {
-  /** Looking up a row takes about as long as scanning this many. */
-  private static final int ROWS_A_LOOKUP = 4;
-
   private final KeyReader keys;
   private final SearchMeter meter;
   private final IndexRows rows;
@@ -74,7 +72,7 @@ final class IndexedDocuments {
   /** Visits the matches with their distances. Those without a vector may be left out. */
   void visitDistances(Filter filter, VectorTarget target, Consumer<Ranked> visitor) {
     Candidates candidates = candidates(filter);
-    if (candidates.size(head.documents()) < head.documents() / ROWS_A_LOOKUP) {
+    if (candidates.size(head.documents()) < head.documents() / IndexRows.ROWS_A_SEEK) {
       visitWhile(
           candidates,
           match -> {
@@ -140,18 +138,17 @@ final class IndexedDocuments {
             .sum();
   }
 
-  /** Visits each tag of each document, as long as that tag is wanted. */
-  void visitTags(Field field, Predicate<String> isWanted, Consumer<String> visitor) {
+  /** Visits each tag at least once. */
+  void visitTags(Field field, Consumer<String> visitor) {
     rows.forEachTerm(
         field,
-        "",
-        false,
-        (tag, number, frequency) -> {
-          if (isWanted.test(tag)
-              && fresh.contains(number)
-              && !isHidden(new Match(keys, rows, number))) {
+        new TermPattern.Prefix(""),
+        (tag, number) -> {
+          boolean isShown = fresh.contains(number) && !isHidden(new Match(keys, rows, number));
+          if (isShown) {
             visitor.accept(tag);
           }
+          return !isShown;
         });
   }
 

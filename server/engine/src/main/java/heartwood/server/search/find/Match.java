@@ -7,6 +7,8 @@ import heartwood.server.search.index.IndexRows;
 import heartwood.server.search.query.VectorTarget;
 import heartwood.server.search.schema.Document;
 import heartwood.server.search.schema.Documents;
+import heartwood.server.search.schema.Field;
+import heartwood.server.search.schema.FieldValues;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
@@ -52,6 +54,10 @@ public final class Match {
       document = readKey();
     }
     return document;
+  }
+
+  @Nullable FieldValues values(Field field) {
+    return document == null && rows != null ? rows.values(field, number) : document().values(field);
   }
 
   Document documentWithVectors() {

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 final class Planner {
   private static final long FIRST_ALLOWANCE_STEPS = 32L * ReadBudget.STEPS_A_ROW;
   private static final int ALLOWANCE_GROWTH = 4;
-  private static final long STEPS_A_CHECK = 4L * ReadBudget.STEPS_A_ROW;
+  private static final long STEPS_A_CHECK = (long) IndexRows.ROWS_A_SEEK * ReadBudget.STEPS_A_ROW;
   private static final int STEPS_A_PART = 500;
   private static final int STEPS_A_POINT = 300;
 
@@ -154,23 +154,10 @@ final class Planner {
   private void scanTerms(Field field, TermPattern pattern, Candidates.Builder found) {
     rows.forEachTerm(
         field,
-        pattern.prefix(),
-        pattern.isExact(),
-        new IndexRows.TermVisitor() {
-          private @Nullable String last;
-          private boolean isMatch;
-
-          @Override
-          public void term(String term, long number, int frequency) {
-            if (!term.equals(last)) { // The postings of a term are adjacent.
-              last = term;
-              onSteps(term.length());
-              isMatch = pattern.matches(term, Planner.this::onSteps);
-            }
-            if (isMatch) {
-              found.add(number);
-            }
-          }
+        pattern,
+        (term, number) -> {
+          found.add(number);
+          return true;
         });
   }
 

@@ -1,8 +1,7 @@
 package heartwood.server.search.find;
 
-import heartwood.server.search.schema.Document;
 import heartwood.server.search.schema.Field;
-import java.util.List;
+import heartwood.server.search.schema.FieldValues;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,10 +15,10 @@ public record Ranked(Match match, double number, @Nullable String text) {
   }
 
   public static Ranked by(Match match, Field field) {
-    Document document = match.document();
-    List<Double> numbers = document.numbers(field);
-    return new Ranked(
-        match, numbers.isEmpty() ? Double.NaN : numbers.get(0), document.sortText(field));
+    FieldValues values = match.values(field);
+    return values instanceof FieldValues.Numbers found && !found.numbers().isEmpty()
+        ? by(match, found.numbers().get(0))
+        : new Ranked(match, Double.NaN, values == null ? null : values.sortText());
   }
 
   public boolean isMissing() {

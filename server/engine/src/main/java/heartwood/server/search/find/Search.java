@@ -65,10 +65,6 @@ public final class Search {
     return meter;
   }
 
-  public long count(ParsedQuery query) {
-    return visit(query, 0, match -> {});
-  }
-
   /** Visits all matches. Their order is the same on all nodes, and in the past it never changes. */
   public void forEach(ParsedQuery query, Consumer<Match> visitor) {
     if (keys.isPast() && query.nearest() == null) {
@@ -161,7 +157,7 @@ public final class Search {
           }
         };
     if (indexed != null) {
-      indexed.visitTags(field, tag -> !tags.contains(tag), add);
+      indexed.visitTags(field, add);
     }
     stale.forEach((key, document) -> document.tags(field).forEach(add));
     return tags;

@@ -13,15 +13,15 @@ import java.util.List;
  *
  * <p>They have no history. They are ordered by value, so a purge of a key could not find their old
  * versions. Numbers are big endian, "…" is escaped as in {@link KeyLayout}, and a "sized" value
- * follows its length. Lengths and frequencies are {@link Varint}s.
+ * follows its length. Lengths are {@link Varint}s.
  *
  * <pre>
  *   4A │ index id 8 │
  *     HEAD      00                                 → see IndexHead
  *     KEY       01 │ slot 2 │ hash 8 │ key …       → document number 8
  *     DOCUMENT  02 │ number 8                      → sized key │ its values, without vectors
- *     POSTING   03 │ field 2 │ term … │ number 8   → frequency │ the term, if it is hashed
- *     BULK      04 │ field 2 │ number 8            → vectors, or each sized term │ frequency
+ *     POSTING   03 │ field 2 │ term … │ number 8   → the term, if it is hashed
+ *     BULK      04 │ field 2 │ number 8            → vectors, or each sized term
  *     MISSING   05 │ field 2 │ number 8            → nothing
  *     FAILURE   06 │ slot 2 │ hash 8 │ key …       → sized key │ reason
  * </pre>
@@ -100,7 +100,7 @@ final class IndexLayout {
     return Double.longBitsToDouble(bits < 0 ? bits ^ Long.MIN_VALUE : ~bits);
   }
 
-  static byte[] varint(int number) {
+  private static byte[] varint(int number) {
     ByteBuffer bytes = ByteBuffer.allocate(Varint.length(number));
     Varint.put(bytes, number);
     return bytes.array();

@@ -9,6 +9,8 @@ import heartwood.server.search.schema.ByteStrings;
 import heartwood.server.search.schema.Document;
 import heartwood.server.search.schema.DocumentCodec;
 import heartwood.server.search.schema.Field;
+import heartwood.server.search.schema.FieldValues;
+import heartwood.server.search.text.TermPattern;
 import heartwood.storage.Cursor;
 import heartwood.storage.ReadTxn;
 import heartwood.storage.Row;
@@ -17,6 +19,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import java.util.function.ObjLongConsumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -28,14 +31,17 @@ public final class IndexRows {
   /** The number of a key that is no document of the index. Documents are numbered from 1. */
   public static final long NONE = 0;
 
+  /** A seek takes about as long as scanning this many rows. */
+  public static final int ROWS_A_SEEK = 4;
+
   /** A document without its vectors. */
   @SuppressWarnings("ArrayRecordComponent") // Never compared or changed.
   public record Stored(long number, byte[] key, Document document) {}
 
-  /** Receives a term of a document, and how often the field has it. */
+  /** Receives a term of a document. Returns false if it needs no more documents of that term. */
   @FunctionalInterface
   public interface TermVisitor {
-    void term(String term, long number, int frequency);
+    boolean term(String term, long number);
   }
 
   /** Receives a point of a document. */
@@ -78,6 +84,14 @@ public final class IndexRows {
 
   public Stored document(long number) {
     return decode(number, documentRow(number));
+  }
+
+  /** One field of a document, without vectors. Null if it is missing. */
+  public @Nullable FieldValues values(Field field, long number) {
+    ByteBuffer row = documentRow(number);
+    steps.accept(row.remaining());
+    IndexLayout.takeSized(row);
+    return DocumentCodec.decodeField(field, row);
   }
 
   ByteBuffer documentRow(long number) {
@@ -128,24 +142,55 @@ public final class IndexRows {
         row -> visitor.vectors(numberOf(row), row.value()));
   }
 
-  /** Visits the tags or tokens that equal a string or begin with it. They are not sorted. */
-  public void forEachTerm(Field field, String prefix, boolean isExact, TermVisitor visitor) {
-    if (isExact) {
-      scan(
-          IndexLayout.postings(index, field, prefix),
-          row -> visitor.term(prefix, numberOf(row), (int) Varint.get(row.value().slice())));
-      forEachInBulk(field, prefix, prefix, only(prefix::equals, visitor));
+  /** Visits the tags or tokens that match a pattern. They are not sorted. */
+  public void forEachTerm(Field field, TermPattern pattern, TermVisitor visitor) {
+    String prefix = pattern.prefix();
+    Predicate<String> isWanted = term -> pattern.matches(term, steps);
+    if (pattern.isExact()) {
+      byte[] all = IndexLayout.postings(index, field, prefix);
+      scanWhile(all, all, row -> visitor.term(prefix, numberOf(row)));
     } else {
-      forEachBetween(field, prefix, prefix, only(term -> term.startsWith(prefix), visitor));
+      byte[] all = IndexLayout.postingsFrom(index, field, prefix);
+      byte[] end = KeyLayout.after(all);
+      for (byte[] from = all; from != null; ) {
+        from = scanTerms(from, end, isWanted, visitor);
+      }
     }
+    forEachInBulk(
+        field,
+        prefix,
+        prefix,
+        (term, number) -> {
+          if (isWanted.test(term)) {
+            visitor.term(term, number);
+          }
+        });
   }
 
-  private static TermVisitor only(Predicate<String> isWanted, TermVisitor visitor) {
-    return (term, number, frequency) -> {
-      if (isWanted.test(term)) {
-        visitor.term(term, number, frequency);
+  /** Stops at an unwanted term with many postings, and returns the key after them. Else null. */
+  private byte @Nullable [] scanTerms(
+      byte[] from, byte[] end, Predicate<String> isWanted, TermVisitor visitor) {
+    steps.accept(ReadBudget.STEPS_A_ROW);
+    try (Cursor row = txn.scan(from, end)) {
+      String last = null;
+      boolean isVisiting = false;
+      int skipped = 0;
+      while (row.next()) {
+        String term = termOf(row);
+        steps.accept(ReadBudget.STEPS_A_ROW + term.length());
+        if (!term.equals(last)) {
+          last = term;
+          isVisiting = isWanted.test(term);
+          skipped = 0;
+        }
+        if (isVisiting) {
+          isVisiting = visitor.term(term, numberOf(row));
+        } else if (++skipped == ROWS_A_SEEK) {
+          return KeyLayout.after(KeyLayout.bytes(withoutNumber(row)));
+        }
       }
-    };
+    }
+    return null;
   }
 
   /** Visits a document once for each of its distinct numbers from min to max, inclusive. */
@@ -153,38 +198,33 @@ public final class IndexRows {
     String first = IndexLayout.termOf(min);
     String last = IndexLayout.termOf(max);
     scanPostings(field, first, last, row -> visitor.accept(numberOf(row)));
-    forEachInBulk(field, first, last, (term, number, frequency) -> visitor.accept(number));
+    forEachInBulk(field, first, last, (term, number) -> visitor.accept(number));
   }
 
   /** Visits the points between two latitudes, inclusive. */
   public void forEachPoint(
       Field field, double minLatitude, double maxLatitude, PointVisitor visitor) {
-    forEachBetween(
-        field,
-        IndexLayout.termOf(minLatitude),
-        IndexLayout.termOf(maxLatitude),
-        (term, number, frequency) ->
+    String first = IndexLayout.termOf(minLatitude);
+    String last = IndexLayout.termOf(maxLatitude);
+    ObjLongConsumer<String> decoder =
+        (term, number) ->
             visitor.point(
-                IndexLayout.doubleIn(term, Double.BYTES), IndexLayout.doubleIn(term, 0), number));
+                IndexLayout.doubleIn(term, Double.BYTES), IndexLayout.doubleIn(term, 0), number);
+    scanPostings(field, first, last, row -> decoder.accept(termOf(row), numberOf(row)));
+    forEachInBulk(field, first, last, decoder);
   }
 
-  /** Visits the terms from one prefix to another. Long prefixes may also give other terms. */
-  private void forEachBetween(Field field, String first, String last, TermVisitor visitor) {
-    scanPostings(
-        field,
-        first,
-        last,
-        row -> {
-          ByteBuffer value = row.value().slice();
-          int frequency = (int) Varint.get(value);
-          ByteBuffer head = row.key().duplicate().limit(row.key().limit() - Long.BYTES);
-          byte[] term =
-              value.hasRemaining()
-                  ? KeyLayout.bytes(value)
-                  : KeyLayout.tail(head, IndexLayout.FIELD_END);
-          visitor.term(ByteStrings.of(term), numberOf(row), frequency);
-        });
-    forEachInBulk(field, first, last, visitor);
+  private static String termOf(Cursor posting) {
+    ByteBuffer head = withoutNumber(posting);
+    return ByteStrings.of(
+        KeyLayout.isHashed(head.remaining(), IndexLayout.FIELD_END)
+            ? KeyLayout.bytes(posting.value())
+            : KeyLayout.tail(head, IndexLayout.FIELD_END));
+  }
+
+  private static ByteBuffer withoutNumber(Cursor posting) {
+    ByteBuffer key = posting.key();
+    return key.duplicate().limit(key.limit() - Long.BYTES);
   }
 
   private void scanPostings(Field field, String first, String last, Consumer<Cursor> visitor) {
@@ -196,7 +236,8 @@ public final class IndexRows {
     }
   }
 
-  private void forEachInBulk(Field field, String first, String last, TermVisitor visitor) {
+  private void forEachInBulk(
+      Field field, String first, String last, ObjLongConsumer<String> visitor) {
     scan(
         IndexLayout.of(index, IndexLayout.BULK, field),
         row -> {
@@ -205,13 +246,13 @@ public final class IndexRows {
           while (terms.hasRemaining()) {
             int length = (int) Varint.get(terms);
             int start = terms.position();
-            int frequency = (int) Varint.get(terms.position(start + length));
+            terms.position(start + length);
             if (compare(terms, start, length, first) >= 0) {
               if (compare(terms, start, length, last) > 0) {
                 break; // The terms are sorted.
               }
               String term = ByteStrings.of(KeyLayout.bytes(terms.slice(start, length)));
-              visitor.term(term, numberOf(row), frequency);
+              visitor.accept(term, numberOf(row));
             }
           }
         });

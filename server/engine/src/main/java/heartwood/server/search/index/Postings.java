@@ -9,10 +9,11 @@ import heartwood.server.search.schema.Point;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.NavigableSet;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.BiConsumer;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,48 +41,44 @@ final class Postings {
       if (field.has(Field.Flag.INDEXMISSING) && document.isMissing(field)) {
         add.accept(IndexLayout.of(index, IndexLayout.MISSING, field), new byte[0]);
       }
-      SortedMap<String, Integer> terms = termsOf(field, document);
+      NavigableSet<String> terms = termsOf(field, document);
       boolean isLongText = field.type() == FieldType.TEXT && terms.size() > MAX_OF_TEXT;
       if (isLongText || terms.size() > Math.max(1, MAX_OF_DOCUMENT - rows.size())) {
         add.accept(IndexLayout.of(index, IndexLayout.BULK, field), bulkOf(terms));
       } else {
         terms.forEach(
-            (term, frequency) -> {
+            term -> {
               byte[] head = IndexLayout.postings(index, field, term);
-              add.accept(head, postingOf(head, term, frequency));
+              add.accept(head, postingOf(head, term));
             });
       }
     }
     return rows;
   }
 
-  /** Each term with its frequency. */
-  private static SortedMap<String, Integer> termsOf(Field field, Document document) {
-    SortedMap<String, Integer> terms = new TreeMap<>();
+  private static NavigableSet<String> termsOf(Field field, Document document) {
+    NavigableSet<String> terms = new TreeSet<>();
     if (field.has(Field.Flag.NOINDEX)) {
       return terms;
     }
-    Consumer<String> add = term -> terms.merge(term, 1, Integer::sum);
-    document.tags(field).forEach(add);
-    document.texts(field).forEach(tokens -> tokens.forEach(add));
-    document.numbers(field).forEach(number -> add.accept(IndexLayout.termOf(number)));
+    terms.addAll(document.tags(field));
+    document.texts(field).forEach(terms::addAll);
+    document.numbers(field).forEach(number -> terms.add(IndexLayout.termOf(number)));
     for (Point point : document.points(field)) {
-      add.accept(IndexLayout.termOf(point.latitude()) + IndexLayout.termOf(point.longitude()));
+      terms.add(IndexLayout.termOf(point.latitude()) + IndexLayout.termOf(point.longitude()));
     }
     return terms;
   }
 
-  private static byte[] postingOf(byte[] head, String term, int frequency) {
+  private static byte[] postingOf(byte[] head, String term) {
     return KeyLayout.isHashed(head.length, IndexLayout.FIELD_END)
-        ? IndexLayout.join(List.of(IndexLayout.varint(frequency), ByteStrings.bytes(term)))
-        : IndexLayout.varint(frequency);
+        ? ByteStrings.bytes(term)
+        : new byte[0];
   }
 
-  private static byte[] bulkOf(SortedMap<String, Integer> terms) {
+  private static byte[] bulkOf(NavigableSet<String> terms) {
     List<byte[]> parts = new ArrayList<>();
-    terms.forEach(
-        (term, frequency) ->
-            parts.add(IndexLayout.sized(ByteStrings.bytes(term), IndexLayout.varint(frequency))));
+    terms.forEach(term -> parts.add(IndexLayout.sized(ByteStrings.bytes(term), new byte[0])));
     return IndexLayout.join(parts);
   }
 }

@@ -8,6 +8,7 @@ import heartwood.server.command.data.SteppedServer;
 import heartwood.server.keyspace.KeyLayout;
 import heartwood.server.keyspace.rewind.ExactRewind;
 import heartwood.server.search.schema.Field;
+import heartwood.server.search.text.TermPattern;
 import heartwood.storage.version.VersionedStore;
 import java.util.ArrayList;
 import java.util.List;
@@ -239,10 +240,8 @@ class IndexUpkeepTest extends SteppedServer {
     List<String> found = new ArrayList<>();
     rows.forEachTerm(
         field,
-        prefix,
-        isExact,
-        (tag, number, frequency) ->
-            found.add(tag + " " + new String(rows.key(number), ISO_8859_1)));
+        isExact ? new TermPattern.Exact(prefix) : new TermPattern.Prefix(prefix),
+        (tag, number) -> found.add(tag + " " + new String(rows.key(number), ISO_8859_1)));
     return found.stream().sorted().toList();
   }
 }
