@@ -33,6 +33,8 @@ final class DeltaEncoder {
 
   private static final VarHandle INT =
       MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.LITTLE_ENDIAN);
+  private static final VarHandle LONG =
+      MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
 
   /** The base, followed by the value. */
   private final byte[] window = new byte[2 * Delta.MAX_VALUE_BYTES];
@@ -112,10 +114,17 @@ final class DeltaEncoder {
   private static int commonSuffix(byte[] base, byte[] value, int prefix) {
     int most = Math.min(base.length, value.length) - prefix;
     int same = 0;
+    while (same + Long.BYTES <= most && wordBefore(base, same) == wordBefore(value, same)) {
+      same += Long.BYTES;
+    }
     while (same < most && base[base.length - 1 - same] == value[value.length - 1 - same]) {
       same++;
     }
     return same < Delta.MIN_MATCH_BYTES ? 0 : same;
+  }
+
+  private static long wordBefore(byte[] bytes, int suffix) {
+    return (long) LONG.get(bytes, bytes.length - suffix - Long.BYTES);
   }
 
   /** Every second position is enough, because a match is extended backwards. */

@@ -324,12 +324,11 @@ final class CheckpointWriter implements AutoCloseable {
   }
 
   private void listVersions() {
-    for (int each = rows.version(); each != Overlay.NONE; each = overlay.previous(each)) {
-      if (versionsLeft == versions.length) {
-        versions = Arrays.copyOf(versions, 2 * versionsLeft);
-      }
-      versions[versionsLeft++] = each;
+    versionsLeft = overlay.countUpTo(rows.version());
+    if (versions.length < versionsLeft) {
+      versions = new int[Math.max(versionsLeft, 2 * versions.length)];
     }
+    overlay.listUpTo(rows.version(), versions);
   }
 
   private void noteUndo(TablesWriter writer, byte[] key, @Nullable ByteBuffer before) {

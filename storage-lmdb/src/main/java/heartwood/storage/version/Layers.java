@@ -120,8 +120,11 @@ final class Layers {
   }
 
   @Nullable Row get(byte[] key) {
+    return getHashed(key, hashOf(key));
+  }
+
+  @Nullable Row getHashed(byte[] key, long hash) {
     visit();
-    long hash = hashOf(key);
     int version = active.find(key, hash, revision);
     if (version != Overlay.NONE) {
       return rowOf(active, version);

@@ -29,7 +29,9 @@ final class Overlay implements HashIndex.KeyCheck, OrderedIndex.KeyOrder {
    *
    * A length of -1 is a deletion; -2 is a deletion whose former version is not kept in the history.
    * The skip pointers make a search among n versions O(log n) without moving anything (Myers, "An
-   * applicative random-access stack", 1983). The oldest version points to itself.
+   * applicative random-access stack", 1983). Only every 16th version, an anchor, is part of that
+   * stack, because finding its pointer reads old versions, which are seldom in the CPU's cache. The
+   * others point to the anchor before them. The oldest version is an anchor that points to itself.
    *
    * A head is published with release semantics after its bytes are written. When the array of heads
    * grows, a reader may still use the old one. There it misses only versions that are newer than
@@ -51,6 +53,8 @@ final class Overlay implements HashIndex.KeyCheck, OrderedIndex.KeyOrder {
 
   /** An index for this many rows is never too large. */
   private static final int SMALL_ROWS = 1 << 14;
+
+  private static final int ANCHOR_DISTANCE = 16;
 
   private static final int VERSION_HEADER_BYTES = 24;
   private static final int JUMP = 4;
@@ -194,12 +198,10 @@ final class Overlay implements HashIndex.KeyCheck, OrderedIndex.KeyOrder {
       INT.set(slab, offset + JUMP, address);
       INT.set(slab, offset + DEPTH, 0);
     } else {
-      int jump = word(previous, JUMP);
-      int farther = word(jump, JUMP);
-      int depth = word(previous, DEPTH);
-      boolean isEven = depth - word(jump, DEPTH) == word(jump, DEPTH) - word(farther, DEPTH);
-      INT.set(slab, offset + JUMP, isEven ? farther : previous);
-      INT.set(slab, offset + DEPTH, depth + 1);
+      int depth = word(previous, DEPTH) + 1;
+      int anchor = anchorOf(previous);
+      INT.set(slab, offset + JUMP, depth % ANCHOR_DISTANCE == 0 ? jumpAfter(anchor) : anchor);
+      INT.set(slab, offset + DEPTH, depth);
     }
     INT.set(slab, offset + LENGTH, length);
     LONG.set(slab, offset + BORN, born);
@@ -207,6 +209,20 @@ final class Overlay implements HashIndex.KeyCheck, OrderedIndex.KeyOrder {
       System.arraycopy(value, 0, slab, offset + VERSION_HEADER_BYTES, valueBytes);
     }
     return address;
+  }
+
+  /** The nearest anchor at or before a version. */
+  private int anchorOf(int version) {
+    return word(version, DEPTH) % ANCHOR_DISTANCE == 0 ? version : word(version, JUMP);
+  }
+
+  /** The skip pointer of the anchor that follows this one. */
+  private int jumpAfter(int anchor) {
+    int jump = word(anchor, JUMP);
+    int farther = word(jump, JUMP);
+    boolean isEven =
+        word(anchor, DEPTH) - word(jump, DEPTH) == word(jump, DEPTH) - word(farther, DEPTH);
+    return isEven ? farther : anchor;
   }
 
   private int word(int version, int at) {
@@ -252,6 +268,33 @@ final class Overlay implements HashIndex.KeyCheck, OrderedIndex.KeyOrder {
       version = born(jump) > revision ? jump : previous(version);
     }
     return version;
+  }
+
+  /** How many versions a row has here, up to and including this one. */
+  int countUpTo(int version) {
+    return word(version, DEPTH) + 1;
+  }
+
+  /**
+   * Lists a version and all before it, the newest first. Each step back waits for memory. So it
+   * finds the anchors first, and then steps back from all of them at once, which overlaps the
+   * waits.
+   */
+  void listUpTo(int version, int[] target) {
+    int count = countUpTo(version);
+    int firstAnchor = (count - 1) % ANCHOR_DISTANCE;
+    target[0] = version;
+    for (int at = 1; at <= firstAnchor; at++) {
+      target[at] = previous(target[at - 1]);
+    }
+    for (int at = firstAnchor + ANCHOR_DISTANCE; at < count; at += ANCHOR_DISTANCE) {
+      target[at] = anchorOf(previous(target[at - ANCHOR_DISTANCE]));
+    }
+    for (int step = 1; step < ANCHOR_DISTANCE && count > ANCHOR_DISTANCE; step++) {
+      for (int at = firstAnchor + step; at < count; at += ANCHOR_DISTANCE) {
+        target[at] = previous(target[at - 1]);
+      }
+    }
   }
 
   /** The addresses of a row's key (upper half) and newest version. The overlay must be sealed. */

@@ -25,6 +25,7 @@ final class RedoBuffer {
   private static final long ANY_REVISION = 1;
 
   private byte[][] keys = new byte[16][];
+  private long[] keyHashes = new long[16];
 
   /** Null if the row is deleted. */
   private byte[] @Nullable [] values = new byte[16][];
@@ -69,6 +70,10 @@ final class RedoBuffer {
     return keys[at];
   }
 
+  long keyHash(int at) {
+    return keyHashes[at];
+  }
+
   byte @Nullable [] value(int at) {
     return values[at];
   }
@@ -104,12 +109,12 @@ final class RedoBuffer {
   }
 
   /** The place of a key, or -1 if the revision has not written it. */
-  int find(byte[] key) {
+  int find(byte[] key, long hash) {
     if (rowCount > INDEX_ABOVE_ROWS) {
-      return hashIndex.find(key, Layers.hashOf(key), hasKey) - 1;
+      return hashIndex.find(key, hash, hasKey) - 1;
     }
     for (int i = 0; i < rowCount; i++) {
-      if (Arrays.equals(keys[i], key)) {
+      if (keyHashes[i] == hash && Arrays.equals(keys[i], key)) {
         return i;
       }
     }
@@ -139,9 +144,10 @@ final class RedoBuffer {
 
   /** Returns the place. The first write of a row decides whether its former version is kept. */
   private int set(byte[] key, byte @Nullable [] value, boolean keepsFormer) {
-    int at = find(key);
+    long hash = Layers.hashOf(key);
+    int at = find(key, hash);
     if (at < 0) {
-      at = add(key);
+      at = add(key, hash);
       isFormerKept[at] = keepsFormer;
       if (isIndexed) {
         index.insert(key, at, value != null);
@@ -161,11 +167,12 @@ final class RedoBuffer {
     return value == null ? 0 : value.length;
   }
 
-  private int add(byte[] key) {
+  private int add(byte[] key, long hash) {
     int at = rowCount++;
     bytes += ROW_BYTES + key.length;
     if (at == keys.length) {
       keys = Arrays.copyOf(keys, at * 2);
+      keyHashes = Arrays.copyOf(keyHashes, at * 2);
       values = Arrays.copyOf(values, at * 2);
       isVoid = Arrays.copyOf(isVoid, at * 2);
       isForgotten = Arrays.copyOf(isForgotten, at * 2);
@@ -173,9 +180,10 @@ final class RedoBuffer {
       operations = Arrays.copyOf(operations, at * 2);
     }
     keys[at] = key;
+    keyHashes[at] = hash;
     if (rowCount > INDEX_ABOVE_ROWS) {
       for (int i = at == INDEX_ABOVE_ROWS ? 0 : at; i <= at; i++) {
-        hashIndex.add(Layers.hashOf(keys[i]), i + 1);
+        hashIndex.add(keyHashes[i], i + 1);
       }
     }
     return at;
@@ -184,6 +192,7 @@ final class RedoBuffer {
   void clear() {
     if (keys.length > KEEP_ROWS) {
       keys = new byte[16][];
+      keyHashes = new long[16];
       values = new byte[16][];
       isVoid = new boolean[16];
       isForgotten = new boolean[16];

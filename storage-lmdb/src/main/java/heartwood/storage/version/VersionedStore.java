@@ -318,7 +318,7 @@ public final class VersionedStore implements Store {
       }
       byte[] key = writes.key(i);
       byte[] value = writes.value(i);
-      long keyHash = Layers.hashOf(key);
+      long keyHash = writes.keyHash(i);
       if (kinds.isInDigest(key)) {
         long seed = Hash64.mix(keyHash, revision);
         sum += value == null ? Hash64.mix(seed, DELETED) : Hash64.hash(seed, value);

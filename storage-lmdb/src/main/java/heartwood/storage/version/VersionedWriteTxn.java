@@ -60,9 +60,10 @@ final class VersionedWriteTxn implements WriteTxn {
   @Override
   public @Nullable Row get(byte[] key) {
     requireOpen();
-    int at = redo.find(key);
+    long hash = Layers.hashOf(key);
+    int at = redo.find(key, hash);
     if (at < 0) {
-      return layers.get(key);
+      return layers.getHashed(key, hash);
     }
     byte[] value = redo.value(at);
     return value == null ? null : new Row(revision, ByteBuffer.wrap(value).asReadOnlyBuffer());
@@ -104,7 +105,7 @@ final class VersionedWriteTxn implements WriteTxn {
     requireWritable(key);
     if (layers.get(key) != null) {
       redo.delete(key, isFormerKept);
-    } else if (redo.find(key) >= 0) {
+    } else if (redo.find(key, Layers.hashOf(key)) >= 0) {
       redo.cancel(key);
     }
   }
@@ -114,7 +115,7 @@ final class VersionedWriteTxn implements WriteTxn {
     requireWritable(key);
     if (layers.get(key) != null) {
       redo.forget(key);
-    } else if (redo.find(key) >= 0) {
+    } else if (redo.find(key, Layers.hashOf(key)) >= 0) {
       redo.cancel(key);
     }
   }

@@ -35,6 +35,22 @@ class OverlayTest {
   }
 
   @Test
+  void anyNumberOfVersionsIsListedNewestFirst() {
+    Overlay overlay = new Overlay(0);
+    List<Integer> expected = new ArrayList<>();
+    for (long born = 1; born <= 100; born++) {
+      put(overlay, 1, born);
+      int newest = overlay.find(bytes(1), Layers.hashOf(bytes(1)), born);
+      expected.add(0, newest);
+
+      int[] versions = new int[overlay.countUpTo(newest)];
+      overlay.listUpTo(newest, versions);
+
+      assertThat(Arrays.stream(versions).boxed().toList()).isEqualTo(expected);
+    }
+  }
+
+  @Test
   void manyRowsAreReadInOrderInBothDirections() {
     for (long seed = 1; seed <= 3; seed++) {
       Overlay overlay = new Overlay(0);

@@ -11,7 +11,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class RepeatedRowsTest {
-  private static final long HASH = 7;
+  private static final long HASH = 7L << 32;
 
   private final RepeatedRows rows = new RepeatedRows(this::read);
   private byte @Nullable [] stored;
@@ -23,7 +23,7 @@ class RepeatedRowsTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"-1, 2", "0, 2", "256, 2", "257, 10"})
+  @CsvSource({"-1, 2", "0, 2", "2048, 2", "2049, 10"})
   void onlySmallAndAbsentRowsAreCached(int rowBytes, int expectedReads) {
     stored = rowBytes < 0 ? null : new byte[rowBytes];
 
@@ -47,6 +47,31 @@ class RepeatedRowsTest {
       key[0] = (byte) letter;
       assertThat(rows.get(key, HASH) != null).isEqualTo(letter == 'a');
     }
+  }
+
+  @Test
+  void keysThatAreReadOnceDoNotDisplaceACachedRow() {
+    rows.get(new byte[] {'a'}, HASH);
+    rows.get(new byte[] {'a'}, HASH);
+    rows.get(new byte[] {'b'}, 2 * HASH);
+
+    rows.get(new byte[] {'a'}, HASH);
+
+    assertThat(tableReads).isEqualTo(3);
+  }
+
+  @Test
+  void aFullCacheIsEmptied() {
+    stored = new byte[2048];
+    for (int i = 0; i < 2 * 1100; i++) {
+      rows.get(new byte[] {'a'}, HASH + i / 2);
+    }
+    tableReads = 0;
+
+    rows.get(new byte[] {'a'}, HASH);
+    rows.get(new byte[] {'a'}, HASH + 1098);
+
+    assertThat(tableReads).isEqualTo(1);
   }
 
   @Test

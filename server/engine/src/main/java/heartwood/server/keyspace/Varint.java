@@ -1,6 +1,9 @@
 package heartwood.server.keyspace;
 
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 
 /**
  * Numbers in the rows of collections: seven bits in each byte, the least significant first. The
@@ -8,6 +11,10 @@ import java.nio.ByteBuffer;
  */
 public final class Varint {
   public static final int MAX_BYTES = 10;
+
+  private static final VarHandle LONG =
+      MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
+  private static final long HIGH_BITS = 0x8080808080808080L;
 
   private Varint() {}
 
@@ -44,6 +51,19 @@ public final class Varint {
       last++;
     }
     return last + 1;
+  }
+
+  /** The offset after several numbers. It counts their last bytes, in eight bytes at a time. */
+  public static int skip(byte[] source, int offset, int count) {
+    int next = offset;
+    int left = count;
+    for (; left >= Long.BYTES; next += Long.BYTES) {
+      left -= Long.bitCount(~(long) LONG.get(source, next) & HIGH_BITS);
+    }
+    while (left > 0) {
+      left -= ~source[next++] >>> 31;
+    }
+    return next;
   }
 
   /** Zigzag-encodes a number, so that small values of either sign become small unsigned values. */

@@ -46,17 +46,43 @@ record ListPart(long row, long count, int skipped, int filter) {
   static void putAll(ByteBuffer target, List<ListPart> parts) {
     long before = 0;
     for (ListPart part : parts) {
-      Varint.put(target, Varint.zigzag(part.row - before));
-      Varint.put(target, 2 * part.count + (part.skipped > 0 ? 1 : 0));
-      if (part.skipped > 0) {
-        Varint.put(target, part.skipped);
-      }
+      part.put(target, before);
       before = part.row;
     }
   }
 
-  /** The offset after a number of parts. */
-  static int skipAll(byte[] source, int offset, int count) {
+  /** Writes this part, and then one or more encoded parts. */
+  void putBefore(ByteBuffer others, ByteBuffer target) {
+    put(target, 0);
+    Varint.put(target, Varint.zigzag(Varint.unzigzag(Varint.get(others)) - row));
+    target.put(others);
+  }
+
+  /** Writes encoded parts, and then this part. */
+  void putAfter(ByteBuffer others, ByteBuffer target) {
+    target.put(others.duplicate());
+    long before = 0;
+    while (others.hasRemaining()) {
+      before = get(others, before).row;
+    }
+    put(target, before);
+  }
+
+  private void put(ByteBuffer target, long rowBefore) {
+    Varint.put(target, Varint.zigzag(row - rowBefore));
+    Varint.put(target, 2 * count + (skipped > 0 ? 1 : 0));
+    if (skipped > 0) {
+      Varint.put(target, skipped);
+    }
+  }
+
+  /** The offset after a number of branches. They skip no elements, so each has two numbers. */
+  static int skipBranches(byte[] source, int offset, int count) {
+    return Varint.skip(source, offset, 2 * count);
+  }
+
+  /** The offset after a number of chunks. */
+  static int skipChunks(byte[] source, int offset, int count) {
     int next = offset;
     for (int i = 0; i < count; i++) {
       next = Varint.skip(source, next);
@@ -72,12 +98,16 @@ record ListPart(long row, long count, int skipped, int filter) {
     List<ListPart> parts = new ArrayList<>();
     long before = 0;
     while (parts.size() < maxParts && source.hasRemaining()) {
-      long row = before + Varint.unzigzag(Varint.get(source));
-      long count = Varint.get(source);
-      int skipped = (count & 1) == 0 ? 0 : (int) Varint.get(source);
-      parts.add(new ListPart(row, count >>> 1, skipped));
-      before = row;
+      ListPart part = get(source, before);
+      parts.add(part);
+      before = part.row;
     }
     return parts;
+  }
+
+  private static ListPart get(ByteBuffer source, long rowBefore) {
+    long row = rowBefore + Varint.unzigzag(Varint.get(source));
+    long count = Varint.get(source);
+    return new ListPart(row, count >>> 1, (count & 1) == 0 ? 0 : (int) Varint.get(source));
   }
 }

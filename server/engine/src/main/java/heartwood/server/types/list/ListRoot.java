@@ -1,13 +1,12 @@
 package heartwood.server.types.list;
 
+import heartwood.server.keyspace.KeyEntry;
 import heartwood.server.keyspace.KeyLayout;
 import heartwood.server.keyspace.Varint;
 import heartwood.server.keyspace.collection.ElementRun;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The payload of a list's metadata row: the elements near both ends, and the parts of the list that
@@ -43,55 +42,7 @@ final class ListRoot {
     ElementRun elements = ElementRun.NONE;
 
     /** From level 1 on. */
-    final List<Level> levels = new ArrayList<>();
-  }
-
-  /**
-   * The parts of one level at one end. A long list has dozens of parts in its root, and a push or a
-   * pop seldom needs more than one level. So the others stay encoded.
-   */
-  private static final class Level {
-    private final byte[] payload;
-    private final int from;
-    private final int to;
-    private final int storedCount;
-    private @Nullable List<ListPart> decoded;
-
-    /** A level without parts. */
-    Level() {
-      this(new byte[0], 0, 0);
-    }
-
-    Level(byte[] payload, int from, int count) {
-      this.payload = payload;
-      this.from = from;
-      this.to = ListPart.skipAll(payload, from, count);
-      this.storedCount = count;
-    }
-
-    int count() {
-      return decoded == null ? storedCount : decoded.size();
-    }
-
-    List<ListPart> parts() {
-      if (decoded == null) {
-        decoded = ListPart.getAll(ByteBuffer.wrap(payload, from, to - from), storedCount);
-      }
-      return decoded;
-    }
-
-    int maxBytes() {
-      return Varint.MAX_BYTES + (decoded == null ? to - from : count() * ListPart.MAX_BYTES);
-    }
-
-    void put(ByteBuffer target) {
-      Varint.put(target, count());
-      if (decoded == null) {
-        target.put(payload, from, to - from);
-      } else {
-        ListPart.putAll(target, decoded);
-      }
-    }
+    final List<ListLevel> levels = new ArrayList<>();
   }
 
   private final End left = new End();
@@ -108,12 +59,8 @@ final class ListRoot {
     ListRoot root = new ListRoot();
     root.nextRow = Varint.get(payload);
     for (int level = 1; level <= (head & 0xf); level++) {
-      for (ListEnd end : ListEnd.values()) {
-        int count = (int) Varint.get(payload);
-        Level parts = new Level(bytes, payload.position(), count);
-        root.at(end).levels.add(parts);
-        payload.position(parts.to);
-      }
+      root.left.levels.add(nextLevel(bytes, payload, ListEnd.LEFT, level));
+      root.right.levels.add(nextLevel(bytes, payload, ListEnd.RIGHT, level));
     }
     int leftBytes = (int) Varint.get(payload);
     root.left.elements = new ElementRun(payload.slice(payload.position(), leftBytes));
@@ -122,7 +69,19 @@ final class ListRoot {
     return root;
   }
 
-  byte[] encode() {
+  private static ListLevel nextLevel(byte[] bytes, ByteBuffer payload, ListEnd end, int level) {
+    int count = (int) Varint.get(payload);
+    int from = payload.position();
+    int to =
+        level == 1
+            ? ListPart.skipChunks(bytes, from, count)
+            : ListPart.skipBranches(bytes, from, count);
+    payload.position(to);
+    return new ListLevel(end, bytes, from, to, count);
+  }
+
+  /** Makes this root the payload of an entry. */
+  void saveIn(KeyEntry entry) {
     int height = height();
     int maxBytes = 1 + 2 * Varint.MAX_BYTES + left.elements.byteCount();
     maxBytes += right.elements.byteCount();
@@ -139,7 +98,7 @@ final class ListRoot {
     Varint.put(target, left.elements.byteCount());
     target.put(left.elements.bytes());
     target.put(right.elements.bytes());
-    return Arrays.copyOf(target.array(), target.position());
+    entry.setPayload(target.array(), 0, target.position());
   }
 
   /** The highest level that has parts, or 0. */
@@ -170,13 +129,13 @@ final class ListRoot {
     return level(end, level).parts();
   }
 
-  private Level level(ListEnd end, int level) {
+  ListLevel level(ListEnd end, int level) {
     if (level > MAX_LEVELS) {
       throw new IllegalStateException("a list of over " + MAX_LEVELS + " levels");
     }
-    List<Level> levels = at(end).levels;
+    List<ListLevel> levels = at(end).levels;
     while (levels.size() < level) {
-      levels.add(new Level());
+      levels.add(new ListLevel(end));
     }
     return levels.get(level - 1);
   }

@@ -128,8 +128,7 @@ final class ListTree {
   }
 
   private void add(ListEnd end, int level, ListPart part) {
-    List<ListPart> parts = root.parts(end, level);
-    end.add(parts, part);
+    root.level(end, level).add(part);
     maybeRaise(end, level);
   }
 
@@ -138,8 +137,8 @@ final class ListTree {
    * stay, so that a list that grows and shrinks at one end has short branches.
    */
   private void maybeRaise(ListEnd end, int level) {
-    List<ListPart> parts = root.parts(end, level);
-    while (parts.size() > MAX_PARTS) {
+    while (root.level(end, level).count() > MAX_PARTS) {
+      List<ListPart> parts = root.parts(end, level);
       int from = end == ListEnd.LEFT ? parts.size() - MAX_PARTS : 0;
       List<ListPart> farthest = parts.subList(from, from + MAX_PARTS);
       ListPart branch = writeBranch(root.newRow(), farthest, level == 1);

@@ -435,7 +435,6 @@ public final class ListValue implements Value {
       return;
     }
     entry.setSize(size);
-    byte[] payload = tree.root().encode();
-    entry.setPayload(payload, 0, payload.length);
+    tree.root().saveIn(entry);
   }
 }

@@ -100,7 +100,7 @@ final class ScoreRow {
 
   // The counts of an inner node.
 
-  /** The number of members below the children before one. Leaves the offset at that one's count. */
+  /** The number of members below the children before one. */
   long countBefore(int child) {
     offset = begin + 1;
     long sum = 0;
@@ -110,14 +110,21 @@ final class ScoreRow {
     return sum;
   }
 
-  /** The counts after a child has gained members, or lost them if the number is negative. */
-  byte[] withMore(int child, long members) {
-    countBefore(child);
-    int from = offset;
-    long count = varint() + members;
-    byte[] copy = copyWithGap(from, offset, Varint.length(count));
-    Varint.put(ByteBuffer.wrap(copy).position(from - begin), count);
-    return copy;
+  /**
+   * The counts after a child has gained members, or lost them if the number is negative.
+   *
+   * @param counts a copy of the row, which this may change and return
+   */
+  static byte[] withMore(byte[] counts, int child, long members) {
+    int from = Varint.skip(counts, 1, child);
+    long lowBits = (counts[from] & 0x7f) + members;
+    if (lowBits >= 0 && lowBits <= 0x7f) {
+      counts[from] += (byte) members;
+      return counts;
+    }
+    long[] decoded = ScoreNode.decodeCounts(ByteBuffer.wrap(counts));
+    decoded[child] += members;
+    return ScoreNode.encodeCounts(decoded);
   }
 
   // Bytes.

@@ -316,8 +316,8 @@ final class ScoreTree {
     }
     source.write(rest, -1);
     target.write(grown, 1);
-    ScoreRow counts = new ScoreRow(ByteBuffer.wrap(countsRow(id).withMore(left.at(), -1)));
-    keyspace.writer().putElement(entry, countsKey(id), counts.withMore(entered.at(), 1));
+    byte[] counts = countsWithMore(id, left.at(), -1);
+    keyspace.writer().putElement(entry, countsKey(id), ScoreRow.withMore(counts, entered.at(), 1));
     return true;
   }
 
@@ -498,7 +498,11 @@ final class ScoreTree {
   }
 
   private void addToCount(long id, int child, long members) {
-    keyspace.writer().putElement(entry, countsKey(id), countsRow(id).withMore(child, members));
+    keyspace.writer().putElement(entry, countsKey(id), countsWithMore(id, child, members));
+  }
+
+  private byte[] countsWithMore(long id, int child, long members) {
+    return ScoreRow.withMore(KeyLayout.bytes(row(countsKey(id))), child, members);
   }
 
   private void writeCounts(long id, long[] counts) {
