@@ -44,6 +44,15 @@ public interface WriteTxn extends ReadTxn, AutoCloseable {
   void delete(byte[] key, boolean isFormerKept);
 
   /**
+   * Like {@link #delete(byte[], boolean)}, for a row that this transaction is known to see. The
+   * store need not look it up again. If there is no such row, the digest and the history are
+   * undefined.
+   */
+  default void deleteExisting(byte[] key, boolean isFormerKept) {
+    delete(key, isFormerKept);
+  }
+
+  /**
    * Deletes a row and its history: nothing that can still be read may refer to it. The change is
    * not listed. Does nothing if the key has no row. The caller must not change the array
    * afterwards.

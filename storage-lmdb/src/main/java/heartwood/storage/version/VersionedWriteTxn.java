@@ -111,6 +111,16 @@ final class VersionedWriteTxn implements WriteTxn {
   }
 
   @Override
+  public void deleteExisting(byte[] key, boolean isFormerKept) {
+    requireWritable(key);
+    if (redo.find(key, Layers.hashOf(key)) < 0) {
+      redo.delete(key, isFormerKept);
+    } else {
+      delete(key, isFormerKept); // This revision may have created it.
+    }
+  }
+
+  @Override
   public void forget(byte[] key) {
     requireWritable(key);
     if (layers.get(key) != null) {

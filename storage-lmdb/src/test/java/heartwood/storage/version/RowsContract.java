@@ -28,6 +28,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.SplittableRandom;
+import java.util.function.BiConsumer;
 import org.junit.jupiter.api.Test;
 
 /** Rows in the present: writing, reading, scanning, and the digest. */
@@ -60,6 +61,31 @@ abstract class RowsContract extends StoreContract {
     assertThat(store.applied().index()).isEqualTo(3);
     assertThat(store.applied().revision()).isEqualTo(7);
     assertThat(store.applied().configuration()).containsExactly(1, 2, 3);
+  }
+
+  @Test
+  void deletingExistingRowsLeavesTheDigestOfOrdinaryDeletions() {
+    VersionedStore store = store();
+    put(store, 1, "stored", "1", "changed", "2");
+    applied(store, 1);
+    store.checkpoint();
+    long expected = digestAfter(store, WriteTxn::delete);
+    store = crash(store);
+
+    long digest = digestAfter(store, (txn, key) -> txn.deleteExisting(key, true));
+
+    assertThat(digest).isEqualTo(expected);
+    assertThat(rows(store.read())).isEmpty();
+  }
+
+  private long digestAfter(VersionedStore store, BiConsumer<WriteTxn, byte[]> deletion) {
+    try (WriteTxn txn = store.write(2)) {
+      txn.put(key("changed"), bytes("3"));
+      txn.put(key("new"), bytes("4"));
+      List.of("stored", "changed", "new").forEach(name -> deletion.accept(txn, key(name)));
+      txn.commit();
+    }
+    return store.digest();
   }
 
   /** The rows of another format would be misread. */

@@ -47,7 +47,9 @@ public final class ExpirySweep {
         ExpiryIndex.KEYS.due(keyspace.reads(), each.namespace, stampMillis, budgetKeys);
     long swept = 0;
     for (int i = 0; i < due.size() && swept < budgetKeys; i++) {
-      keyspace.writer().remove(listed(due.get(i), each));
+      KeyEntry entry = listed(due.get(i), each);
+      entry.isSwept = true;
+      keyspace.writer().remove(entry);
       swept += 1 + keyspace.indexes().update();
     }
     return (int) Math.min(swept, budgetKeys);

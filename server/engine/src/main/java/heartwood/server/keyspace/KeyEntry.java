@@ -38,6 +38,9 @@ public final class KeyEntry {
   /** Whether it is a value that no key has yet: see {@link KeyWriter#draft}. */
   boolean isDraft;
 
+  /** Whether a sweep has just read its row, and its row in {@link ExpiryIndex#KEYS}. */
+  boolean isSwept;
+
   long storedExpiry = NO_EXPIRY;
   long storedGoneAt = NO_EXPIRY;
   long storedFirstElementExpiry = NO_EXPIRY;

@@ -311,7 +311,7 @@ public final class KeyWriter {
       txn.put(entry.rawKey, row, isFormerKept);
       storedItems.add(1);
     } else if (entry.isStored) {
-      txn.delete(entry.rawKey, isFormerKept);
+      delete(txn, entry.rawKey, isFormerKept, entry.isSwept);
     }
     if (entry.isStored
         && exclusion == null
@@ -391,7 +391,7 @@ public final class KeyWriter {
     long stored = entry.storedGoneAt;
     long goneAt = entry.goneAt();
     if (stored != KeyEntry.NO_EXPIRY && stored != goneAt) {
-      deleteIndexRow(txn, entry, ExpiryIndex.KEYS.rawKey(entry.rawKey, stored));
+      deleteIndexRow(txn, entry, ExpiryIndex.KEYS.rawKey(entry.rawKey, stored), entry.isSwept);
     }
     boolean isSameKind = one(entry.storedExpiry) == one(entry.expiry());
     if (goneAt == KeyEntry.NO_EXPIRY || (stored == goneAt && isSameKind)) {
@@ -411,15 +411,23 @@ public final class KeyWriter {
       return;
     }
     if (stored != KeyEntry.NO_EXPIRY) {
-      deleteIndexRow(txn, entry, ExpiryIndex.FIELDS.rawKey(entry.rawKey, stored));
+      deleteIndexRow(txn, entry, ExpiryIndex.FIELDS.rawKey(entry.rawKey, stored), false);
     }
     if (first != KeyEntry.NO_EXPIRY) {
       ExpiryIndex.FIELDS.add(txn, entry.rawKey, first);
     }
   }
 
-  private void deleteIndexRow(WriteTxn txn, KeyEntry entry, byte[] rawKey) {
-    txn.delete(rawKey, keyspace.history().isFormerKept(entry, rawKey, txn));
+  private void deleteIndexRow(WriteTxn txn, KeyEntry entry, byte[] rawKey, boolean wasRead) {
+    delete(txn, rawKey, keyspace.history().isFormerKept(entry, rawKey, txn), wasRead);
+  }
+
+  private static void delete(WriteTxn txn, byte[] rawKey, boolean isFormerKept, boolean wasRead) {
+    if (wasRead) {
+      txn.deleteExisting(rawKey, isFormerKept);
+    } else {
+      txn.delete(rawKey, isFormerKept);
+    }
   }
 
   // Elements, and rows that belong to no key.

@@ -35,6 +35,12 @@ record MeteredTxn(WriteTxn txn, RevisionMeter meter) implements WriteTxn {
   }
 
   @Override
+  public void deleteExisting(byte[] key, boolean isFormerKept) {
+    txn.deleteExisting(key, isFormerKept);
+    meter.check();
+  }
+
+  @Override
   public void forget(byte[] key) {
     txn.forget(key);
     meter.check();

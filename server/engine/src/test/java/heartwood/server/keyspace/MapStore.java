@@ -240,6 +240,14 @@ public final class MapStore implements Store {
     }
 
     @Override
+    public void deleteExisting(byte[] key, boolean isFormerKept) {
+      if (!rows.containsKey(key)) {
+        throw new IllegalStateException("no row has the key " + hex(key));
+      }
+      delete(key, isFormerKept);
+    }
+
+    @Override
     public void forget(byte[] key) {
       remove(key, true, false); // Here it stays: who asks for it would be found out elsewhere.
     }
