@@ -1,11 +1,11 @@
 package heartwood.server.search.index;
 
+import heartwood.server.command.data.common.GeoPoint;
 import heartwood.server.keyspace.KeyLayout;
 import heartwood.server.search.schema.ByteStrings;
 import heartwood.server.search.schema.Document;
 import heartwood.server.search.schema.Field;
 import heartwood.server.search.schema.FieldType;
-import heartwood.server.search.schema.Point;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -64,7 +64,7 @@ final class Postings {
     terms.addAll(document.tags(field));
     document.texts(field).forEach(terms::addAll);
     document.numbers(field).forEach(number -> terms.add(IndexLayout.termOf(number)));
-    for (Point point : document.points(field)) {
+    for (GeoPoint point : document.points(field)) {
       terms.add(IndexLayout.termOf(point.latitude()) + IndexLayout.termOf(point.longitude()));
     }
     return terms;

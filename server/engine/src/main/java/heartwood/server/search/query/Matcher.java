@@ -1,8 +1,8 @@
 package heartwood.server.search.query;
 
+import heartwood.server.command.data.common.GeoPoint;
 import heartwood.server.search.schema.Document;
 import heartwood.server.search.schema.Field;
-import heartwood.server.search.schema.Point;
 import heartwood.server.search.text.TermPattern;
 import java.util.List;
 import java.util.function.LongConsumer;
@@ -48,7 +48,7 @@ public final class Matcher {
       meter.accept((long) STEPS_A_VALUE * numbers.size());
       return numbers.stream().anyMatch(number -> range.min() <= number && number <= range.max());
     } else if (query instanceof Query.Circle circle) {
-      List<Point> points = document.points(circle.field());
+      List<GeoPoint> points = document.points(circle.field());
       meter.accept((long) STEPS_A_POINT * points.size());
       return points.stream()
           .anyMatch(point -> circle.contains(point.longitude(), point.latitude()));

@@ -1,5 +1,6 @@
 package heartwood.server.search.schema;
 
+import heartwood.server.command.data.common.GeoPoint;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -51,7 +52,7 @@ public final class Document {
     return values(field) instanceof FieldValues.Numbers found ? found.numbers() : List.of();
   }
 
-  public List<Point> points(Field field) {
+  public List<GeoPoint> points(Field field) {
     return values(field) instanceof FieldValues.Points found ? found.points() : List.of();
   }
 

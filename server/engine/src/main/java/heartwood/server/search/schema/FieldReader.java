@@ -3,6 +3,7 @@ package heartwood.server.search.schema;
 import static heartwood.server.search.schema.NotIndexableException.require;
 
 import heartwood.server.command.data.DocumentType;
+import heartwood.server.command.data.common.GeoPoint;
 import heartwood.server.search.schema.Field.Flag;
 import heartwood.server.search.schema.VectorOptions.ElementType;
 import heartwood.server.search.text.CaseFolding;
@@ -25,7 +26,6 @@ final class FieldReader implements DocumentType.Visitor {
 
   private static final int MAX_HELD_BYTES = 16 << 20;
   private static final int STEPS_AN_ELEMENT = 20;
-  private static final double MAX_LATITUDE = 85.05112878;
   private static final String WRONG_LENGTH = "the vector does not have the field's DIM and TYPE";
 
   private final IndexDefinition definition;
@@ -34,7 +34,7 @@ final class FieldReader implements DocumentType.Visitor {
   private final Set<String> tags = new TreeSet<>();
   private final List<List<String>> texts = new ArrayList<>();
   private final List<Double> numbers = new ArrayList<>();
-  private final List<Point> points = new ArrayList<>();
+  private final List<GeoPoint> points = new ArrayList<>();
   private final List<byte[]> vectors = new ArrayList<>();
   private boolean isPresent;
   private @Nullable String sortText;
@@ -215,11 +215,10 @@ final class FieldReader implements DocumentType.Visitor {
     int separator = text.indexOf(text.contains(",") ? ',' : ' ');
     double longitude = Decimals.parse(text.substring(0, Math.max(0, separator)).trim());
     double latitude = Decimals.parse(text.substring(separator + 1).trim());
-    require(
-        Math.abs(longitude) <= 180 && Math.abs(latitude) <= MAX_LATITUDE,
-        "the value is not a valid longitude,latitude");
+    GeoPoint point = new GeoPoint(longitude, latitude);
+    require(point.isOnMap(), "the value is not a valid longitude,latitude");
     limits.onValue();
-    points.add(new Point(longitude, latitude));
+    points.add(point);
   }
 
   private void addVector(byte[] vector) {

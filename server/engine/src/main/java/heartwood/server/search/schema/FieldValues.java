@@ -1,5 +1,6 @@
 package heartwood.server.search.schema;
 
+import heartwood.server.command.data.common.GeoPoint;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -23,7 +24,7 @@ public sealed interface FieldValues {
   record Numbers(List<Double> numbers) implements FieldValues {}
 
   /** In the document's order, with repeats. */
-  record Points(List<Point> points) implements FieldValues {}
+  record Points(List<GeoPoint> points) implements FieldValues {}
 
   /** Each has the field's length, and finite little-endian numbers. */
   record Vectors(List<byte[]> vectors) implements FieldValues {}

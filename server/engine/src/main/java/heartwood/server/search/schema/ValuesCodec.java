@@ -1,5 +1,6 @@
 package heartwood.server.search.schema;
 
+import heartwood.server.command.data.common.GeoPoint;
 import heartwood.server.keyspace.Varint;
 import heartwood.server.search.schema.FieldValues.Numbers;
 import heartwood.server.search.schema.FieldValues.Points;
@@ -72,7 +73,7 @@ public final class ValuesCodec {
             : new Texts(untilEnd(in, () -> getStrings(in)), sortText);
       }
       case NUMERIC -> new Numbers(untilEnd(in, in::getDouble));
-      case GEO -> new Points(untilEnd(in, () -> new Point(in.getDouble(), in.getDouble())));
+      case GEO -> new Points(untilEnd(in, () -> new GeoPoint(in.getDouble(), in.getDouble())));
       case VECTOR -> new Vectors(untilEnd(in, () -> getBytes(in, field.vector().vectorBytes())));
     };
   }

@@ -5,9 +5,9 @@ import static heartwood.server.search.query.Samples.texts;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
+import heartwood.server.command.data.common.GeoPoint;
 import heartwood.server.search.schema.Document;
 import heartwood.server.search.schema.FieldValues;
-import heartwood.server.search.schema.Point;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.List;
@@ -22,7 +22,7 @@ class MatcherTest {
           texts("flies"),
           new FieldValues.Tags(List.of("new york", "sale"), null),
           new FieldValues.Numbers(List.of(1.0, 5.0)),
-          new FieldValues.Points(List.of(new Point(179.5, 0))),
+          new FieldValues.Points(List.of(new GeoPoint(179.5, 0))),
           new FieldValues.Vectors(List.of(floats(9, 9), floats(4, 6))));
 
   /** Seven documents of twelve terms on average. Each word is in one of them. */
