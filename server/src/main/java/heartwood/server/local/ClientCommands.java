@@ -45,6 +45,7 @@ final class ClientCommands {
   /** Registers the subcommands that are also available on a port without data. */
   void registerWithoutData(CommandTable table) {
     table.connection("client|id", (args, connection, reply) -> reply.integer(connection.id()));
+    table.connection("client|capa", (args, connection, reply) -> reply.ok());
     table.connection("client|getname", ClientCommands::getName);
     table.connection("client|setname", ClientCommands::setName);
     table.connection("client|setinfo", ClientCommands::setInfo);

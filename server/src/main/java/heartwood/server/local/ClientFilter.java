@@ -39,7 +39,7 @@ final class ClientFilter {
   /** Adds a filter for a client type, given by its name in CLIENT LIST TYPE. */
   void type(String word) {
     String lower = word.toLowerCase(Locale.ROOT);
-    if (!Set.of("normal", "master", "replica", "slave", "pubsub").contains(lower)) {
+    if (!Set.of("normal", "master", "primary", "replica", "slave", "pubsub").contains(lower)) {
       throw new CommandException("ERR Unknown client type '" + word + "'");
     }
     type = lower;

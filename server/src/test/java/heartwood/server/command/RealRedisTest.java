@@ -58,6 +58,8 @@ class RealRedisTest {
   private static final List<String> HAS_MORE_ARGUMENTS =
       List.of(
           "bitop",
+          "client|kill",
+          "client|list",
           "geosearch",
           "geosearchstore",
           "hscan",
@@ -77,6 +79,7 @@ class RealRedisTest {
 
   private static final List<String> NEWER_THAN_REDIS_7_0 =
       List.of(
+          "client|capa",
           "client|setinfo",
           "client|no-touch",
           "cluster|myshardid",

@@ -78,6 +78,13 @@ class ClientCommandsTest {
   }
 
   @Test
+  void valkeysCapabilitiesAndTypeNameAreAccepted() {
+    assertThat(node.send(first, "CLIENT CAPA redirect future")).isEqualTo("+OK\r\n");
+    assertThat(node.send(first, "CLIENT KILL TYPE primary")).isEqualTo(":0\r\n");
+    assertThat(node.send(first, "CLIENT LIST TYPE PRIMARY")).isEqualTo("$0\r\n\r\n");
+  }
+
+  @Test
   void replySkipAffectsOnlyTheNextCommand() {
     assertThat(node.send(first, "CLIENT REPLY SKIP")).isEmpty();
     assertThat(node.send(first, "PING")).isEmpty();
