@@ -64,7 +64,7 @@ public final class SlicedWrite {
   }
 
   /** Whether it is FT.DROPINDEX, and not REWIND. Then each step takes effect, and frees space. */
-  public boolean isDrop() {
+  private boolean isDrop() {
     return request.spec(0).id() == SlicedDrop.DROPINDEX;
   }
 

@@ -153,6 +153,9 @@ final class KeyspaceWorkload implements Workload {
     if (feed != null && ++feedClientCount <= FEED_CLIENTS) {
       user = new ClientPair(user, new FeedClient(simulation, this, feed));
     }
+    if (simulation.seed() % 7 == 0 && userCount == 1) {
+      user = new ClientPair(user, new IndexClient(simulation, this));
+    }
     return hasCache && userCount == 1
         ? new ClientPair(user, new CachingClient(simulation, this))
         : user;

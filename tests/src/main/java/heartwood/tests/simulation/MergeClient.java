@@ -2,17 +2,14 @@ package heartwood.tests.simulation;
 
 import static heartwood.simulation.SimulationFailure.require;
 
-import heartwood.server.command.Arguments;
 import heartwood.server.version.Feature;
 import heartwood.simulation.SimClient;
-import heartwood.simulation.SimNode;
 import heartwood.simulation.Simulation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A client that damages a hash of its own, and undoes that with a merging REWIND while it goes on
@@ -37,19 +34,22 @@ final class MergeClient extends SimClient {
           + "redis.call('SET', KEYS[2], ARGV[1]) "
           + "redis.call(ARGV[2], KEYS[1], unpack(ARGV, 3)) end return 1";
 
-  private final KeyspaceWorkload workload;
   private final String name;
-  private final long patienceMicros;
-  private final Line writer = new Line();
-  private final Line merger = new Line();
+  private final RetryingLine writer;
+  private final RetryingLine merger;
   private long writeCount;
   private int hashCount;
 
   MergeClient(Simulation simulation, KeyspaceWorkload workload, String name) {
     super(simulation);
-    this.workload = workload;
     this.name = name;
-    this.patienceMicros = 100_000 + random.skewedUpTo(simulation.plan().maxPatienceMicros());
+    long patienceMicros = 100_000 + random.skewedUpTo(simulation.plan().maxPatienceMicros());
+    writer =
+        new RetryingLine(
+            simulation, workload, random, Feature.AUTHORS, patienceMicros, this::isActive);
+    merger =
+        new RetryingLine(
+            simulation, workload, random, Feature.AUTHORS, patienceMicros, this::isActive);
     new Hash().fill();
   }
 
@@ -200,87 +200,6 @@ final class MergeClient extends SimClient {
           hash.put(words.get(i), words.get(i + 1));
         }
       }
-    }
-  }
-
-  /** Sends one request at a time, each attempt on a new connection. */
-  private final class Line implements SimPeer {
-    private String client = GOOD;
-    private List<String> command = List.of();
-    private @Nullable Consumer<String> onResult;
-    private @Nullable SimConnection connection;
-
-    /** The result is no error, except that the moment of a REWIND has left the history. */
-    void ask(String client, List<String> command, Consumer<String> onResult) {
-      this.client = client;
-      this.command = command;
-      this.onResult = onResult;
-      events.schedule(random.between(20, 2000), this::send);
-    }
-
-    void send() {
-      if (!isActive() || onResult == null || connection != null) {
-        return;
-      }
-      SimNode node = random.chance(0.8) ? simulation.someLeader() : simulation.someNode();
-      KeyspaceServer server = workload.server(node);
-      KeyspaceProcess process = server.process();
-      if (process == null || !Feature.AUTHORS.isIn(server.clusterVersion())) {
-        retry();
-        return;
-      }
-      SimConnection mine = process.accept(workload.nextConnectionId(), this);
-      connection = mine;
-      mine.state().name(client);
-      process.receive(mine, Arguments.of(command.toArray(new String[0])));
-      events.schedule(patienceMicros, () -> leave(mine));
-    }
-
-    @Override
-    public void reply(SimConnection from, String text) {
-      events.schedule(random.between(20, 500), () -> onReply(from, text));
-    }
-
-    private void onReply(SimConnection from, String text) {
-      Consumer<String> next = onResult;
-      if (from != connection || next == null) {
-        return;
-      }
-      simulation.trace().add(from.nodeNumber(), "answers", command + ": " + text, text.hashCode());
-      if (!text.startsWith("-") || text.startsWith("-COMPACTED")) {
-        onResult = null;
-        next.accept(text);
-      } else if (RewindRequests.isUnfinished(text)) {
-        simulation.coverage().hit("merge: ended halfway");
-      } else {
-        String word = text.substring(1).split(" ", 2)[0];
-        require(
-            word.equals("UNCERTAIN") || word.equals("BUSY") || workload.isRefusal(word),
-            () -> command + " is answered by what no client can understand: " + text);
-      }
-      leave(from);
-    }
-
-    @Override
-    public void disconnected(SimConnection from) {
-      events.schedule(random.between(20, 500), () -> leave(from));
-    }
-
-    private void leave(SimConnection from) {
-      if (from == connection) {
-        connection = null;
-        from.close();
-        retry();
-      }
-    }
-
-    @Override
-    public String oldest() {
-      return command.toString();
-    }
-
-    private void retry() {
-      events.schedule(1 + random.skewedUpTo(40_000), this::send);
     }
   }
 }

@@ -5,6 +5,7 @@ import heartwood.server.command.CommandAction.ChangeMembers;
 import heartwood.server.command.CommandAction.InTransaction;
 import heartwood.server.command.CommandSpec;
 import heartwood.server.command.Moment;
+import heartwood.server.command.SlicedDrop;
 import heartwood.server.command.Timeline;
 import heartwood.server.replication.NoResult;
 
@@ -40,6 +41,11 @@ public final class ErrorReplies {
       "OOM command not allowed when waiting commands use an eighth of this node's memory";
 
   private ErrorReplies() {}
+
+  /** The error for a write in slices whose leader has changed between two of them. */
+  public static String interrupted(CommandSpec write) {
+    return write.id() == SlicedDrop.DROPINDEX ? SlicedDrop.INTERRUPTED : INTERRUPTED;
+  }
 
   public static String needsVersion(CommandSpec spec) {
     return "ERR "

@@ -3,7 +3,6 @@ package heartwood.server.dispatch.consensus;
 import heartwood.raft.message.Member;
 import heartwood.resp.ReplySink;
 import heartwood.server.command.Arguments;
-import heartwood.server.command.SlicedDrop;
 import heartwood.server.command.spec.KeyPositions;
 import heartwood.server.dispatch.client.DispatchedClient;
 import heartwood.server.dispatch.client.ErrorReplies;
@@ -137,7 +136,7 @@ public final class BatchCompletion {
       if (isUnknown || !sliced.hasBegun()) {
         batches.add(request);
       } else {
-        String error = sliced.isDrop() ? SlicedDrop.INTERRUPTED : ErrorReplies.INTERRUPTED;
+        String error = ErrorReplies.interrupted(request.spec(0));
         observeBegun(request, 0, error);
         fail(request, 0, error);
       }

@@ -43,9 +43,6 @@ import org.jspecify.annotations.Nullable;
  * was not executed.
  */
 final class ForwardingClient {
-  private static final byte[] INTERRUPTED =
-      ("-" + ErrorReplies.INTERRUPTED + "\r\n").getBytes(StandardCharsets.UTF_8);
-
   /** What the clients of one event loop share. */
   record Shared(
       Origin origin, LeaderWait leaderWait, CommandObserver observer, ForwardTransport transport) {}
@@ -380,7 +377,11 @@ final class ForwardingClient {
     switch (shared.origin().outcomeOf(requireNonNull(write.watched))) {
       case EXECUTED -> answer(write, requireNonNull(write.ownReply()));
       case NOT_EXECUTED -> move(write, State.REFUSED);
-      case INTERRUPTED -> answer(write, INTERRUPTED);
+      case INTERRUPTED ->
+          answer(
+              write,
+              ("-" + ErrorReplies.interrupted(write.spec) + "\r\n")
+                  .getBytes(StandardCharsets.UTF_8));
       case UNKNOWN -> fail(write, NoResult.UNCERTAIN);
       case OPEN -> {
         if (shared.leaderWait().isOver(doubtSinceNanos)) {

@@ -186,7 +186,8 @@ public final class Rules {
     if (hasSpace(target) || (command == null && !ForeignNames.has(name))) {
       throw new RuleException(RuleException.UNKNOWN_NAME);
     }
-    if (command == null || table.named(target) != null) {
+    // Releases without search accepted any first argument of its commands, also in files.
+    if (command == null || command.isIn(AclCategory.SEARCH) || table.named(target) != null) {
       return;
     }
     if (isAllowed && command.facts().container() != null) {
