@@ -55,6 +55,8 @@ public final class Coverage {
   /** Additional events that must happen in runs that simulate complete nodes. */
   public static final List<String> RARE_OF_NODES =
       List.of(
+          "index: complete",
+          "index: in its backfill",
           "merge: document seen",
           "merge: ended halfway",
           "merge: seen",

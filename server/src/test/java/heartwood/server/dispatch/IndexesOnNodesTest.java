@@ -141,7 +141,7 @@ class IndexesOnNodesTest {
     call("FLUSHALL");
 
     assertThat(call(rewind)).startsWith("*3 :40 ");
-    assertThat(call(CREATE, rewind)).matches("\\*3 :2\\d .*");
+    assertThat(call(CREATE, rewind)).matches("\\*3 :[12]\\d .*");
   }
 
   @ParameterizedTest

@@ -32,7 +32,7 @@ public interface KeyIndexes {
     return false;
   }
 
-  /** About how many bytes of index rows it takes to give a key its value of a moment. */
+  /** About how many bytes the indexes read and write to give a key its value of a moment. */
   default long bytesToRewind(Keyspace then, KeyEntry was) {
     return 0;
   }

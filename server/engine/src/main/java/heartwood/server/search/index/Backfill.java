@@ -42,7 +42,7 @@ public final class Backfill {
   /** Does the first slice of a new index. */
   public void begin(Index index) {
     if (!keyspace.importMode().isOn()) {
-      advance(index, FIRST_SLICE_ROWS);
+      Indexer.of(keyspace).metered(() -> advance(index, FIRST_SLICE_ROWS));
     }
   }
 

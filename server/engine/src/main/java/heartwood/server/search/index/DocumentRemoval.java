@@ -37,7 +37,7 @@ public final class DocumentRemoval {
         delete(keyspace, keyspace.find(key));
         position = KeyLayout.after(keyspace.layout().metadataKey(index.namespace(), key));
       } else if (rows.head().position() != null) {
-        new Backfill(keyspace).advance(index, 0);
+        Indexer.of(keyspace).metered(() -> new Backfill(keyspace).advance(index, 0));
       } else {
         return null;
       }

@@ -12,7 +12,6 @@ import org.jspecify.annotations.Nullable;
  * @param textLength the number of tokens in all documents
  * @param position the first raw metadata key that the index does not have yet; null if it has all
  */
-@SuppressWarnings("ArrayRecordComponent") // Never compared or changed.
 public record IndexHead(
     long documents, long failures, long textLength, long nextNumber, byte @Nullable [] position) {
 

@@ -35,7 +35,6 @@ public final class IndexRows {
   public static final int ROWS_A_SEEK = 4;
 
   /** A document without its vectors. */
-  @SuppressWarnings("ArrayRecordComponent") // Never compared or changed.
   public record Stored(long number, byte[] key, Document document) {}
 
   /** Receives a term of a document. Returns false if it needs no more documents of that term. */

@@ -1,9 +1,11 @@
 package heartwood.server.search.index;
 
+import heartwood.server.command.DiscardException;
 import heartwood.server.keyspace.KeyEntry;
 import heartwood.server.keyspace.KeyIndexes;
 import heartwood.server.keyspace.KeyLayout;
 import heartwood.server.keyspace.Keyspace;
+import heartwood.server.keyspace.limit.ReadBudget;
 import heartwood.server.search.schema.Document;
 import heartwood.server.search.schema.DocumentCodec;
 import heartwood.server.search.schema.Documents;
@@ -31,6 +33,9 @@ public final class Indexer implements KeyIndexes {
 
   /** The indexes at the last commit, if this revision has changed them; else null. */
   private @Nullable List<Index> keptIndexes;
+
+  /** What this revision has spent on indexing. */
+  private long steps;
 
   public Indexer(Keyspace keyspace) {
     this.keyspace = keyspace;
@@ -82,9 +87,26 @@ public final class Indexer implements KeyIndexes {
       return 0;
     }
     Work work = new Work(keyspace);
-    noted.forEach((rawKey, key) -> update(rawKey.getInt(1), key, KeyLayout.bytes(rawKey)));
+    noted.forEach(
+        (rawKey, key) -> metered(() -> update(rawKey.getInt(1), key, KeyLayout.bytes(rawKey))));
     noted = new LinkedHashMap<>(); // Clearing would take as long as its largest size ever.
     return work.rows();
+  }
+
+  /**
+   * Indexes one key or slice, unless the command has used up its steps. A transaction of short
+   * writes could otherwise read large documents for hours. The first key always fits, so any key
+   * can be deleted.
+   */
+  void metered(Runnable indexing) {
+    long maxSteps = keyspace.meter().maxLimitedSteps();
+    if (steps > maxSteps && keyspace.meter().isOn()) {
+      throw new DiscardException(
+          "ERR indexing used up its budget of " + maxSteps + " steps, nothing was written");
+    }
+    Work work = new Work(keyspace);
+    indexing.run();
+    steps += work.rows() * ReadBudget.STEPS_A_ROW;
   }
 
   private void update(int namespace, byte[] key, byte[] rawKey) {
@@ -118,11 +140,12 @@ public final class Indexer implements KeyIndexes {
   }
 
   private static long bytesOf(Index index, Keyspace moment, KeyEntry entry) {
+    Work reading = new Work(moment);
     Document document = Documents.extract(index.definition(), moment, entry);
     if (document == null) {
       return 0;
     }
-    long bytes = 2L * (ROW_BYTES + entry.key.length);
+    long bytes = (2 + reading.rows()) * ROW_BYTES + 2L * entry.key.length;
     if (document.failure() == null) {
       bytes += DocumentCodec.encode(index.definition(), document).length;
       for (Map.Entry<byte[], byte[]> row : Postings.of(index, 0, document).entrySet()) {
@@ -147,11 +170,13 @@ public final class Indexer implements KeyIndexes {
 
   @Override
   public void keep() {
+    steps = 0;
     keptIndexes = null;
   }
 
   @Override
   public void discard() {
+    steps = 0;
     noted.clear();
     if (keptIndexes != null) {
       indexes = new ArrayList<>(keptIndexes);

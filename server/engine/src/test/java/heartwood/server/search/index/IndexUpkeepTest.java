@@ -100,6 +100,17 @@ class IndexUpkeepTest extends SteppedServer {
   }
 
   @Test
+  void shortWritesCannotReadALargeDocumentWithoutEnd() {
+    run(CREATE, "HSET d:1 t " + "x".repeat(300_000));
+    server.setBudget(128 << 10);
+
+    assertThat(call("EVAL \"for i=1,3 do redis.call('hset','d:1','other',i) end\" 0"))
+        .startsWith("-ERR indexing used up");
+    assertThat(call("HSET d:1 other 1")).isEqualTo("1");
+    assertThat(call("DEL d:1")).isEqualTo("1");
+  }
+
+  @Test
   void backfillKeepsUpWithWritesOnBothSidesOfItsPosition() {
     fill(300, "HSET d:# t old");
     run(CREATE);
