@@ -1,6 +1,6 @@
 // The data browser. This file holds what the user has chosen, and has each pane show it.
 //
-//   moments.js   two moments ─┬─ tree.js      the keys or the changes, found by scan.js
+//   moments.js   two moments ─┬─ tree.js      the keys or the changes, found by scan.js or query.js
 //                             ├─ value.js     a value: types.js, strings.js and documents.js read it, rows.js compares, cells.js draws
 //                             ├─ versions.js  the history of the key; revision.js draws what one write changed
 //                             └─ restore.js   the preview and the run of rewind.js, with writers.js and conflicts.js
@@ -15,6 +15,7 @@ import { TokenNeeded, status } from '../nodes.js';
 import { html, say, set } from '../svg.js';
 import { byId, counted } from './elements.js';
 import { Moments, at } from './moments.js';
+import { QueryForm } from './query.js';
 import { RestoreDialog } from './restore.js';
 import { ChangeScan, KeyScan, searchOf, searchedBytes } from './scan.js';
 import { Tree } from './tree.js';
@@ -23,10 +24,12 @@ import { Versions } from './versions.js';
 import '../theme.js';
 
 const STATUS_MILLIS = 2000;
+const LISTS = ['keys', 'query', 'changes'];
 
 /** The open key, as bytes; null if there is none. */
 let openKey = null;
-let showsChanges = false;
+/** What the tree shows: one of LISTS. */
+let shownList = 'keys';
 /** Whether the versions must be read again, because there may be new ones. */
 let isStale = true;
 /** The plan that the address of the page names, so that a reload resumes it. */
@@ -36,6 +39,7 @@ let countsLoad = 0;
 
 const moments = new Moments(drawAll);
 const tree = new Tree(choose);
+const query = new QueryForm(drawAll);
 const value = new ValuePane();
 const versions = new Versions(moments);
 const commandBar = new CommandBar(byId('command'), refresh);
@@ -85,11 +89,14 @@ async function drawDatabases() {
 function drawTree() {
   const { first, second, isComparing } = moments;
   const search = searchOf(byId('find').value);
-  set(byId('show-keys'), { 'aria-pressed': !showsChanges });
-  set(byId('show-changes'), { 'aria-pressed': showsChanges });
-  byId('restore-changes').hidden = !showsChanges || !isComparing;
-  if (!showsChanges) {
+  LISTS.forEach(list => set(byId(`show-${list}`), { 'aria-pressed': list === shownList }));
+  byId('find-form').hidden = shownList === 'query';
+  byId('query-form').hidden = shownList !== 'query';
+  byId('restore-changes').hidden = shownList !== 'changes' || !isComparing;
+  if (shownList === 'keys') {
     tree.show(new KeyScan(selectedDatabase(), first, search));
+  } else if (shownList === 'query') {
+    tree.show(query.scan(selectedDatabase(), first));
   } else if (isComparing) {
     tree.show(new ChangeScan(selectedDatabase(), first, second, search));
   } else {
@@ -141,6 +148,9 @@ function restoreChanges() {
 /** Keeps the view in the address, for a reload and for links. */
 function writeAddress() {
   const fields = { db: selectedDatabase() || null, key: openKey === null ? null : quoted(openKey), at: moments.first.word, compare: moments.second.word };
+  if (shownList === 'query') {
+    Object.assign(fields, { index: query.index === null ? null : quoted(query.index), query: query.text });
+  }
   if (openPlan) {
     const { to, until, database, pattern, isOnlyRewound, by, client, onConflict = null } = openPlan;
     Object.assign(fields, { to, until, in: database ?? 'all', match: quoted(pattern), only: isOnlyRewound ? 'rewound' : null,
@@ -157,6 +167,10 @@ function readAddress() {
     selectDatabase(number('db'));
   }
   openKey = fields.has('key') ? searchedBytes(fields.get('key')) : null;
+  if (fields.has('query')) {
+    shownList = 'query';
+    query.set(fields.has('index') ? searchedBytes(fields.get('index')) : null, fields.get('query'));
+  }
   isStale = true;
   moments.move({ first: fields.get('at'), second: fields.get('compare') });
   if (number('undo') > 0) {
@@ -193,6 +207,7 @@ async function watchStatus() {
 byId('database').append(...Array.from({ length: DATABASE_COUNT }, (_, database) => html('option', { value: database }, `db ${database}`)));
 byId('database').addEventListener('change', () => {
   selectDatabase(Number(byId('database').value));
+  query.index = null;
   drawAll();
 });
 byId('find-form').addEventListener('submit', event => {
@@ -204,9 +219,9 @@ byId('find').addEventListener('input', () => {
     drawTree();
   }
 });
-for (const id of ['show-keys', 'show-changes']) {
-  byId(id).addEventListener('click', () => {
-    showsChanges = id === 'show-changes';
+for (const list of LISTS) {
+  byId(`show-${list}`).addEventListener('click', () => {
+    shownList = list;
     moments.move();
   });
 }

@@ -46,8 +46,16 @@ export function searchOf(typed) {
   return { name, pattern: isPattern ? name : containing(name), isPattern };
 }
 
+const callAllAt = (database, moment, commands) => callAll(commands.map(words => at(moment, words)), { database });
+
+/** For each key, its type and the milliseconds that it has left, or -1. */
+export async function describeKeys(database, moment, names) {
+  const results = await callAllAt(database, moment, names.flatMap(name => [['TYPE', name], ['PTTL', name]]));
+  return names.map((_, i) => ({ label: results[2 * i].reply?.replace('ReJSON-RL', 'json') ?? '', ttlMillis: results[2 * i + 1].reply ?? -1 }));
+}
+
 /** The names that pages of a cursor have brought so far. */
-class Scan {
+export class Scan {
   /** @type {string[]} */
   names = [];
   isDone = false;
@@ -70,6 +78,11 @@ class Scan {
 
   get hasFirstPart() {
     return this.rowsRead >= this.firstRows || this.names.length >= PAGE_ROWS / 2;
+  }
+
+  /** The number of keys with a prefix, given how many of them were found. */
+  countText(found) {
+    return `${this.isDone ? '' : '≥ '}${count(found)}`;
   }
 
   async step() {
@@ -99,7 +112,7 @@ export class KeyScan extends Scan {
   async begin() {
     const { name } = this.#search;
     const commands = name === null ? [['DBSIZE']] : [['DBSIZE'], ['EXISTS', name]];
-    const [size, exists] = await this.#callAll(commands);
+    const [size, exists] = await callAllAt(this.#database, this.#moment, commands);
     this.#total = size.reply ?? null;
     if (exists?.reply === 1) {
       this.exactName = name;
@@ -107,17 +120,10 @@ export class KeyScan extends Scan {
     }
   }
 
-  #callAll(commands) {
-    return callAll(commands.map(words => at(this.#moment, words)), { database: this.#database });
+  describe(names) {
+    return describeKeys(this.#database, this.#moment, names);
   }
 
-  /** For each key, its type and the milliseconds that it has left, or -1. */
-  async describe(names) {
-    const results = await this.#callAll(names.flatMap(name => [['TYPE', name], ['PTTL', name]]));
-    return names.map((_, i) => ({ label: results[2 * i].reply?.replace('ReJSON-RL', 'json') ?? '', ttlMillis: results[2 * i + 1].reply ?? -1 }));
-  }
-
-  /** The number of keys with a prefix, given how many of them were found. */
   countText(found) {
     if (this.isDone) {
       return count(found);
@@ -157,10 +163,6 @@ export class ChangeScan extends Scan {
 
   async describe(names) {
     return names.map(name => ({ label: this.#changes.get(name), ttlMillis: -1 }));
-  }
-
-  countText(found) {
-    return `${this.isDone ? '' : '≥ '}${count(found)}`;
   }
 
   get summary() {

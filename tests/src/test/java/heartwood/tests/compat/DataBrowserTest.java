@@ -144,6 +144,33 @@ class DataBrowserTest {
   }
 
   @Test
+  void queryFindsKeysByTheirContentNowAndBeforeItsIndexExisted() {
+    run("HSET order:1 state open total 120", "HSET order:2 state open total 80");
+    run("HSET order:3 state open total 300");
+    String before = now();
+    run("DEL order:1", "HSET order:2 total 180");
+    load("");
+    page.click("#show-query");
+    browser.awaitText("#key-summary", "no search index");
+    run("FT.CREATE orders PREFIX 1 order: SCHEMA state TAG total NUMERIC");
+
+    browser.enter("#query", "@state:{open} @total:[100 +inf]");
+    page.awaitTexts("#keys ul button", "2hash|3hash");
+    browser.awaitText("#query-fields", "@total");
+
+    browser.enter("#first-text", before);
+    page.awaitTexts("#keys ul button", "1hash|3hash");
+    page.click("[data-key='order:1']");
+    browser.awaitText("#rows", "120");
+
+    load(browser.evaluate("location.hash.slice(1)"));
+    page.awaitTexts("#keys ul button", "1hash|3hash");
+
+    browser.enter("#query", "@total:[");
+    browser.awaitText("#key-summary", "Syntax error");
+  }
+
+  @Test
   void documentIsATreeWhoseChangedMembersAreMarked() {
     run(
         "JSON.SET doc $ {\"id\":9007199254740992,\"__proto__\":{\"a,b\":\"<i>\\\"]\"},\"2\":0,"
