@@ -30,6 +30,7 @@ GROUPS = {
         "rollout": ("health", "a rolling restart that trusts /readyz, while a follower needs a slow snapshot"),
         "diff-copy": ("diffs", "a copy of all types from the diffs of the change feed, while leaders are killed"),
         "frameworks": ("frameworks", "Celery, RQ and Sidekiq while leaders are killed"),
+        "search-clients": ("search_clients", "Redis OM, LangGraph, LangChain and Spring AI, and a run while leaders are killed"),
         "redisson": ("java_clients", "Redisson's Bloom filter and bit set"),
         "differential": ("java_clients", "random commands, whose replies must equal those of redis-server"),
         "soak": ("java_programs", "the soak tests: heavy commands, ONCE, merges and imports at full size"),

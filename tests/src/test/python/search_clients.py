@@ -1,0 +1,68 @@
+"""Runs libraries that need FT.* through a follower. Then it kills leaders during one LangGraph run."""
+import os
+
+from frameworks import await_ready
+from rig import ROOT, Process, Rig, peer, run
+from rig.builds import JAVA
+from rig.servers import Member, await_equal_digests, leader_of, make_leader, three_members
+
+SOURCES = ROOT / "tests/src/test/search-clients"
+LIBRARIES = ["node-redis", "redis-py", "redis-om", "langchain", "langgraph", "spring-ai"]
+STEPS_AROUND_A_KILL = 10
+
+# LangChain sends traces to its maker if the environment asks for that.
+ENVIRONMENT = {name: value for name, value in os.environ.items() if not name.startswith(("LANGCHAIN_", "LANGSMITH_", "OTEL_"))}
+
+
+def command_of(rig: Rig, library: str) -> list[object]:
+    if library == "redis-py":
+        return [peer("redis-py", "python"), SOURCES / "redis_py.py"]
+    if library == "spring-ai":
+        class_path = rig.directory / "classpath.txt"
+        run("mvn", "-B", "-q", "dependency:build-classpath", f"-Dmdep.outputFile={class_path}", cwd=SOURCES)
+        return [JAVA, "-cp", class_path.read_text(), SOURCES / "SpringAiCheck.java"]
+    return ["node", SOURCES / f"{library}.js"]
+
+
+def run_through_kills(rig: Rig, nodes: list[Member], kills: int) -> None:
+    graph = Process(rig, "langgraph-run", *command_of(rig, "langgraph-run"), nodes[0].port, env=ENVIRONMENT)
+
+    def steps() -> int:
+        return graph.log.read_text().splitlines().count("step")
+
+    def await_progress() -> None:
+        wanted = steps() + STEPS_AROUND_A_KILL
+        rig.until("the run makes progress", lambda: steps() >= wanted)
+
+    for _ in range(kills):
+        leader = nodes[leader_of(nodes) or 1]
+        make_leader(nodes, leader)
+        await_progress()
+        leader.process.kill()
+        await_progress()
+        leader.start()
+        await_ready(nodes)
+    graph.finish()
+    print(f"langgraph: {steps()} steps through {kills} kills, each with one checkpoint")
+
+
+def search_clients(rig: Rig) -> None:
+    rig.option("--kills", 3, "of the leader")
+    rig.option("--only", LIBRARIES, "the libraries to run before the kills", nargs="*", choices=LIBRARIES)
+    options = rig.parse("more flags for the nodes")
+    run("npm", "ci", "--silent", "--ignore-scripts", "--no-audit", "--no-fund", cwd=SOURCES)
+    commands = {library: command_of(rig, library) for library in options.only}
+    nodes = three_members(rig, *options.rest)
+    for node in nodes:
+        node.start()
+    await_ready(nodes)
+
+    for library, command in commands.items():
+        make_leader(nodes, nodes[1])
+        Process(rig, library, *command, nodes[0].port, env=ENVIRONMENT).finish()
+        for node in nodes:  # Some libraries hide an error, and scan the keys instead.
+            searches = node.client().info("commandstats").get("cmdstat_ft.search", {})
+            assert not searches.get("failed_calls") and not searches.get("rejected_calls"), f"{library}: {searches}"
+        print(f"{library}: ok")
+    run_through_kills(rig, nodes, options.kills)
+    await_equal_digests(nodes)
