@@ -17,13 +17,13 @@ import org.jspecify.annotations.Nullable;
  * Finds the candidates of a query in the rows of an index. Confined to one command.
  *
  * <p>An intersection should cost about as much as its narrowest part, but no statistics say which
- * that is. So each part is tried with an allowance of steps, which grows until one part fits. The
- * others are then read only if that is cheaper than checking the remaining documents.
+ * that is. So each part is tried with an allowance of steps, which grows until one part fits. A part that is
+ * much wider than the candidates so far is left out, and checked in their documents instead.
  */
 final class Planner {
   private static final long FIRST_ALLOWANCE_STEPS = 32L * ReadBudget.STEPS_A_ROW;
   private static final int ALLOWANCE_GROWTH = 4;
-  private static final long STEPS_A_CHECK = (long) IndexRows.ROWS_A_SEEK * ReadBudget.STEPS_A_ROW;
+  private static final long STEPS_A_CANDIDATE = 2L * ReadBudget.STEPS_A_ROW;
   private static final int STEPS_A_PART = 500;
   private static final int STEPS_A_POINT = 300;
 
@@ -75,17 +75,17 @@ final class Planner {
     for (long allowance = FIRST_ALLOWANCE_STEPS; !open.isEmpty(); allowance *= ALLOWANCE_GROWTH) {
       List<Query> postponed = new ArrayList<>();
       for (Query part : open) {
-        if (!found.isComplement()) {
-          Candidates next = tryWithin(STEPS_A_CHECK * found.numbers().length, part);
-          found = next == null ? found.inexact() : found.intersect(next, meter);
-          continue;
-        }
-        Candidates next = open.size() == 1 ? candidates(part) : tryWithin(allowance, part);
+        long steps = found.isComplement() ? allowance : STEPS_A_CANDIDATE * found.numbers().length;
+        boolean hasNoRival = found.isComplement() && open.size() == 1;
+        Candidates next = hasNoRival ? candidates(part) : tryWithin(steps, part);
         if (next == null) {
           postponed.add(part);
         } else {
           found = found.intersect(next, meter);
         }
+      }
+      if (!found.isComplement() && !postponed.isEmpty()) {
+        return found.inexact();
       }
       open = postponed;
     }
