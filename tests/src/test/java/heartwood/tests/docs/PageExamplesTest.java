@@ -58,6 +58,16 @@ class PageExamplesTest {
     assertThat(List.copyOf(revisions.values())).hasSize(10).isSorted();
   }
 
+  @Test
+  @Tag("long")
+  void searchesGetTheRepliesThatThePageShows() throws IOException {
+    try (LocalCluster cluster = LocalCluster.of(1)) {
+      runBlocks(cluster, DocPages.read("search.md"));
+    }
+
+    assertThat(revisions).hasSize(1);
+  }
+
   private void runBlocks(LocalCluster cluster, String page) throws IOException {
     cluster.awaitVersion();
     for (String block : DocPages.codeBlocks(page, "text")) {

@@ -17,8 +17,9 @@ import org.jspecify.annotations.Nullable;
  * Finds the candidates of a query in the rows of an index. Confined to one command.
  *
  * <p>An intersection should cost about as much as its narrowest part, but no statistics say which
- * that is. So each part is tried with an allowance of steps, which grows until one part fits. A part that is
- * much wider than the candidates so far is left out, and checked in their documents instead.
+ * that is. So each part is tried with an allowance of steps, which grows until one part fits. A
+ * part that is much wider than the candidates so far is left out, and checked in their documents
+ * instead.
  */
 final class Planner {
   private static final long FIRST_ALLOWANCE_STEPS = 32L * ReadBudget.STEPS_A_ROW;
