@@ -268,7 +268,8 @@ public final class Forwarder implements Forwarding {
     Leadership present = leadership.present();
     followLeader(present);
     Member leader = present.leader();
-    if (link == null && leader != null && !present.isSelf() && !unsent.isEmpty()) {
+    // Clients that still wait for the old leader or for the log will need the link next.
+    if (link == null && leader != null && !present.isSelf() && !clients.isEmpty()) {
       link = new LeaderLink(leader);
       notReadySinceNanos = leaderWait.nowNanos();
     }
