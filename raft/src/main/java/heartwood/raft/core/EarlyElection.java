@@ -2,6 +2,7 @@ package heartwood.raft.core;
 
 import heartwood.raft.message.Message.RequestVote;
 import heartwood.raft.message.NodeId;
+import org.jspecify.annotations.Nullable;
 
 /** Decides when a node stands after its leader has refused a connection. Confined to the core. */
 final class EarlyElection {
@@ -38,6 +39,14 @@ final class EarlyElection {
   /** Whether this node has granted a pre-vote since it last stood. */
   private boolean hasYielded;
 
+  record Request(NodeId from, RequestVote request) {}
+
+  /**
+   * A request that was refused since the leader's last message. Its sender may just have noticed
+   * the death sooner. A vote goes before a pre-vote, and otherwise the first stays.
+   */
+  private @Nullable Request premature;
+
   EarlyElection(RaftState state, VotePromise promise) {
     this.state = state;
     this.promise = promise;
@@ -62,6 +71,20 @@ final class EarlyElection {
 
   void end() {
     ticksLeft = 0;
+    premature = null;
+  }
+
+  void onPrematureRequest(NodeId from, RequestVote request) {
+    if (premature == null || !request.preVote()) {
+      premature = new Request(from, request);
+    }
+  }
+
+  /** The request to answer again, so that its sender need not wait for its next turn; or null. */
+  @Nullable Request takePremature() {
+    Request taken = premature;
+    premature = null;
+    return taken;
   }
 
   boolean isUnderWay() {

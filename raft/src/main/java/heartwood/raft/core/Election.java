@@ -219,9 +219,9 @@ final class Election {
     votes.put(voter, true);
   }
 
-  /** Records a reply. Only the first reply of each voter counts. */
+  /** Records a reply. A vote outweighs a refusal, whichever comes first. */
   void note(NodeId voter, boolean granted) {
-    votes.putIfAbsent(voter, granted);
+    votes.put(voter, granted || votes.getOrDefault(voter, false));
   }
 
   int answerCount() {

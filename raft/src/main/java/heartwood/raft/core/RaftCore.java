@@ -314,6 +314,10 @@ public final class RaftCore {
   private void onConnectionRefused(NodeId peer) {
     if (state.isFollower() && state.isLedBy(peer)) {
       election.onLeaderRefused();
+      EarlyElection.Request premature = election.early().takePremature();
+      if (premature != null) {
+        onRequestVote(premature.from(), premature.request());
+      }
       maybeStandEarly();
     }
   }
@@ -327,6 +331,7 @@ public final class RaftCore {
   private void onRequestVote(NodeId from, RequestVote request) {
     if (election.isBoundAgainst(request)) {
       election.refuse(from, request);
+      election.early().onPrematureRequest(from, request);
       return;
     }
     if (!request.preVote() && request.term() > state.currentTerm()) {
@@ -379,7 +384,8 @@ public final class RaftCore {
 
   private void maybeWin() {
     Election.Outcome outcome = election.outcome();
-    if (outcome == Election.Outcome.LOST) {
+    // In an early election, voters that have refused answer again when they notice the death.
+    if (outcome == Election.Outcome.LOST && !election.early().isUnderWay()) {
       becomeFollower(state.currentTerm(), null, "a majority refused");
     } else if (outcome == Election.Outcome.WON && state.role() == Role.PRE_CANDIDATE) {
       campaign(false, false, "a majority would vote");

@@ -32,6 +32,40 @@ class EarlyElectionTest {
     assertThat(sent(loseLeader(), 2)).containsExactly(requestPreVote(2, 2, 1));
   }
 
+  @Test
+  void aPreVoteThatCameBeforeTheRefusalIsAnsweredAgain() {
+    follower.receive(3, NO_PROMISE);
+    assertThat(grantsPreVote(9)).isFalse();
+
+    assertThat(sent(follower.step(new Input.ConnectionRefused(node(3)))))
+        .containsExactly(new RequestVoteReply(2, true, true));
+  }
+
+  @Test
+  void aVoteIsGivenAlthoughALateHeartbeatCameBetween() {
+    loseLeader();
+    follower.receive(3, NO_PROMISE);
+    follower.receive(2, TestNode.requestVote(2, 2, 1));
+
+    follower.step(new Input.ConnectionRefused(node(3)));
+
+    assertThat(sent(follower.persistAll())).containsExactly(TestNode.granted(2));
+  }
+
+  @Test
+  void aCandidateCountsSecondAnswers() {
+    loseLeader();
+    follower.receive(2, new RequestVoteReply(1, true, false));
+    follower.receive(3, new RequestVoteReply(1, true, false));
+    follower.receive(2, new RequestVoteReply(2, true, true));
+    follower.persistAll();
+
+    follower.receive(2, TestNode.refused(2));
+    follower.receive(2, TestNode.granted(2));
+
+    assertThat(follower.core().isLeader()).isTrue();
+  }
+
   static List<Input> promises() {
     return List.of(new Input.Start(), new Input.Receive(node(3), new Heartbeat(1, 0, 0)));
   }

@@ -51,6 +51,7 @@ class MutationTest {
         "acknowledges before the sync",
         "does not write its vote",
         "votes for a log that is behind",
+        "an early vote breaks a lease",
         "expires by the local clock",
       })
   @Tag("long")
