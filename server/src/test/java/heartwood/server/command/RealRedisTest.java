@@ -224,12 +224,14 @@ class RealRedisTest {
   }
 
   @Test
-  void aclCategoriesMatchRedisPlusJsonAndTimeTravel() throws Exception {
+  void aclCategoriesMatchRedisPlusModulesAndTimeTravel() throws Exception {
     FakeNode node = new FakeNode();
 
     String ours = node.send(node.connect(PortKind.PROXY), "ACL CAT");
 
-    assertThat(ours.replace("*23", "*21").replace("$4\r\njson\r\n$7\r\nhistory\r\n", ""))
+    assertThat(
+            ours.replace("*24", "*21")
+                .replace("$4\r\njson\r\n$6\r\nsearch\r\n$7\r\nhistory\r\n", ""))
         .isEqualTo(redis.send("ACL", "CAT"));
   }
 

@@ -9,11 +9,14 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The work on indexes that needs a leader or a user: slices, undo and rights. */
+@Tag("slow")
+@Tag("long")
 class IndexesOnNodesTest {
   private static final String CREATE = "FT.CREATE i PREFIX 1 d: SCHEMA t TAG";
 
@@ -117,7 +120,12 @@ class IndexesOnNodesTest {
     String rewind = "REWIND MATCH " + keys + " TO @" + rig.state.revision();
     call(damage);
 
-    assertThat(call(options == null ? rewind : rewind + " " + options)).startsWith("*3");
+    String cursor = "0";
+    String until = "@" + rig.state.revision();
+    do {
+      String page = rewind + (options == null ? "" : " " + options.replace("now", until));
+      cursor = call(page + " CURSOR " + cursor).split(" ", -1)[3];
+    } while (Long.parseLong(cursor) != 0);
 
     assertThat(call("FT.SEARCH a @t:{a} NOCONTENT"))
         .isEqualTo(isBack ? "*2 :1 $3 d:1" : "-a: no such index");

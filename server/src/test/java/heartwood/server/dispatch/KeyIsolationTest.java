@@ -36,7 +36,7 @@ class KeyIsolationTest {
 
     /** Gives each key an old and a present value, and returns a moment between the two. */
     String fill() {
-      asAdmin(List.of("FLUSHALL"));
+      asAdmin(List.of("IMPORT END", "FLUSHALL")); // A random request may have begun an import.
       asAdmin(TenantRequests.writes("app:", "1"));
       asAdmin(TenantRequests.writes("b:", oldValue));
       String between = "@" + rig.state.applied().present().revision();
@@ -81,7 +81,9 @@ class KeyIsolationTest {
     List<String> reaching = commandsThatReachValues("~*");
 
     System.out.println(reaching.size() + " commands reach the keys; " + withKeys + " have keys");
-    assertThat(reaching).hasSizeGreaterThan((int) withKeys / 2);
+    assertThat(reaching)
+        .hasSizeGreaterThan((int) withKeys / 2)
+        .anyMatch(found -> found.contains("ft.search"));
   }
 
   @Test

@@ -118,6 +118,7 @@ public final class TenantRequests {
       case "parameter" -> "history-exclude-pattern";
       case "path" -> random.nextBoolean() ? "$" : "$..*";
       case "index" -> key.replaceFirst("\\d", "index");
+      case "option" -> "DIALECT 2";
       case "query" -> "*";
       case "server" -> "heartwood";
       case "host", "ip" -> "127.0.0.1";
