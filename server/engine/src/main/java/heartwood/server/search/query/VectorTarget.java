@@ -21,6 +21,7 @@ public final class VectorTarget {
   private final Field field;
   private final VectorOptions options;
   private final double squaredLength;
+  private final float[] floats;
 
   // Both are padded with zeros to a multiple of four.
   private final double[] target;
@@ -36,6 +37,7 @@ public final class VectorTarget {
             + ") does not match index's expected size ("
             + options.vectorBytes()
             + ").");
+    floats = new float[options.dimensions()];
     other = new double[(options.dimensions() + 3) / 4 * 4];
     load(ByteBuffer.wrap(vector).order(ByteOrder.LITTLE_ENDIAN), 0);
     target = other.clone();
@@ -79,16 +81,15 @@ public final class VectorTarget {
     return options.elementType() == ElementType.FLOAT32 ? (float) distance : distance;
   }
 
+  /** Copies in bulk. A node has several classes of buffers, so single gets are virtual calls. */
   private void load(ByteBuffer bytes, int offset) {
-    int count = options.dimensions();
     if (options.elementType() == ElementType.FLOAT32) {
-      for (int i = 0; i < count; i++) {
-        other[i] = bytes.getFloat(offset + i * Float.BYTES);
+      bytes.asFloatBuffer().get(offset / Float.BYTES, floats);
+      for (int i = 0; i < floats.length; i++) {
+        other[i] = floats[i];
       }
     } else {
-      for (int i = 0; i < count; i++) {
-        other[i] = bytes.getDouble(offset + i * Double.BYTES);
-      }
+      bytes.asDoubleBuffer().get(offset / Double.BYTES, other, 0, options.dimensions());
     }
   }
 
