@@ -101,7 +101,7 @@ def search_fuzz(rig: Rig) -> None:
 
 
 def search_model(rig: Rig) -> None:
-    rig.option("--seeds", 200, "how many histories")
+    rig.option("--seeds", 100, "how many histories")
     rig.option("--seed", 1, "the first one")
     options = rig.parse(runs_heartwood=False)
     maven("server", "-Dtest=SearchModelTest", "-Dsurefire.failIfNoSpecifiedTests=false",

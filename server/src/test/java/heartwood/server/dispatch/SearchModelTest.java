@@ -77,7 +77,7 @@ class SearchModelTest {
               ? "@" + revision()
               : Instant.ofEpochMilli(rig.clockMillis - 1).toString());
       step();
-      rig.clockMillis += random.nextInt(30);
+      pass(random.nextInt(30));
       compare(records.pick(INDEXES), NOW);
       compare(records.pick(INDEXES), moment());
     }
@@ -167,8 +167,14 @@ class SearchModelTest {
 
   private void sweepAndBackfill() {
     trace.add("tick");
-    rig.monotonicNanos += 1_000_000_000;
+    pass(100);
     rig.tick();
+  }
+
+  /** Moves both clocks, or the node would hold back what looks like a jump. */
+  private void pass(long millis) {
+    rig.clockMillis += millis;
+    rig.monotonicNanos += millis * 1_000_000;
   }
 
   private void flushAndMaybeUndo() {
