@@ -1,6 +1,7 @@
 package heartwood.simulation;
 
 import heartwood.raft.message.NodeId;
+import heartwood.raft.node.ReadRequest;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -11,6 +12,16 @@ import java.util.function.BooleanSupplier;
 final class Refusals {
   private static final long FIRST_RETRY_MICROS = 20_000;
   private static final long MAX_RETRY_MICROS = 1_000_000;
+
+  /** A read without a client. The invariants check whether a lease may serve it. */
+  private static final ReadRequest PROBE =
+      new ReadRequest() {
+        @Override
+        public void ready() {}
+
+        @Override
+        public void failed() {}
+      };
 
   private final Simulation simulation;
   private final SimRandom random;
@@ -64,6 +75,15 @@ final class Refusals {
     if (switchesReadMode && random.chance(0.4)) {
       simulation.coverage().hit("read mode switched");
       isReadModeSwitched = !isReadModeSwitched;
+    }
+  }
+
+  /** Reads at the replaced leaders. Their clients seldom do, because they wait for a write. */
+  void onLeader(SimNode elected) {
+    for (SimNode node : simulation.nodes()) {
+      if (firewallChance > 0 && node != elected && node.isLeader()) {
+        simulation.events().schedule(0, () -> node.read(PROBE));
+      }
     }
   }
 

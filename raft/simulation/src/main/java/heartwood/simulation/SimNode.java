@@ -19,6 +19,7 @@ import heartwood.raft.node.NodeExecutors;
 import heartwood.raft.node.NodeListener;
 import heartwood.raft.node.NodeOptions;
 import heartwood.raft.node.RaftNode;
+import heartwood.raft.node.ReadRequest;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
@@ -373,6 +374,10 @@ public final class SimNode implements SimDisk.Observer, NodeListener {
     onLoop(node -> node.connectionRefused(peer));
   }
 
+  void read(ReadRequest request) {
+    onLoop(node -> node.readIndex(request));
+  }
+
   void transferLeadership() {
     onLoop(node -> node.transferLeadership(null));
   }
@@ -464,6 +469,7 @@ public final class SimNode implements SimDisk.Observer, NodeListener {
     server.onRoleChanged(role, term, leader);
     if (role == Role.LEADER) {
       simulation.aimed().onLeader(this);
+      simulation.refusals().onLeader(this);
     }
   }
 
