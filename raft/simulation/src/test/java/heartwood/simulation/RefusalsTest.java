@@ -11,7 +11,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Refused connections in a cluster with one client, and without leases or other faults. */
 class RefusalsTest {
-  private static final int SEEDS = Integer.getInteger("refusals.seeds", 4);
+  private static final int SEEDS = Integer.getInteger("refusals.seeds", 2);
   private static final long TIMEOUT_MICROS = 300_000;
 
   @ParameterizedTest

@@ -3,6 +3,8 @@ package heartwood.server.dispatch;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import heartwood.raft.message.Message.Heartbeat;
+import heartwood.raft.message.NodeId;
 import heartwood.server.dispatch.client.ErrorReplies;
 import heartwood.server.net.forward.Forwarder;
 import heartwood.server.net.forward.ReplyRecord;
@@ -49,6 +51,18 @@ class FailoverTest {
     leader.welcome();
 
     assertThat(leader.received()).endsWith("append", "decr", "append");
+  }
+
+  @Test
+  void linkToTheNewLeaderOpensWhileAWriteIsStillInDoubt() {
+    send("INCR n");
+    leader.breakLink();
+
+    rig.node.receive(new NodeId(2), new Heartbeat(rig.node.core().currentTerm() + 1, 0, 0));
+    rig.settle();
+
+    assertThat(leader.openedLinks).isEqualTo(2);
+    assertThat(leader.received()).containsExactly("incr");
   }
 
   @Test

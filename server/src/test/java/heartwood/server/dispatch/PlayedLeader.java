@@ -31,6 +31,7 @@ final class PlayedLeader implements ForwardTransport, ForwardTransport.Link {
   private final List<Received> received = new ArrayList<>();
   private @Nullable Listener listener;
   private boolean isConnected;
+  int openedLinks;
 
   PlayedLeader(DispatchRig rig) {
     this.rig = rig;
@@ -97,6 +98,7 @@ final class PlayedLeader implements ForwardTransport, ForwardTransport.Link {
 
   @Override
   public Link open(Member leader, Listener newListener) {
+    openedLinks++;
     listener = newListener;
     rig.loop.addLast(this::onWelcome);
     return this;
