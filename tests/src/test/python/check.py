@@ -57,6 +57,8 @@ GROUPS = {
         "speed": ("speed", "throughput of three nodes beside Redis and etcd"),
         "failover": ("failover", "the pause and the lost writes after kill -9 of the leader, beside etcd and Sentinel"),
         "client-speed": ("client_speed", "throughput with BullMQ or redis-benchmark beside Redis"),
+        "footprint": ("footprint", "the memory of a node under load and at rest"),
+        "cold-start": ("cold_start", "the first SETs of a new cluster, against its warm rate"),
         "json-speed": ("json_speed", "CPU time of JSON commands beside Kvrocks"),
         "search-speed": ("search_speed", "CPU time of indexed writes and searches beside Kvrocks"),
         "sessions": ("sessions", "CPU time of expiring sessions among 5 million keys, beside Kvrocks"),

@@ -1,0 +1,50 @@
+"""Measures the memory of one node with 10 MB of data: new, under pipelined SETs, and at rest.
+
+The builds take turns under the load. The memory is RssAnon, which leaves out the page cache.
+"""
+import re
+import statistics
+import time
+from pathlib import Path
+
+from rig import Rig, expect_speed, require, require_linux
+from rig.builds import BUILD_HELP, launcher_of
+from rig.servers import Node, start_server
+
+ROUNDS = 10
+MAX_LOADED_MB = 400
+MAX_RESTED_MB = 200
+
+
+def anonymous_mb(node: Node) -> int:
+    return int(re.findall(r"RssAnon:\s+(\d+)", Path(f"/proc/{node.process.pid}/status").read_text())[0]) // 1024
+
+
+def footprint(rig: Rig) -> None:
+    rig.option("--against", [], f"further builds, each {BUILD_HELP}")
+    rig.option("--sets", 2_000_000, "for each build")
+    rig.option("--rest-seconds", 75, "after the load")
+    options = rig.parse()
+    require_linux()
+    require("redis-benchmark")
+    builds = {"heartwood": rig.heartwood} | {build: launcher_of(build) for build in options.against}
+    nodes = {name: start_server(rig, f"node{number}", program=[*launcher, "server"])
+             for number, (name, launcher) in enumerate(builds.items())}
+
+    sizes = {name: [anonymous_mb(node)] for name, node in nodes.items()}
+    began = {name: node.cpu_micros_without_jit() for name, node in nodes.items()}
+    rates: dict[str, list[float]] = {name: [] for name in nodes}
+    for _ in range(ROUNDS):
+        for name, node in nodes.items():
+            rates[name].append(node.benchmark(f"-t set -P 16 -r 100000 -n {options.sets // ROUNDS}")["rps"])
+            sizes[name].append(anonymous_mb(node))
+    micros = {name: (node.cpu_micros_without_jit() - began[name]) / options.sets for name, node in nodes.items()}
+    time.sleep(options.rest_seconds)
+
+    print("| build | MB when new | most under load | after the load | at rest | SETs a second | CPU µs each |\n"
+          + "|---" * 7 + "|")
+    for name, node in nodes.items():
+        print(f"| {name} | {sizes[name][0]} | {max(sizes[name])} | {sizes[name][-1]} | {anonymous_mb(node)}"
+              f" | {statistics.median(rates[name]):,.0f} | {micros[name]:.1f} |")
+    expect_speed(sizes["heartwood"][-1] <= MAX_LOADED_MB, f"more than {MAX_LOADED_MB} MB after the load")
+    expect_speed(anonymous_mb(nodes["heartwood"]) <= MAX_RESTED_MB, f"more than {MAX_RESTED_MB} MB at rest")
