@@ -231,6 +231,7 @@ final class NodeCore {
         data.files()::overlayBytes,
         bytes -> raftLoop.execute(() -> node.setMaxLogBytes(bytes)),
         bytes -> raftLoop.execute(() -> node.setTrimmedLogBytes(bytes)),
+        engine.counters().hits::sum,
         System::nanoTime);
   }
 

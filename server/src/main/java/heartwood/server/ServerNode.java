@@ -350,6 +350,11 @@ public final class ServerNode implements AutoCloseable {
     return hasFailed;
   }
 
+  /** Whether the node has been idle for a while, and its last checkpoint has all writes. */
+  public boolean isAtRest() {
+    return core.engine.state().store().isAtRest();
+  }
+
   /** Blocks until the node has stopped, by {@link #close} or because of a failure. */
   public void awaitEnd() throws InterruptedException {
     ended.await();

@@ -10,15 +10,19 @@ import java.util.function.Supplier;
 
 /**
  * Decides how much a node writes between two checkpoints: lets the overlay and the log grow with
- * the data, limits the replay after a crash, and checkpoints and trims the log when the node is
- * idle. One thread calls {@link #refresh}; any thread may call the rest.
+ * the data, limits the replay after a crash, and checkpoints, trims the log and frees the overlays
+ * when the node is idle. One thread calls {@link #refresh}; any thread may call the rest.
  */
 public final class CheckpointSchedule {
+  /** With more reads between two looks, the last overlay is worth its memory as a cache. */
+  private static final int MAX_IDLE_READS = 100;
+
   private final Supplier<ServerConfig> config;
   private final Supplier<VersionedStore> store;
   private final LongSupplier overlayBytes;
   private final LongConsumer limitLog;
   private final LongConsumer trimLog;
+  private final LongSupplier readCount;
   private final LongSupplier clockNanos;
 
   /** The store's revision at the last look, and since when it has had that one. */
@@ -26,10 +30,16 @@ public final class CheckpointSchedule {
 
   private long revisionSinceNanos;
 
+  /** The count of reads at the last look, and when a look last found many new ones. */
+  private long seenReadCount;
+
+  private long manyReadsNanos;
+
   /**
    * @param overlayBytes the size of overlay that suits the data
    * @param limitLog sets the size above which the log is compacted
    * @param trimLog sets the size to which the log shrinks if no peer or archive needs its entries
+   * @param readCount how many keys the clients have read
    */
   public CheckpointSchedule(
       Supplier<ServerConfig> config,
@@ -37,13 +47,16 @@ public final class CheckpointSchedule {
       LongSupplier overlayBytes,
       LongConsumer limitLog,
       LongConsumer trimLog,
+      LongSupplier readCount,
       LongSupplier clockNanos) {
     this.config = config;
     this.store = store;
     this.overlayBytes = overlayBytes;
     this.limitLog = limitLog;
     this.trimLog = trimLog;
+    this.readCount = readCount;
     this.clockNanos = clockNanos;
+    this.manyReadsNanos = clockNanos.getAsLong();
   }
 
   /** Called about twice a second. */
@@ -57,6 +70,7 @@ public final class CheckpointSchedule {
     if (isIdle && present.durable().revision() < revision && !present.isCheckpointPending()) {
       present.requestCheckpoint();
     }
+    present.setIdle(hasFewReads() && isIdle);
   }
 
   /**
@@ -71,12 +85,24 @@ public final class CheckpointSchedule {
   }
 
   private boolean isIdle(long presentRevision) {
-    long now = clockNanos.getAsLong();
     if (presentRevision != revision) {
       revision = presentRevision;
-      revisionSinceNanos = now;
+      revisionSinceNanos = clockNanos.getAsLong();
     }
+    return isLongAgo(revisionSinceNanos);
+  }
+
+  private boolean hasFewReads() {
+    long count = readCount.getAsLong();
+    if (count - seenReadCount > MAX_IDLE_READS) {
+      manyReadsNanos = clockNanos.getAsLong();
+    }
+    seenReadCount = count;
+    return isLongAgo(manyReadsNanos);
+  }
+
+  private boolean isLongAgo(long nanos) {
     int seconds = config.get().get(Directives.CHECKPOINT_IDLE_SECONDS);
-    return seconds > 0 && now - revisionSinceNanos >= TimeUnit.SECONDS.toNanos(seconds);
+    return seconds > 0 && clockNanos.getAsLong() - nanos >= TimeUnit.SECONDS.toNanos(seconds);
   }
 }

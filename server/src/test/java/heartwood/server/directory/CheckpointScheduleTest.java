@@ -7,14 +7,17 @@ import heartwood.server.config.Directives;
 import heartwood.server.config.ServerConfig;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.storage.Applied;
+import heartwood.storage.Row;
 import heartwood.storage.WriteTxn;
 import heartwood.storage.memory.MemoryTables;
+import heartwood.storage.version.StoreSnapshot;
 import heartwood.storage.version.VersionedStore;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 class CheckpointScheduleTest {
   private static final long MB = 1 << 20;
+  private static final byte[] KEY = {3, 0};
 
   private final VersionedStore store =
       VersionedStore.openStepped(
@@ -23,6 +26,7 @@ class CheckpointScheduleTest {
   private long overlayBytes = 128 * MB;
   private long logBytes;
   private long trimmedLogBytes;
+  private long readCount;
   private long nowNanos;
   private final CheckpointSchedule schedule =
       new CheckpointSchedule(
@@ -31,6 +35,7 @@ class CheckpointScheduleTest {
           () -> overlayBytes,
           bytes -> logBytes = bytes,
           bytes -> trimmedLogBytes = bytes,
+          () -> readCount,
           () -> nowNanos);
 
   @AfterEach
@@ -90,6 +95,53 @@ class CheckpointScheduleTest {
   }
 
   @Test
+  void anIdleNodeFreesItsOverlaysButNotThoseOfAnOpenSnapshot() {
+    fillOverlay();
+    store.requestCheckpoint();
+    lookAfter(0);
+    fillOverlay();
+    lookAfter(0);
+    lookAfter(29);
+    assertThat(store.heldOverlayBytes()).isGreaterThan(4 * MB);
+
+    try (StoreSnapshot snapshot = store.snapshot()) {
+      lookAfter(1);
+      lookAfter(0);
+      assertThat(store.heldOverlayBytes()).isLessThan(MB);
+      assertThat(store.read().get(KEY)).extracting(Row::born).isEqualTo(40L);
+
+      write(0);
+      assertThat(store.read().get(KEY)).extracting(Row::born).isEqualTo(41L);
+      assertThat(snapshot.get(KEY)).extracting(Row::born).isEqualTo(40L);
+    }
+  }
+
+  @Test
+  void writesThatTheScheduleHasNotSeenYetAreNotFreed() {
+    lookAfter(0);
+    lookAfter(30);
+
+    fillOverlay();
+    store.refresh();
+
+    assertThat(store.read().get(KEY)).extracting(Row::born).isEqualTo(20L);
+  }
+
+  @Test
+  void manyReadsKeepTheLastOverlayButAFewDoNot() {
+    fillOverlay();
+    lookAfter(0);
+    readCount += 1000;
+    lookAfter(30);
+    lookAfter(29);
+    assertThat(store.heldOverlayBytes()).isGreaterThan(2 * MB);
+
+    readCount += 10;
+    lookAfter(1);
+    assertThat(store.heldOverlayBytes()).isLessThan(MB);
+  }
+
+  @Test
   void slowEntriesAreCheckpointedHoweverLittleTheyWrite() {
     lookAfter(0);
     write(8);
@@ -116,11 +168,22 @@ class CheckpointScheduleTest {
     assertThat(store.checkpointCount()).isZero();
   }
 
-  /** Applies an entry that writes one row and takes this long. */
+  /** Writes over 2 MB in 20 revisions. */
+  private void fillOverlay() {
+    for (int i = 0; i < 20; i++) {
+      write(0, new byte[120_000]);
+    }
+  }
+
   private void write(int seconds) {
+    write(seconds, new byte[] {1});
+  }
+
+  /** Applies an entry that writes one row and takes this long. */
+  private void write(int seconds, byte[] value) {
     long index = store.applied().index() + 1;
     try (WriteTxn txn = store.write(index)) {
-      txn.put(new byte[] {3, 0}, new byte[] {1});
+      txn.put(KEY, value);
       txn.commit();
     }
     store.addReplayNanos(SECONDS.toNanos(seconds));

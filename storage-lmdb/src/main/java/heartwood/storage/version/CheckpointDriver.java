@@ -31,8 +31,9 @@ import org.jspecify.annotations.Nullable;
  * #requireHealthy} stops the apply thread. A new process finds either the previous checkpoint or
  * this one.
  *
- * <p>The apply thread calls {@link #begin}. The checkpoint thread, or the simulation's driver,
- * calls {@link #maybeCheckpoint} and {@link #maybeMerge}. Any thread may call the rest.
+ * <p>The apply thread calls {@link #begin} and {@link #dropWritten}. The checkpoint thread, or the
+ * simulation's driver, calls {@link #maybeCheckpoint} and {@link #maybeMerge}. Any thread may call
+ * the rest.
  */
 final class CheckpointDriver {
   /** The first {@link VersionedStore#rules} under which history is compressed. */
@@ -142,6 +143,11 @@ final class CheckpointDriver {
   /** Starts a checkpoint. The previous one must be written. */
   void begin(Checkpoint sealed) {
     checkpoint = sealed;
+  }
+
+  /** Drops the last checkpoint, which is written, so that its overlay can be freed. */
+  void dropWritten() {
+    checkpoint = null;
   }
 
   /** Whether a checkpoint is waiting to be written, and nothing has failed. */

@@ -10,8 +10,10 @@ import heartwood.storage.history.RunTables;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Function;
 import java.util.function.IntConsumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -313,6 +315,21 @@ final class Layers {
     if (written != null && written.hasOversizedValue()) {
       clearWritten(); // Keeping its rows would cost extra memory.
     }
+  }
+
+  /** Drops the overlays that are kept for lookups and reuse. The active one must be unused. */
+  void releaseMemory() {
+    written = null;
+    spare = null;
+    active = new Overlay(0);
+  }
+
+  /** The memory of all overlays, including what they keep for reuse. */
+  long heldBytes() {
+    return Stream.of(active, sealed, written, spare)
+        .filter(Objects::nonNull)
+        .mapToLong(Overlay::heldBytes)
+        .sum();
   }
 
   private void clearWritten() {

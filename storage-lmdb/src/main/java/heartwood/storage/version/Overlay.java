@@ -435,6 +435,11 @@ final class Overlay implements HashIndex.KeyCheck, OrderedIndex.KeyOrder {
     return bytes + shadowed.bytes();
   }
 
+  /** Bytes of memory in use or kept for reuse. Writer's thread. */
+  long heldBytes() {
+    return bytes() + slabs.freeBytes();
+  }
+
   /** Bytes of memory that the rows have added. Any thread. */
   long filledBytes() {
     return bytes() - bytesWhenEmpty;

@@ -53,6 +53,9 @@ public final class VersionedStore implements Store {
   /** A written overlay that is this much above its half of the limit is not kept for reuse. */
   private static final long MAX_KEPT_EXCESS_BYTES = 8 << 20;
 
+  /** An idle store may keep this much memory in overlays. A new overlay takes less. */
+  private static final long MAX_IDLE_BYTES = 1 << 20;
+
   /** The approximate size of a version without its key and value. */
   private static final int VERSION_BYTES = 16;
 
@@ -110,6 +113,9 @@ public final class VersionedStore implements Store {
 
   private volatile Applied applied;
   private volatile boolean isCheckpointWanted;
+
+  /** See {@link #setIdle}. */
+  private volatile boolean isIdle;
 
   /** The limits in force. The apply thread changes them, but not during a checkpoint. */
   private volatile OverlayLimits limits;
@@ -599,6 +605,7 @@ public final class VersionedStore implements Store {
       // A sudden drop would leave no room beside the overlay that has filled in the meantime.
       limits = wantedLimits.atLeast(limits.bytes() - limits.bytes() / 4);
       layers.adoptCheckpoint(limits.bytes() / 2 + MAX_KEPT_EXCESS_BYTES);
+      driver.dropWritten();
       view = new View(old.active, null);
       seenTablesVersion = version;
     } else if (version != seenTablesVersion) {
@@ -652,6 +659,28 @@ public final class VersionedStore implements Store {
     if (isBetweenEntries && (isWorthwhile || isOverdue) && view.checkpoint == null) {
       seal(applied);
     }
+    if (isBetweenEntries && isAtRest() && layers.heldBytes() > MAX_IDLE_BYTES) {
+      layers.releaseMemory(); // It clears no overlay, so open snapshots keep theirs.
+      view = new View(layers.active(), null);
+    }
+  }
+
+  /**
+   * While the store is idle, {@link #refresh} frees the overlays once the tables have all their
+   * rows. Otherwise they are kept, for faster lookups and for reuse. Any thread.
+   */
+  public void setIdle(boolean isIdle) {
+    this.isIdle = isIdle;
+  }
+
+  /** Whether the store is idle, and has no rows left to write. Any thread. */
+  public boolean isAtRest() {
+    return isIdle && view.checkpoint == null && durable().revision() == lastRevision();
+  }
+
+  /** The memory of all overlays, including those that are kept for reuse. Apply thread. */
+  public long heldOverlayBytes() {
+    return layers.heldBytes();
   }
 
   private boolean isRequestDue() {
