@@ -32,6 +32,17 @@ public final class JvmFlags {
 
   private static final String LESS_INLINING = "-XX:FreqInlineSize=150 -XX:InlineSmallCode=1000";
 
+  /**
+   * G1 would grow the heap to collect less often, which is in vain with a limited young generation.
+   * It would also mark only when garbage has filled the heap, and then grow it again.
+   */
+  private static final String LESS_GROWTH =
+      "-XX:GCTimeRatio=1 -XX:-G1UseAdaptiveIHOP -XX:InitiatingHeapOccupancyPercent=70";
+
+  private static final Pattern SETS_GROWTH =
+      Pattern.compile(
+          "GCTimeRatio|IHOP|InitiatingHeapOccupancy|HeapFreeRatio|-Xm(in|ax)f|G1Periodic");
+
   /** Chaos runs should be comparable between machines, so their nodes have a fixed heap. */
   private static final String CHAOS_HEAP = "-Xmx1g ";
 
@@ -153,6 +164,9 @@ public final class JvmFlags {
     }
     if (!choosesCollector(own + " " + flagsForAllJvms())) {
       flags.addAll(words("-XX:+UseG1GC -XX:MaxTenuringThreshold=1"));
+      if (!SETS_GROWTH.matcher(own + " " + flagsForAllJvms()).find()) {
+        flags.addAll(words(LESS_GROWTH));
+      }
     }
     if (hasHugePagesOnRequest()) {
       flags.add("-XX:+UseTransparentHugePages");

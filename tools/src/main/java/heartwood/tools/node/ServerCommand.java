@@ -89,6 +89,7 @@ public final class ServerCommand implements Callable<Integer> {
         .addShutdownHook(new Thread(() -> stop(node, pidFile, systemd, endTracing), "shutdown"));
     pidFile.write(); // Only now: a second start that fails must not replace the first one's id.
     systemd.ready();
+    HeapTrimmer.start(node::isAtRest);
     node.awaitEnd();
     return node.hasFailed() ? ExitCode.FAILED : ExitCode.OK;
   }

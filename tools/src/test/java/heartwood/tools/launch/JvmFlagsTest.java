@@ -50,6 +50,14 @@ class JvmFlagsTest {
   }
 
   @Test
+  void aTimeRatioForAllJvmsIsNotOverridden() {
+    JvmFlags flags = new JvmFlags(Map.of("JAVA_TOOL_OPTIONS", "-XX:GCTimeRatio=9"));
+
+    assertThat(new JvmFlags(Map.of()).of(List.of("server"))).contains("-XX:GCTimeRatio=1");
+    assertThat(flags.of(List.of("server"))).noneMatch(flag -> flag.contains("GCTimeRatio"));
+  }
+
+  @Test
   void theClusterCommandPassesOnFlagsButLeavesTheSizeOpen() {
     List<String> flags = new JvmFlags(Map.of("HEARTWOOD_OPTS", "-Da=b")).of(List.of("cluster"));
 
