@@ -12,7 +12,7 @@ process.stdin.resume();
 
 const checkpointer = await RedisSaver.fromUrl(url);
 const store = await RedisStore.fromConnString(url);
-const graph = new StateGraph(Annotation.Root({ count: Annotation() }))
+const graph = new StateGraph(Annotation.Root({ count: Annotation({ reducer: (_, next) => next, default: () => 0 }) }))
   .addNode('step', async ({ count }) => {
     deepEqual((await store.search(['run'])).map(item => item.value), count === 0 ? [] : [{ count }]);
     await store.put(['run'], 'progress', { count: count + 1 });
@@ -27,7 +27,7 @@ const thread = { configurable: { thread_id: 'run' } };
 const { count } = await graph.invoke({ count: 0 }, { ...thread, recursionLimit: MAX_STEPS, durability: 'sync' });
 
 equal((await graph.getState(thread)).values.count, count);
-const checkpoints = await listOf(checkpointer.list(thread, { limit: count + 10, filter: { source: 'loop' } }));
-deepEqual(checkpoints.map(each => each.checkpoint.channel_values.count).sort((a, b) => a - b), [...Array(count + 1).keys()]);
+const checkpoints = await listOf(graph.getStateHistory(thread, { limit: count + 10, filter: { source: 'loop' } }));
+deepEqual(checkpoints.map(each => each.values.count).sort((a, b) => a - b), [...Array(count + 1).keys()]);
 await checkpointer.end();
 await store.close();

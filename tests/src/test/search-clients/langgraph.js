@@ -5,10 +5,10 @@ import { RedisSaver } from '@langchain/langgraph-checkpoint-redis';
 import { RedisStore } from '@langchain/langgraph-checkpoint-redis/store';
 import { TOPICS, TopicCounts, listOf, url } from './common.js';
 
-const State = Annotation.Root({ notes: Annotation({ reducer: (notes, more) => [...notes, ...more], default: () => [] }) });
+const State = Annotation.Root({ notes: Annotation({ reducer: (notes, more) => `${notes} ${more}`, default: () => 'new' }) });
 const review = new StateGraph(State)
-  .addNode('draft', () => ({ notes: ['drafted'] }))
-  .addNode('approve', () => ({ notes: [interrupt('Publish it?')] }))
+  .addNode('draft', () => ({ notes: 'drafted' }))
+  .addNode('approve', () => ({ notes: interrupt('Publish it?') }))
   .addEdge(START, 'draft').addEdge('draft', 'approve');
 
 const checkpointer = await RedisSaver.fromUrl(url);
@@ -16,9 +16,9 @@ const graph = review.compile({ checkpointer });
 const thread = { configurable: { thread_id: 'review-1.a' } };
 const steps = async options => (await listOf(graph.getStateHistory(thread, options))).map(state => state.metadata.step).sort();
 
-await graph.invoke({ notes: ['asked'] }, thread);
+await graph.invoke({ notes: 'asked' }, thread);
 deepEqual((await graph.getState(thread)).next, ['approve']);
-deepEqual(await graph.invoke(new Command({ resume: 'yes' }), thread), { notes: ['asked', 'drafted', 'yes'] });
+deepEqual(await graph.invoke(new Command({ resume: 'yes' }), thread), { notes: 'new asked drafted yes' });
 deepEqual(await steps(), [-1, 0, 1, 2]);
 deepEqual(await steps({ filter: { source: 'loop', step: 2 } }), [2]);
 await checkpointer.deleteThread(thread.configurable.thread_id);
