@@ -239,6 +239,7 @@ final class IsolationMatrix implements AutoCloseable {
   /** Creates everything that a command could harm, or repairs it. */
   private void prepare() throws IOException {
     as(LOADER, List.of("IMPORT END", "FLUSHALL"));
+    as(LOADER, TenantRequests.INDEXES);
     List<String> old = new ArrayList<>();
     old.add("CONFIG SET history-max-versions-per-key 0");
     old.add("CONFIG SET history-exclude-pattern " + Harm.SHOWS_SETTING.mark);

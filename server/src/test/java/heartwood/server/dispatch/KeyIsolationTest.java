@@ -37,6 +37,7 @@ class KeyIsolationTest {
     /** Gives each key an old and a present value, and returns a moment between the two. */
     String fill() {
       asAdmin(List.of("IMPORT END", "FLUSHALL")); // A random request may have begun an import.
+      asAdmin(TenantRequests.INDEXES);
       asAdmin(TenantRequests.writes("app:", "1"));
       asAdmin(TenantRequests.writes("b:", oldValue));
       String between = "@" + rig.state.applied().present().revision();

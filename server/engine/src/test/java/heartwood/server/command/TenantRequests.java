@@ -13,6 +13,12 @@ public final class TenantRequests {
   /** The number of ways in which {@link #wrapped} sends a request. */
   public static final int WAYS = 8;
 
+  /** Creates an index on the keys of each tenant. */
+  public static final List<String> INDEXES =
+      List.of(
+          "FT.CREATE app:index PREFIX 1 app: SCHEMA 1 TAG",
+          "FT.CREATE b:index PREFIX 1 b: SCHEMA 1 TAG");
+
   /** The name that requests give to a pin or a library. */
   public static final String NAME = "operator";
 
@@ -61,7 +67,6 @@ public final class TenantRequests {
     List<String> commands = new ArrayList<>();
     KINDS.forEach(kind -> commands.add(filled(kind.write(), prefix, kind, number)));
     commands.add("XGROUP CREATE " + prefix + "6 1 0");
-    commands.add("FT.CREATE " + prefix + "index PREFIX 1 " + prefix + " SCHEMA 1 TAG");
     return commands;
   }
 
