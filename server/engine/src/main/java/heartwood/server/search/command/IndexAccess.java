@@ -62,6 +62,7 @@ final class IndexAccess {
 
   static boolean isAllowed(
       Arguments args, Keyspace keyspace, IndexDefinition index, boolean writes) {
+    keyspace.budget().onSteps(index.heapBytes()); // The caller has just decoded it.
     List<byte[]> prefixes = index.prefixes().stream().map(ByteStrings::bytes).toList();
     return keyspace.rights().mayUsePrefixes(args, prefixes, writes);
   }

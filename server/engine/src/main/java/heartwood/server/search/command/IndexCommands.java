@@ -107,7 +107,6 @@ final class IndexCommands {
   private static void list(Arguments args, Keyspace keyspace, ReplySink reply) {
     List<Index> shown = new ArrayList<>();
     for (Index index : Catalog.of(keyspace).all()) {
-      keyspace.budget().willVisit(index.definition().fields().size());
       if (IndexAccess.isAllowed(args, keyspace, index.definition(), false)) {
         shown.add(index);
       }

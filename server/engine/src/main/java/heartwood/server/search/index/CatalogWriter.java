@@ -25,6 +25,14 @@ public final class CatalogWriter {
   /** Limits the rows that a write or a delete of one key changes. */
   private static final int MAX_INDEXES_OF_KEY = 16;
 
+  /**
+   * About the most that one document's rows take. The sweep of an expired field rewrites them in
+   * all indexes of its key and cannot fail, so a small budget allows fewer indexes.
+   */
+  private static final int MAX_DOCUMENT_BYTES = 8 << 20;
+
+  private static final int MIN_INDEXES_OF_KEY = 4;
+  private static final int BYTES_A_STEP = 32;
   private static final int MAX_ALIASES = 1024;
   private static final int MAX_ALIAS_BYTES = 256;
 
@@ -48,11 +56,24 @@ public final class CatalogWriter {
 
   /** Adds an index whose name is free. It has no documents until its {@link Backfill} runs. */
   public Index create(IndexDefinition definition) {
-    requireCapacity(definition);
+    long affordable = keyspace.meter().budgetBytes() / MAX_DOCUMENT_BYTES;
+    requireCapacity(
+        definition, Math.max(MIN_INDEXES_OF_KEY, Math.min(affordable, MAX_INDEXES_OF_KEY)));
+    requireMemory(definition.heapBytes());
     return add(definition);
   }
 
-  private void requireCapacity(IndexDefinition added) {
+  /** Every node keeps all definitions in its heap. */
+  private void requireMemory(long addedBytes) {
+    long bytes = indexer.all().stream().mapToLong(each -> each.definition().heapBytes()).sum();
+    keyspace.budget().onSteps(bytes / BYTES_A_STEP);
+    if (bytes + addedBytes > keyspace.meter().budgetBytes() / 4) {
+      throw new CommandException(
+          "ERR the definitions of all indexes can take at most a quarter of the command-budget");
+    }
+  }
+
+  private void requireCapacity(IndexDefinition added, long maxOfKey) {
     if (indexer.all().size() >= MAX_INDEXES) {
       throw new CommandException("ERR a cluster can have at most " + MAX_INDEXES + " indexes");
     }
@@ -70,15 +91,15 @@ public final class CatalogWriter {
       if (covering.stream().noneMatch(each -> each.index().equals(prefix.index()))) {
         covering.add(prefix);
       }
-      if (covering.size() > MAX_INDEXES_OF_KEY) {
-        throw new CommandException(
-            "ERR at most " + MAX_INDEXES_OF_KEY + " indexes can cover one key");
+      if (covering.size() > maxOfKey) {
+        throw new CommandException("ERR at most " + maxOfKey + " indexes can cover one key");
       }
     }
   }
 
   /** Gives an index other fields. It keeps its aliases, and needs a new {@link Backfill}. */
   public Index replace(Index old, IndexDefinition definition) {
+    requireMemory(definition.heapBytes() - old.definition().heapBytes());
     dropRows(old);
     return add(definition);
   }
@@ -131,7 +152,10 @@ public final class CatalogWriter {
     SortedMap<String, String> aliases = then.aliases();
     aliases.keySet().removeIf(isLost.negate());
     try {
-      indexes.forEach(index -> create(index.definition()));
+      for (Index index : indexes) { // A budget that has fallen since must not prevent a restore.
+        requireCapacity(index.definition(), MAX_INDEXES_OF_KEY);
+        add(index.definition());
+      }
       aliases.forEach(
           (alias, name) -> {
             Index index = catalog.find(name);

@@ -13,6 +13,9 @@ import org.jspecify.annotations.Nullable;
 public final class Documents {
   private static final int STEPS_A_FIELD = 100;
 
+  /** A document's row holds its key, so each change of a value writes the key to every index. */
+  private static final int MAX_KEY_BYTES = 64 << 10;
+
   private Documents() {}
 
   /**
@@ -38,7 +41,7 @@ public final class Documents {
   }
 
   /**
-   * The document of a key, whatever its name. Null if the key is absent or has another type. No
+   * The document of a key, whatever its prefix. Null if the key is absent or has another type. No
    * content makes this throw: it gives a failed document. The work is bounded, and counted as
    * steps.
    */
@@ -46,6 +49,9 @@ public final class Documents {
       IndexDefinition definition, Keyspace keyspace, KeyEntry entry) {
     if (!entry.exists() || !definition.keyType().is(requireNonNull(entry.type()))) {
       return null;
+    }
+    if (entry.key.length > MAX_KEY_BYTES) {
+      return Document.failed("the key is longer than 64 KiB");
     }
     DocumentLimits limits = new DocumentLimits();
     Document document = read(definition, content(keyspace, entry), limits);

@@ -1,5 +1,6 @@
 package heartwood.server.search.schema;
 
+import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -23,6 +24,9 @@ public record IndexDefinition(
     double score,
     List<String> options,
     List<Field> fields) {
+  private static final int BYTES_A_FIELD = 256;
+  private static final int BYTES_A_STRING = 64;
+
   public IndexDefinition {
     prefixes = List.copyOf(prefixes);
     stopWords = Collections.unmodifiableSet(new LinkedHashSet<>(new TreeSet<>(stopWords)));
@@ -38,6 +42,24 @@ public record IndexDefinition(
       }
     }
     return null;
+  }
+
+  /** About its size in memory, and the steps of decoding it. The same on every node. */
+  public long heapBytes() {
+    long bytes = name.length() + bytesOf(prefixes) + bytesOf(stopWords);
+    for (Field field : fields) {
+      bytes += BYTES_A_FIELD + bytesOf(List.of(field.identifier(), field.attribute()));
+      bytes += field.type() == FieldType.VECTOR ? bytesOf(field.vector().tuning()) : 0;
+    }
+    return bytes;
+  }
+
+  private static long bytesOf(Collection<String> strings) {
+    long bytes = 0;
+    for (String string : strings) {
+      bytes += BYTES_A_STRING + string.length();
+    }
+    return bytes;
   }
 
   /** The number of tokens in a document's indexed TEXT fields. */
