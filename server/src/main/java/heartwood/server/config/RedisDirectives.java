@@ -62,7 +62,8 @@ final class RedisDirectives {
   private static final Map<String, String> REFUSED =
       Map.ofEntries(
           Map.entry("rename-command", "commands cannot be renamed or disabled here"),
-          Map.entry("loadmodule", "modules cannot be loaded here, and only JSON is built in"),
+          Map.entry(
+              "loadmodule", "modules cannot be loaded here, and only JSON and search are built in"),
           Map.entry("replicaof", "a node replicates its own cluster only, see cluster-members"),
           Map.entry("slaveof", "a node replicates its own cluster only, see cluster-members"),
           Map.entry("cluster-announce-tls-port", "TLS uses the usual ports, see tls-clients"),
@@ -126,7 +127,7 @@ final class RedisDirectives {
     String value = String.join(" ", words).toLowerCase(Locale.ROOT);
     return switch (name) {
       case "cluster-announce-bus-port", "cluster-announce-tls-port" -> value.equals("0");
-      case "loadmodule" -> value.matches("|(.*/)?(lib)?(re)?json\\.so( .*)?");
+      case "loadmodule" -> value.matches("|(.*/)?(lib)?((re)?json|(redi)?search)\\.so( .*)?");
       case "replicaof", "slaveof" -> value.equals("no one");
       case "replica-serve-stale-data", "slave-serve-stale-data" -> value.equals("yes");
       case "databases" -> isBetween(value, 1, config.get(Directives.DATABASES));

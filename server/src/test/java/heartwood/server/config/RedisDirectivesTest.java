@@ -111,8 +111,8 @@ class RedisDirectivesTest {
     assertRefused("rename-command FLUSHALL \"\"");
     assertRefused("rename-command FLUSHALL \"\"\nrename-command GET GET2");
     assertRefused("cluster-announce-tls-port 6380");
-    assertRefused("loadmodule /usr/lib/search.so");
-    assertRefused("loadmodule /usr/lib/search.so\nloadmodule /usr/lib/rejson.so");
+    assertRefused("loadmodule /usr/lib/redisbloom.so");
+    assertRefused("loadmodule /usr/lib/redisbloom.so\nloadmodule /usr/lib/rejson.so");
     assertRefused("replicaof 10.0.0.1 6379");
     assertRefused("maxmemory 100mb\nmaxmemory-policy allkeys-lru");
     assertRefused("maxmemory much");
@@ -137,6 +137,8 @@ class RedisDirectivesTest {
         aclfile ""
         tls-port 0
         loadmodule /usr/local/lib/redis/modules/rejson.so
+        loadmodule /usr/local/lib/redis/modules/redisearch.so
+        loadmodule /usr/lib/valkey/libsearch.so --reader-threads 4
         replicaof no one
         save 900 1
         save 300 10
