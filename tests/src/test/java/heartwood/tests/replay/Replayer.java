@@ -92,6 +92,9 @@ public final class Replayer {
     if (command.startsWith("ACL ")) { // The connection removes the revision of the change.
       return reply.replaceFirst("^\\*2\r\n:\\d+\r\n", "");
     }
+    if (command.startsWith("FT.DROPINDEX ")) { // Only the last slice's OK reaches the client.
+      return reply.replaceFirst("^(\\+OK\r\n)+", "$1");
+    }
     if (command.equals("EXEC")) { // The connection adds an OK for each SELECT.
       return reply.replaceAll("^\\*\\d+\r\n|\\+OK\r\n", "");
     }
