@@ -114,6 +114,11 @@ final class TestCluster {
     node(number).core = null;
   }
 
+  /** Gives an input to each of these nodes. */
+  void tell(List<Integer> numbers, Input input) {
+    numbers.forEach(number -> step(node(number), input));
+  }
+
   void restart(int number) {
     boot(number);
     step(node(number), new Input.Start());
