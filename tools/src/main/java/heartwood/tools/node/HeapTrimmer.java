@@ -44,6 +44,9 @@ final class HeapTrimmer {
   private long trimmedHeapBytes;
   private int trimSecondsLeft;
 
+  /** The smallest heap during this trim. A few large reads may grow it again before the end. */
+  private long smallestHeapBytes;
+
   HeapTrimmer(BiConsumer<String, Integer> setFlag) {
     this.setFlag = setFlag;
   }
@@ -81,12 +84,13 @@ final class HeapTrimmer {
   /** Called once a second. */
   void tick(boolean isIdle, long heapBytes, long freeBytes) {
     trimmedHeapBytes = Math.min(trimmedHeapBytes, heapBytes);
+    smallestHeapBytes = trimSecondsLeft == 0 ? heapBytes : Math.min(smallestHeapBytes, heapBytes);
     if (!isIdle) {
       trimSecondsLeft = 0;
     } else if (trimSecondsLeft == 0) {
       trimSecondsLeft = heapBytes - trimmedHeapBytes > MIN_GROWTH_BYTES ? TRIM_SECONDS : 0;
     } else if (--trimSecondsLeft == 0) {
-      trimmedHeapBytes = heapBytes;
+      trimmedHeapBytes = smallestHeapBytes;
     }
     setFlag.accept(INTERVAL, trimSecondsLeft > 0 ? TRIM_INTERVAL_MILLIS : 0);
     long usedBytes = Math.max(1, heapBytes - freeBytes);

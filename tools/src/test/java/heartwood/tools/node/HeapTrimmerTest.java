@@ -40,6 +40,14 @@ class HeapTrimmerTest {
   }
 
   @Test
+  void aHeapThatGrowsAtTheEndOfTheCollectionsIsTrimmedAgain() {
+    collectingSeconds(1, true, 300);
+    collectingSeconds(TRIM_SECONDS - 1, true, 60);
+
+    assertThat(collectingSeconds(100, true, 200)).isEqualTo(TRIM_SECONDS);
+  }
+
+  @Test
   void aSmallBusyHeapKeepsALargerShareFree() {
     collectingSeconds(1, false, 2000);
     assertThat(flags).containsEntry(MAX_FREE, 30);
