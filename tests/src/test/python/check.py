@@ -62,7 +62,7 @@ GROUPS = {
         "json-speed": ("json_speed", "CPU time of JSON commands beside Kvrocks"),
         "search-speed": ("search_speed", "CPU time of indexed writes and searches beside Kvrocks"),
         "sessions": ("sessions", "CPU time of expiring sessions among 5 million keys, beside Kvrocks"),
-        "cpu-cost": ("cpu_cost", "CPU time of SET, GET, HSET, LPUSH and XADD beside the last release"),
+        "cpu-cost": ("cpu_cost", "CPU time of SET, GET, HSET, LPUSH, ZADD and XADD beside the last release"),
         "show-cost": ("diffs", "TIMELINE SHOW in keys of a thousand and of a million elements"),
         "tls-cost": ("tls_cost", "throughput with and without TLS"),
         "tracing-cost": ("java_programs", "tracing must allocate nothing while it is off"),

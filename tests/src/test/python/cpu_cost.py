@@ -19,12 +19,13 @@ from rig.servers import start_server
 
 CLIENTS, KEYS, VALUE_BYTES = 50, 100_000, 100
 MAX_CPU_RATIO, MAX_AUTHOR_CPU_RATIO, MAX_AUTHOR_BYTES = 1.05, 1.03, 4
-# The request of each load, to be filled with a number and a value, and the lines of its reply.
+# The request of each load, to be filled with a number and a value or member, and the lines of its reply.
 LOADS = {
     'SET': (b'*3\r\n$3\r\nSET\r\n$10\r\nkey:%06d\r\n$100\r\n%s\r\n', 1),
     'GET': (b'*2\r\n$3\r\nGET\r\n$10\r\nkey:%06d\r\n%.0s', 2),
     'HSET': (b'*4\r\n$4\r\nHSET\r\n$4\r\nhash\r\n$6\r\n%06d\r\n$100\r\n%s\r\n', 1),
     'LPUSH': (b'*3\r\n$5\r\nLPUSH\r\n$4\r\nlist\r\n$106\r\n%06d%s\r\n', 1),
+    'ZADD': (b'*4\r\n$4\r\nZADD\r\n$6\r\nscores\r\n$6\r\n%06d\r\n$13\r\nmember:%06d\r\n', 1),
     'XADD': (b'*5\r\n$4\r\nXADD\r\n$6\r\nstream\r\n$1\r\n*\r\n$6\r\n%06d\r\n$100\r\n%s\r\n', 2),
 }
 
@@ -63,8 +64,8 @@ class Build:
         shutil.rmtree(self.node.directory)
 
 
-def random_value() -> bytes:
-    return random.randbytes(VALUE_BYTES).replace(b'\n', b' ')
+def random_value(load: str) -> object:
+    return random.randrange(KEYS) if load == 'ZADD' else random.randbytes(VALUE_BYTES).replace(b'\n', b' ')
 
 
 def measure(builds: list[Build], load: str, count: int, depth: int, with_bytes: bool) -> list[list[float]]:
@@ -73,7 +74,7 @@ def measure(builds: list[Build], load: str, count: int, depth: int, with_bytes: 
     totals = []
     for part in count // 2, count:  # The first part warms up.
         for _ in range(part // (CLIENTS * depth)):
-            requests = [b''.join(request % (random.randrange(KEYS), random_value()) for _ in range(depth))
+            requests = [b''.join(request % (random.randrange(KEYS), random_value(load)) for _ in range(depth))
                         for _ in range(CLIENTS)]
             for build in random.sample(builds, len(builds)):
                 build.wave(requests, depth * reply_lines)
@@ -83,6 +84,7 @@ def measure(builds: list[Build], load: str, count: int, depth: int, with_bytes: 
 
 def cpu_cost(rig: Rig) -> None:
     rig.option('--against', LAST_RELEASE, BUILD_HELP)
+    rig.option('--loads', list(LOADS), 'the commands', choices=LOADS)
     rig.option('--rounds', 5, 'each with new nodes')
     rig.option('--pipelines', [1, 16], 'requests in flight for each client', type=int)
     rig.option('--count', 200_000, 'requests in each round; twice as many with a pipeline')
@@ -93,7 +95,7 @@ def cpu_cost(rig: Rig) -> None:
     results = collections.defaultdict(list)
     for depth in options.pipelines * options.rounds:
         builds = [Build(rig, 'new', rig.heartwood), Build(rig, 'old', other, *flags)]
-        for load in ['SET'] if options.authors else list(LOADS):
+        for load in ['SET'] if options.authors else options.loads:
             new, old = measure(builds, load, options.count * min(depth, 2), depth, options.authors)
             print(f'{load}, pipeline {depth}: new {new[1]:.2f} us, old {old[1]:.2f} us')
             results[load, depth].append((new[1] / old[1], new[0] - old[0]))
