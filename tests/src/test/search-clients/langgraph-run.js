@@ -12,7 +12,7 @@ process.stdin.resume();
 
 const checkpointer = await RedisSaver.fromUrl(url);
 const store = await RedisStore.fromConnString(url);
-const graph = new StateGraph(Annotation.Root({ count: Annotation({ reducer: (_, next) => next, default: () => 0 }) }))
+const graph = new StateGraph(Annotation.Root({ count: /** @type {typeof Annotation<number>} */ (Annotation)() }))
   .addNode('step', async ({ count }) => {
     deepEqual((await store.search(['run'])).map(item => item.value), count === 0 ? [] : [{ count }]);
     await store.put(['run'], 'progress', { count: count + 1 });
