@@ -176,6 +176,9 @@ class LmdbStoreTest {
             earlierRevision = index;
           }
         }
+        if (index % 5000 == 0) {
+          store.checkpoint(); // On a busy machine, the writes would outrun the checkpoints.
+        }
       }
       for (Future<?> each : checked) {
         each.get();
