@@ -13,11 +13,16 @@ import org.jspecify.annotations.Nullable;
 /** Parses the conditions on TEXT and TAG fields of one query. Confined to one thread. */
 final class TermClauses {
   private static final int MAX_EDITS = 3;
+
+  /** Each word is looked up in each of its fields. */
+  private static final int MAX_LOOKUPS = 262_144;
+
   private static final String NEEDS_INDEXEMPTY =
       "Use `INDEXEMPTY` in field creation in order to index and query for empty strings";
 
   private final QueryScanner in;
   private final QueryContext context;
+  private long lookupCount;
 
   TermClauses(QueryScanner in, QueryContext context) {
     this.in = in;
@@ -103,6 +108,7 @@ final class TermClauses {
     if (words.size() < 2) {
       return words.isEmpty() ? null : inFields(fields, new TermPattern.Exact(words.get(0)));
     }
+    countLookups((long) fields.size() * words.size());
     return fields.isEmpty() ? Query.NONE : new Query.Phrase(fields, words);
   }
 
@@ -111,7 +117,15 @@ final class TermClauses {
       return Query.NONE;
     }
     requireIndexed(pattern, fields);
+    countLookups(fields.size());
     return new Query.Text(fields, pattern);
+  }
+
+  private void countLookups(long more) {
+    lookupCount += more;
+    Errors.require(
+        lookupCount <= MAX_LOOKUPS,
+        "Query has more than " + MAX_LOOKUPS + " pairs of a word and a field");
   }
 
   private void requireIndexed(TermPattern pattern, List<Field> fields) {

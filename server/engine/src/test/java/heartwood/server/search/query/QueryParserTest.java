@@ -110,6 +110,7 @@ class QueryParserTest {
       assertRefused(opening.repeat(10_000) + "aa", "levels deep");
     }
     assertRefused("@c:{" + "x|".repeat(QueryScanner.MAX_PARTS) + "x}", "parts");
+    assertRefused("@" + "f|".repeat(999) + "f:(" + "aa ".repeat(300) + ")", "pairs");
     assertRefused("x".repeat(QueryScanner.MAX_BYTES + 1), "bytes");
     assertRefused("$b" + " ".repeat(QueryScanner.MAX_BYTES - 2), "bytes");
   }
