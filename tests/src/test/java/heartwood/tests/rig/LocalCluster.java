@@ -10,13 +10,13 @@ import heartwood.server.version.ClusterVersion;
 import heartwood.tests.process.Await;
 import heartwood.tests.process.ClusterLayout;
 import heartwood.tests.process.RawConnection;
+import heartwood.tools.client.Words;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 
 /** Nodes 1 to N in this JVM, over real TCP and LMDB, each by a clock of its own. Confined. */
 public final class LocalCluster implements AutoCloseable {
@@ -176,11 +176,7 @@ public final class LocalCluster implements AutoCloseable {
 
   /** The fields of a section of INFO. */
   public Map<String, String> info(int node, String section) {
-    return Replied.text(call(node, "INFO", section))
-        .lines()
-        .map(line -> line.split(":", 2))
-        .filter(parts -> parts.length == 2)
-        .collect(Collectors.toMap(parts -> parts[0], parts -> parts[1]));
+    return Words.infoFields(call(node, "INFO", section));
   }
 
   @Override
