@@ -33,7 +33,7 @@ public final class Scores {
 
   private final Scorer scorer;
   private final Query query;
-  private final double documentScore;
+  private final IndexDefinition index;
   private final List<Field> textFields;
   private final Statistics statistics;
   private final LongConsumer meter;
@@ -54,7 +54,7 @@ public final class Scores {
     this.query = query;
     this.statistics = statistics;
     this.meter = meter;
-    documentScore = index.score();
+    this.index = index;
     textFields = Query.Text.fieldsOf(index);
     matcher = new Matcher(meter);
     canDiffer = scorer != Scorer.DOCSCORE && hasText(query);
@@ -75,10 +75,10 @@ public final class Scores {
   /** The score of a document that matches. Never NaN. */
   public double of(Document document) {
     if (!canDiffer) {
-      return documentScore;
+      return index.score();
     }
-    double size = scorer == Scorer.TFIDF ? highestFrequency(document) : length(document);
-    double score = sum(query, document, size) * (scorer == Scorer.DISMAX ? 1 : documentScore);
+    double size = scorer == Scorer.TFIDF ? highestFrequency(document) : index.textLength(document);
+    double score = sum(query, document, size) * (scorer == Scorer.DISMAX ? 1 : index.score());
     return Double.isNaN(score) ? 0 : score; // Weights can be 0, or overflow.
   }
 
@@ -136,18 +136,8 @@ public final class Scores {
         : StrictMath.log(1 + documentCount / matches) / StrictMath.log(2);
   }
 
-  private int length(Document document) {
-    int length = 0;
-    for (Field field : textFields) {
-      for (List<String> terms : document.texts(field)) {
-        length += terms.size();
-      }
-    }
-    return length;
-  }
-
   private int highestFrequency(Document document) {
-    meter.accept((long) STEPS_A_COUNTED_TERM * length(document));
+    meter.accept((long) STEPS_A_COUNTED_TERM * index.textLength(document));
     Map<String, Integer> frequencies = new HashMap<>();
     for (Field field : textFields) {
       for (List<String> terms : document.texts(field)) {

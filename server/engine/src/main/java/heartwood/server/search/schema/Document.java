@@ -59,10 +59,4 @@ public final class Document {
   public List<byte[]> vectors(Field field) {
     return values(field) instanceof FieldValues.Vectors found ? found.vectors() : List.of();
   }
-
-  /** What SORTBY compares for a TAG or a TEXT, or null. */
-  public @Nullable String sortText(Field field) {
-    FieldValues found = values(field);
-    return found == null ? null : found.sortText();
-  }
 }
