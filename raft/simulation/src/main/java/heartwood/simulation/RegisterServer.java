@@ -26,6 +26,7 @@ final class RegisterServer extends SimSnapshots implements SimServer {
   private RegisterState state;
   private RegisterState durable;
   private DigestRing digests = new DigestRing();
+  private int minSnapshotBytes;
 
   /** The running process; null if the node is down. */
   private @Nullable RaftNode raft;
@@ -193,12 +194,17 @@ final class RegisterServer extends SimSnapshots implements SimServer {
 
   // ---- Snapshots ----
 
+  /** Fills the next snapshots up to at least this size. */
+  void padSnapshots(int bytes) {
+    minSnapshotBytes = bytes;
+  }
+
   @Override
   public SnapshotId stage() {
     if (random.chance(0.05)) {
       throw new LogException("injected: no room to stage");
     }
-    byte[] bytes = durable.encode((int) random.between(0, 4000));
+    byte[] bytes = durable.encode(minSnapshotBytes + (int) random.between(0, 4000));
     return offer(durable.appliedIndex(), durable.appliedTerm(), bytes);
   }
 

@@ -33,7 +33,6 @@ public final class Simulation implements SeededRun {
   public record Result(
       long seed, long steps, long traceHash, long acknowledgedWrites, long completedReads) {}
 
-  private static final long LIVENESS_MICROS = 30_000_000;
   private static final int DIGEST_TICKS = 20;
   private static final int FULL_CHECK_STEPS = 5_000;
 
@@ -58,6 +57,7 @@ public final class Simulation implements SeededRun {
   private final LogLosses logLosses;
   private final Refusals refusals;
   private boolean isCalm;
+  private boolean mayBreakMinority = true;
   private long steps;
   private long lastOperationId;
 
@@ -69,7 +69,7 @@ public final class Simulation implements SeededRun {
    * @param out receives every line of the trace; null for none
    */
   public Simulation(long seed, Workload.Mode mode, @Nullable PrintStream out) {
-    this(seed, mode, null, out);
+    this(seed, mode, null, null, out);
   }
 
   /**
@@ -84,11 +84,20 @@ public final class Simulation implements SeededRun {
   /** The same with learners, which have the highest numbers. */
   public static Simulation withoutFaults(
       long seed, Workload.Mode mode, int voterCount, int learnerCount, @Nullable PrintStream out) {
-    return new Simulation(seed, mode, FaultPlan.none(voterCount, learnerCount), out);
+    FaultPlan plan = FaultPlan.none(voterCount, learnerCount);
+    return new Simulation(seed, mode, plan, NodeOptions.DEFAULT, out);
   }
 
-  private Simulation(
-      long seed, Workload.Mode mode, @Nullable FaultPlan calmPlan, @Nullable PrintStream out) {
+  /**
+   * @param calmPlan null if the seed draws the faults
+   * @param fixedOptions null if the seed draws the options
+   */
+  Simulation(
+      long seed,
+      Workload.Mode mode,
+      @Nullable FaultPlan calmPlan,
+      @Nullable NodeOptions fixedOptions,
+      @Nullable PrintStream out) {
     this.isCalm = calmPlan != null;
     this.seed = seed;
     this.mode = mode;
@@ -102,7 +111,7 @@ public final class Simulation implements SeededRun {
     int memberCount = configuration.members().size();
     this.network = new SimNetwork(this, memberCount + plan.spareCount());
     this.invariants = new ClusterInvariants(nodes, configuration);
-    NodeOptions options = isCalm ? NodeOptions.DEFAULT : options();
+    NodeOptions options = fixedOptions != null ? fixedOptions : options();
     this.aimed =
         new AimedFaults(this, configuration.voters(), options.core().electionTimeoutTicks());
     for (Member member : configuration.members()) {
@@ -208,6 +217,11 @@ public final class Simulation implements SeededRun {
   /** Partitions the nodes in a script. */
   public void split(Set<NodeId> side) {
     network.split(side);
+  }
+
+  /** Lets a script end with all nodes healthy. */
+  void breakNoMinority() {
+    mayBreakMinority = false;
   }
 
   void step() {
@@ -345,23 +359,23 @@ public final class Simulation implements SeededRun {
     users.forEach(Workload.User::end);
     Workload.User probe = workload.probe();
     probe.begin();
-    long deadline = events.nowMicros() + LIVENESS_MICROS;
+    LivenessDeadline deadline = new LivenessDeadline(events, nodes);
     while (probe.writes() == 0 || probe.reads() == 0) {
-      require(events.nowMicros() < deadline, "a healthy cluster writes and reads");
+      require(deadline.isAhead(), "a healthy cluster writes and reads");
       step();
     }
     probe.end();
     while (!isSettled()) {
-      require(events.nowMicros() < deadline, "the membership comes to rest");
+      require(deadline.isAhead(), "the membership comes to rest");
       step();
     }
     long index = workload.lastIndex();
     while (!isCaughtUp(index)) {
-      require(events.nowMicros() < deadline, () -> "every member catches up to " + index);
+      require(deadline.isAhead(), () -> "every member catches up to " + index);
       step();
     }
     while (unanswered() != null) {
-      require(events.nowMicros() < deadline, () -> unanswered() + " is answered");
+      require(deadline.isAhead(), () -> unanswered() + " is answered");
       step();
     }
     endWithoutMajority();
@@ -406,7 +420,7 @@ public final class Simulation implements SeededRun {
 
   /** May inject faults that last until the end of the run. They always leave a majority intact. */
   private void breakMinority() {
-    if (!random.chance(0.5)) {
+    if (!mayBreakMinority || !random.chance(0.5)) {
       return;
     }
     for (int i = 0; i < nodes.size(); i++) {
