@@ -387,6 +387,10 @@ public final class Simulation implements SeededRun {
    */
   private void endWithoutMajority() {
     users.forEach(Workload.User::end);
+    LivenessDeadline deadline = new LivenessDeadline(events, nodes);
+    while (workload.owesDelivery() && deadline.isAhead()) {
+      step();
+    }
     invariants.checkAll();
     nodes.forEach(node -> node.server().requireAgrees());
     workload.judge(nodes);

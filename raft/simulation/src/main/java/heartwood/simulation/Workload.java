@@ -52,6 +52,14 @@ public interface Workload {
   /** The highest index that any node has applied. */
   long lastIndex();
 
+  /**
+   * Whether a reply has promised something that has not reached its receiver yet. The run waits for
+   * it, and {@link #judge} fails if it never arrives.
+   */
+  default boolean owesDelivery() {
+    return false;
+  }
+
   /** Checks the answers of all clients, at the end. */
   void judge(List<SimNode> nodes);
 

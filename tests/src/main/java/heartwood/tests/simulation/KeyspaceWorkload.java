@@ -528,6 +528,11 @@ final class KeyspaceWorkload implements Workload {
   }
 
   @Override
+  public boolean owesDelivery() {
+    return messages.owesDelivery();
+  }
+
+  @Override
   public void judge(List<SimNode> all) {
     clients.forEach(KeyspaceClient::forsake);
     sharedHistory.requireDeadlinesKept();

@@ -51,6 +51,15 @@ final class MessageChecker {
       this.connectionId = connectionId;
       this.subscribers = subscribers;
     }
+
+    /** The number of subscribers that have got it, or whose process has died or lags. */
+    long reachedCount() {
+      return asked.stream()
+          .filter(
+              each ->
+                  delivered.contains(each) || !each.isAlive() || each.state().revision() < revision)
+          .count();
+    }
   }
 
   private final EventQueue events;
@@ -117,6 +126,14 @@ final class MessageChecker {
         () -> "out of order: " + request + " overtakes an earlier request");
   }
 
+  /**
+   * Whether a counted subscriber still waits. A node counts a message when it queues it, so the
+   * reply to PUBLISH may leave before that node's apply thread delivers it.
+   */
+  boolean owesDelivery() {
+    return byToken.values().stream().anyMatch(message -> message.count > message.reachedCount());
+  }
+
   /** At the end, only a process that has died or lags may still owe a message. */
   void requireDelivered() {
     byToken.forEach(
@@ -128,14 +145,7 @@ final class MessageChecker {
           require(
               !message.isAcknowledged || !message.isOvertaken,
               () -> "out of order: " + token + " arrives after a later message of its connection");
-          long possible =
-              message.asked.stream()
-                  .filter(
-                      each ->
-                          message.delivered.contains(each)
-                              || !each.isAlive()
-                              || each.state().revision() < message.revision)
-                  .count();
+          long possible = message.reachedCount();
           require(
               message.count <= possible,
               () ->
