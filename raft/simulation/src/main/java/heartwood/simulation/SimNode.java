@@ -240,7 +240,7 @@ public final class SimNode implements SimDisk.Observer, NodeListener {
     }
   }
 
-  void crash() {
+  public void crash() {
     if (raft == null) {
       return;
     }

@@ -48,9 +48,10 @@ final class PatientClient extends SimClient implements SimPeer {
     events.schedule(random.between(1000, 100_000), this::ask);
   }
 
+  /** The end of a run may kill any node, but the client has ended by then. */
   @Override
   public void disconnected(SimConnection from) {
-    throw new SimulationFailure(process.name() + " keeps its clients");
+    SimulationFailure.require(!isActive(), () -> process.name() + " keeps its clients");
   }
 
   @Override

@@ -11,8 +11,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("long")
 @Tag("slow")
 class LimpingSimulationTest {
+  /** Each case with three voters. With five, one case for each place that can limp. */
   static IntStream seeds() {
-    return IntStream.range(0, LimpingSimulation.CASES.size());
+    return IntStream.concat(
+        IntStream.range(0, LimpingSimulation.CASES.size()), IntStream.of(15, 16, 22));
   }
 
   @ParameterizedTest
