@@ -8,6 +8,7 @@ import heartwood.raft.core.RaftCore;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.stream.LongStream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -100,9 +101,9 @@ class SlowClusterTest {
         });
   }
 
-  /** The cluster is slow from its first election on. Odd seeds use leases. */
+  /** The cluster is slow from its first election on. */
   private static void run(Slowness slowness, Consumer<Cluster> event) {
-    for (long seed = 0; seed < SEEDS; seed++) {
+    for (long seed : seeds(slowness)) {
       Simulation simulation =
           Simulation.withoutFaults(seed, RegisterWorkload.MODE, seed % 4 < 2 ? 3 : 5, null);
       Cluster cluster = new Cluster(simulation, slowness);
@@ -120,6 +121,15 @@ class SlowClusterTest {
             clients.forEach(Workload.User::end);
           });
     }
+  }
+
+  /**
+   * Odd seeds use leases, and seeds 2 and 3 have five nodes. Each slowness adds one of the seeds 1
+   * to 3, so each event meets them all.
+   */
+  private static long[] seeds(Slowness slowness) {
+    LongStream added = LongStream.of(1 + slowness.ordinal() % 3);
+    return LongStream.concat(LongStream.range(0, SEEDS), added).distinct().toArray();
   }
 
   private record Cluster(Simulation simulation, Slowness slowness) {
