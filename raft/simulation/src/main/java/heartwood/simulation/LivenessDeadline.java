@@ -1,7 +1,6 @@
 package heartwood.simulation;
 
 import heartwood.raft.message.SnapshotId;
-import java.util.Arrays;
 import java.util.List;
 
 /**
@@ -34,13 +33,14 @@ final class LivenessDeadline {
 
   /** Whether time is left. Call it after each step, so that it sees every snapshot. */
   boolean isAhead() {
+    long deadlineMicros = startMicros + BASE_MICROS;
     for (int i = 0; i < snapshotBytes.length; i++) {
       SnapshotId pulled = nodes.get(i).server().receiving();
       if (pulled != null) {
         snapshotBytes[i] = Math.max(snapshotBytes[i], pulled.byteCount());
       }
+      deadlineMicros += SNAPSHOT_BYTE_MICROS * snapshotBytes[i];
     }
-    long snapshotMicros = SNAPSHOT_BYTE_MICROS * Arrays.stream(snapshotBytes).sum();
-    return events.nowMicros() < startMicros + BASE_MICROS + snapshotMicros;
+    return events.nowMicros() < deadlineMicros;
   }
 }
