@@ -268,6 +268,10 @@ final class Metrics {
         "internal_errors_total",
         "Commands that have failed on this node because of a bug",
         statistics.internalErrors());
+    text.counter(
+        "connection_faults_total",
+        "Client connections that this node has closed because of a bug",
+        statistics.connectionFaults());
     List<CommandStatistics> commands = statistics.executedCommands();
     text.histograms("command_duration_seconds", "Duration of commands on this node, by name");
     for (CommandStatistics command : commands) {

@@ -39,7 +39,7 @@ public final class AccessCheck {
   private final Users users;
   private final AppliedView applied;
   private final LeaderWait leaderWait;
-  private final HeldClients held;
+
   private final LocalReplies localReplies;
   private final TransactionPath transactions;
   private final UserChangePath changes;
@@ -48,7 +48,6 @@ public final class AccessCheck {
       Logins logins,
       AppliedView applied,
       LeaderWait leaderWait,
-      HeldClients held,
       LocalReplies localReplies,
       TransactionPath transactions,
       UserChangePath changes) {
@@ -57,7 +56,7 @@ public final class AccessCheck {
     this.users = logins.users();
     this.applied = applied;
     this.leaderWait = leaderWait;
-    this.held = held;
+
     this.localReplies = localReplies;
     this.transactions = transactions;
   }
@@ -77,7 +76,8 @@ public final class AccessCheck {
       return null;
     }
     if (isLogin && client.awaitsReplies()) {
-      return Outcome.HELD; // Earlier commands may be sent again, and must keep their user.
+      return Outcome
+          .AWAITS_REPLIES; // Earlier commands may be sent again, and must keep their user.
     }
     if (isInitializing || canInitialize()) {
       Outcome outcome = changes.initialize(client, spec);
@@ -91,8 +91,7 @@ public final class AccessCheck {
       long waitMillis = Math.max(MIN_WAIT_MILLIS, leaderWait.maxMillis());
       if (client.userState().waitNanos(leaderWait.nowNanos())
           < TimeUnit.MILLISECONDS.toNanos(waitMillis)) {
-        held.holdBriefly(client);
-        return Outcome.HELD;
+        return Outcome.AWAITS_PROGRESS;
       }
       if (!spec.has(CommandFlag.NO_AUTH)) {
         client.userState().endWait();
@@ -145,7 +144,7 @@ public final class AccessCheck {
       return null;
     }
     if (LocalReplies.mustWait(client)) {
-      return Outcome.HELD;
+      return Outcome.AWAITS_REPLIES;
     }
     Place place = client.transaction().isOpen() ? Place.MULTI : Place.TOPLEVEL;
     users.report(denial, user.name(), place, client);

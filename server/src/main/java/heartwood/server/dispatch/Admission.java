@@ -76,22 +76,24 @@ public final class Admission {
     isStopping = true;
   }
 
+  /** Whether the node is stopping, so that the client's next command never runs. */
+  boolean isClosedTo(DispatchedClient client) {
+    return isStopping && !client.isForwarded() && !client.hasBegunCommand();
+  }
+
   /** Whether the client's next command must wait: for backpressure, or for its earlier commands. */
   boolean mustHold(DispatchedClient client) {
-    int unanswered = client.unansweredCount();
+    int unanswered = client.unansweredCount() + client.replies().localCount();
     boolean isOverLimit =
         unanswered >= MAX_UNANSWERED
-            || client.inFlight().bytes() >= MAX_UNANSWERED_BYTES
+            || client.inFlight().bytes() + client.replies().localBytes() >= MAX_UNANSWERED_BYTES
             || (unanswered > 0 && pendingBytes.isCrowded());
     boolean isBehindAnother =
         client.inFlight().hasReturned() || client.isAsking() || client.isWaitingForElements();
     // A command behind a forwarded WAIT would delay the invalidations of its keys, perhaps for
     // ever.
     boolean isBlockedCache = client.isBlocked() && client.state().tracking().isOn();
-    return isOverLimit
-        || isBlockedCache
-        || isBehindAnother
-        || (isStopping && !client.isForwarded() && !client.hasBegunCommand());
+    return isOverLimit || isBlockedCache || isBehindAnother;
   }
 
   /**
@@ -232,7 +234,7 @@ public final class Admission {
     client.transaction().spoil();
     Outcome outcome = localReplies.reject(client, spec, ErrorReplies.needsVersion(spec));
     if (outcome == Outcome.TAKEN && isWord(request, "multi")) {
-      client.refusedMulti().begin(System.nanoTime());
+      client.refusedMulti().begin(client.nowNanos());
     }
     return outcome;
   }

@@ -58,8 +58,11 @@ final class BlockingPath {
    * @param isLeader whether it waits on this node; if not, it is forwarded
    */
   Outcome take(DispatchedClient client, CommandSpec spec, Request request, boolean isLeader) {
-    if (client.awaitsReplies() || held.tryHoldForFirstEntry(client)) {
-      return Outcome.HELD;
+    if (client.awaitsReplies()) {
+      return Outcome.AWAITS_REPLIES;
+    }
+    if (held.mustAwaitFirstEntry()) {
+      return Outcome.AWAITS_PROGRESS;
     }
     Ticket ticket = client.ticket();
     Arguments arguments = Arguments.from(request);

@@ -106,7 +106,7 @@ public final class CommandEngine {
     pause = new ClientPause(clock::monotonicNanos);
     logins = new Logins(state.users());
     sweepThrottle = new SweepThrottle(state);
-    trackingTable = new TrackingTable(settings.maxTrackedKeys());
+    trackingTable = new TrackingTable(settings.maxTrackedKeys(), clock::monotonicNanos);
     state.listeners().onChangedKeys(trackingTable);
     leadership.onChange(this::maybeInvalidateAll);
     logClock.follow(node.core().configuration().voters());

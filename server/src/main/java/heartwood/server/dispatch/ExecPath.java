@@ -155,10 +155,11 @@ final class ExecPath {
       transaction.result(result);
     }
     if (client.awaitsReplies()) {
-      return Outcome.HELD; // SUBSCRIBE and HELLO change what the client gets from then on.
+      return Outcome
+          .AWAITS_REPLIES; // SUBSCRIBE and HELLO change what the client gets from then on.
     }
     if (result.isArray() && !runRest(client, transaction)) {
-      return Outcome.HELD;
+      return Outcome.AWAITS_PROGRESS;
     }
     if (result == NO_REPLIES) { // No internal command has stood for EXEC.
       localReplies.begin(client);

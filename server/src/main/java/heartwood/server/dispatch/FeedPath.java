@@ -63,8 +63,11 @@ final class FeedPath {
   }
 
   Outcome take(DispatchedClient client, CommandSpec spec, Request request) {
-    if (client.awaitsReplies() || held.tryHoldForFirstEntry(client)) {
-      return Outcome.HELD;
+    if (client.awaitsReplies()) {
+      return Outcome.AWAITS_REPLIES;
+    }
+    if (held.mustAwaitFirstEntry()) {
+      return Outcome.AWAITS_PROGRESS;
     }
     Arguments arguments = Arguments.from(request);
     BlockingRequest.Reader parser = spec.blocking();

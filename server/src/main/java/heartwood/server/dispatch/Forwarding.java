@@ -9,14 +9,9 @@ public interface Forwarding {
   /** Sends a command to the leader. The client gets the reply in its turn. */
   void forward(DispatchedClient client, CommandSpec spec, Request request);
 
-  /** Sends a reply of this node after the replies to the client's forwarded commands. */
-  void answerInTurn(DispatchedClient client, byte[] reply);
-
   /** Whether a command must wait until the client's earlier forwarded commands are answered. */
-  default boolean mustHold(DispatchedClient client, CommandSpec spec) {
-    return false;
-  }
+  boolean mustHold(DispatchedClient client, CommandSpec spec);
 
   /** Ends a client's wait at the leader, with an error or as if it had timed out. */
-  default void unblock(DispatchedClient client, boolean withError) {}
+  void unblock(DispatchedClient client, boolean withError);
 }

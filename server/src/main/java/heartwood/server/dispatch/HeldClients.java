@@ -1,11 +1,13 @@
 package heartwood.server.dispatch;
 
+import static java.util.Objects.requireNonNull;
+
 import heartwood.server.dispatch.client.DispatchedClient;
+import heartwood.server.dispatch.client.Outcome;
 import heartwood.server.leadership.LeaderWait;
 import heartwood.server.leadership.Leadership;
 import heartwood.server.leadership.LeadershipView;
 import heartwood.server.replication.apply.AppliedView;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashSet;
@@ -14,8 +16,8 @@ import java.util.Set;
 import java.util.concurrent.Executor;
 
 /**
- * Keeps clients whose next command has to wait for a leader or for a future moment. Later they are
- * resumed, and dispatch the command again. Confined to an event loop.
+ * Registers the wake-up of each client whose next command the dispatcher holds. {@link Outcome} has
+ * the reasons. A client is in each set once, however often it is held. Confined to an event loop.
  */
 final class HeldClients {
   private final Executor loop;
@@ -23,8 +25,8 @@ final class HeldClients {
   private final AppliedView applied;
   private final LeaderWait leaderWait;
 
-  private final ArrayDeque<DispatchedClient> withoutLeader = new ArrayDeque<>();
-  private final ArrayDeque<DispatchedClient> aheadOfTime = new ArrayDeque<>();
+  private final Set<DispatchedClient> withoutLeader = new LinkedHashSet<>();
+  private final Set<DispatchedClient> aheadOfTime = new LinkedHashSet<>();
   private final Set<DispatchedClient> retrying = new LinkedHashSet<>();
 
   /** Whether any client waits for a future moment. The apply thread reads this. */
@@ -45,52 +47,45 @@ final class HeldClients {
     leadership.onChange(() -> loop.execute(this::resumeWithoutLeader));
   }
 
+  /** Whether a command may still wait for a leader. */
+  boolean mayAwaitLeader(Leadership present) {
+    return !leaderWait.isOver(present.sinceNanos());
+  }
+
   /**
-   * Holds a client until there is a leader. Returns false if the time limit for that has already
-   * passed.
+   * Whether a read must wait until a new cluster has its initial state. The first leader sends the
+   * first entry at once, so the time limit is the same as for waiting for a leader.
    */
-  boolean tryHoldForLeader(DispatchedClient client, Leadership present) {
-    if (leaderWait.isOver(present.sinceNanos())) {
-      return false;
+  boolean mustAwaitFirstEntry() {
+    return !applied.isBorn() && mayAwaitLeader(leadership.present());
+  }
+
+  /**
+   * Arranges that a client is woken, unless its command was taken. Returns the outcome.
+   *
+   * @param reached how far the log was applied before the command was dispatched
+   */
+  Outcome register(DispatchedClient client, Outcome outcome, AppliedView.Point reached) {
+    switch (outcome) {
+      case TAKEN, AWAITS_CLOSE -> {}
+      case AWAITS_REPLIES ->
+          client.ensure(client.unansweredCount() > 0, "a reply will wake the held command");
+      case AWAITS_LEADER -> withoutLeader.add(client);
+      case AWAITS_PROGRESS -> awaitProgress(client, reached);
+      case AWAITS_TICK -> retrying.add(client);
+      case AWAITS_SCRIPT_FLAGS -> requireNonNull(client.scriptLookup).flags().thenRun(client::wake);
+      case AWAITS_RATE, AWAITS_SOCKET ->
+          throw new IllegalArgumentException("only a connection holds for " + outcome);
     }
-    withoutLeader.addLast(client);
-    return true;
+    return outcome;
   }
 
-  /**
-   * Holds a client's read until a new cluster has its initial state. Returns false if the client
-   * was not held. The first leader sends the first entry at once, so the time limit is the same as
-   * for waiting for a leader.
-   */
-  boolean tryHoldForFirstEntry(DispatchedClient client) {
-    AppliedView.Point reached = applied.present();
-    if (applied.isBorn() || leaderWait.isOver(leadership.present().sinceNanos())) {
-      return false;
-    }
-    holdForMoment(client, reached);
-    return true;
-  }
-
-  /** Holds a client until another node leads, or until the next {@link #onTick}. */
-  void holdForRetry(DispatchedClient client) {
-    retrying.add(client);
-  }
-
-  /** Holds a client until this node has applied more, or until the next {@link #onTick}. */
-  void holdBriefly(DispatchedClient client) {
-    holdForMoment(client, applied.present());
-  }
-
-  /**
-   * @param reached how far the log was applied when the client was found to be too early
-   */
-  void holdForMoment(DispatchedClient client, AppliedView.Point reached) {
-    aheadOfTime.addLast(client);
+  private void awaitProgress(DispatchedClient client, AppliedView.Point reached) {
+    aheadOfTime.add(client);
     hasAheadOfTime = true;
+    // The apply thread may have checked just before this client was held.
     if (!applied.present().equals(reached)) {
-      loop.execute(
-          this::resumeAheadOfTime); // The apply thread may have checked just before this client was
-      // held.
+      loop.execute(this::resumeAheadOfTime);
     }
   }
 
@@ -120,6 +115,6 @@ final class HeldClients {
   private static void resume(Collection<DispatchedClient> held) {
     List<DispatchedClient> resumed = new ArrayList<>(held);
     held.clear();
-    resumed.forEach(client -> client.inFlight().goOn());
+    resumed.forEach(DispatchedClient::wake);
   }
 }

@@ -14,7 +14,6 @@ import heartwood.server.leadership.LeaderWait;
 import heartwood.server.leadership.Leadership;
 import heartwood.server.leadership.LeadershipView;
 import heartwood.server.replication.CommandBatch;
-import heartwood.server.replication.apply.AppliedView;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -101,23 +100,22 @@ final class HistoryReadPath {
    */
   Outcome ask(DispatchedClient client, Moment moment) {
     if (client.awaitsReplies()) {
-      return Outcome.HELD;
+      return Outcome.AWAITS_REPLIES;
     }
     isAsking = true;
     Outcome outcome = read(client, HistoryRead.ofMoment(moment, table.at()));
     isAsking = false;
     // If the question is not on its way, it was refused, or waits for a leader.
-    return client.awaitsReplies() ? Outcome.HELD : outcome;
+    return client.awaitsReplies() ? Outcome.AWAITS_REPLIES : outcome;
   }
 
   /** Takes a read of the past, which may have been sent before and have come back. */
   Outcome read(DispatchedClient client, HistoryRead asked) {
-    AppliedView.Point reached = routing.reached();
-    HistoryReadRouting.Way way = routing.wayOf(asked.moment(), reached);
+    HistoryReadRouting.Way way = routing.wayOf(asked.moment(), routing.reached());
     return switch (way.place()) {
       case HERE -> readHere(client, asked, way.moment());
       case AT_LEADER -> readAtLeader(client, asked, way.moment());
-      case LATER -> await(client, asked, way.error(), reached);
+      case LATER -> await(client, asked, way.error());
       case NOWHERE -> reject(client, asked, way.error());
     };
   }
@@ -127,7 +125,7 @@ final class HistoryReadPath {
     Lane lane = client.lane();
     boolean rides = (lane == Lane.LOG || lane == Lane.READ) && leadership.present().isSelf();
     if (!rides && !client.inFlight().canEnter(Lane.LOCAL)) {
-      return Outcome.HELD;
+      return Outcome.AWAITS_REPLIES;
     }
     return add(client, rides ? lane : Lane.LOCAL, asked, moment);
   }
@@ -135,12 +133,13 @@ final class HistoryReadPath {
   private Outcome readAtLeader(DispatchedClient client, HistoryRead asked, Moment moment) {
     Leadership present = leadership.present();
     if (present.isSelf()) {
-      if (held.tryHoldForFirstEntry(client)) {
-        return Outcome.HELD;
+      if (held.mustAwaitFirstEntry()) {
+        return Outcome.AWAITS_PROGRESS;
       }
       boolean rides = !(moment instanceof Moment.Time) && client.lane() == Lane.LOG;
       if (!rides && !client.inFlight().canEnter(Lane.READ)) {
-        return Outcome.HELD; // A moment that is not over cannot be read in the middle of an entry.
+        return Outcome
+            .AWAITS_REPLIES; // A moment that is not over cannot be read in the middle of an entry.
       }
       return add(client, rides ? Lane.LOG : Lane.READ, asked, moment);
     }
@@ -148,13 +147,13 @@ final class HistoryReadPath {
       return endWait(client, localReplies.giveBack(client, asked.spec()));
     }
     if (!present.isKnown()) {
-      return held.tryHoldForLeader(client, present)
-          ? Outcome.HELD
+      return held.mayAwaitLeader(present)
+          ? Outcome.AWAITS_LEADER
           : localReplies.reject(client, asked.spec(), ErrorReplies.NO_LEADER);
     }
     if (!client.inFlight().canEnter(Lane.FORWARD)
         || !client.inFlight().backpressure().allowsAnother()) {
-      return Outcome.HELD;
+      return Outcome.AWAITS_REPLIES;
     }
     Request request = asked.asRequest(moment);
     enter(client, Lane.FORWARD, request);
@@ -167,7 +166,7 @@ final class HistoryReadPath {
     if (lane == Lane.LOG
         && (client.inFlight().isLeavingLog()
             || !client.inFlight().backpressure().allowsAnother())) {
-      return Outcome.HELD;
+      return Outcome.AWAITS_REPLIES;
     }
     enter(client, lane, asked.request());
     if (lane == Lane.LOG) {
@@ -185,14 +184,12 @@ final class HistoryReadPath {
     }
   }
 
-  private Outcome await(
-      DispatchedClient client, HistoryRead asked, String error, AppliedView.Point reached) {
+  private Outcome await(DispatchedClient client, HistoryRead asked, String error) {
     if (client.blocked().momentWaitNanos(leaderWait.nowNanos())
         >= TimeUnit.MILLISECONDS.toNanos(routing.waitMillis(asked))) {
       return reject(client, asked, error);
     }
-    held.holdForMoment(client, reached);
-    return Outcome.HELD;
+    return Outcome.AWAITS_PROGRESS;
   }
 
   private Outcome reject(DispatchedClient client, HistoryRead asked, String error) {

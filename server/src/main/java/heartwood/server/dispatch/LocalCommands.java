@@ -30,7 +30,7 @@ final class LocalCommands {
   private final Users users;
   private final SlotRules slots;
   private final LocalReplies localReplies;
-  private final HeldClients held;
+
   private final HistoryReadPath historyReads;
   private final LongAdder internalErrors;
 
@@ -38,13 +38,12 @@ final class LocalCommands {
       Users users,
       SlotRules slots,
       LocalReplies localReplies,
-      HeldClients held,
       HistoryReadPath historyReads,
       LongAdder internalErrors) {
     this.users = users;
     this.slots = slots;
     this.localReplies = localReplies;
-    this.held = held;
+
     this.historyReads = historyReads;
     this.internalErrors = internalErrors;
   }
@@ -52,7 +51,7 @@ final class LocalCommands {
   /** Runs a command and sends its reply, after resolving the moment that it names. */
   Outcome take(DispatchedClient client, CommandSpec spec, OnConnection action, Request request) {
     if (LocalReplies.mustWait(client) || mustComeAlone(client, spec)) {
-      return Outcome.HELD;
+      return Outcome.AWAITS_REPLIES;
     }
     if (spec.hasKeys()
         && !client.isProxied()
@@ -81,7 +80,7 @@ final class LocalCommands {
       return localReplies.reject(client, spec, e.reply());
     }
     if (!tryRun(client, spec, args)) {
-      return Outcome.HELD;
+      return Outcome.AWAITS_PROGRESS;
     }
     // Confirmations of subscriptions are pushes, which CLIENT REPLY does not switch off.
     if (!client.isSilent() || (spec.has(CommandFlag.PUBSUB) && !localReplies.isBegunAnError())) {
@@ -124,14 +123,14 @@ final class LocalCommands {
 
   /**
    * Runs a command, and leaves its reply begun in {@link LocalReplies}. Returns false if the
-   * command must wait: then the client is resumed later.
+   * command must wait for work on another thread.
    */
   boolean tryRun(DispatchedClient client, CommandSpec spec, Arguments args) {
     long begin = System.nanoTime();
     try {
       spec.run(args, client.connection(), localReplies.begin(client));
     } catch (HeldException later) {
-      held.holdBriefly(client);
+
       return false;
     } catch (RuntimeException e) {
       logger.error("command failed command={}", spec, e);

@@ -8,6 +8,8 @@ import heartwood.server.dispatch.client.DispatchedClient;
 import heartwood.server.dispatch.client.ErrorReplies;
 import heartwood.server.dispatch.client.InFlightCommands.Lane;
 import heartwood.server.dispatch.client.Outcome;
+import heartwood.server.dispatch.client.PendingBytes;
+import heartwood.server.dispatch.client.ReplyQueue;
 import heartwood.server.replication.NoResult;
 import heartwood.server.report.CommandMeter;
 import heartwood.server.report.CommandObserver;
@@ -16,36 +18,29 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Sends the replies that an event loop makes itself: errors, and replies to commands about the
- * connection. Each waits for its turn behind the client's unanswered commands. Confined to the
- * loop.
+ * connection. Each waits for its turn in the client's {@link ReplyQueue}. Confined to the loop.
  */
 public final class LocalReplies {
   private static final int OK_BYTES = "+OK\r\n".length();
 
   private final ReplyScratch scratch;
-  private final BatchAccumulator accumulator;
-  private final Forwarding forwarding;
+  private final PendingBytes backlog;
   private final CommandObserver observer;
 
-  LocalReplies(
-      ReplyScratch scratch,
-      BatchAccumulator accumulator,
-      Forwarding forwarding,
-      CommandObserver observer) {
+  LocalReplies(ReplyScratch scratch, PendingBytes backlog, CommandObserver observer) {
     this.scratch = scratch;
-    this.accumulator = accumulator;
-    this.forwarding = forwarding;
+    this.backlog = backlog;
     this.observer = observer;
   }
 
   /**
-   * Whether a reply from this event loop must wait because it cannot be queued behind the client's
-   * unanswered commands.
+   * Whether a command that this loop answers must wait for the client's earlier commands. Nothing
+   * runs behind a command that travels alone. And a returned command that is refused has its place
+   * in the middle of the queue, so it waits until it is first.
    */
   static boolean mustWait(DispatchedClient client) {
-    return (client.lane() == Lane.FORWARD && client.isBlocked())
-        || client.lane() == Lane.WAIT
-        || client.inFlight().isLeavingLog();
+    return client.awaitsReplies()
+        && (client.lane() == Lane.WAIT || client.isBlocked() || client.inFlight().hasReturned());
   }
 
   /** Begins a reply, to be sent by {@link #sendBegun}. */
@@ -68,17 +63,7 @@ public final class LocalReplies {
   }
 
   void send(DispatchedClient client, byte[] bytes, int length) {
-    Lane lane = client.lane();
-    if (lane == Lane.NONE) {
-      client.write(bytes, 0, length);
-      return;
-    }
-    client.inFlight().enter(lane, length);
-    if (lane == Lane.FORWARD) {
-      forwarding.answerInTurn(client, Arrays.copyOf(bytes, length));
-    } else {
-      accumulator.batch(lane, client).addAnswer(client, bytes, length);
-    }
+    client.replies().add(bytes, length, backlog);
   }
 
   /** Returns a copy of the current reply, to be sent as part of another reply. */
@@ -107,7 +92,7 @@ public final class LocalReplies {
 
   private Outcome simple(DispatchedClient client, String word) {
     if (mustWait(client)) {
-      return Outcome.HELD;
+      return Outcome.AWAITS_REPLIES;
     }
     if (!client.isSilent()) {
       begin(client).simpleString(word);
@@ -124,7 +109,7 @@ public final class LocalReplies {
   /** Returns a forwarded command to its node, once the client's earlier commands are answered. */
   Outcome giveBack(DispatchedClient forwarded, CommandSpec spec) {
     if (forwarded.awaitsReplies()) {
-      return Outcome.HELD;
+      return Outcome.AWAITS_REPLIES;
     }
     observer.rejected(spec, ErrorReplies.NOT_EXECUTED);
     forwarded.write(NoResult.NOT_EXECUTED, 1);
@@ -134,7 +119,7 @@ public final class LocalReplies {
   /** Answers with an error, and counts the command as rejected. */
   Outcome reject(DispatchedClient client, @Nullable CommandSpec spec, String message) {
     if (mustWait(client)) {
-      return Outcome.HELD;
+      return Outcome.AWAITS_REPLIES;
     }
     observer.rejected(spec, message);
     client

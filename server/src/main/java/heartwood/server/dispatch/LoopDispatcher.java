@@ -113,7 +113,7 @@ public final class LoopDispatcher implements Dispatcher {
     accumulator = new BatchAccumulator(threads, routes);
     held = new HeldClients(threads.loop(), leadership, applied, leaderWait);
     slots = new SlotRules(settings.allowsCrossSlot());
-    localReplies = new LocalReplies(scratch, accumulator, forwarding, observer);
+    localReplies = new LocalReplies(scratch, pendingBytes, observer);
     HistoryReadRouting routing =
         new HistoryReadRouting(applied, engine.logClock()::millis, settings.momentWaitMillis());
     historyReads =
@@ -136,12 +136,7 @@ public final class LoopDispatcher implements Dispatcher {
     sliced = new SlicedPath(table, engine::jobLimits, routes, threads);
     local =
         new LocalCommands(
-            logins.users(),
-            slots,
-            localReplies,
-            held,
-            historyReads,
-            engine.counters().internalErrors);
+            logins.users(), slots, localReplies, historyReads, engine.counters().internalErrors);
     ExecPath exec = new ExecPath(table, localReplies, local, tracking, this::route);
     transactions =
         new TransactionPath(
@@ -155,9 +150,9 @@ public final class LoopDispatcher implements Dispatcher {
             pendingBytes,
             this::route);
     exemptions = new ScriptExemptions(engine.state(), space, threads.apply());
-    userChanges = new UserChangePath(table, logins, leaderWait, localReplies, held, this::route);
+    userChanges = new UserChangePath(table, logins, leaderWait, localReplies, this::route);
     AccessCheck access =
-        new AccessCheck(logins, applied, leaderWait, held, localReplies, transactions, userChanges);
+        new AccessCheck(logins, applied, leaderWait, localReplies, transactions, userChanges);
     admission =
         new Admission(
             table,
@@ -170,24 +165,33 @@ public final class LoopDispatcher implements Dispatcher {
             transactions);
   }
 
-  /** Takes a decoded command of a client, or holds it: then the client must dispatch it again. */
+  /** Takes a decoded command of a client, or holds it: then the client is woken later. */
   public Outcome dispatch(DispatchedClient client, Request request) {
+    AppliedView.Point reached = routes.applied().present();
+    return held.register(client, admit(client, request), reached);
+  }
+
+  private Outcome admit(DispatchedClient client, Request request) {
     if (client.isGone()) {
       // The command never runs. After a broken link, the client's node may send it again.
-      return Outcome.HELD;
+      return Outcome.AWAITS_CLOSE;
+    }
+    if (admission.isClosedTo(client)) {
+      return Outcome.AWAITS_CLOSE;
     }
     if (admission.mustHold(client)
         || !client.inFlight().mayGoUnder(leadership.present().term(), this)) {
-      return Outcome.HELD;
+      return Outcome.AWAITS_REPLIES;
     }
     client.state().beginCommand();
     client.inFlight().beginCommand();
     int unanswered = client.unansweredCount();
     CommandSpec spec = client.called(client.commands(table), request);
     Outcome refused = admission.refuse(client, spec, request);
-    if ((refused != null ? refused : take(client, requireNonNull(spec), request)) == Outcome.HELD) {
+    Outcome outcome = refused != null ? refused : take(client, requireNonNull(spec), request);
+    if (outcome.isHeld()) {
       client.state().holdCommand();
-      return Outcome.HELD;
+      return outcome;
     }
     if (client.unansweredCount() > unanswered) {
       client.inFlight().onTaken();
@@ -230,11 +234,11 @@ public final class LoopDispatcher implements Dispatcher {
       return localReplies.giveBack(client, spec);
     }
     if (admission.isPaused(client, spec, request, exemptions)) {
-      held.holdForRetry(client);
-      if (!ScriptExemptions.isPending(client)) {
-        client.onPaused();
+      if (ScriptExemptions.isPending(client)) {
+        return Outcome.AWAITS_SCRIPT_FLAGS;
       }
-      return Outcome.HELD;
+      client.onPaused();
+      return Outcome.AWAITS_TICK;
     }
     if (spec.has(CommandTrait.ENDS_TRANSACTION)) {
       transactions.end(client);
@@ -283,7 +287,7 @@ public final class LoopDispatcher implements Dispatcher {
    */
   public Outcome refuse(DispatchedClient client, String message) {
     if (LocalReplies.mustWait(client) || client.inFlight().hasReturned()) {
-      return Outcome.HELD;
+      return Outcome.AWAITS_REPLIES;
     }
     localReplies.begin(client).error(message);
     localReplies.sendBegun(client);
@@ -302,8 +306,7 @@ public final class LoopDispatcher implements Dispatcher {
       return reject(client, spec, ErrorReplies.OVERLOADED);
     }
     if (pendingBytes.isFull() && CommandBatch.commandBytes(request) > SMALL_READ_BYTES) {
-      held.holdForRetry(client);
-      return Outcome.HELD;
+      return Outcome.AWAITS_TICK;
     }
     Leadership present = leadership.present();
     if (present.isSelf()) {
@@ -322,8 +325,8 @@ public final class LoopDispatcher implements Dispatcher {
     }
     Member leader = present.leader();
     if (leader == null) {
-      return held.tryHoldForLeader(client, present)
-          ? Outcome.HELD
+      return held.mayAwaitLeader(present)
+          ? Outcome.AWAITS_LEADER
           : reject(client, spec, ErrorReplies.NO_LEADER);
     }
     boolean isForAnyNode =
@@ -341,7 +344,7 @@ public final class LoopDispatcher implements Dispatcher {
       return read(client, spec, request);
     }
     if (forwarding.mustHold(client, spec) || !enterPaced(client, Lane.FORWARD, spec, request)) {
-      return Outcome.HELD;
+      return Outcome.AWAITS_REPLIES;
     }
     if (spec.action() instanceof AwaitNodes) {
       client.blocked().begin();
@@ -373,7 +376,8 @@ public final class LoopDispatcher implements Dispatcher {
     } else if (action instanceof Read || action instanceof AskNodes) {
       return read(client, spec, request);
     } else if (client.awaitsReplies()) {
-      return Outcome.HELD; // The rest comes alone. WAIT, for one, is about the earlier writes.
+      return Outcome
+          .AWAITS_REPLIES; // The rest comes alone. WAIT, for one, is about the earlier writes.
     } else if (action instanceof AwaitNodes wait) {
       return waitForNodes(client, spec, wait.command(), request);
     } else if (action instanceof MembershipRequest.Reader reader) {
@@ -400,7 +404,9 @@ public final class LoopDispatcher implements Dispatcher {
     if (refusal != null) {
       Verdict verdict = exemptions.fromLackOfSpace(client, spec, request);
       if (verdict != Verdict.EXEMPT) {
-        return verdict == Verdict.PENDING ? Outcome.HELD : reject(client, spec, refusal);
+        return verdict == Verdict.PENDING
+            ? Outcome.AWAITS_SCRIPT_FLAGS
+            : reject(client, spec, refusal);
       }
     }
     if (spec.mayWait(request)) {
@@ -410,7 +416,7 @@ public final class LoopDispatcher implements Dispatcher {
       return sliced.take(client, spec, request);
     }
     if (couldOvertakeMessage(client, spec) || !enterPaced(client, Lane.LOG, spec, request)) {
-      return Outcome.HELD;
+      return Outcome.AWAITS_REPLIES;
     }
     client.inFlight().markWrite();
     CommandBatch batch = accumulator.batch(Lane.LOG, client);
@@ -436,14 +442,14 @@ public final class LoopDispatcher implements Dispatcher {
 
   /** A read after unanswered writes goes through the log with them. Most others need no log. */
   private Outcome read(DispatchedClient client, CommandSpec spec, Request request) {
-    if (held.tryHoldForFirstEntry(client)) {
-      return Outcome.HELD;
+    if (held.mustAwaitFirstEntry()) {
+      return Outcome.AWAITS_PROGRESS;
     }
     boolean needsEntry = needsEntry(spec) && leadership.present().isSelf();
     if (client.lane() == Lane.LOG || needsEntry) {
       if ((client.inFlight().isLeavingLog() && !needsEntry)
           || !enterPaced(client, Lane.LOG, spec, request)) {
-        return Outcome.HELD;
+        return Outcome.AWAITS_REPLIES;
       }
       if (needsEntry) {
         client.inFlight().markWrite();
@@ -458,7 +464,7 @@ public final class LoopDispatcher implements Dispatcher {
         accumulator.requireRound(client); // The other nodes would drop a deposed leader's message.
       }
     } else {
-      return Outcome.HELD;
+      return Outcome.AWAITS_REPLIES;
     }
     return Outcome.TAKEN;
   }
@@ -467,7 +473,7 @@ public final class LoopDispatcher implements Dispatcher {
     boolean mayWait = client.lane() == Lane.BOUNDED;
     Lane lane = !mayWait && routes.staleReads().allows() ? Lane.LOCAL : Lane.BOUNDED;
     if (!enter(client, lane, request)) {
-      return Outcome.HELD;
+      return Outcome.AWAITS_REPLIES;
     }
     tracking.addRead(accumulator.batch(lane, client), client, spec, request);
     return Outcome.TAKEN;
@@ -553,21 +559,22 @@ public final class LoopDispatcher implements Dispatcher {
   @Override
   public Outcome dispatchAgain(
       DispatchedClient client, UnexecutedCommand command, boolean isTooLate) {
+    AppliedView.Point reached = routes.applied().present();
+    Outcome outcome = routeAgain(client, command, isTooLate);
+    client.ensure(
+        outcome != Outcome.AWAITS_REPLIES || client.awaitsReplies(),
+        "a reply will wake the returned command");
+    return held.register(client, outcome, reached);
+  }
+
+  private Outcome routeAgain(
+      DispatchedClient client, UnexecutedCommand command, boolean isTooLate) {
     if (!client.inFlight().mayGoUnder(leadership.present().term(), this)) {
-      return Outcome.HELD;
+      return Outcome.AWAITS_REPLIES;
     }
-    byte[] made = command.answer();
+
     CommandSpec spec = command.spec();
     Request request = command.request();
-    if (made != null || spec == null || request == null) {
-      if (LocalReplies.mustWait(client)) {
-        return Outcome.HELD;
-      }
-      if (made != null) {
-        localReplies.send(client, made, made.length);
-      }
-      return Outcome.TAKEN;
-    }
     HistoryRead asked = command.past();
     return client
         .state()
@@ -592,8 +599,8 @@ public final class LoopDispatcher implements Dispatcher {
   }
 
   @Override
-  public void holdForRetry(DispatchedClient client) {
-    held.holdForRetry(client);
+  public void holdForTick(DispatchedClient client) {
+    held.register(client, Outcome.AWAITS_TICK, routes.applied().present());
   }
 
   @Override

@@ -82,13 +82,7 @@ public final class ScriptExemptions {
     apply.execute(
         () -> {
           ScriptFlags found = state.scriptFlags(lookup.spec(), lookup.subject());
-          client
-              .loop()
-              .execute(
-                  () -> {
-                    lookup.flags().complete(found);
-                    client.inFlight().goOn();
-                  });
+          client.loop().execute(() -> lookup.flags().complete(found));
         });
   }
 }

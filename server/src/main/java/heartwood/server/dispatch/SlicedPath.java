@@ -45,7 +45,7 @@ final class SlicedPath {
 
   Outcome take(DispatchedClient client, CommandSpec spec, Request request) {
     if (client.awaitsReplies()) {
-      return Outcome.HELD;
+      return Outcome.AWAITS_REPLIES;
     }
     client.inFlight().enter(Lane.WAIT, CommandBatch.commandBytes(request));
     CommandBatch asked = new CommandBatch();

@@ -46,12 +46,12 @@ final class TransactionPath {
      */
     default Outcome ask(DispatchedClient client, CommandSpec spec, Request request) {
       if (client.awaitsReplies()) {
-        return Outcome.HELD;
+        return Outcome.AWAITS_REPLIES;
       }
       client.query().begin();
       Outcome outcome = take(client, spec, request);
       if (client.awaitsReplies()) {
-        return Outcome.HELD; // The answer is on its way.
+        return Outcome.AWAITS_REPLIES; // The answer is on its way.
       }
       client.query().end();
       return outcome; // The question was refused, or waits for a leader.
@@ -137,7 +137,8 @@ final class TransactionPath {
           : exec.take(client, spec, OnceRequest.tokenOf(request));
     }
     if (LocalReplies.mustWait(client)) {
-      return Outcome.HELD; // These commands take effect at once, so they must not run twice.
+      return Outcome
+          .AWAITS_REPLIES; // These commands take effect at once, so they must not run twice.
     }
     Moment frozenAt = client.state().frozenAt();
     if (frozenAt != null
@@ -193,7 +194,7 @@ final class TransactionPath {
 
   private Outcome refuseWhole(DispatchedClient client, CommandSpec exec, String error) {
     if (LocalReplies.mustWait(client)) {
-      return Outcome.HELD;
+      return Outcome.AWAITS_REPLIES;
     }
     end(client);
     return localReplies.reject(client, exec, error);
@@ -238,7 +239,7 @@ final class TransactionPath {
   /** Queues a command, or refuses it and with it the whole transaction. */
   private Outcome queue(DispatchedClient client, CommandSpec spec, Request request) {
     if (LocalReplies.mustWait(client)) {
-      return Outcome.HELD;
+      return Outcome.AWAITS_REPLIES;
     }
     int slot = slotOf(client, spec, request);
     String refusal = refusal(client, spec, request, slot);

@@ -38,7 +38,7 @@ final class UserChangePath {
   private final Logins logins;
   private final LeaderWait leaderWait;
   private final LocalReplies localReplies;
-  private final HeldClients held;
+
   private final TransactionPath.Route route;
 
   UserChangePath(
@@ -46,20 +46,19 @@ final class UserChangePath {
       Logins logins,
       LeaderWait leaderWait,
       LocalReplies localReplies,
-      HeldClients held,
       TransactionPath.Route route) {
     this.table = table;
     this.logins = logins;
     this.leaderWait = leaderWait;
     this.localReplies = localReplies;
-    this.held = held;
+
     this.route = route;
   }
 
   /** Called again while the command is held. */
   Outcome take(DispatchedClient client, CommandSpec spec, ChangeUsers action, Request request) {
     if (client.awaitsReplies()) {
-      return Outcome.HELD;
+      return Outcome.AWAITS_REPLIES;
     }
     UserState state = client.userState();
     if (state.changeResult == null) {
@@ -92,8 +91,7 @@ final class UserChangePath {
     } catch (CommandException e) {
       return localReplies.reject(client, spec, e.reply());
     } catch (HeldException later) {
-      held.holdBriefly(client);
-      return Outcome.HELD;
+      return Outcome.AWAITS_PROGRESS;
     }
     return route.ask(client, table.get(action.logged()), change);
   }
@@ -104,7 +102,7 @@ final class UserChangePath {
    */
   @Nullable Outcome initialize(DispatchedClient client, CommandSpec spec) {
     if (client.awaitsReplies()) {
-      return Outcome.HELD;
+      return Outcome.AWAITS_REPLIES;
     }
     EncodedReply result = client.query().end();
     client.userState().isInitializing = false;
@@ -128,8 +126,7 @@ final class UserChangePath {
       reply = parts.get(1);
       if (!logins.spread().isConfirmed(parts.get(0).integer())) {
         if (client.userState().waitNanos(leaderWait.nowNanos()) < CONFIRMATION_NANOS) {
-          held.holdBriefly(client);
-          return Outcome.HELD;
+          return Outcome.AWAITS_PROGRESS;
         }
         logger.warn("change of users not confirmed by all nodes in time command={}", spec);
       }

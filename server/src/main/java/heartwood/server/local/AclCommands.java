@@ -20,6 +20,7 @@ import heartwood.server.command.acl.User;
 import heartwood.server.command.acl.UserLines;
 import heartwood.server.command.acl.UserWrites;
 import heartwood.server.command.spec.AclCategory;
+import heartwood.server.config.LiveConfig;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.util.ArrayList;
@@ -46,11 +47,15 @@ final class AclCommands {
   private final SecureRandom random = new SecureRandom();
 
   AclCommands(CommandTable table, NodeServices node) {
+    this(table, node.logins(), node.config(), node.clock());
+  }
+
+  AclCommands(CommandTable table, Logins logins, LiveConfig config, Clock clock) {
     this.table = table;
-    this.logins = node.logins();
-    this.clock = node.clock();
-    this.log = new AclLog(node.config(), node.clock());
-    this.file = new AclFile(node.config(), table);
+    this.logins = logins;
+    this.clock = clock;
+    this.log = new AclLog(config, clock);
+    this.file = new AclFile(config, table);
   }
 
   void register() {

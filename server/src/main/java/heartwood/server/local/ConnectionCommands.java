@@ -23,6 +23,7 @@ import heartwood.server.config.NetworkRules;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.Rights;
 import heartwood.server.report.AuditLog;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** The commands that set up a connection, such as HELLO, AUTH and SELECT. */
@@ -30,12 +31,16 @@ final class ConnectionCommands {
   private static final String WRONG_PASSWORD =
       "WRONGPASS invalid username-password pair or user is disabled.";
 
-  private final NodeServices node;
+  private final BooleanSupplier leads;
   private final Logins logins;
 
   ConnectionCommands(NodeServices node) {
-    this.node = node;
-    this.logins = node.logins();
+    this(node.logins(), () -> node.cluster().topology().leads());
+  }
+
+  ConnectionCommands(Logins logins, BooleanSupplier leads) {
+    this.logins = logins;
+    this.leads = leads;
   }
 
   void register(CommandTable table) {
@@ -258,7 +263,7 @@ final class ConnectionCommands {
   private void introduce(Connection connection, ReplySink reply) {
     PortKind portKind = connection.portKind();
     boolean isSentinel = portKind == PortKind.SENTINEL; // A Sentinel reports no role.
-    boolean isMaster = portKind.isMaster(node.cluster().topology().leads());
+    boolean isMaster = portKind.isMaster(leads.getAsBoolean());
     reply.map(isSentinel ? 6 : 7);
     field(reply, "server", "redis");
     field(reply, "version", InfoCommand.REDIS_VERSION);

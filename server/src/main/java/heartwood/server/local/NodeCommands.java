@@ -2,7 +2,11 @@ package heartwood.server.local;
 
 import heartwood.server.command.CommandTable;
 import heartwood.server.command.WaitCommand;
+import heartwood.server.command.acl.Logins;
+import heartwood.server.config.LiveConfig;
 import heartwood.server.report.SentinelView;
+import java.time.Clock;
+import java.util.function.BooleanSupplier;
 
 /** Registers the commands about connections, the node and the cluster. */
 public final class NodeCommands {
@@ -23,6 +27,13 @@ public final class NodeCommands {
     HelpCommands.register(table, "sentinel");
     HelpCommands.register(table, "client");
     HelpCommands.register(table, "command");
+  }
+
+  /** Registers PING, AUTH, ACL and the like, for a simulated node, which has no reports. */
+  public static void registerLogins(
+      CommandTable table, Logins logins, LiveConfig config, Clock clock, BooleanSupplier leads) {
+    new ConnectionCommands(logins, leads).register(table);
+    new AclCommands(table, logins, config, clock).register();
   }
 
   /** Registers all commands of the ports with data. */

@@ -1,23 +1,17 @@
 package heartwood.server.net;
 
-import heartwood.resp.netty.FrameLimits;
-import heartwood.server.command.CommandSpec;
-import heartwood.server.command.Connection;
 import heartwood.server.command.PortKind;
 import heartwood.server.command.acl.Logins;
-import heartwood.server.command.spec.CommandTrait;
 import heartwood.server.config.Directives;
 import heartwood.server.config.LiveConfig;
 import heartwood.server.config.NetworkRules;
-import heartwood.server.config.OutputLimits;
 import heartwood.server.config.TlsDirectives;
-import heartwood.server.keyspace.limit.MemoryBounds;
-import heartwood.server.local.ClientRegistry;
+import heartwood.server.net.connection.Connections;
+import heartwood.server.net.connection.LoopContext;
 import heartwood.server.net.socket.OpenFiles;
 import heartwood.server.net.socket.Sockets;
 import heartwood.server.net.tls.NodeTls;
 import heartwood.server.net.tls.TlsPort;
-import heartwood.server.tracking.TrackingTable;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.channel.Channel;
@@ -32,18 +26,11 @@ import io.netty.channel.epoll.Epoll;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.time.Clock;
-import java.util.Map;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Accepts and tracks the clients of one service, either data or Sentinel. Thread-safe. */
-final class ClientServer implements ClientRegistry {
+/** Listens for the clients of one service, either data or Sentinel. Thread-safe. */
+final class ClientServer {
   private static final WriteBufferWaterMark WATER_MARK =
       new WriteBufferWaterMark(512 * 1024, 1024 * 1024);
 
@@ -58,19 +45,7 @@ final class ClientServer implements ClientRegistry {
   private final EventLoopGroup loops;
   private final Function<Channel, LoopContext> contexts;
   private final LiveConfig config;
-  private final Clock clock;
-  private final ClientService service;
-  private final TrackingTable trackingTable;
-  private final TrafficCounters statistics;
-  private final SlowReaders slowReaders;
-  private final Map<Long, SocketClient> clients = new ConcurrentSkipListMap<>();
-  private final ClientQuota quota;
-
-  /** Clients that have closed their sending side and still wait for replies. */
-  private final Set<SocketClient> leaving = ConcurrentHashMap.newKeySet();
-
-  private volatile boolean isRefusingHandshakes;
-  private volatile UserRates rates;
+  private final Connections connections;
 
   /**
    * @param contexts finds the context of a channel's event loop
@@ -81,67 +56,13 @@ final class ClientServer implements ClientRegistry {
       EventLoopGroup loops,
       Function<Channel, LoopContext> contexts,
       LiveConfig config,
-      Clock clock,
-      ClientService service,
-      TrackingTable trackingTable,
-      TrafficCounters statistics,
-      ReplyMemory replyMemory,
-      ClientQuota quota) {
+      Connections connections) {
     this.sockets = sockets;
     this.tls = tls;
     this.loops = loops;
     this.contexts = contexts;
     this.config = config;
-    this.clock = clock;
-    this.service = service;
-    this.trackingTable = trackingTable;
-    this.statistics = statistics;
-    this.slowReaders = new SlowReaders(replyMemory);
-    this.quota = quota;
-    rates = new UserRates(config.get(Directives.USER_RATE_LIMIT));
-    config.onChange(changed -> followRates());
-  }
-
-  private synchronized void followRates() {
-    rates = rates.following(config.get(Directives.USER_RATE_LIMIT));
-  }
-
-  RequestMemory requestMemory() {
-    return quota.requestMemory();
-  }
-
-  UserRates rates() {
-    return rates;
-  }
-
-  /** Ends all waits for elements, because the node is stopping. */
-  void stopWaiting() {
-    for (SocketClient client : clients.values()) {
-      if (!client.context().loop().isShuttingDown()) {
-        client.loop().execute(client::stopWaiting);
-      }
-    }
-  }
-
-  void setRefusingHandshakes(boolean isRefusing) {
-    isRefusingHandshakes = isRefusing;
-  }
-
-  /**
-   * Whether a client that sends this command is disconnected. Lettuce asks the next Sentinel only
-   * if it cannot connect to this one. A reply that names no master is not enough.
-   */
-  boolean turnsAway(CommandSpec spec) {
-    return isRefusingHandshakes && spec.has(CommandTrait.HANDSHAKE);
-  }
-
-  /** See {@link NodeNetwork#disconnectPlainClients}. */
-  void disconnectPlain(boolean includesAll) {
-    for (SocketClient client : clients.values()) {
-      if (!client.portKind().isCluster()) {
-        client.loop().execute(() -> client.leaveIsolatedNode(includesAll));
-      }
-    }
+    this.connections = connections;
   }
 
   /** Binds and returns the listening channel, or throws what the socket throws. */
@@ -184,8 +105,10 @@ final class ClientServer implements ClientRegistry {
                   accepted
                       .pipeline()
                       .addLast(
-                          new ClientHandler(
-                              ClientServer.this, contexts.apply(accepted), portKind, limits()));
+                          new ChannelSocket(
+                              accepted,
+                              socket ->
+                                  connections.accept(socket, contexts.apply(accepted), portKind)));
                 } else {
                   refuse(accepted, refusal);
                 }
@@ -210,13 +133,13 @@ final class ClientServer implements ClientRegistry {
             config.current(), from.getAddress(), !logins(accepted).isOpen())) {
       return "-" + NetworkRules.PROTECTED_MODE_DENIED + "\r\n";
     }
-    return clients.size() >= config.get(Directives.MAXCLIENTS) || !OpenFiles.hasRoom(accepted)
+    return connections.count() >= config.get(Directives.MAXCLIENTS) || !OpenFiles.hasRoom(accepted)
         ? "-ERR max number of clients reached\r\n"
         : null;
   }
 
   private void refuse(Channel accepted, String refusal) {
-    statistics.rejectedConnections.increment();
+    connections.statistics().rejectedConnections.increment();
     // The node spends no handshake on a client that it has no room for.
     if (tls.isOn(TlsPort.CLIENTS) && refusal.startsWith("-DENIED")) {
       accepted.pipeline().addLast(new DeferredRefusal(refusal));
@@ -229,108 +152,7 @@ final class ClientServer implements ClientRegistry {
         .addListener(ChannelFutureListener.CLOSE);
   }
 
-  private FrameLimits limits() {
-    return FrameLimits.DEFAULT
-        .withMaxBulkBytes(bounded(config.get(Directives.PROTO_MAX_BULK_LEN)))
-        .withMaxRequestBytes(bounded(config.get(Directives.CLIENT_QUERY_BUFFER_LIMIT)))
-        .withMaxArgumentCount(MemoryBounds.MAX_ARGUMENTS);
-  }
-
-  private static long bounded(long bytes) {
-    return Math.min(bytes, MemoryBounds.MAX_COMMAND_BYTES);
-  }
-
-  SocketClient accept(
-      Channel channel, LoopContext context, PortKind portKind, ClientHandler handler) {
-    statistics.connections.increment();
-    long id = quota.lastId().incrementAndGet();
-    SocketClient client = new SocketClient(id, channel, context, portKind, handler, this);
-    logins(channel).greet(client.state());
-    clients.put(id, client);
-    return client;
-  }
-
-  /** To be called once a second. Disconnects clients that are idle or do not read their replies. */
-  void check() {
-    SocketClient slowest = slowReaders.check(clients.values());
-    if (slowest != null) {
-      slowest.context().loop().execute(slowest::cutForRoom);
-    }
-    long nowMillis = nowMillis();
-    for (SocketClient client : leaving) {
-      client.context().loop().execute(() -> client.lookWhileLeaving(nowMillis));
-    }
-    long idleMillis = TimeUnit.SECONDS.toMillis(config.get(Directives.TIMEOUT));
-    rates.dropIdle(System.nanoTime());
-    long loginMillis = TimeUnit.SECONDS.toMillis(config.get(Directives.LOGIN_TIMEOUT));
-    boolean isMemoryScarce = requestMemory().isScarce();
-    for (SocketClient client : clients.values()) {
-      if (isMemoryScarce && client.queryBytes() > 0) {
-        client.requireProgress();
-      }
-      if (loginMillis > 0 && nowMillis - client.createdMillis() > loginMillis) {
-        client.requireLogin();
-      }
-      OutputLimits.Limit limit = outputLimit(client.clientClass());
-      if (idleMillis > 0 || !limit.isNone()) {
-        client.context().loop().execute(() -> client.check(nowMillis, idleMillis, limit));
-      }
-    }
-  }
-
-  /** Whether a client that has not logged in may not have a buffer of this size. */
-  boolean isOverLoginLimit(long bufferBytes) {
-    long limit = config.get(Directives.LOGIN_BUFFER_LIMIT);
-    return limit > 0 && bufferBytes > limit;
-  }
-
-  /** How many bytes of replies a client may leave unread. */
-  OutputLimits.Limit outputLimit(OutputLimits.ClientClass clientClass) {
-    return config.get(Directives.CLIENT_OUTPUT_BUFFER_LIMIT).of(clientClass);
-  }
-
-  @Nullable SocketClient find(long id) {
-    return clients.get(id);
-  }
-
-  void forget(SocketClient client) {
-    clients.remove(client.id());
-    leaving.remove(client);
-  }
-
-  /** The client has closed its sending side. */
-  void onInputOver(SocketClient client) {
-    client.beginToLeave(nowMillis());
-    leaving.add(client);
-  }
-
   private Logins logins(Channel channel) {
     return contexts.apply(channel).dispatcher().logins();
-  }
-
-  ClientService service() {
-    return service;
-  }
-
-  TrackingTable trackingTable() {
-    return trackingTable;
-  }
-
-  TrafficCounters statistics() {
-    return statistics;
-  }
-
-  long nowMillis() {
-    return clock.millis();
-  }
-
-  @Override
-  public int count() {
-    return clients.size();
-  }
-
-  @Override
-  public void forEach(Consumer<Connection> consumer) {
-    clients.values().forEach(consumer);
   }
 }

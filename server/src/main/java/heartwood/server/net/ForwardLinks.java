@@ -2,6 +2,8 @@ package heartwood.server.net;
 
 import heartwood.raft.message.Frame;
 import heartwood.raft.message.Member;
+import heartwood.server.net.connection.ArrivingReplies;
+import heartwood.server.net.connection.ReplyMemory;
 import heartwood.server.net.forward.ForwardTransport;
 import heartwood.server.net.peer.PeerFrames;
 import heartwood.server.net.peer.PeerLink;
@@ -24,25 +26,20 @@ final class ForwardLinks implements ForwardTransport {
   private final PeerNetwork network;
   private final EventLoop loop;
   private final int stream;
-  private final Runnable flushAll;
+
   private final Tracer tracer;
   private final ReplyMemory memory;
 
   /**
    * @param stream the loop's number. The leader keeps only the newest connection of each stream
    */
-  ForwardLinks(
-      PeerNetwork network,
-      EventLoop loop,
-      int stream,
-      Runnable flushAll,
-      Tracer tracer,
-      ReplyMemory memory) {
+  ForwardLinks(PeerNetwork network, EventLoop loop, int stream, Tracer tracer, ReplyMemory memory) {
+
     this.memory = memory;
     this.network = network;
     this.loop = loop;
     this.stream = stream;
-    this.flushAll = flushAll;
+
     this.tracer = tracer;
   }
 
@@ -51,11 +48,6 @@ final class ForwardLinks implements ForwardTransport {
     SocketLink link = new SocketLink(leader, listener);
     link.open();
     return link;
-  }
-
-  @Override
-  public void flushReplies() {
-    flushAll.run();
   }
 
   @Override

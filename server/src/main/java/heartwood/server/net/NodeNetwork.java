@@ -15,12 +15,16 @@ import heartwood.server.config.ServerConfig;
 import heartwood.server.config.Sizing;
 import heartwood.server.config.TlsDirectives;
 import heartwood.server.dispatch.CommandEngine;
-import heartwood.server.dispatch.LoopDispatcher;
-import heartwood.server.dispatch.client.PendingBytes;
 import heartwood.server.founding.ProbeResponder;
 import heartwood.server.keyspace.limit.MemoryBounds;
 import heartwood.server.local.ClientRegistry;
-import heartwood.server.net.forward.Forwarder;
+import heartwood.server.net.connection.ClientQuota;
+import heartwood.server.net.connection.ClientService;
+import heartwood.server.net.connection.Connections;
+import heartwood.server.net.connection.LoopContext;
+import heartwood.server.net.connection.Outboxes;
+import heartwood.server.net.connection.ReplyMemory;
+import heartwood.server.net.connection.TrafficCounters;
 import heartwood.server.net.peer.FrameCompressor;
 import heartwood.server.net.peer.NettyTransport;
 import heartwood.server.net.peer.PeerFaults;
@@ -29,7 +33,6 @@ import heartwood.server.net.peer.PeerNetwork;
 import heartwood.server.net.socket.UnixSocketFile;
 import heartwood.server.net.tls.NodeTls;
 import heartwood.server.pubsub.SubscriberCounts;
-import heartwood.server.replication.apply.Origin;
 import heartwood.server.threads.NodeThreads;
 import heartwood.server.trace.Tracer;
 import heartwood.storage.FileFault;
@@ -45,13 +48,13 @@ import java.time.Clock;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
@@ -77,8 +80,10 @@ public final class NodeNetwork {
   private final IdentityHashMap<EventExecutor, LoopContext> contexts = new IdentityHashMap<>();
   private final List<Channel> listeners = new ArrayList<>();
   private final NettyTransport transport;
-  private final ClientServer clients;
-  private final ClientServer sentinelClients;
+  private final Connections clients;
+  private final Connections sentinelClients;
+  private final ClientServer clientServer;
+  private final ClientServer sentinelServer;
   private final PeerServer peerServer;
   private int ticks;
 
@@ -132,40 +137,25 @@ public final class NodeNetwork {
     if (!loops.contains(raftLoop)) {
       loops.add(raftLoop);
     }
+    LoopContext.Shared shared =
+        new LoopContext.Shared(
+            engine,
+            memory,
+            MemoryBounds.MAX_BACKLOG_BYTES / loops.size(),
+            tracer,
+            fault -> traffic.connectionFaults.increment());
     for (EventExecutor executor : loops) {
       EventLoop loop = (EventLoop) executor;
-      ForwardLinks forwardLinks =
-          new ForwardLinks(
-              peers, loop, contexts.size(), () -> contextOf(loop).flushAll(), tracer, memory);
-      Origin origin =
-          engine
-              .state()
-              .forwardOutcomes()
-              .newOrigin(new SecureRandom().nextLong(), new BoundedCapture(memory));
-      Forwarder forwarder = new Forwarder(engine, loop, origin, forwardLinks);
-      PendingBytes pendingBytes = new PendingBytes(MemoryBounds.MAX_BACKLOG_BYTES / loops.size());
-      LoopDispatcher dispatcher =
-          engine.dispatcher(loop, forwarder, new ReplyBuffer(memory), pendingBytes);
-      LoopContext context = new LoopContext(loop, dispatcher, forwarder, memory, tracer);
-      contexts.put(loop, context);
+      ForwardLinks links = new ForwardLinks(peers, loop, contexts.size(), tracer, memory);
+      contexts.put(
+          loop, new LoopContext(shared, new NettyLoop(loop), links, new SecureRandom().nextLong()));
     }
-    ClientQuota quota = ClientQuota.of(Sizing.of(config.current()).directBytes());
-    Function<ClientService, ClientServer> serverOf =
-        service ->
-            new ClientServer(
-                peers.sockets(),
-                peers.tls(),
-                clientLoops,
-                channel -> contextOf(channel.eventLoop()),
-                config,
-                clock,
-                service,
-                engine.trackingTable(),
-                traffic,
-                memory,
-                quota);
-    clients = serverOf.apply(new ClientService(table, engine.exchange().registry()));
-    sentinelClients = serverOf.apply(sentinel);
+    ClientQuota quota = new ClientQuota(Sizing.of(config.current()).directBytes());
+    ClientService data = new ClientService(table, engine.exchange().registry());
+    clients = new Connections(shared, data, config, clock, traffic, quota);
+    sentinelClients = new Connections(shared, sentinel, config, clock, traffic, quota);
+    clientServer = newServer(clientLoops, clients);
+    sentinelServer = newServer(clientLoops, sentinelClients);
     peerServer =
         new PeerServer(
             peers,
@@ -189,6 +179,16 @@ public final class NodeNetwork {
             incoming.responder());
     engine.exchange().attachTo(transport.pubSub());
     engine.subscribers().attachTo(transport.pubSub()::send);
+  }
+
+  private ClientServer newServer(EventLoopGroup loops, Connections connections) {
+    return new ClientServer(
+        peers.sockets(),
+        peers.tls(),
+        loops,
+        channel -> contextOf(channel.eventLoop()),
+        config,
+        connections);
   }
 
   /** The links to the peers. */
@@ -252,7 +252,7 @@ public final class NodeNetwork {
     UnixSocketFile file = new UnixSocketFile(initial.get(Directives.UNIXSOCKET));
     try {
       file.deleteIfStale();
-      listen(() -> clients.listen(file.path()));
+      listen(() -> clientServer.listen(file.path()));
       file.setPermissions(initial.get(Directives.UNIXSOCKETPERM));
     } catch (IOException | UncheckedIOException e) {
       throw new UncheckedIOException(
@@ -276,7 +276,7 @@ public final class NodeNetwork {
   }
 
   private int listen(BindAddress address, int port, PortKind portKind) {
-    ClientServer server = portKind == PortKind.SENTINEL ? sentinelClients : clients;
+    ClientServer server = portKind == PortKind.SENTINEL ? sentinelServer : clientServer;
     try {
       return bound(listen(() -> server.listen(address.resolve(port), portKind)));
     } catch (UncheckedIOException e) {
@@ -363,7 +363,7 @@ public final class NodeNetwork {
     return sentinelClients;
   }
 
-  /** Whether the sentinel port turns client libraries away: see {@link ClientServer#turnsAway}. */
+  /** Whether the sentinel port turns client libraries away: see {@code Connections.turnsAway}. */
   public void setSentinelIsolated(boolean isIsolated) {
     sentinelClients.setRefusingHandshakes(isIsolated);
   }
@@ -394,9 +394,9 @@ public final class NodeNetwork {
   }
 
   private boolean isIdle() {
-    for (LoopContext context : contexts.values()) {
+    for (Map.Entry<EventExecutor, LoopContext> each : contexts.entrySet()) {
       try {
-        if (!context.loop().submit(context.dispatcher()::isIdle).get()) {
+        if (!each.getKey().submit(each.getValue().dispatcher()::isIdle).get()) {
           return false;
         }
       } catch (ExecutionException | RejectedExecutionException e) {
@@ -421,8 +421,8 @@ public final class NodeNetwork {
       transport.sendGossip();
     }
     if (ticks % TICKS_PER_CLIENT_CHECK == 0) {
-      clients.check();
-      sentinelClients.check();
+      clients.check(System.nanoTime());
+      sentinelClients.check(System.nanoTime());
     }
   }
 

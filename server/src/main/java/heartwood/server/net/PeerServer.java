@@ -11,6 +11,8 @@ import heartwood.server.config.BindAddress;
 import heartwood.server.founding.Probe;
 import heartwood.server.founding.ProbeFormat;
 import heartwood.server.founding.ProbeResponder;
+import heartwood.server.net.connection.ForwardServer;
+import heartwood.server.net.connection.LoopContext;
 import heartwood.server.net.peer.FragmentWriter;
 import heartwood.server.net.peer.PeerFrameDecoder;
 import heartwood.server.net.peer.PeerFrames;
@@ -311,7 +313,8 @@ final class PeerServer {
       epoch = ++lastEpoch;
       newestEpoch.put(key(said), epoch);
       if (said.purpose() == PeerFrames.Purpose.FORWARD) {
-        forwards = new ForwardServer(network, said.from(), ctx.channel(), context, table);
+        forwards =
+            new ForwardServer(said.from(), new ChannelLink(network, ctx.channel()), context, table);
         ForwardServer older = newestForwards.put(key(said), forwards);
         if (older != null) {
           older.close();

@@ -10,6 +10,8 @@ import heartwood.server.config.Directives;
 import heartwood.server.config.ServerConfig;
 import heartwood.server.dispatch.client.ErrorReplies;
 import heartwood.server.keyspace.limit.MemoryBounds;
+import heartwood.server.net.connection.HeapReservation;
+import heartwood.server.net.connection.Outboxes;
 import heartwood.server.net.socket.Sockets;
 import heartwood.server.net.tls.NodeTls;
 import io.netty.bootstrap.Bootstrap;

@@ -5,15 +5,13 @@
  * <pre>
  *   redirect port ─┐                    ┌── entries, acknowledgements, snapshots
  *   proxy port ────┴► ClientServer      │   votes, heartbeats, gossip (their own connection)
- *                      ClientHandler    │   forwarded commands and their replies
+ *                      ChannelSocket    │   forwarded commands and their replies
  *   peer port ───────► PeerServer ◄─────┴── PeerLink, ForwardLinks of the other nodes
  * </pre>
  *
- * <p>{@link heartwood.server.net.Outboxes} brings the replies, and {@link
- * heartwood.server.net.ReplyMemory} limits their memory.
- *
- * <p>The connections to peers are in {@code net.peer}, and the logic of forwarding is in {@code
- * net.forward}. Begin with {@link heartwood.server.net.ClientHandler}.
+ * <p>This package only adapts Netty. The logic of a client's connection is in {@code
+ * net.connection}, that of forwarding in {@code net.forward}, and the connections to peers are in
+ * {@code net.peer}. Begin with {@link heartwood.server.net.NodeNetwork}.
  */
 @NullMarked
 package heartwood.server.net;

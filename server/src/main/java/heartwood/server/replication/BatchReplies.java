@@ -164,13 +164,6 @@ public final class BatchReplies {
     return replies;
   }
 
-  /** Sends a reply that was written before the batch arrived. */
-  public void ready(CommandBatch batch, int operation) {
-    int offset = batch.sideOffset(operation);
-    replies.ready(
-        batch.client(operation), batch.sideBytes(), offset, batch.sideEnd(operation) - offset);
-  }
-
   /** Reserves the operation's place in the order of replies, for a reply from another thread. */
   public DeferredReply defer(CommandBatch batch, int operation) {
     return replies.defer(batch.client(operation), batch.version(operation));

@@ -25,6 +25,9 @@ public interface Client extends Caller {
     return false;
   }
 
+  /** The monotonic clock of the client's event loop. Any thread. */
+  long nowNanos();
+
   /** Whether the next command gets no reply (CLIENT REPLY OFF and SKIP). */
   boolean isSilent();
 

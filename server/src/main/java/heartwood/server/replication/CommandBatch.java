@@ -14,7 +14,6 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,17 +21,15 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>One event loop fills a batch, hands it over and never changes its operations again. The write
  * bytes contain the writes exactly as the log will store them. The side bytes contain what other
- * nodes do not need: the reads, and answers that are already known. Parallel arrays save an object
- * per operation.
+ * nodes do not need: the reads. Parallel arrays save an object per operation.
  *
  * <p>The write bytes begin with room for an entry's header. So a single large command is copied
  * only once, and the array becomes the entry's payload.
  *
  * <pre>
  *   write         command                  in the write bytes
- *   read          command                  in the side bytes, like all that follow
- *   past read     moment command           see {@link MomentFormat}
- *   answer        bytes
+ *   read          command                  in the side bytes
+ *   past read     moment command           in the side bytes: see {@link MomentFormat}
  * </pre>
  */
 public final class CommandBatch {
@@ -42,13 +39,10 @@ public final class CommandBatch {
   /** Only this node executes it, in order with the other operations. */
   private static final byte READ = 1;
 
-  /** An answer that is already known and is sent in its turn. */
-  private static final byte ANSWER = 2;
-
   /** Where the first write begins in the write bytes. */
   public static final int FIRST_WRITE = EntryFormat.HEADER_BYTES;
 
-  private static final byte KIND = 3;
+  private static final byte KIND = 1;
   private static final byte RESP3 = 4;
   private static final byte SILENT = 8;
 
@@ -78,12 +72,12 @@ public final class CommandBatch {
   private long begunNanos;
   private Client[] clients = new Client[16];
   private byte[] kinds = new byte[16];
-  private @Nullable CommandSpec[] specs = new CommandSpec[16];
+  private CommandSpec[] specs = new CommandSpec[16];
 
   /** A copy, because the apply thread reads a write from its entry and not from the write bytes. */
   private int[] databases = new int[16];
 
-  /** Where an operation begins: a write in the write bytes, any other in the side bytes. */
+  /** Where an operation begins: a write in the write bytes, a read in the side bytes. */
   private int[] offsets = new int[16];
 
   /**
@@ -348,22 +342,22 @@ public final class CommandBatch {
     return sliced;
   }
 
-  /** The array that contains the command of a write or a read. */
+  /** The array that contains the command of an operation. */
   public byte[] commandBytesOf(int operation) {
     return isWrite(operation) ? writeBytes : sideBytes;
   }
 
-  /** The database of a write or a read. */
+  /** The database of an operation. */
   public int database(int operation) {
     return databases[operation];
   }
 
-  /** The user of a write or a read. */
+  /** The user of an operation. */
   public int user(int operation) {
     return CommandHeader.user(commandBytesOf(operation), commandOffset(operation));
   }
 
-  /** Decodes the arguments of a write or a read. */
+  /** Decodes the arguments of an operation. */
   public Arguments arguments(int operation) {
     return arguments(operation, new Arguments());
   }
@@ -385,14 +379,6 @@ public final class CommandBatch {
     sideLength += prefix.length;
     sideLength =
         encode(read.spec(), client.database(), client.userNumber(), request, sideBytes, sideLength);
-  }
-
-  /** Adds a finished reply, which is sent in its turn. */
-  public void addAnswer(Client client, byte[] reply, int length) {
-    sideBytes = withRoom(sideBytes, sideLength, length);
-    add(client, ANSWER, null, sideLength);
-    System.arraycopy(reply, 0, sideBytes, sideLength, length);
-    sideLength += length;
   }
 
   /** The most bytes that a request can take in a batch. */
@@ -443,8 +429,7 @@ public final class CommandBatch {
       return false;
     }
     for (int i = 0; i < count; i++) {
-      CommandSpec spec = specs[i];
-      if (spec != null && (isPastRead(i) || !spec.isQuick())) {
+      if (isPastRead(i) || !specs[i].isQuick()) {
         return false;
       }
     }
@@ -500,10 +485,6 @@ public final class CommandBatch {
     return (kinds[operation] & KIND) == WRITE;
   }
 
-  public boolean isRead(int operation) {
-    return (kinds[operation] & KIND) == READ;
-  }
-
   public boolean isPastRead(int operation) {
     return (kinds[operation] & AS_OF) != 0;
   }
@@ -538,7 +519,7 @@ public final class CommandBatch {
   }
 
   public CommandSpec spec(int operation) {
-    return Objects.requireNonNull(specs[operation]);
+    return specs[operation];
   }
 
   public byte[] sideBytes() {
@@ -565,7 +546,7 @@ public final class CommandBatch {
     return isPastRead(operation) ? MomentFormat.end(sideBytes, offset) : offset;
   }
 
-  /** Where an operation that is not a write ends in the side bytes. */
+  /** Where a read ends in the side bytes. */
   public int sideEnd(int operation) {
     for (int next = operation + 1; next < count; next++) {
       if (!isWrite(next)) {
@@ -590,7 +571,7 @@ public final class CommandBatch {
     }
   }
 
-  private void add(Client client, byte kind, @Nullable CommandSpec spec, int offset) {
+  private void add(Client client, byte kind, CommandSpec spec, int offset) {
     makeRoomForOperation();
     if (count == 0) {
       begunNanos = System.nanoTime();

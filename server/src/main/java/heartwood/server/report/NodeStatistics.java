@@ -57,6 +57,9 @@ public interface NodeStatistics {
   /** How many commands have failed on this node because of a bug, since its start. */
   long internalErrors();
 
+  /** Connections that were closed because of a bug. */
+  long connectionFaults();
+
   Blocking blocking();
 
   /** How many scripts the cluster knows. */

@@ -6,7 +6,7 @@ import heartwood.server.dispatch.CommandEngine;
 import heartwood.server.keyspace.settings.SharedLimit;
 import heartwood.server.keyspace.statistics.KeyspaceCounters;
 import heartwood.server.net.NodeNetwork;
-import heartwood.server.net.TrafficCounters;
+import heartwood.server.net.connection.TrafficCounters;
 import heartwood.server.pubsub.ChannelKind;
 import heartwood.server.pubsub.SubscriberRegistry;
 import heartwood.server.replication.apply.HorizonPoint;
@@ -139,6 +139,11 @@ public final class NodeCounters implements NodeStatistics {
   @Override
   public long internalErrors() {
     return keyspace.internalErrors.sum();
+  }
+
+  @Override
+  public long connectionFaults() {
+    return traffic.connectionFaults.sum();
   }
 
   @Override

@@ -39,7 +39,7 @@ class AdminCommandsTest {
   void leaderRefusesWhatAFollowerOfAnEarlierReleaseForwards() {
     rig.upgradeTo(3);
     ScriptedClient alice = alice(TENANT);
-    alice.isForwarded = true;
+    alice.viaFollower();
 
     assertThat(rig.ask(alice, ERASE)).startsWith("-NOPERM");
   }

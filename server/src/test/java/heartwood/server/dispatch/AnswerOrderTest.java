@@ -2,7 +2,6 @@ package heartwood.server.dispatch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import heartwood.server.dispatch.client.Outcome;
 import org.junit.jupiter.api.Test;
 
 /** No answer of a connection passes an earlier one, however either of them ends. */
@@ -46,8 +45,10 @@ class AnswerOrderTest {
     client.send("SET foo 3");
     rig.settle();
 
-    assertThat(rig.forwarded).element(1).isEqualTo(client + " +PONG");
-    assertThat(rig.forwardedRequests).containsExactly("SET foo 1", "SET foo 2", "SET foo 3");
+    assertThat(rig.forwardedRequests()).containsExactly("SET foo 1", "SET foo 2", "SET foo 3");
+    assertThat(client.heard).containsExactly("+OK");
+    client.deliver("+first");
+    assertThat(client.heard).containsExactly("+OK", "+first", "+PONG");
   }
 
   /** What is no command at all is refused by the socket's decoder. */
@@ -56,10 +57,12 @@ class AnswerOrderTest {
     rig.follow();
     ScriptedClient client = rig.proxiedClient().send("SET foo 1");
 
-    assertThat(rig.dispatcher.refuse(client, "ERR Protocol error")).isEqualTo(Outcome.TAKEN);
+    client.sendRaw("*1\r\n$x\r\n");
     rig.settle();
 
     assertThat(client.heard).isEmpty();
-    assertThat(rig.forwarded).containsExactly(client + " set", client + " -ERR Protocol error");
+    client.deliver("+OK");
+    assertThat(client.heard).containsExactly("+OK", "-ERR Protocol error: invalid bulk length");
+    assertThat(client.socket.isOpen()).isFalse();
   }
 }

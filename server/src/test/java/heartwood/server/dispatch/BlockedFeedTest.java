@@ -95,9 +95,9 @@ class BlockedFeedTest {
     assertThat(timed.heard).isEmpty();
     rig.pass(1);
     assertThat(timed.heard).containsExactly("*-1");
-    node.dispatcher.tryUnblock(readers.get(0), false);
-    node.dispatcher.tryUnblock(readers.get(1), true);
-    readers.get(2).isGone = true;
+    node.dispatcher.tryUnblock(readers.get(0).atNode(), false);
+    node.dispatcher.tryUnblock(readers.get(1).atNode(), true);
+    readers.get(2).disconnect();
     rig.pass(100);
 
     assertThat(readers.get(0).heard).containsExactly("*-1");
@@ -160,12 +160,13 @@ class BlockedFeedTest {
 
     CommandBatch batch = new CommandBatch();
     Arguments set = Arguments.of("SET", "a", "1");
-    batch.addWrite(node.client(), Objects.requireNonNull(node.engine.table().lookup(set)), set);
+    batch.addWrite(
+        node.client().atNode(), Objects.requireNonNull(node.engine.table().lookup(set)), set);
     node.followNext(List.of(batch));
 
     assertThat(later.heard).isEqualTo(earlier.heard);
     assertThat(summaries(entries(later))).containsExactly("set a 1");
-    assertThat(node.forwarded).isEmpty();
+    assertThat(node.forwarded()).isEmpty();
   }
 
   @Test
@@ -212,12 +213,12 @@ class BlockedFeedTest {
   void readerWaitsWhileItsEarlierRepliesAreUnread() {
     rig.call("SET a 1");
     ScriptedClient reader = node.client();
-    node.replies.full(reader, true);
+    node.fillReplyMemory(reader, true);
 
     reader.send("XRANGE __changes__:* - +");
     rig.pass(100);
     assertThat(reader.heard).isEmpty();
-    node.replies.full(reader, false);
+    node.fillReplyMemory(reader, false);
     rig.pass(100);
 
     assertThat(entries(reader)).hasSize(1);
@@ -225,9 +226,7 @@ class BlockedFeedTest {
 
   @Test
   void cachingClientIsToldToDropTheReply() {
-    ScriptedClient client = node.proxiedClient();
-    TrackingOptions options = new TrackingOptions(TrackingOptions.Mode.READ, false, 0, List.of());
-    node.engine.trackingTable().start(client.state().tracking(), options);
+    ScriptedClient client = node.proxiedClient().track(TrackingOptions.Mode.READ, false);
 
     client.send("XRANGE __changes__:* - +");
     node.settle();

@@ -83,10 +83,10 @@ class BlockedReadersTest {
   @Test
   void clientUnblockEndsReading() {
     send(reader, "XREAD BLOCK 0 STREAMS s $");
-    assertThat(rig.dispatcher.tryUnblock(reader, true)).isTrue();
+    assertThat(rig.dispatcher.tryUnblock(reader.atNode(), true)).isTrue();
     rig.settle();
 
-    assertThat(rig.dispatcher.tryUnblock(reader, true)).isFalse();
+    assertThat(rig.dispatcher.tryUnblock(reader.atNode(), true)).isFalse();
     assertThat(reader.heard).containsExactly("-UNBLOCKED client unblocked via CLIENT UNBLOCK");
   }
 
@@ -99,7 +99,7 @@ class BlockedReadersTest {
 
     rig.follow();
 
-    assertThat(rig.forwardedRequests).containsExactly("XREAD BLOCK 1500 STREAMS s 1-0");
+    assertThat(rig.forwardedRequests()).containsExactly("XREAD BLOCK 1500 STREAMS s 1-0");
   }
 
   @Test
@@ -172,11 +172,11 @@ class BlockedReadersTest {
   @Test
   void afterReadonlyAReaderIsNotRedirected() {
     rig.follow();
-    reader.isReadOnly = true;
+    reader.state().readonly(true);
 
     send(reader, "XREAD BLOCK 0 STREAMS s $");
 
-    assertThat(rig.forwardedRequests).containsExactly("XREAD BLOCK 0 STREAMS s $");
+    assertThat(rig.forwardedRequests()).containsExactly("XREAD BLOCK 0 STREAMS s $");
   }
 
   @Test

@@ -95,7 +95,7 @@ class BlockingQueuesTest {
         rig.monotonicNanos += 15_000_000;
         rig.engine.tick();
       }
-      case 18 -> rig.dispatcher.tryUnblock(worker, random.nextBoolean());
+      case 18 -> rig.dispatcher.tryUnblock(worker.atNode(), random.nextBoolean());
       default -> {}
     }
     if (random.nextBoolean()) {
@@ -133,7 +133,7 @@ class BlockingQueuesTest {
 
   /** Has a worker wait for jobs of two queues, unless it is still busy. */
   private void askFor(ScriptedClient worker, String queue, String other, String command) {
-    if (worker.lane() == InFlightCommands.Lane.NONE && !worker.isHeld()) {
+    if (worker.atNode().lane() == InFlightCommands.Lane.NONE && !worker.isHeld()) {
       asked.put(worker, Set.of(queue, other.equals(queue) ? queue + "none" : other));
       worker.send(command);
     }
@@ -149,7 +149,7 @@ class BlockingQueuesTest {
   private Set<String> waitingBesideJobs() {
     Set<String> waitsFor = new HashSet<>();
     for (ScriptedClient worker : workers) {
-      if (worker.isBlocked()) {
+      if (worker.atNode().isBlocked()) {
         waitsFor.addAll(asked.getOrDefault(worker, Set.of()));
       }
     }

@@ -2,10 +2,8 @@ package heartwood.server.dispatch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import heartwood.resp.RespVersion;
-import heartwood.server.command.Arguments;
 import heartwood.server.dispatch.client.ErrorReplies;
-import heartwood.server.dispatch.client.UnexecutedCommand;
+import heartwood.server.replication.NoResult;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -279,7 +277,7 @@ class BlockingTest {
   @Test
   void disconnectedClientPopsNothing() {
     send(worker, "BLPOP q 0");
-    worker.isGone = true;
+    worker.disconnect();
 
     send(other, "RPUSH q a", "LLEN q");
 
@@ -289,12 +287,12 @@ class BlockingTest {
   @Test
   void clientUnblockEndsTheWait() {
     send(worker, "BLPOP q 0");
-    assertThat(rig.dispatcher.tryUnblock(worker, true)).isTrue();
+    assertThat(rig.dispatcher.tryUnblock(worker.atNode(), true)).isTrue();
     rig.settle();
-    assertThat(rig.dispatcher.tryUnblock(worker, true)).isFalse();
+    assertThat(rig.dispatcher.tryUnblock(worker.atNode(), true)).isFalse();
 
     send(worker, "BLPOP q 0");
-    assertThat(rig.dispatcher.tryUnblock(worker, false)).isTrue();
+    assertThat(rig.dispatcher.tryUnblock(worker.atNode(), false)).isTrue();
     rig.settle();
 
     assertThat(worker.heard)
@@ -310,7 +308,7 @@ class BlockingTest {
 
     rig.follow();
 
-    assertThat(rig.forwardedRequests).containsExactly("BLPOP q 1.500");
+    assertThat(rig.forwardedRequests()).containsExactly("BLPOP q 1.500");
     assertThat(worker.heard).containsExactly("-MOVED 11958 host3:7003");
   }
 
@@ -324,7 +322,7 @@ class BlockingTest {
     rig.followEntry(rig.log.lastIndex(), rig.log.lastIndex());
 
     assertThat(proxied.heard).isEmpty();
-    assertThat(rig.forwardedRequests).containsExactly("BLPOP q 0");
+    assertThat(rig.forwardedRequests()).containsExactly("BLPOP q 0");
   }
 
   @Test
@@ -364,7 +362,7 @@ class BlockingTest {
     rig.isApplyStuck = true;
     send(worker, "BLPOP q 0");
 
-    worker.isGone = true;
+    worker.disconnect();
     rig.isApplyStuck = false;
     rig.settle();
 
@@ -380,7 +378,7 @@ class BlockingTest {
     rig.isApplyStuck = true;
     send(other, "EVAL redis.call('rpush','q','a') 0");
 
-    worker.isGone = true;
+    worker.disconnect();
     rig.tick();
     rig.isApplyStuck = false;
     rig.settle();
@@ -401,10 +399,10 @@ class BlockingTest {
 
   @Test
   void aForwardedClientThatLeavesFreesItsShareOfTheBacklog() {
-    worker.isForwarded = true;
+    worker.viaFollower();
     send(worker, "BLPOP " + "q".repeat(2000) + " 0");
 
-    worker.isGone = true;
+    worker.disconnect();
     rig.tick();
 
     assertThat(rig.pendingBytes.bytes()).isZero();
@@ -424,11 +422,11 @@ class BlockingTest {
     ScriptedClient proxied = rig.follow().proxiedClient();
 
     send(proxied, "SET a 1", "BLPOP q 0", "SET b 2");
-    assertThat(rig.forwardedRequests).containsExactly("SET a 1");
+    assertThat(rig.forwardedRequests()).containsExactly("SET a 1");
     proxied.deliver("+OK");
     rig.settle();
 
-    assertThat(rig.forwardedRequests).containsExactly("SET a 1", "BLPOP q 0");
+    assertThat(rig.forwardedRequests()).containsExactly("SET a 1", "BLPOP q 0");
   }
 
   @Test
@@ -441,15 +439,12 @@ class BlockingTest {
     pass(10_000);
 
     rig.follow();
-    Arguments sent = Arguments.of("BLPOP", "q", "50.000");
-    proxied.takeBack(
-        new UnexecutedCommand(
-            rig.engine.table().lookup(sent), sent, null, 0, RespVersion.RESP2, false, null));
-    rig.dispatcher.onTick();
+    rig.leader.reply(NoResult.NOT_EXECUTED);
+    rig.context.tick();
     rig.settle();
 
     assertThat(proxied.heard).isEmpty();
-    assertThat(rig.forwardedRequests).containsExactly("BLPOP q 50.000", "BLPOP q 40.000");
+    assertThat(rig.forwardedRequests()).containsExactly("BLPOP q 50.000", "BLPOP q 40.000");
   }
 
   @Test
@@ -458,7 +453,7 @@ class BlockingTest {
     send(proxied, "BLPOP q 0", "PING");
     rig.isPeerUp = false;
     send(other, "RPUSH q a");
-    assertThat(rig.dispatcher.tryUnblock(proxied, true)).isTrue();
+    assertThat(rig.dispatcher.tryUnblock(proxied.atNode(), true)).isTrue();
 
     rig.followCommitOf(rig.log.lastIndex());
 

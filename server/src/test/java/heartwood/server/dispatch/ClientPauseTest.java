@@ -17,7 +17,7 @@ class ClientPauseTest {
 
   private void look() {
     rig.settle();
-    rig.dispatcher.onTick();
+    rig.context.tick();
     rig.settle();
   }
 
@@ -65,7 +65,7 @@ class ClientPauseTest {
   void forwardedWriteWaitsAtTheLeaderAndReturnsWhenLeadershipIsLost() {
     pause.begin(Mode.WRITE, HOUR_MILLIS);
     ScriptedClient forwarded = rig.client();
-    forwarded.isForwarded = true;
+    forwarded.viaFollower();
     forwarded.send("SET k v");
     look();
     assertThat(forwarded.heard).isEmpty();
@@ -79,10 +79,10 @@ class ClientPauseTest {
   void writeOfAClientThatLeavesJustBeforeThePauseEndsDoesNotRun() {
     pause.begin(Mode.WRITE, HOUR_MILLIS);
     ScriptedClient forwarded = rig.client();
-    forwarded.isForwarded = true;
+    forwarded.viaFollower();
     forwarded.send("INCR n");
 
-    forwarded.isGone = true;
+    forwarded.disconnect();
     pause.end();
     look();
 

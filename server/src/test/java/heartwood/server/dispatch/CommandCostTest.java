@@ -14,6 +14,7 @@ import heartwood.server.command.DataServer;
 import heartwood.server.command.script.ScriptThread;
 import heartwood.server.command.script.Sha1;
 import heartwood.server.keyspace.Keyspace;
+import heartwood.server.net.connection.MemorySocket;
 import heartwood.storage.memory.MemoryTables;
 import heartwood.storage.version.VersionedStore;
 import io.netty.buffer.ByteBuf;
@@ -108,8 +109,8 @@ class CommandCostTest {
   }
 
   /**
-   * The bytes are for one command, from the dispatcher through Raft to the reply. The values are
-   * short, because the rig copies each reply several times.
+   * The bytes are for one command, from the socket through Raft to the reply. The values are short,
+   * because the rig copies each reply several times.
    */
   @ParameterizedTest
   @CsvSource({"SET string:# v, 1, 1103", "GET string:#, 0, 901"})
@@ -118,12 +119,12 @@ class CommandCostTest {
     node.of(calls("SET string:# v"));
     DispatchRig rig = node.rig;
     List<ScriptedClient> clients = IntStream.range(0, 50).mapToObj(i -> rig.client()).toList();
-    List<Arguments> pipeline =
-        calls(command).stream().limit(16).map(CommandCostTest::arguments).toList();
+    byte[] pipeline =
+        MemorySocket.packetOf(
+            calls(command).stream().limit(16).map(CommandCostTest::arguments).toList());
     Runnable round =
         () -> {
-          clients.forEach(
-              client -> pipeline.forEach(each -> rig.dispatcher.dispatch(client, each)));
+          clients.forEach(client -> client.socket.receive(pipeline));
           rig.settle();
         };
     int rounds = 9;
@@ -226,7 +227,7 @@ class CommandCostTest {
       long slices = 0;
       client.heard.clear();
       for (String call : calls) {
-        rig.dispatcher.dispatch(client, arguments(call));
+        client.socket.receive(MemorySocket.packetOf(List.of(arguments(call))));
         rig.settle();
         while (rig.state.store().maybeCheckpoint()) {
           slices++;

@@ -19,52 +19,52 @@ import heartwood.raft.node.NodeExecutors;
 import heartwood.raft.node.NodeListener;
 import heartwood.raft.node.NodeOptions;
 import heartwood.raft.node.RaftNode;
-import heartwood.resp.ReplySink;
-import heartwood.resp.Request;
-import heartwood.resp.RespVersion;
-import heartwood.resp.netty.ByteBufReplySink;
-import heartwood.server.command.CommandSpec;
 import heartwood.server.command.CommandTable;
-import heartwood.server.command.OnceRequest;
+import heartwood.server.command.Login;
 import heartwood.server.command.PortKind;
 import heartwood.server.command.pubsub.PubSubCommands;
 import heartwood.server.config.LiveConfig;
 import heartwood.server.config.ServerConfig;
-import heartwood.server.dispatch.client.DispatchedClient;
 import heartwood.server.dispatch.client.PendingBytes;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.limit.MemoryBounds;
 import heartwood.server.local.ConnectionFamilies;
-import heartwood.server.net.BoundedCapture;
-import heartwood.server.net.forward.ForwardTransport;
-import heartwood.server.net.forward.Forwarder;
+import heartwood.server.net.connection.ClientQuota;
+import heartwood.server.net.connection.ClientService;
+import heartwood.server.net.connection.Connections;
+import heartwood.server.net.connection.LoopContext;
+import heartwood.server.net.connection.Outboxes;
+import heartwood.server.net.connection.Recipient;
+import heartwood.server.net.connection.ReplyAccount;
+import heartwood.server.net.connection.SteppedLoop;
+import heartwood.server.net.connection.TrafficCounters;
 import heartwood.server.pubsub.SubscriberRegistry;
 import heartwood.server.replication.CommandBatch;
 import heartwood.server.replication.EntryProposal;
-import heartwood.server.replication.RecordedReplies;
-import heartwood.server.replication.apply.Origin;
 import heartwood.server.replication.apply.ReplicatedKeyspace;
 import heartwood.server.replication.read.Readers.Policy;
 import heartwood.server.report.CommandObserver;
 import heartwood.server.report.NodeStatistics.LongReadCounts;
 import heartwood.server.report.SlowLog;
+import heartwood.server.trace.Tracer;
 import heartwood.server.types.DataCommands;
 import heartwood.server.version.ClusterVersion;
 import heartwood.storage.Applied;
 import heartwood.storage.memory.MemoryTables;
 import heartwood.storage.version.VersionedStore;
-import io.netty.buffer.ByteBuf;
-import io.netty.buffer.Unpooled;
-import java.nio.charset.StandardCharsets;
 import java.time.Clock;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.time.ZoneOffset;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Node 1 of three, with everything between its clients and its state but the sockets. Its threads
- * are queues that {@link #settle} empties; clients, peers and time are the test's.
+ * Node 1 of three, with everything between its clients and its state. Its sockets are in memory.
+ * Its threads are queues that {@link #settle} empties; clients, peers and time are the test's.
  *
  * <p>Node 2 grants and confirms whatever it is asked while {@link #isPeerUp}. Node 3 says what the
  * test has it say.
@@ -76,6 +76,7 @@ final class DispatchRig implements NodeListener {
   static final NodeId RIVAL = new NodeId(3);
   private static final int UNKNOWN_AFTER_TICKS = 150;
   private static final int MAX_TICKS = 100;
+  private static final int CLIENT_REPLY_BYTES = (int) MemoryBounds.MAX_CLIENT_REPLY_BYTES;
   static final int OVERLAY_BYTES = 1 << 24;
   static final long LEASE_NANOS = 1_000_000_000;
 
@@ -84,6 +85,7 @@ final class DispatchRig implements NodeListener {
   private final ArrayDeque<Runnable> raftLoop = new ArrayDeque<>();
   private final ArrayDeque<Runnable> logWork = new ArrayDeque<>();
   final PendingBytes pendingBytes;
+  private final SteppedLoop clientLoop = new SteppedLoop(loop::addLast, () -> this.monotonicNanos);
   private final ArrayDeque<Runnable> snapshotWork = new ArrayDeque<>();
   private final ArrayDeque<Runnable> readers = new ArrayDeque<>();
   final ArrayDeque<Runnable> batchReaders = new ArrayDeque<>();
@@ -94,13 +96,21 @@ final class DispatchRig implements NodeListener {
   final CommandObserver observer =
       new CommandObserver(
           new SlowLog(new LiveConfig(ServerConfig.defaults(), null), Clock.systemUTC()));
-  final List<String> forwarded = new ArrayList<>();
-  final List<String> forwardedRequests = new ArrayList<>();
-  final RecordedReplies replies;
+  final PlayedLeader leader = new PlayedLeader(this);
+  final Outboxes replies;
+  final LiveConfig config;
+  final LoopContext context;
+  final Connections connections;
   final CommandEngine engine;
   final ReplicatedKeyspace state;
   final RaftNode node;
-  LoopDispatcher dispatcher;
+  final LoopDispatcher dispatcher;
+
+  /** Gets each bug that has closed a connection. */
+  Consumer<Throwable> onFault =
+      fault -> {
+        throw new AssertionError("a connection has failed", fault);
+      };
 
   boolean isPeerUp = true;
   boolean areHeartbeatsLost;
@@ -162,14 +172,6 @@ final class DispatchRig implements NodeListener {
     this(leaderWaitMillis, 1 << 30);
   }
 
-  /** Makes the dispatcher use a real forwarder instead of {@link #forwarded}. */
-  Forwarder forwardOver(ForwardTransport transport) {
-    Origin origin = state.forwardOutcomes().newOrigin(4711, new BoundedCapture());
-    Forwarder forwarder = new Forwarder(engine, loop::addLast, origin, transport);
-    dispatcher = engine.dispatcher(loop::addLast, forwarder, new Scratch(), pendingBytes);
-    return forwarder;
-  }
-
   /** The flags configure the commands about the connection. */
   static DispatchRig withFlags(String... flags) {
     return new DispatchRig(1_000_000, 1 << 30, flags);
@@ -181,7 +183,7 @@ final class DispatchRig implements NodeListener {
 
   private DispatchRig(long leaderWaitMillis, long backlogBytes, String... flags) {
     this.leaderWaitMillis = leaderWaitMillis;
-    pendingBytes = new PendingBytes(backlogBytes);
+
     for (int number = 1; number <= 3; number++) {
       NodeId id = new NodeId(number);
       members.add(new Member(id, "host" + number, 7000 + number, 7100 + number, 0, 0));
@@ -195,10 +197,7 @@ final class DispatchRig implements NodeListener {
         (args, connection, reply) -> {
           throw new IllegalStateException("as planned");
         });
-    replies =
-        new RecordedReplies(
-            answer ->
-                loop.addLast(() -> ((ScriptedClient) answer.client()).deliver(answer.text())));
+    replies = new Outboxes(apply::addLast);
     EngineState local =
         new EngineState(
             SELF,
@@ -243,24 +242,25 @@ final class DispatchRig implements NodeListener {
             new LeaderLease(clock, LEASE_NANOS, () -> isLeaseWanted));
     FreeSpace space = new FreeSpace(() -> refusalOfData, () -> refusalOfQuota, () -> false);
     engine = new CommandEngine(local, node, space, 1);
-    ConnectionFamilies.register(table, engine.logins(), flags);
-    dispatcher =
-        engine.dispatcher(
-            loop::addLast,
-            new Forwarding() {
-              @Override
-              public void forward(DispatchedClient client, CommandSpec spec, Request request) {
-                forwarded.add(client + " " + spec);
-                forwardedRequests.add(textOf(request));
-              }
-
-              @Override
-              public void answerInTurn(DispatchedClient client, byte[] reply) {
-                forwarded.add(client + " " + new String(reply, StandardCharsets.UTF_8).strip());
-              }
-            },
-            new Scratch(),
-            pendingBytes);
+    config = ConnectionFamilies.register(table, engine.logins(), flags);
+    LoopContext.Shared shared =
+        new LoopContext.Shared(
+            engine,
+            replies.replyMemory(),
+            backlogBytes,
+            new Tracer(config),
+            fault -> onFault.accept(fault));
+    context = new LoopContext(shared, clientLoop, leader, 4711);
+    dispatcher = context.dispatcher();
+    pendingBytes = dispatcher.pendingBytes();
+    connections =
+        new Connections(
+            shared,
+            new ClientService(table, engine.exchange().registry()),
+            config,
+            ((InstantSource) () -> Instant.ofEpochMilli(clockMillis)).withZone(ZoneOffset.UTC),
+            new TrafficCounters(),
+            new ClientQuota(1L << 30));
     node.start();
     settle();
   }
@@ -278,19 +278,6 @@ final class DispatchRig implements NodeListener {
     return opened;
   }
 
-  private static String textOf(Request request) {
-    List<String> words = new ArrayList<>();
-    if (request instanceof OnceRequest once) {
-      words.add("[" + once.token().text().utf8() + "]");
-    }
-    for (int i = 0; i < request.count(); i++) {
-      byte[] word = new byte[request.length(i)];
-      request.copyTo(i, word, 0);
-      words.add(new String(word, StandardCharsets.UTF_8));
-    }
-    return String.join(" ", words);
-  }
-
   // ---- Clients ----
 
   /** A client of the redirect port. */
@@ -299,12 +286,16 @@ final class DispatchRig implements NodeListener {
   }
 
   ScriptedClient client(PortKind port) {
-    return new ScriptedClient(this, ++clientCount, port, true);
+    ScriptedClient client = new ScriptedClient(this, ++clientCount, port);
+    client.state().logIn(Login.DEFAULT);
+    return client;
   }
 
   /** A client that has not logged in. */
   ScriptedClient unknownClient() {
-    return new ScriptedClient(this, ++clientCount, PortKind.REDIRECT, false);
+    ScriptedClient client = client();
+    client.state().logOut();
+    return client;
   }
 
   /** A client of the proxy port. */
@@ -327,7 +318,39 @@ final class DispatchRig implements NodeListener {
     return client.heard.get(commands.length - 1);
   }
 
+  /** The commands that node 3 has got once everything is done, as {@code client 1 set}. */
+  List<String> forwarded() {
+    settle();
+    return leader.senders();
+  }
+
+  /** The same, as the words of each command. */
+  List<String> forwardedRequests() {
+    settle();
+    return leader.requests();
+  }
+
+  /** Lets unread replies fill a client's share of the memory, or frees that share. */
+  void fillReplyMemory(ScriptedClient client, boolean isFull) {
+    ReplyAccount account = ((Recipient) client.atNode()).account();
+    if (isFull) {
+      account.onArrived(CLIENT_REPLY_BYTES);
+    } else {
+      account.onTaken(CLIENT_REPLY_BYTES);
+    }
+  }
+
   // ---- Threads and time ----
+
+  /** Lets time pass on the event loop, with its tick and the check of the connections. */
+  void elapse(long millis) {
+    monotonicNanos += millis * 1_000_000;
+    clockMillis += millis;
+    clientLoop.fireTimers();
+    context.tick();
+    connections.check(monotonicNanos);
+    settle();
+  }
 
   /** Runs what all threads have to do, until nothing is left but for what is stuck. */
   void settle() {
@@ -557,28 +580,6 @@ final class DispatchRig implements NodeListener {
   @Override
   public void onFailure(Throwable failure) {
     throw new AssertionError("the node has failed", failure);
-  }
-
-  /** A reply that an event loop makes itself. */
-  private static final class Scratch implements ReplyScratch {
-    private final ByteBuf buffer = Unpooled.buffer();
-    private final ByteBufReplySink sink = new ByteBufReplySink(buffer, RespVersion.RESP2);
-
-    @Override
-    public ReplySink begin(DispatchedClient client) {
-      buffer.clear();
-      return sink;
-    }
-
-    @Override
-    public byte[] bytes() {
-      return buffer.array();
-    }
-
-    @Override
-    public int length() {
-      return buffer.writerIndex();
-    }
   }
 
   /** Receives any snapshot in one piece, and installs a state without keys in its place. */

@@ -42,7 +42,7 @@ class DroppedMessageTest {
   @Test
   void forwardedMessageWaitsForARoundAlthoughAForwardedReadNeedsNone() {
     ScriptedClient client = rig.client();
-    client.isForwarded = true;
+    client.viaFollower();
     client.ticket = new Ticket(0, term);
     rig.isPeerUp = false;
 

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import heartwood.raft.message.Message.Heartbeat;
 import heartwood.raft.message.NodeId;
 import heartwood.server.dispatch.client.ErrorReplies;
-import heartwood.server.net.forward.Forwarder;
 import heartwood.server.net.forward.ReplyRecord;
 import heartwood.server.replication.NoResult;
 import java.util.Collections;
@@ -22,8 +21,7 @@ class FailoverTest {
   private static final String NOT_EXECUTED = "-" + ErrorReplies.NOT_EXECUTED;
 
   private final DispatchRig rig = new DispatchRig().lead().upgrade().follow();
-  private final PlayedLeader leader = new PlayedLeader(rig);
-  private final Forwarder forwarder = rig.forwardOver(leader);
+  private final PlayedLeader leader = rig.leader;
   private final ScriptedClient client = rig.proxiedClient();
 
   private void send(String... commands) {
@@ -32,7 +30,7 @@ class FailoverTest {
   }
 
   private void tick() {
-    forwarder.onTick();
+    rig.context.tick();
     rig.settle();
   }
 
@@ -253,14 +251,14 @@ class FailoverTest {
 
   @Test
   void silentWriteGetsNoReplyFromTheLog() {
-    client.isSilent = true;
+    client.state().repliesOff();
     send("INCR n");
     leader.commit(0);
 
     leader.breakLink();
 
     assertThat(client.heard).isEmpty();
-    assertThat(client.unansweredCount()).isZero();
+    assertThat(client.atNode().unansweredCount()).isZero();
   }
 
   @Test
@@ -299,12 +297,11 @@ class FailoverTest {
   @Test
   void beforeClusterVersion3ALostReplyIsUncertain() {
     DispatchRig old = new DispatchRig().lead().follow();
-    PlayedLeader oldLeader = new PlayedLeader(old);
-    old.forwardOver(oldLeader);
+
     ScriptedClient writer = old.proxiedClient().send("INCR n");
     old.settle();
 
-    oldLeader.breakLink();
+    old.leader.breakLink();
 
     assertThat(writer.heard).containsExactly(UNCERTAIN);
   }

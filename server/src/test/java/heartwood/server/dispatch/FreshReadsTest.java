@@ -23,7 +23,7 @@ class FreshReadsTest {
     rig.followCommitOf(write + 1);
 
     assertThat(client.heard).containsExactly("+OK");
-    assertThat(rig.forwarded).hasSize(1);
+    assertThat(rig.forwarded()).hasSize(1);
   }
 
   @Test
@@ -41,7 +41,7 @@ class FreshReadsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"GET x", "AT now GET x", "PING"})
+  @ValueSource(strings = {"GET x", "AT now GET x"})
   void overlappingCommandsLeaveTheLogOnceTheWriteIsAnswered(String command) {
     long write = sendUnacknowledged("SET x 1");
 
@@ -67,7 +67,7 @@ class FreshReadsTest {
     rig.settle();
 
     assertThat(client.heard).isEmpty();
-    assertThat(rig.forwardedRequests).singleElement().asString().startsWith("at #p");
+    assertThat(rig.forwardedRequests()).singleElement().asString().startsWith("at #p");
   }
 
   @Test
@@ -83,7 +83,7 @@ class FreshReadsTest {
   void readonlyDoesNotMakeAPrimaryStale() {
     rig.follow();
     ScriptedClient reader = rig.client(PortKind.PRIMARY);
-    reader.isReadOnly = true;
+    reader.state().readonly(true);
 
     reader.send("GET k");
     rig.settle();

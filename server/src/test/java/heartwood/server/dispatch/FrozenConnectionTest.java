@@ -199,11 +199,11 @@ class FrozenConnectionTest {
 
   @Test
   void freezingHonoursClientReplyOff() {
-    client.isSilent = true;
+    client.state().repliesOff();
     client.send("CLIENT ASOF @" + before);
     rig.settle();
     assertThat(client.heard).isEmpty();
-    client.isSilent = false;
+    client.state().repliesOn();
 
     assertThat(call("GET foo")).isEqualTo("$3 old");
   }
@@ -223,14 +223,14 @@ class FrozenConnectionTest {
           .isEqualTo(frozenError("write"));
       assertThat(call("WAIT 1 10")).isEqualTo(frozenError("wait"));
     }
-    assertThat(rig.forwarded).isEmpty();
+    assertThat(rig.forwarded()).isEmpty();
   }
 
   @Test
   void followerAsksTheLeaderForTheCurrentRevision() {
     rig.follow();
     client.send("CLIENT ASOF now", "GET foo");
-    assertThat(rig.forwardedRequests).containsExactly("at now withrev");
+    assertThat(rig.forwardedRequests()).containsExactly("at now withrev");
     assertThat(client.isHeld()).isTrue();
 
     client.deliver("*2 :" + before + " :" + beforeMillis);

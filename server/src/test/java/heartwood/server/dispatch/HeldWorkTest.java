@@ -33,7 +33,7 @@ class HeldWorkTest {
 
     operator.send("ACL LOAD");
     while (operator.isHeld() && !Thread.interrupted()) {
-      rig.dispatcher.onTick();
+      rig.context.tick();
       rig.settle();
     }
 
@@ -48,7 +48,7 @@ class HeldWorkTest {
     operator.send("MULTI", "CONFIG REWRITE", "CONFIG RESETSTAT", "EXEC");
     rig.ask(admin, "ACL SETUSER operator -config|rewrite");
 
-    rig.dispatcher.onTick();
+    rig.context.tick();
     rig.settle();
 
     assertThat(operator.heard).hasSize(4).last().asString().contains("NOPERM", "+done");

@@ -297,7 +297,7 @@ class HistoryReadsTest {
       assertThat(call("AT @" + before + " GET foo")).isEqualTo("$3 old");
       assertThat(call("AT " + millis + " GET foo")).isEqualTo("$3 old");
     }
-    assertThat(rig.forwarded).isEmpty();
+    assertThat(rig.forwarded()).isEmpty();
   }
 
   @Test
@@ -311,7 +311,7 @@ class HistoryReadsTest {
       assertThat(each.heard).isEmpty();
     }
 
-    assertThat(rig.forwardedRequests)
+    assertThat(rig.forwardedRequests())
         .containsExactly(
             "at " + now + " GET foo",
             "at now withrev GET foo",
@@ -322,7 +322,7 @@ class HistoryReadsTest {
   @Test
   void aForwardedReadThatFindsNoLeaderIsNotForwardedAgain() {
     rig.follow();
-    client.isForwarded = true;
+    client.viaFollower();
 
     assertThat(call("AT now GET foo")).isEqualTo("-" + ErrorReplies.NOT_EXECUTED);
   }
@@ -389,12 +389,12 @@ class HistoryReadsTest {
     rig.momentWaitMillis = 10 * SECOND;
     client.send("AT " + (rig.clockMillis + 5 * SECOND) + " GET k", "AT now GET k");
     rig.settle();
-    rig.dispatcher.onTick();
+    rig.context.tick();
     rig.settle();
     assertThat(client.heard).isEmpty();
 
     rig.clockMillis += 5 * SECOND;
-    rig.dispatcher.onTick();
+    rig.context.tick();
     rig.settle();
 
     assertThat(client.heard).containsExactly("$1 1", "$1 1");

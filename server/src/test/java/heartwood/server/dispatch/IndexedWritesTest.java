@@ -27,7 +27,7 @@ class IndexedWritesTest {
   private boolean staysOnLoop(String key) {
     Arguments write = Arguments.of("HSET", key, "t", "x");
     CommandBatch batch = new CommandBatch();
-    batch.addWrite(client, requireNonNull(rig.engine.table().lookup(write)), write);
+    batch.addWrite(client.atNode(), requireNonNull(rig.engine.table().lookup(write)), write);
     return rig.state.isUnburdened()
         && rig.state.appliesQuickly(new EntryProposal(List.of(batch), 0, 0, 0, 0, entry -> {}));
   }

@@ -63,8 +63,8 @@ class KeyIsolationTest {
     private List<String> run(ScriptedClient client, List<String> commands) {
       client.send(commands.toArray(String[]::new));
       rig.settle();
-      client.isGone = true;
-      client.onLeft();
+      client.disconnect();
+      rig.settle();
       return client.heard;
     }
   }

@@ -298,10 +298,10 @@ class LongReadsTest {
     rig.areReadersStuck = true;
     client.send("KEYS *[" + "b".repeat(10_000) + "]");
     rig.settle();
-    client.isGone = true;
+    client.disconnect();
     rig.areReadersStuck = false;
     rig.settle();
-    assertThat(client.heard).containsExactly("-ERR the client has disconnected");
+    assertThat(statistics("keys").failedCalls()).isEqualTo(1);
   }
 
   private CommandStatistics statistics(String name) {
@@ -327,21 +327,22 @@ class LongReadsTest {
     rig.areReadersStuck = true;
     client.send("HGETALL big", "HLEN big");
     rig.settle();
-    client.isGone = true;
+    client.disconnect();
     rig.areReadersStuck = false;
     rig.settle();
 
-    assertThat(client.heard).containsExactly("-ERR the client has disconnected");
+    assertThat(statistics("hgetall").failedCalls()).isEqualTo(1);
+    assertThat(rig.observer.executed().statistics()).noneMatch(each -> each.name().equals("hlen"));
     rig.state.store().close(); // Nobody reads: this would throw.
   }
 
   @Test
   void longReadHonoursClientReplyOff() {
     fillHash();
-    client.isSilent = true;
+    client.state().repliesOff();
     client.send("HGETALL big");
     rig.settle();
-    client.isSilent = false;
+    client.state().repliesOn();
 
     assertThat(ask("HLEN big")).isEqualTo(":" + MANY);
     assertThat(rig.longReads().begun()).isEqualTo(1);

@@ -92,7 +92,7 @@ class LoopDispatcherTest {
 
     client.send("GET n", "GET n", "SET n 1");
     assertThat(client.isHeld()).as("a write behind reads that are on their way").isTrue();
-    assertThat(client.unansweredCount()).isEqualTo(2);
+    assertThat(client.atNode().unansweredCount()).isEqualTo(2);
     rig.settle();
 
     assertThat(client.isHeld()).isFalse();
@@ -108,7 +108,7 @@ class LoopDispatcherTest {
     assertThat(client.isHeld()).isTrue();
     rig.settle();
 
-    assertThat(client.heard).containsExactly("", "$-1", "$1 1"); // SKIP says nothing.
+    assertThat(client.heard).containsExactly("$-1", "$1 1");
   }
 
   @Test
@@ -156,7 +156,7 @@ class LoopDispatcherTest {
 
     client.send(Collections.nCopies(10_001, "INCR n").toArray(new String[0]));
     rig.settle();
-    assertThat(client.unansweredCount()).isEqualTo(10_000);
+    assertThat(client.atNode().unansweredCount()).isEqualTo(10_000);
     assertThat(client.isHeld()).isTrue();
     rig.follow().lead();
 
@@ -171,7 +171,7 @@ class LoopDispatcherTest {
 
     client.send(Collections.nCopies(20, "SET foo " + "x".repeat(100_000)).toArray(new String[0]));
     rig.settle();
-    assertThat(client.unansweredCount()).isEqualTo(11);
+    assertThat(client.atNode().unansweredCount()).isEqualTo(11);
     assertThat(client.isHeld()).isTrue();
     rig.reconnectPeer();
 
@@ -184,10 +184,10 @@ class LoopDispatcherTest {
     DispatchRig rig = new DispatchRig().lead();
     ScriptedClient client = rig.client();
 
-    client.isSilent = true;
+    client.state().repliesOff();
     client.send("SET n 1", "PING", "GET n", "INCR");
     rig.settle();
-    client.isSilent = false;
+    client.state().repliesOn();
     client.send("GET n");
     rig.settle();
 
@@ -243,8 +243,8 @@ class LoopDispatcherTest {
     client.send("SET n " + "v".repeat(1000));
     assertThat(rig.pendingBytes.isFull()).isTrue();
 
-    client.isGone = true;
-    client.inFlight().discharge();
+    client.disconnect();
+    rig.settle();
     assertThat(rig.pendingBytes.bytes()).isZero();
     rig.isDiskStuck = false;
     rig.settle();
@@ -301,7 +301,7 @@ class LoopDispatcherTest {
 
     client.send("DBSIZE");
 
-    assertThat(rig.forwarded).containsExactly("client 1 dbsize");
+    assertThat(rig.forwarded()).containsExactly("client 1 dbsize");
     assertThat(client.heard).isEmpty();
   }
 
@@ -311,7 +311,7 @@ class LoopDispatcherTest {
     ScriptedClient client = rig.client();
 
     client.send("SELECT 3", "SET foo 1", "GET foo", "WAIT 1 0");
-    assertThat(rig.forwarded).containsExactly("client 1 set", "client 1 get", "client 1 wait");
+    assertThat(rig.forwarded()).containsExactly("client 1 set", "client 1 get", "client 1 wait");
     for (String answer : List.of("+OK", "$1 1", ":1")) {
       client.deliver(answer);
     }
@@ -337,20 +337,21 @@ class LoopDispatcherTest {
 
     assertThat(first.heard).containsExactly("-MOVED 12182 host3:7003");
     assertThat(second.heard).containsExactly("+OK");
-    assertThat(rig.forwarded).containsExactly("client 2 set");
+    assertThat(rig.forwarded()).containsExactly("client 2 set");
   }
 
   @Test
   void forwardedCommandIsNotForwardedAgain() {
     DispatchRig rig = new DispatchRig().follow();
     ScriptedClient client = rig.proxiedClient();
-    client.isForwarded = true;
+    client.viaFollower();
 
     client.send("SET foo 1");
+    rig.settle();
 
     assertThat(client.heard)
         .containsExactly("-CLUSTERDOWN The leader changed, the command was not executed");
-    assertThat(rig.forwarded).isEmpty();
+    assertThat(rig.forwarded()).isEmpty();
   }
 
   @Test
@@ -360,7 +361,7 @@ class LoopDispatcherTest {
     rig.settle();
     rig.follow();
     ScriptedClient client = rig.client();
-    client.isReadOnly = true;
+    client.state().readonly(true);
 
     client.send("GET foo", "PING", "SET foo 2");
     rig.settle();
@@ -398,11 +399,11 @@ class LoopDispatcherTest {
   void waitingClientGetsAnErrorAfterTheLeaderWaitTimeout() {
     DispatchRig rig = new DispatchRig(600_000);
     ScriptedClient client = rig.client().send("SET foo 1", "PING");
-    rig.dispatcher.onTick();
+    rig.context.tick();
     assertThat(client.isHeld()).isTrue();
 
     rig.monotonicNanos += TimeUnit.MINUTES.toNanos(11);
-    rig.dispatcher.onTick();
+    rig.context.tick();
 
     assertThat(client.heard)
         .containsExactly(

@@ -75,7 +75,7 @@ class ObservedCommandsTest {
     assertThat(auditLines())
         .containsExactly(
             "audit command=\"FLUSHDB\" client="
-                + client.address()
+                + client.atNode().address()
                 + " name=\"me\" error=null user=default revision="
                 + (before + 1));
   }
@@ -180,7 +180,7 @@ class ObservedCommandsTest {
     send(command);
     assertThat(counts()).isEmpty();
 
-    rig.dispatcher.tryUnblock(client, true);
+    rig.dispatcher.tryUnblock(client.atNode(), true);
     rig.settle();
 
     assertThat(counts()).containsOnly(name + " 1 failed 1");

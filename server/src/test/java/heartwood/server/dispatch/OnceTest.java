@@ -264,7 +264,7 @@ class OnceTest {
 
     rig.followCommitOf(rig.log.lastIndex());
 
-    assertThat(rig.forwardedRequests).containsExactly("[a] INCR n");
+    assertThat(rig.forwardedRequests()).containsExactly("[a] INCR n");
   }
 
   @Test

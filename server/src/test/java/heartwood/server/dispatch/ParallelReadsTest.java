@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import heartwood.server.replication.CurrentState;
 import heartwood.server.replication.read.Readers;
 import heartwood.server.replication.read.Readers.Policy;
-import heartwood.server.tracking.TrackingOptions;
 import heartwood.server.tracking.TrackingOptions.Mode;
 import java.util.Collections;
 import java.util.List;
@@ -109,9 +108,7 @@ class ParallelReadsTest {
 
   @Test
   void anInvalidationFollowsTheReplyWithTheOldValue() {
-    rig.engine
-        .trackingTable()
-        .start(client.state().tracking(), new TrackingOptions(Mode.READ, false, 0, List.of()));
+    client.track(Mode.READ, false);
     sendBatch("GET k");
     rig.ask(other, "SET k 2");
 
@@ -192,12 +189,12 @@ class ParallelReadsTest {
 
   @Test
   void aPreparedReplyWaitsWhileItsClientHasNoRoom() {
-    rig.replies.full(client, true);
+    rig.fillReplyMemory(client, true);
     sendBatch("GET k");
 
     assertThat(releaseReaders()).isEmpty();
 
-    rig.replies.full(client, false);
+    rig.fillReplyMemory(client, false);
     assertThat(releaseReaders()).containsExactly("$1 1");
   }
 

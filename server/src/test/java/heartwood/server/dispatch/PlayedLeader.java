@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import heartwood.raft.message.Member;
 import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandSpec;
+import heartwood.server.keyspace.OnceToken;
 import heartwood.server.net.forward.ForwardFormat;
 import heartwood.server.net.forward.ForwardTransport;
 import heartwood.server.net.forward.ReplyRecord;
@@ -12,6 +13,7 @@ import heartwood.server.net.forward.ReplyRecord.Kind;
 import heartwood.server.replication.CommandBatch;
 import heartwood.server.replication.CommandHeader;
 import heartwood.server.replication.NoResult;
+import heartwood.server.replication.TestClient;
 import heartwood.server.replication.Ticket;
 import heartwood.server.trace.Span;
 import heartwood.server.version.Feature;
@@ -26,7 +28,8 @@ import org.jspecify.annotations.Nullable;
 
 /** The leader's end of a forwarding link. It logs and answers what the test says. Confined. */
 final class PlayedLeader implements ForwardTransport, ForwardTransport.Link {
-  private record Received(long client, Ticket ticket, CommandSpec spec, Arguments arguments) {}
+  private record Received(
+      long client, Ticket ticket, CommandSpec spec, Arguments arguments, byte[] command) {}
 
   private final DispatchRig rig;
   private final List<Received> received = new ArrayList<>();
@@ -43,10 +46,32 @@ final class PlayedLeader implements ForwardTransport, ForwardTransport.Link {
     return received.stream().map(each -> each.spec().name()).toList();
   }
 
+  /** Each command that has arrived, as {@code client 1 set}. */
+  List<String> senders() {
+    return received.stream().map(each -> "client " + each.client() + " " + each.spec()).toList();
+  }
+
+  /** The words of each command that has arrived, after its token in brackets if it has one. */
+  List<String> requests() {
+    return received.stream().map(PlayedLeader::textOf).toList();
+  }
+
+  private static String textOf(Received each) {
+    List<String> words = new ArrayList<>();
+    OnceToken token = CommandHeader.token(each.command(), 0);
+    if (token != null) {
+      words.add("[" + token.text().utf8() + "]");
+    }
+    for (int i = 0; i < each.arguments().count(); i++) {
+      words.add(new String(each.arguments().bytes(i), StandardCharsets.UTF_8));
+    }
+    return String.join(" ", words);
+  }
+
   /** Commits an entry with the commands that have arrived at these positions. */
   void commit(int... positions) {
     CommandBatch batch = new CommandBatch();
-    ScriptedClient sender = rig.proxiedClient();
+    TestClient sender = new TestClient("");
     for (int position : positions) {
       Received write = received.get(position);
       sender.ticket = write.ticket();
@@ -58,6 +83,11 @@ final class PlayedLeader implements ForwardTransport, ForwardTransport.Link {
   /** Sends results of one line each to the client of the first command. */
   void reply(String... lines) {
     send(Kind.RESULTS, lines);
+  }
+
+  /** Sends a client the result of its oldest command. */
+  void replyTo(long client, String reply) {
+    send(new ReplyRecord(client, Kind.RESULTS, 1, StandardCharsets.UTF_8.encode(reply + "\r\n")));
   }
 
   /** Sends one result as a large reply arrives, and returns its buffer. */
@@ -121,10 +151,13 @@ final class PlayedLeader implements ForwardTransport, ForwardTransport.Link {
     ForwardFormat.readRecords(
         body,
         (client, flags, ticket, command) -> {
+          if (command.length == 0) {
+            return; // The client has left, or is unblocked.
+          }
           Arguments arguments = new Arguments();
           arguments.decode(command, CommandHeader.argumentsOffset(command, 0));
           CommandSpec spec = rig.engine.table().requireId(CommandHeader.commandId(command, 0));
-          received.add(new Received(client, ticket, spec, arguments));
+          received.add(new Received(client, ticket, spec, arguments, command));
         });
   }
 
@@ -142,9 +175,6 @@ final class PlayedLeader implements ForwardTransport, ForwardTransport.Link {
   public void close() {
     isConnected = false;
   }
-
-  @Override
-  public void flushReplies() {}
 
   @Override
   public void finish(Span span) {

@@ -39,7 +39,8 @@ class PurgedCopiesTest {
     SlowLog slowLog = rig.engine.observer().slowLog();
     for (String command : List.of("SET k secret", "SET other kept", "EVAL script 0 secret")) {
       Arguments args = Arguments.of(command.split(" ", -1));
-      slowLog.ran(requireNonNull(rig.engine.table().lookup(args)), args, client, Long.MAX_VALUE);
+      slowLog.ran(
+          requireNonNull(rig.engine.table().lookup(args)), args, client.atNode(), Long.MAX_VALUE);
     }
 
     rig.ask(client, "TIMELINE PURGE k");

@@ -55,8 +55,8 @@ class QuotaRefusalsTest {
         if (rig.node.core().lastIndex() > lastIndex) {
           logged.add(command.name());
         }
-        each.isGone = true;
-        each.onLeft();
+        each.disconnect();
+        rig.settle();
       }
     }
 

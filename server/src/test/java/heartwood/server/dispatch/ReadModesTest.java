@@ -31,7 +31,7 @@ class ReadModesTest {
     rig.settle();
 
     assertThat(client.heard).containsExactly("$1 1");
-    assertThat(rig.forwarded).isEmpty();
+    assertThat(rig.forwarded()).isEmpty();
     assertThat(rig.node.readCounters().followerReads()).isEqualTo(1);
   }
 
@@ -43,7 +43,7 @@ class ReadModesTest {
     rig.proxiedClient().send("GET foo");
     rig.settle();
 
-    assertThat(rig.forwarded).hasSize(1);
+    assertThat(rig.forwarded()).hasSize(1);
     assertThat(rig.sentCount(ReadIndexRequest.class)).isZero();
   }
 
@@ -54,7 +54,7 @@ class ReadModesTest {
     rig.proxiedClient().send("SET foo 2", "GET foo");
     rig.settle();
 
-    assertThat(rig.forwardedRequests).containsExactly("SET foo 2", "GET foo");
+    assertThat(rig.forwardedRequests()).containsExactly("SET foo 2", "GET foo");
     assertThat(rig.sentCount(ReadIndexRequest.class)).isZero();
   }
 
@@ -68,7 +68,7 @@ class ReadModesTest {
     rig.answerReadIndex(0, 0);
 
     assertThat(client.heard).containsExactly("$1 1", "$1 1");
-    assertThat(rig.forwardedRequests).containsExactly("SET foo 2");
+    assertThat(rig.forwardedRequests()).containsExactly("SET foo 2");
   }
 
   @Test
@@ -437,7 +437,7 @@ class ReadModesTest {
 
   private static ScriptedClient readonly(DispatchRig rig) {
     ScriptedClient client = rig.client();
-    client.isReadOnly = true;
+    client.state().readonly(true);
     return client;
   }
 }

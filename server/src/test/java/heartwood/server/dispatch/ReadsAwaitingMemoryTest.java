@@ -20,13 +20,13 @@ class ReadsAwaitingMemoryTest {
   @Test
   void readsAreDeferredUntilTheClientConsumesEarlierReplies() {
     ask("SET k 1");
-    rig.replies.full(client, true);
+    rig.fillReplyMemory(client, true);
     client.send("GET k", "TIME", "STRLEN k", "NO SUCH", "GET k");
     rig.settle();
     assertThat(client.heard).isEmpty();
     assertThat(ask("GET k")).as("nobody else waits").isEqualTo("$1 1");
 
-    rig.replies.full(client, false);
+    rig.fillReplyMemory(client, false);
     rig.settle();
     assertThat(client.heard).hasSize(5);
     assertThat(client.heard.get(0)).isEqualTo("$1 1");
@@ -40,12 +40,12 @@ class ReadsAwaitingMemoryTest {
   @Test
   void aReadDoesNotSeeWhatItsClientWroteAfterIt() {
     client.send("SET k 1");
-    rig.replies.full(client, true);
+    rig.fillReplyMemory(client, true);
     client.send("GET k", "SET k 2", "GET k");
     rig.settle();
     assertThat(client.heard).containsExactly("+OK", "$1 1", "+OK");
 
-    rig.replies.full(client, false);
+    rig.fillReplyMemory(client, false);
     rig.settle();
     assertThat(client.heard).containsExactly("+OK", "$1 1", "+OK", "$1 2");
   }
@@ -54,7 +54,7 @@ class ReadsAwaitingMemoryTest {
   @Test
   void laterErrorDoesNotOvertakeADeferredRead() {
     ask("SET k 1");
-    rig.replies.full(client, true);
+    rig.fillReplyMemory(client, true);
     client.send("GET k");
     rig.settle();
     rig.isPeerUp = false;
@@ -64,7 +64,7 @@ class ReadsAwaitingMemoryTest {
     rig.follow();
     assertThat(client.heard).isEmpty();
 
-    rig.replies.full(client, false);
+    rig.fillReplyMemory(client, false);
     rig.settle();
     assertThat(client.heard).hasSize(2);
     assertThat(client.heard.get(0)).isEqualTo("$1 1");
@@ -78,12 +78,12 @@ class ReadsAwaitingMemoryTest {
       fill.append(" f").append(i).append(" v");
     }
     ask(fill.toString());
-    rig.replies.full(client, true);
+    rig.fillReplyMemory(client, true);
     client.send("HGETALL big", "HKEYS big", "HLEN big");
     rig.settle();
     assertThat(rig.longReads().begun()).isZero();
 
-    rig.replies.full(client, false);
+    rig.fillReplyMemory(client, false);
     rig.settle();
     assertThat(client.heard).hasSize(3);
     assertThat(client.heard.get(0)).startsWith("*4000 ");
@@ -93,14 +93,14 @@ class ReadsAwaitingMemoryTest {
 
   @Test
   void deferredReadsOfADisconnectedClientAreDropped() {
-    rig.replies.full(client, true);
+    rig.fillReplyMemory(client, true);
     client.send("GET k", "GET k");
     rig.settle();
-    client.isGone = true;
-    rig.replies.full(other, false); // Somebody has taken something.
+    client.disconnect();
+    rig.fillReplyMemory(other, false); // Somebody has taken something.
     rig.settle();
     assertThat(client.heard).isEmpty();
-    assertThat(client.unansweredCount()).isZero();
+    assertThat(client.atNode().unansweredCount()).isZero();
   }
 
   /** Replies to these cannot wait: few are on their way until their size is known. */
@@ -112,10 +112,10 @@ class ReadsAwaitingMemoryTest {
       client.send("GET k");
     }
     rig.settle();
-    assertThat(client.unansweredCount()).isLessThan(10);
+    assertThat(client.atNode().unansweredCount()).isLessThan(10);
     other.send("SET j 1", "SET j 2", "SET j 3", "SET j 4", "SET j 5", "SET j 6", "SET j 7");
     rig.settle();
-    assertThat(other.unansweredCount()).as("what is answered with OK").isEqualTo(7);
+    assertThat(other.atNode().unansweredCount()).as("what is answered with OK").isEqualTo(7);
 
     rig.isDiskStuck = false;
     rig.settle();
@@ -126,12 +126,12 @@ class ReadsAwaitingMemoryTest {
   void readDoesNotSeeWhatFollowedALaterPublishOfItsClient() {
     rig.upgrade();
     ask("SET job 1");
-    rig.replies.full(client, true);
+    rig.fillReplyMemory(client, true);
     client.send("GET job", "PUBLISH done job");
     rig.settle();
 
     ask("SET job 2");
-    rig.replies.full(client, false);
+    rig.fillReplyMemory(client, false);
     rig.settle();
 
     assertThat(client.heard).containsExactly("$1 1", ":0");
@@ -139,7 +139,7 @@ class ReadsAwaitingMemoryTest {
 
   @Test
   void readDoesNotSeeALaterWriteOfItsClientWhoseOutcomeWasUnknown() {
-    rig.replies.full(client, true);
+    rig.fillReplyMemory(client, true);
     client.send("SET k 1", "GET k");
     rig.settle();
     rig.isPeerUp = false;
@@ -149,7 +149,7 @@ class ReadsAwaitingMemoryTest {
 
     rig.follow().giveUpOnOpenProposals();
     rig.follow().followNext();
-    rig.replies.full(client, false);
+    rig.fillReplyMemory(client, false);
     rig.settle();
 
     assertThat(rig.state.appliedIndex()).isGreaterThanOrEqualTo(index);
@@ -159,7 +159,7 @@ class ReadsAwaitingMemoryTest {
 
   @Test
   void readDoesNotSeeALaterWriteOfItsClientThatIsAppliedBeforeItIsReportedAsUnknown() {
-    rig.replies.full(client, true);
+    rig.fillReplyMemory(client, true);
     rig.isApplyStuck = true;
     client.send("SET k 1", "GET k");
     rig.settle();
@@ -179,8 +179,8 @@ class ReadsAwaitingMemoryTest {
   void readDoesNotSeeALaterWriteOfItsClientInASnapshot() {
     DispatchRig nextLeader = new DispatchRig().lead();
     nextLeader.ask(nextLeader.client(), "SET k 1", "SET k 2");
-    rig.replies.full(client, true);
-    rig.replies.full(other, true);
+    rig.fillReplyMemory(client, true);
+    rig.fillReplyMemory(other, true);
     client.send("SET k 1", "GET k");
     other.send("GET k");
     rig.settle();
@@ -189,8 +189,8 @@ class ReadsAwaitingMemoryTest {
     rig.settle();
 
     rig.state.load(nextLeader.state.store());
-    rig.replies.full(client, false);
-    rig.replies.full(other, false);
+    rig.fillReplyMemory(client, false);
+    rig.fillReplyMemory(other, false);
     rig.settle();
 
     assertThat(client.heard.get(1)).startsWith("-CLUSTERDOWN").endsWith("not executed");

@@ -1,199 +1,154 @@
 package heartwood.server.dispatch;
 
-import heartwood.raft.message.NodeId;
-import heartwood.resp.EncodedReplies;
-import heartwood.resp.EncodedReply;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import heartwood.resp.RespVersion;
 import heartwood.server.command.Arguments;
-import heartwood.server.command.Connection;
-import heartwood.server.command.HeldWork;
+import heartwood.server.command.ClientState;
 import heartwood.server.command.PortKind;
 import heartwood.server.dispatch.client.DispatchedClient;
-import heartwood.server.dispatch.client.HeldPushes;
-import heartwood.server.dispatch.client.Outcome;
-import heartwood.server.local.FakeConnection;
-import heartwood.server.net.forward.ReplyReceiver;
-import heartwood.server.replication.RecordedReplies;
+import heartwood.server.net.connection.ClientSocket;
+import heartwood.server.net.connection.MemorySocket;
+import heartwood.server.net.connection.ReplyLines;
 import heartwood.server.replication.Ticket;
-import heartwood.server.tracking.Invalidation;
-import heartwood.server.tracking.Tracking;
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
-import java.util.ArrayDeque;
+import heartwood.server.tracking.TrackingOptions;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
-import java.util.concurrent.Executor;
-import java.util.stream.Collectors;
+import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** A client that sends what the test says, and keeps what it hears. Confined. */
-final class ScriptedClient extends DispatchedClient implements ReplyReceiver {
-  private final DispatchRig rig;
-  private final FakeConnection connection;
-  private final Runnable release;
+/**
+ * The client's end of a real connection. It sends what the test says, and keeps what it hears.
+ * Confined.
+ */
+final class ScriptedClient implements MemorySocket.Peer {
+  /** As Netty's, so that only a client that stops reading is slowed down. */
+  private static final int HIGH_WATER_BYTES = 1 << 20;
 
-  /** What it has sent and the dispatcher has not taken. */
-  private final ArrayDeque<Arguments> unread = new ArrayDeque<>();
+  private static final Pattern INVALIDATION = Pattern.compile(">2 \\$10 invalidate (.*)");
 
+  /** The replies, one line each. An invalidation is {@code ! key}, or {@code ! all}. */
   final List<String> heard = new ArrayList<>();
-  boolean isReadOnly;
-  boolean isForwarded;
-  boolean isSilent;
-  boolean isGone;
-  boolean isFenced;
+
+  final MemorySocket socket;
+
+  /** The ticket that the client's node adds to the commands that it forwards. */
   Ticket ticket = Ticket.NONE;
 
-  ScriptedClient(DispatchRig rig, int id, PortKind port, boolean isAuthenticated) {
+  private final DispatchRig rig;
+  private final DispatchedClient connected;
+  private final ReplyLines lines = new ReplyLines();
+
+  /** Null unless the client's commands come through node 2. */
+  private @Nullable PlayedFollower follower;
+
+  ScriptedClient(DispatchRig rig, int id, PortKind port) {
     this.rig = rig;
-    this.connection = new FakeConnection(id, port, isAuthenticated);
-    Tracking tracking = connection.state().tracking();
-    HeldPushes invalidations = new HeldPushes(this, each -> heard.add("! " + textOf(each)));
-    tracking.receiver(each -> rig.loop.addLast(() -> invalidations.take(each)));
-    release = invalidations::release;
+    ClientSocket.Addresses addresses =
+        new ClientSocket.Addresses("127.0.0.1:" + (50_000 + id), "127.0.0.1:7001", false);
+    socket = new MemorySocket(rig.context.loop(), addresses, HIGH_WATER_BYTES, this);
+    connected = socket.connect(rig.connections, rig.context, port);
   }
 
-  private static String textOf(Invalidation invalidation) {
-    List<ByteBuffer> keys = invalidation.keys();
-    return keys == null
-        ? "all"
-        : keys.stream()
-            .map(key -> StandardCharsets.UTF_8.decode(key.duplicate()).toString())
-            .collect(Collectors.joining(" "));
+  /** The node's end of the connection. */
+  DispatchedClient atNode() {
+    return follower == null ? connected : follower.client();
   }
 
-  /** Sends commands, without waiting for anything. */
-  ScriptedClient send(String... commands) {
-    for (String command : commands) {
-      unread.addLast(Arguments.of(command.split(" ")));
-    }
-    resume();
+  long id() {
+    return connected.id();
+  }
+
+  /** The settings of the connection. */
+  ClientState state() {
+    return connected.state();
+  }
+
+  /** Switches to RESP3, which invalidations need, and turns tracking on. */
+  ScriptedClient track(TrackingOptions.Mode mode, boolean isNoLoop) {
+    state().version(RespVersion.RESP3);
+    TrackingOptions options = new TrackingOptions(mode, isNoLoop, 0, List.of());
+    rig.engine.trackingTable().start(state().tracking(), options);
     return this;
+  }
+
+  /** From now on the client is at node 2, which forwards its commands with these settings. */
+  ScriptedClient viaFollower() {
+    follower = new PlayedFollower(rig, connected, this::onBytes);
+    return this;
+  }
+
+  /** Sends commands in one packet, without waiting for anything. */
+  ScriptedClient send(String... commands) {
+    return sendAll(Arrays.stream(commands).map(each -> Arguments.of(each.split(" "))).toList());
   }
 
   /** Sends one command whose arguments may contain spaces. */
   ScriptedClient sendWords(String... words) {
-    unread.addLast(Arguments.of(words));
-    resume();
-    return this;
+    return sendAll(List.of(Arguments.of(words)));
   }
 
   /** Sends one command whose arguments may be binary. */
   void sendBytes(byte[][] words) {
-    unread.addLast(Arguments.of(words));
-    resume();
+    sendAll(List.of(Arguments.of(words)));
   }
 
-  /** Whether it is not read from, for it has sent what cannot be taken yet. */
+  private ScriptedClient sendAll(List<Arguments> commands) {
+    if (follower == null) {
+      socket.receive(MemorySocket.packetOf(commands));
+    } else {
+      follower.forward(commands, ticket);
+    }
+    return this;
+  }
+
+  /** Sends bytes that need not be a command. */
+  void sendRaw(String bytes) {
+    socket.receive(bytes.getBytes(UTF_8));
+  }
+
+  /** Whether the node has read a request that it cannot take yet. */
   boolean isHeld() {
-    return !unread.isEmpty();
+    return connected.connection().queryBytes() > 0;
   }
 
-  @Override
-  public void onCommandEnded() {
-    release.run();
-  }
-
-  @Override
-  public void resume() {
-    while (!unread.isEmpty() && rig.dispatcher.dispatch(this, unread.getFirst()) == Outcome.TAKEN) {
-      unread.removeFirst();
-    }
-  }
-
-  /** The answer to one command; no text: it wanted none. */
+  /** The leader answers the client's oldest forwarded command, with a reply in one line. */
   void deliver(String text) {
-    onAnswered(1, 0);
-    // An array is taken apart again, so its lines must be as they were.
-    String encoded = text.startsWith("*") ? text.replace(" ", "\r\n") + "\r\n" : text;
-    byte[] bytes = encoded.getBytes(StandardCharsets.UTF_8);
-    if (isAsking()) {
-      onQueryResult(new EncodedReply(bytes, 0, bytes.length));
-    } else if (!text.isEmpty()) {
-      heard.add(text);
-    }
-    release.run();
-    rig.loop.addLast(this::resume);
+    rig.settle();
+    rig.leader.replyTo(id(), text.startsWith("-") ? text : text.replace(" ", "\r\n"));
   }
 
-  @Override
-  public void deliver(byte[] bytes, int offset, int length, int count) {
-    for (int i = 0, start = offset; i < count; i++) {
-      int end = length == 0 ? start : EncodedReplies.endOf(bytes, start);
-      deliver(RecordedReplies.text(bytes, start, end - start));
-      start = end;
+  /** The client resets its connection. */
+  void disconnect() {
+    if (follower == null) {
+      socket.close();
+    } else {
+      follower.reportGone();
     }
   }
 
-  @Override
-  public void onForwarded() {}
-
-  @Override
-  public void onArrived(int bytes) {}
-
-  @Override
-  public boolean isFenced() {
-    return isFenced;
+  /** The link from the client's node breaks. */
+  void breakLink() {
+    Objects.requireNonNull(follower).close();
   }
 
   @Override
-  public void write(byte[] bytes, int offset, int length) {
-    heard.add(RecordedReplies.text(bytes, offset, length));
+  public void onBytes(byte[] bytes) {
+    for (String line : lines.read(bytes)) {
+      Matcher stale = INVALIDATION.matcher(line);
+      heard.add(stale.matches() ? "! " + keysOf(stale.group(1)) : line);
+    }
+  }
+
+  private static String keysOf(String array) {
+    return array.equals("_") ? "all" : array.replaceAll("[*$]\\d+ ", "");
   }
 
   @Override
-  public long id() {
-    return connection.id();
-  }
-
-  @Override
-  public Executor loop() {
-    return rig.loop::addLast;
-  }
-
-  @Override
-  public Connection connection() {
-    return connection;
-  }
-
-  @Override
-  public HeldWork heldWork() {
-    return connection.heldWork();
-  }
-
-  @Override
-  public RespVersion version() {
-    return RespVersion.RESP2;
-  }
-
-  @Override
-  public boolean isSilent() {
-    return (isSilent || !connection.state().wantsReply()) && !isAsking();
-  }
-
-  @Override
-  public boolean isReadOnly() {
-    return isReadOnly;
-  }
-
-  @Override
-  public @Nullable NodeId forwardedBy() {
-    return isForwarded ? new NodeId(2) : null;
-  }
-
-  @Override
-  public Ticket ticket() {
-    return ticket;
-  }
-
-  @Override
-  public boolean isGone() {
-    return isGone || isFenced;
-  }
-
-  @Override
-  public String address() {
-    return connection.address();
-  }
+  public void onClosed() {}
 
   @Override
   public String toString() {

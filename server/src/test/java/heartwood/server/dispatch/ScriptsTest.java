@@ -76,7 +76,7 @@ class ScriptsTest {
     ask("SET k v");
     String sha1 = ask("SCRIPT LOAD " + GET).substring(4);
     rig.follow();
-    client.isReadOnly = true;
+    client.state().readonly(true);
 
     assertThat(ask("EVALSHA_RO " + sha1 + " 1 k")).isEqualTo("$1 v");
     assertThat(ask("EVALSHA " + sha1 + " 1 k")).startsWith("-MOVED");

@@ -104,6 +104,6 @@ class SearchCursorTest {
     rig.proxiedClient().send(read);
     rig.settle();
 
-    assertThat(rig.forwarded).hasSize(2);
+    assertThat(rig.forwarded()).hasSize(2);
   }
 }

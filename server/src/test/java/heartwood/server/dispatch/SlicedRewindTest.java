@@ -313,7 +313,7 @@ class SlicedRewindTest {
     rig.follow();
 
     assertThat(finish()).isEqualTo("-" + ErrorReplies.INTERRUPTED);
-    assertThat(rig.forwarded).isEmpty();
+    assertThat(rig.forwarded()).isEmpty();
     rig.lead();
     sweep();
     assertThat(rowCount(JOBS)).isPositive();
@@ -345,7 +345,7 @@ class SlicedRewindTest {
 
     rig.followCommitOf(rig.node.core().lastIndex());
 
-    assertThat(rig.forwardedRequests).containsExactly("REWIND k TO " + moment);
+    assertThat(rig.forwardedRequests()).containsExactly("REWIND k TO " + moment);
   }
 
   @Test
@@ -375,9 +375,9 @@ class SlicedRewindTest {
     String moment = deletedSet();
     begin("REWIND k TO " + moment);
 
-    client.isGone = true;
-    client.onLeft();
-    finish();
+    client.disconnect();
+    rig.isApplyStuck = false;
+    rig.settle();
 
     assertThat(call("SCARD k")).isEqualTo(":" + SIZE);
     assertThat(rig.dispatcher.isIdle()).isTrue();

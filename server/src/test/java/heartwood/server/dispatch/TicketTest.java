@@ -14,7 +14,7 @@ class TicketTest {
   private final ScriptedClient worker = rig.proxiedClient();
 
   TicketTest() {
-    worker.isForwarded = true;
+    worker.viaFollower();
     worker.ticket = new Ticket(7, rig.node.core().currentTerm());
   }
 
@@ -32,10 +32,10 @@ class TicketTest {
   @Test
   void heldWriteIsDroppedOnceItsLinkIsClosed() {
     worker.send("GET n", "INCR n");
-    worker.isFenced = true;
+    worker.breakLink();
 
     rig.settle();
 
-    assertThat(worker.heard).containsExactly("$-1");
+    assertThat(rig.ask(rig.client(), "GET n")).isEqualTo("$-1");
   }
 }

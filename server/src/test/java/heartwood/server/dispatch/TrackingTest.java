@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.server.keyspace.event.KeyspaceChanges;
-import heartwood.server.tracking.TrackingOptions;
 import heartwood.server.tracking.TrackingOptions.Mode;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -18,11 +17,7 @@ class TrackingTest {
   private final DispatchRig rig = new DispatchRig().lead().upgrade();
 
   private ScriptedClient tracking(Mode mode, boolean isNoLoop) {
-    ScriptedClient client = rig.proxiedClient();
-    rig.engine
-        .trackingTable()
-        .start(client.state().tracking(), new TrackingOptions(mode, isNoLoop, 0, List.of()));
-    return client;
+    return rig.proxiedClient().track(mode, isNoLoop);
   }
 
   @Test
@@ -35,7 +30,7 @@ class TrackingTest {
     other.send("SET k 1", "SET k 2");
     rig.settle();
 
-    assertThat(client.heard).containsExactly("$-1", "! k");
+    assertThat(client.heard).containsExactly("_", "! k");
     assertThat(rig.engine.trackingTable().keyCount()).isZero();
     assertThat(rig.engine.trackingTable().readerCount()).isZero();
   }
@@ -54,7 +49,7 @@ class TrackingTest {
     other.send("SET k 1");
     rig.settle();
 
-    assertThat(client.heard).containsExactly("$-1", "$-1", "! k");
+    assertThat(client.heard).containsExactly("_", "_", "! k");
   }
 
   @ParameterizedTest
@@ -66,7 +61,7 @@ class TrackingTest {
 
     rig.ask(rig.client(), "MULTI", "SET k 1", "DEL k", "EXEC");
 
-    assertThat(client.heard).containsExactly("$-1", "! k");
+    assertThat(client.heard).containsExactly("_", "! k");
   }
 
   @Test
@@ -81,7 +76,7 @@ class TrackingTest {
 
     client.deliver(":2");
     rig.settle();
-    assertThat(rig.forwardedRequests).containsExactly("GET k", "WAIT 5 0", "GET k");
+    assertThat(rig.forwardedRequests()).containsExactly("GET k", "WAIT 5 0", "GET k");
   }
 
   @Test
@@ -105,6 +100,10 @@ class TrackingTest {
 
     invalidate("k");
     List.of("+old", "+OK", "+new").forEach(client::deliver);
+    assertThat(client.heard).as("until this node has applied the write").containsExactly("+old");
+    long committed = rig.node.core().commitIndex();
+    rig.answerReadIndex(committed, committed);
+    rig.answerReadIndex(committed, committed); // The script is a write too.
 
     assertThat(client.heard).containsExactly("+old", "+OK", "! k", "+new", "! k");
   }
@@ -121,7 +120,7 @@ class TrackingTest {
 
     client.send("GET k");
 
-    assertThat(rig.forwarded).hasSize(1);
+    assertThat(rig.forwarded()).hasSize(1);
     assertThat(rig.engine.trackingTable().keyCount()).isEqualTo(1);
     rig.engine.trackingTable().onAllChanged();
     rig.settle();
@@ -154,7 +153,7 @@ class TrackingTest {
     client.send("MULTI", "GET k", "SET k 2", "PING", "EXEC");
     rig.settle();
 
-    assertThat(client.heard).endsWith("*3 $-1 +OK +PONG", "! k");
+    assertThat(client.heard).endsWith("*3 _ +OK +PONG", "! k");
   }
 
   @Test
@@ -165,7 +164,7 @@ class TrackingTest {
     client.send("GET a", "GET b", "SET a 1", "MULTI", "SET b 1", "EXEC", "GET a", "GET b");
     rig.settle();
     assertThat(client.heard)
-        .containsExactly("$-1", "$-1", "+OK", "+OK", "+QUEUED", "*1 +OK", "$1 1", "$1 1");
+        .containsExactly("_", "_", "+OK", "+OK", "+QUEUED", "*1 +OK", "$1 1", "$1 1");
     other.send("SET b 2");
     rig.settle();
 
@@ -181,7 +180,7 @@ class TrackingTest {
     rig.settle();
 
     assertThat(rig.engine.trackingTable().keyCount()).isEqualTo(2);
-    assertThat(client.heard).containsExactly("$-1", "! a", "$-1", "$-1");
+    assertThat(client.heard).containsExactly("_", "_", "_", "! a");
   }
 
   @Test
@@ -208,7 +207,7 @@ class TrackingTest {
       rig.tick();
     }
 
-    assertThat(client.heard).containsExactly("$-1", "! all");
+    assertThat(client.heard).containsExactly("_", "! all");
   }
 
   /** Lettuce ignores the message that invalidates all keys. */
@@ -225,7 +224,7 @@ class TrackingTest {
     rig.lead().client().send("SET k 1");
     rig.settle();
 
-    assertThat(client.heard).containsExactly("$-1", "! all", "! k");
+    assertThat(client.heard).containsExactly("_", "! all", "! k");
   }
 
   @Test
@@ -252,7 +251,7 @@ class TrackingTest {
           .onChanged(Set.of(ByteBuffer.wrap(longKey)), KeyspaceChanges.NO_AUTHOR);
     }
     rig.settle();
-    client.deliver("$-1");
+    client.deliver("_");
 
     assertThat(client.heard).contains("! all").hasSizeLessThan(1100);
   }

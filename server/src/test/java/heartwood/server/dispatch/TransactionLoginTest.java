@@ -32,7 +32,7 @@ class TransactionLoginTest {
     assertThat(last(client, "EXEC")).startsWith("*2 -NOPERM").endsWith("+OK");
 
     assertThat(last(admin, "EXISTS k")).isEqualTo(":1");
-    assertThat(client.database()).isZero();
+    assertThat(client.atNode().database()).isZero();
   }
 
   @Test
@@ -53,7 +53,7 @@ class TransactionLoginTest {
 
     assertThat(last(client, "EXEC")).matches("\\*5 \\+OK \\+OK -NOPERM .* -NOPERM .* :1");
 
-    assertThat(client.user()).isEqualTo("bob");
+    assertThat(client.atNode().user()).isEqualTo("bob");
     assertThat(last(admin, "EXISTS a:1 a:2 b:1")).isEqualTo(":2");
   }
 
@@ -62,7 +62,7 @@ class TransactionLoginTest {
     assertThat(last(client, "MULTI", "AUTH bob wrong", "INCR a:1", "EXEC"))
         .matches("\\*2 -WRONGPASS .* :1");
 
-    assertThat(client.user()).isEqualTo("alice");
+    assertThat(client.atNode().user()).isEqualTo("alice");
   }
 
   @Test
@@ -72,7 +72,7 @@ class TransactionLoginTest {
 
     assertThat(last(client, "EXEC")).isEqualTo("*-1");
 
-    assertThat(client.user()).isEqualTo("alice");
+    assertThat(client.atNode().user()).isEqualTo("alice");
   }
 
   @Test
@@ -88,6 +88,6 @@ class TransactionLoginTest {
   void authWithAMomentFailsInsideATransaction() {
     assertThat(last(client, "MULTI", "AUTH bob~now b", "EXEC")).startsWith("*1 -ERR");
 
-    assertThat(client.user()).isEqualTo("alice");
+    assertThat(client.atNode().user()).isEqualTo("alice");
   }
 }

@@ -97,7 +97,7 @@ class TransactionTest {
     rig.settle();
 
     assertThat(client.heard).containsExactly("+OK", "+QUEUED", "+QUEUED");
-    assertThat(rig.forwarded).hasSize(1);
+    assertThat(rig.forwarded()).hasSize(1);
   }
 
   @Test
@@ -109,7 +109,7 @@ class TransactionTest {
     rig.settle();
 
     assertThat(client.heard).containsExactly("+OK", "+QUEUED", "+QUEUED");
-    assertThat(rig.forwarded).hasSize(1);
+    assertThat(rig.forwarded()).hasSize(1);
   }
 
   @Test
@@ -118,7 +118,8 @@ class TransactionTest {
 
     client.send("MULTI", "SET n " + "x".repeat(1000));
     assertThat(rig.pendingBytes.queuedBytes()).isGreaterThan(1000);
-    client.onLeft();
+    client.disconnect();
+    rig.settle();
 
     assertThat(rig.pendingBytes.queuedBytes()).isZero();
   }
@@ -135,7 +136,7 @@ class TransactionTest {
     rig.settle();
 
     assertThat(client.heard).endsWith("*-1", "$1 2");
-    assertThat(client.database()).isZero();
+    assertThat(client.atNode().database()).isZero();
   }
 
   @Test
@@ -159,7 +160,7 @@ class TransactionTest {
     client.send("RESET");
 
     assertThat(client.heard).containsExactly("+OK", "+RESET");
-    assertThat(client.transaction().watchedCount()).isZero();
+    assertThat(client.atNode().transaction().watchedCount()).isZero();
   }
 
   @Test
@@ -184,7 +185,7 @@ class TransactionTest {
     client.send("WATCH n", "WATCH n");
     rig.settle();
 
-    assertThat(client.transaction().watchedCount()).isEqualTo(1);
+    assertThat(client.atNode().transaction().watchedCount()).isEqualTo(1);
     assertThat(rig.pendingBytes.queuedBytes()).isPositive();
     client.send("UNWATCH");
     assertThat(rig.pendingBytes.queuedBytes()).isZero();

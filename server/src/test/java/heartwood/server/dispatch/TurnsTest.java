@@ -74,7 +74,7 @@ class TurnsTest {
 
     int first = countRuns();
     int second = countRuns();
-    crowd.forEach(client -> client.isGone = true);
+    crowd.forEach(ScriptedClient::disconnect);
     finish();
 
     assertThat(first).isBetween(1, 2);
@@ -111,7 +111,7 @@ class TurnsTest {
 
     rig.follow();
     finish();
-    int forwarded = rig.forwarded.size();
+    int forwarded = rig.forwarded().size();
     rig.lead();
 
     assertThat(forwarded).isPositive();
@@ -124,7 +124,11 @@ class TurnsTest {
     other.sendWords("EVAL", "for i=1,400 do redis.call('ZADD','z',i,i) end", "0");
     rig.settle();
     for (int i = 0; i < CLIENTS; i++) {
-      crowd.get(i).send("ZUNIONSTORE copy" + i + " 1 z", "SET after" + i + " 1").onGaveUp();
+      crowd
+          .get(i)
+          .send("ZUNIONSTORE copy" + i + " 1 z", "SET after" + i + " 1")
+          .atNode()
+          .onGaveUp();
     }
 
     finish();
@@ -136,8 +140,8 @@ class TurnsTest {
   void halfClosedClientThatGetsRepliesKeepsItsWholePipeline() {
     start();
     ScriptedClient second = rig.proxiedClient();
-    eval(eval(other, HEAVY), HEAVY).onGaveUp();
-    eval(second.send("SET a 1"), HEAVY).onGaveUp();
+    eval(eval(other, HEAVY), HEAVY).atNode().onGaveUp();
+    eval(second.send("SET a 1"), HEAVY).atNode().onGaveUp();
 
     finish();
 
@@ -157,7 +161,7 @@ class TurnsTest {
     stranger.sendWords("EVAL", "redis.call('APPEND','text','y')", "0");
 
     crowd.addAll(List.of(same, stranger));
-    crowd.forEach(client -> client.isGone = true);
+    crowd.forEach(ScriptedClient::disconnect);
     finish();
 
     assertThat(rig.ask(other, "STRLEN text")).isEqualTo(":501");
@@ -172,9 +176,10 @@ class TurnsTest {
     sendHeavyScripts();
     departed.send("SET other 1", "SET k old");
     rig.settle();
-    departed.isGone = departure.equals("killed");
-    if (departure.equals("gave up")) {
-      departed.onGaveUp();
+    if (departure.equals("killed")) {
+      departed.disconnect();
+    } else if (departure.equals("gave up")) {
+      departed.atNode().onGaveUp();
     }
 
     later.send("SET k new");
@@ -192,7 +197,7 @@ class TurnsTest {
     rig.isApplyStuck = true;
     crowd.forEach(client -> eval(eval(eval(eval(client, "1"), "1"), "1"), "1"));
     rig.settle();
-    crowd.forEach(client -> client.isGone = true);
+    crowd.forEach(ScriptedClient::disconnect);
 
     assertThat(countRuns()).isEqualTo(4 * CLIENTS);
   }
@@ -250,7 +255,7 @@ class TurnsTest {
     finish();
 
     assertThat(other.heard).containsExactly(":1");
-    assertThat(rig.forwardedRequests).containsExactly("SET a 1", "SET a 2");
+    assertThat(rig.forwardedRequests()).containsExactly("SET a 1", "SET a 2");
     assertThat(rig.state.isCut()).isFalse();
   }
 
@@ -258,10 +263,10 @@ class TurnsTest {
   void skippedWriteOfAClosedLinkIsNotProposedAgain() {
     start();
     ScriptedClient forwarded = rig.proxiedClient();
-    forwarded.isForwarded = true;
+    forwarded.viaFollower();
 
     eval(other, HEAVY);
-    forwarded.send("SET a 1").isFenced = true;
+    forwarded.send("SET a 1").breakLink();
     finish();
 
     assertThat(rig.ask(other, "EXISTS a")).isEqualTo(":0");

@@ -79,7 +79,7 @@ class UsersTest {
 
   private void pass(long seconds) {
     rig.monotonicNanos += seconds * 1_000_000_000;
-    rig.dispatcher.onTick();
+    rig.context.tick();
     rig.settle();
   }
 
@@ -145,8 +145,8 @@ class UsersTest {
     admin.send("ACL SETUSER alice on >wonderland");
     rig.settle();
 
-    assertThat(rig.forwardedRequests).singleElement().asString().contains("alice", "#");
-    assertThat(rig.forwardedRequests.get(0)).doesNotContain("wonderland");
+    assertThat(rig.forwardedRequests()).singleElement().asString().contains("alice", "#");
+    assertThat(rig.forwardedRequests().get(0)).doesNotContain("wonderland");
   }
 
   @Test

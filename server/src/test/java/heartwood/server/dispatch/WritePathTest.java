@@ -2,6 +2,7 @@ package heartwood.server.dispatch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** What becomes of commands on their way through the log, also when it goes wrong. */
@@ -115,9 +116,10 @@ class WritePathTest {
 
     assertThat(redirected.heard).containsExactly(MOVED, MOVED, "+PONG");
     assertThat(proxied.heard).isEmpty();
-    assertThat(rig.forwardedRequests).containsExactly("SET foo 1", "GET foo");
+    assertThat(rig.forwardedRequests()).containsExactly("SET foo 1", "GET foo");
 
-    assertThat(rig.forwarded).endsWith(proxied + " +PONG");
+    List.of("+OK", "$1 1").forEach(proxied::deliver);
+    assertThat(proxied.heard).containsExactly("+OK", "$1 1", "+PONG");
   }
 
   @Test
@@ -139,7 +141,7 @@ class WritePathTest {
   void uncertainErrorHonoursClientReplyOff() {
     rig.isPeerUp = false;
     ScriptedClient client = rig.client();
-    client.isSilent = true;
+    client.state().repliesOff();
     client.send("SET foo 1", "GET foo");
     rig.settle();
 
@@ -147,7 +149,7 @@ class WritePathTest {
     rig.giveUpOnOpenProposals();
 
     assertThat(client.heard).isEmpty();
-    assertThat(client.unansweredCount()).isZero();
+    assertThat(client.atNode().unansweredCount()).isZero();
   }
 
   @Test
@@ -242,7 +244,7 @@ class WritePathTest {
     rig.followCommitOf(rig.node.core().lastIndex());
 
     assertThat(client.heard).containsExactly(MOVED, MOVED_BAR, MOVED_BAR);
-    assertThat(rig.forwardedRequests).containsExactly("DBSIZE");
+    assertThat(rig.forwardedRequests()).containsExactly("DBSIZE");
   }
 
   // ---- Leadership lost and won again ----
@@ -285,7 +287,7 @@ class WritePathTest {
     ScriptedClient[] orphans = new ScriptedClient[8];
     for (int i = 0; i < orphans.length; i++) {
       orphans[i] = rig.proxiedClient();
-      orphans[i].isForwarded = true; // So that it is not sent again from here.
+      orphans[i].viaFollower(); // So that it is not sent again from here.
       orphans[i].send("SET foo " + i);
       rig.tick(); // One more entry for each.
     }

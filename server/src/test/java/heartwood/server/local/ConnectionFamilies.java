@@ -4,6 +4,7 @@ import heartwood.server.command.CommandTable;
 import heartwood.server.command.WaitCommand;
 import heartwood.server.command.acl.Logins;
 import heartwood.server.config.ConfigException;
+import heartwood.server.config.LiveConfig;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -14,7 +15,8 @@ public final class ConnectionFamilies {
 
   private ConnectionFamilies() {}
 
-  public static void register(CommandTable table, Logins logins, String... flags) {
+  /** Returns the configuration that the commands use. */
+  public static LiveConfig register(CommandTable table, Logins logins, String... flags) {
     List<String> all = new ArrayList<>(List.of("--requirepass", PASSWORD));
     all.addAll(List.of(flags));
     try {
@@ -23,6 +25,7 @@ public final class ConnectionFamilies {
       new ClientCommands(ports).register(table);
       new AclCommands(table, ports).register();
       WaitCommand.register(table);
+      return ports.config();
     } catch (ConfigException e) {
       throw new IllegalStateException(e);
     }

@@ -121,7 +121,7 @@ public final class FakeNode
             logins,
             clock);
     PubSubCommands.register(table, new SubscriberRegistry(MAX_LISTENER_BYTES));
-    TrackingCommands.register(table, new TrackingTable(() -> 0, MAX_LISTENER_BYTES), this);
+    TrackingCommands.register(table, new TrackingTable(() -> 0, () -> 0, MAX_LISTENER_BYTES), this);
     BackupCommands.register(table, new FakeBackups());
     DefragCommand.register(table, () -> true);
     ConfirmTimeCommand.register(table, () -> true);
@@ -294,6 +294,11 @@ public final class FakeNode
 
   @Override
   public long internalErrors() {
+    return 0;
+  }
+
+  @Override
+  public long connectionFaults() {
     return 0;
   }
 

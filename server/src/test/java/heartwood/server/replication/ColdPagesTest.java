@@ -177,7 +177,7 @@ class ColdPagesTest {
     replica.write(1000, "c SET a new");
     turnCold();
 
-    read("c GET a", "c GET other", "c DBSIZE", "c =+PONG", "c GET b");
+    read("c GET a", "c GET other", "c DBSIZE", "c GET b");
 
     assertThat(hinted).hasSize(1);
   }

@@ -19,10 +19,10 @@ class EntryRepliesTest {
 
   @Test
   void repliesComeInTheOrderOfTheOperations() {
-    replica.write(NOON, "a SET n 1", "b GET n", "a INCR n", "b =+PONG", "a GET n", "b INCR n");
+    replica.write(NOON, "a SET n 1", "b GET n", "a INCR n", "b EXISTS none", "a GET n", "b INCR n");
 
     assertThat(replica.answers)
-        .containsExactly("a +OK", "b $1 1", "a :2", "b +PONG", "a $1 2", "b :3");
+        .containsExactly("a +OK", "b $1 1", "a :2", "b :0", "a $1 2", "b :3");
   }
 
   @Test
@@ -72,6 +72,6 @@ class EntryRepliesTest {
 
     assertThat(replica.takeAnswers())
         .isEqualTo(clients.stream().map(each -> each + " $1 1").toList());
-    assertThat(replica.replies.largestFlush).isLessThan(clients.size() / 2);
+    assertThat(replica.largestFlush).isLessThan(clients.size() / 2);
   }
 }

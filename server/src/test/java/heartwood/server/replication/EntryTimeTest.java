@@ -45,9 +45,9 @@ class EntryTimeTest {
     replica.takeAnswers();
     replica.clockMillis = NOON + 100;
 
-    replica.read(replica.batch("b GET l", "b =+PONG", "b GET k", "c GET l"));
+    replica.read(replica.batch("b GET l", "b EXISTS none", "b GET k", "c GET l"));
     replica.read(replica.batch("d GET l"));
-    assertThat(replica.takeAnswers()).containsExactly("b $1 1", "b +PONG");
+    assertThat(replica.takeAnswers()).containsExactly("b $1 1", "b :0");
     assertThat(replica.timeRequests).isEqualTo(1);
     assertThat(replica.state.reads().isTimeWanted()).isTrue();
 
@@ -60,7 +60,7 @@ class EntryTimeTest {
   void waitingBatchesFailFromTheirFirstUnansweredRead() {
     replica.write(NOON, "a SET k 1 PX 100");
     replica.clockMillis = NOON + 100;
-    replica.read(replica.batch("b GET l", "b =+PONG", "b GET k"));
+    replica.read(replica.batch("b GET l", "b EXISTS none", "b GET k"));
     replica.read(replica.batch("d GET l"));
     List<Integer> failedFrom = new ArrayList<>();
 
@@ -119,9 +119,9 @@ class EntryTimeTest {
     replica.takeAnswers();
     replica.clockMillis = NOON + 100;
 
-    replica.state.reads().execute(replica.batch("b GET k", "b =+PONG"), Reads.Mode.STALE);
+    replica.state.reads().execute(replica.batch("b GET k", "b EXISTS none"), Reads.Mode.STALE);
 
-    assertThat(replica.answers).containsExactly("b $1 1", "b +PONG");
+    assertThat(replica.answers).containsExactly("b $1 1", "b :0");
     assertThat(replica.timeRequests).isZero();
   }
 }

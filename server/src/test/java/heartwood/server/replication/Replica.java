@@ -12,6 +12,9 @@ import heartwood.server.config.LiveConfig;
 import heartwood.server.config.ServerConfig;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.statistics.KeyspaceCounters;
+import heartwood.server.net.connection.Loop;
+import heartwood.server.net.connection.Outboxes;
+import heartwood.server.net.connection.SteppedLoop;
 import heartwood.server.replication.apply.ReplicatedKeyspace;
 import heartwood.server.replication.read.Readers;
 import heartwood.server.replication.read.Reads;
@@ -21,7 +24,6 @@ import heartwood.server.types.DataCommands;
 import heartwood.storage.Tables;
 import heartwood.storage.memory.MemoryTables;
 import heartwood.storage.version.VersionedStore;
-import java.nio.charset.StandardCharsets;
 import java.time.Clock;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -41,7 +43,11 @@ final class Replica {
   /** What was answered, in order, as {@code client reply}. */
   final List<String> answers = new ArrayList<>();
 
-  final RecordedReplies replies = new RecordedReplies(answer -> answers.add(answer.toString()));
+  /** The most answers that one wake-up of the event loop has carried. */
+  int largestFlush;
+
+  private final Outboxes replies = new Outboxes(Runnable::run);
+  private final Loop loop = new SteppedLoop(this::runOnLoop, () -> 0);
   final MemoryTables tables;
   final VersionedStore store;
   final ReplicatedKeyspace state;
@@ -109,24 +115,23 @@ final class Replica {
     return new Replica(tables.restart(), table);
   }
 
-  TestClient client(String name) {
-    return clients.computeIfAbsent(name, TestClient::new);
+  private void runOnLoop(Runnable delivery) {
+    int before = answers.size();
+    delivery.run();
+    largestFlush = Math.max(largestFlush, answers.size() - before);
   }
 
-  /**
-   * A batch of operations, each {@code client command argument…}, or {@code client =reply} for an
-   * answer that is known already.
-   */
+  TestClient client(String name) {
+    return clients.computeIfAbsent(
+        name, same -> new TestClient(name, loop, replies.replyMemory(), answers));
+  }
+
+  /** A batch of operations, each {@code client command argument…}. */
   CommandBatch batch(String... operations) {
     CommandBatch batch = new CommandBatch();
     for (String operation : operations) {
       String[] words = operation.split(" ", 2);
       TestClient client = client(words[0]);
-      if (words[1].startsWith("=")) {
-        byte[] reply = (words[1].substring(1) + "\r\n").getBytes(StandardCharsets.UTF_8);
-        batch.addAnswer(client, reply, reply.length);
-        continue;
-      }
       Arguments command = Arguments.of(words[1].split(" "));
       CommandSpec spec = requireNonNull(table.lookup(command), operation);
       if (spec.isWrite()) {

@@ -1,17 +1,90 @@
 package heartwood.server.replication;
 
 import heartwood.resp.RespVersion;
+import heartwood.server.keyspace.limit.MemoryBounds;
+import heartwood.server.net.connection.Loop;
+import heartwood.server.net.connection.Outboxes;
+import heartwood.server.net.connection.Recipient;
+import heartwood.server.net.connection.ReplyAccount;
+import heartwood.server.net.connection.ReplyLines;
+import heartwood.server.net.connection.ReplyMemory;
+import heartwood.server.net.connection.SteppedLoop;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.CompositeByteBuf;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
 
-/** A client without a connection. Confined. */
-public final class TestClient implements Client {
+/** A client of the apply thread alone. It records each reply as {@code client reply}. Confined. */
+public final class TestClient implements Client, Recipient {
   private final String name;
   int database;
   RespVersion version = RespVersion.RESP2;
   boolean isSilent;
+  public Ticket ticket = Ticket.NONE;
   private long lastReadIndex;
 
+  private final Loop loop;
+  private final ReplyAccount account;
+  private final List<String> answers;
+
+  /** A client that only signs a batch. */
   public TestClient(String name) {
+    this(
+        name,
+        new SteppedLoop(Runnable::run, () -> 0),
+        new Outboxes(Runnable::run).replyMemory(),
+        new ArrayList<>());
+  }
+
+  public TestClient(String name, Loop loop, ReplyMemory memory, List<String> answers) {
     this.name = name;
+    this.loop = loop;
+    this.account = new ReplyAccount(memory);
+    this.answers = answers;
+  }
+
+  @Override
+  public Loop loop() {
+    return loop;
+  }
+
+  @Override
+  public ReplyAccount account() {
+    return account;
+  }
+
+  @Override
+  public long maxReplyBytes() {
+    return MemoryBounds.MAX_REPLY_BYTES;
+  }
+
+  @Override
+  public void deliver(byte[] bytes, int[] ends, int from, int to) {
+    for (int i = from; i < to; i++) {
+      int start = i == 0 ? 0 : ends[i - 1];
+      answers.add(name + " " + ReplyLines.text(bytes, start, ends[i] - start));
+      account.onTaken(ends[i] - start);
+    }
+  }
+
+  @Override
+  public void deliver(CompositeByteBuf large) {
+    deliver(ByteBufUtil.getBytes(large), new int[] {large.readableBytes()}, 0, 1);
+    large.release();
+  }
+
+  @Override
+  public void deliver(NoResult why, int count) {
+    answers.addAll(Collections.nCopies(count, name + " -" + why.error()));
+  }
+
+  @Override
+  public void flushLoop() {}
+
+  @Override
+  public Ticket ticket() {
+    return ticket;
   }
 
   @Override
@@ -22,6 +95,11 @@ public final class TestClient implements Client {
   @Override
   public RespVersion version() {
     return version;
+  }
+
+  @Override
+  public long nowNanos() {
+    return loop.nowNanos();
   }
 
   @Override

@@ -8,7 +8,8 @@ import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandExecutor;
 import heartwood.server.keyspace.CommandContext;
 import heartwood.server.keyspace.Keyspace;
-import heartwood.server.net.BoundedCapture;
+import heartwood.server.net.connection.BoundedCapture;
+import heartwood.server.net.connection.ReplyLines;
 import heartwood.server.replication.apply.ReplicatedKeyspace;
 import heartwood.server.types.DataTypes;
 import heartwood.server.version.Feature;
@@ -71,31 +72,45 @@ final class CachingClient extends SimClient implements SimPeer {
     boolean hasScripts = Feature.TRANSACTIONS.isIn(workload.server(node).clusterVersion());
     long spreadMicros = random.skewedUpTo(MAX_SPREAD_MICROS);
     for (int left = 1 + random.below(MAX_COMMANDS); left > 0; left--) {
-      events.schedule(
-          random.between(0, spreadMicros), () -> send(process, reading, writing, hasScripts));
+      events.schedule(random.between(0, spreadMicros), () -> send(reading, writing, hasScripts));
     }
     events.schedule(
         2 * MAX_SPREAD_MICROS + random.skewedUpTo(10 * MAX_SPREAD_MICROS),
         () -> {
-          if (isCached && !reading.isGone() && minCounts.isEmpty()) {
-            requireLatest(process);
+          if (reading.isGone()) {
+            moveOn(reading, writing);
+            return;
           }
-          reading.close();
-          writing.close();
-          ask();
+          long count = countAt(process);
+          // The loop first sends the invalidations that the node has made by now.
+          process.clientLoop().execute(() -> requireAtLeast(reading, count));
+          events.schedule(MAX_SPREAD_MICROS, () -> moveOn(reading, writing));
         });
   }
 
-  private void send(
-      KeyspaceProcess process, SimConnection reading, SimConnection writing, boolean hasScripts) {
+  private void moveOn(SimConnection reading, SimConnection writing) {
+    reading.close();
+    writing.close();
+    ask();
+  }
+
+  private void requireAtLeast(SimConnection reading, long count) {
+    if (isCached && !reading.isGone() && minCounts.isEmpty()) {
+      require(
+          lastReadCount >= count,
+          () -> reading + " still caches " + lastReadCount + ", and its node has " + count);
+      simulation.coverage().hit("cached value checked");
+    }
+  }
+
+  private void send(SimConnection reading, SimConnection writing, boolean hasScripts) {
     if (random.chance(WRITE_CHANCE)) {
-      process.receive(writing, Arguments.of("INCR", KEY));
+      writing.send("INCR", KEY);
       return;
     }
     minCounts.addLast(reading.state().isReadonly() ? 0 : acknowledgedCount);
     // A script runs on the apply thread, between reads that readers may run.
-    process.receive(
-        reading,
+    reading.send(
         hasScripts && random.chance(SCRIPT_CHANCE)
             ? Arguments.of("EVAL_RO", SCRIPT, "1", KEY)
             : Arguments.of("GET", KEY));
@@ -105,7 +120,7 @@ final class CachingClient extends SimClient implements SimPeer {
   public void reply(SimConnection from, String text) {
     if (from == writer && text.startsWith(":")) {
       acknowledgedCount = Math.max(acknowledgedCount, Long.parseLong(text.substring(1)));
-    } else if (from == reader && !from.isGone()) { // A node drops the reads of a client that left.
+    } else if (from == reader) {
       long minCount = Math.max(minCounts.removeFirst(), lastReadCount);
       if (!text.startsWith("-")) {
         lastReadCount = countOf(text);
@@ -115,10 +130,10 @@ final class CachingClient extends SimClient implements SimPeer {
     }
   }
 
-  private void requireLatest(KeyspaceProcess process) {
+  private static long countAt(KeyspaceProcess process) {
     ReplicatedKeyspace state = process.state();
     if (!state.applied().isBorn()) {
-      return; // The leader has answered the read, and this node has no data yet.
+      return 0; // The leader answers the reads, and this node has no data yet.
     }
     Keyspace keyspace = new Keyspace(DataTypes.ALL);
     keyspace.load(state.store());
@@ -133,11 +148,7 @@ final class CachingClient extends SimClient implements SimPeer {
             new CommandContext(state.stampMillis(), 0, state.revision()),
             capture.begin(RespVersion.RESP2, 0));
     byte[] reply = capture.end();
-    long count = countOf(SimReplies.text(reply, 0, reply.length));
-    require(
-        lastReadCount >= count,
-        () -> reader + " still caches " + lastReadCount + ", and its node has " + count);
-    simulation.coverage().hit("cached value checked");
+    return countOf(ReplyLines.text(reply, 0, reply.length));
   }
 
   private static long countOf(String reply) {

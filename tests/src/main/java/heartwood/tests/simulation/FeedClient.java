@@ -2,7 +2,6 @@ package heartwood.tests.simulation;
 
 import static heartwood.simulation.SimulationFailure.require;
 
-import heartwood.server.command.Arguments;
 import heartwood.server.command.feed.FeedName;
 import heartwood.server.keyspace.history.ChangeId;
 import heartwood.server.version.Feature;
@@ -53,7 +52,7 @@ final class FeedClient extends SimClient implements SimPeer {
     connection = mine;
     sent = draw();
     endWhenSent = checker.end();
-    process.receive(mine, Arguments.of(sent.toArray(new String[0])));
+    mine.send(sent.toArray(new String[0]));
     events.schedule(20_000 + random.skewedUpTo(2_000_000), () -> leave(mine));
   }
 

@@ -15,8 +15,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A client that sends a few commands at once over its one connection. It waits for the replies,
- * follows redirects, and gives up when a reply takes too long. A client that has ended still waits
- * for elements of queues. Confined to the simulation.
+ * follows redirects, and gives up when a reply takes too long. Sometimes it reads slowly, or closes
+ * its sending side. A client that has ended still waits for elements of queues. Confined to the
+ * simulation.
  */
 final class KeyspaceClient extends SimClient implements SimPeer {
   private record Sent(KeyspaceRequest request, int client, long atMicros) {
@@ -38,6 +39,13 @@ final class KeyspaceClient extends SimClient implements SimPeer {
   private static final double UNBLOCK_CHANCE = 0.1;
   private static final double OWN_KEY_CHANCE = 0.15;
   private static final double TRACKING_CHANCE = 0.3;
+  private static final double SLOW_CHANCE = 0.15;
+  private static final double HALF_CLOSE_CHANCE = 0.1;
+
+  /** A node may give a half-closed client up after a second of its clock, which may run fast. */
+  private static final long MIN_LEAVING_MICROS = 500_000;
+
+  private static final long NOT_HALF_CLOSED = -1;
 
   private final KeyspaceWorkload workload;
 
@@ -56,6 +64,9 @@ final class KeyspaceClient extends SimClient implements SimPeer {
 
   private OwnKey ownKey = new OwnKey(0);
   private long round;
+
+  /** When the client closed the sending side of its connection. */
+  private long halfClosedMicros = NOT_HALF_CLOSED;
 
   private final boolean isProbe;
 
@@ -128,7 +139,15 @@ final class KeyspaceClient extends SimClient implements SimPeer {
       send(open, request);
       waitMicros += QueueRequests.waitMicros(request);
     }
+    if (hasBadHabits() && random.chance(HALF_CLOSE_CHANCE)) {
+      halfClosedMicros = events.nowMicros();
+      events.schedule(Math.max(0, lastArrivalMicros - events.nowMicros()), open::halfClose);
+    }
     events.schedule(patienceMicros + waitMicros, () -> maybeGiveUp(mine));
+  }
+
+  private boolean hasBadHabits() {
+    return !isProbe && simulation.plan().hasFaults();
   }
 
   private List<KeyspaceRequest> draw() {
@@ -177,6 +196,11 @@ final class KeyspaceClient extends SimClient implements SimPeer {
   }
 
   private @Nullable SimConnection connected() {
+    if (connection != null && halfClosedMicros != NOT_HALF_CLOSED) {
+
+      connection.close();
+      connection = null;
+    }
     if (connection == null) {
       KeyspaceProcess process = workload.server(target).process();
       if (process != null) {
@@ -185,6 +209,10 @@ final class KeyspaceClient extends SimClient implements SimPeer {
         if (random.chance(TRACKING_CHANCE)) {
           connection.track(ownKey.key());
         }
+        if (hasBadHabits() && random.chance(SLOW_CHANCE)) {
+          connection.readSlowly();
+        }
+        halfClosedMicros = NOT_HALF_CLOSED;
         connectedTo = target;
         lastArrivalMicros = 0;
         lastReturnMicros = 0;
@@ -196,15 +224,7 @@ final class KeyspaceClient extends SimClient implements SimPeer {
   private void send(SimConnection open, KeyspaceRequest request) {
     unanswered.addLast(new Sent(request, (int) open.id(), events.nowMicros()));
     lastArrivalMicros = Math.max(lastArrivalMicros, events.nowMicros() + delayMicros());
-    SimNode node = connectedTo;
-    events.schedule(
-        lastArrivalMicros - events.nowMicros(),
-        () -> {
-          KeyspaceProcess process = workload.server(node).process();
-          if (process != null && !open.isGone()) {
-            process.receive(open, request.arguments());
-          }
-        });
+    events.schedule(lastArrivalMicros - events.nowMicros(), () -> open.send(request.arguments()));
     if (QueueRequests.waits(request) && random.chance(UNBLOCK_CHANCE)) {
       events.schedule(random.skewedUpTo(500_000), () -> open.unblock(random.chance(0.5)));
     }
@@ -241,6 +261,9 @@ final class KeyspaceClient extends SimClient implements SimPeer {
       }
     }
     if (unanswered.isEmpty()) {
+      if (halfClosedMicros != NOT_HALF_CLOSED) {
+        simulation.coverage().hit("half-closed: all replies");
+      }
       round++;
       if (text.startsWith("-")) {
         lookElsewhere();
@@ -270,7 +293,9 @@ final class KeyspaceClient extends SimClient implements SimPeer {
       simulation.coverage().hit("rewind: ended halfway");
     }
     require(
-        isUnfinished || workload.isRefusal(word),
+        isUnfinished
+            || workload.isRefusal(word)
+            || (mayBeGivenUp() && text.endsWith("has disconnected")),
         () -> sent + " is answered by what no client can understand: " + text);
     fail(sent, Outcome.NOT_EXECUTED);
     if (word.equals("MOVED")) {
@@ -286,14 +311,27 @@ final class KeyspaceClient extends SimClient implements SimPeer {
 
   @Override
   public void disconnected(SimConnection from) {
+    boolean hasReason =
+        !from.process().isAlive()
+            || mayBeGivenUp()
+            || (halfClosedMicros != NOT_HALF_CLOSED
+                && (!from.awaitsReplies() || from.atNode().isBlocked()));
+    require(hasReason, () -> "closed too early: " + from + " in " + oldest());
     lastReturnMicros = Math.max(lastReturnMicros, events.nowMicros() + delayMicros());
     events.schedule(
         lastReturnMicros - events.nowMicros(),
         () -> {
-          if (from == connection) {
+          if (from == connection && !unanswered.isEmpty()) {
             giveUp();
+          } else if (from == connection) {
+            connection = null;
           }
         });
+  }
+
+  private boolean mayBeGivenUp() {
+    return halfClosedMicros != NOT_HALF_CLOSED
+        && events.nowMicros() - halfClosedMicros >= MIN_LEAVING_MICROS;
   }
 
   private void giveUp() {

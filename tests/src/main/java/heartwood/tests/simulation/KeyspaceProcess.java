@@ -21,24 +21,29 @@ import heartwood.server.dispatch.DispatchSettings;
 import heartwood.server.dispatch.EngineState;
 import heartwood.server.dispatch.EngineThreads;
 import heartwood.server.dispatch.FreeSpace;
-import heartwood.server.dispatch.LoopDispatcher;
-import heartwood.server.dispatch.client.PendingBytes;
+import heartwood.server.dispatch.client.DispatchedClient;
+import heartwood.server.dispatch.client.InFlightCommands.Lane;
 import heartwood.server.keyspace.KeyEventFlags;
+import heartwood.server.keyspace.job.Jobs;
 import heartwood.server.keyspace.settings.SharedLimit;
-import heartwood.server.net.BoundedCapture;
-import heartwood.server.net.ReplyBuffer;
-import heartwood.server.net.forward.Forwarder;
+import heartwood.server.local.NodeCommands;
+import heartwood.server.net.connection.ClientQuota;
+import heartwood.server.net.connection.ClientService;
+import heartwood.server.net.connection.Connections;
+import heartwood.server.net.connection.LoopContext;
+import heartwood.server.net.connection.MemorySocket;
+import heartwood.server.net.connection.Outboxes;
+import heartwood.server.net.connection.ReplyMemory;
+import heartwood.server.net.connection.TrafficCounters;
 import heartwood.server.pubsub.NotificationPublisher;
-import heartwood.server.pubsub.SubscriberRegistry;
 import heartwood.server.replication.CommandBatch;
 import heartwood.server.replication.StepBudget;
-import heartwood.server.replication.apply.AppliedView;
-import heartwood.server.replication.apply.Origin;
 import heartwood.server.replication.apply.ReplicatedKeyspace;
 import heartwood.server.replication.read.Readers.Policy;
 import heartwood.server.report.CommandObserver;
 import heartwood.server.report.SlowLog;
 import heartwood.server.threads.Relay;
+import heartwood.server.trace.Tracer;
 import heartwood.server.types.DataCommands;
 import heartwood.simulation.SimCrash;
 import heartwood.simulation.SimNode;
@@ -48,6 +53,9 @@ import heartwood.simulation.SimulationFailure;
 import heartwood.storage.StorageException;
 import heartwood.storage.version.VersionedStore;
 import java.time.Clock;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -59,8 +67,8 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One process of a node: the server's own {@link CommandEngine} on simulated threads, and the
- * connections of its clients. Confined to the simulation.
+ * One process of a node: the server's own {@link CommandEngine} and {@link Connections} on
+ * simulated threads. Confined to the simulation.
  */
 final class KeyspaceProcess {
   /** A backlog limit so small that a few clients with long values reach it. */
@@ -73,54 +81,36 @@ final class KeyspaceProcess {
   private static final int DISPATCHER_TICKS = 10;
   private static final int SAMPLE_TICKS = 100;
 
-  /** The command table. All processes share it, because it is only read. */
-  private static final CommandTable TABLE = new CommandTable();
-
-  static {
-    DataCommands.register(TABLE);
-    // The table finds the command for a shared setting only if it has CONFIG SET.
-    TABLE.connection(
-        "config|set", (args, client, reply) -> reply.error("ERR not a shared setting"));
-    // The server's CONFIG GET needs a whole node. This one shows when the dispatcher runs it.
-    TABLE.connection(
-        "config|get",
-        (args, client, reply) -> {
-          AppliedView applied = ((SimConnection) client).process().state().applied();
-          reply.bulk(Long.toString(applied.sharedLimits().get(SharedLimit.ONCE_MAX_TOKENS)));
-        });
-    TABLE.connection("ping", (args, client, reply) -> reply.simpleString("PONG"));
-    TABLE.connection(
-        "select",
-        (args, client, reply) -> {
-          client.state().database(Integer.parseInt(args.text(1)));
-          reply.ok();
-        });
-    WaitCommand.register(TABLE);
-    PubSubCommands.register(TABLE, new SubscriberRegistry()); // No client sends SUBSCRIBE.
-  }
+  /** A client's share of the reply memory in some processes, so that reads often wait. */
+  private static final long SMALL_REPLY_SHARE_BYTES = 64;
 
   private final Simulation simulation;
   private final SimNode node;
   private final SimThreads threads;
-  private final Executor clientLoop;
+  private final SimLoop clientLoop;
+  private final CommandTable table = new CommandTable();
+  private final LiveConfig config = new LiveConfig(ServerConfig.defaults(), null);
+  private final Clock clock;
+  private final ReplyMemory replyMemory;
   private final EngineState local;
   private final long seed;
   private final SimLinks links;
   private final long maxStalenessMillis;
   private final List<SimConnection> connections = new ArrayList<>();
 
-  /** The commands that have arrived during a pause. */
-  private final NavigableMap<SimConnection, List<Arguments>> backlog =
+  /** The events of the sockets during a pause. */
+  private final NavigableMap<SimConnection, List<Runnable>> backlog =
       new TreeMap<>(Comparator.comparingLong(SimConnection::id));
 
   /** The parts that need the Raft node, which the simulator creates after the process. */
   private record Attached(
-      RaftNode raft, CommandEngine engine, Forwarder forwarder, LoopDispatcher dispatcher) {}
+      RaftNode raft, CommandEngine engine, LoopContext context, Connections clients) {}
 
   private final Relay<Attached> attached = new Relay<>();
   private double readerChance;
   private boolean readsAtFollowers;
   private long ticks;
+  private long quietUntilMicros;
   private boolean wasAlwaysVoter;
   private long lastLeaderTerm;
   private boolean isAlive = true;
@@ -140,7 +130,15 @@ final class KeyspaceProcess {
     this.node = node;
     this.seed = seed;
     this.threads = threads;
-    this.clientLoop = threads.clients();
+    this.clientLoop = new SimLoop(threads.clients(), node, simulation.events());
+    clock =
+        ((InstantSource) () -> Instant.ofEpochMilli(node.monotonicNanos() / 1_000_000))
+            .withZone(ZoneOffset.UTC);
+    DataCommands.register(table);
+    boolean isShareSmall = simulation.plan().hasFaults() && (seed & 3) == 0;
+    replyMemory =
+        new ReplyMemory(
+            threads.apply(), isShareSmall ? SMALL_REPLY_SHARE_BYTES : 1 << 24, 1 << 30, 1 << 24);
     // A node's batches go to the readers never, always, or now and then.
     readerChance = simulation.random().below(4) / 3.0;
     readsAtFollowers = simulation.random().chance(0.6);
@@ -148,11 +146,10 @@ final class KeyspaceProcess {
     local =
         new EngineState(
             node.id(),
-            TABLE,
+            table,
             store,
-            new SimReplies(threads.apply(), seed, simulation.plan().hasFaults()),
-            new CommandObserver(
-                new SlowLog(new LiveConfig(ServerConfig.defaults(), null), Clock.systemUTC())),
+            new Outboxes(replyMemory),
+            new CommandObserver(new SlowLog(config, clock)),
             NodeClock.of(node::monotonicNanos, () -> wrongDate.clockMillis(node)),
             new EngineThreads(
                 threads.loop(),
@@ -193,20 +190,50 @@ final class KeyspaceProcess {
       // Budgets of one command, of a few and of a few dozen make cuts and turns common.
       engine.limitSteps(new StepBudget(1 + Math.floorMod(seed, 3)));
     }
-    Origin origin = engine.state().forwardOutcomes().newOrigin(seed, new BoundedCapture());
-    Forwarder forwarder = new Forwarder(engine, clientLoop, origin, links);
     wasAlwaysVoter = raft.core().configuration().voters().contains(id());
     KeyEventFlags flags = ServerConfig.defaults().get(Directives.NOTIFY_KEYSPACE_EVENTS);
     state()
         .listeners()
         .onEvents(new NotificationPublisher(engine.exchange(), state()::revision, flags));
-    LoopDispatcher dispatcher =
-        engine.dispatcher(
-            clientLoop,
-            forwarder,
-            new ReplyBuffer(),
-            new PendingBytes(simulation.plan().hasFaults() ? BACKLOG_BYTES : Long.MAX_VALUE));
-    attached.connect(new Attached(raft, engine, forwarder, dispatcher));
+    registerCommands(engine);
+    LoopContext.Shared shared =
+        new LoopContext.Shared(
+            engine,
+            replyMemory,
+            simulation.plan().hasFaults() ? BACKLOG_BYTES : Long.MAX_VALUE,
+            new Tracer(config),
+            this::onConnectionFault);
+    ClientService service = new ClientService(table, engine.exchange().registry());
+    Connections clients =
+        new Connections(
+            shared, service, config, clock, new TrafficCounters(), new ClientQuota(1L << 30));
+    attached.connect(
+        new Attached(raft, engine, new LoopContext(shared, clientLoop, links, seed), clients));
+  }
+
+  private void registerCommands(CommandEngine engine) {
+    NodeCommands.registerLogins(table, engine.logins(), config, clock, () -> raft().isLeader());
+    WaitCommand.register(table);
+    PubSubCommands.register(table, engine.exchange().registry());
+    // The table finds the command for a shared setting only if it has CONFIG SET.
+    table.connection(
+        "config|set", (args, client, reply) -> reply.error("ERR not a shared setting"));
+    // The server's CONFIG GET needs a whole node. This one shows when the dispatcher runs it.
+    table.connection(
+        "config|get",
+        (args, client, reply) ->
+            reply.bulk(
+                Long.toString(state().applied().sharedLimits().get(SharedLimit.ONCE_MAX_TOKENS))));
+  }
+
+  /**
+   * A client's check or a crash may end the node's code too, which takes that for its own fault.
+   */
+  private void onConnectionFault(Throwable fault) {
+    if (fault instanceof SimulationFailure || fault instanceof SimCrash) {
+      throw (Error) fault;
+    }
+    throw new SimulationFailure("connection fault at " + id() + ": " + fault.getMessage(), fault);
   }
 
   void onRoleChanged(Role role, long term, @Nullable NodeId leader) {
@@ -234,6 +261,7 @@ final class KeyspaceProcess {
   void die() {
     isAlive = false;
     links.closeAll();
+    connections.forEach(SimConnection::onClosed);
   }
 
   boolean isAlive() {
@@ -266,8 +294,8 @@ final class KeyspaceProcess {
     return links;
   }
 
-  Forwarder forwarder() {
-    return attached.get().forwarder();
+  LoopContext context() {
+    return attached.get().context();
   }
 
   CommandEngine engine() {
@@ -276,10 +304,6 @@ final class KeyspaceProcess {
 
   ReplicatedKeyspace state() {
     return local.keyspace();
-  }
-
-  LoopDispatcher dispatcher() {
-    return attached.get().dispatcher();
   }
 
   Executor clientLoop() {
@@ -301,8 +325,8 @@ final class KeyspaceProcess {
   }
 
   SimConnection accept(long id, SimPeer peer, PortKind portKind) {
-    SimConnection connection = new SimConnection(this, id, peer, portKind);
-    connections.removeIf(SimConnection::isGone);
+    SimConnection connection = new SimConnection(simulation, this, id, peer, portKind);
+    connections.removeIf(each -> !each.isOpenAtNode());
     connections.add(connection);
     return connection;
   }
@@ -312,65 +336,87 @@ final class KeyspaceProcess {
     return id % PROXIED == 0 ? accept(id, peer) : acceptProxied(ids, peer);
   }
 
-  void receive(SimConnection connection, Arguments command) {
+  DispatchedClient connect(MemorySocket socket, PortKind portKind) {
+    return socket.connect(attached.get().clients(), context(), portKind);
+  }
+
+  /** Runs an event of a connection's socket on the client loop. */
+  void onSocketEvent(SimConnection connection, Runnable event) {
     if (!node.isPaused() && backlog.isEmpty()) {
-      clientLoop.execute(() -> connection.receive(command));
+      clientLoop.execute(event);
       return;
     }
     if (backlog.isEmpty()) {
       clientLoop.execute(this::readBacklog);
     }
-    backlog.computeIfAbsent(connection, absent -> new ArrayList<>()).add(command);
+    backlog.computeIfAbsent(connection, absent -> new ArrayList<>()).add(event);
   }
 
   /** After a pause, each connection gets a batch of its own, as if it had its own event loop. */
   private void readBacklog() {
-    SimConnection oldest = backlog.firstKey();
-    List<Arguments> commands = requireNonNull(backlog.remove(oldest));
-    backlog.keySet().removeIf(SimConnection::isGone);
+    List<Runnable> events = backlog.pollFirstEntry().getValue();
+    // A connection whose client has left takes no turn, so that the others do not wait for it.
+    while (!backlog.isEmpty() && backlog.firstKey().isGone()) {
+      events.addAll(backlog.pollFirstEntry().getValue());
+    }
     if (!backlog.isEmpty()) {
       simulation.events().schedule(TURN_MICROS, () -> clientLoop.execute(this::readBacklog));
     }
-    commands.forEach(oldest::receive);
-  }
-
-  /** The open connections. */
-  List<SimConnection> connections() {
-    return List.copyOf(connections);
+    events.forEach(Runnable::run);
   }
 
   /**
-   * Describes a connection with unanswered commands, or bytes that the dispatcher has not released.
-   * Null if there is neither.
+   * Lets all clients of this process only read for a while. A leader that wakes from a freeze and
+   * finds one write puts all reads into a new entry with it, which hides a stale read.
+   */
+  void keepQuietFor(long micros) {
+    quietUntilMicros = simulation.events().nowMicros() + micros;
+  }
+
+  /** How long the clients must still hold back their writes. */
+  long quietMicros() {
+    return Math.max(0, quietUntilMicros - simulation.events().nowMicros());
+  }
+
+  /**
+   * Describes a connection that lacks a reply, one that the node keeps although its client has
+   * left, or bytes that the dispatcher has not released. Null if there is none of these.
    */
   @Nullable String unanswered() {
+    boolean isAnyWaiting = links.hasWaitingClient();
     for (SimConnection connection : connections) {
-      if (!connection.isGone()
-          && connection.unansweredCount() > 0
-          && !waitsForNothing(connection)) {
-        return connection + " in " + connection.peer().oldest();
+      if (!connection.isOpenAtNode() || !(connection.isGone() || connection.awaitsReplies())) {
+        continue;
       }
+      if (!waitsRightly(connection)) {
+        return connection.describe();
+      }
+      isAnyWaiting = true;
     }
-    boolean isAnyWaiting =
-        connections.stream().anyMatch(each -> !each.isGone() && each.isWaitingForElements());
-    return isAnyWaiting || links.hasWaitingClient() || dispatcher().isIdle()
+    return isAnyWaiting || context().dispatcher().isIdle()
         ? null
         : "account of clients that are answered or gone";
   }
 
-  /** Whether a client is legitimately blocked because no element is available for it. */
-  private boolean waitsForNothing(SimConnection connection) {
+  /** Whether a client waits rightly: for an element that no queue has, or for a job that runs. */
+  private boolean waitsRightly(SimConnection connection) {
     KeyspaceRequest request = connection.peer().waitingIn(connection);
-    if (request == null) {
-      return false;
-    }
     Member leader = engine().leadership().present().leader();
     if (leader != null && simulation.isBlocked(node.id(), leader.id())) {
-      return true; // The command never reached the leader. A SimWire has no timeout, unlike TCP.
+      // The command never reached the leader. A SimWire has no timeout, unlike TCP.
+      return request != null || connection.isGone();
+    }
+    if (connection.isGone()) {
+      // A rewind outlives its client, and the jobs of many retries may take a minute.
+      return connection.atNode().lane() == Lane.WAIT
+          && Jobs.lowestPinned(state().store().read(), state().stampMillis()) != Long.MAX_VALUE;
+    }
+    if (request == null || !connection.atNode().isWaitingForElements()) {
+      return false;
     }
     CommandBatch batch = new CommandBatch();
     Arguments arguments = request.arguments();
-    batch.addWrite(connection, requireNonNull(TABLE.lookup(arguments)), arguments);
+    batch.addWrite(connection.atNode(), requireNonNull(table.lookup(arguments)), arguments);
     return !engine().state().blocking().isReady(batch, false, false, 0);
   }
 
@@ -379,14 +425,11 @@ final class KeyspaceProcess {
     engine().tick();
     ticks++;
     if (ticks % DISPATCHER_TICKS == 0) {
-      clientLoop.execute(
-          () -> {
-            dispatcher().onTick();
-            forwarder().onTick();
-          });
+      clientLoop.execute(context()::tick);
     }
     if (ticks % SAMPLE_TICKS == 0) {
       engine().sample();
+      attached.get().clients().check(node.monotonicNanos());
       if (engine().counters().parallelReads.sum() > 0) {
         simulation.coverage().hit("read answered by a reader");
       }

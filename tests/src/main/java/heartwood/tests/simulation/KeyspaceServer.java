@@ -185,10 +185,6 @@ final class KeyspaceServer extends SimSnapshots implements SimServer {
     tables = survivors();
     if (dead != null) {
       dead.die();
-      for (SimConnection connection : dead.connections()) {
-        connection.close();
-        connection.peer().disconnected(connection);
-      }
     }
   }
 

@@ -4,6 +4,7 @@ import static heartwood.simulation.SimulationFailure.require;
 
 import heartwood.raft.message.Configuration;
 import heartwood.raft.message.NodeId;
+import heartwood.server.command.acl.User;
 import heartwood.server.dispatch.client.ErrorReplies;
 import heartwood.server.pubsub.Subscriptions;
 import heartwood.server.replication.apply.ReplicatedKeyspace;
@@ -205,6 +206,9 @@ final class KeyspaceWorkload implements Workload {
     }
     if (simulation.seed() % 7 == 0 && userCount == 1) {
       user = new ClientPair(user, new IndexClient(simulation, this));
+    }
+    if (Math.floorMod(simulation.seed(), 3) != 0 && userCount == 1) {
+      user = new ClientPair(user, new UserClient(simulation, this));
     }
     return hasCache && userCount == 1
         ? new ClientPair(user, new CachingClient(simulation, this))

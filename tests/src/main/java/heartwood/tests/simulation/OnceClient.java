@@ -2,7 +2,6 @@ package heartwood.tests.simulation;
 
 import static heartwood.simulation.SimulationFailure.require;
 
-import heartwood.server.command.Arguments;
 import heartwood.server.version.Feature;
 import heartwood.simulation.SimClient;
 import heartwood.simulation.SimNode;
@@ -84,9 +83,7 @@ final class OnceClient extends SimClient implements SimPeer {
         random.between(20, 500),
         () -> {
           for (List<String> command : attempt.commands) {
-            if (!mine.isGone()) {
-              process.receive(mine, Arguments.of(command.toArray(new String[0])));
-            }
+            mine.send(command.toArray(new String[0]));
           }
         });
     // A client that leaves at once often misses the reply to a command that runs.

@@ -1,6 +1,5 @@
 package heartwood.tests.simulation;
 
-import heartwood.server.command.Arguments;
 import heartwood.simulation.SimClient;
 import heartwood.simulation.Simulation;
 import heartwood.simulation.SimulationFailure;
@@ -33,7 +32,7 @@ final class PatientClient extends SimClient implements SimPeer {
   protected void ask() {
     if (isActive()) {
       sentMicros = events.nowMicros();
-      process.receive(connection, Arguments.of(oldest(), "patient-" + process.name()));
+      connection.send(oldest(), "patient-" + process.name());
     }
   }
 

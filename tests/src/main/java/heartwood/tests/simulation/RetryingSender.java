@@ -2,7 +2,6 @@ package heartwood.tests.simulation;
 
 import static heartwood.simulation.SimulationFailure.require;
 
-import heartwood.server.command.Arguments;
 import heartwood.server.command.SlicedDrop;
 import heartwood.server.version.Feature;
 import heartwood.simulation.EventQueue;
@@ -69,7 +68,7 @@ final class RetryingSender implements SimPeer {
     SimConnection mine = process.accept(workload.nextConnectionId(), this);
     connection = mine;
     mine.state().name(client);
-    process.receive(mine, Arguments.of(command.toArray(new String[0])));
+    mine.send(command.toArray(new String[0]));
     events.schedule(patienceMicros, () -> leave(mine));
   }
 

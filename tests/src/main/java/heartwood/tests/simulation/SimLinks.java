@@ -4,6 +4,7 @@ import static heartwood.simulation.SimulationFailure.require;
 
 import heartwood.raft.message.Member;
 import heartwood.raft.message.NodeId;
+import heartwood.server.command.CommandSpec;
 import heartwood.server.dispatch.client.ErrorReplies;
 import heartwood.server.net.forward.ForwardTransport;
 import heartwood.server.trace.Span;
@@ -24,8 +25,12 @@ import org.jspecify.annotations.Nullable;
  * only where the docs allow it. Confined to the simulation.
  */
 final class SimLinks implements ForwardTransport {
-  /** What the process knew when a command was forwarded. */
-  record Moment(long micros, int clusterVersion, int snapshotCount) {}
+  /**
+   * What the process knew when a client sent a command.
+   *
+   * @param lastLeaderTerm the last term in which the process had led; -1 if it was leading
+   */
+  record Moment(long micros, int clusterVersion, int snapshotCount, long lastLeaderTerm) {}
 
   private static final long RETRY_MICROS = 50_000;
   private static final double[] BREAK_CHANCES = {0, 0.02, 0.2};
@@ -73,18 +78,15 @@ final class SimLinks implements ForwardTransport {
   }
 
   @Override
-  public void flushReplies() {}
-
-  @Override
   public void finish(Span span) {
     throw new SimulationFailure("no simulated client is traced");
   }
 
   private void accept(NodeId follower, SimWire wire) {
     SimWire older = accepted.put(follower, wire);
-    if (older != null && older.isOpenAtLeader()) {
+    if (older != null && older.isOpen()) {
       simulation.coverage().hit("forward: connection replaced");
-      older.closeAtLeader();
+      older.close();
     }
   }
 
@@ -95,7 +97,7 @@ final class SimLinks implements ForwardTransport {
 
   /** The process has died. */
   void closeAll() {
-    accepted.values().forEach(SimWire::closeAtLeader);
+    accepted.values().forEach(SimWire::close);
     List.copyOf(opened).forEach(SimLink::close);
   }
 
@@ -107,20 +109,27 @@ final class SimLinks implements ForwardTransport {
 
   Moment now() {
     int version = process.state().applied().clusterVersion();
-    return new Moment(simulation.events().nowMicros(), version, snapshotCount);
+    long led = process.engine().leadership().present().isSelf() ? -1 : process.lastLeaderTerm();
+    return new Moment(simulation.events().nowMicros(), version, snapshotCount, led);
   }
 
-  /** Checks the reply to a command that was forwarded at {@code since} or later. */
-  void onDelivered(SimConnection client, String reply, Moment since) {
+  /** Checks the reply to a command, if the process has been a follower since it was sent. */
+  void onReply(SimConnection client, CommandSpec spec, String reply, Moment since) {
+    if (since.lastLeaderTerm() != process.lastLeaderTerm()) {
+      return;
+    }
     if (reply.equals("-" + ErrorReplies.UNCERTAIN) && !client.hasForged()) {
       long waitedMicros = simulation.events().nowMicros() - since.micros();
       require(
           !Feature.FORWARDED_ORIGINS.isIn(since.clusterVersion())
-              || client.peer().oldest().startsWith("PUBLISH") // The log cannot show its outcome.
+              || spec.name().equals("publish") // The log cannot show its outcome.
               || since.snapshotCount() != snapshotCount
               || mayHaveGivenUp(since.micros()),
           () -> client + " gets UNCERTAIN from " + process.id() + " after " + waitedMicros + " µs");
-    } else if (!reply.startsWith("-") && !isReadingReplies && !client.state().tracking().isOn()) {
+    } else if (spec.isWrite()
+        && reply.startsWith(":")
+        && !isReadingReplies
+        && !client.state().tracking().isOn()) {
       simulation.coverage().hit("forward: answered without the leader");
     }
   }

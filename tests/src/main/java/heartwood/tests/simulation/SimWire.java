@@ -1,26 +1,23 @@
 package heartwood.tests.simulation;
 
-import heartwood.raft.message.NodeId;
-import heartwood.server.net.forward.ForwardFormat;
-import heartwood.server.net.forward.ReplyRecord;
-import heartwood.server.replication.Ticket;
+import heartwood.server.net.connection.ForwardServer;
+import heartwood.server.net.connection.ReplyLink;
 import heartwood.simulation.SimRandom;
 import heartwood.simulation.Simulation;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
-import java.util.LinkedHashMap;
-import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One connection over which a follower forwards commands. Like TCP, it keeps the order, stalls
  * while the network is cut, and may break. Each end notices a break in its own time, so the leader
  * may read commands after the follower has given them up. Confined to the simulation.
  */
-final class SimWire {
+final class SimWire implements ReplyLink {
   private static final long STALL_MICROS = 20_000;
   private static final double LONG_DELAY_CHANCE = 0.05;
 
@@ -32,7 +29,7 @@ final class SimWire {
   private final Consumer<SimWire> onBroken;
   private final Direction commands;
   private final Direction replies;
-  private final Map<Long, SimForwardedClient> clients = new LinkedHashMap<>();
+  private final ForwardServer server;
   private boolean isBroken;
   private boolean isOpenAtLeader = true;
   private boolean isOpenAtFollower = true;
@@ -52,18 +49,21 @@ final class SimWire {
     this.onBroken = onBroken;
     this.commands = new Direction(follower, leader, () -> isOpenAtLeader);
     this.replies = new Direction(leader, follower, () -> isOpenAtFollower);
+    this.server = new ForwardServer(follower.id(), this, leader.context(), leader.engine().table());
   }
 
-  NodeId followerId() {
-    return follower.id();
-  }
-
-  boolean isOpenAtLeader() {
+  @Override
+  public boolean isOpen() {
     return isOpenAtLeader;
   }
 
+  @Override
+  public String address() {
+    return follower.name() + ":16379";
+  }
+
   boolean hasWaitingClient() {
-    return clients.values().stream().anyMatch(c -> !c.isGone() && c.isWaitingForElements());
+    return server.clients().stream().anyMatch(c -> !c.isGone() && c.isWaitingForElements());
   }
 
   /** Runs an action at the follower when the leader's welcome arrives. */
@@ -73,35 +73,19 @@ final class SimWire {
 
   void sendCommands(ByteBuffer body) {
     ByteBuffer copy = ByteBuffer.allocate(body.remaining()).put(body).flip();
-    commands.send(() -> ForwardFormat.readRecords(copy, new AtLeader()));
+    commands.send(() -> server.onCommands(copy));
   }
 
-  /** Passes the follower's records to its clients at the leader. */
-  private final class AtLeader implements ForwardFormat.RecordVisitor {
-    @Override
-    public void onRecord(long clientId, int flags, Ticket ticket, byte[] command) {
-      clientOf(clientId).receive(flags, ticket, command);
-    }
-
-    @Override
-    public void onCaller(long clientId, String address, String name) {
-      clientOf(clientId).state().name(name);
-    }
-
-    private SimForwardedClient clientOf(long clientId) {
-      return clients.computeIfAbsent(
-          clientId, id -> new SimForwardedClient(id, leader, SimWire.this));
-    }
-  }
-
-  void reply(ReplyRecord reply) {
-    ByteBuf frame = Unpooled.buffer();
-    reply.writeHead(frame);
-    frame.writeBytes(reply.bytes());
+  @Override
+  public void send(ByteBuf records, @Nullable ByteBuf tail, Runnable onDone) {
+    ByteBuf frame = tail == null ? records.copy() : Unpooled.copiedBuffer(records, tail);
     replies.send(() -> onReplies.accept(frame.nioBuffer()));
+    onDone.run();
   }
 
-  void closeAtLeader() {
+  /** Closes the leader's end. */
+  @Override
+  public void close() {
     isOpenAtLeader = false;
     breakOff();
   }

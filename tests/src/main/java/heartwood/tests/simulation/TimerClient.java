@@ -3,16 +3,12 @@ package heartwood.tests.simulation;
 import static heartwood.simulation.SimulationFailure.require;
 import static java.util.Objects.requireNonNull;
 
-import heartwood.server.command.Arguments;
 import heartwood.server.command.PortKind;
-import heartwood.server.command.RedisText;
-import heartwood.server.tracking.Invalidation;
 import heartwood.server.version.Feature;
 import heartwood.simulation.FaultPlan;
 import heartwood.simulation.SimClient;
 import heartwood.simulation.SimNode;
 import heartwood.simulation.Simulation;
-import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,6 +26,9 @@ final class TimerClient extends SimClient implements SimPeer {
   private static final long MAX_INTERVAL_MICROS = 200_000;
 
   private static final double RECONNECT_CHANCE = 0.01;
+
+  /** Long enough for a leader to run the reads that it finds when it wakes. */
+  private static final long QUIET_AFTER_FREEZE_MICROS = 10_000;
 
   private static final int NOT_CACHED = -1;
 
@@ -69,7 +68,7 @@ final class TimerClient extends SimClient implements SimPeer {
       open = reconnect();
     }
     if (open != null) {
-      requireFreshCache(open);
+      maybeCheckCache(open);
       if (tryReadThroughFreeze(open)) {
         return;
       }
@@ -85,7 +84,7 @@ final class TimerClient extends SimClient implements SimPeer {
 
   private @Nullable SimConnection reconnect() {
     if (connection != null) {
-      connection.close();
+      connection.reset(); // Its held writes must not follow those of the next connection.
     }
     KeyspaceProcess process = workload.server(node).process();
     if (process == null) {
@@ -122,7 +121,7 @@ final class TimerClient extends SimClient implements SimPeer {
 
   /** Sends a write that the leader freezes with, and reads near the end of the freeze. */
   private boolean tryReadThroughFreeze(SimConnection open) {
-    if (writePosition == 0 || unanswered.size() > (open.isReadOnly() ? 0 : 3)) {
+    if (writePosition == 0 || unanswered.size() > (open.state().isReadonly() ? 0 : 3)) {
       return false;
     }
     SharedRequest write = workload.sharedRequests().lock();
@@ -132,6 +131,15 @@ final class TimerClient extends SimClient implements SimPeer {
     }
     open.state().readonly(false);
     send(open, write);
+    if (random.chance(0.5)) {
+      simulation.coverage().hit("frozen leader: only reads");
+      open.process().keepQuietFor(freezeMicros + QUIET_AFTER_FREEZE_MICROS);
+      for (int left = random.below(4); left > 0; left--) {
+        events.schedule(
+            random.between(0, freezeMicros - 2),
+            () -> send(open, workload.sharedRequests().plainRead()));
+      }
+    }
     events.schedule(freezeMicros * 6 / 10, this::writeAtSuccessor);
     events.schedule(freezeMicros * 9 / 10, this::writeAtSuccessor);
     events.schedule(
@@ -167,9 +175,7 @@ final class TimerClient extends SimClient implements SimPeer {
     if (request.publishes()) {
       workload.messages().onSent(request, open.id());
     }
-    request
-        .commands()
-        .forEach(each -> open.process().receive(open, Arguments.of(each.split(" ", -1))));
+    request.commands().forEach(each -> open.send(each.split(" ", -1)));
   }
 
   private boolean hasAllCommands() {
@@ -184,9 +190,6 @@ final class TimerClient extends SimClient implements SimPeer {
 
   @Override
   public void reply(SimConnection from, String text) {
-    if (from.isGone()) {
-      return;
-    }
     Sent sent = unanswered.getFirst();
     SharedRequest request = sent.request();
     simulation.trace().add(from.nodeNumber(), "answers", List.of(request, text), text.hashCode());
@@ -246,7 +249,7 @@ final class TimerClient extends SimClient implements SimPeer {
     if (request.name().equals("CONFIG GET")) { // It promises only the connection's own change.
       return history.placeRead(request, reply, settingPosition, 0, 0);
     }
-    if (from.isReadOnly() && !(from.isAtPrimary() && process.wasAlwaysVoter())) {
+    if (from.state().isReadonly() && !(from.atNode().isAtPrimary() && process.wasAlwaysVoter())) {
       long maxMicros = process.maxStalenessMillis() * 1300; // The node's clock may be 30 % slow.
       simulation.coverage().hit(maxMicros == 0 ? "timer: READONLY" : "timer: bounded staleness");
       oldest = maxMicros == 0 ? 0 : history.seenBefore(start.micros() - maxMicros);
@@ -268,22 +271,28 @@ final class TimerClient extends SimClient implements SimPeer {
         () -> "WAIT counts " + count + ", and " + holding + " have entry " + index);
   }
 
-  private void onInvalidated(SimConnection from, Invalidation stale) {
-    List<ByteBuffer> keys = stale.keys();
+  private void onInvalidated(SimConnection from, String keys) {
     if (from == connection
-        && (keys == null || keys.contains(ByteBuffer.wrap(RedisText.ascii(SharedRequests.A))))) {
+        && (keys.equals("_") || List.of(keys.split(" ", -1)).contains(SharedRequests.A))) {
       cachedPosition = NOT_CACHED;
     }
   }
 
+  /** The check runs after the invalidations that the node has made by now. */
+  private void maybeCheckCache(SimConnection open) {
+    if (cachedPosition != NOT_CACHED) {
+      long appliedIndex = open.process().state().appliedIndex();
+      open.process().clientLoop().execute(() -> requireFreshCache(open, appliedIndex));
+    }
+  }
+
   /** An invalidation may wait for the reply to a read, but not for a blocking pop. */
-  private void requireFreshCache(SimConnection open) {
-    boolean isPopping = open.isWaitingForElements() && oldest().startsWith("BLPOP");
-    if (cachedPosition != NOT_CACHED && (unanswered.isEmpty() || isPopping)) {
+  private void requireFreshCache(SimConnection open, long appliedIndex) {
+    boolean isPopping = open.atNode().isWaitingForElements() && oldest().startsWith("BLPOP");
+    if (!open.isGone() && cachedPosition != NOT_CACHED && (unanswered.isEmpty() || isPopping)) {
       simulation.coverage().hit(isPopping ? "timer: cache while blocked" : "timer: cache");
       require(
-          !history.hasChanged(
-              SharedRequests.A, cachedPosition, open.process().state().appliedIndex()),
+          !history.hasChanged(SharedRequests.A, cachedPosition, appliedIndex),
           () -> "stale cache: " + open + " has no invalidation, and waits for " + oldest());
     }
   }

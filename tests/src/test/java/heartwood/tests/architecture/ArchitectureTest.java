@@ -343,6 +343,20 @@ class ArchitectureTest {
           .dependOnClassesThat()
           .resideInAPackage("io.netty..");
 
+  /** Otherwise the simulation and the rig could not run the code that ships. */
+  @ArchTest
+  static final ArchRule connectionKnowsNoSocketOrClock =
+      noClasses()
+          .that()
+          .resideInAPackage("heartwood.server.net.connection")
+          .should()
+          .dependOnClassesThat()
+          .resideInAnyPackage("io.netty.channel..", "java.net..")
+          .orShould()
+          .callMethod(System.class, "nanoTime")
+          .orShould()
+          .callMethod(System.class, "currentTimeMillis");
+
   @ArchTest
   static final ArchRule onlyAdminUsesHttp =
       noClasses()

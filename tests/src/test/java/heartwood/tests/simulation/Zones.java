@@ -63,12 +63,12 @@ final class Zones {
 
   /** A connection to a proxy port, from the node's own zone. */
   final class Client implements SimPeer {
-    private final KeyspaceProcess node;
+
     private final SimConnection connection;
     private final ArrayDeque<Consumer<String>> pending = new ArrayDeque<>();
 
     private Client(KeyspaceProcess node) {
-      this.node = node;
+
       connection = node.acceptProxied(workload::nextConnectionId, this);
     }
 
@@ -85,9 +85,8 @@ final class Zones {
               }
             });
       }
-      node.clientLoop()
-          .execute(
-              () -> commands.forEach(each -> connection.receive(Arguments.of(each.split(" ")))));
+      connection.sendTogether(
+          commands.stream().map(each -> Arguments.of(each.split(" "))).toList());
     }
 
     String call(String command) {

@@ -17,6 +17,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -68,6 +69,9 @@ public final class CommandTable {
 
   private static final int MAX_SHOWN_BYTES = 128;
 
+  /** Each file is parsed once, however many nodes run in this JVM. */
+  private static final Map<String, List<CommandDescription>> FILES = new ConcurrentHashMap<>();
+
   private final Map<String, CommandDescription> facts = new HashMap<>();
   private final TreeMap<String, CommandSpec> commands = new TreeMap<>();
   private final Map<String, Function<Request, @Nullable CommandSpec>> substitutes = new HashMap<>();
@@ -90,7 +94,7 @@ public final class CommandTable {
       maxId = Math.max(maxId, command.id());
     }
     byId = new CommandSpec[maxId + 1];
-    groups.forEach(group -> describe(CommandFile.read(group)));
+    groups.forEach(group -> describe(FILES.computeIfAbsent(group, CommandFile::read)));
   }
 
   /** Adds descriptions that are not among the {@link #GROUPS}, before their code is registered. */

@@ -4,8 +4,8 @@ import heartwood.server.keyspace.event.KeyspaceChanges;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashSet;
 import java.util.Iterator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -31,7 +31,7 @@ public final class TrackingTable implements KeyspaceChanges.Listener {
   /** The approximate memory overhead of a key. */
   private static final int KEY_BYTES = 160;
 
-  private static final int READER_BYTES = 48;
+  private static final int READER_BYTES = 56;
 
   /** How much later than the leader this node may apply a change, apart from failures. */
   private static final long MAX_LAG_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -49,6 +49,7 @@ public final class TrackingTable implements KeyspaceChanges.Listener {
   private static final int PREFIX_BYTES = 320;
 
   private final LongSupplier maxKeys;
+  private final LongSupplier clockNanos;
   private final long maxPrefixBytes;
 
   /** The clients that have tracking on, by their {@link Tracking#author}. */
@@ -57,14 +58,15 @@ public final class TrackingTable implements KeyspaceChanges.Listener {
   /**
    * The clients that have read a key.
    *
-   * @param clients changes only inside of {@code compute}
+   * @param clients in the order of their reads, so that a simulation repeats. Changes only inside
+   *     of {@code compute}
    * @param newerUntilNanos until this time, the clients' copies may be newer than a change that
    *     this node applies, because the leader served the reads. The clients are then notified of
    *     the next change too. 0 if this cannot happen
    */
   private record Readers(Set<Tracking> clients, long newerUntilNanos) {
-    boolean mayBeNewer() {
-      return newerUntilNanos != 0 && System.nanoTime() - newerUntilNanos < 0;
+    boolean mayBeNewer(LongSupplier clockNanos) {
+      return newerUntilNanos != 0 && clockNanos.getAsLong() - newerUntilNanos < 0;
     }
   }
 
@@ -81,14 +83,15 @@ public final class TrackingTable implements KeyspaceChanges.Listener {
   /**
    * @param maxKeys the most keys in the table, or 0 if only the memory limit applies
    */
-  public TrackingTable(LongSupplier maxKeys) {
-    this(maxKeys, MAX_BYTES);
+  public TrackingTable(LongSupplier maxKeys, LongSupplier clockNanos) {
+    this(maxKeys, clockNanos, MAX_BYTES);
   }
 
   /**
    * @param maxPrefixBytes the memory that the prefixes of all clients together may take
    */
-  public TrackingTable(LongSupplier maxKeys, long maxPrefixBytes) {
+  public TrackingTable(LongSupplier maxKeys, LongSupplier clockNanos, long maxPrefixBytes) {
+    this.clockNanos = clockNanos;
     this.maxKeys = maxKeys;
     this.maxPrefixBytes = maxPrefixBytes;
   }
@@ -150,7 +153,7 @@ public final class TrackingTable implements KeyspaceChanges.Listener {
    *     changes
    */
   public void remember(Tracking client, byte[] key, boolean isElsewhere) {
-    add(client, ByteBuffer.wrap(key), isElsewhere ? System.nanoTime() + MAX_LAG_NANOS : 0);
+    add(client, ByteBuffer.wrap(key), isElsewhere ? clockNanos.getAsLong() + MAX_LAG_NANOS : 0);
     evict(MAX_FORGOTTEN);
   }
 
@@ -185,7 +188,7 @@ public final class TrackingTable implements KeyspaceChanges.Listener {
       return Set.of(client); // Most keys have one reader.
     }
     int size = present.size();
-    Set<Tracking> more = size == 1 ? new HashSet<>(present) : present;
+    Set<Tracking> more = size == 1 ? new LinkedHashSet<>(present) : present;
     if (size >= MANY_READERS && Integer.bitCount(size) == 1) {
       more.removeIf(reader -> !reader.isOn());
       readerCount.addAndGet(more.size() - size);
@@ -243,7 +246,7 @@ public final class TrackingTable implements KeyspaceChanges.Listener {
       return;
     }
     Invalidation invalidation = new Invalidation(List.of(key));
-    boolean mayBeNewer = !isForGood && told.mayBeNewer();
+    boolean mayBeNewer = !isForGood && told.mayBeNewer(clockNanos);
     for (Tracking client : told.clients()) {
       boolean isIgnored = client.ignores(author);
       if (isIgnored || mayBeNewer) {

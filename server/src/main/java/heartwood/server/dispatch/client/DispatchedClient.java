@@ -13,18 +13,17 @@ import heartwood.server.command.PortKind;
 import heartwood.server.dispatch.client.InFlightCommands.Lane;
 import heartwood.server.replication.Client;
 import heartwood.server.replication.NoResult;
-import java.io.ByteArrayOutputStream;
-import java.util.Iterator;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client as the dispatcher sees it: its {@link InFlightCommands}, its {@link BlockedState}, its
- * {@link InternalQuery} and its {@link Transaction}. The transport extends it. Confined to the
- * client's event loop.
+ * A client as the dispatcher sees it: its {@link InFlightCommands}, its {@link ReplyQueue}, its
+ * {@link BlockedState}, its {@link InternalQuery} and its {@link Transaction}. The connection
+ * extends it. Confined to the client's event loop.
  */
 public abstract class DispatchedClient implements Client {
   private final InFlightCommands inFlight = new InFlightCommands(this);
+  private final ReplyQueue replies = new ReplyQueue(this);
   private final BlockedState blocked = new BlockedState();
   private final InternalQuery query = new InternalQuery();
   private final RefusedMulti refusedMulti = new RefusedMulti();
@@ -62,7 +61,7 @@ public abstract class DispatchedClient implements Client {
     lastReadIndex = index;
   }
 
-  // ---- What the transport supplies ----
+  // ---- What the connection supplies ----
 
   /** Unique on its node. */
   public abstract long id();
@@ -73,19 +72,32 @@ public abstract class DispatchedClient implements Client {
   /** The client as connection commands see it. A forwarded client has no connection here. */
   public abstract Connection connection();
 
-  /** Sends bytes to the client after everything sent before. They leave with the next flush. */
-  public abstract void write(byte[] bytes, int offset, int length);
+  /** Sends {@code count} replies after everything sent before. They leave with the next flush. */
+  protected abstract void write(byte[] bytes, int offset, int length, int count);
 
-  /** Like {@link #write(byte[], int, int)}, for {@code count} commands that have no result. */
-  public void write(NoResult why, int count) {
-    byte[] reply = why.reply();
-    for (int i = 0; i < count; i++) {
-      write(reply, 0, reply.length);
-    }
-  }
+  /** Answers {@code count} commands that have no result. No earlier one may be unanswered. */
+  public abstract void write(NoResult why, int count);
+
+  /** Answers EXEC: see {@link Transaction#join}. No command of the client may be unanswered. */
+  public abstract void writeExecReply(EncodedReply result);
+
+  /**
+   * Counts a part of the current command's reply that stays on the heap until that command ends.
+   * Returns false if the node has no memory for it.
+   */
+  public abstract boolean tryHoldReply(int bytes);
+
+  /**
+   * Closes the connection after a fault of this node. A reply does not say which command it
+   * answers, so once one is lost or out of order, the client must not get the next.
+   */
+  public abstract void fail(Throwable fault);
+
+  /** All commands that came back were sent again or answered, so held commands may follow. */
+  protected abstract void onRetried();
 
   /** The client may dispatch its held commands again. */
-  public abstract void resume();
+  protected abstract void resume();
 
   /** Whether another node has forwarded this client's commands. They are never forwarded twice. */
   public final boolean isForwarded() {
@@ -115,11 +127,6 @@ public abstract class DispatchedClient implements Client {
 
   /** Called when the dispatcher has finished with the current command. */
   public void onCommandEnded() {}
-
-  /** All commands that came back were sent again or answered, so held commands may follow. */
-  protected void onRetried() {
-    resume();
-  }
 
   /**
    * Called when the leader has replaced {@code $} with ids in the client's blocking read.
@@ -165,12 +172,12 @@ public abstract class DispatchedClient implements Client {
   }
 
   /** Whether the client has sent READONLY, so that this node may answer from its own state. */
-  public boolean isReadOnly() {
+  public final boolean isReadOnly() {
     return state().isReadonly();
   }
 
   /** Whether the client came by the proxy port, and so must not be redirected. */
-  public boolean isProxied() {
+  public final boolean isProxied() {
     return isForwarded() || connection().portKind().isProxied();
   }
 
@@ -192,7 +199,30 @@ public abstract class DispatchedClient implements Client {
     return !isProxied() && connection().portKind() == PortKind.PRIMARY;
   }
 
-  // ---- What the transport reports ----
+  // ---- Invariants ----
+
+  /** Throws if an invariant of this connection is broken. The caller's entry point closes it. */
+  public final void ensure(boolean holds, String fact) {
+    if (!holds) {
+      throw new IllegalStateException("invariant violated: " + fact + ": " + inFlight.describe());
+    }
+  }
+
+  /** Runs work for this client, so that a fault in it harms no other client of the loop. */
+  public final void guard(Runnable work) {
+    try {
+      work.run();
+    } catch (RuntimeException | Error fault) {
+      fail(fault);
+    }
+  }
+
+  /** Dispatches again: first the commands that came back, then the held ones. */
+  public final void wake() {
+    guard(inFlight::goOn);
+  }
+
+  // ---- What the connection reports ----
 
   /**
    * The client has sent something.
@@ -201,12 +231,12 @@ public abstract class DispatchedClient implements Client {
    */
   public final void onSent(boolean isFirst) {
     if (refusedMulti.isOpen()) {
-      refusedMulti.onSent(System.nanoTime(), isFirst);
+      refusedMulti.onSent(nowNanos(), isFirst);
     }
   }
 
   /** Records that {@code count} commands are about to be answered, and the size of the replies. */
-  public final void onAnswered(int count, int bytes) {
+  protected final void onAnswered(int count, int bytes) {
     if (blocked.isForElements()) {
       blocked.end();
     }
@@ -222,28 +252,12 @@ public abstract class DispatchedClient implements Client {
     query.complete(result);
   }
 
-  /**
-   * Counts a part of the current command's reply that stays on the heap until that command ends.
-   * Returns false if the node has no memory for it.
-   */
-  public boolean tryHoldReply(int bytes) {
-    return true;
-  }
-
-  /** Answers EXEC: see {@link Transaction#join}. No command of the client may be unanswered. */
-  public void writeExecReply(EncodedReply result) {
-    ByteArrayOutputStream out = new ByteArrayOutputStream();
-    if (result.isArray()) {
-      Iterator<EncodedReply> elements = result.elements().iterator();
-      transaction().join(out::writeBytes, () -> elements.next().writeTo(out));
-    } else {
-      result.writeTo(out); // An error, or null because a watched key has changed.
-    }
-    write(out.toByteArray(), 0, out.size());
-  }
-
   /** Takes back a command that was not executed, after those that came back before. */
   public final void takeBack(UnexecutedCommand command) {
+    guard(() -> maybeTakeBack(command));
+  }
+
+  private void maybeTakeBack(UnexecutedCommand command) {
     if (hasGivenUp) {
       connection().close();
     }
@@ -253,7 +267,7 @@ public abstract class DispatchedClient implements Client {
     if (isAsking()) { // The held command will ask again.
       query.end();
       onAnswered(1, 0);
-      loop().execute(this::resume);
+      loop().execute(this::wake);
     } else {
       inFlight.takeBack(command);
     }
@@ -281,6 +295,7 @@ public abstract class DispatchedClient implements Client {
   public final void onLeft() {
     inFlight.discharge();
     inFlight.endReturn();
+    replies.clear();
     transaction.end();
   }
 
@@ -324,6 +339,10 @@ public abstract class DispatchedClient implements Client {
     return inFlight;
   }
 
+  public final ReplyQueue replies() {
+    return replies;
+  }
+
   public final BlockedState blocked() {
     return blocked;
   }
@@ -344,7 +363,7 @@ public abstract class DispatchedClient implements Client {
     return userState;
   }
 
-  public HeldWork heldWork() {
+  public final HeldWork heldWork() {
     return heldWork;
   }
 }

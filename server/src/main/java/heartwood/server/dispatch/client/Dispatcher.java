@@ -19,8 +19,8 @@ public interface Dispatcher {
    */
   Outcome dispatchAgain(DispatchedClient client, UnexecutedCommand command, boolean isTooLate);
 
-  /** Holds a client until another node leads, or until the next tick. */
-  void holdForRetry(DispatchedClient client);
+  /** Holds a client as for {@link Outcome#AWAITS_TICK}. */
+  void holdForTick(DispatchedClient client);
 
   /** Counts the clients whose commands came back and must be sent again. */
   void onReturning(int moreClients);

@@ -124,6 +124,7 @@ public final class InFlightCommands {
   }
 
   public void enter(Lane newLane, long commandBytes) {
+    client.ensure(canEnter(newLane), "all commands in flight share one lane");
     lane = newLane;
     count++;
     enteredCount++;
@@ -196,6 +197,7 @@ public final class InFlightCommands {
   }
 
   void onAnswered(int answered, int replyBytes) {
+    client.ensure(answered <= count, "each reply answers a command in flight");
     count -= answered;
     if (backpressure != null) {
       backpressure.onAnswered(enteredCount - count, replyBytes);
@@ -235,9 +237,21 @@ public final class InFlightCommands {
     markedBytes = 0;
   }
 
+  public String describe() {
+    return "lane="
+        + lane
+        + " term="
+        + term
+        + " inFlight="
+        + count
+        + " unanswered="
+        + unansweredCount();
+  }
+
   // ---- Commands that came back ----
 
   void takeBack(UnexecutedCommand command) {
+    client.ensure(count > 0, "only a command in flight comes back");
     if (returned == null) {
       requireNonNull(dispatcher).onReturning(1);
       returned = new ReturnedCommands(client, dispatcher);
@@ -250,8 +264,8 @@ public final class InFlightCommands {
     return returned != null && !returned.isEmpty();
   }
 
-  /** Dispatches again: first the commands that came back, then the held ones. */
-  public void goOn() {
+  /** See {@link DispatchedClient#wake}. */
+  void goOn() {
     if (returned != null && !returned.isEmpty()) {
       returned.goOn();
     } else {

@@ -1,9 +1,31 @@
 package heartwood.server.dispatch.client;
 
-/** What the dispatcher did with a command. */
+/**
+ * What became of a request. Unless it was taken, it is held: the connection offers it again when it
+ * is woken. Each reason says what wakes the connection. An early wake-up is harmless, because the
+ * request is then held again.
+ */
 public enum Outcome {
   /** It was sent on, or answered. */
   TAKEN,
-  /** Not taken: dispatch it again when the client is resumed. */
-  HELD
+  /** Earlier commands of the client must be answered first. Each of their replies wakes it. */
+  AWAITS_REPLIES,
+  /** No leader is known. A change of leadership wakes it, or the end of the wait for a leader. */
+  AWAITS_LEADER,
+  /** This node must apply more entries, or work must end. Each entry wakes it, and each tick. */
+  AWAITS_PROGRESS,
+  /** A pause or an overload must end. Each tick wakes it, and a change of leadership. */
+  AWAITS_TICK,
+  /** The apply thread looks up the flags of its script. The result wakes it. */
+  AWAITS_SCRIPT_FLAGS,
+  /** Its user has reached {@code user-rate-limit}. A timer of the connection wakes it. */
+  AWAITS_RATE,
+  /** The client must read its replies first. The socket wakes it when it is writable. */
+  AWAITS_SOCKET,
+  /** The client has left, or the node is stopping. Nothing wakes it, and it never runs. */
+  AWAITS_CLOSE;
+
+  public boolean isHeld() {
+    return this != TAKEN;
+  }
 }

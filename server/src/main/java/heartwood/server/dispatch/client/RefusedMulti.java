@@ -18,7 +18,7 @@ public final class RefusedMulti {
 
   private boolean isOpen;
 
-  /** When the client last sent something, by {@link System#nanoTime}. */
+  /** When the client last sent something, by its event loop's clock. */
   private long sentNanos;
 
   /** MULTI itself was refused. */

@@ -51,6 +51,7 @@ final class ReturnedCommands {
 
   void add(UnexecutedCommand command) {
     arrived.addLast(command);
+    ensureInFlight();
     maybeBegin();
   }
 
@@ -62,16 +63,19 @@ final class ReturnedCommands {
   /** Another command was answered, so there is a leader that executes commands. */
   void onAnswered() {
     rounds = 0;
-    if (client.inFlight().count() < arrived.size()) {
-      throw new IllegalStateException(client + " has more answers than commands");
-    }
+    ensureInFlight();
     if (!arrived.isEmpty()) {
       maybeBegin();
     } else if (waiting.isEmpty()) {
       client.inFlight().endReturn(); // All were sent again, and the first is answered.
     } else if (client.inFlight().count() == 0) {
-      client.loop().execute(this::goOn);
+      goOnSoon();
     }
+  }
+
+  private void ensureInFlight() {
+    client.ensure(
+        arrived.size() <= client.inFlight().count(), "no command is both answered and returned");
   }
 
   private void maybeBegin() {
@@ -90,10 +94,14 @@ final class ReturnedCommands {
     lastTerm = client.inFlight().term();
     if (++rounds == 1) {
       sinceNanos = dispatcher.leaderWait().nowNanos();
-      client.loop().execute(this::goOn);
+      goOnSoon();
     } else {
-      dispatcher.holdForRetry(client); // This node may not know the new leader yet.
+      dispatcher.holdForTick(client); // This node may not know the new leader yet.
     }
+  }
+
+  private void goOnSoon() {
+    client.loop().execute(() -> client.guard(this::goOn));
   }
 
   /**
@@ -111,10 +119,13 @@ final class ReturnedCommands {
     }
     boolean isTooLate = rounds > 1 && dispatcher.leaderWait().isOver(sinceNanos);
     while (!waiting.isEmpty()) {
-      if (dispatcher.dispatchAgain(client, waiting.getFirst(), isTooLate) == Outcome.HELD) {
+      if (dispatcher.dispatchAgain(client, waiting.getFirst(), isTooLate).isHeld()) {
         return;
       }
       waiting.removeFirst();
+      if (!client.awaitsReplies()) {
+        client.replies().onSent(1); // This loop has answered it, with an error.
+      }
     }
     lastSentNanos = dispatcher.leaderWait().nowNanos();
     if (client.inFlight().count() == 0) {

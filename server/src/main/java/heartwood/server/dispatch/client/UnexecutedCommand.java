@@ -8,26 +8,21 @@ import heartwood.server.command.HistoryRead;
 import heartwood.server.command.OnceRequest;
 import heartwood.server.replication.CommandBatch;
 import heartwood.server.replication.CommandHeader;
-import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A command that was certainly not executed, with the settings that its client had when it sent it.
- * Or a reply that this node made itself, and that waited behind such a command. Immutable.
+ * Immutable.
  *
- * @param spec null for a reply
- * @param request null for a reply
  * @param past the command as a read of the past; null if it reads the present
- * @param answer null for a command
  */
 public record UnexecutedCommand(
-    @Nullable CommandSpec spec,
-    @Nullable Request request,
+    CommandSpec spec,
+    Request request,
     @Nullable HistoryRead past,
     int database,
     RespVersion version,
-    boolean isSilent,
-    byte @Nullable [] answer) {
+    boolean isSilent) {
 
   /**
    * A command as it was encoded.
@@ -40,12 +35,7 @@ public record UnexecutedCommand(
     CommandHeader.decodeArguments(bytes, offset, arguments);
     int database = CommandHeader.database(bytes, offset);
     Request request = OnceRequest.of(CommandHeader.token(bytes, offset), arguments);
-    return new UnexecutedCommand(spec, request, null, database, version, isSilent, null);
-  }
-
-  /** A reply that this node made itself. */
-  public static UnexecutedCommand answer(byte[] bytes) {
-    return new UnexecutedCommand(null, null, null, 0, RespVersion.RESP2, false, bytes);
+    return new UnexecutedCommand(spec, request, null, database, version, isSilent);
   }
 
   /** An operation of a batch. */
@@ -56,24 +46,13 @@ public record UnexecutedCommand(
       int offset = batch.sideOffset(operation);
       return command(batch.spec(operation), batch.writeBytes(), offset, version, isSilent);
     }
-    if (!batch.isRead(operation)) {
-      return answer(
-          Arrays.copyOfRange(
-              batch.sideBytes(), batch.sideOffset(operation), batch.sideEnd(operation)));
-    }
     CommandSpec spec = batch.spec(operation);
     int offset = batch.commandOffset(operation);
     UnexecutedCommand read = command(spec, batch.sideBytes(), offset, version, isSilent);
     Request request = read.request();
-    return request != null && batch.isPastRead(operation)
+    return batch.isPastRead(operation)
         ? new UnexecutedCommand(
-            spec,
-            request,
-            batch.pastRead(operation, request),
-            read.database(),
-            version,
-            isSilent,
-            null)
+            spec, request, batch.pastRead(operation, request), read.database(), version, isSilent)
         : read;
   }
 }

@@ -203,15 +203,10 @@ public final class BatchCompletion {
   }
 
   /**
-   * Answers an operation with its ready reply, a redirect, or else the given error. Returns false
-   * if there is none of these.
+   * Answers an operation with a redirect, or else the given error. Returns false if there is
+   * neither.
    */
   private boolean tryRefuse(CommandBatch batch, int i, @Nullable String nowhere) {
-    if (!batch.isWrite(i) && !batch.isRead(i)) {
-      int offset = batch.sideOffset(i);
-      replies.ready(batch.client(i), batch.sideBytes(), offset, batch.sideEnd(i) - offset);
-      return true;
-    }
     String error = whereElse(batch, i, nowhere);
     if (error != null) {
       observeRejected(batch, i, error);

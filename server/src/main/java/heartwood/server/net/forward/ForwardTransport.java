@@ -16,9 +16,6 @@ public interface ForwardTransport {
    */
   Link open(Member leader, Listener listener);
 
-  /** Sends the replies that clients of the loop have been given. */
-  void flushReplies();
-
   /** Reports the span of a traced write. */
   void finish(Span span);
 

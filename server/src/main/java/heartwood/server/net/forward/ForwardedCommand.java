@@ -19,8 +19,6 @@ import heartwood.server.replication.Ticket;
 import heartwood.server.replication.apply.WatchedCommand;
 import heartwood.server.report.CommandObserver;
 import io.netty.buffer.ByteBuf;
-import java.io.ByteArrayOutputStream;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -69,9 +67,6 @@ final class ForwardedCommand {
 
   /** Null unless the command is a traced write. */
   @Nullable ForwardSpan span;
-
-  /** This node's own replies to the commands between this one and the next forwarded one. */
-  List<byte[]> localReplies = List.of();
 
   ForwardedCommand(
       CommandSpec spec,
@@ -158,19 +153,6 @@ final class ForwardedCommand {
     long nanos = hasWaited ? 0 : System.nanoTime() - beginNanos;
     observer.forwarded(
         spec, args, client, CommandHeader.database(bytes, 0), nanos, reply, replyBytes);
-  }
-
-  void addLocalReply(byte[] local) {
-    if (localReplies.isEmpty()) {
-      localReplies = new ArrayList<>(4);
-    }
-    localReplies.add(local);
-  }
-
-  /** Writes the {@link #localReplies}, and returns their number. */
-  int writeLocalReplies(ByteArrayOutputStream out) {
-    localReplies.forEach(out::writeBytes);
-    return localReplies.size();
   }
 
   int frameBytes() {

@@ -1,7 +1,5 @@
 package heartwood.server.net.forward;
 
-import static java.util.Objects.requireNonNull;
-
 import heartwood.raft.message.Member;
 import heartwood.resp.Request;
 import heartwood.resp.RespVersion;
@@ -51,6 +49,7 @@ public final class Forwarder implements Forwarding {
   private final CommandEngine engine;
   private final Executor loop;
   private final ForwardTransport transport;
+  private final Runnable flushReplies;
   private final LeadershipView leadership;
   private final LeaderWait leaderWait;
   private final ForwardingClient.Shared shared;
@@ -73,10 +72,19 @@ public final class Forwarder implements Forwarding {
 
   private record Unsent(ForwardingClient from, ForwardedCommand command) {}
 
-  public Forwarder(CommandEngine engine, Executor loop, Origin origin, ForwardTransport transport) {
+  /**
+   * @param flushReplies sends the replies that the loop's clients have been given
+   */
+  public Forwarder(
+      CommandEngine engine,
+      Executor loop,
+      Origin origin,
+      ForwardTransport transport,
+      Runnable flushReplies) {
     this.engine = engine;
     this.loop = loop;
     this.transport = transport;
+    this.flushReplies = flushReplies;
     this.leadership = engine.leadership();
     this.leaderWait = engine.leaderWait();
     this.shared = new ForwardingClient.Shared(origin, leaderWait, engine.observer(), transport);
@@ -129,11 +137,6 @@ public final class Forwarder implements Forwarding {
     }
   }
 
-  @Override
-  public void answerInTurn(DispatchedClient client, byte[] reply) {
-    requireNonNull(clients.get(client.id())).answerInTurn(reply);
-  }
-
   private ForwardingClient newClient(DispatchedClient client) {
     HeldReplies replies =
         new HeldReplies(
@@ -174,7 +177,7 @@ public final class Forwarder implements Forwarding {
     if (client != null) {
       forgetIfDone(client);
     }
-    transport.flushReplies();
+    flushReplies.run();
   }
 
   private void forgetIfDone(ForwardingClient client) {
@@ -211,7 +214,7 @@ public final class Forwarder implements Forwarding {
       action.accept(client);
       forgetIfDone(client);
     }
-    transport.flushReplies();
+    flushReplies.run();
   }
 
   // ---- Leaders ----
@@ -309,7 +312,7 @@ public final class Forwarder implements Forwarding {
               client.withdrawUnsent();
               forgetIfDone(client);
             });
-    transport.flushReplies();
+    flushReplies.run();
   }
 
   /**
@@ -370,7 +373,7 @@ public final class Forwarder implements Forwarding {
       onReply(over, ReplyRecord.read(body), null);
     }
     closeIfDone(over);
-    transport.flushReplies();
+    flushReplies.run();
   }
 
   private void onReply(LeaderLink over, ReplyRecord reply, @Nullable CompositeByteBuf large) {
@@ -527,7 +530,7 @@ public final class Forwarder implements Forwarding {
     public void onReply(ReplyRecord record, @Nullable CompositeByteBuf large) {
       Forwarder.this.onReply(this, record, large);
       closeIfDone(this);
-      transport.flushReplies();
+      flushReplies.run();
     }
   }
 }

@@ -8,7 +8,6 @@ import heartwood.resp.EncodedReply;
 import heartwood.server.command.Caller;
 import heartwood.server.dispatch.client.DispatchedClient;
 import heartwood.server.dispatch.client.ErrorReplies;
-import heartwood.server.dispatch.client.UnexecutedCommand;
 import heartwood.server.leadership.LeaderWait;
 import heartwood.server.net.forward.ForwardedCommand.State;
 import heartwood.server.net.forward.ReplyRecord.Kind;
@@ -64,7 +63,6 @@ final class ForwardingClient {
   private int doubtCount;
   private int silentCount;
   private int questionCount;
-  private int localReplyCount;
 
   /** The link on which commands were sent. */
   private Forwarder.@Nullable LeaderLink link;
@@ -131,16 +129,6 @@ final class ForwardingClient {
       move(command, State.REFUSED);
     }
     return !mustFollow;
-  }
-
-  /** Takes a reply of this node. It leaves with the last command's, or is given back with it. */
-  void answerInTurn(byte[] reply) {
-    if (commands.isEmpty()) {
-      replies.add(reply, 1, false); // It follows held replies.
-    } else {
-      commands.getLast().addLocalReply(reply);
-      localReplyCount++;
-    }
   }
 
   private boolean hasFailed() {
@@ -254,13 +242,11 @@ final class ForwardingClient {
     // A transaction has fewer commands than bytes.
     int maxElements = first.spec.carried() == null ? 0 : first.frameBytes();
     takeFirst(ReplyOutline.of(large, maxElements), large.readableBytes());
-    ByteArrayOutputStream local = new ByteArrayOutputStream();
-    int localCount = first.writeLocalReplies(local);
     if (first.isSilent) {
       large.release();
-      replies.add(local.toByteArray(), 1 + localCount, first.mustBeAppliedHere(client));
+      replies.add(new byte[0], new int[1], first.mustBeAppliedHere(client));
     } else {
-      replies.add(large, local.toByteArray(), localCount, first.mustBeAppliedHere(client));
+      replies.add(large, first.mustBeAppliedHere(client));
     }
     if (hasFailed()) {
       settle();
@@ -291,18 +277,11 @@ final class ForwardingClient {
 
   /** The usual case: the client gets the replies as they are. */
   private void passOn(byte[] bytes, int[] ends) {
-    ByteArrayOutputStream joined = localReplyCount == 0 ? null : new ByteArrayOutputStream();
-    int replyCount = ends.length;
     boolean mustCatchUp = false;
     for (int i = 0, start = 0; i < ends.length; start = ends[i++]) {
-      ForwardedCommand first = takeFirst(new EncodedReply(bytes, start, ends[i]));
-      mustCatchUp |= first.mustBeAppliedHere(client);
-      if (joined != null) {
-        joined.write(bytes, start, ends[i] - start);
-        replyCount += first.writeLocalReplies(joined);
-      }
+      mustCatchUp |= takeFirst(new EncodedReply(bytes, start, ends[i])).mustBeAppliedHere(client);
     }
-    replies.add(joined == null ? bytes : joined.toByteArray(), replyCount, mustCatchUp);
+    replies.add(bytes, ends, mustCatchUp);
   }
 
   private void takeApart(Kind kind, byte[] bytes, int[] ends) {
@@ -440,10 +419,10 @@ final class ForwardingClient {
     }
   }
 
-  /** Delivers all replies at once, because the client may forward its next commands meanwhile. */
+  /** Passes on the replies to the first commands, which all have an outcome. */
   private void deliver(int count) {
     ByteArrayOutputStream joined = new ByteArrayOutputStream();
-    int replyCount = count;
+    int[] ends = new int[count];
     boolean mustCatchUp = false;
     for (int i = 0; i < count; i++) {
       ForwardedCommand first = commands.getFirst();
@@ -455,9 +434,9 @@ final class ForwardingClient {
       takeFirst(new EncodedReply(reply, 0, reply.length));
       mustCatchUp |= hasRun && first.mustBeAppliedHere(client);
       joined.write(reply, 0, first.isSilent ? 0 : reply.length);
-      replyCount += first.writeLocalReplies(joined);
+      ends[i] = joined.size();
     }
-    replies.add(joined.toByteArray(), replyCount, mustCatchUp);
+    replies.add(joined.toByteArray(), ends, mustCatchUp);
   }
 
   private void maybeGiveBack() {
@@ -468,7 +447,6 @@ final class ForwardingClient {
     dropCommands();
     for (ForwardedCommand command : refused) {
       client.takeBack(command.unexecuted());
-      command.localReplies.forEach(reply -> client.takeBack(UnexecutedCommand.answer(reply)));
     }
   }
 
@@ -534,7 +512,6 @@ final class ForwardingClient {
     count(command.state, more);
     silentCount += command.isSilent ? more : 0;
     questionCount += command.isQuestion() ? more : 0;
-    localReplyCount += more * command.localReplies.size();
   }
 
   private void count(State state, int more) {

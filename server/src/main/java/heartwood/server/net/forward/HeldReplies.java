@@ -47,29 +47,24 @@ final class HeldReplies {
   }
 
   /**
-   * Takes the replies to the next {@code count} commands.
+   * Takes the replies to the next commands.
    *
+   * @param ends where each reply ends
    * @param mustCatchUp whether this node must apply the commands first
    */
-  void add(byte[] bytes, int count, boolean mustCatchUp) {
+  void add(byte[] bytes, int[] ends, boolean mustCatchUp) {
     client.onArrived(bytes.length);
     if (!mustCatchUp && held.isEmpty()) {
-      client.deliver(bytes, 0, bytes.length, count);
-      return;
+      client.deliver(bytes, ends, 0, ends.length);
+    } else {
+      hold(new Run(() -> client.deliver(bytes, ends, 0, ends.length)), mustCatchUp);
     }
-    hold(new Run(() -> client.deliver(bytes, 0, bytes.length, count)), mustCatchUp);
   }
 
-  /**
-   * The same for one large reply, which the client releases, and {@code count} replies after it.
-   * Both are queued first, because a delivery lets the client dispatch its next commands.
-   */
-  void add(CompositeByteBuf large, byte[] following, int count, boolean mustCatchUp) {
+  /** The same for one large reply, which the client releases. */
+  void add(CompositeByteBuf large, boolean mustCatchUp) {
     client.onArrived(large.readableBytes());
     hold(new Run(() -> client.deliver(large)), mustCatchUp);
-    if (count > 0) {
-      add(following, count, false);
-    }
     deliverDue();
   }
 

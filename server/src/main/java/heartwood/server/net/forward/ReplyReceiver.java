@@ -1,6 +1,5 @@
 package heartwood.server.net.forward;
 
-import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.CompositeByteBuf;
 
 /**
@@ -12,18 +11,19 @@ public interface ReplyReceiver {
   void onForwarded();
 
   /** CLIENT PAUSE holds the client's oldest unanswered command at the leader. */
-  default void onPausedAtLeader() {}
+  void onPausedAtLeader();
 
   /** Counts reply bytes that wait for the client on this node. */
   void onArrived(int bytes);
 
-  /** Delivers the replies to the next {@code count} unanswered commands. */
-  void deliver(byte[] bytes, int offset, int length, int count);
+  /**
+   * Delivers the replies {@code from} to {@code to}, exclusive, to the next unanswered commands.
+   *
+   * @param ends where each reply ends in the bytes. The next begins there, and the first at 0. A
+   *     reply is empty if the client has switched it off
+   */
+  void deliver(byte[] bytes, int[] ends, int from, int to);
 
   /** Delivers one large reply, and releases it. */
-  default void deliver(CompositeByteBuf large) {
-    byte[] bytes = ByteBufUtil.getBytes(large);
-    large.release();
-    deliver(bytes, 0, bytes.length, 1);
-  }
+  void deliver(CompositeByteBuf large);
 }

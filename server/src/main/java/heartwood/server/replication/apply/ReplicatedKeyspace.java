@@ -544,11 +544,7 @@ public final class ReplicatedKeyspace implements StateMachine {
     for (int i = 0; i < batch.count() && !isCut(); i++) {
       operationCount++;
       if (!batch.isWrite(i)) {
-        if (batch.isRead(i)) {
-          reads.executeOne(batch, i);
-        } else {
-          replies.ready(batch, i);
-        }
+        reads.executeOne(batch, i);
       } else {
         reads.beforeWriteOf(batch.client(i));
         long begin = System.nanoTime();

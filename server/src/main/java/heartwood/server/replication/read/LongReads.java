@@ -70,7 +70,7 @@ final class LongReads {
 
   /** The limits for a read that begins to wait now. */
   ReadLimit limit(Client client) {
-    return new ReadLimit(client, System.nanoTime(), readers.longReadMaxMillis().getAsLong());
+    return new ReadLimit(client, readers.longReadMaxMillis().getAsLong());
   }
 
   /** Adds a read, which runs and is answered later. */

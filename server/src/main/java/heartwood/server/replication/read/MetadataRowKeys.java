@@ -33,7 +33,7 @@ final class MetadataRowKeys {
 
   void addReads(CommandBatch batch) {
     for (int i = 0; i < batch.count(); i++) {
-      if (batch.isRead(i)) {
+      if (!batch.isWrite(i)) {
         add(batch.spec(i), batch.arguments(i), batch.database(i));
       }
     }

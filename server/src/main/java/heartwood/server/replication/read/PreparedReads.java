@@ -84,7 +84,7 @@ final class PreparedReads {
    * they report their calls, and the keys that they read.
    */
   static boolean isPlain(CommandBatch batch, int operation) {
-    if (!batch.isRead(operation) || batch.isPastRead(operation) || batch.isSilent(operation)) {
+    if (batch.isWrite(operation) || batch.isPastRead(operation) || batch.isSilent(operation)) {
       return false;
     }
     CommandSpec spec = batch.spec(operation);

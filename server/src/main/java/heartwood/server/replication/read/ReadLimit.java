@@ -21,12 +21,9 @@ final class ReadLimit {
   private @Nullable String error;
   private volatile boolean isEnded;
 
-  /**
-   * @param sinceNanos when the request arrived, by {@link System#nanoTime}
-   */
-  ReadLimit(Client client, long sinceNanos, long maxMillis) {
+  ReadLimit(Client client, long maxMillis) {
     this.client = client;
-    this.sinceNanos = sinceNanos;
+    this.sinceNanos = client.nowNanos();
     this.maxMillis = maxMillis;
   }
 
@@ -46,7 +43,7 @@ final class ReadLimit {
    * @throws CommandException when the read must end
    */
   void check() {
-    long millis = (System.nanoTime() - sinceNanos) / 1_000_000;
+    long millis = (client.nowNanos() - sinceNanos) / 1_000_000;
     if (isEnded) {
       error = REPLACED;
     } else if (millis >= maxMillis) {
@@ -62,6 +59,6 @@ final class ReadLimit {
   /** Any thread. */
   boolean isAbandoned() {
     return client.isGone()
-        || (client.isLeaving() && (System.nanoTime() - sinceNanos) / 1_000_000 >= LEAVING_MILLIS);
+        || (client.isLeaving() && (client.nowNanos() - sinceNanos) / 1_000_000 >= LEAVING_MILLIS);
   }
 }

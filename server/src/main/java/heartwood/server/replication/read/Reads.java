@@ -94,9 +94,7 @@ public final class Reads {
       return;
     }
     for (int i = 0; i < batch.count(); i++) {
-      if (!batch.isRead(i)) {
-        replies.ready(batch, i);
-      } else if (!batchReads.tryAnswer(batch, i, prepared)) {
+      if (!batchReads.tryAnswer(batch, i, prepared)) {
         batchReads.read(batch, i, mode);
       }
     }

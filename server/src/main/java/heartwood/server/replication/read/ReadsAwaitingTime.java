@@ -140,9 +140,7 @@ final class ReadsAwaitingTime {
         if (i > 0 && i % READS_PER_FLUSH == 0) {
           replies.flush();
         }
-        if (!batch.isRead(i)) {
-          replies.ready(batch, i);
-        } else if (isOfLaterTime(batch, i)) {
+        if (isOfLaterTime(batch, i)) {
           firstWaitingOperation = i;
           wantTime(orNow(((Moment.Time) batch.moment(i)).millis() + 1));
           return;

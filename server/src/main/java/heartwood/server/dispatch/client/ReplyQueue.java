@@ -1,0 +1,131 @@
+package heartwood.server.dispatch.client;
+
+import java.util.ArrayDeque;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The order of one client's replies. Confined to the client's event loop.
+ *
+ * <p>The apply thread or the leader answers the commands in flight, in their order. A <i>local</i>
+ * reply, such as PONG or an error, is made by the event loop. It waits here until all earlier
+ * commands are answered:
+ *
+ * <pre>
+ *   commands   SET   SET   PING   GET   ECHO
+ *   queue      ·     ·     PONG   ·     "hi"      · is in flight; PONG is due after 2 answers
+ * </pre>
+ *
+ * A command that comes back from a deposed leader stays unanswered, so it keeps its place.
+ */
+public final class ReplyQueue {
+  /** Neighbouring local replies are joined up to this size, so that they cost one write. */
+  private static final int MAX_JOINED_BYTES = 4096;
+
+  /** Local replies with no other command between them. */
+  private static final class Run {
+    /** The {@link #answeredCount} at which they are due. */
+    final long position;
+
+    byte[] bytes;
+    int length;
+    int count = 1;
+
+    Run(long position, byte[] reply) {
+      this.position = position;
+      bytes = reply;
+      length = reply.length;
+    }
+
+    void append(byte[] reply, int replyLength) {
+      if (length + replyLength > bytes.length) {
+        bytes = Arrays.copyOf(bytes, 2 * (length + replyLength));
+      }
+      System.arraycopy(reply, 0, bytes, length, replyLength);
+      length += replyLength;
+      count++;
+    }
+  }
+
+  private final DispatchedClient client;
+
+  /** Invariant: each run follows at least one unanswered command. */
+  private final ArrayDeque<Run> runs = new ArrayDeque<>(0);
+
+  /** How many of the client's commands were in flight, and are answered. */
+  private long answeredCount;
+
+  private int localCount;
+  private long localBytes;
+
+  /** The backlog that counts {@link #localBytes}; null until a reply has waited. */
+  private @Nullable PendingBytes charged;
+
+  ReplyQueue(DispatchedClient client) {
+    this.client = client;
+  }
+
+  /** Sends a local reply in its turn. The caller may reuse the array. */
+  public void add(byte[] reply, int length, PendingBytes backlog) {
+    if (!client.awaitsReplies()) {
+      client.write(reply, 0, length, 1);
+      return;
+    }
+    client.ensure(!client.inFlight().hasReturned(), "no local reply passes a returned command");
+    long position = answeredCount + client.unansweredCount();
+    Run last = runs.peekLast();
+    if (last != null && last.position == position && last.length + length <= MAX_JOINED_BYTES) {
+      last.append(reply, length);
+    } else {
+      runs.addLast(new Run(position, Arrays.copyOf(reply, length)));
+    }
+    localCount++;
+    localBytes += length;
+    charged = backlog;
+    backlog.add(length);
+  }
+
+  /** How many of the next {@code count} replies may be sent before a local one is due. */
+  public int countBeforeLocal(int count) {
+    Run first = runs.peekFirst();
+    return first == null ? count : (int) Math.min(count, first.position - answeredCount);
+  }
+
+  /** The replies to the next {@code count} commands were sent. Sends the local ones after them. */
+  public void onSent(int count) {
+    answeredCount += count;
+    while (!runs.isEmpty() && runs.getFirst().position <= answeredCount) {
+      client.ensure(runs.getFirst().position == answeredCount, "no reply passes a local reply");
+      Run due = removeFirst();
+      client.write(due.bytes, 0, due.length, due.count);
+    }
+    client.ensure(
+        runs.isEmpty() || client.unansweredCount() > 0, "a local reply waits for a command");
+  }
+
+  /** The number of local replies that wait. */
+  public int localCount() {
+    return localCount;
+  }
+
+  public long localBytes() {
+    return localBytes;
+  }
+
+  /** Drops the local replies, because the client has disconnected. */
+  void clear() {
+    while (!runs.isEmpty()) {
+      removeFirst();
+    }
+  }
+
+  private Run removeFirst() {
+    Run first = runs.removeFirst();
+    localCount -= first.count;
+    localBytes -= first.length;
+    if (charged != null) {
+      charged.release(first.length);
+    }
+    return first;
+  }
+}

@@ -1,0 +1,50 @@
+package heartwood.server.net.connection;
+
+import heartwood.server.keyspace.limit.MemoryBounds;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * The heap that one command uses to prepare a large reply: what a read collects, the parts of a
+ * transaction's reply, or a reply that becomes JSON. All reservations of a node together have a
+ * limit. Confined to one thread at a time.
+ */
+public final class HeapReservation {
+  /** The largest reply, and a quarter of that for others. */
+  private static final long MAX_TOTAL_BYTES = MemoryBounds.MAX_REPLY_BYTES * 5L / 4;
+
+  private final AtomicLong totalBytes;
+  private long bytes;
+
+  HeapReservation(AtomicLong totalBytes) {
+    this.totalBytes = totalBytes;
+  }
+
+  /** Returns false, and changes nothing, at the limit. A small reservation is never refused. */
+  public boolean tryAdd(long more) {
+    long total;
+    do {
+      total = totalBytes.get();
+      if (total + more > MAX_TOTAL_BYTES && bytes + more > ReplyMemory.SMALL_BYTES) {
+        return false;
+      }
+    } while (!totalBytes.compareAndSet(total, total + more));
+    bytes += more;
+    return true;
+  }
+
+  public boolean tryGrowTo(long wantedBytes) {
+    return wantedBytes <= bytes || tryAdd(wantedBytes - bytes);
+  }
+
+  boolean isSmall() {
+    return bytes <= ReplyMemory.SMALL_BYTES;
+  }
+
+  /** Gives everything back. The reservation can be used again. */
+  public void release() {
+    if (bytes > 0) {
+      totalBytes.addAndGet(-bytes);
+      bytes = 0;
+    }
+  }
+}

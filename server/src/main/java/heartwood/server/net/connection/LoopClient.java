@@ -1,0 +1,280 @@
+package heartwood.server.net.connection;
+
+import heartwood.resp.EncodedReply;
+import heartwood.server.dispatch.client.DispatchedClient;
+import heartwood.server.dispatch.client.ErrorReplies;
+import heartwood.server.dispatch.client.ReplyQueue;
+import heartwood.server.keyspace.limit.MemoryBounds;
+import heartwood.server.net.forward.ReplyReceiver;
+import heartwood.server.replication.NoResult;
+import heartwood.server.report.CommandMeter;
+import heartwood.server.trace.SpanIds;
+import heartwood.server.trace.Tracer;
+import heartwood.storage.FileFault;
+import io.netty.buffer.CompositeByteBuf;
+import io.netty.buffer.Unpooled;
+import java.io.ByteArrayOutputStream;
+import java.util.Iterator;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A client that an event loop serves, on a socket or through a follower. Every reply passes through
+ * here, in the order of the {@link ReplyQueue}. Confined to the loop.
+ */
+abstract class LoopClient extends DispatchedClient implements Recipient, ReplyReceiver {
+  private static final Logger logger = LoggerFactory.getLogger(LoopClient.class);
+
+  private final LoopContext context;
+  private final ReplyAccount account;
+
+  /** Whether any of its commands went to another node. */
+  boolean hasForwarded;
+
+  /** Whether the client's wait was ended because the node is stopping. */
+  private boolean isWaitStopped;
+
+  /** Null unless the current command has needed it. */
+  private @Nullable PendingReply pending;
+
+  LoopClient(LoopContext context) {
+    this.context = context;
+    account = new ReplyAccount(context.replyMemory());
+  }
+
+  /** The context that the client shares with all others of its loop. */
+  final LoopContext context() {
+    return context;
+  }
+
+  @Override
+  public final Loop loop() {
+    return context.loop();
+  }
+
+  @Override
+  public final long nowNanos() {
+    return context.loop().nowNanos();
+  }
+
+  @Override
+  public final ReplyAccount account() {
+    return account;
+  }
+
+  @Override
+  public @Nullable SpanIds nextTrace() {
+    Tracer tracer = context.tracer();
+    return tracer.isOn() ? tracer.sample() : null;
+  }
+
+  @Override
+  public long maxReplyBytes() {
+    return MemoryBounds.MAX_REPLY_BYTES;
+  }
+
+  /**
+   * Ends the client's wait for elements when the node is stopping. The client still gets an element
+   * that is on its way. Otherwise it only sees the connection close, as with Redis.
+   */
+  final void stopWaiting() {
+    isWaitStopped = isWaitingForElements() && context.dispatcher().tryUnblock(this, true);
+  }
+
+  @Override
+  public final void onForwarded() {
+    hasForwarded = true;
+  }
+
+  @Override
+  public void onPausedAtLeader() {}
+
+  @Override
+  public final void onArrived(int bytes) {
+    account.onArrived(bytes);
+  }
+
+  // ---- Replies of the apply thread and of the leader ----
+
+  @Override
+  public final void deliver(byte[] bytes, int[] ends, int from, int to) {
+    int start = from == 0 ? 0 : ends[from - 1];
+    try {
+      for (int next = from; next < to; ) {
+        int count = replies().countBeforeLocal(to - next);
+        next += count;
+        int offset = start;
+        int length = ends[next - 1] - offset;
+        onAnswered(count, length);
+        start += length;
+        if (isAsking()) {
+          onQueryResult(pending().keep(Unpooled.wrappedBuffer(bytes, offset, length)));
+        } else {
+          sendUnlessStopped(bytes, offset, length, count);
+        }
+        replies().onSent(count);
+      }
+      onDelivered();
+    } catch (RuntimeException | Error fault) {
+      account.onTaken(ends[to - 1] - start);
+      fail(fault);
+    }
+  }
+
+  private void sendUnlessStopped(byte[] bytes, int offset, int length, int count) {
+    if (isWaitStopped
+        && "UNBLOCKED".equals(CommandMeter.errorWord(bytes, offset, offset + length))) {
+      account.onTaken(length);
+    } else {
+      send(bytes, offset, length, count);
+    }
+  }
+
+  @Override
+  public final void deliver(CompositeByteBuf large) {
+    try {
+      onAnswered(1, large.readableBytes());
+    } catch (RuntimeException | Error fault) {
+      account.onTaken(large.readableBytes());
+      large.release();
+      fail(fault);
+      return;
+    }
+    guard(
+        () -> {
+          if (isAsking()) {
+            onQueryResult(pending().keep(large));
+          } else {
+            sendAndRelease(large);
+          }
+          replies().onSent(1);
+          onDelivered();
+        });
+  }
+
+  private void sendAndRelease(CompositeByteBuf large) {
+    try {
+      send(large);
+    } finally {
+      large.release();
+    }
+  }
+
+  @Override
+  public void deliver(NoResult why, int count) {
+    byte[] reply = why.reply();
+    int[] ends = {reply.length};
+    for (int i = 0; i < count; i++) {
+      account.onArrived(reply.length);
+      deliver(reply, ends, 0, 1);
+    }
+  }
+
+  @Override
+  public final void flushLoop() {
+    context.flushAll();
+  }
+
+  // ---- Replies of this loop ----
+
+  @Override
+  protected final void write(byte[] bytes, int offset, int length, int count) {
+    account.onArrived(length);
+    sendUnlessStopped(bytes, offset, length, count);
+  }
+
+  @Override
+  public void write(NoResult why, int count) {
+    byte[] reply = why.reply();
+    for (int i = 0; i < count; i++) {
+      write(reply, 0, reply.length, 1);
+    }
+  }
+
+  @Override
+  public final void writeExecReply(EncodedReply result) {
+    if (!result.isArray() || pending().isSmall()) {
+      byte[] copy = copyOfExecReply(result);
+      write(copy, 0, copy.length, 1);
+      return;
+    }
+    CompositeByteBuf joined = pending().join(result);
+    if (joined == null) {
+      write(ErrorReplies.noReplyMemory(), 0, ErrorReplies.noReplyMemory().length, 1);
+    } else {
+      sendAndRelease(joined);
+    }
+  }
+
+  private byte[] copyOfExecReply(EncodedReply result) {
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    if (result.isArray()) {
+      Iterator<EncodedReply> elements = result.elements().iterator();
+      transaction().join(out::writeBytes, () -> elements.next().writeTo(out));
+    } else {
+      result.writeTo(out); // An error, or null because a watched key has changed.
+    }
+    return out.toByteArray();
+  }
+
+  @Override
+  public final boolean tryHoldReply(int bytes) {
+    return pending().tryHold(bytes);
+  }
+
+  private PendingReply pending() {
+    if (pending == null) {
+      pending = new PendingReply(this);
+    }
+    return pending;
+  }
+
+  /** The client's current command has ended, or its connection. */
+  final void releasePendingReply() {
+    if (pending != null) {
+      pending.release();
+      pending = null;
+    }
+  }
+
+  @Override
+  protected final void onRetried() {
+    onDelivered();
+    context.flushAll();
+  }
+
+  // ---- Faults ----
+
+  @Override
+  public final void fail(Throwable fault) {
+    if (fault instanceof OutOfMemoryError) {
+      disconnect();
+      logger.warn(
+          "out of memory, connection closed client={} error=\"{}\"",
+          address(),
+          FileFault.describe(fault));
+    } else {
+      context.onFault(fault);
+      disconnect();
+      logger.error("internal error, connection closed client={}", address(), fault);
+    }
+  }
+
+  // ---- What a socket and a follower's link do differently ----
+
+  /**
+   * Sends the replies to {@code count} operations. They leave with the next flush. Calls {@link
+   * ReplyAccount#onTaken} when they have left or were dropped, even if it throws.
+   */
+  abstract void send(byte[] bytes, int offset, int length, int count);
+
+  /** The same for one large reply, without a copy. It retains what it still needs. */
+  abstract void send(CompositeByteBuf large);
+
+  /** A command was answered, so held commands may be dispatched again. */
+  abstract void onDelivered();
+
+  /** Makes sure that the client gets no further reply. */
+  abstract void disconnect();
+}

@@ -1,0 +1,138 @@
+package heartwood.server.net.connection;
+
+import heartwood.server.dispatch.CommandEngine;
+import heartwood.server.dispatch.LoopDispatcher;
+import heartwood.server.dispatch.client.PendingBytes;
+import heartwood.server.net.forward.ForwardTransport;
+import heartwood.server.net.forward.Forwarder;
+import heartwood.server.replication.apply.Origin;
+import heartwood.server.trace.Tracer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+
+/**
+ * Shared by the clients of one event loop: their dispatcher, and the list of clients with replies
+ * to flush. Confined to the loop.
+ */
+public final class LoopContext {
+  /** Ticks that follow each other faster than this have queued up, and count as one. */
+  private static final long MIN_TICK_NANOS = 50_000_000;
+
+  private final Loop loop;
+  private final LoopDispatcher dispatcher;
+  private final Forwarder forwarder;
+  private final ReplyMemory replyMemory;
+  private final Tracer tracer;
+  private final Consumer<Throwable> onFault;
+  private final List<SocketClient> unflushed = new ArrayList<>();
+  private final PushQueue pushes = new PushQueue(this);
+  private final ReplyBuffer pushScratch = new ReplyBuffer();
+  private long tickCount;
+  private long lastTickNanos;
+
+  /**
+   * What all event loops of a node share.
+   *
+   * @param backlogBytes the limit of each loop's unanswered commands
+   * @param onFault gets each bug that has closed a connection, on that connection's loop
+   */
+  public record Shared(
+      CommandEngine engine,
+      ReplyMemory replyMemory,
+      long backlogBytes,
+      Tracer tracer,
+      Consumer<Throwable> onFault) {}
+
+  /**
+   * Wires a loop's dispatcher and forwarder. The server, the simulation and the tests all call it.
+   *
+   * @param links the loop's links to leaders
+   * @param originSeed distinguishes the loop's forwarded writes from all others in the log
+   */
+  public LoopContext(Shared node, Loop loop, ForwardTransport links, long originSeed) {
+    this.loop = loop;
+    replyMemory = node.replyMemory();
+    tracer = node.tracer();
+    onFault = node.onFault();
+    lastTickNanos = loop.nowNanos();
+    CommandEngine engine = node.engine();
+    Origin origin =
+        engine.state().forwardOutcomes().newOrigin(originSeed, new BoundedCapture(replyMemory));
+    forwarder = new Forwarder(engine, loop, origin, links, this::flushAll);
+    dispatcher =
+        engine.dispatcher(
+            loop, forwarder, new ReplyBuffer(replyMemory), new PendingBytes(node.backlogBytes()));
+  }
+
+  public Loop loop() {
+    return loop;
+  }
+
+  public LoopDispatcher dispatcher() {
+    return dispatcher;
+  }
+
+  void onFault(Throwable fault) {
+    onFault.accept(fault);
+  }
+
+  Forwarder forwarder() {
+    return forwarder;
+  }
+
+  Tracer tracer() {
+    return tracer;
+  }
+
+  ReplyMemory replyMemory() {
+    return replyMemory;
+  }
+
+  /** Brings messages to this loop's subscribers. Any thread. */
+  PushQueue pushes() {
+    return pushes;
+  }
+
+  /** A buffer to write one message at a time. */
+  ReplyBuffer pushScratch() {
+    return pushScratch;
+  }
+
+  /**
+   * Notes a client for the next {@link #flushAll}. Call it at most once per client between two
+   * flushes.
+   */
+  void flushLater(SocketClient client) {
+    unflushed.add(client);
+  }
+
+  /** To be called regularly. Commands that have waited too long fail. */
+  public void tick() {
+    long nowNanos = loop.nowNanos();
+    if (nowNanos - lastTickNanos >= MIN_TICK_NANOS) {
+      lastTickNanos = nowNanos;
+      tickCount++;
+    }
+    dispatcher.onTick();
+    forwarder.onTick();
+    flushAll();
+  }
+
+  /** A clock in tenths of a second. It stands still while the loop is too busy to read sockets. */
+  long tickCount() {
+    return tickCount;
+  }
+
+  void flushAll() {
+    for (int i = 0; i < unflushed.size(); i++) {
+      SocketClient client = unflushed.get(i);
+      try {
+        client.flush();
+      } catch (RuntimeException | Error failure) {
+        client.fail(failure); // The other clients must still be flushed.
+      }
+    }
+    unflushed.clear();
+  }
+}

@@ -1,0 +1,410 @@
+package heartwood.server.net.connection;
+
+import heartwood.resp.ProtocolException;
+import heartwood.resp.Request;
+import heartwood.resp.netty.RespDecoder;
+import heartwood.server.command.spec.AsciiWords;
+import heartwood.server.dispatch.client.Outcome;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.CompositeByteBuf;
+import java.util.concurrent.RejectedExecutionException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Reads requests from a client's socket and dispatches them. Confined to the event loop.
+ *
+ * <p>A request that must wait stays in the buffer undecoded, together with everything after it.
+ * That keeps the client's order without a queue, and the client's own socket slows it down when it
+ * sends faster than it is answered.
+ *
+ * <p>TCP does not tell whether a client has gone, or has only closed its sending side and still
+ * reads. One that has gone may send its writes again, so they must not run later. A client counts
+ * as gone if CLIENT PAUSE holds its command, as in Redis, or if it has waited in vain before it
+ * closed. Any other client gets all its replies.
+ */
+final class RequestReader implements ClientSocket.Listener {
+  private static final Logger logger = LoggerFactory.getLogger(RequestReader.class);
+
+  /** How much is read ahead while a request waits. */
+  private static final int MAX_READ_AHEAD_BYTES = 64 * 1024;
+
+  /** Longer input is kept in pieces of this length. */
+  private static final int PIECE_BYTES = 1 << 20;
+
+  /** A client that closes after this many ticks without traffic has timed out: 0.2 to 0.3 s. */
+  private static final int GIVE_UP_TICKS = 3;
+
+  /** While memory is scarce, a client has this long for each 64 KB of its request. */
+  private static final int MAX_STALLED_TICKS = 20;
+
+  /** While memory is scarce, a large request may wait this long to be dispatched. */
+  private static final int MAX_HELD_TICKS = 600;
+
+  private final SocketClient client;
+  private final ClientSocket socket;
+  private final Connections server;
+  private final LoopContext context;
+  private final RespDecoder decoder;
+  private final ClientPace pace;
+  private final RequestMemory.Share memory;
+  private @Nullable ByteBuf unread;
+
+  /** Why the request at the head of the buffer is held; {@link Outcome#TAKEN} if none is. */
+  private volatile Outcome hold = Outcome.TAKEN;
+
+  /** How often a held request was offered again. */
+  private long resumeCount;
+
+  private boolean isReading = true;
+  private boolean isDecoding;
+
+  /** The client has closed its sending side, and may still wait for replies. */
+  private boolean isInputOver;
+
+  /** CLIENT PAUSE holds the client's oldest forwarded command. */
+  private boolean isPausedAtLeader;
+
+  /** When the client last sent something or got a reply, by {@link LoopContext#tickCount}. */
+  private long lastTrafficTick;
+
+  /** When the request at the head of the buffer began, or last grew by 64 KB. */
+  private long lastProgressTick;
+
+  RequestReader(SocketClient client, ClientSocket socket, Connections server) {
+    this.client = client;
+    this.socket = socket;
+    this.server = server;
+    this.context = client.context();
+    this.pace = new ClientPace(server, context.loop(), client.portKind(), client::wake);
+    this.memory = server.requestMemory().new Share(this::onMemoryGranted);
+    this.decoder = new RespDecoder(server.frameLimits(), false);
+  }
+
+  // ---- Events of the socket ----
+
+  @Override
+  public void onBytes(ByteBuf bytes) {
+    server.statistics().readBytes.add(bytes.readableBytes());
+    lastTrafficTick = context.tickCount();
+    ByteBuf rest = unread;
+    client.onSent(rest == null);
+    client.state().totals().onRead(bytes.readableBytes());
+    if (rest == null
+        || rest.readableBytes() % RequestMemory.SMALL_BYTES + bytes.readableBytes()
+            >= RequestMemory.SMALL_BYTES) {
+      lastProgressTick = lastTrafficTick;
+    }
+    try {
+      unread = rest == null ? bytes : append(rest, bytes);
+      decodeAll();
+    } catch (RuntimeException | Error fault) {
+      client.fail(fault);
+    }
+  }
+
+  @Override
+  public void onReadComplete() {
+    context.flushAll();
+  }
+
+  @Override
+  public void onWritabilityChanged() {
+    if (socket.isWritable()) {
+      client.guard(this::resume);
+    }
+    adjustReading();
+  }
+
+  @Override
+  public void onInputShutdown() {
+    client.guard(this::endInput);
+  }
+
+  private void endInput() {
+    isInputOver = true;
+    client.deadlines().beginToLeave(server.nowMillis());
+    boolean hasTimedOut =
+        context.tickCount() - lastTrafficTick >= GIVE_UP_TICKS
+            && client.replyBytes() == 0
+            && client.state().wantsReply(); // With CLIENT REPLY OFF it waits for nothing.
+    if (hasTimedOut && hold.isHeld() && !client.isClosing()) {
+      logger.info("waiting commands dropped, their client has left client={}", client.address());
+    }
+    if (isPausedAtLeader || (hasTimedOut && context.forwarder().hasPendingEffects(client))) {
+      flushAndClose(); // The leader then drops the commands that it holds.
+    } else if (hasTimedOut && !client.isClosing()) {
+      client.onGaveUp();
+    } else {
+      resume(); // Finds out whether a held request is paused.
+    }
+    maybeFinish();
+  }
+
+  @Override
+  public void onClosed() {
+    client.guard(client::onClosed);
+    dropInput();
+  }
+
+  // ---- Events of the client ----
+
+  /** A command was answered. */
+  void onDelivered() {
+    isPausedAtLeader = false;
+    lastTrafficTick = context.tickCount();
+    if (isInputOver && !isDecoding) {
+      maybeFinish();
+    }
+    if (hold.isHeld() && !isDecoding) {
+      context.loop().execute(this::resumeGuarded);
+    }
+  }
+
+  private void resumeGuarded() {
+    client.guard(this::resume);
+  }
+
+  /** Offers the held request again. */
+  void resume() {
+    if (hold.isHeld()) {
+      hold = Outcome.TAKEN;
+      resumeCount++;
+      decodeAll();
+      maybeFinish();
+      context.flushAll();
+    }
+  }
+
+  /** CLIENT PAUSE holds the request at the head of the buffer. */
+  void onPaused() {
+    if (isInputOver) {
+      client.closeAfterReply();
+    }
+  }
+
+  void onPausedAtLeader() {
+    isPausedAtLeader = true;
+    if (isInputOver) {
+      flushAndClose();
+    }
+  }
+
+  private void flushAndClose() {
+    socket.flush();
+    socket.close();
+  }
+
+  /**
+   * Closes the connection after the last reply, if the input has ended and all requests are
+   * dispatched.
+   */
+  private void maybeFinish() {
+    if (isInputOver && client.isBlocked() && client.unansweredCount() == 1) {
+      socket.close(); // Redis closes too: the wait may last for ever, and the client may be gone.
+    } else if (isInputOver && !hold.isHeld() && !client.isClosing()) {
+      client.closeAfterReply();
+    }
+  }
+
+  /** Whether a request is held, or waits for memory. */
+  boolean isHeld() {
+    return hold.isHeld() || memory.isWaiting();
+  }
+
+  ClientPace pace() {
+    return pace;
+  }
+
+  // ---- Checks, once a second ----
+
+  /** Whether a request is held that only this connection's own events wake. Any thread. */
+  boolean awaitsOwnEvent() {
+    Outcome reason = hold;
+    return reason == Outcome.AWAITS_REPLIES || reason == Outcome.AWAITS_SOCKET;
+  }
+
+  /** Finds a lost wake-up. One that is only late is already among the loop's tasks. */
+  void ensureWakeUp() {
+    boolean isOver =
+        hold == Outcome.AWAITS_SOCKET ? socket.isWritable() : client.unansweredCount() == 0;
+    if (awaitsOwnEvent() && isOver && socket.isOpen()) {
+      long seen = resumeCount;
+      Runnable check =
+          () -> client.ensure(resumeCount != seen, "the end of a wait wakes its client");
+      context.loop().execute(() -> client.guard(check));
+    }
+  }
+
+  /** Disconnects the client if it holds memory that others need, and makes no progress. */
+  void requireProgress() {
+    if (unread == null || !memory.isNeeded() || client.state().isNoEvict()) {
+      return;
+    }
+    adjustReading(); // Its wait for memory may just have ended.
+    long ticks = context.tickCount() - lastProgressTick;
+    if (hold.isHeld()
+        ? memory.hasReserved() && ticks > MAX_HELD_TICKS
+        : ticks > MAX_STALLED_TICKS) {
+      client.evict("its request has stalled while memory is scarce");
+    }
+  }
+
+  // ---- Requests ----
+
+  private void decodeAll() {
+    ByteBuf in = unread;
+    if (in == null || isDecoding) {
+      return;
+    }
+    isDecoding = true;
+    try {
+      while (!hold.isHeld() && !client.isClosing() && socket.isWritable()) {
+        int mark = in.readerIndex();
+        decoder.authenticated(client.state().isAuthenticated());
+        if (!decoder.decode(in)) {
+          break;
+        }
+        Outcome outcome =
+            pace.mustWait(client.state(), in.readerIndex() - mark)
+                ? Outcome.AWAITS_RATE
+                : take(decoder.request());
+        if (outcome.isHeld()) {
+          in.readerIndex(mark);
+          hold = outcome;
+        } else {
+          pace.onTaken();
+          memory.endReservation();
+          client.state().totals().onCommand();
+          lastProgressTick = context.tickCount();
+        }
+      }
+    } catch (ProtocolException e) {
+      onProtocolError(e);
+    } finally {
+      isDecoding = false;
+    }
+    if (!socket.isWritable()) {
+      hold = Outcome.AWAITS_SOCKET;
+    }
+    client.onRequest(server.nowMillis(), in.readableBytes());
+    if (client.isClosing() || !in.isReadable()) {
+      dropInput();
+    } else {
+      keepInput(in);
+    }
+    adjustReading();
+  }
+
+  private Outcome take(Request request) {
+    if (AsciiWords.equal(request, 0, "post") || AsciiWords.equal(request, 0, "host:")) {
+      logger.warn(
+          "HTTP request on a Redis port (possible attack), connection closed client={}",
+          client.address());
+      socket.close();
+      return Outcome.TAKEN;
+    }
+    return context.dispatcher().dispatch(client, request);
+  }
+
+  private void onProtocolError(ProtocolException e) {
+    logger.debug("protocol error client={} error=\"{}\"", client.address(), e.getMessage());
+    if (!e.isAnswered()) {
+      socket.close();
+      return;
+    }
+    hold = context.dispatcher().refuse(client, "ERR " + e.getMessage());
+    if (!hold.isHeld()) { // Otherwise the decoder will find the same fault again.
+      client.closeAfterReply();
+    }
+  }
+
+  // ---- The input buffer ----
+
+  private void keepInput(ByteBuf in) {
+    if (!hold.isHeld()) { // Behind a held request, AUTH may be waiting with a whole pipeline.
+      client.deadlines().limitBeforeLogin(in.readableBytes());
+      memory.reserve((long) in.readableBytes() + decoder.bytesWanted());
+    }
+    ByteBuf kept = in;
+    if (in.readerIndex() > Math.max(RequestMemory.SMALL_BYTES, in.readableBytes())) {
+      // Frees the memory of earlier requests, whose reservation has ended.
+      kept = socket.allocate(in.readableBytes()).writeBytes(in);
+      unread = kept;
+      in.release();
+    }
+    if (!memory.tryHold(kept.capacity()) && !client.state().isNoEvict()) {
+      client.evict("the requests of all clients use too much memory");
+      dropInput();
+    }
+  }
+
+  private void dropInput() {
+    memory.tryHold(0);
+    memory.endReservation();
+    ByteBuf rest = unread;
+    unread = null;
+    if (rest != null) {
+      rest.release();
+    }
+  }
+
+  /** Any thread. */
+  private void onMemoryGranted() {
+    try {
+      context.loop().execute(this::adjustReading);
+    } catch (RejectedExecutionException e) {
+      logger.debug("client not resumed, its loop has stopped", e);
+    }
+  }
+
+  private void adjustReading() {
+    ByteBuf rest = unread;
+    boolean reads =
+        !memory.isWaiting()
+            && (!hold.isHeld() || rest == null || rest.readableBytes() < MAX_READ_AHEAD_BYTES);
+    if (isReading != reads) {
+      isReading = reads;
+      lastTrafficTick = context.tickCount(); // The end of the input may have waited unread.
+      lastProgressTick = lastTrafficTick;
+      socket.setReading(reads);
+    }
+  }
+
+  /**
+   * Appends new input to the buffer. A short buffer grows by doubling. A long one grows by pieces,
+   * because copying it would hold up everything else on this loop, and Raft may be on it too.
+   */
+  private ByteBuf append(ByteBuf rest, ByteBuf more) {
+    int wanted = rest.readableBytes() + more.readableBytes();
+    if (rest.refCnt() == 1
+        && rest.maxWritableBytes() >= more.readableBytes()
+        && rest.isWritable(more.readableBytes())) {
+      rest.writeBytes(more);
+      more.release();
+      return rest;
+    }
+    if (wanted > PIECE_BYTES) {
+      return appendPieces(rest, more);
+    }
+    ByteBuf larger = socket.allocate(Math.max(wanted, 2 * rest.readableBytes()));
+    larger.writeBytes(rest).writeBytes(more);
+    rest.release();
+    more.release();
+    return larger;
+  }
+
+  private ByteBuf appendPieces(ByteBuf rest, ByteBuf more) {
+    CompositeByteBuf joined =
+        rest instanceof CompositeByteBuf pieces
+            ? pieces.discardReadComponents()
+            : rest.alloc().compositeDirectBuffer(Integer.MAX_VALUE).addComponent(true, rest);
+    while (joined.writableBytes() < more.readableBytes()) {
+      joined.addComponent(false, socket.allocate(PIECE_BYTES).writerIndex(PIECE_BYTES));
+    }
+    joined.writeBytes(more);
+    more.release();
+    return joined;
+  }
+}

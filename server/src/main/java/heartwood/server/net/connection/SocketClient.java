@@ -1,0 +1,381 @@
+package heartwood.server.net.connection;
+
+import heartwood.server.command.ClientState;
+import heartwood.server.command.CommandAction;
+import heartwood.server.command.CommandSpec;
+import heartwood.server.command.CommandTable;
+import heartwood.server.command.Connection;
+import heartwood.server.command.Moment;
+import heartwood.server.command.PortKind;
+import heartwood.server.command.RawOutput;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.CompositeByteBuf;
+import io.netty.buffer.Unpooled;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A client that is connected to this node. Confined to its event loop, except for the methods of
+ * {@link Connection} that any thread may call.
+ */
+final class SocketClient extends LoopClient implements Connection {
+  private static final Logger logger = LoggerFactory.getLogger(SocketClient.class);
+
+  /**
+   * Replies below this size count as sent at once, because a completion listener would cost too
+   * much.
+   */
+  private static final int MIN_WATCHED_BYTES = 4096;
+
+  private static final int MAX_PART_BYTES = 1 << 20;
+
+  private final long id;
+  private final ClientSocket socket;
+  private final ClientSocket.Addresses addresses;
+  private final PortKind portKind;
+  private final Connections server;
+  private final ClientState state = new ClientState(false);
+  private final long createdMillis;
+  private final RequestReader reader;
+  private final ClientPushes pushes;
+  private final ClientDeadlines deadlines;
+  private volatile long lastRequestMillis;
+  private volatile @Nullable CommandSpec lastCommand;
+  private volatile long queryBytes;
+  private boolean isFlushListed;
+
+  private boolean isClosing;
+  private boolean isTakenOver;
+
+  /** Whether the client has sent a command that is not only about its connection or this node. */
+  private boolean hasUsedCluster;
+
+  SocketClient(
+      long id, ClientSocket socket, LoopContext context, PortKind portKind, Connections server) {
+    super(context);
+    this.id = id;
+    this.socket = socket;
+    this.addresses = socket.addresses();
+    this.portKind = portKind;
+    this.server = server;
+    this.createdMillis = server.nowMillis();
+    this.lastRequestMillis = createdMillis;
+    reader = new RequestReader(this, socket, server);
+    pushes = new ClientPushes(this, server);
+    deadlines = new ClientDeadlines(this, server);
+  }
+
+  RequestReader reader() {
+    return reader;
+  }
+
+  ClientPushes pushes() {
+    return pushes;
+  }
+
+  ClientDeadlines deadlines() {
+    return deadlines;
+  }
+
+  /** Releases all that the node keeps for the client. */
+  void onClosed() {
+    releasePendingReply();
+    leaveModes();
+    state.tracking().receiver(late -> {}); // Its tracked keys may long outlive it.
+    server.forget(this);
+    if (hasForwarded) {
+      context().forwarder().forget(this);
+    }
+    onLeft();
+  }
+
+  // ---- As its dispatcher sees it ----
+
+  @Override
+  public Connection connection() {
+    return this;
+  }
+
+  @Override
+  public CommandTable commands(CommandTable ofData) {
+    return server.service().commands();
+  }
+
+  @Override
+  public boolean isGone() {
+    return !socket.isOpen();
+  }
+
+  @Override
+  public boolean isLeaving() {
+    return deadlines.isLeaving();
+  }
+
+  @Override
+  protected void resume() {
+    reader.resume();
+  }
+
+  @Override
+  public void onCommandEnded() {
+    releasePendingReply();
+    pushes.release();
+  }
+
+  @Override
+  public void onPaused() {
+    reader.onPaused();
+  }
+
+  @Override
+  public void onPausedAtLeader() {
+    reader.onPausedAtLeader();
+  }
+
+  @Override
+  void onDelivered() {
+    pushes.release();
+    reader.onDelivered();
+    maybeClose();
+  }
+
+  private void onSending(int length, int count) {
+    server.statistics().writtenBytes.add(length);
+    server.statistics().commands.add(count);
+    state.totals().onWritten(length);
+    reader.pace().onSent(state, length);
+    if (!isFlushListed) {
+      isFlushListed = true;
+      context().flushLater(this);
+    }
+  }
+
+  @Override
+  void send(CompositeByteBuf large) {
+    onSending(large.readableBytes(), 1);
+    for (ByteBuf part : large.decompose(0, large.readableBytes())) {
+      int length = part.readableBytes();
+      socket.write(part.retain(), () -> account().onTaken(length));
+    }
+  }
+
+  @Override
+  void send(byte[] bytes, int offset, int length, int count) {
+    onSending(length, count);
+    if (length >= MIN_WATCHED_BYTES) {
+      sendParts(bytes, offset, length);
+      return;
+    }
+    try {
+      if (length > 0) {
+        socket.write(copy(bytes, offset, length));
+      }
+    } finally {
+      account().onTaken(length);
+    }
+  }
+
+  /** Writes in parts, so that memory is freed, and counted as free, while the client reads. */
+  private void sendParts(byte[] bytes, int offset, int length) {
+    int sent = 0;
+    try {
+      while (sent < length) {
+        int part = Math.min(MAX_PART_BYTES, length - sent);
+        ByteBuf copy = copy(bytes, offset + sent, part);
+        sent += part;
+        socket.write(copy, () -> account().onTaken(part));
+      }
+    } finally {
+      account().onTaken(length - sent); // 0, unless memory ran out.
+    }
+  }
+
+  private ByteBuf copy(byte[] bytes, int offset, int length) {
+    return socket.allocate(length).writeBytes(bytes, offset, length);
+  }
+
+  @Override
+  void disconnect() {
+    socket.close();
+  }
+
+  void flush() {
+    isFlushListed = false;
+    socket.flush();
+    long waiting = replyBytes(); // Usually 0, which saves looking up the limit.
+    if (waiting > 0 && server.outputLimit(this).isOverHard(waiting)) {
+      server.statistics().disconnectionsByOutputLimit.increment();
+      cut("unread replies exceed the hard client-output-buffer-limit");
+    } else if (waiting > ReplyMemory.SMALL_BYTES && context().replyMemory().isOverflowing()) {
+      cutForRoom();
+    } else if (waiting > 0) {
+      deadlines.limitBeforeLogin(waiting);
+    }
+  }
+
+  /** Disconnects the client because its requests use memory that other clients need. */
+  void evict(String reason) {
+    isClosing = true; // Input that still arrives begins in the middle of a request.
+    server.statistics().evictedClients.increment();
+    logger.warn(
+        "client evicted client={} user={} requestBytes={} reason=\"{}\"",
+        address(),
+        user(),
+        queryBytes,
+        reason);
+    socket.close();
+  }
+
+  /** Disconnects the client because its unread replies use memory that other clients need. */
+  void cutForRoom() {
+    logger.warn(
+        "client disconnected, its unread replies use too much memory client={} waitingBytes={}",
+        address(),
+        replyBytes());
+    socket.close();
+  }
+
+  /**
+   * Disconnects the client because this node reaches no leader. A client that is frozen at a fixed
+   * revision stays: it needs no leader, and a new connection would not be frozen.
+   *
+   * @param includesAll if false, a client that has only inspected the node stays too
+   */
+  void leaveIsolatedNode(boolean includesAll) {
+    boolean isDependent = hasUsedCluster || state.subscriptions().isAny();
+    if ((includesAll || isDependent) && !(state.frozenAt() instanceof Moment.Resolved)) {
+      socket.flush();
+      cut("this node reaches no leader");
+    }
+  }
+
+  void cut(String reason) {
+    logger.debug("client disconnected client={} reason=\"{}\"", address(), reason);
+    socket.close();
+  }
+
+  /** Closes when all commands are answered, and reads nothing more. */
+  @Override
+  public void closeAfterReply() {
+    isClosing = true;
+    loop().execute(this::maybeClose);
+  }
+
+  boolean isClosing() {
+    return isClosing || isTakenOver;
+  }
+
+  @Override
+  public RawOutput takeOver() {
+    isTakenOver = true;
+    return socket.blockingOutput();
+  }
+
+  boolean isTakenOver() {
+    return isTakenOver;
+  }
+
+  private void maybeClose() {
+    if (isClosing && unansweredCount() == 0) {
+      socket.write(Unpooled.EMPTY_BUFFER, socket::close);
+      socket.flush();
+    }
+  }
+
+  void onRequest(long nowMillis, int unreadBytes) {
+    lastRequestMillis = nowMillis;
+    queryBytes = unreadBytes;
+  }
+
+  @Override
+  public void onCommand(CommandSpec spec) {
+    lastCommand = spec;
+    deadlines.hasLoggedIn(); // The command may be RESET.
+    hasUsedCluster |= !(spec.action() instanceof CommandAction.OnConnection);
+    if (portKind == PortKind.SENTINEL && server.turnsAway(spec)) {
+      cut("this node reaches no leader");
+    }
+  }
+
+  // ---- As commands see it ----
+
+  @Override
+  public long id() {
+    return id;
+  }
+
+  @Override
+  public String address() {
+    return addresses.remote();
+  }
+
+  @Override
+  public String localAddress() {
+    return addresses.local();
+  }
+
+  @Override
+  public PortKind portKind() {
+    return portKind;
+  }
+
+  @Override
+  public boolean isUnixSocket() {
+    return addresses.isUnixSocket();
+  }
+
+  @Override
+  public long createdMillis() {
+    return createdMillis;
+  }
+
+  @Override
+  public long lastRequestMillis() {
+    return lastRequestMillis;
+  }
+
+  @Override
+  public @Nullable CommandSpec lastCommand() {
+    return lastCommand;
+  }
+
+  @Override
+  public long queryBytes() {
+    return queryBytes;
+  }
+
+  @Override
+  public long replyBytes() {
+    return socket.pendingBytes();
+  }
+
+  @Override
+  public ClientState state() {
+    return state;
+  }
+
+  @Override
+  public void beginMonitoring() {
+    state.monitoring(true);
+    context().dispatcher().observer().monitors().add(pushes);
+  }
+
+  @Override
+  public void leaveModes() {
+    state.monitoring(false);
+    context().dispatcher().observer().monitors().remove(pushes);
+    server.service().registry().leave(state.subscriptions());
+    server.trackingTable().stop(state.tracking());
+  }
+
+  @Override
+  public boolean tryUnblock(boolean withError) {
+    return context().dispatcher().tryUnblock(this, withError);
+  }
+
+  @Override
+  public void close() {
+    socket.close();
+  }
+}

@@ -1,0 +1,39 @@
+/**
+ * The client connection, from the bytes of a request to the bytes of its reply. It knows no socket,
+ * thread or clock of its own. So the server, the simulation and the tests all run this code, and
+ * supply three ports:
+ *
+ * <pre>
+ *   port          the server      the simulation and the tests
+ *   ClientSocket  ChannelSocket   MemorySocket
+ *   ReplyLink     ChannelLink     a simulated link
+ *   Loop          NettyLoop       a queue of tasks, and a clock that they step
+ * </pre>
+ *
+ * <pre>
+ *   ClientSocket ─► RequestReader ─► SocketClient ────┐                 ┌─► ClientSocket
+ *                                                     ├─► dispatcher ─► LoopClient.deliver
+ *   a follower ───► ForwardServer ─► ForwardedClient ─┘   … Outboxes    └─► ReplyLink
+ * </pre>
+ *
+ * <p>Everything is confined to one event loop, unless it says otherwise. A broken invariant or any
+ * other exception closes one connection, logs an error and is counted: see {@code LoopClient.fail}.
+ *
+ * <p>Replies use memory until a socket takes them. These classes bound it:
+ *
+ * <pre>
+ *   ReplyMemory          the bytes of all finished and growing replies of the node
+ *   ReplyAccount         one client's part of those bytes
+ *   HeapReservation      the heap that one command needs to prepare a large reply
+ *   PendingReply         a reply that the loop puts together, until its command ends
+ *   ArrivingReplies      the leader's replies, as they arrive at a follower
+ *   ReplyBackpressure    (dispatch) commands in flight whose replies cannot be delayed
+ *   ReadsAwaitingMemory  (replication) reads that wait until ReplyMemory has capacity
+ * </pre>
+ *
+ * <p>Begin with {@code RequestReader}.
+ */
+@NullMarked
+package heartwood.server.net.connection;
+
+import org.jspecify.annotations.NullMarked;
