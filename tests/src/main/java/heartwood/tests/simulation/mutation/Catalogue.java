@@ -13,6 +13,7 @@ public final class Catalogue {
       Stream.of(
               CoreMutants.all(),
               NodeMutants.all(),
+              ConnectionMutants.all(),
               ForwardMutants.all(),
               ReaderMutants.all(),
               FreshnessMutants.all(),

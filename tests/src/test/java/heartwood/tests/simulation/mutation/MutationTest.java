@@ -70,8 +70,13 @@ class MutationTest {
     "freshness: a read joins a sent entry, stale read",
     "freshness: a read gets an earlier entry's time, missed deadline",
     "freshness: any node resolves a pin, stale read: AT #pin",
+    "connection: a reply wakes no held command, connection fault",
+    "connection: a writable socket wakes no client, connection fault",
+    "connection: a local reply passes the one before, swapped replies",
+    "connection: a half-close drops the last replies, closed too early",
+    "connection: a forwarded command loses its user, wrong user",
   })
-  void seedsOfEveryBuildFindOldEvidence(String name, String reason) {
+  void seedsOfEveryBuildFindTheMutant(String name, String reason) {
     MutantRun run = new MutantRun(ROOT, SimulationTest.USUAL_NODE_SEEDS, SECONDS);
 
     MutantRun.Verdict verdict = run.judge(named(name), reason);
