@@ -215,13 +215,14 @@ tests:
       - { series: 'heartwood_clock_jump_held_seconds{instance="a2"}', values: 0 0 0 }
       - { series: 'heartwood_internal_errors_total{instance="a1"}', values: 0 0 1 }
       - { series: 'heartwood_internal_errors_total{instance="a2"}', values: 3 3 3 }
+      - { series: 'heartwood_connection_faults_total{instance="a3"}', values: 0 0 1 }
     promql_expr_test:
       - eval_time: 2m
         expr: count by (alertname, severity, cluster) (ALERTS{alertstate="firing"})
         exp_samples:
           - { labels: '{alertname="HeartwoodSnapshotBlocked", severity="critical"}', value: 1 }
           - { labels: '{alertname="HeartwoodClockJump", severity="critical"}', value: 1 }
-          - { labels: '{alertname="HeartwoodInternalErrors", severity="warning"}', value: 1 }
+          - { labels: '{alertname="HeartwoodInternalErrors", severity="warning"}', value: 2 }
 
   - name: damage that was seen once lasts an hour
     interval: 1m

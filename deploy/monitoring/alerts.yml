@@ -133,11 +133,11 @@ groups:
           summary: "{{ $labels.instance }} sees the clocks {{ $value | humanizeDuration }} ahead. Keys and history expire five minutes after the jump, and so do locks taken meanwhile."
           action: "If the date is wrong, correct it or stop the nodes now. If it is right, run RAFT CONFIRMTIME now."
       - alert: HeartwoodInternalErrors
-        expr: increase(heartwood_internal_errors_total[1h]) > 0
+        expr: increase(heartwood_internal_errors_total[1h]) > 0 or increase(heartwood_connection_faults_total[1h]) > 0
         labels: { severity: warning }
         annotations:
-          summary: "Commands have failed on {{ $labels.instance }} because of a bug."
-          action: "The ERROR lines of the node's log name the command. Avoid it, and report the bug."
+          summary: "Commands or connections have failed on {{ $labels.instance }} because of a bug."
+          action: "The ERROR lines of the node's log name the command or the client. Report the bug, and avoid such a command."
       - alert: HeartwoodClockOff
         expr: abs(heartwood_clock_offset_seconds) > 0.25
         for: 5m
