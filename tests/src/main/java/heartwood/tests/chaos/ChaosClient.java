@@ -2,6 +2,7 @@ package heartwood.tests.chaos;
 
 import heartwood.resp.Reply;
 import heartwood.server.config.MemberAddress;
+import heartwood.tests.chaos.FrozenLeader.Traffic;
 import heartwood.tests.history.Operation;
 import heartwood.tests.history.OperationKind;
 import heartwood.tests.history.Outcome;
@@ -46,6 +47,7 @@ final class ChaosClient implements LoadClient {
   private final int number;
   private final Supplier<List<MemberAddress>> members;
   private final Workload workload;
+  private final FrozenLeader frozen;
   private final Recorder recorder;
   private final Random random;
   private final boolean isPipelined;
@@ -62,11 +64,13 @@ final class ChaosClient implements LoadClient {
       int number,
       Supplier<List<MemberAddress>> members,
       Workload workload,
+      FrozenLeader frozen,
       Recorder recorder,
       long seed) {
     this.number = number;
     this.members = members;
     this.workload = workload;
+    this.frozen = frozen;
     this.recorder = recorder;
     this.random = new Random(seed + number);
     this.isPipelined = number % 3 == 2;
@@ -147,7 +151,10 @@ final class ChaosClient implements LoadClient {
   }
 
   private @Nullable RawConnection connection() {
-    if (connection == null) {
+    if (frozen.trafficAt(port) != Traffic.ANY) {
+      disconnect();
+      port = anyPort();
+    } else if (connection == null) {
       try {
         connection = RawConnection.open(port, REPLY_TIMEOUT);
       } catch (IOException e) {

@@ -139,16 +139,19 @@ final class ChaosRun {
       Workload workload,
       FaultInjector injector,
       Set<FaultKind> kinds) {
+    FrozenLeader frozen = injector.frozenLeader();
     for (int number = 0; number < options.clientCount(); number++) {
       clients.add(
-          new ChaosClient(number, rig::memberAddresses, workload, recorder, options.seed()));
+          new ChaosClient(
+              number, rig::memberAddresses, workload, frozen, recorder, options.seed()));
     }
     Messages messages = new Messages(recorder);
     if (options.timerClientCount() > 0) {
       Probes probes = new Probes(recorder, messages, options, injector::isolatedSinceNanos);
       for (int place = 0; place < options.timerClientCount(); place++) {
         clients.add(
-            new TimerClient(place, options, rig::memberAddresses, workload, probes, recorder));
+            new TimerClient(
+                place, options, rig::memberAddresses, workload, frozen, probes, recorder));
       }
       rig.members().forEach(node -> messages.subscribe(rig::memberAddresses, node));
     }

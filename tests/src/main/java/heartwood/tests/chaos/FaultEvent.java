@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
  * @param beginNanos since the history began
  * @param endNanos when it was over: the links work, or the node runs again
  * @param isAlone whether all nodes worked when it began, so that no earlier fault was left
- * @param electionNanos the time from the death of a leader until another node led; null if no
- *     leader died
+ * @param electionNanos the time from the death or pause of a leader until another node led; null if
+ *     the fault did not wait for that
  */
 record FaultEvent(
     FaultForm form,

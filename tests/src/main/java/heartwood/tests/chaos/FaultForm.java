@@ -19,6 +19,7 @@ enum FaultForm {
   PAUSE_LEADER(PAUSE, 3, "the leader stands still"),
   PAUSE_ANY(PAUSE, 1, "a node stands still"),
   PAUSE_UNANSWERED(PAUSE, 5, "replies to the leader are stuck, and then it stands still"),
+  PAUSE_WITH_READERS(PAUSE, 6, "the leader stands still until it is replaced; its clients read"),
   PAUSE_IN_PARTITION(PAUSE, 2, "the leader is cut off, and a node stands still meanwhile"),
   ISOLATE_LEADER(PARTITION, 3, "the leader is cut off from all"),
   SPLIT(PARTITION, 2, "a minority is cut off"),

@@ -1,6 +1,8 @@
 package heartwood.tests.chaos;
 
+import heartwood.server.config.MemberAddress;
 import heartwood.tests.chaos.FaultPlan.Fault;
+import heartwood.tests.chaos.FrozenLeader.Traffic;
 import heartwood.tests.process.ClusterRig;
 import heartwood.tests.process.RigMembers;
 import heartwood.tools.proxy.FaultProxy;
@@ -21,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 final class FaultInjector {
   private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
   private static final long OVERLAP_NANOS = TimeUnit.MILLISECONDS.toNanos(60);
+  private static final int MAX_ELECTION_MILLIS = 15_000;
   private static final int SLOW_MIN_MILLIS = 20;
   private static final int SLOW_MAX_MILLIS = 60;
   private static final int JITTER_MAX_MILLIS = 150;
@@ -31,6 +34,7 @@ final class FaultInjector {
   private final FaultProxy proxy;
   private final SmallDisks disks;
   private final LongSupplier clock;
+  private final FrozenLeader frozen = new FrozenLeader();
   private boolean isAlone;
   private long beginNanos;
   private volatile long isolatedSinceNanos = Long.MAX_VALUE;
@@ -66,6 +70,7 @@ final class FaultInjector {
       case PAUSE_LEADER -> pause(fault, leader);
       case PAUSE_ANY -> pause(fault, any);
       case PAUSE_UNANSWERED -> disturbAndPause(fault, leader, leader);
+      case PAUSE_WITH_READERS -> pauseWithReaders(fault, leader);
       case PAUSE_IN_PARTITION -> disturbAndPause(fault, leader, any);
       case FILL_LEADER -> fill(fault, leader);
       case FILL_ANY -> fill(fault, any);
@@ -88,20 +93,25 @@ final class FaultInjector {
     return isolatedSinceNanos;
   }
 
+  /** Any thread. */
+  FrozenLeader frozenLeader() {
+    return frozen;
+  }
+
   // ---- Processes ----
 
   private FaultEvent kill(Fault fault, List<Integer> victims, @Nullable Long term) {
     victims.parallelStream().forEach(rig::kill);
     beginNanos = clock.getAsLong();
-    Long electionNanos = term == null ? null : awaitElection(fault, term);
+    Long electionNanos = term == null ? null : awaitElection(term, fault.holdMillis());
     hold(fault);
     victims.forEach(rig::restart);
     return over(fault, names(victims), electionNanos);
   }
 
-  /** The time until a node leads in a later term; null if the fault ends before that. */
-  private @Nullable Long awaitElection(Fault fault, long term) {
-    while (!isHeldLongEnough(fault)) {
+  /** The time until a node leads in a later term; null if that takes longer than the limit. */
+  private @Nullable Long awaitElection(long term, int maxMillis) {
+    while (!hasLasted(maxMillis)) {
       int leader = rig.leader();
       if (leader != 0 && rig.term(leader) > term) {
         return clock.getAsLong() - beginNanos;
@@ -175,6 +185,36 @@ final class FaultInjector {
     return over(fault, paused == leader ? target : names(List.of(leader, paused)), null);
   }
 
+  /**
+   * The leader's clients write just before its pause, and only read during it. The followers store
+   * those writes, but their replies reach the leader only after the reads. The planned time begins
+   * when another node leads, so that the reads have newer writes to miss.
+   */
+  private FaultEvent pauseWithReaders(Fault fault, int leader) {
+    MemberAddress address = rig.address(leader);
+    long term = rig.term(leader);
+    frozen.allow(address, Traffic.READS);
+    LockSupport.parkNanos(OVERLAP_NANOS);
+    String target = setLinks(fault, leader);
+    frozen.allow(address, Traffic.ONE_WRITE);
+    LockSupport.parkNanos(OVERLAP_NANOS);
+    frozen.allow(address, Traffic.READS);
+    LockSupport.parkNanos(OVERLAP_NANOS / 4);
+
+    rig.pause(leader);
+    beginNanos = clock.getAsLong();
+    boolean canElect = rig.members().size() > 2;
+    Long electionNanos = canElect ? awaitElection(term, MAX_ELECTION_MILLIS) : null;
+    holdUntil(fault.holdMillis() + TimeUnit.NANOSECONDS.toMillis(clock.getAsLong() - beginNanos));
+    rig.resume(leader);
+
+    LockSupport.parkNanos(OVERLAP_NANOS);
+    heal();
+    LockSupport.parkNanos(OVERLAP_NANOS);
+    frozen.allow(address, Traffic.ANY);
+    return over(fault, target, electionNanos);
+  }
+
   private void heal() {
     isolatedSinceNanos = Long.MAX_VALUE;
     proxy.heal();
@@ -217,7 +257,8 @@ final class FaultInjector {
         setAll(others, List.of(leader), LinkCondition.slow(SLOW_MIN_MILLIS, JITTER_MAX_MILLIS));
       }
       case CLOG_LEADER -> setAll(List.of(leader), others, LinkCondition.CLOGGED);
-      case CLOG_REPLIES, PAUSE_UNANSWERED -> setAll(others, List.of(leader), LinkCondition.CLOGGED);
+      case CLOG_REPLIES, PAUSE_UNANSWERED, PAUSE_WITH_READERS ->
+          setAll(others, List.of(leader), LinkCondition.CLOGGED);
       case CLOG_PAIR -> {
         proxy.set(shuffled.get(0), shuffled.get(1), LinkCondition.CLOGGED);
         return shuffled.get(0) + " to " + shuffled.get(1);
@@ -244,12 +285,16 @@ final class FaultInjector {
 
   // ---- Time ----
 
-  private boolean isHeldLongEnough(Fault fault) {
-    return clock.getAsLong() - beginNanos >= TimeUnit.MILLISECONDS.toNanos(fault.holdMillis());
+  private boolean hasLasted(long millis) {
+    return clock.getAsLong() - beginNanos >= TimeUnit.MILLISECONDS.toNanos(millis);
   }
 
   private void hold(Fault fault) {
-    while (!isHeldLongEnough(fault)) {
+    holdUntil(fault.holdMillis());
+  }
+
+  private void holdUntil(long millisSinceBegin) {
+    while (!hasLasted(millisSinceBegin)) {
       LockSupport.parkNanos(POLL_NANOS);
     }
   }

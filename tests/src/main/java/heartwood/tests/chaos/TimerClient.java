@@ -3,6 +3,7 @@ package heartwood.tests.chaos;
 import heartwood.resp.Reply;
 import heartwood.server.config.MemberAddress;
 import heartwood.server.threads.Daemons;
+import heartwood.tests.chaos.FrozenLeader.Traffic;
 import heartwood.tests.process.RawConnection;
 import java.io.IOException;
 import java.time.Duration;
@@ -47,6 +48,7 @@ final class TimerClient implements LoadClient {
   private final ChaosOptions options;
   private final Supplier<List<MemberAddress>> members;
   private final Workload workload;
+  private final FrozenLeader frozen;
   private final Probes probes;
   private final Recorder recorder;
   private final Random random;
@@ -60,12 +62,14 @@ final class TimerClient implements LoadClient {
       ChaosOptions options,
       Supplier<List<MemberAddress>> members,
       Workload workload,
+      FrozenLeader frozen,
       Probes probes,
       Recorder recorder) {
     this.place = place;
     this.options = options;
     this.members = members;
     this.workload = workload;
+    this.frozen = frozen;
     this.probes = probes;
     this.recorder = recorder;
     this.random = new Random(options.seed() + number());
@@ -103,7 +107,7 @@ final class TimerClient implements LoadClient {
         if (isReadOnly) {
           connection.call("READONLY");
         }
-        use(connection, present);
+        use(connection, port, present);
       } catch (IOException e) {
         rest();
       }
@@ -111,12 +115,13 @@ final class TimerClient implements LoadClient {
   }
 
   /** When the members change, clients spread over them again. */
-  private void use(RawConnection connection, List<MemberAddress> present) throws IOException {
+  private void use(RawConnection connection, int port, List<MemberAddress> present)
+      throws IOException {
     Thread receiver = Daemons.start("replies-" + number(), () -> receive(connection));
     try {
       for (; receiver.isAlive(); rest()) {
         if (!isStopped && members.get().equals(present)) {
-          maybeSend(connection, draw());
+          maybeSend(connection, draw(frozen.trafficAt(port)));
         } else if (pending.isEmpty()) {
           return;
         }
@@ -136,19 +141,32 @@ final class TimerClient implements LoadClient {
     LockSupport.parkNanos(random.nextLong(2 * meanNanos) * (1 + pending.size() / 4));
   }
 
-  private Probe draw() {
+  private Probe draw(Traffic traffic) {
+    if (traffic != Traffic.ANY && role() != Role.STALE_READS) {
+      return traffic == Traffic.ONE_WRITE && !isLastWritePending()
+          ? nextWrite()
+          : ofWorkload(false);
+    }
     return switch (role()) {
       case MIXED -> random.nextBoolean() ? probes.any(random) : ofWorkload(random.nextBoolean());
       case READS_BEHIND_WRITE -> {
-        if (pending.stream().noneMatch(sent -> sent.probe.equals(lastWrite))
-            && random.nextInt(8) != 0) {
-          lastWrite = ofWorkload(true);
-          yield lastWrite;
+        if (!isLastWritePending() && random.nextInt(8) != 0) {
+          yield nextWrite();
         }
         yield random.nextInt(5) == 0 ? probes.read(random) : ofWorkload(false);
       }
       case STALE_READS -> probes.staleRead();
     };
+  }
+
+  private boolean isLastWritePending() {
+    return pending.stream().anyMatch(sent -> sent.probe.equals(lastWrite));
+  }
+
+  private Probe nextWrite() {
+    Probe write = ofWorkload(true);
+    lastWrite = write;
+    return write;
   }
 
   private Probe ofWorkload(boolean isWrite) {
