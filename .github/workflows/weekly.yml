@@ -25,6 +25,7 @@ jobs:
           - backup standby reconnects false-alarm hot-undo
           - soak
           - steady
+          - new-seeds
           - mutants
     container:
       image: debian:bookworm

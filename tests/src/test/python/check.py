@@ -45,6 +45,7 @@ GROUPS = {
         "search-answers": ("search_queries", "replays a file of RediSearch's recorded answers"),
         "search-fuzz": ("search_queries", "damaged queries for ten minutes, under a small heap"),
         "search-model": ("search_queries", "each search must equal a plain scan, now and at past moments"),
+        "new-seeds": ("new_seeds", "every mode of the simulation, from a seed that the commit gives"),
         "mutants": ("java_programs", "planted bugs, which the simulation must find"),
     },
     "Packages": {
