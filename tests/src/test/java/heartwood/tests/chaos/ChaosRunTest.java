@@ -47,7 +47,7 @@ class ChaosRunTest {
             ioThreads == 0 ? ReadSetup.ROUNDS : ReadSetup.FOLLOWER,
             ioThreads,
             ClusterSetup.DEFAULT,
-            Long.getLong("seed", 3));
+            Long.getLong("seed", 7)); // Its pause is PAUSE_WITH_READERS.
 
     boolean isOk = new ChaosRun(options, new PrintStream(said, true, UTF_8)).run();
 
