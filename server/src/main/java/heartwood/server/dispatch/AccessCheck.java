@@ -39,7 +39,6 @@ public final class AccessCheck {
   private final Users users;
   private final AppliedView applied;
   private final LeaderWait leaderWait;
-
   private final LocalReplies localReplies;
   private final TransactionPath transactions;
   private final UserChangePath changes;
@@ -56,7 +55,6 @@ public final class AccessCheck {
     this.users = logins.users();
     this.applied = applied;
     this.leaderWait = leaderWait;
-
     this.localReplies = localReplies;
     this.transactions = transactions;
   }
@@ -76,8 +74,8 @@ public final class AccessCheck {
       return null;
     }
     if (isLogin && client.awaitsReplies()) {
-      return Outcome
-          .AWAITS_REPLIES; // Earlier commands may be sent again, and must keep their user.
+      // Earlier commands may be sent again, and must keep their user.
+      return Outcome.AWAITS_REPLIES;
     }
     if (isInitializing || canInitialize()) {
       Outcome outcome = changes.initialize(client, spec);

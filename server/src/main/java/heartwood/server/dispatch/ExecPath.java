@@ -155,8 +155,8 @@ final class ExecPath {
       transaction.result(result);
     }
     if (client.awaitsReplies()) {
-      return Outcome
-          .AWAITS_REPLIES; // SUBSCRIBE and HELLO change what the client gets from then on.
+      // SUBSCRIBE and HELLO change what the client gets from then on.
+      return Outcome.AWAITS_REPLIES;
     }
     if (result.isArray() && !runRest(client, transaction)) {
       return Outcome.AWAITS_PROGRESS;

@@ -73,7 +73,8 @@ final class HeldClients {
       case AWAITS_LEADER -> withoutLeader.add(client);
       case AWAITS_PROGRESS -> awaitProgress(client, reached);
       case AWAITS_TICK -> retrying.add(client);
-      case AWAITS_SCRIPT_FLAGS -> requireNonNull(client.scriptLookup).flags().thenRun(client::wake);
+      case AWAITS_SCRIPT_FLAGS ->
+          requireNonNull(client.scriptLookup).flags().thenRun(() -> loop.execute(client::wake));
       case AWAITS_RATE, AWAITS_SOCKET ->
           throw new IllegalArgumentException("only a connection holds for " + outcome);
     }

@@ -138,8 +138,8 @@ final class HistoryReadPath {
       }
       boolean rides = !(moment instanceof Moment.Time) && client.lane() == Lane.LOG;
       if (!rides && !client.inFlight().canEnter(Lane.READ)) {
-        return Outcome
-            .AWAITS_REPLIES; // A moment that is not over cannot be read in the middle of an entry.
+        // A moment that is not over cannot be read in the middle of an entry.
+        return Outcome.AWAITS_REPLIES;
       }
       return add(client, rides ? Lane.LOG : Lane.READ, asked, moment);
     }

@@ -30,7 +30,6 @@ final class LocalCommands {
   private final Users users;
   private final SlotRules slots;
   private final LocalReplies localReplies;
-
   private final HistoryReadPath historyReads;
   private final LongAdder internalErrors;
 
@@ -43,7 +42,6 @@ final class LocalCommands {
     this.users = users;
     this.slots = slots;
     this.localReplies = localReplies;
-
     this.historyReads = historyReads;
     this.internalErrors = internalErrors;
   }
@@ -130,7 +128,6 @@ final class LocalCommands {
     try {
       spec.run(args, client.connection(), localReplies.begin(client));
     } catch (HeldException later) {
-
       return false;
     } catch (RuntimeException e) {
       logger.error("command failed command={}", spec, e);

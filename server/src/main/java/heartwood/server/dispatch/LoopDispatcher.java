@@ -376,8 +376,8 @@ public final class LoopDispatcher implements Dispatcher {
     } else if (action instanceof Read || action instanceof AskNodes) {
       return read(client, spec, request);
     } else if (client.awaitsReplies()) {
-      return Outcome
-          .AWAITS_REPLIES; // The rest comes alone. WAIT, for one, is about the earlier writes.
+      // The rest comes alone. WAIT, for one, is about the earlier writes.
+      return Outcome.AWAITS_REPLIES;
     } else if (action instanceof AwaitNodes wait) {
       return waitForNodes(client, spec, wait.command(), request);
     } else if (action instanceof MembershipRequest.Reader reader) {
@@ -572,7 +572,6 @@ public final class LoopDispatcher implements Dispatcher {
     if (!client.inFlight().mayGoUnder(leadership.present().term(), this)) {
       return Outcome.AWAITS_REPLIES;
     }
-
     CommandSpec spec = command.spec();
     Request request = command.request();
     HistoryRead asked = command.past();

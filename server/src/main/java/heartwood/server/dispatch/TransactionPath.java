@@ -137,8 +137,8 @@ final class TransactionPath {
           : exec.take(client, spec, OnceRequest.tokenOf(request));
     }
     if (LocalReplies.mustWait(client)) {
-      return Outcome
-          .AWAITS_REPLIES; // These commands take effect at once, so they must not run twice.
+      // These commands take effect at once, so they must not run twice.
+      return Outcome.AWAITS_REPLIES;
     }
     Moment frozenAt = client.state().frozenAt();
     if (frozenAt != null

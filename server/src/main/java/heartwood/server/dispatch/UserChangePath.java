@@ -38,7 +38,6 @@ final class UserChangePath {
   private final Logins logins;
   private final LeaderWait leaderWait;
   private final LocalReplies localReplies;
-
   private final TransactionPath.Route route;
 
   UserChangePath(
@@ -51,7 +50,6 @@ final class UserChangePath {
     this.logins = logins;
     this.leaderWait = leaderWait;
     this.localReplies = localReplies;
-
     this.route = route;
   }
 

@@ -26,7 +26,6 @@ final class ForwardLinks implements ForwardTransport {
   private final PeerNetwork network;
   private final EventLoop loop;
   private final int stream;
-
   private final Tracer tracer;
   private final ReplyMemory memory;
 
@@ -39,7 +38,6 @@ final class ForwardLinks implements ForwardTransport {
     this.network = network;
     this.loop = loop;
     this.stream = stream;
-
     this.tracer = tracer;
   }
 

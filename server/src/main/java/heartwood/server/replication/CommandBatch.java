@@ -42,7 +42,6 @@ public final class CommandBatch {
   /** Where the first write begins in the write bytes. */
   public static final int FIRST_WRITE = EntryFormat.HEADER_BYTES;
 
-  private static final byte KIND = 1;
   private static final byte RESP3 = 4;
   private static final byte SILENT = 8;
 
@@ -482,7 +481,7 @@ public final class CommandBatch {
   }
 
   public boolean isWrite(int operation) {
-    return (kinds[operation] & KIND) == WRITE;
+    return (kinds[operation] & READ) == 0;
   }
 
   public boolean isPastRead(int operation) {

@@ -3,6 +3,7 @@ package heartwood.server.dispatch;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import heartwood.server.dispatch.client.InFlightCommands.Lane;
 import heartwood.server.net.connection.Recipient;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -178,6 +179,35 @@ class ConnectionTest {
     assertThat(rig.ask(other, "LLEN q")).isEqualTo(":1");
   }
 
+  @Test
+  void halfClosedClientGetsTheRepliesBeforeItsBlockingCommand() {
+    client.send("MULTI", "SET k v", "PING", "EXEC", "BLPOP q 0");
+    client.socket.shutDownInput();
+    rig.settle();
+
+    assertThat(client.heard).endsWith("*2 +OK +PONG");
+    assertThat(client.socket.isOpen()).isFalse();
+  }
+
+  @Test
+  void clientThatLeavesBetweenItsReturnedCommandsIsNoFault() {
+    ScriptedClient redirected = rig.client();
+    rig.isPeerUp = false;
+    long index = rig.node.core().lastIndex() + 1;
+    redirected.send("FLUSHDB", "SET bar 1", "PING");
+    rig.settle();
+    rig.followEntry(index, index); // FLUSHDB is forwarded, and SET waits for it.
+    rig.isLoopStuck = true;
+
+    redirected.disconnect();
+    redirected.atNode().wake();
+    redirected.deliver("+OK");
+    rig.isLoopStuck = false;
+    rig.settle();
+
+    assertThat(rig.dispatcher.isIdle()).isTrue();
+  }
+
   // ---- Backpressure ----
 
   @Test
@@ -223,6 +253,20 @@ class ConnectionTest {
     assertThat(client.heard).isEmpty();
     assertThat(client.socket.isOpen()).isFalse();
     assertThat(other.heard).containsExactly("+OK");
+  }
+
+  @Test
+  void faultOfAForwardedClientClosesItsLinkAndLeavesNoBacklog() {
+    rig.onFault = faults::add;
+    rig.isDiskStuck = true;
+    client.viaFollower().send("SET k 1", "GET");
+    rig.settle();
+
+    client.atNode().guard(() -> client.atNode().inFlight().enter(Lane.READ, 0));
+
+    assertThat(faults).singleElement().asString().contains("share one lane");
+    assertThat(client.atNode().isFenced()).isTrue();
+    assertThat(rig.dispatcher.isIdle()).isTrue();
   }
 
   @Test

@@ -183,7 +183,6 @@ final class DispatchRig implements NodeListener {
 
   private DispatchRig(long leaderWaitMillis, long backlogBytes, String... flags) {
     this.leaderWaitMillis = leaderWaitMillis;
-
     for (int number = 1; number <= 3; number++) {
       NodeId id = new NodeId(number);
       members.add(new Member(id, "host" + number, 7000 + number, 7100 + number, 0, 0));

@@ -297,7 +297,6 @@ class FailoverTest {
   @Test
   void beforeClusterVersion3ALostReplyIsUncertain() {
     DispatchRig old = new DispatchRig().lead().follow();
-
     ScriptedClient writer = old.proxiedClient().send("INCR n");
     old.settle();
 

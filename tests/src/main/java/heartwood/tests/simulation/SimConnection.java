@@ -326,6 +326,12 @@ final class SimConnection implements MemorySocket.Peer {
     return !expected.isEmpty();
   }
 
+  /** Whether the node has a blocked command, and the client could read all replies before it. */
+  boolean isBlocked() {
+    return atNode.isBlocked()
+        && (windowBytes >= 0 || expected.getFirst().spec().blocking() != null);
+  }
+
   /** The client as its node sees it. */
   DispatchedClient atNode() {
     return atNode;

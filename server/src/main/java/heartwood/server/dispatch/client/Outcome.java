@@ -22,7 +22,7 @@ public enum Outcome {
   AWAITS_RATE,
   /** The client must read its replies first. The socket wakes it when it is writable. */
   AWAITS_SOCKET,
-  /** The client has left, or the node is stopping. Nothing wakes it, and it never runs. */
+  /** The client has left, or the node is stopping. It never runs, so it needs no wake-up. */
   AWAITS_CLOSE;
 
   public boolean isHeld() {

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  *   commands   SET   SET   PING   GET   ECHO
- *   queue      ·     ·     PONG   ·     "hi"      · is in flight; PONG is due after 2 answers
+ *   queue      ·     ·     PONG   ·     "hi"      · is in flight; PONG is due after 2 replies
  * </pre>
  *
  * A command that comes back from a deposed leader stays unanswered, so it keeps its place.
@@ -68,6 +68,7 @@ public final class ReplyQueue {
   /** Sends a local reply in its turn. The caller may reuse the array. */
   public void add(byte[] reply, int length, PendingBytes backlog) {
     if (!client.awaitsReplies()) {
+      // If this answers a returned command, ReturnedCommands reports that with onSent.
       client.write(reply, 0, length, 1);
       return;
     }

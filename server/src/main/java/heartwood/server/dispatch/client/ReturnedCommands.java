@@ -113,8 +113,7 @@ final class ReturnedCommands {
       return;
     }
     if (client.isGone()) {
-      waiting.clear();
-      client.inFlight().endReturn();
+      client.onLeft(); // Its local replies go too: some of them follow these commands.
       return;
     }
     boolean isTooLate = rounds > 1 && dispatcher.leaderWait().isOver(sinceNanos);

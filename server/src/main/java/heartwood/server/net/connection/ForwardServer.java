@@ -9,7 +9,6 @@ import heartwood.server.net.forward.ForwardFormat;
 import heartwood.server.net.forward.ReplyRecord;
 import heartwood.server.replication.CommandHeader;
 import heartwood.server.replication.Ticket;
-import heartwood.storage.FileFault;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.util.ReferenceCountUtil;
@@ -18,15 +17,12 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The leader's end of a forward link. It runs commands of another node's clients as if the clients
  * were its own. Confined to the loop of the connection.
  */
 public final class ForwardServer implements ForwardFormat.RecordVisitor {
-  private static final Logger logger = LoggerFactory.getLogger(ForwardServer.class);
 
   /** From this size on, replies are sent before the loop's turn is over. */
   private static final int MAX_GATHERED_BYTES = 1 << 20;
@@ -176,13 +172,8 @@ public final class ForwardServer implements ForwardFormat.RecordVisitor {
         onLeft.run();
       }
     } catch (RuntimeException | Error failure) {
-      // The other node would mistake the next reply for the lost one.
-      close();
       onLeft.run();
-      logger.warn(
-          "reply lost, link closed peer={} error=\"{}\"",
-          peerAddress(),
-          FileFault.describe(failure));
+      context.fail(peerAddress(), failure, this::close);
     }
     replies.clear();
     if (replies.capacity() > 4 << 20) {

@@ -30,7 +30,6 @@ final class ForwardedClient extends LoopClient {
 
   private final long id;
   private final ForwardServer server;
-
   private final ArrayDeque<Held> held = new ArrayDeque<>();
   private final Arguments arguments = new Arguments();
 
@@ -75,7 +74,7 @@ final class ForwardedClient extends LoopClient {
    */
   void unblock(int flags) {
     if (isBlocked() || held.isEmpty()) {
-      dispatch(flags, Ticket.NONE, NO_COMMAND);
+      guard(() -> dispatch(flags, Ticket.NONE, NO_COMMAND));
     } else {
       held.addLast(new Held(flags, Ticket.NONE, NO_COMMAND));
     }
@@ -197,6 +196,7 @@ final class ForwardedClient extends LoopClient {
   @Override
   void disconnect() {
     server.close();
+    onLeft();
   }
 
   /** The forwarding node holds the reply too, and its heap may be the cluster's smallest. */

@@ -10,21 +10,17 @@ import heartwood.server.replication.NoResult;
 import heartwood.server.report.CommandMeter;
 import heartwood.server.trace.SpanIds;
 import heartwood.server.trace.Tracer;
-import heartwood.storage.FileFault;
 import io.netty.buffer.CompositeByteBuf;
 import io.netty.buffer.Unpooled;
 import java.io.ByteArrayOutputStream;
 import java.util.Iterator;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A client that an event loop serves, on a socket or through a follower. Every reply passes through
  * here, in the order of the {@link ReplyQueue}. Confined to the loop.
  */
 abstract class LoopClient extends DispatchedClient implements Recipient, ReplyReceiver {
-  private static final Logger logger = LoggerFactory.getLogger(LoopClient.class);
 
   private final LoopContext context;
   private final ReplyAccount account;
@@ -244,21 +240,9 @@ abstract class LoopClient extends DispatchedClient implements Recipient, ReplyRe
     context.flushAll();
   }
 
-  // ---- Faults ----
-
   @Override
   public final void fail(Throwable fault) {
-    if (fault instanceof OutOfMemoryError) {
-      disconnect();
-      logger.warn(
-          "out of memory, connection closed client={} error=\"{}\"",
-          address(),
-          FileFault.describe(fault));
-    } else {
-      context.onFault(fault);
-      disconnect();
-      logger.error("internal error, connection closed client={}", address(), fault);
-    }
+    context.fail(address(), fault, this::disconnect);
   }
 
   // ---- What a socket and a follower's link do differently ----

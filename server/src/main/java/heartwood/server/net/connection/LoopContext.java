@@ -7,15 +7,20 @@ import heartwood.server.net.forward.ForwardTransport;
 import heartwood.server.net.forward.Forwarder;
 import heartwood.server.replication.apply.Origin;
 import heartwood.server.trace.Tracer;
+import heartwood.storage.FileFault;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Shared by the clients of one event loop: their dispatcher, and the list of clients with replies
  * to flush. Confined to the loop.
  */
 public final class LoopContext {
+  private static final Logger logger = LoggerFactory.getLogger(LoopContext.class);
+
   /** Ticks that follow each other faster than this have queued up, and count as one. */
   private static final long MIN_TICK_NANOS = 50_000_000;
 
@@ -73,8 +78,19 @@ public final class LoopContext {
     return dispatcher;
   }
 
-  void onFault(Throwable fault) {
-    onFault.accept(fault);
+  /** Closes a connection after a fault, and reports that. A lack of memory is no bug. */
+  void fail(String address, Throwable fault, Runnable closing) {
+    if (fault instanceof OutOfMemoryError) {
+      closing.run();
+      logger.warn(
+          "out of memory, connection closed client={} error=\"{}\"",
+          address,
+          FileFault.describe(fault));
+    } else {
+      onFault.accept(fault);
+      closing.run();
+      logger.error("internal error, connection closed client={}", address, fault);
+    }
   }
 
   Forwarder forwarder() {

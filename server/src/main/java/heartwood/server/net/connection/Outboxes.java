@@ -368,13 +368,11 @@ public final class Outboxes implements Replies {
           && noResults[runs - 1] == why
           && large == null
           && larges[runs - 1] == null) {
-
         operations[runs - 1]++;
         return;
       }
       if (runs == clients.length) {
         clients = Arrays.copyOf(clients, runs * 2);
-
         operations = Arrays.copyOf(operations, runs * 2);
         noResults = Arrays.copyOf(noResults, runs * 2);
         larges = Arrays.copyOf(larges, runs * 2);
@@ -382,7 +380,6 @@ public final class Outboxes implements Replies {
       larges[runs] = large;
       noResults[runs] = why;
       clients[runs] = client;
-
       operations[runs] = 1;
       runs++;
     }

@@ -202,7 +202,7 @@ final class RequestReader implements ClientSocket.Listener {
    */
   private void maybeFinish() {
     if (isInputOver && client.isBlocked() && client.unansweredCount() == 1) {
-      socket.close(); // Redis closes too: the wait may last for ever, and the client may be gone.
+      flushAndClose(); // Redis closes too: the wait may last for ever, and the client may be gone.
     } else if (isInputOver && !hold.isHeld() && !client.isClosing()) {
       client.closeAfterReply();
     }
@@ -227,14 +227,20 @@ final class RequestReader implements ClientSocket.Listener {
 
   /** Finds a lost wake-up. One that is only late is already among the loop's tasks. */
   void ensureWakeUp() {
-    boolean isOver =
-        hold == Outcome.AWAITS_SOCKET ? socket.isWritable() : client.unansweredCount() == 0;
-    if (awaitsOwnEvent() && isOver && socket.isOpen()) {
+    if (isOverdue()) {
       long seen = resumeCount;
       Runnable check =
-          () -> client.ensure(resumeCount != seen, "the end of a wait wakes its client");
+          () ->
+              client.ensure(
+                  resumeCount != seen || !isOverdue(), "the end of a wait wakes its client");
       context.loop().execute(() -> client.guard(check));
     }
+  }
+
+  private boolean isOverdue() {
+    return socket.isOpen()
+        && ((hold == Outcome.AWAITS_SOCKET && socket.isWritable())
+            || (hold == Outcome.AWAITS_REPLIES && client.unansweredCount() == 0));
   }
 
   /** Disconnects the client if it holds memory that others need, and makes no progress. */

@@ -17,7 +17,7 @@
  * </pre>
  *
  * <p>Everything is confined to one event loop, unless it says otherwise. A broken invariant or any
- * other exception closes one connection, logs an error and is counted: see {@code LoopClient.fail}.
+ * other bug closes one connection, logs an error and is counted: see {@code LoopContext.fail}.
  *
  * <p>Replies use memory until a socket takes them. These classes bound it:
  *
