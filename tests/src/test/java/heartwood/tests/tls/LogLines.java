@@ -1,6 +1,5 @@
 package heartwood.tests.tls;
 
-import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
@@ -17,10 +16,6 @@ final class LogLines extends AppenderBase<ILoggingEvent> implements AutoCloseabl
   private final List<String> lines = new CopyOnWriteArrayList<>();
 
   LogLines() {
-    // A simulation in another test class turns the logger "heartwood" off. These keep their level.
-    for (String name : List.of("heartwood.server.net.tls", "heartwood.server.net.peer")) {
-      ((Logger) LoggerFactory.getLogger(name)).setLevel(Level.INFO);
-    }
     start();
     logger.addAppender(this);
   }
