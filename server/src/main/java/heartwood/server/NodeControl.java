@@ -22,12 +22,23 @@ public record NodeControl(ServerNode node) {
     node.core().sendGossip();
   }
 
+  /** The node's current term. */
+  public long term() {
+    return node.core().node.status().term();
+  }
+
+  /** Whether the node knows this leader, and is in its term. */
+  public boolean isLedBy(ServerNode leader) {
+    Member known = node.core().engine.leadership().present().leader();
+    return known != null
+        && known.id().equals(leader.core().self.id())
+        && term() == new NodeControl(leader).term();
+  }
+
   /** Whether the node knows this leader, and has applied the cluster version that it allows. */
   public boolean isServingUnder(ServerNode leader) {
     NodeCore core = node.core();
-    Member known = core.engine.leadership().present().leader();
-    return known != null
-        && known.id().equals(leader.core().self.id())
+    return isLedBy(leader)
         && core.engine.state().applied().clusterVersion()
             >= core.config.get(Directives.CLUSTER_VERSION_MAX);
   }

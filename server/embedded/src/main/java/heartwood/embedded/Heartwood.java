@@ -1,6 +1,7 @@
 package heartwood.embedded;
 
 import heartwood.server.AdjustableClock;
+import heartwood.server.CampaignTurns;
 import heartwood.server.ServerNode;
 import heartwood.server.config.MemberAddress;
 import heartwood.server.net.socket.LoopbackPorts;
@@ -40,9 +41,6 @@ import org.slf4j.LoggerFactory;
 public final class Heartwood implements AutoCloseable {
   private static final Duration PATIENCE = Duration.ofMinutes(2);
   private static final int POLL_MILLIS = 5;
-
-  /** The time for the first election. Each further one gets a quarter more. */
-  private static final Duration ELECTION_TIME = Duration.ofMillis(100);
 
   private final AdjustableClock clock = new AdjustableClock();
   private final ClusterThreads threads = new ClusterThreads();
@@ -168,15 +166,12 @@ public final class Heartwood implements AutoCloseable {
     return nodes.stream().filter(EmbeddedNode::isStarted).toList();
   }
 
-  /**
-   * Returns one of the candidates when it leads and all started nodes serve. While none leads, they
-   * campaign in turn, because one whose log is behind cannot win.
-   */
+  /** Returns one of the candidates when it leads and all started nodes serve. */
   private EmbeddedNode elect(List<EmbeddedNode> candidates) {
     long deadlineNanos = System.nanoTime() + PATIENCE.toNanos();
-    long electionNanos = ELECTION_TIME.toNanos();
-    long nextElectionNanos = System.nanoTime();
-    for (int round = 0; ; pause("a leader", deadlineNanos)) {
+    CampaignTurns turns =
+        new CampaignTurns(candidates.stream().map(EmbeddedNode::control).toList());
+    for (; ; pause("a leader", deadlineNanos)) {
       List<EmbeddedNode> leaders =
           candidates.stream().filter(each -> each.control().node().isLeader()).toList();
       if (!leaders.isEmpty()) {
@@ -184,10 +179,8 @@ public final class Heartwood implements AutoCloseable {
         if (started().stream().allMatch(each -> each.control().isServingUnder(leader))) {
           return leaders.get(0);
         }
-      } else if (System.nanoTime() - nextElectionNanos >= 0) {
-        candidates.get(round++ % candidates.size()).control().campaign();
-        nextElectionNanos = System.nanoTime() + electionNanos;
-        electionNanos += electionNanos / 4;
+      } else {
+        turns.maybeCampaign();
       }
     }
   }
