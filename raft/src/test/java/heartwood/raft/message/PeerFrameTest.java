@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import heartwood.raft.core.CoreOptions;
 import heartwood.raft.node.NodeOptions;
+import heartwood.testsupport.Seeds;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -125,18 +126,16 @@ class PeerFrameTest {
 
   /**
    * Damaged, truncated and hostile frames cause nothing but {@link MalformedException}, and no
-   * allocation beyond the available bytes. Runs for a short time, or for {@code
+   * allocation beyond the available bytes. Runs a fixed number of cases, and more with {@code
    * -Dfuzz.seconds=300}.
    */
   @Test
   void hostileBytesAreRefusedAndDoNoHarm() {
-    long seconds = Long.getLong("fuzz.seconds", 1);
-    long seed = Long.getLong("fuzz.seed", System.nanoTime());
+    long seconds = Long.getLong("fuzz.seconds", 0);
+    long seed = Seeds.of("fuzz.seed");
     RandomMessages messages = new RandomMessages(seed);
     long end = System.nanoTime() + seconds * 1_000_000_000;
-    long tries = 0;
-    while (System.nanoTime() - end < 0) {
-      tries++;
+    for (long tries = 1; tries <= 20_000 || System.nanoTime() - end < 0; tries++) {
       byte[] bytes = damaged(messages);
       try {
         ByteBuffer source = ByteBuffer.wrap(bytes);
@@ -151,7 +150,6 @@ class PeerFrameTest {
         throw new AssertionError("fuzz.seed=" + seed + " try " + tries, e);
       }
     }
-    assertThat(tries).isPositive();
   }
 
   private static byte[] bytesOf(ByteBuffer frame) {

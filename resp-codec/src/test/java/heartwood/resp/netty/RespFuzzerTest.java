@@ -2,6 +2,7 @@ package heartwood.resp.netty;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import heartwood.testsupport.Seeds;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
@@ -16,11 +17,15 @@ class RespFuzzerTest {
     }
   }
 
-  /** Each run uses other seeds. A failure prints its seed. */
+  /**
+   * Goes on after the fixed cases, or further on with {@code -Dfuzz.seed}. A failure prints its
+   * seed.
+   */
   @Test
   @EnabledIfSystemProperty(named = "fuzz.seconds", matches = "[0-9]+")
   void damagedStreamsDoNoHarmInALongRun() {
-    long cases = RespFuzzer.runFor(Long.getLong("fuzz.seconds", 1), System.nanoTime());
+    long cases =
+        RespFuzzer.runFor(Long.getLong("fuzz.seconds", 1), FIXED_CASES + Seeds.of("fuzz.seed"));
 
     assertThat(cases).isPositive();
   }

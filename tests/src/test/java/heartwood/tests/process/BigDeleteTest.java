@@ -8,6 +8,7 @@ import heartwood.tests.rig.Replied;
 import heartwood.tests.rig.RunningCluster;
 import heartwood.tests.rig.WaitProbe;
 import heartwood.testsupport.Await;
+import heartwood.testsupport.Seeds;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -26,7 +27,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @Tag("long")
 class BigDeleteTest {
   private static final int FIELDS = Integer.getInteger("big.fields", 50_000);
-  private static final long SEED = Long.getLong("seed", System.nanoTime());
+  private static final long SEED = Seeds.of("seed");
   private static final String REPLAY =
       "-Dtest=BigDeleteTest -Dseed=" + SEED + " -Dbig.fields=" + FIELDS;
   private static final Duration BOUND = Duration.ofSeconds(120 + FIELDS / 10_000);

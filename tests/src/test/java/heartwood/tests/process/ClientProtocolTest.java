@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import heartwood.resp.Reply;
 import heartwood.tests.rig.LocalCluster;
 import heartwood.tests.rig.Replied;
+import heartwood.testsupport.Seeds;
 import java.io.EOFException;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -25,7 +26,7 @@ class ClientProtocolTest {
   private static final String EMPTY_NAME = "*1\r\n$0\r\n\r\n";
   private static final int FUZZED_REQUESTS = Integer.getInteger("fuzz.requests", 4_000);
   private static final int REQUESTS_AT_ONCE = 200;
-  private static final long SEED = Long.getLong("seed", System.nanoTime());
+  private static final long SEED = Seeds.of("seed");
 
   /** They end the connection or its replies, wait for what does not come, or stop all writes. */
   private static final Set<String> NOT_FUZZED =

@@ -10,6 +10,7 @@ import heartwood.tests.rig.PastNotes.Note;
 import heartwood.tests.rig.PastWriter;
 import heartwood.tests.rig.RunningCluster;
 import heartwood.testsupport.Await;
+import heartwood.testsupport.Seeds;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -34,7 +35,7 @@ class HistoryAgreementTest {
   private static final int WRITES = Integer.getInteger("past.writes", 3000);
   private static final int KILLS = Integer.getInteger("past.kills", 2);
   private static final int MOMENTS = Integer.getInteger("past.moments", 8);
-  private static final long SEED = Long.getLong("seed", System.nanoTime());
+  private static final long SEED = Seeds.of("seed");
   private static final String REPLAY =
       "-Dtest=HistoryAgreementTest -Dseed=" + SEED + " -Dpast.writes=" + WRITES;
   private static final Duration BOUND = Duration.ofSeconds(Math.max(120, WRITES / 100));

@@ -5,6 +5,7 @@ import heartwood.tests.rig.Durations;
 import heartwood.tests.rig.Ledger;
 import heartwood.tests.rig.RunningCluster;
 import heartwood.tests.rig.WriterCrew;
+import heartwood.testsupport.Seeds;
 import heartwood.testsupport.Sizes;
 import java.io.IOException;
 import java.util.Random;
@@ -23,7 +24,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 class KillTest {
   private static final int WRITERS = 6;
   private static final int ROUNDS = Sizes.of("rounds", 1, 2);
-  private static final long SEED = Long.getLong("seed", System.nanoTime());
+  private static final long SEED = Seeds.of("seed");
 
   /** With the election timeout that the server has by itself. */
   @RegisterExtension

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import heartwood.tests.rig.PipelineClient;
 import heartwood.tests.rig.RunningCluster;
 import heartwood.testsupport.Await;
+import heartwood.testsupport.Seeds;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -23,7 +24,7 @@ class PipelineTest {
   private static final int BURST = 500;
   private static final Duration PROGRESS = Duration.ofMinutes(2);
   private static final int CHANGES = Integer.getInteger("changes", 3);
-  private static final long SEED = Long.getLong("seed", System.nanoTime());
+  private static final long SEED = Seeds.of("seed");
 
   @RegisterExtension static final RunningCluster cluster = new RunningCluster(3);
 

@@ -11,6 +11,7 @@ import heartwood.tests.rig.PastWriter;
 import heartwood.tests.rig.Replied;
 import heartwood.tests.rig.RunningCluster;
 import heartwood.testsupport.Await;
+import heartwood.testsupport.Seeds;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -39,7 +40,7 @@ class HistorySnapshotTest {
   private static final int WRITERS = 2;
   private static final int WRITES = Integer.getInteger("past.writes", 500);
   private static final int MOMENTS = Integer.getInteger("past.moments", 6);
-  private static final long SEED = Long.getLong("seed", System.nanoTime());
+  private static final long SEED = Seeds.of("seed");
   private static final String REPLAY =
       "-Dtest=HistorySnapshotTest -Dseed=" + SEED + " -Dpast.writes=" + WRITES;
   private static final Duration BOUND = Duration.ofSeconds(Math.max(120, WRITES / 50));

@@ -10,6 +10,7 @@ import heartwood.tests.rig.Ledger;
 import heartwood.tests.rig.RunningCluster;
 import heartwood.tests.rig.WriterCrew;
 import heartwood.testsupport.Await;
+import heartwood.testsupport.Seeds;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Random;
@@ -31,7 +32,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 class MembershipTest {
   private static final int WRITERS = 4;
   private static final Duration BOUND = Duration.ofMinutes(2);
-  private static final long SEED = Long.getLong("seed", System.nanoTime());
+  private static final long SEED = Seeds.of("seed");
 
   /** The log is cut meanwhile: who joins needs a snapshot first. */
   @RegisterExtension final RunningCluster cluster = new RunningCluster(3, "--log-max-bytes", "1mb");
