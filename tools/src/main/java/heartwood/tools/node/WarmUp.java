@@ -7,6 +7,8 @@ import heartwood.storage.FileFault;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.function.LongPredicate;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -51,19 +53,29 @@ final class WarmUp {
       throws IOException {
     LogSettings.silence();
     try {
-      return run(config, time, parent);
+      return run(config, parent, () -> after(time.dividedBy(CLUSTERS)));
     } finally {
       LogSettings.applyLevel(config);
     }
   }
 
-  /** Returns the number of commands that succeeded. */
-  static long run(ServerConfig config, Duration time, Path parent) throws IOException {
+  private static LongPredicate after(Duration time) {
+    long deadlineNanos = System.nanoTime() + time.toNanos();
+    return commands -> System.nanoTime() - deadlineNanos >= 0;
+  }
+
+  /**
+   * Returns the number of commands that succeeded.
+   *
+   * @param ends makes the end of each cluster's {@link WarmUpLoad} when the cluster has started
+   */
+  static long run(ServerConfig config, Path parent, Supplier<LongPredicate> ends)
+      throws IOException {
     long commands = 0;
     for (int i = 0; i < CLUSTERS; i++) {
       try (WarmUpCluster cluster = new WarmUpCluster(config, parent)) {
         cluster.start();
-        commands += new WarmUpLoad(cluster).run(time.dividedBy(CLUSTERS));
+        commands += new WarmUpLoad(cluster, ends.get()).run();
       }
     }
     if (commands == 0) {

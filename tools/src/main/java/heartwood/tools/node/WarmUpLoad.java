@@ -6,10 +6,10 @@ import heartwood.resp.Reply;
 import heartwood.tools.client.RespConnection;
 import heartwood.tools.client.ServerError;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.function.LongPredicate;
 import java.util.stream.Stream;
 
 /**
@@ -49,30 +49,29 @@ final class WarmUpLoad {
   private static final int TURNS = 200;
 
   private final WarmUpCluster cluster;
+  private final LongPredicate isEnough;
   private final SplittableRandom random = new SplittableRandom();
   private long successes;
-  private long deadlineNanos;
 
-  WarmUpLoad(WarmUpCluster cluster) {
+  /**
+   * @param isEnough gets the number of commands that have succeeded, after each turn
+   */
+  WarmUpLoad(WarmUpCluster cluster, LongPredicate isEnough) {
     this.cluster = cluster;
+    this.isEnough = isEnough;
   }
 
   /**
-   * Sends commands for about this long, and returns how many succeeded.
+   * Sends commands until it is enough, and returns how many succeeded.
    *
    * @throws IOException when a connection fails, or a command fails for another reason than an
    *     election
    */
-  long run(Duration time) throws IOException {
-    deadlineNanos = System.nanoTime() + time.toNanos();
+  long run() throws IOException {
     do {
       runWithNewClients();
-    } while (hasTime());
+    } while (!isEnough.test(successes));
     return successes;
-  }
-
-  private boolean hasTime() {
-    return System.nanoTime() - deadlineNanos < 0;
   }
 
   private void runWithNewClients() throws IOException {
@@ -85,7 +84,7 @@ final class WarmUpLoad {
       do {
         int count = isSeldom() ? CLIENTS : 1 + random.nextInt(2);
         turn(clients.subList(0, count), isSeldom() ? PIPELINE : 1);
-      } while (++turns < TURNS && hasTime());
+      } while (++turns < TURNS && !isEnough.test(successes));
     } finally {
       clients.forEach(RespConnection::close);
     }

@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import heartwood.resp.Reply;
 import heartwood.server.ServerNode;
 import heartwood.server.config.ConfigReader;
+import heartwood.testsupport.Await;
 import heartwood.testsupport.SingleNode;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -18,11 +20,30 @@ class RetryingClientTest {
       throws Exception {
     List<String> flags = SingleNode.flags(directory.resolve("data"));
     try (ServerNode node = ServerNode.start(ConfigReader.read(flags), null);
-        RetryingClient client =
-            RetryingClient.connect(List.of(ClientOptions.of("127.0.0.1", node.port())))) {
+        RetryingClient client = connect(node)) {
       client.waitWhileAlive(Duration.ofMillis(250));
 
-      assertThat(client.call("BLPOP", "empty", "0.6")).isInstanceOf(Reply.Null.class);
+      CompletableFuture<Reply> popped =
+          CompletableFuture.supplyAsync(
+              () -> client.call("BLPOP", "jobs", "0"), task -> new Thread(task, "worker").start());
+      try (RetryingClient producer = connect(node)) {
+        Await.until("two checks of the server", Duration.ofMinutes(2), () -> pings(producer) >= 2);
+        producer.call("LPUSH", "jobs", "only");
+      }
+
+      assertThat(popped.join())
+          .isEqualTo(
+              new Reply.Array(
+                  List.of(Reply.BulkString.utf8("jobs"), Reply.BulkString.utf8("only"))));
     }
+  }
+
+  private static long pings(RetryingClient client) {
+    String line = client.info("commandstats").getOrDefault("cmdstat_ping", "calls=0,");
+    return Long.parseLong(line.substring("calls=".length(), line.indexOf(',')));
+  }
+
+  private static RetryingClient connect(ServerNode node) {
+    return RetryingClient.connect(List.of(ClientOptions.of("127.0.0.1", node.port())));
   }
 }

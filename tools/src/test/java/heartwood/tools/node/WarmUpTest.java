@@ -14,7 +14,6 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -44,8 +43,9 @@ class WarmUpTest {
             .with(Directives.ELECTION_TIMEOUT_MS, 1500);
     Files.createDirectory(temporary.resolve(WarmUpCluster.prefixOf(config) + "crashed"));
 
-    WarmUp.run(config, Duration.ofSeconds(8), temporary); // Throws if no command succeeds.
+    long commands = WarmUp.run(config, temporary, () -> successes -> successes >= 3000);
 
+    assertThat(commands).isGreaterThanOrEqualTo(3000);
     assertThat(temporary).isEmptyDirectory();
     assertThat(data).isEmptyDirectory();
   }

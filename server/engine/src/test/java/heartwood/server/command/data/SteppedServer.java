@@ -7,6 +7,7 @@ import heartwood.server.command.DataServer;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.storage.Table;
 import heartwood.storage.TableCursor;
+import heartwood.storage.Tables;
 import heartwood.storage.TablesReader;
 import heartwood.storage.memory.MemoryTables;
 import heartwood.storage.version.VersionedStore;
@@ -18,10 +19,19 @@ import org.junit.jupiter.api.AfterEach;
 
 /** For tests of what is left of the past, in answers and on disk: commands over a stepped store. */
 public abstract class SteppedServer {
-  private final MemoryTables tables = new MemoryTables();
-  public final VersionedStore store =
-      VersionedStore.openStepped(tables, Keyspace.rowKinds(), 1 << 20, () -> Long.MAX_VALUE);
-  public final DataServer server = new DataServer(store);
+  private final Tables tables;
+  public final VersionedStore store;
+  public final DataServer server;
+
+  protected SteppedServer() {
+    this(new MemoryTables());
+  }
+
+  protected SteppedServer(Tables tables) {
+    this.tables = tables;
+    store = VersionedStore.openStepped(tables, Keyspace.rowKinds(), 1 << 20, () -> Long.MAX_VALUE);
+    server = new DataServer(store);
+  }
 
   @AfterEach
   final void nothingFailedThroughOurOwnFault() {
