@@ -3,6 +3,7 @@ package heartwood.tests.process;
 import heartwood.server.config.MemberAddress;
 import heartwood.server.threads.Stall;
 import heartwood.storage.PrivateFiles;
+import heartwood.testsupport.TestLog;
 import java.io.File;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -96,6 +97,7 @@ final class NodeProcess {
     File log = logFile.toFile();
     try {
       PrivateFiles.createIfMissing(logFile);
+      TestLog.current().follow(logFile);
       process = builder().redirectErrorStream(true).redirectOutput(Redirect.appendTo(log)).start();
       isPaused = false;
     } catch (IOException e) {

@@ -1,5 +1,6 @@
 package heartwood.tests.rig;
 
+import heartwood.testsupport.TestLog;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -15,8 +16,12 @@ public final class SteadyFlags {
 
   private SteadyFlags() {}
 
-  /** These flags, and those of the steady ones that are not among them. */
+  /**
+   * These flags, and those of the steady ones that are not among them. An error in the log of their
+   * node fails the calling test.
+   */
   public static String[] with(String... flags) {
+    TestLog.current().failOnErrors();
     List<String> all = new ArrayList<>(List.of(flags));
     FLAGS.forEach(
         (name, value) -> {

@@ -8,7 +8,8 @@
  *       heartwood.tests.rig.Ledger} says which values may be read afterwards.
  *   <li>{@link heartwood.tests.rig.PastWriter} writes a history; {@link
  *       heartwood.tests.rig.PastJudge} compares it with what nodes say about the past.
- *   <li>{@link heartwood.testsupport.NodeLogs} prints the nodes' logs after a failed test.
+ *   <li>{@link heartwood.testsupport.NodeLogs} fails a test whose nodes log an error, and prints
+ *       the nodes' logs after a failed test.
  * </ul>
  */
 package heartwood.tests.rig;

@@ -1,63 +1,135 @@
 package heartwood.testsupport;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.LoggerContext;
+import ch.qos.logback.classic.encoder.PatternLayoutEncoder;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.FileAppender;
+import ch.qos.logback.core.UnsynchronizedAppenderBase;
 import java.nio.file.Path;
-import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.extension.AfterAllCallback;
-import org.junit.jupiter.api.extension.AfterEachCallback;
-import org.junit.jupiter.api.extension.BeforeAllCallback;
+import java.util.List;
 import org.junit.jupiter.api.extension.BeforeEachCallback;
+import org.junit.jupiter.api.extension.ConditionEvaluationResult;
+import org.junit.jupiter.api.extension.ExecutionCondition;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ExtensionContext.Namespace;
+import org.junit.jupiter.api.extension.TestInstanceFactoryContext;
+import org.junit.jupiter.api.extension.TestInstancePreConstructCallback;
 import org.opentest4j.TestAbortedException;
+import org.slf4j.LoggerFactory;
 
 /**
- * Sends the log of the test JVM to a file. When a test fails, prints the ends of the logs that were
- * written meanwhile, including those of nodes in other processes.
+ * Gives each test class a {@link TestLog}. Fails a test whose nodes have logged an error, and
+ * prints the log of a test that has failed. JUnit finds this extension by itself. Thread-safe.
  *
- * <p>JUnit finds this extension by itself. It does nothing without the system property {@code
- * heartwood.node.logs}, which Maven sets, so an IDE shows the log on its console. Thread-safe.
+ * <p>Maven sets the system property {@code heartwood.node.logs}. The whole JVM then logs to a file
+ * in that directory, and not to the console.
  */
 public final class NodeLogs
-    implements BeforeAllCallback, BeforeEachCallback, AfterEachCallback, AfterAllCallback {
+    implements ExecutionCondition, TestInstancePreConstructCallback, BeforeEachCallback {
   private static final Namespace OURS = Namespace.create(NodeLogs.class);
-  private static final @Nullable LogDirectory LOGS = open();
 
-  private static @Nullable LogDirectory open() {
+  static {
+    LoggerContext logback = (LoggerContext) LoggerFactory.getILoggerFactory();
+    ToTestLog toTestLog = new ToTestLog(encoder(logback));
+    toTestLog.setContext(logback);
+    toTestLog.start();
+    // Not the root logger, whose appenders are replaced by the tests of the server's command.
+    List.of("heartwood", "io.netty")
+        .forEach(name -> logback.getLogger(name).addAppender(toTestLog));
     String directory = System.getProperty("heartwood.node.logs");
-    if (directory == null) {
-      return null;
-    }
-    LogDirectory logs = new LogDirectory(Path.of(directory));
-    logs.replaceConsole();
-    return logs;
-  }
-
-  @Override
-  public void beforeAll(ExtensionContext context) {
-    beforeEach(context);
-  }
-
-  @Override
-  public void beforeEach(ExtensionContext context) {
-    if (LOGS != null) {
-      context.getStore(OURS).put(LogDirectory.Mark.class, LOGS.mark());
+    if (directory != null) {
+      replaceConsole(logback, Path.of(directory, "jvm-" + ProcessHandle.current().pid() + ".log"));
     }
   }
 
+  private static void replaceConsole(LoggerContext logback, Path path) {
+    FileAppender<ILoggingEvent> file = new FileAppender<>();
+    file.setContext(logback);
+    file.setFile(path.toString());
+    file.setEncoder(encoder(logback));
+    file.start();
+    Logger root = logback.getLogger(Logger.ROOT_LOGGER_NAME);
+    root.detachAndStopAllAppenders();
+    root.addAppender(file);
+  }
+
+  private static PatternLayoutEncoder encoder(LoggerContext logback) {
+    PatternLayoutEncoder encoder = new PatternLayoutEncoder();
+    encoder.setContext(logback);
+    encoder.setPattern("%d{HH:mm:ss.SSS} %-5level [%thread] %msg%n");
+    encoder.setCharset(UTF_8);
+    encoder.start();
+    return encoder;
+  }
+
+  /** The only callback that comes before the static initializers, which may start nodes. */
   @Override
-  public void afterEach(ExtensionContext context) {
-    LogDirectory.Mark begin =
-        context.getStore(OURS).get(LogDirectory.Mark.class, LogDirectory.Mark.class);
+  public ConditionEvaluationResult evaluateExecutionCondition(ExtensionContext context) {
+    if (context.getTestMethod().isEmpty()) {
+      begin(context);
+    }
+    return ConditionEvaluationResult.enabled(null);
+  }
+
+  @Override
+  public ExtensionContextScope getTestInstantiationExtensionContextScope(ExtensionContext root) {
+    return ExtensionContextScope.TEST_METHOD;
+  }
+
+  /** A test whose constructor fails does not reach {@link #beforeEach}. */
+  @Override
+  public void preConstructTestInstance(TestInstanceFactoryContext factory, ExtensionContext test) {
+    begin(test);
+  }
+
+  @Override
+  public void beforeEach(ExtensionContext test) {
+    begin(test);
+  }
+
+  /** JUnit closes the store after all callbacks, so the log includes the stop of the nodes. */
+  private static void begin(ExtensionContext context) {
+    ExtensionContext.Store store = context.getStore(OURS);
+    if (store.get(context.getUniqueId()) != null) {
+      return;
+    }
+    TestLog log = store.computeIfAbsent(TestLog.class, key -> new TestLog(), TestLog.class);
+    TestLog former = TestLog.makeCurrent(log);
+    AutoCloseable end =
+        () -> {
+          TestLog.makeCurrent(former);
+          check(context, log.endTest());
+        };
+    store.put(context.getUniqueId(), end);
+  }
+
+  private static void check(ExtensionContext context, TestLog.Report report) {
     Throwable thrown = context.getExecutionException().orElse(null);
     boolean hasFailed = thrown != null && !(thrown instanceof TestAbortedException);
-    if (hasFailed && LOGS != null && begin != null) {
-      System.err.print("Logs of " + context.getDisplayName() + "\n" + LOGS.endsSince(begin));
+    if ((hasFailed || !report.errors().isEmpty()) && !report.ends().isEmpty()) {
+      System.err.print("Logs of " + context.getDisplayName() + "\n" + report.ends());
+    }
+    if (!report.errors().isEmpty()) {
+      throw new AssertionError("a node logged an error:\n" + String.join("\n", report.errors()));
     }
   }
 
-  /** Covers failures of {@code BeforeAll} and {@code AfterAll} methods. */
-  @Override
-  public void afterAll(ExtensionContext context) {
-    afterEach(context);
+  /** Adds each event to the log of the thread that causes it. */
+  private static final class ToTestLog extends UnsynchronizedAppenderBase<ILoggingEvent> {
+    private final PatternLayoutEncoder encoder;
+
+    ToTestLog(PatternLayoutEncoder encoder) {
+      this.encoder = encoder;
+    }
+
+    @Override
+    protected void append(ILoggingEvent event) {
+      boolean isError = event.getLevel().isGreaterOrEqual(Level.ERROR);
+      TestLog.current().add(encoder.getLayout().doLayout(event), isError);
+    }
   }
 }

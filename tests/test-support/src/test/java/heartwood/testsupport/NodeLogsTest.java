@@ -1,0 +1,123 @@
+package heartwood.testsupport;
+
+import static java.nio.file.StandardOpenOption.APPEND;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.platform.engine.discovery.DiscoverySelectors;
+import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
+import org.junit.platform.launcher.core.LauncherFactory;
+import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+class NodeLogsTest {
+  private static final Logger logger = LoggerFactory.getLogger(NodeLogsTest.class);
+  private static final Executor NEW_THREAD = task -> new Thread(task).start();
+
+  @Test
+  void loggedErrorFailsItsTestUnlessThatTestAllowsIt() {
+    assertThat(failedTestsOf(LoggingSample.class))
+        .containsExactlyInAnyOrder("logsAnError()", "allowsAnotherError()", "logsWhileClosing()");
+  }
+
+  /** Runs a class as Maven does. */
+  private static List<String> failedTestsOf(Class<?> sample) {
+    SummaryGeneratingListener listener = new SummaryGeneratingListener();
+    LauncherFactory.create()
+        .execute(
+            LauncherDiscoveryRequestBuilder.request()
+                .selectors(DiscoverySelectors.selectClass(sample))
+                .configurationParameter("junit.jupiter.extensions.autodetection.enabled", "true")
+                .build(),
+            listener);
+    return listener.getSummary().getFailures().stream()
+        .map(failure -> failure.getTestIdentifier().getDisplayName())
+        .toList();
+  }
+
+  /** Maven does not run a nested class by itself. */
+  static class LoggingSample {
+    static {
+      TestLog.current().failOnErrors();
+    }
+
+    private Runnable onClose = () -> {};
+
+    @AutoClose final AutoCloseable node = () -> onClose.run();
+
+    @Test
+    void logsAnError() {
+      logErrorOnANewThread("disk failed");
+    }
+
+    @Test
+    void logsAWarning() {
+      logger.warn("disk is slow");
+    }
+
+    @Test
+    void allowsItsError() {
+      TestLog.current().allowErrors("disk failed");
+      logErrorOnANewThread("disk failed");
+    }
+
+    @Test
+    void allowsAnotherError() {
+      TestLog.current().allowErrors("network failed");
+      logErrorOnANewThread("disk failed");
+    }
+
+    @Test
+    void logsWhileClosing() {
+      onClose = () -> logErrorOnANewThread("disk failed");
+    }
+  }
+
+  private static void logErrorOnANewThread(String text) {
+    CompletableFuture.runAsync(() -> logger.error(text), NEW_THREAD).join();
+  }
+
+  @Test
+  void logHasNoLinesOfAnotherClass() {
+    TestLog other = new TestLog();
+    other.failOnErrors();
+    TestLog.current().failOnErrors();
+
+    logger.warn("our line");
+    Runnable otherClass =
+        () -> {
+          TestLog.makeCurrent(other);
+          logErrorOnANewThread("their line");
+        };
+    CompletableFuture.runAsync(otherClass, NEW_THREAD).join();
+
+    assertThat(TestLog.current().endTest().ends()).contains("our line").doesNotContain("their");
+    assertThat(other.endTest().errors()).singleElement().asString().contains("their line");
+  }
+
+  @Test
+  void logOfAProcessCountsForTheTestDuringWhichItWasWritten(@TempDir Path directory)
+      throws IOException {
+    Path file = Files.writeString(directory.resolve("node-1.log"), "12:00 ERROR first\n12:01 ER");
+    TestLog log = new TestLog();
+    log.follow(file);
+    assertThat(log.endTest().errors()).containsExactly("12:00 ERROR first");
+
+    Files.writeString(file, "ROR second\n", APPEND);
+    Files.write(file, IntStream.range(0, 100).mapToObj(i -> "line " + i).toList(), APPEND);
+
+    TestLog.Report report = log.endTest();
+    assertThat(report.errors()).containsExactly("12:01 ERROR second");
+    assertThat(report.ends().lines()).startsWith("==== " + file, "line 60").endsWith("line 99");
+  }
+}
