@@ -2,6 +2,7 @@ package heartwood.server;
 
 import heartwood.raft.message.Member;
 import heartwood.server.config.Directives;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * Steers a node that shares a JVM with the rest of its cluster, so that the owner need not wait for
@@ -20,6 +21,21 @@ public record NodeControl(ServerNode node) {
   /** Sends the node's clock and version to its peers at once. */
   public void sendGossip() {
     node.core().sendGossip();
+  }
+
+  /** Whether the node's link to a peer is open. A request for a vote is lost otherwise. */
+  public boolean isConnectedTo(ServerNode peer) {
+    NodeCore core = node.core();
+    AtomicBoolean isConnected = new AtomicBoolean();
+    NodeCore.await(
+        core.threads.raft(),
+        () -> isConnected.set(core.network.transport().isConnected(peer.core().self.id())));
+    return isConnected.get();
+  }
+
+  /** The Raft ticks since the node's start. Its timeouts count these, and not the time. */
+  public long tickCount() {
+    return node.tickCount.get();
   }
 
   /** The node's current term. */

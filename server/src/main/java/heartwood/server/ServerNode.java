@@ -41,6 +41,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
@@ -71,6 +72,8 @@ public final class ServerNode implements AutoCloseable {
 
   /** Completes after a successful start. A start that throws closes the node by itself. */
   private final CompletableFuture<Void> started = new CompletableFuture<>();
+
+  final AtomicLong tickCount = new AtomicLong();
 
   private volatile boolean hasFailed;
   private volatile String whyFailed = "";
@@ -271,6 +274,7 @@ public final class ServerNode implements AutoCloseable {
   }
 
   private void tick() {
+    tickCount.incrementAndGet();
     core.tick();
     users.tick();
     sentinel.tick(core.node.core().configuration(), core.engine.leadership().present());

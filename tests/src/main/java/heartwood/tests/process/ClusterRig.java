@@ -291,7 +291,7 @@ public final class ClusterRig implements AutoCloseable {
         START,
         () -> {
           try {
-            return RawConnection.errorOf(connection.call("GET", "-")) == null;
+            return RawConnection.hasSucceeded(connection.call("GET", "-"));
           } catch (IOException e) {
             throw new UncheckedIOException(e);
           }

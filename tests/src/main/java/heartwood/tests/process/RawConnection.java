@@ -10,6 +10,7 @@ import io.netty.buffer.Unpooled;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,6 +18,10 @@ import org.jspecify.annotations.Nullable;
  * thread sends, and the same or another one receives.
  */
 public final class RawConnection implements AutoCloseable {
+  /** The first words of the errors that end when a cluster has recovered from a fault. */
+  private static final Set<String> NOT_EXECUTED =
+      Set.of("MOVED", "CLUSTERDOWN", "LOADING", "TRYAGAIN");
+
   private final RespConnection connection;
   private final ByteBuf unsent = Unpooled.buffer(1024);
 
@@ -78,6 +83,25 @@ public final class RawConnection implements AutoCloseable {
   /** The message of an error reply, or null. */
   public static @Nullable String errorOf(Reply reply) {
     return reply instanceof Reply.SimpleError error ? error.message() : null;
+  }
+
+  /** Whether a reply is an error after which the command may be sent again: it did not run. */
+  public static boolean isNotExecuted(Reply reply) {
+    String error = errorOf(reply);
+    return error != null && NOT_EXECUTED.contains(error.split(" ", 2)[0]);
+  }
+
+  /**
+   * Whether a command has succeeded. False if it {@linkplain #isNotExecuted was not executed}.
+   *
+   * @throws AssertionError after any other error
+   */
+  public static boolean hasSucceeded(Reply reply) {
+    String error = errorOf(reply);
+    if (error != null && !isNotExecuted(reply)) {
+      throw new AssertionError("no fault explains: " + error);
+    }
+    return error == null;
   }
 
   @Override

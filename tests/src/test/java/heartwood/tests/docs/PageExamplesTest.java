@@ -47,6 +47,7 @@ class PageExamplesTest {
   void ourOwnCommandsGetTheRepliesThatThePageShows() throws IOException {
     try (ServerSocket newMember = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
         LocalCluster cluster = LocalCluster.of(3, "--election-timeout-ms", "2000")) {
+      cluster.allowElections();
       runBlocks(
           cluster,
           DocPages.read("heartwood-commands.md")

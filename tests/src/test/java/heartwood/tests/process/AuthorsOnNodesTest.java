@@ -49,7 +49,7 @@ class AuthorsOnNodesTest {
       report(follower, "after " + (round + 1L) * CONNECTIONS / ROUNDS + " connections");
 
       IntStream.rangeClosed(1, 3).forEach(node -> cluster.clock(node).advance(Duration.ofDays(2)));
-      cluster.call(follower, "RAFT", "CONFIRMTIME");
+      cluster.callAgainAfter("ERR no clock jump", follower, "RAFT", "CONFIRMTIME");
       Await.until(
           "no node has an author",
           BOUND,

@@ -99,12 +99,13 @@ class ClockTest {
     int restarted = cluster.awaitLeader();
     cluster.stop(restarted);
     cluster.start(restarted);
+    cluster.allowElections();
     Await.until("the restarted node leads", BOUND, () -> leadsAfterTransfer(restarted));
     long inAnHour = Instant.now().plus(HOUR).getEpochSecond();
     cluster.call(restarted, "SET", "dated", "x", "EXAT", Long.toString(inAnHour));
     assertThat(cluster.integer(restarted, "EXISTS", "hours", "dated")).isEqualTo(2);
 
-    cluster.call(cluster.follower(), "RAFT", "CONFIRMTIME");
+    cluster.callAgainAfter("ERR no clock jump", cluster.follower(), "RAFT", "CONFIRMTIME");
     awaitAbsent("hours");
   }
 

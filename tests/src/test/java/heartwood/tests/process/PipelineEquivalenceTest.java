@@ -70,14 +70,7 @@ class PipelineEquivalenceTest {
   private void compareAllAt(Function<LocalCluster, Integer> choice, Set<Mark> leftOut)
       throws IOException {
     try (LocalCluster cluster =
-        LocalCluster.of(
-            2,
-            "--cluster-primaries",
-            "all",
-            "--cluster-allow-cross-slot",
-            "yes",
-            "--election-timeout-ms",
-            "5000")) {
+        LocalCluster.of(2, "--cluster-primaries", "all", "--cluster-allow-cross-slot", "yes")) {
       cluster.awaitVersion();
       MemberAddress node = cluster.address(choice.apply(cluster));
       for (PipelineCase each : PipelineCase.all()) {

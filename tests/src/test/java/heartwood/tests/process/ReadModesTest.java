@@ -60,7 +60,15 @@ class ReadModesTest {
   @Test
   void followerWithoutALeaderRefusesPossiblyStaleReads() throws IOException {
     try (LocalCluster cluster =
-        LocalCluster.of(3, "--read-staleness-max", "200", "--leader-wait-ms", "1000")) {
+        LocalCluster.of(
+            3,
+            "--read-staleness-max",
+            "200",
+            "--leader-wait-ms",
+            "1000",
+            "--election-timeout-ms",
+            "1500")) {
+      cluster.allowElections(); // The test waits for timeouts, so they are short.
       int leader = cluster.awaitLeader();
       int follower = leader % 3 + 1;
       int other = follower % 3 + 1;

@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
@@ -40,6 +39,9 @@ class WriteOnceTest {
   private static final Reply OK = new Reply.SimpleString("OK");
   private static final Reply ONE = new Reply.IntegerReply(1);
   private static final String FORGE = "redis.call('incr', 'n') return redis.error_reply(ARGV[1])";
+
+  /** A client that closes after 30 silent ticks has timed out. The rest allows for slow loops. */
+  private static final int SILENT_TICKS = 80;
 
   private final LocalCluster cluster = LocalCluster.withAdminPorts(2);
   private int leader;
@@ -133,15 +135,16 @@ class WriteOnceTest {
   void pausedWriteOfAnHttpClientThatHasLeftDoesNotRun() throws IOException {
     cluster.call(leader, "CLIENT", "PAUSE", "600000", "WRITE");
     MemberAddress node = cluster.address(leader);
+    // The longest timeout, so that only the end of the connection can drop the write.
     try (Socket browser = new Socket(node.host(), node.adminPort())) {
       String request =
-          "POST /v1/command HTTP/1.1\r\nHost: localhost\r\nContent-Length: 16\r\n"
-              + "Content-Type: application/x-www-form-urlencoded\r\n\r\nword=INCR&word=n";
+          "POST /v1/commands HTTP/1.1\r\nHost: localhost\r\nContent-Length: 37\r\n"
+              + "Content-Type: application/x-www-form-urlencoded\r\n\r\nword=INCR&word=n&length=2&timeout=600";
       browser.getOutputStream().write(request.getBytes(US_ASCII));
       Await.until("the write waits", BOUND, this::isIncrWaiting);
     }
 
-    Await.until("the write is dropped", Duration.ofSeconds(5), () -> !isIncrWaiting());
+    Await.until("the write is dropped", BOUND, () -> !isIncrWaiting());
 
     assertThat(unpauseAndCall(leader, "INCR", "n")).isEqualTo(ONE);
   }
@@ -158,16 +161,12 @@ class WriteOnceTest {
     ListAppender<ILoggingEvent> log = new ListAppender<>();
     log.start();
     logger.addAppender(log);
-    logger.setLevel(Level.INFO);
     try (RawConnection leaving = connect(leader)) {
       leaving.call("AUTH", "slow", "pw");
       leaving.send("ECHO", "x".repeat(10_000));
       leaving.send("INCR", "n");
       leaving.flush();
-      // The client's timeout. A node counts a stall as one tick, so one long wait is not enough.
-      for (int i = 0; i < 8; i++) {
-        cluster.call(leader, "BLPOP", "nothing", "0.15");
-      }
+      cluster.awaitTicks(leader, SILENT_TICKS);
 
       leaving.endOutput();
 
@@ -178,7 +177,6 @@ class WriteOnceTest {
               })
           .isInstanceOf(EOFException.class);
     } finally {
-      logger.setLevel(null);
       logger.detachAppender(log);
     }
     assertThat(log.list).anyMatch(line -> line.getMessage().startsWith("waiting commands dropped"));
@@ -195,7 +193,7 @@ class WriteOnceTest {
       leaving.call("AUTH", "silent", "pw");
       leaving.sendBytes("CLIENT REPLY OFF\r\nECHO " + "x".repeat(200) + "\r\nINCR n\r\n");
       leaving.flush();
-      cluster.call(leader, "BLPOP", "nothing", "0.6");
+      cluster.awaitTicks(node, SILENT_TICKS);
 
       leaving.endOutput();
 

@@ -2,6 +2,8 @@ package heartwood.tests.rig;
 
 import heartwood.resp.Reply;
 import heartwood.server.AdjustableClock;
+import heartwood.server.CampaignTurns;
+import heartwood.server.NodeControl;
 import heartwood.server.ServerNode;
 import heartwood.server.config.ConfigException;
 import heartwood.server.config.ConfigReader;
@@ -10,21 +12,52 @@ import heartwood.server.version.ClusterVersion;
 import heartwood.tests.process.ClusterLayout;
 import heartwood.tests.process.RawConnection;
 import heartwood.testsupport.Await;
+import heartwood.testsupport.TestLog;
 import heartwood.tools.client.Words;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
-import java.util.TreeMap;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.BiPredicate;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
-/** Nodes 1 to N in this JVM, over real TCP and LMDB, each by a clock of its own. Confined. */
+/**
+ * Nodes 1 to N in this JVM, over real TCP and LMDB, each by a clock of its own. One thread starts
+ * and stops nodes; any thread may send commands.
+ *
+ * <p>The election timeout is long, and the cluster starts the elections that it needs: at its
+ * start, and when a node has stopped or started. Any other election fails the test, unless it calls
+ * {@link #allowElections}. So does an error in a node's log, see {@link TestLog#allowErrors}.
+ */
 public final class LocalCluster implements AutoCloseable {
   private static final Duration BOUND = Duration.ofMinutes(2);
 
+  /** No pause of a busy machine may look like a dead leader or a stalled disk. */
+  private static final List<String> PATIENT_FLAGS =
+      List.of("--election-timeout-ms", "10000", "--disk-stall-max-ms", "60000");
+
+  /** These may write and then return any error, even one that says "not executed". */
+  private static final Set<String> SCRIPTS = Set.of("EVAL", "EVALSHA", "FCALL");
+
+  private static final long NO_LEADER = -1;
+
   private final ClusterLayout layout;
   private final List<AdjustableClock> clocks = new ArrayList<>();
-  private final Map<Integer, ServerNode> nodes = new TreeMap<>();
+  private final NavigableMap<Integer, ServerNode> nodes = new ConcurrentSkipListMap<>();
+
+  /** The term of the leader that this cluster has elected, while it has a majority. */
+  private volatile long electedTerm = NO_LEADER;
+
+  private volatile boolean allowsElections;
 
   private LocalCluster(ClusterLayout layout) {
     this.layout = layout;
@@ -36,17 +69,16 @@ public final class LocalCluster implements AutoCloseable {
 
   public static LocalCluster withAdminPorts(int nodeCount, String... moreFlags) {
     return started(
-        new LocalCluster(ClusterLayout.withAdminPorts(nodeCount, SteadyFlags.with(moreFlags))),
-        nodeCount);
+        new LocalCluster(ClusterLayout.withAdminPorts(nodeCount, flags(moreFlags))), nodeCount);
   }
 
   private static LocalCluster started(LocalCluster cluster, int nodeCount) {
     try {
       for (int node = 1; node <= nodeCount; node++) {
         cluster.clocks.add(new AdjustableClock());
-        cluster.start(node);
+        cluster.launch(node);
       }
-      cluster.awaitLeader();
+      cluster.elect(NodeControl::isServingUnder);
       return cluster;
     } catch (RuntimeException | Error e) {
       cluster.close();
@@ -63,13 +95,28 @@ public final class LocalCluster implements AutoCloseable {
   }
 
   private static LocalCluster laidOut(int nodeCount, String... moreFlags) {
-    return new LocalCluster(ClusterLayout.create(nodeCount, SteadyFlags.with(moreFlags)));
+    return new LocalCluster(ClusterLayout.create(nodeCount, flags(moreFlags)));
+  }
+
+  /** Of two values for a directive, the later one counts. */
+  private static String[] flags(String... moreFlags) {
+    return SteadyFlags.with(
+        Stream.concat(PATIENT_FLAGS.stream(), Stream.of(moreFlags)).toArray(String[]::new));
   }
 
   /**
+   * Starts a node. If it completes a majority, returns when there is a leader.
+   *
    * @param ownFlags flags for this node and this start only
    */
   public void start(int node, String... ownFlags) {
+    launch(node, ownFlags);
+    if (electedTerm == NO_LEADER && hasMajority()) {
+      elect(NodeControl::isLedBy);
+    }
+  }
+
+  private void launch(int node, String... ownFlags) {
     List<String> flags = new ArrayList<>(layout.flags(address(node)));
     flags.addAll(List.of(ownFlags));
     try {
@@ -79,19 +126,94 @@ public final class LocalCluster implements AutoCloseable {
     }
   }
 
-  /** Stops a node in good order; a leader hands over first. */
+  /** Stops a node in good order; a leader hands over first. A majority then has a leader. */
   public void stop(int node) {
-    ServerNode leaving = nodes.remove(node);
-    if (leaving != null) {
-      leaving.close();
+    end(node, ServerNode::close);
+  }
+
+  /**
+   * Like {@link #stop}, but as a crash: without waiting for a successor, and without a checkpoint.
+   */
+  public void kill(int node) {
+    TestLog.current().allowErrors("it was killed on request");
+    end(node, ServerNode::crash);
+  }
+
+  private void end(int node, Consumer<ServerNode> how) {
+    requireNoElection();
+    ServerNode ending = nodes.remove(node);
+    if (ending == null) {
+      return;
+    }
+    if (ending.isLeader() || !hasMajority()) {
+      electedTerm = NO_LEADER;
+    }
+    how.accept(ending);
+    if (electedTerm == NO_LEADER && hasMajority()) {
+      elect(NodeControl::isLedBy);
     }
   }
 
-  /** Stops a node as a crash does: without a leadership transfer and without a checkpoint. */
-  public void kill(int node) {
-    ServerNode dying = nodes.remove(node);
-    if (dying != null) {
-      dying.crash();
+  private boolean hasMajority() {
+    return nodes.size() > layout.members().size() / 2;
+  }
+
+  /** Returns when all running nodes are ready under one leader. */
+  private void elect(BiPredicate<NodeControl, ServerNode> isReady) {
+    List<NodeControl> running = controls();
+    Await.until("all running nodes are connected", BOUND, () -> areConnected(running));
+    // The last node campaigns first. Many tests send commands to node 1, which then forwards them.
+    CampaignTurns turns = new CampaignTurns(running);
+    Await.until(
+        "all running nodes follow one leader",
+        BOUND,
+        () -> {
+          ServerNode leader = nodes.get(leader());
+          if (leader == null) {
+            turns.maybeCampaign();
+            return false;
+          }
+          running.forEach(NodeControl::sendGossip); // It carries their versions.
+          return running.stream().allMatch(node -> isReady.test(node, leader));
+        });
+    electedTerm = highestTerm();
+  }
+
+  private static boolean areConnected(List<NodeControl> running) {
+    for (NodeControl from : running) {
+      if (!running.stream().allMatch(to -> to.equals(from) || from.isConnectedTo(to.node()))) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /** Of the running nodes, the last one first. */
+  private List<NodeControl> controls() {
+    return nodes.descendingMap().values().stream().map(NodeControl::new).toList();
+  }
+
+  private long highestTerm() {
+    return controls().stream().mapToLong(NodeControl::term).max().orElse(0);
+  }
+
+  /** For a test that causes elections by other means, such as {@code RAFT TRANSFER}. */
+  public void allowElections() {
+    allowsElections = true;
+  }
+
+  private void requireNoElection() {
+    long expected = electedTerm;
+    long term = highestTerm();
+    // Another thread may have begun to stop the leader since the first read.
+    if (!allowsElections && expected != NO_LEADER && term > expected && expected == electedTerm) {
+      electedTerm = term; // The next test of the class is not to blame.
+      throw new AssertionError(
+          "an election that the test did not cause: term "
+              + term
+              + " (expected: "
+              + expected
+              + ")");
     }
   }
 
@@ -112,8 +234,9 @@ public final class LocalCluster implements AutoCloseable {
   }
 
   public int awaitLeader() {
-    Await.until("a leader", BOUND, () -> leader() != 0);
-    return leader();
+    int leader = Await.value("a leader", BOUND, this::leader, node -> node != 0);
+    requireNoElection();
+    return leader;
   }
 
   /** A node that is not the leader. */
@@ -132,6 +255,13 @@ public final class LocalCluster implements AutoCloseable {
                 .allMatch(node -> latest.equals(info(node, "raft").get("raft_cluster_version"))));
   }
 
+  /** Waits for this many Raft ticks of a node. A pause of the machine counts as one. */
+  public void awaitTicks(int node, int count) {
+    NodeControl control = new NodeControl(Objects.requireNonNull(nodes.get(node)));
+    long last = control.tickCount() + count;
+    Await.until(count + " ticks of node " + node, BOUND, () -> control.tickCount() >= last);
+  }
+
   /** Stops and starts nodes until the one that is wanted leads. */
   public void makeLeader(int wanted) {
     Await.until(
@@ -141,28 +271,70 @@ public final class LocalCluster implements AutoCloseable {
           int leader = awaitLeader();
           if (leader != wanted) {
             stop(leader);
-            awaitLeader();
             start(leader);
           }
           return leader == wanted;
         });
   }
 
-  /** Asks through a node's proxy port, again while there is no leader. */
+  /**
+   * Sends a command through a node's proxy port, and returns its reply. Sends it again only if it
+   * was certainly not executed: the connection could not be opened, or the error says so. Any other
+   * error fails the test, and so does a connection that breaks.
+   */
   public Reply call(int node, String... words) {
-    Reply[] reply = new Reply[1];
-    Await.until(
-        () -> String.join(" ", words) + ": " + reply[0],
-        BOUND,
-        () -> {
-          try (RawConnection connection = connect(node)) {
-            reply[0] = connection.call(words);
-            return RawConnection.errorOf(reply[0]) == null;
-          } catch (IOException e) {
-            return false;
-          }
-        });
-    return reply[0];
+    return call(node, words, reply -> false);
+  }
+
+  /** Like {@link #call}, but also sends the command again after an error that begins like this. */
+  public Reply callAgainAfter(String error, int node, String... words) {
+    return call(
+        node,
+        words,
+        reply -> reply instanceof Reply.SimpleError got && got.message().startsWith(error));
+  }
+
+  private Reply call(int node, String[] words, Predicate<Reply> isAlsoRepeated) {
+    String command = String.join(" ", words);
+    Reply reply =
+        Await.value(
+            command,
+            BOUND,
+            () -> callOnce(node, words),
+            last -> !mayRepeat(words, last) && !isAlsoRepeated.test(last));
+    requireNoElection();
+    String error = RawConnection.errorOf(reply);
+    if (error != null) {
+      throw new AssertionError(command + ": " + error);
+    }
+    return reply;
+  }
+
+  private static boolean mayRepeat(String[] words, Reply reply) {
+    return RawConnection.isNotExecuted(reply)
+        && !SCRIPTS.contains(words[0].toUpperCase(Locale.ROOT));
+  }
+
+  private Reply callOnce(int node, String... words) {
+    try (RawConnection connection = awaitConnection(node)) {
+      return connection.call(words);
+    } catch (IOException e) {
+      throw new AssertionError(String.join(" ", words) + ": no reply", e);
+    }
+  }
+
+  private RawConnection awaitConnection(int node) {
+    return Await.value(
+            "a connection to node " + node, BOUND, () -> tryConnect(node), Optional::isPresent)
+        .orElseThrow();
+  }
+
+  private Optional<RawConnection> tryConnect(int node) {
+    try {
+      return Optional.of(connect(node));
+    } catch (IOException e) {
+      return Optional.empty();
+    }
   }
 
   public long integer(int node, String... words) {
@@ -181,7 +353,12 @@ public final class LocalCluster implements AutoCloseable {
 
   @Override
   public void close() {
-    nodes.values().forEach(ServerNode::close);
-    layout.delete();
+    try {
+      requireNoElection();
+    } finally {
+      electedTerm = NO_LEADER;
+      controls().forEach(NodeControl::closeWithCluster);
+      layout.delete();
+    }
   }
 }

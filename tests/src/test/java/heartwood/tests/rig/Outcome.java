@@ -15,14 +15,9 @@ enum Outcome {
   /** What the first word of an error says; an error that a fault does not explain fails. */
   static Outcome ofReply(Reply reply) {
     String error = RawConnection.errorOf(reply);
-    if (error == null) {
-      return ACKNOWLEDGED;
+    if (error != null && error.startsWith("UNCERTAIN ")) {
+      return UNKNOWN;
     }
-    int end = error.indexOf(' ');
-    return switch (end < 0 ? error : error.substring(0, end)) {
-      case "MOVED", "CLUSTERDOWN", "LOADING", "TRYAGAIN" -> NOT_EXECUTED;
-      case "UNCERTAIN" -> UNKNOWN;
-      default -> throw new AssertionError("no fault explains: " + error);
-    };
+    return RawConnection.hasSucceeded(reply) ? ACKNOWLEDGED : NOT_EXECUTED;
   }
 }

@@ -1,6 +1,5 @@
 package heartwood.tests.rig;
 
-import heartwood.resp.Reply;
 import heartwood.tests.process.ClusterRig;
 import heartwood.tests.process.RawConnection;
 import heartwood.testsupport.Await;
@@ -78,9 +77,10 @@ public final class RunningCluster
     Await.until("no keys are left", BOUND, () -> flush(running));
   }
 
+  /** The last test's faults may still cause an election, and a second FLUSHALL does no harm. */
   private static boolean flush(ClusterRig running) {
     try (RawConnection leader = running.connect(running.awaitLeader())) {
-      return leader.call("FLUSHALL").equals(new Reply.SimpleString("OK"));
+      return Outcome.ofReply(leader.call("FLUSHALL")) == Outcome.ACKNOWLEDGED;
     } catch (IOException e) {
       return false;
     }

@@ -33,8 +33,7 @@ class TlsRolloutTest {
 
   private final Path directory;
 
-  /** An election would lose messages, so a busy machine must not cause one. */
-  private final LocalCluster cluster = LocalCluster.of(3, "--election-timeout-ms", "3000");
+  private final LocalCluster cluster = LocalCluster.of(3);
 
   private final List<SteadyLoad> loads = new ArrayList<>();
   private @Nullable ClientTls operator;

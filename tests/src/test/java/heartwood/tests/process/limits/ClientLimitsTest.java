@@ -64,7 +64,9 @@ class ClientLimitsTest {
 
   @Test
   void leaderWaitTimeoutCanChangeAtRuntime() throws IOException {
-    try (LocalCluster cluster = LocalCluster.of(3, "--leader-wait-ms", "600000")) {
+    try (LocalCluster cluster =
+        LocalCluster.of(3, "--leader-wait-ms", "600000", "--election-timeout-ms", "500")) {
+      cluster.allowElections(); // The test waits for timeouts, so they are short.
       cluster.stop(2);
       cluster.stop(3);
       try (RawConnection connection = cluster.connect(1)) {

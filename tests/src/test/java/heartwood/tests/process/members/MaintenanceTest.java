@@ -34,6 +34,7 @@ class MaintenanceTest {
       cluster.awaitVersion();
       int old = cluster.awaitLeader();
       int next = 3 - old;
+      cluster.allowElections();
       try (RawConnection writer = cluster.connect(next);
           RawConnection operator = cluster.connect(old)) {
         assertThat(errorOf(writer.call("FAILOVER", "ABORT"))).contains("No failover");

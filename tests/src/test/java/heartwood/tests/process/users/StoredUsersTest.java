@@ -3,7 +3,6 @@ package heartwood.tests.process.users;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
@@ -115,7 +114,6 @@ class StoredUsersTest {
     Logger logger = (Logger) LoggerFactory.getLogger(ConfiguredUsers.class);
     ListAppender<ILoggingEvent> log = new ListAppender<>();
     log.start();
-    logger.setLevel(Level.WARN);
     logger.addAppender(log);
     try (LocalCluster cluster = LocalCluster.of(1, "--aclfile", "" + file, "--requirepass", "pw")) {
       int port = cluster.address(1).proxyPort();
