@@ -3,6 +3,7 @@ package heartwood.server.admin;
 import java.lang.reflect.Method;
 import java.lang.reflect.RecordComponent;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -92,7 +93,8 @@ public final class JsonText {
         case '\f' -> out.append("\\f");
         default -> {
           if (letter < ' ') {
-            out.append(String.format("\\u%04x", (int) letter));
+            // Not String.format, which takes seconds for a value of a few million zero bytes.
+            out.append("\\u00").append(HexFormat.of().toHexDigits((byte) letter));
           } else {
             out.append(letter);
           }
