@@ -9,6 +9,7 @@ import heartwood.tests.process.ClusterRig;
 import heartwood.tests.process.RawConnection;
 import heartwood.tests.rig.SteadyFlags;
 import heartwood.testsupport.Await;
+import heartwood.testsupport.TestLog;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -108,6 +109,12 @@ class FullDiskTest {
 
   @Test
   void nodeStopsOnAFullDiskAndRestartsWithoutDataLoss() throws IOException {
+    TestLog.current()
+        .allowErrors(
+            "log write failed",
+            "checkpoint failed",
+            "node failed, stopping",
+            "node stopped after a failure");
     onSmallDisk(
         ClusterLayout.create(3, SteadyFlags.with("--disk-min-free", "0")),
         (rig, disks, disk) -> {

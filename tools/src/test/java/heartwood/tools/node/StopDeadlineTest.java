@@ -6,6 +6,7 @@ import heartwood.server.ServerNode;
 import heartwood.server.config.ConfigReader;
 import heartwood.server.config.ServerConfig;
 import heartwood.testsupport.SingleNode;
+import heartwood.testsupport.TestLog;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.util.concurrent.CountDownLatch;
@@ -17,6 +18,7 @@ class StopDeadlineTest {
   @Test
   void processIsHaltedIfTheStopAfterAFailureHangs(@TempDir Path directory) throws Exception {
     ServerConfig config = ConfigReader.read(SingleNode.flags(directory));
+    TestLog.current().allowErrors("it was killed on request");
     CountDownLatch halted = new CountDownLatch(1);
     ServerNode node =
         ServerNode.start(

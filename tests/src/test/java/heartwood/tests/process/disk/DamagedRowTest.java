@@ -14,11 +14,13 @@ import heartwood.tests.process.ClusterRig;
 import heartwood.tests.process.RawConnection;
 import heartwood.tests.rig.SteadyFlags;
 import heartwood.testsupport.Await;
+import heartwood.testsupport.TestLog;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
@@ -31,6 +33,13 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 class DamagedRowTest {
   private static final Duration BOUND = Duration.ofMinutes(2);
   private static final int KEYS = 50;
+
+  @BeforeEach
+  void allowErrorsOfTheDamagedNode() {
+    TestLog.current()
+        .allowErrors(
+            "node failed, stopping", "node stopped after a failure", "damaged state moved aside");
+  }
 
   @Test
   void aFollowerThatIsAskedForADamagedRowStopsAndDoesNotServeIt() throws IOException {
@@ -84,6 +93,7 @@ class DamagedRowTest {
 
   @Test
   void aMissingRowIsNotExportedAndCondemnsNoNode() throws IOException {
+    TestLog.current().allowErrors("state differs from another");
     try (ClusterRig rig = ClusterRig.start(3, SteadyFlags.with())) {
       rig.awaitVersion();
       int victim = fillAndStopAFollower(rig);
@@ -108,6 +118,7 @@ class DamagedRowTest {
 
   @Test
   void damageThatABackupFindsIsRepaired() throws IOException {
+    TestLog.current().allowErrors("copy for a backup cannot be read");
     try (ClusterRig rig = ClusterRig.start(3, SteadyFlags.with())) {
       rig.awaitVersion();
       int victim = fillAndStopAFollower(rig);

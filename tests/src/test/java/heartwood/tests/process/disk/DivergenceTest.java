@@ -12,6 +12,7 @@ import heartwood.tests.process.ClusterRig;
 import heartwood.tests.process.RawConnection;
 import heartwood.tests.rig.SteadyFlags;
 import heartwood.testsupport.Await;
+import heartwood.testsupport.TestLog;
 import java.io.IOException;
 import java.time.Duration;
 import org.junit.jupiter.api.Tag;
@@ -25,6 +26,9 @@ class DivergenceTest {
 
   @Test
   void divergedNodeStopsAndDoesNotRestartWithThatState() throws IOException {
+    TestLog.current()
+        .allowErrors(
+            "state differs from another", "node failed, stopping", "node stopped after a failure");
     try (ClusterRig rig = ClusterRig.start(3, SteadyFlags.with())) {
       set(rig, "before");
       int victim = rig.follower();

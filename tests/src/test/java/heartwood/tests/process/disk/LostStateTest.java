@@ -8,6 +8,7 @@ import heartwood.tests.process.ClusterRig;
 import heartwood.tests.process.RawConnection;
 import heartwood.tests.rig.SteadyFlags;
 import heartwood.testsupport.Await;
+import heartwood.testsupport.TestLog;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
@@ -25,6 +26,7 @@ class LostStateTest {
 
   @Test
   void nodeWithMissingOrUnreadableStateGetsASnapshot() throws IOException {
+    TestLog.current().allowErrors("damaged state moved aside");
     try (ClusterRig rig = ClusterRig.start(3, SteadyFlags.with())) {
       int removed = rig.follower();
       write(rig, "first");
@@ -59,6 +61,7 @@ class LostStateTest {
    */
   @Test
   void aNodeWithoutAStateSaysWhatItWaitsFor() throws IOException {
+    TestLog.current().allowErrors("damaged state moved aside");
     try (ClusterRig rig = ClusterRig.start(3, SteadyFlags.with())) {
       write(rig, "first");
       int lost = rig.follower();

@@ -8,6 +8,7 @@ import heartwood.tests.process.ClusterRig;
 import heartwood.tests.process.RawConnection;
 import heartwood.tests.rig.SteadyFlags;
 import heartwood.testsupport.Await;
+import heartwood.testsupport.TestLog;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -44,6 +45,9 @@ class PassingFaultTest {
 
   @Test
   void clusterTakesBackTheSoundStatesThatAllNodesPutAside() throws IOException {
+    TestLog.current()
+        .allowErrors(
+            "damaged state moved aside", "node failed, stopping", "node stopped after a failure");
     try (ClusterRig rig = ClusterRig.start(3, SteadyFlags.with())) {
       assertThat(call(rig, "SET", "key", "kept")).isEqualTo(OK);
       rig.killAll();

@@ -7,6 +7,7 @@ import heartwood.tests.process.ClusterRig;
 import heartwood.tests.process.RawConnection;
 import heartwood.tests.rig.SteadyFlags;
 import heartwood.testsupport.Await;
+import heartwood.testsupport.TestLog;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -28,6 +29,7 @@ class TruncatedFileTest {
 
   @Test
   void truncatedStateIsReplacedFromTheLeader() throws IOException {
+    TestLog.current().allowErrors("damaged state moved aside");
     try (ClusterRig rig = ClusterRig.start(3, SteadyFlags.with())) {
       int victim = rig.follower();
       write(rig, victim);

@@ -8,6 +8,7 @@ import heartwood.tests.process.RawConnection;
 import heartwood.tests.rig.Replied;
 import heartwood.tests.rig.SteadyFlags;
 import heartwood.testsupport.Await;
+import heartwood.testsupport.TestLog;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -29,6 +30,9 @@ class CommandBudgetOnNodesTest {
 
   @Test
   void smallestHeapSetsTheBudgetAndTooSmallAHeapIsReported() throws IOException {
+    TestLog.current()
+        .allowErrors(
+            "node failed, stopping", "node stopped after a failure", "node stopped at an entry");
     rig.awaitVersion();
     int leader = rig.awaitLeader();
     int small = rig.follower();
