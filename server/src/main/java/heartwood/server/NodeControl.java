@@ -2,6 +2,7 @@ package heartwood.server;
 
 import heartwood.raft.message.Member;
 import heartwood.server.config.Directives;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * Steers a node that shares a JVM with the rest of its cluster, so that the owner need not wait for
@@ -22,12 +23,38 @@ public record NodeControl(ServerNode node) {
     node.core().sendGossip();
   }
 
+  /** Whether the node's link to a peer is open. A request for a vote is lost otherwise. */
+  public boolean isConnectedTo(ServerNode peer) {
+    NodeCore core = node.core();
+    AtomicBoolean isConnected = new AtomicBoolean();
+    NodeCore.await(
+        core.threads.raft(),
+        () -> isConnected.set(core.network.transport().isConnected(peer.core().self.id())));
+    return isConnected.get();
+  }
+
+  /** The Raft ticks since the node's start. Its timeouts count these, and not the time. */
+  public long tickCount() {
+    return node.tickCount.get();
+  }
+
+  /** The node's current term. */
+  public long term() {
+    return node.core().node.status().term();
+  }
+
+  /** Whether the node knows this leader, and is in its term. */
+  public boolean isLedBy(ServerNode leader) {
+    Member known = node.core().engine.leadership().present().leader();
+    return known != null
+        && known.id().equals(leader.core().self.id())
+        && term() == new NodeControl(leader).term();
+  }
+
   /** Whether the node knows this leader, and has applied the cluster version that it allows. */
   public boolean isServingUnder(ServerNode leader) {
     NodeCore core = node.core();
-    Member known = core.engine.leadership().present().leader();
-    return known != null
-        && known.id().equals(leader.core().self.id())
+    return isLedBy(leader)
         && core.engine.state().applied().clusterVersion()
             >= core.config.get(Directives.CLUSTER_VERSION_MAX);
   }
