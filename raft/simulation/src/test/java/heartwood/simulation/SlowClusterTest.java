@@ -128,7 +128,7 @@ class SlowClusterTest {
    * to 3, so each event meets them all.
    */
   private static long[] seeds(Slowness slowness) {
-    LongStream added = LongStream.of(1 + slowness.ordinal() % 3);
+    LongStream added = LongStream.of(1 + List.of(Slowness.values()).indexOf(slowness) % 3);
     return LongStream.concat(LongStream.range(0, SEEDS), added).distinct().toArray();
   }
 

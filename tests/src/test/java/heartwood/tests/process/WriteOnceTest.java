@@ -157,7 +157,8 @@ class WriteOnceTest {
   void delayedWriteOfAClientThatHasTimedOutDoesNotRun() throws IOException {
     cluster.call(leader, "ACL", "SETUSER", "slow", "on", ">pw", "~*", "+@all");
     cluster.call(leader, "CONFIG", "SET", "user-rate-limit", "slow 0 100");
-    Logger logger = (Logger) LoggerFactory.getLogger("heartwood.server.net.connection.RequestReader");
+    Logger logger =
+        (Logger) LoggerFactory.getLogger("heartwood.server.net.connection.RequestReader");
     ListAppender<ILoggingEvent> log = new ListAppender<>();
     log.start();
     logger.addAppender(log);
