@@ -202,8 +202,11 @@ final class DivergenceCheck {
     }
   }
 
+  /** No message may name a term that is not durable. A question without an answer is repeated. */
   private void send(NodeId to, long index, long digest, boolean isQuestion) {
-    transport.send(to, new StateDigest(core().currentTerm(), index, digest, isQuestion));
+    if (!core().isWritingVote()) {
+      transport.send(to, new StateDigest(core().currentTerm(), index, digest, isQuestion));
+    }
   }
 
   private RaftCore core() {

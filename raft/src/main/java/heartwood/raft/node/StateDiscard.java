@@ -73,7 +73,8 @@ final class StateDiscard {
       work.report(
           SnapshotObstacle.Kind.NO_MAJORITY,
           "it has space for the snapshot only in place of its state, and the other nodes commit nothing without it");
-    } else if (ticks++ % ASK_TICKS == 0 && leader != null) {
+    } else if (!node.core().isWritingVote() && ticks++ % ASK_TICKS == 0 && leader != null) {
+      // The core does not hold this message, so the check above waits for a durable term.
       transport.send(leader, new Message.ReadIndexRequest(node.core().currentTerm(), requestId));
       transport.flush();
     }

@@ -28,6 +28,16 @@ class DivergenceCheckTest {
   }
 
   @Test
+  void digestIsNotSentInATermThatIsNotDurable() {
+    NodeRig rig = following(3);
+    rig.receive(2, new Message.Heartbeat(2, 0, 0));
+
+    rig.receive(3, new StateDigest(2, 2, OTHER, true));
+
+    assertThat(told(rig)).isEmpty();
+  }
+
+  @Test
   void aNodeWithTheSameDigestDoesNotReply() {
     NodeRig rig = following(3);
 

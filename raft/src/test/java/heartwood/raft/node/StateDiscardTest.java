@@ -78,6 +78,18 @@ class StateDiscardTest {
     assertThat(rig.sent).anyMatch(Message.PullSnapshot.class::isInstance);
   }
 
+  @Test
+  void requestWaitsUntilItsTermIsDurable() {
+    rig.receive(2, new Message.Heartbeat(2, 0, 0));
+
+    rig.node().tick();
+    assertThat(rig.sent).noneMatch(Message.ReadIndexRequest.class::isInstance);
+    runAll(rig.logWork);
+    rig.node().tick();
+
+    assertThat(rig.sent).anyMatch(Message.ReadIndexRequest.class::isInstance);
+  }
+
   private void offer() {
     rig.receive(2, new Message.InstallSnapshot(1, new SnapshotId(new NodeId(2), 9, 1, 1000, 0)));
     runAll(rig.snapshotWork);
