@@ -18,12 +18,14 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ExtensionContext.Namespace;
 import org.junit.jupiter.api.extension.TestInstanceFactoryContext;
 import org.junit.jupiter.api.extension.TestInstancePreConstructCallback;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.opentest4j.TestAbortedException;
 import org.slf4j.LoggerFactory;
 
 /**
- * Gives each test class a {@link TestLog}. Fails a test whose nodes have logged an error, and
- * prints the log of a test that has failed. JUnit finds this extension by itself. Thread-safe.
+ * Gives each test class a {@link TestLog}, and each test that runs beside others of its class.
+ * Fails a test whose nodes have logged an error, and prints the log of a test that has failed.
+ * JUnit finds this extension by itself. Thread-safe.
  *
  * <p>Maven sets the system property {@code heartwood.node.logs}. The whole JVM then logs to a file
  * in that directory, and not to the console.
@@ -96,6 +98,9 @@ public final class NodeLogs
     ExtensionContext.Store store = context.getStore(OURS);
     if (store.get(context.getUniqueId()) != null) {
       return;
+    }
+    if (context.getExecutionMode() == ExecutionMode.CONCURRENT) {
+      store.put(TestLog.class, new TestLog());
     }
     TestLog log = store.computeIfAbsent(TestLog.class, key -> new TestLog(), TestLog.class);
     TestLog former = TestLog.makeCurrent(log);

@@ -22,7 +22,8 @@ import org.jspecify.annotations.Nullable;
  * it after each test. Thread-safe.
  *
  * <p>Classes run side by side in one JVM. So each thread inherits the log of the thread that
- * creates it, and the threads of a node write to the log of the class that started the node.
+ * creates it, and the threads of a node write to the log of the class that started the node. If the
+ * tests of a class run side by side, each has a log of its own.
  */
 public final class TestLog {
   private static final InheritableThreadLocal<@Nullable TestLog> CURRENT =

@@ -9,10 +9,13 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Phaser;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.platform.engine.discovery.DiscoverySelectors;
 import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
 import org.junit.platform.launcher.core.LauncherFactory;
@@ -30,6 +33,11 @@ class NodeLogsTest {
         .containsExactlyInAnyOrder("logsAnError()", "allowsAnotherError()", "logsWhileClosing()");
   }
 
+  @Test
+  void testsThatRunSideBySideHaveALogEach() {
+    assertThat(failedTestsOf(ConcurrentSample.class)).containsExactly("logsAnError()");
+  }
+
   /** Runs a class as Maven does. */
   private static List<String> failedTestsOf(Class<?> sample) {
     SummaryGeneratingListener listener = new SummaryGeneratingListener();
@@ -38,6 +46,10 @@ class NodeLogsTest {
             LauncherDiscoveryRequestBuilder.request()
                 .selectors(DiscoverySelectors.selectClass(sample))
                 .configurationParameter("junit.jupiter.extensions.autodetection.enabled", "true")
+                .configurationParameter("junit.jupiter.execution.parallel.enabled", "true")
+                .configurationParameter("junit.jupiter.execution.parallel.config.strategy", "fixed")
+                .configurationParameter(
+                    "junit.jupiter.execution.parallel.config.fixed.parallelism", "2")
                 .build(),
             listener);
     return listener.getSummary().getFailures().stream()
@@ -80,6 +92,24 @@ class NodeLogsTest {
     @Test
     void logsWhileClosing() {
       onClose = () -> logErrorOnANewThread("disk failed");
+    }
+  }
+
+  @Execution(ExecutionMode.CONCURRENT)
+  static class ConcurrentSample {
+    private static final Phaser BOTH = new Phaser(2);
+
+    @Test
+    void logsAnError() {
+      TestLog.current().failOnErrors();
+      logErrorOnANewThread("disk failed");
+      BOTH.arriveAndAwaitAdvance();
+    }
+
+    @Test
+    void allowsThatError() {
+      TestLog.current().allowErrors("disk failed");
+      BOTH.arriveAndAwaitAdvance();
     }
   }
 
