@@ -25,7 +25,7 @@ jobs:
           - backup standby reconnects false-alarm hot-undo
           - soak
           - steady
-          - new-seeds
+          - new-seeds seeded-tests
           - mutants
     container:
       image: debian:bookworm

@@ -46,6 +46,7 @@ GROUPS = {
         "search-fuzz": ("search_queries", "damaged queries for ten minutes, under a small heap"),
         "search-model": ("search_queries", "each search must equal a plain scan, now and at past moments"),
         "new-seeds": ("new_seeds", "every mode of the simulation, from a seed that the commit gives"),
+        "seeded-tests": ("new_seeds", "the randomized tests with real nodes and the fuzzers, with such a seed"),
         "mutants": ("java_programs", "planted bugs, which the simulation must find"),
     },
     "Packages": {

@@ -6,6 +6,7 @@ A mode ends at its first failure, and the other modes still run.
 import shlex
 
 from rig import ROOT, Failed, Rig, Skipped, run
+from rig.builds import maven
 
 MODES = ["core", "node", "founding", "limping"]
 
@@ -39,3 +40,12 @@ def new_seeds(rig: Rig) -> None:
     if failed:
         raise Failed(f"in {', '.join(failed)}. Each line 'replay:' above runs one failed seed. To run all again: {again}")
     print(f"To run these seeds again: {again}")
+
+
+def seeded_tests(rig: Rig) -> None:
+    rig.option("--seed", None, "default: from the commit's hash", type=int)
+    options = rig.parse(runs_heartwood=False)
+    seed = seed_of_commit() if options.seed is None else options.seed
+    tests = sorted(file.stem for file in ROOT.glob("*/src/test/java/**/*Test.java") if "Seeds.of(" in file.read_text("utf-8"))
+    print(f"To run these tests again: tests/check seeded-tests --seed {seed}")
+    maven("tests", f"-Dtest={','.join(tests)}", "-Dsurefire.failIfNoSpecifiedTests=false", f"-Dtest.seed={seed}", "test")
