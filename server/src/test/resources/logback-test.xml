@@ -4,8 +4,6 @@
       <pattern>%d{HH:mm:ss.SSS} %-5level %logger{20} %msg%n</pattern>
     </encoder>
   </appender>
-  <!-- Commands that throw are part of the tests. -->
-  <logger name="heartwood.server.dispatch.LoopDispatcher" level="off"/>
   <root level="warn">
     <appender-ref ref="console" />
   </root>

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.server.dispatch.client.InFlightCommands.Lane;
 import heartwood.server.net.connection.Recipient;
+import heartwood.testsupport.TestLog;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -239,9 +240,14 @@ class ConnectionTest {
 
   // ---- Invariants ----
 
+  private void expectFaults() {
+    rig.onFault = faults::add;
+    TestLog.current().allowErrors("internal error, connection closed");
+  }
+
   @Test
   void replyWithoutACommandClosesOnlyItsConnection() {
-    rig.onFault = faults::add;
+    expectFaults();
     other.send("SET k 1");
     Recipient victim = (Recipient) client.atNode();
 
@@ -257,7 +263,7 @@ class ConnectionTest {
 
   @Test
   void faultOfAForwardedClientClosesItsLinkAndLeavesNoBacklog() {
-    rig.onFault = faults::add;
+    expectFaults();
     rig.isDiskStuck = true;
     client.viaFollower().send("SET k 1", "GET");
     rig.settle();
@@ -271,7 +277,7 @@ class ConnectionTest {
 
   @Test
   void lostWakeUpIsFoundAndClosesItsConnection() {
-    rig.onFault = faults::add;
+    expectFaults();
     client.send("GET k", "SET k 1");
     rig.settleButLoop();
     rig.loop.removeFirst().run(); // The reply to GET.

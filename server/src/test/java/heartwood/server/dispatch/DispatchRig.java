@@ -52,6 +52,7 @@ import heartwood.server.version.ClusterVersion;
 import heartwood.storage.Applied;
 import heartwood.storage.memory.MemoryTables;
 import heartwood.storage.version.VersionedStore;
+import heartwood.testsupport.TestLog;
 import java.time.Clock;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -182,6 +183,7 @@ final class DispatchRig implements NodeListener {
   }
 
   private DispatchRig(long leaderWaitMillis, long backlogBytes, String... flags) {
+    TestLog.current().failOnErrors();
     this.leaderWaitMillis = leaderWaitMillis;
     for (int number = 1; number <= 3; number++) {
       NodeId id = new NodeId(number);

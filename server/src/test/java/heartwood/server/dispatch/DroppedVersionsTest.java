@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import heartwood.server.version.Feature;
+import heartwood.testsupport.TestLog;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -38,6 +39,7 @@ class DroppedVersionsTest {
 
   @Test
   void diffSkipsTheExpiredFieldsOfAnExcludedHash() {
+    TestLog.current().allowErrors("command=timeline"); // The fault of the old version.
     send("TIMELINE PIN a now", "HSET session a 1 b 2", "HPEXPIRE session 10 FIELDS 1 a");
     send("TIMELINE SET history-exclude-pattern session*", "HSET session b 3");
     long dueMillis = current.leader.clockMillis + 10;

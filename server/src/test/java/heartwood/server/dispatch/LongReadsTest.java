@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import heartwood.server.replication.CurrentState;
 import heartwood.server.replication.read.Readers;
 import heartwood.server.report.NodeStatistics.CommandStatistics;
+import heartwood.testsupport.TestLog;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -85,6 +86,7 @@ class LongReadsTest {
     assertThat(heard.get(4)).isEqualTo(":" + (MANY - 1));
     assertThat(heard.get(5)).startsWith("-ERR internal error");
     assertThat(rig.engine.counters().internalErrors.sum()).isEqualTo(1);
+    TestLog.current().allowErrors("command failed");
     assertThat(heard.get(6)).isEqualTo("$1 1");
   }
 

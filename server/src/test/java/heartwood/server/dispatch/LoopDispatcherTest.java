@@ -3,6 +3,7 @@ package heartwood.server.dispatch;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.server.dispatch.consensus.WritePath;
+import heartwood.testsupport.TestLog;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -433,5 +434,6 @@ class LoopDispatcherTest {
 
     assertThat(client.heard).containsExactly("+OK", "-ERR internal error", "$1 1");
     assertThat(rig.engine.counters().internalErrors.sum()).isEqualTo(1);
+    TestLog.current().allowErrors("command failed");
   }
 }

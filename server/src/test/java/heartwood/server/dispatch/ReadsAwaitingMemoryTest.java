@@ -2,6 +2,7 @@ package heartwood.server.dispatch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import heartwood.testsupport.TestLog;
 import org.junit.jupiter.api.Test;
 
 /** A client has not taken its replies: its reads wait, and everything keeps its order. */
@@ -32,6 +33,7 @@ class ReadsAwaitingMemoryTest {
     assertThat(client.heard.get(0)).isEqualTo("$1 1");
     assertThat(client.heard.get(1)).startsWith("-ERR internal error");
     assertThat(rig.engine.counters().internalErrors.sum()).isEqualTo(1);
+    TestLog.current().allowErrors("command failed");
     assertThat(client.heard.get(2)).isEqualTo(":1");
     assertThat(client.heard.get(3)).startsWith("-ERR unknown command 'NO'");
     assertThat(client.heard.get(4)).isEqualTo("$1 1");
