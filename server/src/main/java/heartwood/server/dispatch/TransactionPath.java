@@ -51,7 +51,7 @@ final class TransactionPath {
       client.query().begin();
       Outcome outcome = take(client, spec, request);
       if (client.awaitsReplies()) {
-        return Outcome.AWAITS_REPLIES; // The answer is on its way.
+        return Outcome.AWAITS_REPLIES; // The query is in flight.
       }
       client.query().end();
       return outcome; // The question was refused, or waits for a leader.

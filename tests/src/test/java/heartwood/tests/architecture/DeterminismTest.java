@@ -48,7 +48,7 @@ class DeterminismTest {
           "heartwood.storage.version..");
 
   /**
-   * These classes may call {@link System#nanoTime}, and nothing else that is forbidden. They time
+   * These classes may read a monotonic clock, and do nothing else that is forbidden. They time
    * statistics, reads or checkpoints. A duration must never decide what a write stores.
    */
   private static final Set<String> MEASURE_DURATIONS =
@@ -59,7 +59,6 @@ class DeterminismTest {
           "heartwood.server.replication.EntryProposal",
           "heartwood.server.replication.apply.FeedReaders",
           "heartwood.server.replication.read.LongRead",
-          "heartwood.server.replication.read.LongReads",
           "heartwood.server.replication.read.PreparedReads",
           "heartwood.server.replication.read.PubSubRequests",
           "heartwood.server.replication.read.ReadLimit",
@@ -67,11 +66,11 @@ class DeterminismTest {
           "heartwood.server.replication.SlicedWrite",
           "heartwood.storage.version.CheckpointThread");
 
-  private static final String NANO_TIME = "java.lang.System.nanoTime";
+  private static final Set<String> MONOTONIC_CLOCKS =
+      Set.of("java.lang.System.nanoTime", "heartwood.server.replication.Client.nowNanos");
 
   private static final Set<String> FORBIDDEN_METHODS =
       Set.of(
-          NANO_TIME,
           "java.lang.System.currentTimeMillis",
           "java.lang.Math.random",
           "java.lang.StrictMath.random",
@@ -96,7 +95,7 @@ class DeterminismTest {
     Stream<String> measuring =
         classes.stream()
             .flatMap(each -> each.getAccessesFromSelf().stream())
-            .filter(access -> nameOf(access.getTarget()).equals(NANO_TIME))
+            .filter(access -> MONOTONIC_CLOCKS.contains(nameOf(access.getTarget())))
             .map(DeterminismTest::topLevelCaller);
 
     assertThat(measuring).containsAll(MEASURE_DURATIONS);
@@ -117,8 +116,8 @@ class DeterminismTest {
 
   private static boolean isForbidden(JavaAccess<?> access) {
     String name = nameOf(access.getTarget());
-    if (name.equals(NANO_TIME) && MEASURE_DURATIONS.contains(topLevelCaller(access))) {
-      return false;
+    if (MONOTONIC_CLOCKS.contains(name)) {
+      return !MEASURE_DURATIONS.contains(topLevelCaller(access));
     }
     return FORBIDDEN_METHODS.contains(name)
         || (name.startsWith("java.time.") && name.endsWith(".now"))

@@ -72,7 +72,7 @@ abstract class LoopClient extends DispatchedClient implements Recipient, ReplyRe
 
   /**
    * Ends the client's wait for elements when the node is stopping. The client still gets an element
-   * that is on its way. Otherwise it only sees the connection close, as with Redis.
+   * that is in flight. Otherwise it only sees the connection close, as with Redis.
    */
   final void stopWaiting() {
     isWaitStopped = isWaitingForElements() && context.dispatcher().tryUnblock(this, true);

@@ -15,7 +15,7 @@ class OutboxesTest {
   private final TestClient first = new TestClient("first", loop, outboxes.replyMemory(), answers);
   private final TestClient second = new TestClient("second", loop, outboxes.replyMemory(), answers);
 
-  /** As where a row is damaged behind the head of an array: somebody else is told something. */
+  /** A read may fail after the head of its array. No other reply may begin with that head. */
   @Test
   void unfinishedReplyIsDiscarded() {
     outboxes.begin(first, RespVersion.RESP2).integer(1);
