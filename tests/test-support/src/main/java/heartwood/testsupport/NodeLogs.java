@@ -99,10 +99,13 @@ public final class NodeLogs
     if (store.get(context.getUniqueId()) != null) {
       return;
     }
-    if (context.getExecutionMode() == ExecutionMode.CONCURRENT) {
-      store.put(TestLog.class, new TestLog());
-    }
-    TestLog log = store.computeIfAbsent(TestLog.class, key -> new TestLog(), TestLog.class);
+    // Not computeIfAbsent, because the tests of embedded run on JUnit 5.
+    TestLog shared = store.get(TestLog.class, TestLog.class);
+    TestLog log =
+        shared == null || context.getExecutionMode() == ExecutionMode.CONCURRENT
+            ? new TestLog()
+            : shared;
+    store.put(TestLog.class, log);
     TestLog former = TestLog.makeCurrent(log);
     AutoCloseable end =
         () -> {
