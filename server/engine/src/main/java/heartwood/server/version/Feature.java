@@ -240,7 +240,22 @@ public enum Feature {
   NO_GROUPS_ON_FEEDS(6),
 
   /** An XREADGROUP that begins to wait creates or refreshes its consumer. */
-  WAITING_CONSUMERS(6);
+  WAITING_CONSUMERS(6),
+
+  /** Decimal arithmetic counts steps. */
+  CHARGED_DECIMALS(7),
+
+  /** Commands and library functions whose time exceeded their steps count more steps. */
+  CHARGED_COMPUTING(7),
+
+  /** Destroying a group and trimming many entries unlink a range, which sweeps delete later. */
+  UNLINKED_RANGES(7),
+
+  /** A write whose known size cannot fit into the command budget is refused before its work. */
+  EARLY_REFUSALS(7),
+
+  /** The leader logs a factor for the size limit of history, from what history really stores. */
+  MEASURED_HISTORY(7);
 
   private final int since;
 
