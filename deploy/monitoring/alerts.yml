@@ -133,7 +133,7 @@ groups:
           summary: "{{ $labels.instance }} sees the clocks {{ $value | humanizeDuration }} ahead. Keys and history expire five minutes after the jump, and so do locks taken meanwhile."
           action: "If the date is wrong, correct it or stop the nodes now. If it is right, run RAFT CONFIRMTIME now."
       - alert: HeartwoodInternalErrors
-        expr: increase(heartwood_internal_errors_total[1h]) > 0 or increase(heartwood_connection_faults_total[1h]) > 0
+        expr: increase(heartwood_internal_errors_total[1h]) > 0 or increase(heartwood_connection_faults_total[1h]) > 0 or increase(heartwood_missed_wakeups_total[1h]) > 0
         labels: { severity: warning }
         annotations:
           summary: "Commands or connections have failed on {{ $labels.instance }} because of a bug."

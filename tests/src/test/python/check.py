@@ -71,6 +71,7 @@ GROUPS = {
         "search-speed": ("search_speed", "CPU time of indexed writes and searches beside Kvrocks"),
         "sessions": ("sessions", "CPU time of expiring sessions among 5 million keys, beside Kvrocks"),
         "cpu-cost": ("cpu_cost", "CPU time of SET, GET, HSET, LPUSH, ZADD, XADD and EVAL beside the last release"),
+        "waiting": ("waiting", "CPU time of blocked clients, while idle and for each job, beside Redis"),
         "show-cost": ("diffs", "TIMELINE SHOW in keys of a thousand and of a million elements"),
         "tls-cost": ("tls_cost", "throughput with and without TLS"),
         "tracing-cost": ("java_programs", "tracing must allocate nothing while it is off"),

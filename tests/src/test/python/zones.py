@@ -26,7 +26,7 @@ ROWS: dict[str, tuple[str, tuple[float, ...]]] = {
     "interleaved": ("a pipeline of ten SETs with `PING` or `SELECT` between", (1.7, 2.9)),
     "newConnection": ("100 GETs on a new connection", (1.9, 2.9)),
     "ttl": ("`TTL`, 16 clients", (1.7, 2.8)),
-    "queue": ("`RPUSH` and then `BLPOP` of one list, 16 clients", (4, 6)),
+    "queue": ("`RPUSH` and then `BLPOP` of one list, 16 clients", (2.5, 4.7)),
     "watch": ("`WATCH`, then `GET`, then a transaction", (3.8, 5.5)),
 }
 ETCD_ROWS = list(ROWS)[:4]

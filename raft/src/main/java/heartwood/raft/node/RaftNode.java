@@ -365,11 +365,6 @@ public final class RaftNode {
     return roundTrips.distanceNanos();
   }
 
-  /** Whether saving a round trip is worth some CPU time. Any thread. */
-  public boolean isDistant() {
-    return distanceNanos() >= Pacer.DISTANT_NANOS;
-  }
-
   /** The last round trip to a peer; -1 if none was measured in this role. Any thread. */
   public long roundTripNanos(NodeId peer) {
     return roundTrips.lastNanos(peer);

@@ -272,6 +272,10 @@ final class Metrics {
         "connection_faults_total",
         "Client connections that this node has closed because of a bug",
         statistics.connectionFaults());
+    text.counter(
+        "missed_wakeups_total",
+        "Times that blocked clients were served late, because a bug had lost their wake-up",
+        statistics.missedWakeUps());
     List<CommandStatistics> commands = statistics.executedCommands();
     text.histograms("command_duration_seconds", "Duration of commands on this node, by name");
     for (CommandStatistics command : commands) {

@@ -27,6 +27,9 @@ import heartwood.server.report.CommandObserver;
  * answered, and later ones stay unread until it ends. So it can move to another leader at any time.
  */
 final class BlockingPath {
+  private static final String TOO_MANY_KEYS =
+      "ERR a blocking command can wait for at most " + BlockingRequest.MAX_KEYS + " keys";
+
   private final LoopThreads threads;
   private final Routes routes;
   private final CommandObserver observer;
@@ -71,6 +74,9 @@ final class BlockingPath {
       asked = read(spec, arguments);
     } catch (CommandException e) {
       return localReplies.reject(client, spec, e.reply());
+    }
+    if (asked.keyCount() > BlockingRequest.MAX_KEYS) {
+      return localReplies.reject(client, spec, TOO_MANY_KEYS);
     }
     long now = leaderWait.nowNanos();
     client
@@ -145,6 +151,18 @@ final class BlockingPath {
         && !routes.feeds().tryUnblock(client, withError)) {
       routes.blocked().unblock(client, withError ? Ending.ERROR : Ending.TIMEOUT);
     }
+  }
+
+  /** Ends the local wait of a client that has disconnected. */
+  void onLeft(DispatchedClient client) {
+    threads
+        .raftLoop()
+        .execute(
+            () -> {
+              routes.waits().onLeft(client);
+              routes.feeds().tryUnblock(client, false);
+              routes.blocked().onLeft(client);
+            });
   }
 
   private static BlockingRequest read(CommandSpec spec, Arguments arguments) {

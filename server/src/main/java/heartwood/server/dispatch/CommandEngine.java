@@ -136,7 +136,8 @@ public final class CommandEngine {
             writes,
             state,
             local.table,
-            () -> freeSpace.refusal() == null);
+            () -> freeSpace.refusal() == null,
+            local.counters().missedWakeUps);
     retries.connect(blocked);
     subscribers =
         new SubscriberSync(
@@ -161,7 +162,7 @@ public final class CommandEngine {
             reads,
             new BoundedStaleness(
                 node, clock, raftLoop, apply, completion, settings.maxStalenessMillis()),
-            new ReplicationWaits(node, self, clock, raftLoop, apply, completion),
+            new ReplicationWaits(node, self, clock, apply, completion),
             blocked,
             new FeedWaits(state.feeds(), reads, apply, clock.monotonicNanos()),
             new SliceQueue(
@@ -406,7 +407,7 @@ public final class CommandEngine {
   public Blocking blocking(ClientRegistry own) {
     int[] count = {waitingCount() + state.feeds().blockedCount()};
     Set<WaitedKey> keys = new HashSet<>();
-    routes.blocked().addKeysTo(keys);
+    Set<WaitedKey> keysHere = routes.blocked().keys();
     own.forEach(
         connection -> {
           List<WaitedKey> forwarded =
@@ -416,7 +417,8 @@ public final class CommandEngine {
             keys.addAll(forwarded);
           }
         });
-    return new Blocking(count[0], keys.size());
+    keys.removeIf(keysHere::contains);
+    return new Blocking(count[0], keysHere.size() + keys.size());
   }
 
   /** How many reads after READONLY were refused because the state was too old. */

@@ -12,14 +12,13 @@ import heartwood.server.dispatch.client.Outcome;
 import heartwood.server.keyspace.event.KeyspaceChanges;
 import heartwood.server.leadership.LeaderWait;
 import heartwood.server.replication.CommandBatch;
+import heartwood.server.replication.Deadlines;
 import heartwood.server.replication.apply.FeedReader;
 import heartwood.server.report.CommandObserver;
 import heartwood.server.tracking.TrackingTable;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Takes reads of the change feed, which the client's own node answers. Like a blocking command,
@@ -29,9 +28,6 @@ import org.jspecify.annotations.Nullable;
  * command, which takes the usual route.
  */
 final class FeedPath {
-  /** A longer timeout counts as none, so that its deadline cannot overflow. */
-  private static final long MAX_TIMEOUT_MILLIS = TimeUnit.DAYS.toMillis(36_500);
-
   private final Routes routes;
   private final CommandObserver observer;
   private final LeaderWait leaderWait;
@@ -89,17 +85,11 @@ final class FeedPath {
         new FeedReader(
             batch,
             wait != null,
-            deadlineNanos(wait, now),
+            Deadlines.after(now, wait == null ? 0 : wait.timeoutMillis()),
             () -> routes.completion().giveBack(List.of(batch)),
             invalidation(client, spec, arguments));
     threads.raftLoop().execute(() -> routes.feeds().add(reader));
     return Outcome.TAKEN;
-  }
-
-  private static long deadlineNanos(@Nullable BlockingRequest wait, long nowNanos) {
-    return wait == null || wait.timeoutMillis() == 0 || wait.timeoutMillis() > MAX_TIMEOUT_MILLIS
-        ? FeedReader.FOR_EVER
-        : nowNanos + TimeUnit.MILLISECONDS.toNanos(wait.timeoutMillis());
   }
 
   /** No write invalidates the name of a feed, so a caching client must drop its reply at once. */

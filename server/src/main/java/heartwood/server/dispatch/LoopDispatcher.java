@@ -603,6 +603,11 @@ public final class LoopDispatcher implements Dispatcher {
   }
 
   @Override
+  public void onWaiterLeft(DispatchedClient client) {
+    blocking.onLeft(client);
+  }
+
+  @Override
   public void onReturning(int moreClients) {
     returningCount += moreClients;
   }

@@ -320,7 +320,13 @@ final class PeerServer {
           older.close();
         }
         ForwardServer newest = forwards;
-        ctx.channel().closeFuture().addListener(closed -> newestForwards.remove(key(said), newest));
+        ctx.channel()
+            .closeFuture()
+            .addListener(
+                closed -> {
+                  newestForwards.remove(key(said), newest);
+                  newest.onClosed();
+                });
       } else {
         onMet.accept(said.sender());
       }

@@ -60,6 +60,9 @@ public interface NodeStatistics {
   /** Connections that were closed because of a bug. */
   long connectionFaults();
 
+  /** How often blocked clients were found waiting beside an element, because of a bug. */
+  long missedWakeUps();
+
   Blocking blocking();
 
   /** How many scripts the cluster knows. */

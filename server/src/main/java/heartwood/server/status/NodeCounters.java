@@ -147,6 +147,11 @@ public final class NodeCounters implements NodeStatistics {
   }
 
   @Override
+  public long missedWakeUps() {
+    return keyspace.missedWakeUps.sum();
+  }
+
+  @Override
   public TlsStatus tls() {
     return network.tls().status();
   }

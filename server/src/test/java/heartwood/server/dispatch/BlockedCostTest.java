@@ -2,11 +2,15 @@ package heartwood.server.dispatch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import heartwood.server.command.BlockingRequest;
+import java.util.function.IntFunction;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Scripts and transactions wake only the blocked clients of the keys that they write. */
+/** A blocked client costs only what concerns its keys, and its group. */
 class BlockedCostTest {
   private static final String PUSH = "redis.call('RPUSH','q','a','b')";
 
@@ -53,12 +57,74 @@ class BlockedCostTest {
     assertThat(reader.heard).endsWith("*1 *2 $1 s *1 *2 $3 1-0 *2 $1 f $1 v");
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"XREAD", "XREADGROUP GROUP g c", "XREADGROUP GROUP g c CLAIM 60000"})
+  void silenceCostsTheSameForAnyNumberOfStreams(String command) {
+    ScriptedClient worker = waitOnStreams(command, 1000);
+    long before = rig.rowReadCount;
+
+    for (int i = 0; i < 100; i++) {
+      rig.monotonicNanos += 10_000_000;
+      rig.clockMillis += 10;
+      rig.tick();
+    }
+
+    assertThat(rig.rowReadCount - before).isLessThan(500);
+    assertThat(worker.heard).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"XREAD", "XREADGROUP GROUP g c"})
+  void aWriteThatServesNoClientChecksOnlyItsOwnKey(String command) {
+    waitOnStreams(command, 300);
+    rowReadsOf("EVAL return 1 {s}7"); // The leader may guess once that this serves a reader.
+
+    assertThat(rowReadsOf("EXPIRE {s}7 1000;XTRIM {s}7 MAXLEN 0")).isLessThan(50);
+  }
+
+  private ScriptedClient waitOnStreams(String command, int count) {
+    String keys = words(count, i -> "{s}" + i);
+    send(writer, words(count, i -> "XGROUP CREATE {s}" + i + " g $ MKSTREAM;").split("; ?", 0));
+    send(writer, words(count, i -> "XGROUP CREATECONSUMER {s}" + i + " g c;").split("; ?", 0));
+    rig.state.store().checkpoint(); // Only the rows of the tables are counted.
+    String ids = words(count, i -> command.equals("XREAD") ? "$" : ">");
+    return send(rig.client(), command + " BLOCK 0 STREAMS " + keys + " " + ids);
+  }
+
+  private static String words(int count, IntFunction<String> word) {
+    return IntStream.range(0, count).mapToObj(word).collect(Collectors.joining(" "));
+  }
+
   @Test
-  void aScriptThatWritesMoreKeysThanAreRecordedWakesClientsToo() {
-    ScriptedClient worker = send(rig.client(), "BLPOP q 0");
+  void aJobReadsEachQueueOfItsWorkerAFewTimes() {
+    String pop = "BRPOP " + words(300, i -> "{q}" + i) + " 0";
+    send(rig.client(), pop);
+    ScriptedClient worker = send(rig.client(), pop);
 
-    send(writer, "EVAL for\ti=0,10000\tdo\tredis.call('SET',i,i)end;" + PUSH + " 0");
+    assertThat(rowReadsOf("LPUSH {q}299 job")).isLessThan(3 * 300);
+    assertThat(worker.heard).isEmpty();
+  }
 
-    assertThat(worker.heard).containsExactly("*2 $1 q $1 a");
+  @Test
+  void workOfOneGroupChecksNoOtherGroup() {
+    send(writer, "XADD s 1 f v", "XGROUP CREATE s busy 0");
+    for (int i = 0; i < 200; i++) {
+      send(writer, "XGROUP CREATE s g" + i + " $");
+      send(rig.client(), "XREADGROUP GROUP g" + i + " c BLOCK 0 STREAMS s >");
+    }
+    rig.state.store().checkpoint();
+
+    assertThat(rowReadsOf("XREADGROUP GROUP busy c STREAMS s >;XACK s busy 1")).isLessThan(50);
+    assertThat(rowReadsOf("XADD s 2 f v")).isBetween(200L, 20L * 200);
+    assertThat(rig.engine.waitingCount()).isZero();
+  }
+
+  @Test
+  void tooManyKeysAreRefused() {
+    String pop = "BLPOP" + " q".repeat(BlockingRequest.MAX_KEYS);
+
+    assertThat(send(rig.client(), pop + " 0").heard).isEmpty();
+    assertThat(send(rig.client(), pop + " q 0").heard)
+        .containsExactly("-ERR a blocking command can wait for at most 20000 keys");
   }
 }

@@ -417,12 +417,15 @@ final class KeyspaceProcess {
     CommandBatch batch = new CommandBatch();
     Arguments arguments = request.arguments();
     batch.addWrite(connection.atNode(), requireNonNull(table.lookup(arguments)), arguments);
-    return !engine().state().blocking().isReady(batch, false, false, 0);
+    return !engine().state().blocking().isReady(batch, false);
   }
 
   /** Handles a Raft tick. Called on the raft loop. */
   void onTick() {
     engine().tick();
+    if (engine().counters().missedWakeUps.sum() > 0) {
+      throw new SimulationFailure("missed wake-up at " + id());
+    }
     ticks++;
     if (ticks % DISPATCHER_TICKS == 0) {
       clientLoop.execute(context()::tick);

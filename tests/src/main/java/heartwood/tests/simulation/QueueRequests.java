@@ -42,7 +42,8 @@ final class QueueRequests {
   KeyspaceRequest any() {
     String queue = any(QUEUES);
     return switch (random.below(16)) {
-      case 0, 1, 2 -> push(queue);
+      case 0, 1 -> push(queue);
+      case 2 -> pushUndeclared(queue);
       case 3 -> pushTwo(queue);
       case 4 -> pop(random.chance(0.5) ? queue : MOVED_TO);
       case 5 -> list(random.chance(0.5) ? queue : MOVED_TO);
@@ -82,6 +83,16 @@ final class QueueRequests {
     String element = newElement.get();
     return request(
         List.of("RPUSH", queue, element),
+        QueueCall.push(queue, List.of(element)),
+        element,
+        Form.INTEGER);
+  }
+
+  /** The leader cannot see this push coming, so only the key's signal wakes its clients. */
+  private KeyspaceRequest pushUndeclared(String queue) {
+    String element = newElement.get();
+    return request(
+        List.of("EVAL", "return redis.call('RPUSH', unpack(ARGV))", "1", PREFIX, queue, element),
         QueueCall.push(queue, List.of(element)),
         element,
         Form.INTEGER);

@@ -103,7 +103,13 @@ final class SimWire implements ReplyLink {
     isBroken = true;
     commands.maybeDropRest();
     replies.maybeDropRest();
-    later(leader, random.skewedUpTo(1_000_000), () -> isOpenAtLeader = false);
+    later(
+        leader,
+        random.skewedUpTo(1_000_000),
+        () -> {
+          isOpenAtLeader = false;
+          server.onClosed();
+        });
     later(
         follower,
         random.skewedUpTo(random.chance(0.2) ? 2_000_000 : 5_000),

@@ -46,7 +46,10 @@ class FeatureVersionsTest {
 
   /** The features of the next version. A new feature goes here. */
   private static final String UNRELEASED =
-      "CHARGED_DECIMALS CHARGED_COMPUTING UNLINKED_RANGES EARLY_REFUSALS MEASURED_HISTORY";
+      """
+      BOUNDED_CLAIMS CHARGED_DECIMALS CHARGED_COMPUTING UNLINKED_RANGES EARLY_REFUSALS
+      MEASURED_HISTORY
+      """;
 
   @Test
   void everyFeatureHasItsPinnedVersion() {

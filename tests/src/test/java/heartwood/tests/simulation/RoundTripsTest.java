@@ -44,7 +44,7 @@ class RoundTripsTest {
           new Work("SET z:k 1;SELECT 0;".repeat(10), 1, Connections.OWN, 1.7, 2.9),
           new Work("GET z:k;".repeat(100), 1, Connections.NEW, 1.9, 2.9),
           new Work("TTL z:n", 16, Connections.OWN, 1.7, 2.8),
-          new Work("RPUSH z:list 1|BLPOP z:list 0", 16, Connections.OWN, 4, 6),
+          new Work("RPUSH z:list 1|BLPOP z:list 0", 16, Connections.OWN, 2.5, 4.7),
           new Work("WATCH z:k|GET z:k|MULTI;SET z:k 1;EXEC", 1, Connections.OWN, 3.8, 5.5));
 
   @Test

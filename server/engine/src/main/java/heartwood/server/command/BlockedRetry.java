@@ -11,7 +11,6 @@ import heartwood.server.keyspace.limit.ForbiddenKeyException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.BitSet;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The internal command that retries a waiting client's blocking command. The leader puts it into
@@ -24,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * {@code client} is the client's number within the entry. {@code first} is 1 if the client has just
- * sent the command, see {@link BlockingRequest.Readiness}. {@code ticket} lets the node that
+ * sent the command, see {@link BlockingRequest.KeySupply}. {@code ticket} lets the node that
  * forwarded the command recognize its attempt; it is 0 if the command was not forwarded. A ticket
  * alone is a fence: it does nothing, and no command with that ticket or an earlier one of the same
  * event loop follows it.
@@ -122,17 +121,11 @@ public final class BlockedRetry {
   }
 
   private static void maybeRecordArrival(CommandSpec spec, Arguments args, Keyspace keyspace) {
-    BlockingRequest.Arrival arrival = dueArrival(spec, args, keyspace);
-    if (arrival != null && keyspace.rights().allows(args)) {
+    BlockingRequest.Arrival arrival = requestOf(spec, args).arrival();
+    if (arrival != null && arrival.isDue(args, keyspace) && keyspace.rights().allows(args)) {
       keyspace.writer().recorder().beginWrite(spec.id(), WriteKind.READS_KEY);
       arrival.record(args, keyspace);
     }
-  }
-
-  private static BlockingRequest.@Nullable Arrival dueArrival(
-      CommandSpec spec, Arguments args, Keyspace keyspace) {
-    BlockingRequest.Arrival arrival = requestOf(spec, args).arrival();
-    return arrival != null && arrival.isDue(args, keyspace) ? arrival : null;
   }
 
   /** Whether the last attempt answered its client, with an element or an error. */
@@ -140,24 +133,12 @@ public final class BlockedRetry {
     return isDone;
   }
 
-  /** Whether an attempt would reply now, or record the client's arrival if there is space. */
-  public static boolean isDue(
-      CommandSpec spec,
-      Arguments args,
-      int database,
-      Keyspace keyspace,
-      boolean isFirst,
-      boolean hasSpace) {
-    return isReady(spec, args, database, keyspace, isFirst)
-        || (isFirst && hasSpace && dueArrival(spec, args, keyspace) != null);
-  }
-
   /** Whether a blocking command would do something now, or reply with an error. */
-  private static boolean isReady(
+  public static boolean isReady(
       CommandSpec spec, Arguments args, int database, Keyspace keyspace, boolean isFirst) {
     keyspace.databases().select(database);
     try {
-      return requestOf(spec, args).readiness().isReady(args, keyspace, isFirst);
+      return requestOf(spec, args).isReady(args, keyspace, isFirst);
     } catch (CommandException | WrongTypeException | ForbiddenKeyException e) {
       return true;
     }

@@ -19,10 +19,9 @@ import org.jspecify.annotations.Nullable;
  * @param isInSeconds whether the argument is in fractional seconds rather than milliseconds
  * @param firstKey the position of the first key to take elements from
  * @param keyCount the number of consecutive keys
- * @param readiness checks whether the command would do something now
- * @param group identifies the clients that wait for the same elements of a key: empty, or made from
- *     the name of a consumer group
- * @param isTimed whether the command may become ready as time passes, without any write
+ * @param supply checks what one key holds for the command
+ * @param group the name of the consumer group, or null
+ * @param minIdleMillis the argument of CLAIM, or {@link #NO_CLAIM}
  * @param beginning builds the arguments to use while the client waits; null if they do not change
  * @param arrival what the command writes when it begins to wait; null if nothing
  */
@@ -32,13 +31,18 @@ public record BlockingRequest(
     boolean isInSeconds,
     int firstKey,
     int keyCount,
-    Readiness readiness,
-    ByteBuffer group,
-    boolean isTimed,
+    KeySupply supply,
+    @Nullable ByteBuffer group,
+    long minIdleMillis,
     @Nullable Beginning beginning,
     @Nullable Arrival arrival) {
-  /** The group of clients that wait for any element of a key. */
-  public static final ByteBuffer EVERYONE = ByteBuffer.allocate(0).asReadOnlyBuffer();
+  /** The most keys that a client may wait for. A node checks all of them in one go. */
+  public static final int MAX_KEYS = 20_000;
+
+  public static final long NO_CLAIM = -1;
+
+  /** From {@link KeySupply}: this request gets a reply at once, though the key has no element. */
+  public static final long REPLIES = -1;
 
   private static final BigDecimal MILLIS = BigDecimal.valueOf(TimeUnit.SECONDS.toMillis(1));
   private static final BigDecimal MAX_MILLIS = BigDecimal.valueOf(Long.MAX_VALUE / 1_000_000);
@@ -55,14 +59,18 @@ public record BlockingRequest(
     @Nullable BlockingRequest read(Arguments args);
   }
 
-  /** Checks whether a command would do something now. It only reads. */
+  /** Checks what one key holds for a command. It only reads. */
   @FunctionalInterface
-  public interface Readiness {
+  public interface KeySupply {
     /**
+     * Returns about how many elements the key has, 0 for none, or {@link #REPLIES}. It may throw
+     * the command's error. If time alone can change the result, the keyspace's clock learns when.
+     *
+     * @param keyIndex 0 for the first key
      * @param isFirst whether the client has just sent the command: then it also gets the error
      *     about a key of another type. A client that is already blocked keeps waiting instead
      */
-    boolean isReady(Arguments args, Keyspace keyspace, boolean isFirst);
+    long count(Arguments args, int keyIndex, Keyspace keyspace, boolean isFirst);
   }
 
   /** Resolves arguments that refer to the current state, such as "from now on". It only reads. */
@@ -93,10 +101,10 @@ public record BlockingRequest(
         true,
         firstKey,
         keyCount,
-        (present, keyspace, isFirst) ->
-            isAnyOf(type, present, firstKey, keyCount, keyspace, isFirst),
-        EVERYONE,
-        false,
+        (present, index, keyspace, isFirst) ->
+            countOf(type, keyspace.find(present.bytes(firstKey + index)), isFirst),
+        null,
+        NO_CLAIM,
         null,
         null);
   }
@@ -135,20 +143,25 @@ public record BlockingRequest(
     return Arguments.of(changed);
   }
 
-  private static boolean isAnyOf(
-      KeyType type,
-      Arguments args,
-      int firstKey,
-      int keyCount,
-      Keyspace keyspace,
-      boolean isFirst) {
-    for (int i = firstKey; i < firstKey + keyCount; i++) {
-      KeyEntry entry = keyspace.find(args.bytes(i));
-      @Nullable KeyType found = entry.type();
-      if (found != null && (isFirst || found == type)) {
-        return true;
-      }
+  private static long countOf(KeyType type, KeyEntry entry, boolean isFirst) {
+    if (entry.type() == type) {
+      return Math.max(1, entry.size());
     }
-    return false;
+    return isFirst && entry.exists() ? REPLIES : 0;
+  }
+
+  /** Whether the command takes from each key that has elements, and not only from the first. */
+  public boolean takesFromAllKeys() {
+    return group != null;
+  }
+
+  /** Whether the command would reply now. It may throw the command's error. */
+  public boolean isReady(Arguments args, Keyspace keyspace, boolean isFirst) {
+    boolean isReady = false;
+    // In a retry, the rows that this reads count as steps. So it cannot stop any earlier.
+    for (int i = 0; i < keyCount && (!isReady || takesFromAllKeys()); i++) {
+      isReady |= supply.count(args, i, keyspace, isFirst) != 0;
+    }
+    return isReady;
   }
 }

@@ -36,7 +36,7 @@ public final class Databases {
   public void flush(int database) {
     keyspace.importMode().requireWritable();
     keyspace.writer().flush();
-    keyspace.changes().addAll();
+    keyspace.changes().addAll(database);
     NamespaceCounts dead = counts(database);
     boolean hadIndexes = keyspace.indexes().dropAll(dead.namespace);
     if (dead.keys() == 0 && !hadIndexes) {
@@ -54,7 +54,8 @@ public final class Databases {
     keyspace.importMode().requireWritable();
     keyspace.writer().flush();
     keyspace.writer().onWrite();
-    keyspace.changes().addAll();
+    keyspace.changes().addAll(first);
+    keyspace.changes().addAll(second);
     if (keyspace.has(Feature.COMPLETE_WATCH)) {
       if (first == second) {
         return; // The keys keep their revisions.

@@ -58,6 +58,9 @@ public final class KeyEntry {
 
   long storedVersion;
 
+  /** See {@link #wakeOnly}. */
+  byte @Nullable [] onlyGroup;
+
   private @Nullable Exclusion exclusion;
   private @Nullable Exclusions searchedExclusions;
   private long version;
@@ -193,6 +196,11 @@ public final class KeyEntry {
   }
 
   /** Whether the key exists at the command's stamp. */
+  /** Says that this command's changes can serve only the blocked clients of one consumer group. */
+  public void wakeOnly(byte[] group) {
+    onlyGroup = group;
+  }
+
   public boolean exists() {
     return type != null;
   }

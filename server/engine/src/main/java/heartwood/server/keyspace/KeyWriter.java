@@ -3,6 +3,7 @@ package heartwood.server.keyspace;
 import heartwood.server.keyspace.author.WriteRecorder;
 import heartwood.server.keyspace.event.BusiestKeys;
 import heartwood.server.keyspace.event.NotificationClass;
+import heartwood.server.keyspace.event.WriteListener;
 import heartwood.server.keyspace.limit.LargeChangeException;
 import heartwood.server.version.Feature;
 import heartwood.storage.Cursor;
@@ -272,6 +273,10 @@ public final class KeyWriter {
     writeCount++;
     announce(entry, entry.exists(), false);
     keyspace.changes().add(entry.key);
+    WriteListener waiters = keyspace.changes().writeListener();
+    if (waiters != null) {
+      waiters.onWrite(keyspace.databases().numberOf(entry.counts), entry.key, entry.onlyGroup);
+    }
     WriteTxn txn = keyspace.writes();
     CommandClock clock = keyspace.clock();
     if (clock.isDue(entry.goneAt())) {

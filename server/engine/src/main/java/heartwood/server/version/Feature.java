@@ -242,6 +242,9 @@ public enum Feature {
   /** An XREADGROUP that begins to wait creates or refreshes its consumer. */
   WAITING_CONSUMERS(6),
 
+  /** XREADGROUP with CLAIM stops after a batch of pending entries that were deleted. */
+  BOUNDED_CLAIMS(7),
+
   /** Decimal arithmetic counts steps. */
   CHARGED_DECIMALS(7),
 

@@ -48,16 +48,6 @@ final class AddedElements {
     return keys;
   }
 
-  /** All keys that a command names. */
-  List<WaitedKey> allKeys(CommandSpec spec, Arguments args, int database) {
-    List<WaitedKey> keys = new ArrayList<>();
-    spec.findKeys(args, positions);
-    for (int i = 0; i < positions.count(); i++) {
-      keys.add(WaitedKey.at(positions.position(i), args, database));
-    }
-    return keys;
-  }
-
   /** How many elements a command adds, unless its key has another type. */
   static int most(CommandSpec spec, Arguments args) {
     if (spec.has(CommandTrait.PUSHES)) {

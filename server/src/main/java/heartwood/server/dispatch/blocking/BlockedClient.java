@@ -7,7 +7,6 @@ import heartwood.server.replication.CommandBatch;
 import heartwood.server.replication.CommandHeader;
 import heartwood.server.replication.ScheduledRetry;
 import heartwood.server.replication.Ticket;
-import java.nio.ByteBuffer;
 
 /**
  * A client in a blocking command that takes elements, such as BLPOP. Confined to the raft loop,
@@ -18,67 +17,32 @@ final class BlockedClient extends Waiter implements ScheduledRetry {
   private static final int TRY_HEAD_BYTES = 64;
 
   private final BlockedClients owner;
-  private final CommandBatch batch;
-  private final ByteBuffer group;
-  private final boolean isTimed;
   private final Ticket ticket;
-
-  /** Whether the command was never tried. Such a client gets errors about keys of other types. */
-  boolean isFirst = true;
-
-  boolean isInEntry;
 
   /** Identifies the client within one entry. */
   int number;
 
-  BlockedClient(
-      BlockedClients owner,
-      CommandBatch batch,
-      BlockingRequest asked,
-      Ticket ticket,
-      long untilNanos) {
-    super(batch, asked, untilNanos);
+  BlockedClient(BlockedClients owner, CommandBatch batch, BlockingRequest asked, Ticket ticket) {
+    super(batch, asked);
     this.ticket = ticket;
     this.owner = owner;
-    this.batch = batch;
-    this.group = asked.group();
-    this.isTimed = asked.isTimed();
   }
 
   @Override
-  boolean mayBeServed() {
-    return isInEntry;
-  }
-
-  /** The client's consumer group, or {@link BlockingRequest#EVERYONE}. */
-  ByteBuffer group() {
-    return group;
-  }
-
-  /** See {@link BlockingRequest#isTimed}. */
-  boolean isTimed() {
-    return isTimed;
-  }
-
-  boolean isOfGroup() {
-    return !group.equals(BlockingRequest.EVERYONE);
+  void serve() {
+    owner.makeDue(this);
   }
 
   /** The maximum size of a retry in an entry. */
   int tryBytes() {
-    return TRY_HEAD_BYTES + batch.maxLoggedBytes();
-  }
-
-  @Override
-  public CommandBatch batch() {
-    return batch;
+    return TRY_HEAD_BYTES + batch().maxLoggedBytes();
   }
 
   @Override
   public byte[] logCommand() {
     Arguments request =
         BlockedRetry.request(ticket.number(), number, spec(), args(), database(), isFirst);
-    int user = batch.user(0);
+    int user = batch().user(0);
     int bytes = CommandHeader.bytes(user) + (int) Arguments.encodedBytes(request);
     byte[] command = new byte[bytes];
     CommandBatch.encode(owner.retrySpec(), database(), user, request, command, 0);
@@ -92,7 +56,7 @@ final class BlockedClient extends Waiter implements ScheduledRetry {
 
   @Override
   public void skipped() {
-    owner.skipped(this);
+    owner.makeDue(this);
   }
 
   @Override

@@ -5,25 +5,23 @@ import heartwood.server.command.BlockedRetry;
 import heartwood.server.command.BlockingRequest;
 import heartwood.server.command.CommandSpec;
 import heartwood.server.command.CommandTable;
+import heartwood.server.dispatch.blocking.Waiter.State;
 import heartwood.server.dispatch.client.BlockedState.Ending;
 import heartwood.server.dispatch.client.DispatchedClient;
 import heartwood.server.dispatch.client.WaitedKey;
 import heartwood.server.dispatch.consensus.BatchCompletion;
 import heartwood.server.dispatch.consensus.WritePath;
-import heartwood.server.keyspace.Keyspace;
 import heartwood.server.replication.CommandBatch;
 import heartwood.server.replication.EntryProposal.Tries;
 import heartwood.server.replication.Ticket;
+import heartwood.server.replication.apply.BlockedExecution;
+import heartwood.server.replication.apply.BlockedExecution.Supply;
 import heartwood.server.replication.apply.ReplicatedKeyspace;
-import java.nio.ByteBuffer;
-import java.util.ArrayList;
-import java.util.BitSet;
-import java.util.LinkedHashSet;
+import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
-import java.util.function.BiConsumer;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -33,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * a method says any thread.
  *
  * <p>Some commands only read, such as XREAD. Their clients never appear in an entry; see {@link
- * BlockedReaders}.
+ * BlockedReader}.
  *
  * <p>When a command is proposed that may add elements to a key, the entry also contains the
  * commands of the clients that wait for the key, oldest first, directly after that command. So a
@@ -50,43 +48,32 @@ import org.jspecify.annotations.Nullable;
  *       for the end of that entry.
  *   <li>No client gets an empty reply before it has been checked once, however short its timeout
  *       is.
- *   <li>No client waits for long while an element is available. A client is checked on the apply
- *       thread after all entries that were open when it began to wait, since these do not include
- *       it; and again when it comes back from an entry. When a client was served, or leaves an
- *       element behind, the next one for the same key is checked.
+ *   <li>No client waits while an element is available. All its keys are checked when it begins to
+ *       wait. After that a queue is checked when its key is written, when its timer is due, and
+ *       when a client that should have taken an element has come back: see {@link WaitQueue}.
  *   <li>No entry tries a client that is known to have disconnected, and only entries of one term
  *       try a client. The client's node relies on both: see {@code ForwardOutcomes}.
  * </ol>
  */
-public final class BlockedClients extends Waiters<BlockedClient> implements WritePath.Retries {
-  /** How often to check that a consumer group still exists, because its key may expire. */
-  private static final long GROUP_CHECK_NANOS = TimeUnit.SECONDS.toNanos(1);
-
+public final class BlockedClients implements WritePath.Retries {
+  private final RaftNode node;
   private final Executor raftLoop;
   private final Executor apply;
   private final BatchCompletion completion;
   private final WritePath writes;
-  private final BooleanSupplier isDistant;
   private final BooleanSupplier hasSpace;
-  private final ReplicatedKeyspace state;
+  private final BlockedExecution execution;
   private final CommandSpec retrySpec;
-  private final BlockedReaders readers;
   private final AddedElements added = new AddedElements();
+  private final WaitQueues queues = new WaitQueues();
+  private final QueueChecks checks;
+  private final Waiters waiters;
+  private final BlockedReader.Shared readers;
 
-  private final WaitQueues waitQueues = new WaitQueues();
+  /** The clients that the next entry retries. It also has some that are no longer due. */
+  private final ArrayDeque<BlockedClient> due = new ArrayDeque<>();
 
-  /** Clients that will be checked in this turn of the loop. */
-  private final List<BlockedClient> unchecked = new ArrayList<>();
-
-  /** Clients whose check found elements. The next entry retries their commands. */
-  private final Set<BlockedClient> due = new LinkedHashSet<>();
-
-  /** The clients that wait for a consumer group, which may disappear. */
-  private int groupClientCount;
-
-  private long lastGroupCheckNanos;
-
-  /** The size of the largest retry since {@link #clients} was last empty. */
+  /** The size of the largest retry since no client waited. */
   private int longestTryBytes;
 
   public BlockedClients(
@@ -97,17 +84,27 @@ public final class BlockedClients extends Waiters<BlockedClient> implements Writ
       WritePath writes,
       ReplicatedKeyspace state,
       CommandTable table,
-      BooleanSupplier hasSpace) {
-    super(node, apply, completion);
+      BooleanSupplier hasSpace,
+      LongAdder missedWakeUps) {
+    this.node = node;
     this.raftLoop = raftLoop;
     this.apply = apply;
     this.completion = completion;
     this.writes = writes;
-    this.isDistant = node::isDistant;
     this.hasSpace = hasSpace;
-    this.state = state;
+    this.execution = state.blocking();
     this.retrySpec = BlockedRetry.of(table);
-    this.readers = new BlockedReaders(node, raftLoop, apply, completion, writes, state);
+    this.checks =
+        new QueueChecks(
+            raftLoop,
+            apply,
+            execution,
+            () -> Math.max(writes.clockMillis(), state.applied().present().stampMillis()),
+            missedWakeUps,
+            writes::maybePropose);
+    this.waiters = new Waiters(node, apply, completion, queues, checks);
+    this.readers = new BlockedReader.Shared(raftLoop, apply, writes, execution, waiters);
+    state.listeners().onWrites(new KeySignals(queues, raftLoop, checks::signal));
   }
 
   /** The command that tries a client's command again. */
@@ -117,13 +114,12 @@ public final class BlockedClients extends Waiters<BlockedClient> implements Writ
 
   /** How many clients wait. Any thread. */
   public int count() {
-    return clients.size() + readers.clients.size();
+    return waiters.count();
   }
 
-  /** Adds the keys that clients wait for to a set. Any thread. */
-  public void addKeysTo(Set<WaitedKey> keys) {
-    List.copyOf(clients.values()).forEach(each -> keys.addAll(each.keys()));
-    List.copyOf(readers.clients.values()).forEach(each -> keys.addAll(each.keys()));
+  /** A view of the keys that clients wait for. Any thread. */
+  public Set<WaitedKey> keys() {
+    return queues.keys();
   }
 
   /**
@@ -133,163 +129,90 @@ public final class BlockedClients extends Waiters<BlockedClient> implements Writ
    * @param beginNanos when the wait began, by the monotonic clock
    */
   public void add(CommandBatch batch, BlockingRequest asked, Ticket ticket, long beginNanos) {
-    long untilNanos =
-        asked.timeoutMillis() == 0
-            ? Waiter.FOR_EVER
-            : beginNanos + TimeUnit.MILLISECONDS.toNanos(asked.timeoutMillis());
     if (!batch.isWrite(0)) {
-      readers.add(batch, asked, untilNanos);
+      BlockedReader reader = new BlockedReader(readers, batch, asked);
+      waiters.add(reader, beginNanos);
+      reader.begin(node);
       return;
     }
-    BlockedClient blocked = new BlockedClient(this, batch, asked, ticket, untilNanos);
-    longestTryBytes = Math.max(clients.isEmpty() ? 0 : longestTryBytes, blocked.tryBytes());
-    clients.put(blocked.client(), blocked);
-    groupClientCount += blocked.isOfGroup() ? 1 : 0;
-    waitQueues.add(blocked);
-    goOn(blocked);
-  }
-
-  /** Begins or resumes a client's wait, unless the wait has to end. */
-  private void goOn(BlockedClient blocked) {
-    if (!tryEnd(blocked)) {
-      check(blocked);
+    BlockedClient blocked = new BlockedClient(this, batch, asked, ticket);
+    longestTryBytes = Math.max(count() == 0 ? 0 : longestTryBytes, blocked.tryBytes());
+    waiters.add(blocked, beginNanos);
+    if (!waiters.tryEnd(blocked)) {
+      checkAllKeys(blocked, true);
     }
   }
 
   /**
-   * Checks for an element once all currently open entries are applied. Clients that begin to wait
-   * together are checked together.
+   * The check does not wait for the open entries, which saves a round trip. If they add an element,
+   * its key is signalled. If they take one, the retry does nothing.
+   *
+   * @param mayDefer whether to check once more if older clients will take all that is found
    */
-  private void check(BlockedClient blocked) {
-    if (unchecked.isEmpty()) {
-      raftLoop.execute(this::checkAll);
-    }
-    unchecked.add(blocked);
+  private void checkAllKeys(BlockedClient blocked, boolean mayDefer) {
+    checks.add(
+        clockMillis -> {
+          FirstCheck found =
+              FirstCheck.run(execution, blocked, hasSpace.getAsBoolean(), clockMillis);
+          return new QueueChecks.Result(
+              found.rowCount(), () -> onAllKeysChecked(blocked, found, mayDefer));
+        });
   }
 
-  private void checkAll() {
-    List<BlockedClient> batch = List.copyOf(unchecked);
-    unchecked.clear();
-    if (isDistant.getAsBoolean() && writes.hasOpenEntries()) {
-      apply.execute(checkOf(batch, this::onCheckedEarly));
+  private void onAllKeysChecked(BlockedClient blocked, FirstCheck found, boolean mayDefer) {
+    boolean hasElements = false;
+    boolean isDue = found.needsEntry();
+    for (int i = 0; i < found.supplies().size(); i++) {
+      Supply supply = found.supplies().get(i);
+      hasElements |= supply.count() > 0;
+      isDue |= checks.tryOffer(blocked.places.get(i).queue, supply); // Older clients come first.
     }
-    writes.afterOpenEntries(checkOf(batch, this::onChecked));
-  }
-
-  /** Makes a task for the apply thread. The raft loop gets whether each client has an element. */
-  private Runnable checkOf(List<BlockedClient> batch, BiConsumer<BlockedClient, Boolean> then) {
-    BitSet isFirst = new BitSet(batch.size());
-    for (int i = 0; i < batch.size(); i++) {
-      isFirst.set(i, batch.get(i).isFirst);
+    if (!isUnchecked(blocked)) {
+      return;
     }
-    long clockMillis = writes.clockMillis(); // On an idle cluster, the log's time stands still.
-    return () -> {
-      BitSet isReady = new BitSet(batch.size());
-      for (int i = 0; i < batch.size(); i++) {
-        isReady.set(
-            i,
-            state
-                .blocking()
-                .isReady(
-                    batch.get(i).batch(), isFirst.get(i), hasSpace.getAsBoolean(), clockMillis));
-      }
-      raftLoop.execute(
-          () -> {
-            for (int i = 0; i < batch.size(); i++) {
-              then.accept(batch.get(i), isReady.get(i));
-            }
-          });
-    };
-  }
-
-  /**
-   * A check before the open entries saves a round trip. They may add an element, so only a positive
-   * result counts. They may also take it: then the retry does nothing.
-   */
-  private void onCheckedEarly(BlockedClient blocked, boolean isReady) {
-    if (isReady
-        && blocked.isFirst
-        && clients.get(blocked.client()) == blocked
-        && waitQueues.areAllBefore(blocked, other -> other.isInEntry || due.contains(other))) {
-      onChecked(blocked, true);
+    if (isDue || (hasElements && !mayDefer)) {
+      makeDue(blocked);
+    } else if (hasElements) {
+      // A retry would find nothing. But the client may time out only once the keys were empty.
+      blocked.become(State.IDLE);
+      raftLoop.execute(() -> writes.afterOpenEntries(() -> checkAgain(blocked))); // Proposes first.
+    } else {
+      waiters.rest(blocked);
     }
   }
 
-  private void onChecked(BlockedClient blocked, boolean isReady) {
-    if (!isReady) {
-      boolean wasFirst = blocked.isFirst && !blocked.isInEntry;
-      blocked.isFirst = false;
-      if (wasFirst && blocked.ending != null && clients.get(blocked.client()) == blocked) {
-        goOn(blocked);
-      }
-    } else if (clients.get(blocked.client()) != blocked) {
-      blocked.keys().forEach(this::checkNext); // The client left without taking the element.
-    } else if (!blocked.isInEntry && due.add(blocked)) {
-      writes.maybePropose();
-    }
+  /** On the apply thread. */
+  private void checkAgain(BlockedClient blocked) {
+    raftLoop.execute(
+        () -> {
+          if (isUnchecked(blocked)) {
+            checkAllKeys(blocked, false);
+          }
+        });
+  }
+
+  private static boolean isUnchecked(BlockedClient blocked) {
+    return blocked.isFirst && (blocked.state() == State.NEW || blocked.state() == State.IDLE);
+  }
+
+  /** The next entry retries the client. Its timeout waits, or it might hide an element. */
+  void makeDue(BlockedClient blocked) {
+    blocked.become(State.DUE);
+    due.addLast(blocked);
   }
 
   /** Called on the apply thread after an entry that retries the client's command was applied. */
   void tried(BlockedClient blocked, boolean isDone) {
-    raftLoop.execute(() -> onTried(blocked, isDone));
+    raftLoop.execute(isDone ? () -> waiters.remove(blocked) : () -> waiters.rest(blocked));
   }
 
   /** Called when an entry that retries the client's command has failed. */
   void failed(BlockedClient blocked, boolean isUnknown) {
     if (isUnknown) {
-      remove(blocked);
+      waiters.remove(blocked);
       apply.execute(() -> completion.unknown(List.of(blocked.batch())));
-    } else {
-      onTried(blocked, false);
-    }
-  }
-
-  /** The next entry retries the client first. Its timeout waits, or it might hide an element. */
-  void skipped(BlockedClient blocked) {
-    blocked.isInEntry = false;
-    due.add(blocked);
-  }
-
-  private void onTried(BlockedClient blocked, boolean isDone) {
-    blocked.isInEntry = false;
-    blocked.isFirst = false;
-    if (!isDone) {
-      goOn(blocked);
-      return;
-    }
-    remove(blocked);
-    blocked.keys().forEach(this::checkNext);
-  }
-
-  /** Checks the next client that waits for a key, in each line. */
-  private void checkNext(WaitedKey key) {
-    for (Set<BlockedClient> queue : waitQueues.of(key)) {
-      queue.stream().filter(each -> !each.isInEntry).findFirst().ifPresent(this::check);
-    }
-  }
-
-  /** Whether a client is in an entry, will be in the next one, or was never checked. */
-  @Override
-  boolean isBusy(BlockedClient blocked) {
-    return blocked.isInEntry || blocked.isFirst || due.contains(blocked);
-  }
-
-  @Override
-  void remove(BlockedClient blocked) {
-    if (clients.remove(blocked.client(), blocked) && blocked.isOfGroup()) {
-      groupClientCount--;
-    }
-    due.remove(blocked);
-    waitQueues.remove(blocked);
-  }
-
-  /** Any element that was found for the client goes to the next one. */
-  @Override
-  void drop(BlockedClient blocked) {
-    boolean wasDue = due.contains(blocked);
-    super.drop(blocked);
-    if (wasDue) {
-      blocked.keys().forEach(this::checkNext);
+    } else if (!waiters.tryEnd(blocked)) {
+      makeDue(blocked);
     }
   }
 
@@ -297,100 +220,65 @@ public final class BlockedClients extends Waiters<BlockedClient> implements Writ
 
   @Override
   public int maxTryBytes() {
-    return clients.isEmpty() ? 0 : RetryPlanner.MAX_TRY_BYTES + longestTryBytes;
+    return count() == 0 ? 0 : RetryPlanner.MAX_TRY_BYTES + longestTryBytes;
   }
 
   @Override
   public boolean isEntryDue() {
-    return !due.isEmpty();
+    return nextDue() != null;
+  }
+
+  private @Nullable BlockedClient nextDue() {
+    for (BlockedClient next = due.peekFirst(); next != null; next = due.peekFirst()) {
+      if (next.state() == State.DUE && next.client().isGone()) {
+        waiters.drop(next);
+      } else if (next.state() == State.DUE) {
+        return next;
+      }
+      due.removeFirst();
+    }
+    return null;
   }
 
   @Override
   public List<Tries> triesFor(List<CommandBatch> batches) {
-    if (clients.isEmpty() && readers.clients.isEmpty()) {
+    if (count() == 0) {
       return List.of();
     }
-    RetryPlanner wakeUp = new RetryPlanner(waitQueues, readers, added, groupClientCount > 0);
-    for (BlockedClient next : List.copyOf(due)) {
-      if (!next.isInEntry && next.client().isGone()) {
-        drop(next);
-      } else if (!next.isInEntry && !wakeUp.tryAdd(next)) {
-        break;
-      }
-      due.remove(next);
+    RetryPlanner planner = new RetryPlanner(queues, added);
+    BlockedClient next = nextDue();
+    while (next != null && planner.tryAdd(next)) {
+      next = nextDue();
     }
     for (CommandBatch batch : batches) {
       for (int i = 0; i < batch.count(); i++) {
         if (batch.isWrite(i)) {
-          wakeUp.onWrite(batch, i);
+          planner.onWrite(batch, i);
         }
       }
     }
-    List<Tries> tries = wakeUp.end();
-    if (!wakeUp.unsure().isEmpty()) {
-      raftLoop.execute(() -> wakeUp.unsure().forEach(this::checkNext)); // Runs after proposing.
-    }
-    if (wakeUp.mayAddAnywhere()) {
-      state.listeners().writtenKeys().beginWatch();
-      raftLoop.execute(() -> writes.afterOpenEntries(this::endWatch)); // Runs after proposing.
-    }
-    return tries;
-  }
-
-  /** On the apply thread. */
-  private void endWatch() {
-    Set<ByteBuffer> names = state.listeners().writtenKeys().endWatch();
-    if (names == null || !names.isEmpty()) {
-      raftLoop.execute(() -> onWritten(names));
-    }
-  }
-
-  /**
-   * Checks the clients that wait for keys that an entry has written.
-   *
-   * @param names in any database; null for all keys
-   */
-  private void onWritten(@Nullable Set<ByteBuffer> names) {
-    if (names == null) {
-      waitQueues.keys().forEach(this::checkNext);
-      readers.wakeAll();
-      return;
-    }
-    for (ByteBuffer name : names) {
-      for (int database = 0; database < Keyspace.DEFAULT_DATABASES; database++) {
-        WaitedKey key = new WaitedKey(database, name);
-        checkNext(key);
-        readers.wake(key);
-      }
-    }
+    return planner.end();
   }
 
   // ---- Ending a wait without an element ----
 
-  @Override
-  public void tick(long now) {
-    readers.tick(now);
-    if (groupClientCount > 0) {
-      boolean areGroupsDue = now - lastGroupCheckNanos >= GROUP_CHECK_NANOS;
-      lastGroupCheckNanos = areGroupsDue ? now : lastGroupCheckNanos;
-      clients.values().stream()
-          .filter(areGroupsDue ? BlockedClient::isOfGroup : BlockedClient::isTimed)
-          .flatMap(each -> each.keys().stream())
-          .distinct()
-          .forEach(this::checkNext);
-    }
-    super.tick(now);
+  /** To be called once a tick. */
+  public void tick(long nowNanos) {
+    checks.tick();
+    waiters.tick(nowNanos);
   }
 
-  @Override
+  /** Ends a client's wait, if it is here. A reply that is in flight still reaches the client. */
   public void unblock(DispatchedClient client, Ending ending) {
-    readers.unblock(client, ending);
-    super.unblock(client, ending);
+    waiters.unblock(client, ending);
   }
 
-  @Override
+  /** A client has disconnected. It need not be here. */
+  public void onLeft(DispatchedClient client) {
+    waiters.onLeft(client);
+  }
+
   public void onLeadershipLost() {
-    readers.onLeadershipLost();
-    super.onLeadershipLost();
+    waiters.onLeadershipLost();
   }
 }

@@ -1,5 +1,7 @@
 package heartwood.server.dispatch.blocking;
 
+import static java.util.Objects.requireNonNull;
+
 import heartwood.raft.core.RaftCore;
 import heartwood.raft.message.Member;
 import heartwood.raft.message.NodeId;
@@ -9,12 +11,17 @@ import heartwood.server.command.Acknowledgements;
 import heartwood.server.dispatch.client.DispatchedClient;
 import heartwood.server.dispatch.client.ErrorReplies;
 import heartwood.server.dispatch.consensus.BatchCompletion;
-import java.util.Collections;
+import heartwood.server.replication.Deadlines;
+import heartwood.server.replication.Deadlines.Deadline;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The clients in WAIT and WAITAOF, which wait until enough nodes hold what they wrote. Each
@@ -29,39 +36,54 @@ public final class ReplicationWaits {
   private final RaftNode node;
   private final NodeId self;
   private final NodeClock clock;
-  private final Executor raftLoop;
   private final Executor apply;
   private final BatchCompletion completion;
 
-  /** In the order of arrival. Whichever thread removes a wait also ends it. */
-  private final Map<DispatchedClient, Waiting> waiting =
-      Collections.synchronizedMap(new LinkedHashMap<>());
+  private final Map<DispatchedClient, Waiting> waiting = new LinkedHashMap<>();
+  private volatile int count;
+  private final Deadlines<DispatchedClient> timeouts = new Deadlines<>();
+
+  /**
+   * The waits for the same numbers of nodes, in the order of arrival. Indexes only grow, so no wait
+   * is over before the one ahead of it.
+   */
+  private final TreeMap<Acknowledgements, Set<DispatchedClient>> queues =
+      new TreeMap<>(
+          Comparator.comparingLong(Acknowledgements::followers)
+              .thenComparingLong(Acknowledgements::ownDisks));
 
   /** A wait, and the index up to which nodes must hold the log. */
-  private record Waiting(ReplicationWait asked, long index) {}
+  private record Waiting(
+      ReplicationWait asked, long index, @Nullable Deadline<DispatchedClient> timeout) {
+    /** Numbers that mean the same are equal here, so that there are few queues. */
+    Acknowledgements wanted() {
+      return new Acknowledgements(
+          Math.max(0, Math.min(2, asked.wanted().ownDisks())),
+          Math.max(0, asked.wanted().followers()));
+    }
+  }
 
   public ReplicationWaits(
-      RaftNode node,
-      NodeId self,
-      NodeClock clock,
-      Executor raftLoop,
-      Executor apply,
-      BatchCompletion completion) {
+      RaftNode node, NodeId self, NodeClock clock, Executor apply, BatchCompletion completion) {
     this.node = node;
     this.self = self;
     this.clock = clock;
-    this.raftLoop = raftLoop;
     this.apply = apply;
     this.completion = completion;
   }
 
   /** How many wait. Any thread. */
   public int count() {
-    return waiting.size();
+    return count;
   }
 
   public void add(ReplicationWait wait) {
-    waiting.put(wait.client(), new Waiting(wait, node.core().lastIndex()));
+    long deadline = Deadlines.after(wait.beginNanos(), wait.timeoutMillis());
+    Waiting added =
+        new Waiting(wait, node.core().lastIndex(), timeouts.add(deadline, wait.client()));
+    waiting.put(wait.client(), added);
+    count = waiting.size();
+    queues.computeIfAbsent(added.wanted(), absent -> new LinkedHashSet<>()).add(wait.client());
     if (node.isLeader()) {
       node.replicateNow();
       check();
@@ -75,23 +97,42 @@ public final class ReplicationWaits {
    * out.
    */
   public void check() {
-    for (Waiting each : List.copyOf(waiting.values())) {
-      DispatchedClient client = each.asked().client();
-      if (client.isGone()) {
-        waiting.remove(client);
-      } else if (isOver(each) && waiting.remove(client) != null) {
-        answer(each);
+    if (waiting.isEmpty()) {
+      return;
+    }
+    while (timeouts.first() <= clock.monotonicNanos()) {
+      tryUnblock(timeouts.removeFirst(), false);
+    }
+    Acknowledgements tooMany =
+        new Acknowledgements(0, node.core().configuration().members().size() + 1L);
+    for (Set<DispatchedClient> queue : List.copyOf(queues.headMap(tooMany).values())) {
+      while (!queue.isEmpty() && isOver(queue.iterator().next())) {
+        tryUnblock(queue.iterator().next(), false);
       }
     }
   }
 
-  private boolean isOver(Waiting each) {
-    ReplicationWait wait = each.asked();
-    long waitedNanos = clock.monotonicNanos() - wait.beginNanos();
-    boolean isTooLate =
-        wait.timeoutMillis() > 0
-            && waitedNanos >= TimeUnit.MILLISECONDS.toNanos(wait.timeoutMillis());
-    return isTooLate || holding(each.index()).cover(wait.wanted());
+  private boolean isOver(DispatchedClient client) {
+    Waiting each = requireNonNull(waiting.get(client));
+    return holding(each.index()).cover(each.wanted());
+  }
+
+  /** A client has disconnected. It need not be here. */
+  public void onLeft(DispatchedClient client) {
+    remove(client);
+  }
+
+  private @Nullable Waiting remove(DispatchedClient client) {
+    Waiting ended = waiting.remove(client);
+    if (ended != null) {
+      count = waiting.size();
+      timeouts.remove(ended.timeout());
+      Set<DispatchedClient> queue = requireNonNull(queues.get(ended.wanted()));
+      if (queue.remove(client) && queue.isEmpty()) {
+        queues.remove(ended.wanted());
+      }
+    }
+    return ended;
   }
 
   private void answer(Waiting each) {
@@ -120,21 +161,21 @@ public final class ReplicationWaits {
 
   /**
    * Ends a client's wait, with an error or as if it had timed out. False if the client is not
-   * waiting. Any thread.
+   * waiting.
    */
   public boolean tryUnblock(DispatchedClient client, boolean withError) {
     if (withError) {
       return tryUnblock(client, ErrorReplies.UNBLOCKED);
     }
-    Waiting ended = waiting.remove(client);
+    Waiting ended = remove(client);
     if (ended != null) {
-      raftLoop.execute(() -> answer(ended));
+      answer(ended);
     }
     return ended != null;
   }
 
   private boolean tryUnblock(DispatchedClient client, String error) {
-    Waiting ended = waiting.remove(client);
+    Waiting ended = remove(client);
     if (ended != null) {
       apply.execute(() -> completion.answer(ended.asked().ask(), reply -> reply.error(error)));
     }

@@ -1,9 +1,12 @@
 package heartwood.server.dispatch.blocking;
 
+import static java.util.Objects.requireNonNull;
+
 import heartwood.server.command.Arguments;
 import heartwood.server.command.CarriedCommands;
 import heartwood.server.command.CommandSpec;
-import heartwood.server.command.spec.CommandTrait;
+import heartwood.server.dispatch.blocking.WaitQueue.Place;
+import heartwood.server.dispatch.blocking.Waiter.State;
 import heartwood.server.dispatch.client.WaitedKey;
 import heartwood.server.replication.CommandBatch;
 import heartwood.server.replication.CommandHeader;
@@ -20,7 +23,7 @@ import java.util.Set;
  *
  * <p>It only sees what the commands are, and not what they will find. So it may choose a client
  * that finds no element and keeps waiting. It may also leave out a client that could be served:
- * such keys are {@link #unsure}, and the next client for each of them must be checked later.
+ * {@link KeySignals} wakes that one after the entry.
  */
 final class RetryPlanner {
   /**
@@ -30,9 +33,7 @@ final class RetryPlanner {
   static final int MAX_TRY_BYTES = 64 << 10;
 
   private final WaitQueues waitQueues;
-  private final BlockedReaders readers;
   private final AddedElements added;
-  private final boolean isGroupWaiting;
   private final Arguments args = new Arguments();
 
   private final List<Tries> tries = new ArrayList<>();
@@ -47,18 +48,15 @@ final class RetryPlanner {
   /** The clients of this entry that may still be without an element. */
   private final Set<BlockedClient> open = new HashSet<>();
 
-  private final Set<WaitedKey> unsure = new HashSet<>();
-  private boolean mayAddAnywhere;
+  /** The keys that have no client left for this entry. */
+  private final Set<WaitedKey> drained = new HashSet<>();
 
-  /**
-   * @param isGroupWaiting whether clients wait for a consumer group, which a command may delete
-   */
-  RetryPlanner(
-      WaitQueues waitQueues, BlockedReaders readers, AddedElements added, boolean isGroupWaiting) {
+  /** Whether a client was left out for lack of room. No younger one may take its place. */
+  private boolean isFull;
+
+  RetryPlanner(WaitQueues waitQueues, AddedElements added) {
     this.waitQueues = waitQueues;
-    this.readers = readers;
     this.added = added;
-    this.isGroupWaiting = isGroupWaiting;
   }
 
   /**
@@ -66,7 +64,7 @@ final class RetryPlanner {
    * has no room.
    */
   boolean tryAdd(BlockedClient client) {
-    if (!hasRoomFor(client)) {
+    if (!tryMakeRoom(client)) {
       return false;
     }
     add(client);
@@ -100,35 +98,17 @@ final class RetryPlanner {
     return tries;
   }
 
-  /** Keys that may have elements for clients that are not in this entry. */
-  Set<WaitedKey> unsure() {
-    return unsure;
-  }
-
-  /** Whether the entry may also add elements to keys that its commands do not name. */
-  boolean mayAddAnywhere() {
-    return mayAddAnywhere;
-  }
-
   /**
    * @param mayBeRepeat whether the command has a token of ONCE, so that it may add nothing
    */
   private void onCommand(CommandSpec spec, Arguments arguments, int database, boolean mayBeRepeat) {
     if (spec.carried() != null) {
       onCarried(spec, arguments, database);
-      mayAddAnywhere = true; // The commands may have selected another database.
       return;
     }
     boolean isSure = !mayBeRepeat && AddedElements.isSure(spec, arguments);
     for (WaitedKey key : added.keys(spec, arguments, database)) {
       wake(key, spec, AddedElements.most(spec, arguments), isSure);
-      if (!isSure) {
-        unsure.add(key);
-      }
-    }
-    mayAddAnywhere |= spec.has(CommandTrait.ADDS_ANYWHERE);
-    if (isGroupWaiting) {
-      unsure.addAll(added.allKeys(spec, arguments, database)); // The group may be gone.
     }
   }
 
@@ -150,33 +130,44 @@ final class RetryPlanner {
    * @param isSure whether they are certain to be added, unless the key has another type
    */
   private void wake(WaitedKey key, CommandSpec adding, int count, boolean isSure) {
-    readers.wake(key);
-    waitQueues.of(key).forEach(queue -> wake(key, queue, adding, count, isSure));
+    if (drained.contains(key)) {
+      return;
+    }
+    boolean hasClients = false;
+    for (WaitQueue queue : waitQueues.of(key)) {
+      if (requireNonNull(queue.first()).waiter instanceof BlockedReader reader) {
+        reader.serveOnGuess();
+      } else if (!isFull) {
+        hasClients |= wake(queue, adding, count, isSure);
+      }
+    }
+    if (!hasClients && !waitQueues.of(key).isEmpty()) {
+      drained.add(key);
+    }
   }
 
-  private void wake(
-      WaitedKey key, Set<BlockedClient> queue, CommandSpec adding, int count, boolean isSure) {
+  /** Returns false if no client of the queue could be added, whatever the command adds. */
+  private boolean wake(WaitQueue queue, CommandSpec adding, int count, boolean isSure) {
+    Place place = requireNonNull(queue.first());
+    if (!AddedElements.mayTake(place.waiter.spec(), adding)) {
+      return true;
+    }
     List<BlockedClient> chosen = new ArrayList<>();
     boolean isEachServed = isSure;
-    int rest = count;
-    for (BlockedClient client : queue) {
+    for (int rest = count; place != null && rest > 0; place = place.next()) {
+      BlockedClient client = (BlockedClient) place.waiter;
       boolean isOpen = open.contains(client);
-      if (rest == 0) {
-        break;
-      }
-      if (AddedElements.mayTake(client.spec(), adding)
-          && (isOpen || (!client.isInEntry && !client.client().isGone()))) {
+      if (isOpen || (client.state() != State.RUNNING && !client.client().isGone())) {
         chosen.add(client);
         isEachServed &= !isOpen;
         rest -= isOpen ? 0 : 1; // A client in the open set may have been served already.
       }
     }
     for (BlockedClient client : chosen) {
-      if (!hasRoomFor(client)) {
-        unsure.add(key);
-        return;
+      if (!tryMakeRoom(client)) {
+        break;
       }
-      boolean isNew = !client.isInEntry;
+      boolean isNew = client.state() != State.RUNNING;
       add(client);
       if (isEachServed) {
         open.remove(client);
@@ -185,15 +176,17 @@ final class RetryPlanner {
         wakeBehind(client);
       }
     }
+    return !chosen.isEmpty() || count == 0;
   }
 
-  private boolean hasRoomFor(BlockedClient client) {
-    return tryBytes == 0 || tryBytes + client.tryBytes() <= MAX_TRY_BYTES;
+  private boolean tryMakeRoom(BlockedClient client) {
+    isFull |= tryBytes > 0 && tryBytes + client.tryBytes() > MAX_TRY_BYTES;
+    return !isFull;
   }
 
   private void add(BlockedClient client) {
-    if (!client.isInEntry) {
-      client.isInEntry = true;
+    if (client.state() != State.RUNNING) {
+      client.become(State.RUNNING);
       client.number = clientCount++;
       open.add(client);
     }

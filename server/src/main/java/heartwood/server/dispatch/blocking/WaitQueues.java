@@ -1,80 +1,69 @@
 package heartwood.server.dispatch.blocking;
 
+import heartwood.server.command.BlockingRequest;
+import heartwood.server.dispatch.blocking.WaitQueue.Place;
+import heartwood.server.dispatch.blocking.WaitQueue.Rivals;
 import heartwood.server.dispatch.client.WaitedKey;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
+import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Predicate;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 
-/**
- * The clients that wait for each key, the oldest first. Clients that are in different consumer
- * groups, or that wait for different types, do not take elements from each other, so each group and
- * type has its own queue. Confined to the raft loop.
- */
+/** The queues of all keys that clients wait for. Confined to the raft loop, except for keys. */
 final class WaitQueues {
-  private static final int MAX_SCANNED = 64;
+  private final Map<WaitedKey, TreeMap<Rivals, WaitQueue>> byKey = new ConcurrentHashMap<>();
+  private long readerPlaceCount;
 
-  private final Map<WaitedKey, Map<Rivals, Set<BlockedClient>>> byKey = new HashMap<>();
-
-  /** The clients of a key that want the same elements. */
-  private record Rivals(String type, ByteBuffer group) {
-    static Rivals of(BlockedClient client) {
-      return new Rivals(client.spec().facts().group(), client.group());
+  /** Gives a new client a place at the end of the queue of each of its keys. */
+  void add(Waiter waiter) {
+    BlockingRequest asked = waiter.asked();
+    String type = waiter.spec().facts().group();
+    Rivals shared = new Rivals(asked.group(), asked.minIdleMillis(), type);
+    for (int i = 0; i < asked.keyCount(); i++) {
+      WaitedKey key = WaitedKey.at(asked.firstKey() + i, waiter.args(), waiter.database());
+      Rivals rivals = waiter.spec().isWrite() ? shared : new Rivals(null, readerPlaceCount++, type);
+      WaitQueue queue =
+          byKey
+              .computeIfAbsent(key, absent -> new TreeMap<>())
+              .computeIfAbsent(rivals, absent -> new WaitQueue(key, absent));
+      waiter.places.add(queue.add(waiter, i));
     }
   }
 
-  void add(BlockedClient client) {
-    for (WaitedKey key : client.keys()) {
-      byKey
-          .computeIfAbsent(key, each -> new LinkedHashMap<>())
-          .computeIfAbsent(Rivals.of(client), each -> new LinkedHashSet<>())
-          .add(client);
-    }
-  }
-
-  void remove(BlockedClient client) {
-    for (WaitedKey key : client.keys()) {
-      Map<Rivals, Set<BlockedClient>> groups = byKey.getOrDefault(key, Map.of());
-      Set<BlockedClient> line = groups.get(Rivals.of(client));
-      if (line != null && line.remove(client) && line.isEmpty()) {
-        groups.remove(Rivals.of(client));
-        if (groups.isEmpty()) {
-          byKey.remove(key);
-        }
+  /** Removes a client that has ended, and the queues that it leaves empty. */
+  void remove(Waiter waiter) {
+    for (Place place : waiter.places) {
+      WaitQueue queue = place.queue;
+      queue.remove(place);
+      TreeMap<Rivals, WaitQueue> queues = queue.first() == null ? byKey.get(queue.key) : null;
+      if (queues != null && queues.remove(queue.rivals, queue) && queues.isEmpty()) {
+        byKey.remove(queue.key);
       }
     }
   }
 
-  /** The queues for a key. The caller must not keep them. */
-  List<Set<BlockedClient>> of(WaitedKey key) {
-    return new ArrayList<>(byKey.getOrDefault(key, Map.of()).values());
+  /** The queues of a key. The caller must not keep them. */
+  Collection<WaitQueue> of(WaitedKey key) {
+    TreeMap<Rivals, WaitQueue> queues = byKey.get(key);
+    return queues == null ? List.of() : queues.values();
   }
 
-  /**
-   * Whether a condition holds for all clients that are before this one in any of its queues. False
-   * if they are many.
-   */
-  boolean areAllBefore(BlockedClient client, Predicate<BlockedClient> condition) {
-    for (WaitedKey key : client.keys()) {
-      Set<BlockedClient> line =
-          byKey.getOrDefault(key, Map.of()).getOrDefault(Rivals.of(client), Set.of());
-      if (line.stream()
-          .limit(MAX_SCANNED)
-          .takeWhile(each -> each == client || condition.test(each))
-          .noneMatch(each -> each == client)) {
-        return false;
-      }
-    }
-    return true;
+  /** The queues of one consumer group of a key. The caller must not keep them. */
+  Collection<WaitQueue> of(WaitedKey key, ByteBuffer group) {
+    TreeMap<Rivals, WaitQueue> queues = byKey.get(key);
+    return queues == null
+        ? List.of()
+        : queues
+            .subMap(new Rivals(group, Long.MIN_VALUE, ""), new Rivals(group, Long.MAX_VALUE, "~"))
+            .values();
   }
 
-  /** The keys that any client waits for. */
+  /** A view of the keys that clients wait for, which any thread may read. */
   Set<WaitedKey> keys() {
-    return byKey.keySet();
+    return Collections.unmodifiableSet(byKey.keySet());
   }
 }

@@ -3,53 +3,111 @@ package heartwood.server.dispatch.blocking;
 import heartwood.raft.node.RaftNode;
 import heartwood.raft.node.ReadRequest;
 import heartwood.resp.ReplySink;
+import heartwood.server.dispatch.blocking.Waiter.State;
 import heartwood.server.dispatch.client.BlockedState.Ending;
 import heartwood.server.dispatch.client.DispatchedClient;
 import heartwood.server.dispatch.client.ErrorReplies;
 import heartwood.server.dispatch.consensus.BatchCompletion;
 import heartwood.server.dispatch.consensus.RaftLoopRequest;
+import heartwood.server.replication.Deadlines;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 
 /**
- * The clients that wait on this leader in one kind of blocking command, and the ways in which a
- * wait ends without an element: a timeout, CLIENT UNBLOCK, a disconnection, a new leader. Confined
- * to the raft loop, except where a method says any thread.
+ * The clients that wait for elements on this leader, and the ways in which a wait ends without one:
+ * a timeout, CLIENT UNBLOCK, a disconnection, a new leader. Confined to the raft loop, except where
+ * a method says any thread.
  */
-abstract class Waiters<W extends Waiter> {
+final class Waiters {
+  private static final long SAFETY_NET_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  /** How many queues the safety net checks each time, however many there are. */
+  private static final int SAFETY_NET_QUEUES = 100;
+
   private final RaftNode node;
   private final Executor apply;
   private final BatchCompletion completion;
+  private final WaitQueues queues;
+  private final QueueChecks checks;
+  private final Deadlines<Waiter> timeouts = new Deadlines<>();
 
   /** In the order in which they began to wait. */
-  final Map<DispatchedClient, W> clients = Collections.synchronizedMap(new LinkedHashMap<>());
+  private final Map<DispatchedClient, Waiter> clients = new LinkedHashMap<>();
 
-  Waiters(RaftNode node, Executor apply, BatchCompletion completion) {
+  private volatile int count;
+
+  /** The same clients, in the order in which the safety net will visit them. */
+  private final Set<Waiter> unvisited = new LinkedHashSet<>();
+
+  /** How many places of the first of these clients the safety net has visited. */
+  private int visitedPlaceCount;
+
+  private long lastSafetyNetNanos;
+
+  Waiters(
+      RaftNode node,
+      Executor apply,
+      BatchCompletion completion,
+      WaitQueues queues,
+      QueueChecks checks) {
     this.node = node;
     this.apply = apply;
     this.completion = completion;
+    this.queues = queues;
+    this.checks = checks;
   }
 
-  /** Removes a client from {@link #clients} and from the queues of its keys. */
-  abstract void remove(W waiter);
-
-  /** Whether a timeout or CLIENT UNBLOCK must wait for the result of work on the client. */
-  boolean isBusy(W waiter) {
-    return waiter.mayBeServed();
+  /** Any thread. */
+  int count() {
+    return count;
   }
 
-  /** Ends the wait of a client for which nothing was found, if there is a reason to. */
-  final boolean tryEnd(W waiter) {
+  /**
+   * @param beginNanos when the wait began, by the monotonic clock
+   */
+  void add(Waiter waiter, long beginNanos) {
+    clients.put(waiter.client(), waiter);
+    count = clients.size();
+    unvisited.add(waiter);
+    queues.add(waiter);
+    waiter.timeout =
+        timeouts.add(Deadlines.after(beginNanos, waiter.asked().timeoutMillis()), waiter);
+  }
+
+  /** Forgets a client. Any element that was found for it goes to the next one. */
+  void remove(Waiter waiter) {
+    clients.remove(waiter.client(), waiter);
+    count = clients.size();
+    unvisited.remove(waiter);
+    timeouts.remove(waiter.timeout);
+    waiter.become(State.ENDED);
+    queues.remove(waiter);
+    checks.review(waiter);
+  }
+
+  /** Lets a client wait for which nothing was found, unless its wait has to end. */
+  void rest(Waiter waiter) {
+    waiter.isFirst = false;
+    if (!tryEnd(waiter)) {
+      waiter.become(State.IDLE);
+      checks.review(waiter);
+    }
+  }
+
+  /** Ends the wait of a client that is not running, if there is a reason to. */
+  boolean tryEnd(Waiter waiter) {
     Ending ending = waiter.ending;
     if (!node.isLeader() || node.core().currentTerm() != waiter.batch().term()) {
       giveBack(waiter);
     } else if (waiter.client().isGone()) {
       drop(waiter);
-    } else if (ending != null) {
+    } else if (ending != null && !waiter.isFirst) {
       end(List.of(waiter), ending);
     } else {
       return false;
@@ -58,35 +116,63 @@ abstract class Waiters<W extends Waiter> {
   }
 
   /** Removes a disconnected client. */
-  void drop(W waiter) {
+  void drop(Waiter waiter) {
     remove(waiter);
     waiter.client().loop().execute(waiter.client().inFlight()::discharge);
   }
 
-  final void giveBack(W waiter) {
+  void giveBack(Waiter waiter) {
     remove(waiter);
     apply.execute(() -> completion.giveBack(List.of(waiter.batch())));
   }
 
-  /** Ends the waits that have timed out, and those of disconnected clients. Called once a tick. */
+  /** Removes a client that has disconnected, if it is here. One that is running ends later. */
+  void onLeft(DispatchedClient client) {
+    Waiter waiter = clients.get(client);
+    if (waiter != null && waiter.state() != State.RUNNING) {
+      drop(waiter);
+    }
+  }
+
+  /** Ends the waits that have timed out. Called once a tick. */
   void tick(long nowNanos) {
-    List<W> over = new ArrayList<>();
-    for (W waiter : List.copyOf(clients.values())) {
-      if (!waiter.mayBeServed() && waiter.client().isGone()) {
-        drop(waiter);
-      } else if (waiter.isOver(nowNanos) && isBusy(waiter)) {
-        waiter.ending = waiter.ending == null ? Ending.TIMEOUT : waiter.ending;
-      } else if (waiter.isOver(nowNanos)) {
+    List<Waiter> over = new ArrayList<>();
+    while (timeouts.first() <= nowNanos) {
+      Waiter waiter = timeouts.removeFirst();
+      if (!waiter.isBusy()) {
         over.add(waiter);
+      } else if (waiter.ending == null) {
+        waiter.ending = Ending.TIMEOUT;
       }
     }
     end(over, Ending.TIMEOUT);
+    if (nowNanos - lastSafetyNetNanos >= SAFETY_NET_NANOS) {
+      lastSafetyNetNanos = nowNanos;
+      checkUnsignalled();
+    }
+  }
+
+  /** The safety net: if a bug has lost a wake-up, its client is late and does not wait for ever. */
+  private void checkUnsignalled() {
+    int clientsLeft = unvisited.size();
+    for (int i = 0; i < SAFETY_NET_QUEUES && clientsLeft > 0; i++) {
+      Waiter waiter = unvisited.iterator().next();
+      if (visitedPlaceCount < waiter.places.size()) {
+        checks.check(waiter.places.get(visitedPlaceCount++).queue);
+      }
+      if (visitedPlaceCount >= waiter.places.size()) {
+        visitedPlaceCount = 0;
+        clientsLeft--;
+        unvisited.remove(waiter);
+        unvisited.add(waiter);
+      }
+    }
   }
 
   /** Ends a client's wait, if it is here. A reply that is in flight still reaches the client. */
   void unblock(DispatchedClient client, Ending ending) {
-    W waiter = clients.get(client);
-    if (waiter != null && isBusy(waiter)) {
+    Waiter waiter = clients.get(client);
+    if (waiter != null && waiter.isBusy()) {
       waiter.ending = ending;
     } else if (waiter != null) {
       end(List.of(waiter), ending);
@@ -94,18 +180,20 @@ abstract class Waiters<W extends Waiter> {
   }
 
   /**
-   * Returns the clients' commands, to be sent to the next leader. Those that may be served follow
+   * Returns the clients' commands, to be sent to the next leader. Those that are running follow
    * once the outcome is known.
    */
   void onLeadershipLost() {
-    List.copyOf(clients.values()).stream().filter(w -> !w.mayBeServed()).forEach(this::giveBack);
+    List.copyOf(clients.values()).stream()
+        .filter(waiter -> waiter.state() != State.RUNNING)
+        .forEach(this::giveBack);
   }
 
   /**
    * Ends waits. A "no element" reply is correct only if this node was the leader throughout, which
    * a heartbeat round or the lease proves.
    */
-  private void end(List<W> waiters, Ending ending) {
+  private void end(List<Waiter> waiters, Ending ending) {
     if (waiters.isEmpty()) {
       return;
     }
@@ -125,7 +213,7 @@ abstract class Waiters<W extends Waiter> {
 
           @Override
           public void failed() {
-            waiters.forEach(Waiters.this::giveBack);
+            apply.execute(() -> completion.giveBack(waiters.stream().map(Waiter::batch).toList()));
           }
 
           @Override

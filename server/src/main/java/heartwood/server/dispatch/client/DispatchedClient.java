@@ -293,6 +293,7 @@ public abstract class DispatchedClient implements Client {
 
   /** Releases everything that is charged to a client that has disconnected. */
   public final void onLeft() {
+    inFlight.endWait();
     inFlight.discharge();
     inFlight.endReturn();
     replies.clear();

@@ -22,6 +22,9 @@ public interface Dispatcher {
   /** Holds a client as for {@link Outcome#AWAITS_TICK}. */
   void holdForTick(DispatchedClient client);
 
+  /** A client has disconnected while a command of it waits on this node. */
+  void onWaiterLeft(DispatchedClient client);
+
   /** Counts the clients whose commands came back and must be sent again. */
   void onReturning(int moreClients);
 }

@@ -172,6 +172,13 @@ public final class InFlightCommands {
     return keys != null && keys.forgetAnswered(this);
   }
 
+  /** The client has disconnected. Nothing polls a command that waits, so it must be ended. */
+  public void endWait() {
+    if (lane() == Lane.WAIT) {
+      requireNonNull(dispatcher).onWaiterLeft(client);
+    }
+  }
+
   /** The dispatcher begins another command, or tries a held one again. */
   public void beginCommand() {
     if (keys != null) {

@@ -6,8 +6,15 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/** A key that a client waits for. Immutable. */
-public record WaitedKey(int database, ByteBuffer name) {
+/**
+ * A key that a client waits for. It has an order, so colliding names slow no hash table. Immutable.
+ */
+public record WaitedKey(int database, ByteBuffer name) implements Comparable<WaitedKey> {
+  @Override
+  public int compareTo(WaitedKey other) {
+    return database != other.database ? database - other.database : name.compareTo(other.name);
+  }
+
   public static WaitedKey at(int argument, Arguments args, int database) {
     return new WaitedKey(database, ByteBuffer.wrap(args.bytes(argument)));
   }

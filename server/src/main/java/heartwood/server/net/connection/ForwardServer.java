@@ -103,10 +103,18 @@ public final class ForwardServer implements ForwardFormat.RecordVisitor {
     throw new MalformedException("forwarded command is incomplete");
   }
 
-  /** Closes the link, for example for a newer one. Its waiting clients must not be served then. */
+  /**
+   * Closes the link, for example for a newer one. Its waiting clients must not be served then. Any
+   * thread.
+   */
   public void close() {
     isClosed = true;
     link.close();
+  }
+
+  /** The link has closed, for whatever reason. */
+  public void onClosed() {
+    clients.values().forEach(ForwardedClient::leave);
   }
 
   /** Whether replies can still be sent. Any thread. */

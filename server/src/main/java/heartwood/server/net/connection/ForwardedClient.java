@@ -256,5 +256,6 @@ final class ForwardedClient extends LoopClient {
   /** Called when the forwarding node reports that the client has disconnected. */
   void leave() {
     isGone = true;
+    inFlight().endWait();
   }
 }

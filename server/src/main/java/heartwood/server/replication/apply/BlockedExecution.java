@@ -6,14 +6,21 @@ import heartwood.resp.ReplySink;
 import heartwood.server.command.Arguments;
 import heartwood.server.command.BlockedRetry;
 import heartwood.server.command.BlockingRequest;
-import heartwood.server.command.KeyspaceCommand;
+import heartwood.server.command.CommandException;
 import heartwood.server.command.SilentSink;
 import heartwood.server.keyspace.CommandContext;
+import heartwood.server.keyspace.Keyspace;
+import heartwood.server.keyspace.WrongTypeException;
+import heartwood.server.keyspace.limit.LongReadException;
+import heartwood.server.keyspace.limit.ReadBudget;
 import heartwood.server.replication.BatchReplies;
 import heartwood.server.replication.CommandBatch;
 import heartwood.server.replication.CurrentState;
 import heartwood.server.replication.read.Reads;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -22,11 +29,13 @@ import org.jspecify.annotations.Nullable;
  * thread.
  */
 public final class BlockedExecution {
+  /** Enough for a row of each key of a command, and for the batches that CLAIM scans. */
+  private static final int MAX_ROWS = 3 * BlockingRequest.MAX_KEYS;
+
   private final CurrentState state;
   private final Reads reads;
   private final BatchReplies replies;
   private final LongSupplier clock;
-  private final Arguments arguments = new Arguments();
   private final ReplySink silent = new SilentSink();
 
   BlockedExecution(CurrentState state, Reads reads, BatchReplies replies, LongSupplier clock) {
@@ -37,48 +46,86 @@ public final class BlockedExecution {
   }
 
   /**
-   * Whether the blocking command in a batch would do something now.
+   * What a key holds for a blocking command.
+   *
+   * @param count see {@link BlockingRequest.KeySupply}. An error counts for all waiting clients
+   * @param nowMillis the time of the check
+   * @param untilMillis when the count may change without a write
+   * @param rowCount about how many rows the check has read
+   */
+  public record Supply(long count, long nowMillis, long untilMillis, long rowCount) {}
+
+  /**
+   * Checks one key of a blocking command.
    *
    * @param isFirst whether its client has just sent it
-   * @param hasSpace whether the disk has space for writes that no client waits for
    * @param clockMillis the time of the next entry, if that is later than the log's
    */
-  public boolean isReady(
-      CommandBatch blocked, boolean isFirst, boolean hasSpace, long clockMillis) {
-    if (!state.isInitialized()) {
-      return false;
-    }
-    boolean[] isReady = {false};
-    lookAt(
-        blocked,
-        clockMillis,
-        (args, keyspace, reply) ->
-            isReady[0] =
-                BlockedRetry.isDue(
-                    blocked.spec(0),
-                    args,
-                    keyspace.databases().selected(),
-                    keyspace,
-                    isFirst,
-                    hasSpace));
-    return isReady[0];
+  public Supply supply(
+      BlockingRequest asked,
+      Arguments args,
+      int database,
+      int keyIndex,
+      boolean isFirst,
+      long clockMillis) {
+    long now = Math.max(state.stampMillis(), clockMillis);
+    Supply unknown = new Supply(isFirst ? BlockingRequest.REPLIES : 0, now, now, MAX_ROWS);
+    return lookAt(
+        args,
+        database,
+        now,
+        unknown,
+        keyspace -> {
+          long count;
+          try {
+            count = asked.supply().count(args, keyIndex, keyspace, isFirst);
+          } catch (CommandException | WrongTypeException e) {
+            count = isFirst ? BlockingRequest.REPLIES : Long.MAX_VALUE;
+          }
+          long rowCount = 1 + keyspace.budget().visitedRows();
+          return new Supply(count, now, keyspace.clock().soonestExpiryMet(), rowCount);
+        });
   }
 
-  /** Runs something on the current state with the arguments of a blocking command. */
-  private void lookAt(CommandBatch blocked, long clockMillis, KeyspaceCommand look) {
-    state
-        .executor()
-        .read(
-            look,
-            blocked.arguments(0, arguments),
-            blocked.database(0),
-            state.store().read(),
-            new CommandContext(
-                state.stampMillis(),
-                0,
-                state.revision(),
-                Math.max(state.stampMillis(), clockMillis)),
-            silent);
+  /** Whether a command has something to record when it begins to wait. */
+  public boolean isArrivalDue(
+      BlockingRequest asked, Arguments args, int database, long clockMillis) {
+    BlockingRequest.Arrival arrival = asked.arrival();
+    return arrival != null
+        && lookAt(args, database, clockMillis, false, keyspace -> arrival.isDue(args, keyspace));
+  }
+
+  /**
+   * Reads the current state.
+   *
+   * @param fallback the result if there is no state yet, or if the look fails or is too long
+   */
+  private <T> T lookAt(
+      Arguments args, int database, long clockMillis, T fallback, Function<Keyspace, T> look) {
+    if (!state.isInitialized()) {
+      return fallback;
+    }
+    long stamp = state.stampMillis();
+    ReadBudget budget = state.keyspace().budget();
+    long maxRows = budget.maxRows();
+    List<T> result = new ArrayList<>(1);
+    budget.limitRows(MAX_ROWS);
+    try {
+      state
+          .executor()
+          .read(
+              (same, keyspace, reply) -> result.add(look.apply(keyspace)),
+              args,
+              database,
+              state.store().read(),
+              new CommandContext(stamp, 0, state.revision(), Math.max(stamp, clockMillis)),
+              silent);
+    } catch (LongReadException e) {
+      return fallback;
+    } finally {
+      budget.limitRows(maxRows);
+    }
+    return result.isEmpty() ? fallback : result.get(0);
   }
 
   /** This node's clock. Any thread. */
@@ -101,14 +148,14 @@ public final class BlockedExecution {
       long sinceMillis,
       Consumer<@Nullable CommandBatch> then,
       Runnable failure) {
-    if (isReady(blocked, isFirst, false, state.stampMillis())) {
+    if (isReady(blocked, isFirst)) {
       if (reads.tryExecuteBlocked(blocked, sinceMillis)) {
         replies.flush();
         then.accept(null);
         return;
       }
     } else {
-      CommandBatch rest = isFirst && state.isInitialized() ? withResolvedIds(blocked) : blocked;
+      CommandBatch rest = isFirst ? withResolvedIds(blocked) : blocked;
       if (rest == blocked || !reads.dependsOnLaterTime(sinceMillis)) {
         then.accept(rest);
         return;
@@ -118,17 +165,32 @@ public final class BlockedExecution {
         sinceMillis, () -> readBlocked(blocked, isFirst, sinceMillis, then, failure), failure);
   }
 
+  /**
+   * Whether the blocking command in a batch would reply now. True if that takes too long to see.
+   */
+  public boolean isReady(CommandBatch blocked, boolean isFirst) {
+    Arguments args = blocked.arguments(0);
+    int database = blocked.database(0);
+    return state.isInitialized()
+        && lookAt(
+            args,
+            database,
+            0,
+            true,
+            keyspace -> BlockedRetry.isReady(blocked.spec(0), args, database, keyspace, isFirst));
+  }
+
   private CommandBatch withResolvedIds(CommandBatch blocked) {
-    CommandBatch[] begun = {blocked};
-    lookAt(
-        blocked,
-        state.stampMillis(),
-        (args, keyspace, reply) -> {
-          BlockingRequest asked = requireNonNull(blocked.spec(0).blocking()).read(args);
-          if (asked != null && asked.beginning() != null) {
-            begun[0] = blocked.withRead(asked.beginning().resolve(args, keyspace));
-          }
-        });
-    return begun[0];
+    Arguments args = blocked.arguments(0);
+    BlockingRequest asked = requireNonNull(blocked.spec(0).blocking()).read(args);
+    BlockingRequest.Beginning beginning = asked == null ? null : asked.beginning();
+    return beginning == null
+        ? blocked
+        : lookAt(
+            args,
+            blocked.database(0),
+            0,
+            blocked,
+            keyspace -> blocked.withRead(beginning.resolve(args, keyspace)));
   }
 }

@@ -1,17 +1,19 @@
 package heartwood.server.replication.apply;
 
 import heartwood.server.keyspace.KeyEventFlags;
+import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.KeyspaceEvents;
 import heartwood.server.keyspace.event.DestructiveWrites;
 import heartwood.server.keyspace.event.KeyspaceChanges;
 import heartwood.server.keyspace.event.KeyspaceEvent;
-import heartwood.server.keyspace.event.WrittenKeys;
+import heartwood.server.keyspace.event.WriteListener;
 import heartwood.server.keyspace.history.PurgedSlots;
 import heartwood.server.replication.CurrentState;
 import heartwood.server.report.SlowLog;
 import heartwood.server.version.Feature;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 public final class CommitListeners {
   private final CurrentState state;
   private final SlowLog slowLog;
-  private final WrittenKeys writtenKeys = new WrittenKeys();
+  private @Nullable WriteListener writes;
   private KeyspaceEvent.@Nullable Listener events;
   private KeyspaceChanges.@Nullable Listener changes;
   private volatile KeyEventFlags flags = KeyEventFlags.NONE;
@@ -47,16 +49,31 @@ public final class CommitListeners {
     purgeSlowLog(); // A snapshot may include a purge.
     state.keyspace().events().listener(events);
     state.keyspace().changes().listener(changes);
-    state.keyspace().changes().recordIn(writtenKeys);
+    state.keyspace().changes().listenToWrites(writes);
     if (changes != null) {
       changes.onAllChanged(); // A snapshot does not say what has changed.
     }
     followFlags();
   }
 
-  /** The keys that entries write, for waking blocked clients. Any thread. */
-  public WrittenKeys writtenKeys() {
-    return writtenKeys;
+  /** Sets the listener that wakes blocked clients. Must be called before any entry is applied. */
+  public void onWrites(WriteListener listener) {
+    writes = listener;
+    state.keyspace().changes().listenToWrites(listener);
+  }
+
+  /** New rules may give a blocked client a reply. */
+  void onVersionRaised() {
+    if (writes != null) {
+      IntStream.range(0, Keyspace.DEFAULT_DATABASES).forEach(writes::onReplaced);
+    }
+  }
+
+  /** Called after each entry. */
+  void onApplied() {
+    if (writes != null) {
+      writes.onApplied();
+    }
   }
 
   /** Sets the listener for changed keys. Must be called before any entry is applied. */

@@ -5,15 +5,13 @@ import heartwood.server.command.feed.FeedName;
 import heartwood.server.command.feed.FeedRead;
 import heartwood.server.replication.Client;
 import heartwood.server.replication.CommandBatch;
+import heartwood.server.replication.Deadlines.Deadline;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A client in an XREAD or XRANGE of the change feed. Confined to the apply thread once it is added.
  */
 public final class FeedReader {
-  /** The deadline of a reader without a timeout. */
-  public static final long FOR_EVER = Long.MAX_VALUE;
-
   final CommandBatch batch;
   final Arguments args;
   final byte[] name;
@@ -28,6 +26,10 @@ public final class FeedReader {
 
   /** Null until the first slice. */
   @Nullable FeedRead read;
+
+  // Set when the reader first waits.
+  @Nullable Deadline<FeedReader> timeout;
+  @Nullable Deadline<FeedReader> age;
 
   /**
    * @param batch has only the client's command

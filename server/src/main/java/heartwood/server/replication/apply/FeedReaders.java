@@ -15,6 +15,7 @@ import heartwood.server.keyspace.Rights;
 import heartwood.server.replication.BatchReplies;
 import heartwood.server.replication.Client;
 import heartwood.server.replication.CurrentState;
+import heartwood.server.replication.Deadlines;
 import heartwood.server.types.stream.FeedArguments;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -64,6 +65,10 @@ public final class FeedReaders {
   private final Map<Client, FeedReader> all = new ConcurrentHashMap<>();
   private final ArrayDeque<FeedReader> ready = new ArrayDeque<>();
   private final FeedWatch<FeedReader> watch = new FeedWatch<>();
+  private final Deadlines<FeedReader> timeouts = new Deadlines<>();
+
+  /** The readers that have waited, by the revisions of their cursors. */
+  private final Deadlines<FeedReader> ages = new Deadlines<>();
 
   /** Readers whose earlier replies fill their share of the memory. */
   private final List<FeedReader> stalled = new ArrayList<>();
@@ -72,7 +77,7 @@ public final class FeedReaders {
   private boolean isSliceScheduled;
   private long unfinishedBytes;
   private volatile int blockedCount;
-  private volatile long firstDeadlineNanos = FeedReader.FOR_EVER;
+  private volatile long firstDeadlineNanos = Deadlines.NEVER;
 
   FeedReaders(
       CurrentState state, BatchReplies replies, CommandTable table, LongSupplier clockMillis) {
@@ -153,25 +158,25 @@ public final class FeedReaders {
     }
   }
 
-  /** Finds timeouts, aged cursors and disconnected clients. To be called regularly. */
+  /** Finds timeouts and aged cursors. To be called regularly. */
   public void sweep(long nowNanos) {
     ready.addAll(stalled);
     stalled.clear();
-    long first = FeedReader.FOR_EVER;
+    while (timeouts.first() <= nowNanos) {
+      FeedReader reader = timeouts.removeFirst();
+      reader.mayWait = false;
+      wake(reader);
+    }
+    firstDeadlineNanos = timeouts.first();
     if (watch.count() > 0) {
       CursorAge.Limits limits = CursorAge.Limits.of(state.reading(), clockMillis.getAsLong());
-      for (FeedReader reader : watch.readers()) {
-        reader.mayWait &= nowNanos < reader.deadlineNanos;
-        if (!reader.mayWait
-            || reader.client().isGone()
-            || requireNonNull(reader.read).hasNews(limits)) {
-          wake(reader);
-        } else {
-          first = Math.min(first, reader.deadlineNanos);
-        }
+      while (ages.first() != Deadlines.NEVER
+          && requireNonNull(ages.firstOwner().read).hasNews(limits)) {
+        FeedReader reader = ages.removeFirst();
+        reader.age = null;
+        wake(reader);
       }
     }
-    firstDeadlineNanos = first;
     runSlice();
   }
 
@@ -237,12 +242,22 @@ public final class FeedReaders {
       hidden.onMissed(reader.name);
       reader.onRealKey.run();
     } else if (turn == Turn.WAITS) {
-      watch.add(reader, requireNonNull(reader.read), state.revision());
-      firstDeadlineNanos = Math.min(firstDeadlineNanos, reader.deadlineNanos);
+      beginWait(reader, requireNonNull(reader.read));
     } else if (unfinishedBytes > MAX_UNFINISHED_BYTES) {
       ready.addFirst(reader);
     } else {
       ready.addLast(reader);
+    }
+  }
+
+  private void beginWait(FeedReader reader, FeedRead read) {
+    watch.add(reader, read, state.revision());
+    if (reader.timeout == null) {
+      reader.timeout = timeouts.add(reader.deadlineNanos, reader);
+      firstDeadlineNanos = timeouts.first();
+    }
+    if (reader.age == null) {
+      reader.age = ages.add(read.cursorRevision(), reader);
     }
   }
 
@@ -309,6 +324,8 @@ public final class FeedReaders {
 
   private void end(FeedReader reader) {
     reader.isDone = true;
+    timeouts.remove(reader.timeout);
+    ages.remove(reader.age);
     unfinishedBytes -= reader.heldBytes();
     all.remove(reader.client(), reader);
   }

@@ -313,6 +313,7 @@ public final class ReplicatedKeyspace implements StateMachine {
     reads.onChanged();
     statistics.countKeys(); // Before the replies, so that INFO shows a client its own writes.
     applied.set(state.revision(), state.stampMillis());
+    listeners.onApplied(); // Before anything else looks at the state: see QueueChecks.
     reads.onApplied();
     feeds.onApplied();
     forwardOutcomes.onApplied(entry.term());
@@ -498,6 +499,7 @@ public final class ReplicatedKeyspace implements StateMachine {
     if (version > state.store().rules()) {
       state.store().takeRules(version);
       applied.setClusterVersion(version);
+      listeners.onVersionRaised();
       logger.info("cluster version raised clusterVersion={}", version);
     }
   }

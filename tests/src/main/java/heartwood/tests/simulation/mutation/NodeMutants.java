@@ -13,7 +13,7 @@ final class NodeMutants {
   private static final String STATE = SERVER + "replication/apply/ReplicatedKeyspace.java";
   private static final String PRESENT = SERVER + "replication/CurrentState.java";
   private static final String BATCH_READS = SERVER + "replication/read/BatchReads.java";
-  private static final String BLOCKED = SERVER + "dispatch/blocking/BlockedClients.java";
+  private static final String BLOCKING = SERVER + "dispatch/blocking/";
   private static final String WRITE_PATH = SERVER + "dispatch/consensus/WritePath.java";
   private static final String PROPOSALS =
       "raft/src/main/java/heartwood/raft/node/OpenProposals.java";
@@ -131,14 +131,19 @@ final class NodeMutants {
             "isDone = isReady("),
         node(
             "a short timeout hides an element",
-            BLOCKED,
-            "return blocked.isInEntry || blocked.isFirst || due.contains(blocked);",
-            "return blocked.isInEntry;"),
+            BLOCKING + "Waiter.java",
+            "return state != State.IDLE || isFirst;",
+            "return state == State.RUNNING;"),
         node(
             "a timeout ends a client that an entry may serve",
-            BLOCKED,
-            "return blocked.isInEntry || blocked.isFirst || due.contains(blocked);",
-            "return blocked.isFirst || due.contains(blocked);"),
+            BLOCKING + "Waiter.java",
+            "return state != State.IDLE || isFirst;",
+            "return state == State.DUE || isFirst;"),
+        node(
+            "a written key wakes no client",
+            BLOCKING + "KeySignals.java",
+            "queues.of(key).forEach(signal);\n    }\n    groups",
+            "} groups"),
         // ONCE.
         node(
             "followers store no tokens",

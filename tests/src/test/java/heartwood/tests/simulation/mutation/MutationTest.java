@@ -75,6 +75,7 @@ class MutationTest {
     "connection: a local reply passes the one before, swapped replies",
     "connection: a half-close drops the last replies, closed too early",
     "connection: a forwarded command loses its user, wrong user",
+    "a written key wakes no client, missed wake-up",
   })
   void seedsOfEveryBuildFindTheMutant(String name, String reason) {
     MutantRun run = new MutantRun(ROOT, SimulationTest.USUAL_NODE_SEEDS, SECONDS);

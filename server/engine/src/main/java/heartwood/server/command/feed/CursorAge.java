@@ -41,6 +41,10 @@ public final class CursorAge {
     this.revision = revision;
   }
 
+  long revision() {
+    return revision;
+  }
+
   boolean exceeds(Limits limits) {
     if (revision > limits.lastRevision()) {
       return false;

@@ -100,6 +100,11 @@ public final class FeedRead {
     return database;
   }
 
+  /** The revision that the reader's cursor needs. The lowest one grows old first. */
+  public long cursorRevision() {
+    return age.revision();
+  }
+
   /** The memory of the entries that were collected so far. */
   public long bytes() {
     return bytes;

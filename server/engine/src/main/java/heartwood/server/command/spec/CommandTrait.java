@@ -57,8 +57,6 @@ public enum CommandTrait {
   ADDS_SCORES,
   /** May give a stream new entries for a reader. */
   ADDS_ENTRIES,
-  /** May add elements to keys that it does not name, or in another database. */
-  ADDS_ANYWHERE,
   /** Adds only to a value that has elements, on which no client is blocked. */
   EXTENDS_ONLY,
 

@@ -48,7 +48,7 @@ public final class KeyspaceChanges {
 
   private @Nullable Listener listener;
   private final Set<ByteBuffer> keys = new LinkedHashSet<>();
-  private WrittenKeys written = new WrittenKeys();
+  private @Nullable WriteListener writes;
   private long bytes;
   private boolean areAll;
   private long author = NO_AUTHOR;
@@ -61,9 +61,13 @@ public final class KeyspaceChanges {
     listener = newListener;
   }
 
-  /** From now on, also reports each write there, even if its revision is later discarded. */
-  public void recordIn(WrittenKeys target) {
-    written = target;
+  public void listenToWrites(@Nullable WriteListener newListener) {
+    writes = newListener;
+  }
+
+  /** The listener that must hear of each write at once; null while none wants to. */
+  public @Nullable WriteListener writeListener() {
+    return writes != null && writes.isWanted() ? writes : null;
   }
 
   /** Attributes the current revision to the given client. */
@@ -98,7 +102,6 @@ public final class KeyspaceChanges {
 
   /** Records that a key was written or deleted. Its bytes must not change afterwards. */
   public void add(byte[] key) {
-    written.add(key);
     Listener present = listener;
     if (present != null && present.isWanted() && !areAll) {
       if (keys.add(ByteBuffer.wrap(key))) {
@@ -111,8 +114,11 @@ public final class KeyspaceChanges {
   }
 
   /** Records that a database was flushed or swapped. */
-  public void addAll() {
-    written.addAll();
+  public void addAll(int database) {
+    WriteListener present = writeListener();
+    if (present != null) {
+      present.onReplaced(database);
+    }
     invalidateAll();
   }
 

@@ -23,6 +23,9 @@ public final class KeyspaceCounters {
   /** Commands that have failed because of a bug. Never reset, so that an alert sees them. */
   public final LongAdder internalErrors = new LongAdder();
 
+  /** Queues of blocked clients that a bug has left waiting beside an element. Never reset. */
+  public final LongAdder missedWakeUps = new LongAdder();
+
   private final BusiestKeys busiestKeys = new BusiestKeys();
 
   /** Called after a read that looked up keys. */

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import heartwood.server.keyspace.KeyLayout;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.Varint;
+import heartwood.server.version.Feature;
 import heartwood.storage.Cursor;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -131,20 +132,38 @@ final class DeliveryIndex {
     stream.deleteRows(prefix());
   }
 
-  /** Whether {@link #forEachIdle} would find an entry. Only reads. */
+  /**
+   * Whether {@link #forEachIdle} would find an entry, or a whole batch of deleted ones. If not, the
+   * keyspace's clock learns when the next entry becomes idle. Only reads.
+   */
   boolean hasIdle(long minIdleMillis, long nowMillis) {
     boolean[] isFound = {false};
-    Predicate<PendingEntry> isClaimable =
-        each -> each.isIdle(minIdleMillis, nowMillis) && stream.contains(each.id());
+    int[] deletedCount = {0};
+    Predicate<PendingEntry> isIdle =
+        each -> {
+          if (each.isIdle(minIdleMillis, nowMillis)) {
+            return true;
+          }
+          keyspace.clock().dependOn(each.idleAt(minIdleMillis));
+          return false;
+        };
     scan(
         each -> {
-          isFound[0] = isClaimable.test(each);
-          return !isFound[0] && each.isIdle(minIdleMillis, nowMillis);
+          if (!isIdle.test(each)) {
+            return false;
+          }
+          isFound[0] = stream.contains(each.id()) || endsScan(++deletedCount[0]);
+          return !isFound[0];
         });
     if (!isFound[0]) {
-      scanMissing(each -> isFound[0] |= isClaimable.test(each));
+      scanMissing(each -> isFound[0] |= isIdle.test(each) && stream.contains(each.id()));
     }
     return isFound[0];
+  }
+
+  /** Whether a scan ends after so many deleted entries. The next command continues after them. */
+  private boolean endsScan(int deletedCount) {
+    return deletedCount >= BATCH_ENTRIES && keyspace.has(Feature.BOUNDED_CLAIMS);
   }
 
   /**
@@ -165,7 +184,7 @@ final class DeliveryIndex {
           if (deleted.size() < BATCH_ENTRIES) {
             keep(each, deleted);
           }
-          return true;
+          return !endsScan(deleted.size());
         });
     // They stay pending, as in Redis. Without their rows here, later scans do not meet them again.
     for (PendingEntry each : deleted) {

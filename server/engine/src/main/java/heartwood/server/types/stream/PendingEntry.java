@@ -57,6 +57,11 @@ public record PendingEntry(
     return isReleased || minIdleMillis == 0 || nowMillis - deliveredMillis >= minIdleMillis;
   }
 
+  /** When the entry will have been idle for so long. */
+  long idleAt(long minIdleMillis) {
+    return deliveredMillis + Math.min(minIdleMillis, Long.MAX_VALUE - Math.max(0, deliveredMillis));
+  }
+
   /** About how much memory the entry takes. */
   public int memoryBytes() {
     return ENTRY_BYTES + consumer.length;

@@ -88,6 +88,7 @@ final class StreamDeleteCommands {
     StreamValue stream = StreamValue.open(keyspace, args.bytes(1));
     Request request = Request.parse(args, 3);
     Deletion deletion = new Deletion(keyspace, stream, request.policy);
+    stream.entry().wakeOnly(args.bytes(2));
     StreamGroup group = deletion.group(args.bytes(2));
     if (group == null) {
       request.replyNoneFound(reply);

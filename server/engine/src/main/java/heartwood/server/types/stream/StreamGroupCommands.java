@@ -64,7 +64,7 @@ final class StreamGroupCommands {
 
   /** The group of a subcommand of XGROUP or XINFO. */
   static StreamGroup requireGroup(Arguments args, StreamValue stream) {
-    StreamGroup group = stream.group(args.bytes(3));
+    StreamGroup group = stream.onlyGroup(args.bytes(3));
     if (group == null) {
       throw new CommandException(
           "NOGROUP No such consumer group '"
@@ -133,7 +133,7 @@ final class StreamGroupCommands {
   /** XGROUP DESTROY key group: replies 1, or 0 if there is no such group. */
   private static void destroy(Arguments args, Keyspace keyspace, ReplySink reply) {
     StreamValue stream = requireStream(args, keyspace);
-    StreamGroup group = stream.group(args.bytes(3));
+    StreamGroup group = stream.onlyGroup(args.bytes(3));
     if (group != null) {
       group.remove();
       tell(keyspace, stream, "xgroup-destroy");
@@ -185,7 +185,7 @@ final class StreamGroupCommands {
 
   /** XACK key group id [id ...]: replies with the number of entries that were pending. */
   private static void xack(Arguments args, Keyspace keyspace, ReplySink reply) {
-    StreamGroup group = StreamValue.open(keyspace, args.bytes(1)).group(args.bytes(2));
+    StreamGroup group = StreamValue.open(keyspace, args.bytes(1)).onlyGroup(args.bytes(2));
     if (group == null) {
       reply.integer(0);
       return;
@@ -246,7 +246,7 @@ final class StreamGroupCommands {
 
   /** The group of XPENDING, XCLAIM or XAUTOCLAIM. */
   static StreamGroup requireGroupOfKey(Arguments args, Keyspace keyspace) {
-    StreamGroup group = StreamValue.open(keyspace, args.bytes(1)).group(args.bytes(2));
+    StreamGroup group = StreamValue.open(keyspace, args.bytes(1)).onlyGroup(args.bytes(2));
     if (group == null) {
       throw noGroup(args, 1, 2, "");
     }

@@ -8,10 +8,12 @@ import heartwood.server.command.Arguments;
 import heartwood.server.command.BlockingRequest;
 import heartwood.server.command.CommandAction.Read;
 import heartwood.server.command.CommandTable;
+import heartwood.server.command.Errors;
 import heartwood.server.command.data.common.FoundBytes;
 import heartwood.server.command.feed.FeedName;
 import heartwood.server.keyspace.KeyEntry;
 import heartwood.server.keyspace.Keyspace;
+import heartwood.server.version.Feature;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -28,23 +30,23 @@ final class StreamReadCommands {
   }
 
   private static @Nullable BlockingRequest ofXread(Arguments args) {
-    return StreamRequest.parse(args, true)
-        .waiting(args, StreamReadCommands::isReady, StreamReadCommands::begin);
+    StreamRequest request = StreamRequest.parse(args, true);
+    return request.waiting(
+        args,
+        (present, index, keyspace, isFirst) -> supply(request, present, index, keyspace, isFirst),
+        StreamReadCommands::begin);
   }
 
-  /** Whether an XREAD would reply with entries or an error. */
-  private static boolean isReady(Arguments args, Keyspace keyspace, boolean isFirst) {
-    StreamRequest request = StreamRequest.parse(args, keyspace);
-    boolean hasEntries = false;
-    for (int i = 0; i < request.keyCount(); i++) {
-      KeyEntry entry = keyspace.find(args.bytes(request.key(i)));
-      if (isFirst || !entry.exists() || entry.type() == StreamType.STREAM) {
-        StreamValue stream = StreamValue.open(keyspace, entry);
-        FeedName.requireOrdinary(args, request.key(i), stream.entry(), keyspace);
-        hasEntries |= stream.hasAfter(request.requireAfter(args, i, stream));
-      }
+  /** 1 if a stream has entries for an XREAD. */
+  private static long supply(
+      StreamRequest request, Arguments args, int index, Keyspace keyspace, boolean isFirst) {
+    KeyEntry entry = keyspace.find(args.bytes(request.key(index)));
+    if (!isFirst && entry.exists() && entry.type() != StreamType.STREAM) {
+      return 0;
     }
-    return hasEntries;
+    StreamValue stream = StreamValue.open(keyspace, entry);
+    FeedName.requireOrdinary(args, request.key(index), stream.entry(), keyspace);
+    return stream.hasAfter(request.requireAfter(args, index, stream)) ? 1 : 0;
   }
 
   /** Replaces {@code $} and {@code +}, which refer to the stream's current end, with fixed ids. */
@@ -61,26 +63,29 @@ final class StreamReadCommands {
   }
 
   private static @Nullable BlockingRequest ofXreadgroup(Arguments args) {
-    return StreamRequest.parse(args, true).waiting(args, StreamReadCommands::isReadyForGroup, null);
+    StreamRequest request = StreamRequest.parse(args, true);
+    return request.waiting(
+        args,
+        (present, index, keyspace, isFirst) -> supplyOfGroup(request, present, index, keyspace),
+        null);
   }
 
-  /** Whether an XREADGROUP would reply with entries, or the group is gone. */
-  private static boolean isReadyForGroup(Arguments args, Keyspace keyspace, boolean isFirst) {
-    StreamRequest request = StreamRequest.parse(args, keyspace);
-    boolean hasEntries = false;
-    for (int i = 0; i < request.keyCount(); i++) {
-      StreamGroup group = request.requireGroup(args, i, keyspace);
-      if (request.isForNew(args, i)) {
-        hasEntries |=
-            group.stream().hasAfter(group.lastDelivered())
-                || (request.claims()
-                    && group.hasIdle(request.minIdleMillis(), keyspace.context().clockMillis()));
-      } else {
-        request.requirePendingAfter(args, i);
-        hasEntries = true;
-      }
+  /** About how many entries a stream has for an XREADGROUP. Throws if the group is gone. */
+  private static long supplyOfGroup(
+      StreamRequest request, Arguments args, int index, Keyspace keyspace) {
+    if (request.claims() && !keyspace.has(Feature.REDIS_8_OPTIONS)) {
+      throw Errors.syntax();
     }
-    return hasEntries;
+    StreamGroup group = request.requireGroup(args, index, keyspace);
+    if (!request.isForNew(args, index)) {
+      request.requirePendingAfter(args, index);
+      return BlockingRequest.REPLIES;
+    }
+    if (group.stream().hasAfter(group.lastDelivered())) {
+      return Math.max(1, Math.min(group.lag(), group.stream().size()));
+    }
+    long nowMillis = keyspace.context().clockMillis();
+    return request.claims() && group.hasIdle(request.minIdleMillis(), nowMillis) ? 1 : 0;
   }
 
   /**

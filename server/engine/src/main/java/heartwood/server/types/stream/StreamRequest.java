@@ -28,7 +28,7 @@ record StreamRequest(
     boolean needsAck,
     int firstKey,
     int keyCount) {
-  private static final long NO_CLAIM = -1;
+  private static final long NO_CLAIM = BlockingRequest.NO_CLAIM;
 
   /** Parses a request that is about to run. CLAIM needs cluster version 3. */
   static StreamRequest parse(Arguments args, Keyspace keyspace) {
@@ -125,7 +125,7 @@ record StreamRequest(
   /** What a client waits for; null without BLOCK. */
   @Nullable BlockingRequest waiting(
       Arguments args,
-      BlockingRequest.Readiness readiness,
+      BlockingRequest.KeySupply supply,
       BlockingRequest.@Nullable Beginning beginning) {
     return timeout == 0
         ? null
@@ -135,17 +135,11 @@ record StreamRequest(
             false,
             firstKey,
             keyCount,
-            readiness,
-            group == 0 ? BlockingRequest.EVERYONE : rivals(args),
-            claims(),
+            supply,
+            group == 0 ? null : ByteBuffer.wrap(args.bytes(group)),
+            minIdleMillis,
             beginning,
             group == 0 ? null : new ConsumerArrival(this));
-  }
-
-  /** Clients wait for the same entries if they have the same group and the same CLAIM. */
-  private ByteBuffer rivals(Arguments args) {
-    ByteBuffer rivals = ByteBuffer.allocate(args.length(group) + Long.BYTES);
-    return rivals.put(args.slice(group)).putLong(minIdleMillis).flip();
   }
 
   byte[] consumer(Arguments args) {
@@ -193,7 +187,8 @@ record StreamRequest(
 
   /** For XREADGROUP: the group of a stream. */
   StreamGroup requireGroup(Arguments args, int index, Keyspace keyspace) {
-    StreamGroup found = StreamValue.open(keyspace, args.bytes(key(index))).group(args.bytes(group));
+    StreamGroup found =
+        StreamValue.open(keyspace, args.bytes(key(index))).onlyGroup(args.bytes(group));
     if (found == null) {
       throw StreamGroupCommands.noGroup(
           args, key(index), group, " in XREADGROUP with GROUP option");

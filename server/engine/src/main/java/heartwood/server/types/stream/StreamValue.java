@@ -579,6 +579,12 @@ public final class StreamValue implements Value {
     return entry.exists() ? StreamGroup.find(keyspace, this, name) : null;
   }
 
+  /** Like {@link #group}, for a command that adds no entry and gives no other group work. */
+  @Nullable StreamGroup onlyGroup(byte[] name) {
+    entry.wakeOnly(name);
+    return group(name);
+  }
+
   /** All groups in the order of their names. */
   public List<StreamGroup> groups() {
     return entry.exists() ? StreamGroup.all(keyspace, this) : List.of();

@@ -11,7 +11,6 @@ import heartwood.server.command.TreeSink;
 import heartwood.server.command.transaction.QueuedCommand;
 import heartwood.server.command.transaction.TransactionCommands;
 import heartwood.server.command.transaction.TransactionRequest;
-import heartwood.server.keyspace.event.WrittenKeys;
 import heartwood.server.keyspace.limit.HeapTooSmallException;
 import heartwood.storage.version.VersionedStore;
 import java.util.ArrayList;
@@ -158,19 +157,6 @@ class CommandBudgetTest extends SteppedServer {
 
     assertThat(exec(List.of("LCS k k LEN", "DEL k"))).startsWith("-ERR Insufficient memory");
     assertThat(call("EXISTS k")).isEqualTo("1");
-  }
-
-  @Test
-  void memoryForLongWrittenKeyNamesIsBounded() {
-    WrittenKeys written = new WrittenKeys();
-    server.keyspace.changes().recordIn(written);
-    written.beginWatch();
-
-    for (int i = 0; i < 300; i++) {
-      run("SET " + i + TEN_KB + " v");
-    }
-
-    assertThat(written.endWatch()).isNull();
   }
 
   @Test

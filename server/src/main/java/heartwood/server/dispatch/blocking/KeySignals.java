@@ -1,0 +1,98 @@
+package heartwood.server.dispatch.blocking;
+
+import heartwood.server.dispatch.client.WaitedKey;
+import heartwood.server.keyspace.event.WriteListener;
+import java.nio.ByteBuffer;
+import java.util.BitSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Collects the writes of an entry to keys that clients wait for, and signals their queues once the
+ * entry is applied. Confined to the apply thread.
+ *
+ * <p>No write is missed: a key is in {@link WaitQueues} before its first check is sent here.
+ */
+final class KeySignals implements WriteListener {
+  private final WaitQueues queues;
+  private final Set<WaitedKey> waitedKeys;
+  private final Executor raftLoop;
+  private final Consumer<WaitQueue> signal;
+
+  /** The consumer groups that were written in each key. None means all clients of the key. */
+  private Map<WaitedKey, Set<ByteBuffer>> written = new LinkedHashMap<>();
+
+  private BitSet replacedDatabases = new BitSet();
+
+  /**
+   * @param signal called on the raft loop
+   */
+  KeySignals(WaitQueues queues, Executor raftLoop, Consumer<WaitQueue> signal) {
+    this.queues = queues;
+    this.waitedKeys = queues.keys();
+    this.raftLoop = raftLoop;
+    this.signal = signal;
+  }
+
+  @Override
+  public boolean isWanted() {
+    return !waitedKeys.isEmpty();
+  }
+
+  @Override
+  public void onWrite(int database, byte[] name, byte @Nullable [] group) {
+    WaitedKey key = new WaitedKey(database, ByteBuffer.wrap(name));
+    if (!waitedKeys.contains(key)) {
+      return;
+    }
+    if (group == null) {
+      written.put(key, Set.of());
+      return;
+    }
+    Set<ByteBuffer> groups = written.get(key);
+    if (groups == null || !groups.isEmpty()) {
+      written.computeIfAbsent(key, absent -> new LinkedHashSet<>()).add(ByteBuffer.wrap(group));
+    }
+  }
+
+  @Override
+  public void onReplaced(int database) {
+    replacedDatabases.set(database);
+  }
+
+  @Override
+  public void onApplied() {
+    if (!written.isEmpty()) {
+      Map<WaitedKey, Set<ByteBuffer>> keys = written;
+      written = new LinkedHashMap<>();
+      raftLoop.execute(() -> keys.forEach(this::signalKey));
+    }
+    if (!replacedDatabases.isEmpty()) {
+      BitSet databases = replacedDatabases;
+      replacedDatabases = new BitSet();
+      raftLoop.execute(() -> signalAll(databases));
+    }
+  }
+
+  /** On the raft loop. */
+  private void signalKey(WaitedKey key, Set<ByteBuffer> groups) {
+    if (groups.isEmpty()) {
+      queues.of(key).forEach(signal);
+    }
+    groups.forEach(group -> queues.of(key, group).forEach(signal));
+  }
+
+  /** On the raft loop. */
+  private void signalAll(BitSet databases) {
+    for (WaitedKey key : waitedKeys) {
+      if (databases.get(key.database())) {
+        queues.of(key).forEach(signal);
+      }
+    }
+  }
+}

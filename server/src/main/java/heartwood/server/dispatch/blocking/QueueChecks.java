@@ -1,0 +1,173 @@
+package heartwood.server.dispatch.blocking;
+
+import heartwood.server.command.Arguments;
+import heartwood.server.command.BlockingRequest;
+import heartwood.server.dispatch.blocking.WaitQueue.Place;
+import heartwood.server.replication.Deadlines;
+import heartwood.server.replication.apply.BlockedExecution;
+import heartwood.server.replication.apply.BlockedExecution.Supply;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Asks the apply thread what the keys of queues hold, and offers that to their clients. Confined to
+ * the raft loop.
+ *
+ * <p>Results and signals come from the apply thread in the order in which they arose. So a check
+ * that is pending when a signal arrives will see that write, and a queue needs at most one.
+ */
+final class QueueChecks {
+  private static final Logger logger = LoggerFactory.getLogger(QueueChecks.class);
+
+  /** After checks that have read this many rows, the apply thread does other work first. */
+  private static final int ROWS_A_SLICE = 2000;
+
+  /** Runs on the apply thread. */
+  @FunctionalInterface
+  interface Check {
+    Result run(long clockMillis);
+  }
+
+  /**
+   * @param rowCount about how many rows the check has read
+   * @param report runs on the raft loop
+   */
+  record Result(long rowCount, Runnable report) {}
+
+  private final Executor raftLoop;
+  private final Executor apply;
+  private final BlockedExecution execution;
+  private final LongSupplier clockMillis;
+  private final LongAdder missedWakeUps;
+  private final Runnable afterReports;
+  private final Deadlines<WaitQueue> timers = new Deadlines<>();
+
+  /** The checks of this turn of the loop. */
+  private ArrayDeque<Check> unsent = new ArrayDeque<>();
+
+  /**
+   * @param clockMillis the time of the next entry. On an idle cluster, the log's time stands still
+   * @param afterReports runs when clients may have become due
+   */
+  QueueChecks(
+      Executor raftLoop,
+      Executor apply,
+      BlockedExecution execution,
+      LongSupplier clockMillis,
+      LongAdder missedWakeUps,
+      Runnable afterReports) {
+    this.raftLoop = raftLoop;
+    this.apply = apply;
+    this.execution = execution;
+    this.clockMillis = clockMillis;
+    this.missedWakeUps = missedWakeUps;
+    this.afterReports = afterReports;
+  }
+
+  /** The key of a queue may have something for its clients now. */
+  void signal(WaitQueue queue) {
+    queue.isExhausted = false;
+    check(queue);
+  }
+
+  /**
+   * A client has become idle or has ended. Its queues may have elements that it was expected to
+   * take, or may have been signalled while none of their clients was idle.
+   */
+  void review(Waiter waiter) {
+    for (Place place : waiter.places) {
+      if (place.queue.first() == null) {
+        timers.remove(place.queue.timer);
+      } else if (!place.queue.isExhausted) {
+        check(place.queue);
+      }
+    }
+  }
+
+  /** Checks a queue that has an idle client, unless a check is pending. */
+  void check(WaitQueue queue) {
+    Place place = queue.isCheckPending ? null : queue.firstIdle();
+    if (place == null) {
+      return;
+    }
+    queue.isCheckPending = true;
+    BlockingRequest asked = place.waiter.asked();
+    Arguments args = place.waiter.args();
+    add(
+        now -> {
+          Supply found =
+              execution.supply(asked, args, queue.key.database(), place.keyIndex, false, now);
+          return new Result(
+              found.rowCount(),
+              () -> {
+                queue.isCheckPending = false;
+                tryOffer(queue, found);
+              });
+        });
+  }
+
+  /**
+   * Takes what a check has found for a queue, and serves its idle clients with that. Returns
+   * whether elements are left for a new client.
+   */
+  boolean tryOffer(WaitQueue queue, Supply found) {
+    if (queue.first() == null) {
+      return false;
+    }
+    boolean wasTimerDue = queue.timer != null && queue.timer.at() <= found.nowMillis();
+    if (found.count() > 0 && queue.isExhausted && queue.hasIdle() && !wasTimerDue) {
+      missedWakeUps.increment();
+      logger.error("blocked clients were not woken by a write type={}", queue.rivals.type());
+    }
+    timers.remove(queue.timer);
+    queue.isExhausted = found.count() == 0 && found.untilMillis() > found.nowMillis();
+    queue.timer = queue.isExhausted ? timers.add(found.untilMillis(), queue) : null;
+    return queue.offer(found.count());
+  }
+
+  /** Signals the queues for which a pending entry has become idle enough. Called once a tick. */
+  void tick() {
+    while (timers.first() != Deadlines.NEVER && timers.first() <= clockMillis.getAsLong()) {
+      signal(timers.removeFirst());
+    }
+  }
+
+  /** Sends a check to the apply thread, together with the others of this turn of the loop. */
+  void add(Check check) {
+    if (unsent.isEmpty()) {
+      raftLoop.execute(this::send);
+    }
+    unsent.addLast(check);
+  }
+
+  private void send() {
+    ArrayDeque<Check> batch = unsent;
+    unsent = new ArrayDeque<>();
+    long now = clockMillis.getAsLong();
+    apply.execute(() -> runSlice(batch, now));
+  }
+
+  /** On the apply thread. */
+  private void runSlice(ArrayDeque<Check> batch, long now) {
+    List<Runnable> reports = new ArrayList<>();
+    for (long rows = 0; rows < ROWS_A_SLICE && !batch.isEmpty(); ) {
+      Result result = batch.removeFirst().run(now);
+      rows += result.rowCount();
+      reports.add(result.report());
+    }
+    raftLoop.execute(
+        () -> {
+          reports.forEach(Runnable::run);
+          afterReports.run();
+        });
+    if (!batch.isEmpty()) {
+      apply.execute(() -> runSlice(batch, now));
+    }
+  }
+}

@@ -1,0 +1,141 @@
+"""What blocked clients cost one node in CPU time: while nothing happens, and for each job, beside Redis."""
+from __future__ import annotations
+
+import contextlib
+import resource
+import socket
+import statistics
+import time
+from collections.abc import Callable, Iterator, Sequence
+
+from rig import BOUND_SECONDS, HOST, Rig, expect_speed, peer, require_linux
+from rig.servers import Node, start_server
+
+MAX_IDLE_PERCENT = 2
+MAX_GROWTH = 15
+MAX_REDIS_RATIO = 5
+COUNT = 1000
+STREAMS = [f"s{number}" for number in range(COUNT)]
+GROUP = ["XREADGROUP", "GROUP", "g", "me", "BLOCK", 0]
+CLAIM = [*GROUP, "CLAIM", 3_600_000]
+
+# The command of each client.
+IDLE: dict[str, list[list[object]]] = {
+    "no client": [],
+    "1,000 clients in BLPOP": [["BLPOP", f"q{number}", 3600] for number in range(COUNT)],
+    "1,000 clients with CLAIM": [[*CLAIM, "STREAMS", stream, ">"] for stream in STREAMS],
+    "1,000 clients in WAIT": [["WAIT", 1, 0]] * COUNT,
+    "1,000 readers of the feed": [["XREAD", "BLOCK", 3_600_000, "STREAMS", f"__changes__:{name}", "$"] for name in STREAMS],
+    "XREAD of 1,000 streams": [["XREAD", "BLOCK", 0, "STREAMS", *STREAMS, *"$" * COUNT]],
+    "XREADGROUP of 1,000 streams": [[*GROUP, "STREAMS", *STREAMS, *">" * COUNT]],
+    "the same with CLAIM": [[*CLAIM, "STREAMS", *STREAMS, *">" * COUNT]],
+}
+
+
+def encode(words: Sequence[object]) -> bytes:
+    return (f"*{len(words)}\r\n" + "".join(f"${len(str(word))}\r\n{word}\r\n" for word in words)).encode()
+
+
+@contextlib.contextmanager
+def connections(node: Node, count: int) -> Iterator[list[socket.socket]]:
+    with contextlib.ExitStack() as stack:
+        yield [stack.enter_context(socket.create_connection((HOST, node.port), BOUND_SECONDS)) for _ in range(count)]
+    await_blocked(node, 0)
+
+
+def await_blocked(node: Node, count: int) -> None:
+    client = node.client()
+    node.rig.until(f"{count} blocked clients", lambda: client.info("clients")["blocked_clients"] == count, 0.02)
+    client.close()
+
+
+def receive_job(worker: socket.socket) -> None:
+    reply = b""
+    while not reply.endswith(b"job\r\n"):
+        part = worker.recv(1 << 16)
+        assert part and not part.startswith(b"-"), part
+        reply += part
+
+
+def idle_percent(node: Node, commands: list[list[object]], seconds: int) -> float:
+    with connections(node, len(commands)) as clients:
+        for client, command in zip(clients, commands):
+            client.sendall(encode(command))
+        await_blocked(node, len(commands))
+        percents = []
+        for _ in range(seconds):
+            before, began = node.cpu_micros_without_jit(), time.monotonic()
+            time.sleep(1)
+            percents.append((node.cpu_micros_without_jit() - before) / (time.monotonic() - began) / 1e4)
+        return statistics.median(percents)
+
+
+def job_millis(node: Node, queue_count: int) -> float:
+    """One worker waits on all queues, and each job comes to the last one. The figure includes both commands."""
+    jobs = 100
+    pop = encode(["BRPOP", *(f"q{number}" for number in range(queue_count)), 0])
+    producer = node.client()
+    with connections(node, 1) as (worker,):
+        before = node.cpu_micros_without_jit()
+        for _ in range(jobs):
+            worker.sendall(pop)
+            time.sleep(queue_count / 200_000)  # The worker begins to wait.
+            producer.lpush(f"q{queue_count - 1}", "job")
+            receive_job(worker)
+        return (node.cpu_micros_without_jit() - before) / jobs / 1000
+
+
+def xadd_millis(node: Node, group_count: int) -> float:
+    """Each group has one waiting consumer. The figure ends when all have the entry."""
+    producer, key, costs = node.client(), f"fan{group_count}", []
+    if not producer.exists(key):
+        pipeline = producer.pipeline(transaction=False)
+        for number in range(group_count):
+            pipeline.xgroup_create(key, f"g{number}", "$", mkstream=True)
+        pipeline.execute()
+    with connections(node, group_count) as workers:
+        for _ in range(3):
+            for number, worker in enumerate(workers):
+                worker.sendall(encode(["XREADGROUP", "GROUP", f"g{number}", "me", "BLOCK", 0, "STREAMS", key, ">"]))
+            await_blocked(node, group_count)
+            before = node.cpu_micros_without_jit()
+            producer.xadd(key, {"f": "job"})
+            for worker in workers:
+                receive_job(worker)
+            costs.append((node.cpu_micros_without_jit() - before) / 1000)
+    return statistics.median(costs)
+
+
+def compare(title: str, measure: Callable[[Node, int], float], size: int, ours: Node, theirs: Node, rounds: int) -> bool:
+    cases = [(ours, size // 10), (ours, size), (theirs, size)]
+    rows = [[measure(node, count) for node, count in cases] for _ in range(2 * rounds)][rounds:]  # The first warm up.
+    small, large, redis = map(statistics.median, zip(*rows))
+    print(f"| {title} | {small:.2f} | {large:.2f} | {large / small:.1f} | {redis:.2f} | {large / redis:.1f} |")
+    return bool(large <= MAX_GROWTH * small and large <= MAX_REDIS_RATIO * redis)
+
+
+def waiting(rig: Rig) -> None:
+    rig.option("--rounds", 5, "interleaved rounds for each cost of a job, after as many to warm up")
+    rig.option("--seconds", 7, "how long each idle case is measured")
+    options = rig.parse()
+    require_linux()
+    resource.setrlimit(resource.RLIMIT_NOFILE, (resource.getrlimit(resource.RLIMIT_NOFILE)[1],) * 2)
+    theirs = start_server(rig, "redis", "--save", "", program=[peer("redis", "redis-server")])
+    ours = start_server(rig, "heartwood", "--cluster-allow-cross-slot", "yes")
+    ours.await_version()
+
+    print("| ms of CPU time | a tenth of the size | full size | growth | Redis without a disk | ratio |\n|---|---|---|---|---|---|")
+    verdicts = [compare("a job for a worker on 1,000 queues", job_millis, COUNT, ours, theirs, options.rounds),
+                compare("an XADD that wakes 2,000 groups", xadd_millis, 2 * COUNT, ours, theirs, options.rounds)]
+
+    pipeline = ours.client().pipeline(transaction=False)
+    for stream in STREAMS:  # Each has a pending entry, which is not idle for long enough.
+        pipeline.xadd(stream, {"f": "v"}).xgroup_create(stream, "g", 0).xreadgroup("g", "other", {stream: ">"})
+    pipeline.execute()
+    print("\n| while nothing happens | % of a core |\n|---|---|")
+    for title, commands in IDLE.items():
+        percent = idle_percent(ours, commands, options.seconds) if options.seconds else 0
+        print(f"| {title} | {percent:.2f} |")
+        verdicts.append(percent < MAX_IDLE_PERCENT)
+    assert "not woken" not in ours.process.log.read_text(), "a client needed the safety net"
+    expect_speed(all(verdicts), "blocked clients cost too much")
