@@ -36,6 +36,10 @@ final class RequestView implements Request {
     }
   }
 
+  int heapBytes() {
+    return spans.length * Integer.BYTES;
+  }
+
   void add(int offset, int length) {
     int index = 2 * count;
     if (index == spans.length) {

@@ -158,6 +158,20 @@ public final class RespDecoder {
     return bytesWanted;
   }
 
+  /** The heap that the positions of the current request's arguments take. */
+  public int heapBytes() {
+    return request.heapBytes();
+  }
+
+  /** Forgets the current request, complete or not. For a caller that has dropped its buffer. */
+  public void reset() {
+    request.clear();
+    argumentsMissing = 0;
+    bulkBytes = NO_BULK;
+    position = 0;
+    scanned = 0;
+  }
+
   /** Reads {@code *count}; false if the line is incomplete. */
   private boolean decodeCount(ByteBuf in) {
     int start = in.readerIndex();

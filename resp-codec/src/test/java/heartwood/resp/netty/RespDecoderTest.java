@@ -11,6 +11,7 @@ import heartwood.resp.Request;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.buffer.Unpooled;
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -206,5 +207,18 @@ class RespDecoderTest {
     byte[] bytes = new byte[buffer.readableBytes()];
     buffer.readBytes(bytes);
     return bytes;
+  }
+
+  @Test
+  void positionsOfAnIncompleteRequestAreCountedUntilReset() {
+    RespDecoder decoder = new RespDecoder(FrameLimits.DEFAULT, true);
+    String begun = "*20000\r\n" + "$0\r\n\r\n".repeat(10_000);
+
+    decoder.decode(Unpooled.copiedBuffer(begun, StandardCharsets.US_ASCII));
+    assertThat(decoder.heapBytes()).isGreaterThan(80_000);
+    decoder.reset();
+
+    assertThat(decoder.heapBytes()).isLessThan(100);
+    assertThat(decoder.decode(Unpooled.copiedBuffer("PING\n", StandardCharsets.US_ASCII))).isTrue();
   }
 }

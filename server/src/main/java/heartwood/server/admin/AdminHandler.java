@@ -12,6 +12,7 @@ import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.handler.codec.CodecException;
 import io.netty.handler.codec.DecoderException;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.DefaultHttpResponse;
@@ -30,6 +31,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -508,9 +510,14 @@ final class AdminHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
 
   @Override
   public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-    if (!(cause instanceof IOException)) { // A client that disconnects is not worth logging.
-      logger.warn("admin request failed", cause);
+    // Anyone can send a broken request or disconnect, so neither may fill the log.
+    if (!(cause instanceof IOException || cause instanceof CodecException)) {
+      logger.warn(
+          "admin request failed error={} at={}",
+          cause.getClass().getName(),
+          Arrays.stream(cause.getStackTrace()).findFirst().orElse(null));
     }
+    logger.debug("admin connection closed", cause);
     context.close();
   }
 }

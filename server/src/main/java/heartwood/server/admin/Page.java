@@ -20,7 +20,9 @@ record Page(String type, byte[] content, String tag) {
   /** The simulator's files name each other relative to this path. */
   static final String SIMULATOR_PATH = "/sim/";
 
-  private static final Pattern NAME = Pattern.compile("([a-zA-Z0-9_-]+/)*[a-zA-Z0-9_-]+(\\.\\w+)+");
+  /** The quantifiers are possessive. A greedy group takes stack for each repetition. */
+  private static final Pattern NAME = Pattern.compile("(?:[\\w-]++/)*+[\\w-]++(?:\\.\\w++)++");
+
   private static final Map<String, String> TYPES =
       Map.of(
           "html", "text/html; charset=utf-8",

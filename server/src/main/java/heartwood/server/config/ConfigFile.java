@@ -3,6 +3,8 @@ package heartwood.server.config;
 import heartwood.storage.PrivateFiles;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -19,10 +21,15 @@ public final class ConfigFile {
    * lines completely, even after a crash.
    */
   public static void replace(Path file, List<String> lines) throws IOException {
+    replace(file, lines, StandardCharsets.UTF_8);
+  }
+
+  /** The same in another encoding. */
+  public static void replace(Path file, List<String> lines, Charset charset) throws IOException {
     Path directory = Objects.requireNonNull(file.toAbsolutePath().getParent());
     Path draft = Files.createTempFile(directory, String.valueOf(file.getFileName()), ".draft");
     try {
-      Files.write(draft, lines);
+      Files.write(draft, lines, charset);
       try (FileChannel channel = FileChannel.open(draft, StandardOpenOption.WRITE)) {
         PrivateFiles.keepOwner(file, draft);
         channel.force(true);

@@ -9,6 +9,7 @@ import heartwood.server.command.CommandAction.ReadPast;
 import heartwood.server.command.CommandAction.Write;
 import heartwood.server.command.CommandSpec;
 import heartwood.server.command.PortKind;
+import heartwood.server.command.RedisText;
 import heartwood.server.command.acl.Denial;
 import heartwood.server.command.acl.Logins;
 import heartwood.server.command.acl.User;
@@ -110,9 +111,6 @@ public final class AccessCheck {
     if (client.isForwarded()) {
       return refuseForwarded(client, spec, request);
     }
-    if (spec.blocking() != null) {
-      client.userState().blocking = Arguments.copyOf(request);
-    }
     return client.hasBegunCommand() ? null : check(client, spec, request);
   }
 
@@ -185,14 +183,15 @@ public final class AccessCheck {
         && (receivesAllKeys(client) || (state.tracking().isOn() && !user.isOn()))) {
       return false;
     }
-    Arguments blocking = client.isWaitingForElements() ? client.userState().blocking : null;
+    Arguments blocking = client.blocked().request();
     if ((blocking != null && users.check(user, blocking, false) != null)
         || (state.isMonitoring() && users.check(user, MONITOR, false) != null)) {
       return false;
     }
     for (ChannelKind kind : ChannelKind.values()) {
+      byte[] command = RedisText.ascii(kind.subscribeWord());
       for (ByteBuffer name : state.subscriptions().all(kind)) {
-        if (!user.mayListenTo(KeyLayout.bytes(name), kind == ChannelKind.PATTERN)) {
+        if (users.check(user, Arguments.of(command, KeyLayout.bytes(name)), false) != null) {
           return false;
         }
       }

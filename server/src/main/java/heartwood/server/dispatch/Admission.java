@@ -88,12 +88,12 @@ public final class Admission {
         unanswered >= MAX_UNANSWERED
             || client.inFlight().bytes() + client.replies().localBytes() >= MAX_UNANSWERED_BYTES
             || (unanswered > 0 && pendingBytes.isCrowded());
-    boolean isBehindAnother =
-        client.inFlight().hasReturned() || client.isAsking() || client.isWaitingForElements();
-    // A command behind a forwarded WAIT would delay the invalidations of its keys, perhaps for
-    // ever.
-    boolean isBlockedCache = client.isBlocked() && client.state().tracking().isOn();
-    return isOverLimit || isBlockedCache || isBehindAnother;
+    // A wait may last for ever. A command that was forwarded behind it would stay in the backlog,
+    // and delay the invalidations of its keys.
+    return isOverLimit
+        || client.inFlight().hasReturned()
+        || client.isAsking()
+        || client.isBlocked();
   }
 
   /**

@@ -12,6 +12,7 @@ import heartwood.server.dispatch.client.BlockedState.Ending;
 import heartwood.server.dispatch.client.DispatchedClient;
 import heartwood.server.dispatch.client.ErrorReplies;
 import heartwood.server.dispatch.client.InFlightCommands.Lane;
+import heartwood.server.dispatch.client.KeptMemory;
 import heartwood.server.dispatch.client.Outcome;
 import heartwood.server.dispatch.client.WaitedKey;
 import heartwood.server.leadership.LeaderWait;
@@ -34,6 +35,7 @@ final class BlockingPath {
   private final LocalReplies localReplies;
   private final HeldClients held;
   private final Forwarding forwarding;
+  private final KeptMemory memory;
 
   BlockingPath(
       Routes routes,
@@ -42,7 +44,8 @@ final class BlockingPath {
       LoopThreads threads,
       LocalReplies localReplies,
       HeldClients held,
-      Forwarding forwarding) {
+      Forwarding forwarding,
+      KeptMemory memory) {
     this.threads = threads;
     this.routes = routes;
     this.observer = observer;
@@ -50,6 +53,7 @@ final class BlockingPath {
     this.localReplies = localReplies;
     this.held = held;
     this.forwarding = forwarding;
+    this.memory = memory;
   }
 
   /**
@@ -73,13 +77,14 @@ final class BlockingPath {
       return localReplies.reject(client, spec, e.reply());
     }
     long now = leaderWait.nowNanos();
-    client
-        .inFlight()
-        .enter(isLeader ? Lane.WAIT : Lane.FORWARD, CommandBatch.commandBytes(request));
     if (!client.isWaitingForElements()) {
-      client.blocked().beginForElements(now, asked.timeoutMillis());
+      if (!client.blocked().tryBeginForElements(now, arguments, asked, memory)) {
+        return localReplies.reject(client, spec, ErrorReplies.BLOCKED_FULL);
+      }
       observer.blocked(spec, arguments, client, client.database());
     }
+    client.inFlight().enterBlocked(isLeader ? Lane.WAIT : Lane.FORWARD);
+    client.blocked().isOnThisLeader = isLeader;
     client.blocked().forwardedKeys =
         isLeader ? null : WaitedKey.all(asked, arguments, client.database());
     if (isLeader) {

@@ -14,6 +14,7 @@ import heartwood.server.dispatch.blocking.BlockedClients;
 import heartwood.server.dispatch.blocking.FeedWaits;
 import heartwood.server.dispatch.blocking.ReplicationWaits;
 import heartwood.server.dispatch.client.DispatchedClient;
+import heartwood.server.dispatch.client.KeptMemory;
 import heartwood.server.dispatch.client.PendingBytes;
 import heartwood.server.dispatch.client.WaitedKey;
 import heartwood.server.dispatch.consensus.BatchCompletion;
@@ -26,6 +27,7 @@ import heartwood.server.dispatch.consensus.SubscriberSync;
 import heartwood.server.dispatch.consensus.SweepThrottle;
 import heartwood.server.dispatch.consensus.WritePath;
 import heartwood.server.keyspace.job.JobLimits;
+import heartwood.server.keyspace.limit.MemoryBounds;
 import heartwood.server.keyspace.statistics.KeyspaceCounters;
 import heartwood.server.leadership.LeaderWait;
 import heartwood.server.leadership.Leadership;
@@ -78,6 +80,8 @@ public final class CommandEngine {
   private final LogTimeAdvancer logTimeAdvancer;
   private final ClusterUpgrade upgrade;
   private final SubscriberSync subscribers;
+  private final KeptMemory transactionMemory = new KeptMemory(MemoryBounds.MAX_TRANSACTIONS_BYTES);
+  private final KeptMemory blockedMemory = new KeptMemory(MemoryBounds.MAX_BLOCKED_BYTES);
 
   private volatile JobLimits jobLimits = JobLimits.DEFAULT;
 
@@ -434,6 +438,14 @@ public final class CommandEngine {
 
   DispatchSettings settings() {
     return local.settings;
+  }
+
+  KeptMemory transactionMemory() {
+    return transactionMemory;
+  }
+
+  KeptMemory blockedMemory() {
+    return blockedMemory;
   }
 
   JobLimits jobLimits() {

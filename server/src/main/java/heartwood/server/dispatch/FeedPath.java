@@ -7,7 +7,9 @@ import heartwood.server.command.CommandException;
 import heartwood.server.command.CommandSpec;
 import heartwood.server.command.feed.FeedName;
 import heartwood.server.dispatch.client.DispatchedClient;
+import heartwood.server.dispatch.client.ErrorReplies;
 import heartwood.server.dispatch.client.InFlightCommands.Lane;
+import heartwood.server.dispatch.client.KeptMemory;
 import heartwood.server.dispatch.client.Outcome;
 import heartwood.server.keyspace.event.KeyspaceChanges;
 import heartwood.server.leadership.LeaderWait;
@@ -39,6 +41,7 @@ final class FeedPath {
   private final LoopThreads threads;
   private final LocalReplies localReplies;
   private final HeldClients held;
+  private final KeptMemory memory;
 
   FeedPath(
       Routes routes,
@@ -47,7 +50,8 @@ final class FeedPath {
       TrackingTable trackingTable,
       LoopThreads threads,
       LocalReplies localReplies,
-      HeldClients held) {
+      HeldClients held,
+      KeptMemory memory) {
     this.routes = routes;
     this.observer = observer;
     this.leaderWait = leaderWait;
@@ -55,6 +59,7 @@ final class FeedPath {
     this.threads = threads;
     this.localReplies = localReplies;
     this.held = held;
+    this.memory = memory;
   }
 
   /** A node forwards a read with the name of a feed only if that name is a real key. */
@@ -78,10 +83,13 @@ final class FeedPath {
       return localReplies.reject(client, spec, e.reply());
     }
     long now = leaderWait.nowNanos();
-    client.inFlight().enter(Lane.WAIT, CommandBatch.commandBytes(request));
-    if (wait != null) {
-      client.blocked().beginForElements(now, wait.timeoutMillis());
+    if (wait == null) {
+      client.inFlight().enter(Lane.WAIT, CommandBatch.commandBytes(request));
+    } else if (client.blocked().tryBeginForElements(now, arguments, wait, memory)) {
+      client.inFlight().enterBlocked(Lane.WAIT);
       observer.blocked(spec, arguments, client, client.database());
+    } else {
+      return localReplies.reject(client, spec, ErrorReplies.BLOCKED_FULL);
     }
     CommandBatch batch = new CommandBatch();
     batch.addRead(client, spec, arguments);

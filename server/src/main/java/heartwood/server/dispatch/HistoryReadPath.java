@@ -10,6 +10,7 @@ import heartwood.server.dispatch.client.DispatchedClient;
 import heartwood.server.dispatch.client.ErrorReplies;
 import heartwood.server.dispatch.client.InFlightCommands.Lane;
 import heartwood.server.dispatch.client.Outcome;
+import heartwood.server.dispatch.client.PendingBytes;
 import heartwood.server.leadership.LeaderWait;
 import heartwood.server.leadership.Leadership;
 import heartwood.server.leadership.LeadershipView;
@@ -30,6 +31,7 @@ final class HistoryReadPath {
   private final BatchAccumulator accumulator;
   private final HeldClients held;
   private final Forwarding forwarding;
+  private final PendingBytes backlog;
   private final HistoryReadRouting routing;
 
   /**
@@ -47,7 +49,8 @@ final class HistoryReadPath {
       LocalReplies localReplies,
       BatchAccumulator accumulator,
       HeldClients held,
-      Forwarding forwarding) {
+      Forwarding forwarding,
+      PendingBytes backlog) {
     this.table = table;
     this.leadership = leadership;
     this.leaderWait = leaderWait;
@@ -56,6 +59,7 @@ final class HistoryReadPath {
     this.accumulator = accumulator;
     this.held = held;
     this.forwarding = forwarding;
+    this.backlog = backlog;
     this.routing = routing;
   }
 
@@ -111,6 +115,9 @@ final class HistoryReadPath {
 
   /** Takes a read of the past, which may have been sent before and have come back. */
   Outcome read(DispatchedClient client, HistoryRead asked) {
+    if (backlog.mustDelay(asked.request())) {
+      return Outcome.AWAITS_TICK;
+    }
     HistoryReadRouting.Way way = routing.wayOf(asked.moment(), routing.reached());
     return switch (way.place()) {
       case HERE -> readHere(client, asked, way.moment());

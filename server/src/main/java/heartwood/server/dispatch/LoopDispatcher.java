@@ -55,9 +55,6 @@ import java.util.List;
  * effect. Their replies still wait for their turn.
  */
 public final class LoopDispatcher implements Dispatcher {
-  /** Each client may have such a read pending, even if the memory for commands is used up. */
-  private static final int SMALL_READ_BYTES = 1024;
-
   private final LoopThreads threads;
   private final CommandTable table;
   private final CommandObserver observer;
@@ -126,13 +123,29 @@ public final class LoopDispatcher implements Dispatcher {
             localReplies,
             accumulator,
             held,
-            forwarding);
+            forwarding,
+            pendingBytes);
     tracking = new TrackingPath(table, engine.trackingTable(), leadership);
     blocking =
-        new BlockingPath(routes, observer, leaderWait, threads, localReplies, held, forwarding);
+        new BlockingPath(
+            routes,
+            observer,
+            leaderWait,
+            threads,
+            localReplies,
+            held,
+            forwarding,
+            engine.blockedMemory());
     feeds =
         new FeedPath(
-            routes, observer, leaderWait, engine.trackingTable(), threads, localReplies, held);
+            routes,
+            observer,
+            leaderWait,
+            engine.trackingTable(),
+            threads,
+            localReplies,
+            held,
+            engine.blockedMemory());
     sliced = new SlicedPath(table, engine::jobLimits, routes, threads);
     local =
         new LocalCommands(
@@ -147,7 +160,7 @@ public final class LoopDispatcher implements Dispatcher {
             slots,
             localReplies,
             exec,
-            pendingBytes,
+            engine.transactionMemory(),
             this::route);
     exemptions = new ScriptExemptions(engine.state(), space, threads.apply());
     userChanges = new UserChangePath(table, logins, leaderWait, localReplies, this::route);
@@ -184,19 +197,22 @@ public final class LoopDispatcher implements Dispatcher {
       return Outcome.AWAITS_REPLIES;
     }
     client.state().beginCommand();
-    client.inFlight().beginCommand();
+
     int unanswered = client.unansweredCount();
     CommandSpec spec = client.called(client.commands(table), request);
     Outcome refused = admission.refuse(client, spec, request);
     Outcome outcome = refused != null ? refused : take(client, requireNonNull(spec), request);
     if (outcome.isHeld()) {
       client.state().holdCommand();
+      client.inFlight().endCommand();
       return outcome;
     }
     if (client.unansweredCount() > unanswered) {
       client.inFlight().onTaken();
     }
+    client.inFlight().endCommand();
     transactions.onTaken(client, spec);
+    userChanges.onTaken(client);
     client.scriptLookup = null;
     client.heldWork().drop();
     client.query().end(); // With an unused result, later commands would count as already admitted.
@@ -259,9 +275,12 @@ public final class LoopDispatcher implements Dispatcher {
     if (frozenAt != null) {
       return historyReads.frozen(client, frozenAt, spec, request);
     }
-    return FeedPath.takes(client, spec, request)
-        ? feeds.take(client, spec, request)
-        : route(client, spec, request);
+    if (!FeedPath.takes(client, spec, request)) {
+      return route(client, spec, request);
+    }
+    return pendingBytes.mustDelay(request)
+        ? Outcome.AWAITS_TICK
+        : feeds.take(client, spec, request);
   }
 
   /** The command inside ONCE passes all checks again, and takes its usual route. */
@@ -305,7 +324,7 @@ public final class LoopDispatcher implements Dispatcher {
     if (spec.isWrite() && pendingBytes.isFull()) {
       return reject(client, spec, ErrorReplies.OVERLOADED);
     }
-    if (pendingBytes.isFull() && CommandBatch.commandBytes(request) > SMALL_READ_BYTES) {
+    if (pendingBytes.mustDelay(request)) {
       return Outcome.AWAITS_TICK;
     }
     Leadership present = leadership.present();

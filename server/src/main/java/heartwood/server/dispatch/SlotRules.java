@@ -6,7 +6,7 @@ import heartwood.server.command.spec.KeyPositions;
 import heartwood.server.keyspace.name.Slots;
 import java.util.function.BooleanSupplier;
 
-/** Finds the slot of a command's keys. Confined to an event loop, because it reuses its buffers. */
+/** Finds the slot of a command's keys. Confined to an event loop, because it reuses its buffer. */
 public final class SlotRules {
   /** The command names no key. */
   static final int NONE = -1;
@@ -17,7 +17,7 @@ public final class SlotRules {
   private static final int KEPT_BYTES = 1 << 20;
 
   private final BooleanSupplier allowsCrossSlot;
-  private final KeyPositions keys = new KeyPositions();
+
   private byte[] keyBytes = new byte[512];
 
   SlotRules(BooleanSupplier allowsCrossSlot) {
@@ -29,7 +29,8 @@ public final class SlotRules {
    * slots and that is not allowed.
    */
   int commonSlot(CommandSpec spec, Request request) {
-    int slot = firstSlot(spec, request);
+    KeyPositions keys = new KeyPositions();
+    int slot = firstSlot(spec, request, keys);
     if (slot == NONE || allowsCrossSlot.getAsBoolean()) {
       return slot;
     }
@@ -48,6 +49,10 @@ public final class SlotRules {
 
   /** The slot of the first key, or {@link #NONE}. */
   int firstSlot(CommandSpec spec, Request request) {
+    return firstSlot(spec, request, new KeyPositions());
+  }
+
+  private int firstSlot(CommandSpec spec, Request request, KeyPositions keys) {
     return spec.hasKeys() && spec.findKeys(request, keys) && keys.count() > 0
         ? slotOf(request, keys.position(0))
         : NONE;

@@ -26,7 +26,6 @@ final class TrackingPath {
   private final TrackingTable trackingTable;
   private final LeadershipView leadership;
   private final AttributedCommands attributed;
-  private final KeyPositions keys = new KeyPositions();
 
   TrackingPath(CommandTable table, TrackingTable trackingTable, LeadershipView leadership) {
     this.trackingTable = trackingTable;
@@ -53,6 +52,7 @@ final class TrackingPath {
     if (!mayBeCached) {
       return;
     }
+    KeyPositions keys = new KeyPositions();
     KeysInFlight inFlight = client.inFlight().keys();
     if (spec.has(CommandTrait.RUNS_SCRIPT)
         || (!spec.hasKeys() && (isBroadcast || spec.isWrite()))) {

@@ -3,7 +3,6 @@ package heartwood.server.dispatch;
 import heartwood.raft.message.Member;
 import heartwood.resp.EncodedReply;
 import heartwood.resp.Request;
-import heartwood.server.command.Arguments;
 import heartwood.server.command.ClientState;
 import heartwood.server.command.CommandAction;
 import heartwood.server.command.CommandAction.AskNodes;
@@ -16,17 +15,15 @@ import heartwood.server.command.Moment;
 import heartwood.server.command.OnceRequest;
 import heartwood.server.command.spec.CommandFlag;
 import heartwood.server.command.transaction.TransactionCommands;
-import heartwood.server.command.transaction.WatchedKey;
 import heartwood.server.dispatch.client.DispatchedClient;
 import heartwood.server.dispatch.client.ErrorReplies;
+import heartwood.server.dispatch.client.KeptMemory;
 import heartwood.server.dispatch.client.Outcome;
-import heartwood.server.dispatch.client.PendingBytes;
 import heartwood.server.dispatch.client.Transaction;
 import heartwood.server.leadership.Leadership;
 import heartwood.server.leadership.LeadershipView;
 import heartwood.server.replication.CommandBatch;
 import heartwood.server.replication.apply.AppliedView;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -69,7 +66,7 @@ final class TransactionPath {
   private final FreeSpace space;
   private final SlotRules slots;
   private final LeadershipView leadership;
-  private final PendingBytes pendingBytes;
+  private final KeptMemory memory;
   private final AppliedView applied;
   private final Route route;
   private final ExecPath exec;
@@ -82,7 +79,7 @@ final class TransactionPath {
       SlotRules slots,
       LocalReplies localReplies,
       ExecPath exec,
-      PendingBytes pendingBytes,
+      KeptMemory memory,
       Route route) {
     this.versions = TransactionCommands.of(table).versions();
     this.versionsSince = table.get(InternalCommand.WATCH_VERSIONS_SINCE);
@@ -91,7 +88,7 @@ final class TransactionPath {
     this.leadership = leadership;
     this.slots = slots;
     this.localReplies = localReplies;
-    this.pendingBytes = pendingBytes;
+    this.memory = memory;
     this.route = route;
     this.exec = exec;
   }
@@ -219,14 +216,8 @@ final class TransactionPath {
     if (error != null) {
       return localReplies.reject(client, spec, error);
     }
-    List<EncodedReply> marks = result.elements();
-    int first = request.count() - marks.size();
-    for (int i = first; i < request.count(); i++) {
-      byte[] key = Arguments.bytesOf(request, i);
-      client
-          .transaction()
-          .watch(
-              new WatchedKey(client.database(), key, marks.get(i - first).integer()), pendingBytes);
+    if (!client.transaction().tryWatch(client.database(), request, result, memory)) {
+      return localReplies.reject(client, spec, ErrorReplies.TRANSACTIONS_FULL);
     }
     if (isSince) {
       client.transaction().onWatchedSince();
@@ -243,11 +234,14 @@ final class TransactionPath {
     }
     int slot = slotOf(client, spec, request);
     String refusal = refusal(client, spec, request, slot);
+    if (refusal == null && !client.transaction().tryAdd(spec, request, slot, memory)) {
+      refusal = ErrorReplies.TRANSACTIONS_FULL;
+    }
     if (refusal != null) {
       client.transaction().spoil();
       return localReplies.reject(client, spec, refusal);
     }
-    client.transaction().add(spec, request, slot, pendingBytes);
+
     return localReplies.queued(client);
   }
 
@@ -264,13 +258,10 @@ final class TransactionPath {
     return refusal == null && isWriteHere ? space.refusal(spec, request) : refusal;
   }
 
-  /** The error if there is no room to keep a command or a watched key until EXEC. */
+  /** The error if a request would make the transaction too large for a log entry. */
   private @Nullable String refusalOfBytes(DispatchedClient client, Request request) {
     long bytes = client.transaction().bytes() + CommandBatch.commandBytes(request);
-    if (bytes > applied.maxCommandBytes()) {
-      return ErrorReplies.TOO_LARGE;
-    }
-    return pendingBytes.isQueueFull() ? ErrorReplies.OVERLOADED : null;
+    return bytes > applied.maxCommandBytes() ? ErrorReplies.TOO_LARGE : null;
   }
 
   /** The slot of a command's keys. Slots do not apply to clients of the proxy port. */

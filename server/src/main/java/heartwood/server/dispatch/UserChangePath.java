@@ -63,15 +63,18 @@ final class UserChangePath {
       state.changeResult = client.query().end();
     }
     EncodedReply result = state.changeResult;
-    Outcome outcome =
-        result == null ? send(client, spec, action, request) : finish(client, spec, result);
-    if (outcome == Outcome.TAKEN) {
+    return result == null ? send(client, spec, action, request) : finish(client, spec, result);
+  }
+
+  /** Called after each command that was taken. A held change may have been refused elsewhere. */
+  void onTaken(DispatchedClient client) {
+    UserState state = client.userState();
+    if (state.change != null) {
       state.change = null;
       state.changeResult = null;
       state.endWait();
       AccessCheck.maybeDisconnect(client, logins); // The client may have changed its own user.
     }
-    return outcome;
   }
 
   private Outcome send(

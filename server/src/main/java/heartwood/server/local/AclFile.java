@@ -1,13 +1,12 @@
 package heartwood.server.local;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import heartwood.server.command.CommandException;
 import heartwood.server.command.CommandTable;
 import heartwood.server.command.Connection;
 import heartwood.server.command.HeldException;
 import heartwood.server.command.acl.RuleException;
-import heartwood.server.command.acl.Rules;
 import heartwood.server.command.acl.UserLines;
 import heartwood.server.config.ConfigFile;
 import heartwood.server.config.Directives;
@@ -16,10 +15,8 @@ import heartwood.server.config.TextFile;
 import heartwood.server.threads.Daemons;
 import heartwood.storage.FileFault;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -68,11 +65,7 @@ public final class AclFile {
     await(
         connection,
         () -> {
-          List<String> texts = new ArrayList<>();
-          for (String line : lines.get()) {
-            texts.add(UTF_8.newDecoder().decode(ByteBuffer.wrap(Rules.bytes(line))).toString());
-          }
-          ConfigFile.replace(file, texts);
+          ConfigFile.replace(file, lines.get(), ISO_8859_1);
           return file;
         });
   }

@@ -21,8 +21,10 @@ import org.jspecify.annotations.Nullable;
 
 /** CLIENT: lists, changes and closes connections. */
 final class ClientCommands {
-  static final String BAD_NAME =
-      "ERR Client names cannot contain spaces, newlines or special characters.";
+  private static final int MAX_NAME_BYTES = 4096;
+
+  /** A library's name and version are only shown, so longer ones are truncated. */
+  private static final int MAX_INFO_BYTES = 512;
 
   private final ClientRegistry clients;
   private final Clock clock;
@@ -110,12 +112,23 @@ final class ClientCommands {
   /** CLIENT SETNAME connection-name: an empty name removes the name. */
   private static void setName(Arguments args, Connection connection, ReplySink reply) {
     String name = args.text(2);
-    if (RedisText.isName(name)) {
+    String refusal = refusalOfName(name);
+    if (refusal == null) {
       connection.state().name(name);
       reply.ok();
     } else {
-      reply.error(BAD_NAME);
+      reply.error(refusal);
     }
+  }
+
+  /** The error if a connection cannot have this name, otherwise null. */
+  static @Nullable String refusalOfName(String name) {
+    if (!RedisText.isName(name)) {
+      return "ERR Client names cannot contain spaces, newlines or special characters.";
+    }
+    return name.length() > MAX_NAME_BYTES
+        ? "ERR Client names can have at most " + MAX_NAME_BYTES + " bytes."
+        : null;
   }
 
   /** CLIENT SETINFO LIB-NAME libname | LIB-VER libver. */
@@ -131,7 +144,7 @@ final class ClientCommands {
       return;
     }
     if (RedisText.isName(value)) {
-      attribute.accept(value);
+      attribute.accept(value.substring(0, Math.min(value.length(), MAX_INFO_BYTES)));
       reply.ok();
     } else {
       String option = args.is(2, "lib-name") ? "lib-name" : "lib-ver";

@@ -39,6 +39,8 @@ import java.util.stream.Stream;
 /** CONFIG: reads and changes this node's configuration. */
 final class ConfigCommands {
 
+  private static final int MAX_VALUE_BYTES = 1 << 20;
+
   private final LiveConfig config;
   private final NodeStatistics statistics;
   private final SharedPassword password;
@@ -141,6 +143,10 @@ final class ConfigCommands {
         return;
       }
       String mainName = directive == null ? name : directive.name();
+      if (args.length(i + 1) > MAX_VALUE_BYTES) {
+        reply.error(failure(mainName, "argument can have at most " + MAX_VALUE_BYTES + " bytes"));
+        return;
+      }
       String value = args.text(i + 1);
       if (!Arrays.equals(value.getBytes(StandardCharsets.UTF_8), args.bytes(i + 1))) {
         if (directive != Directives.REQUIREPASS) {

@@ -14,7 +14,6 @@ import heartwood.server.command.Login;
 import heartwood.server.command.Moment;
 import heartwood.server.command.Numbers;
 import heartwood.server.command.PortKind;
-import heartwood.server.command.RedisText;
 import heartwood.server.command.acl.Denial;
 import heartwood.server.command.acl.Logins;
 import heartwood.server.command.acl.User;
@@ -256,7 +255,7 @@ final class ConnectionCommands {
           + " HELLO <proto> AUTH <user> <pass> option can be used to authenticate the client and"
           + " select the RESP protocol version at the same time";
     }
-    return name == null || RedisText.isName(name) ? null : ClientCommands.BAD_NAME;
+    return name == null ? null : ClientCommands.refusalOfName(name);
   }
 
   /** The reply to HELLO; clients rely on the types of its values. */

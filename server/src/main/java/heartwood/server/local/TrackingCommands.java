@@ -17,7 +17,9 @@ import heartwood.server.tracking.TrackingTable;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** CLIENT TRACKING, CACHING, TRACKINGINFO and GETREDIR. The client's own node runs them. */
@@ -143,10 +145,6 @@ public final class TrackingCommands {
      * keys match.
      */
     private List<ByteBuffer> allPrefixes(List<ByteBuffer> former) {
-      for (int i = 0; i < prefixes.size(); i++) {
-        requireApart(prefixes.get(i), former, "an existing");
-        requireApart(prefixes.get(i), prefixes.subList(i + 1, prefixes.size()), "another provided");
-      }
       List<ByteBuffer> all = new ArrayList<>(former);
       all.addAll(prefixes);
       ByteBuffer everything = ByteBuffer.allocate(0);
@@ -154,21 +152,49 @@ public final class TrackingCommands {
         all.add(everything);
       }
       all.sort(KeyOrder.BY_BYTES);
+      Set<ByteBuffer> overlapping = overlapping(all);
+      for (int i = 0; i < prefixes.size(); i++) {
+        ByteBuffer prefix = prefixes.get(i);
+        if (overlapping.contains(prefix)) {
+          requireApart(prefix, former, "an existing");
+          requireApart(prefix, prefixes.subList(i + 1, prefixes.size()), "another provided");
+        }
+      }
       return List.copyOf(all);
+    }
+
+    /** Finds the prefixes that overlap with another. Those that begin with one follow it. */
+    private static Set<ByteBuffer> overlapping(List<ByteBuffer> sorted) {
+      Set<ByteBuffer> found = new HashSet<>();
+      ByteBuffer shortest = null;
+      for (ByteBuffer prefix : sorted) {
+        if (shortest != null && overlap(shortest, prefix)) {
+          found.add(shortest);
+          found.add(prefix);
+        } else {
+          shortest = prefix;
+        }
+      }
+      return found;
+    }
+
+    private static boolean overlap(ByteBuffer one, ByteBuffer other) {
+      int length = Math.min(one.remaining(), other.remaining());
+      return one.slice(0, length).equals(other.slice(0, length));
     }
 
     private static void requireApart(ByteBuffer prefix, List<ByteBuffer> others, String which) {
       for (ByteBuffer other : others) {
-        int length = Math.min(prefix.remaining(), other.remaining());
-        require(
-            !prefix.slice(0, length).equals(other.slice(0, length)),
-            "Prefix '"
-                + text(prefix)
-                + "' overlaps with "
-                + which
-                + " prefix '"
-                + text(other)
-                + "'. Prefixes for a single client must not overlap.");
+        if (overlap(prefix, other)) {
+          throw new CommandException(
+              "ERR Prefix '"
+                  + text(prefix)
+                  + "' overlaps with "
+                  + which
+                  + " prefix '"
+                  + text(other)
+                  + "'. Prefixes for a single client must not overlap.");
+        }
       }
     }
 

@@ -26,14 +26,21 @@ public final class ErrorCounts {
   ErrorCounts() {}
 
   /**
-   * The first word of an error message, without the characters that structure INFO. Returns ERR
-   * unless a space ends the word within the length limit.
+   * The first word of an error message, in printable ASCII and without the characters that
+   * structure INFO. Returns ERR unless a space ends the word within the length limit.
    */
   public static String wordOf(String message) {
     int space = message.indexOf(' ');
-    return space < 0 || space > MAX_WORD_LENGTH
-        ? "ERR"
-        : message.substring(0, space).replace(':', '_').replace('#', '_');
+    if (space < 0 || space > MAX_WORD_LENGTH) {
+      return "ERR";
+    }
+    char[] word = message.substring(0, space).toCharArray();
+    for (int i = 0; i < word.length; i++) {
+      if (word[i] < '!' || word[i] > '~' || word[i] == ':' || word[i] == '#') {
+        word[i] = '_';
+      }
+    }
+    return new String(word);
   }
 
   void count(String word) {

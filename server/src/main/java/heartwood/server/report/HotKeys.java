@@ -66,7 +66,7 @@ public final class HotKeys {
   private final Supplier<Cpu> processCpu;
   private final long startMillis;
   private final Cpu startCpu;
-  private final KeyPositions keys = new KeyPositions();
+
   private final HeavyKeys byNanos = new HeavyKeys();
   private final HeavyKeys byBytes = new HeavyKeys();
   private Cost all = Cost.NONE;
@@ -133,6 +133,7 @@ public final class HotKeys {
     }
     long bytes = requestBytes(args) + replyBytes;
     all = all.plus(nanos, bytes);
+    KeyPositions keys = new KeyPositions();
     int keyCount = spec.hasKeys() && spec.findKeys(args, keys) ? keys.count() : 0;
     if (!options.slots.isEmpty() && (keyCount == 0 || !isInSlots(args, keys.position(0)))) {
       return;

@@ -2,8 +2,10 @@ package heartwood.server.dispatch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import heartwood.server.command.acl.Rules;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -39,6 +41,42 @@ class HeldWorkTest {
 
     assertThat(operator.heard).hasSize(2).endsWith("+OK");
     assertThat(rig.ask(admin, "ACL USERS")).contains("operator");
+  }
+
+  @Test
+  void changeOfUsersThatWasRefusedWhileHeldIsForgotten() {
+    DispatchRig node = DispatchRig.withFlags().lead().upgrade();
+    node.ask(node.client(), "ACL SETUSER operator on nopass +@all");
+    ScriptedClient client = node.loggedIn("operator");
+    node.isPeerUp = false;
+    while (node.node.isLeader()) {
+      node.tick();
+    }
+    client.send("ACL SETUSER intruder on nopass +@all");
+    client.state().logOut();
+    node.lead().tick();
+    assertThat(client.heard).last().asString().startsWith("-NOAUTH");
+
+    node.ask(client, "AUTH operator x", "ACL SETUSER guest");
+
+    assertThat(node.ask(client, "ACL USERS")).contains("guest").doesNotContain("intruder");
+  }
+
+  @Test
+  void aclSaveKeepsAPatternThatIsNotUtf8() {
+    String[] words = {"ACL", "SETUSER", "binary", "~\u00ff\u0085*"};
+    admin.sendBytes(Stream.of(words).map(Rules::bytes).toArray(byte[][]::new));
+    rig.settle();
+    String before = rig.ask(admin, "ACL GETUSER binary");
+
+    operator.send("ACL SAVE", "ACL DELUSER binary", "ACL LOAD");
+    while (operator.isHeld() && !Thread.interrupted()) {
+      rig.context.tick();
+      rig.settle();
+    }
+
+    assertThat(operator.heard).containsExactly("+OK", ":1", "+OK");
+    assertThat(rig.ask(admin, "ACL GETUSER binary")).contains("$4 ~").isEqualTo(before);
   }
 
   @Test

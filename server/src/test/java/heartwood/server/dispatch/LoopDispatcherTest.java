@@ -237,7 +237,7 @@ class LoopDispatcherTest {
   }
 
   @Test
-  void disconnectedClientLeavesTheBacklog() {
+  void writeOfADisconnectedClientCountsUntilItHasRun() {
     DispatchRig rig = DispatchRig.withBacklog(1000).lead();
     rig.isDiskStuck = true;
     ScriptedClient client = rig.client();
@@ -246,7 +246,7 @@ class LoopDispatcherTest {
 
     client.disconnect();
     rig.settle();
-    assertThat(rig.pendingBytes.bytes()).isZero();
+    assertThat(rig.pendingBytes.isFull()).isTrue();
     rig.isDiskStuck = false;
     rig.settle();
 

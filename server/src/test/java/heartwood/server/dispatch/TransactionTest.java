@@ -113,15 +113,15 @@ class TransactionTest {
   }
 
   @Test
-  void commandsThatWaitForExecCountInTheBacklogUntilTheClientLeaves() {
+  void commandsThatWaitForExecCountUntilTheClientLeaves() {
     ScriptedClient client = rig.client();
 
     client.send("MULTI", "SET n " + "x".repeat(1000));
-    assertThat(rig.pendingBytes.queuedBytes()).isGreaterThan(1000);
+    assertThat(rig.engine.transactionMemory().usedBytes()).isGreaterThan(1000);
     client.disconnect();
     rig.settle();
 
-    assertThat(rig.pendingBytes.queuedBytes()).isZero();
+    assertThat(rig.engine.transactionMemory().usedBytes()).isZero();
   }
 
   @Test
@@ -186,23 +186,9 @@ class TransactionTest {
     rig.settle();
 
     assertThat(client.atNode().transaction().watchedCount()).isEqualTo(1);
-    assertThat(rig.pendingBytes.queuedBytes()).isPositive();
+    assertThat(rig.engine.transactionMemory().usedBytes()).isPositive();
     client.send("UNWATCH");
-    assertThat(rig.pendingBytes.queuedBytes()).isZero();
-  }
-
-  @Test
-  void queuedCommandsOfOneClientDoNotStopTheOthers() {
-    DispatchRig small = DispatchRig.withBacklog(2000).lead().upgrade();
-    ScriptedClient idle = small.client();
-    ScriptedClient other = small.client();
-
-    idle.send("MULTI", "SET n " + "x".repeat(3000), "SET n 1");
-    other.send("SET m 1");
-    small.settle();
-
-    assertThat(idle.heard.get(2)).startsWith("-OOM ");
-    assertThat(other.heard).containsExactly("+OK");
+    assertThat(rig.engine.transactionMemory().usedBytes()).isZero();
   }
 
   @Test

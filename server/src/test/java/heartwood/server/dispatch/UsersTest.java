@@ -13,6 +13,8 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** ACL users, from a client's command through the log to the checks. */
 class UsersTest {
@@ -420,5 +422,21 @@ class UsersTest {
         .doesNotContain("guess");
     ok("ACL LOG RESET");
     assertThat(ask(admin, "ACL LOG")).isEqualTo("*0");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"SUBSCRIBE, -@all", "PSUBSCRIBE, -psubscribe", "SSUBSCRIBE, -@pubsub"})
+  void subscriberThatLosesItsCommandIsDisconnected(String command, String rule) {
+    ScriptedClient alice = alice("&* +@all");
+    ask(alice, command + " news");
+
+    for (String change : List.of("-publish", rule)) {
+      assertThat(alice.socket.isOpen()).isTrue();
+      ok("ACL SETUSER alice " + change);
+      AccessCheck.maybeDisconnect(alice.atNode(), rig.engine.logins());
+      rig.settle();
+    }
+
+    assertThat(alice.socket.isOpen()).isFalse();
   }
 }

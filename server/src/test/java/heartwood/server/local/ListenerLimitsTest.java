@@ -30,6 +30,18 @@ class ListenerLimitsTest {
   }
 
   @Test
+  void overlapIsFoundBetweenPrefixesThatAreNotNeighbours() {
+    assertThat(node.send(first, "CLIENT TRACKING ON BCAST PREFIX z PREFIX ac PREFIX ab PREFIX a"))
+        .startsWith("-ERR Prefix 'ac' overlaps with another provided prefix 'a'.");
+  }
+
+  @Test
+  void longValueOfASettingIsRefused() {
+    assertThat(node.send(first, "CONFIG SET requirepass " + "p".repeat((1 << 20) + 1)))
+        .contains("at most 1048576 bytes");
+  }
+
+  @Test
   void trackingPrefixesAboveTheLimitAreRefusedUntilOthersAreRemoved() {
     node.send(first, "CLIENT TRACKING ON BCAST PREFIX a" + LONG);
 

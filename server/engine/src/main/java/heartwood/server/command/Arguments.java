@@ -21,7 +21,10 @@ import java.util.function.Predicate;
 public final class Arguments implements Request {
   private static final int MAX_VARINT_BYTES = 5;
 
-  private byte[] bytes = new byte[0];
+  private static final int MAX_KEPT_OFFSETS = 1024;
+  private static final byte[] NO_BYTES = {};
+
+  private byte[] bytes = NO_BYTES;
   private int count;
   private int[] offsets = new int[8];
   private int end;
@@ -135,6 +138,15 @@ public final class Arguments implements Request {
     offsets[count] = position;
     end = position;
     return end;
+  }
+
+  /** Forgets the arguments, so that a reused object does not keep a large request in memory. */
+  public void clear() {
+    bytes = NO_BYTES;
+    count = 0;
+    if (offsets.length > MAX_KEPT_OFFSETS) {
+      offsets = new int[MAX_KEPT_OFFSETS];
+    }
   }
 
   @Override

@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -88,6 +89,7 @@ public final class SubscriberReporter {
   private final class Listing {
     final ChannelKind kind;
     final BlockingQueue<ByteBuffer> changed = new ArrayBlockingQueue<>(MAX_CHANGES);
+    final AtomicLong changedBytes = new AtomicLong();
     final Set<ByteBuffer> listed = new HashSet<>();
     long listedBytes;
     boolean hasUnlisted;
@@ -98,12 +100,14 @@ public final class SubscriberReporter {
 
     /** Any thread. */
     void onChanged(ByteBuffer name) {
-      if (!changed.offer(name)) {
+      // The queue keeps names whose subscribers have left, and nothing else counts those.
+      if (changedBytes.addAndGet(name.remaining()) > MAX_CHANNELS_BYTES || !changed.offer(name)) {
         hasLostChanges.set(true);
       }
     }
 
     void report(boolean isWhole, boolean refills, List<SubscriberReport.Count> counts) {
+      changedBytes.set(0);
       if (isWhole) {
         changed.clear();
         listed.clear();

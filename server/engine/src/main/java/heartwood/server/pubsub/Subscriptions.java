@@ -15,6 +15,10 @@ import java.util.function.Consumer;
  */
 public final class Subscriptions {
   private final Map<ChannelKind, Set<ByteBuffer>> names = new EnumMap<>(ChannelKind.class);
+
+  /** How many names were removed since the sets were copied. */
+  private int removedCount;
+
   private volatile int channelCount;
   private volatile int patternCount;
   private volatile int shardCount;
@@ -54,6 +58,10 @@ public final class Subscriptions {
     Set<ByteBuffer> ofKind = names.get(kind);
     boolean wasThere = ofKind != null && ofKind.remove(name);
     count();
+    if (wasThere && ++removedCount > channelCount + patternCount + shardCount) {
+      removedCount = 0;
+      names.replaceAll((any, left) -> new LinkedHashSet<>(left)); // A set's table never shrinks.
+    }
     return wasThere;
   }
 

@@ -1,5 +1,7 @@
 package heartwood.server.dispatch.client;
 
+import heartwood.server.command.Arguments;
+import heartwood.server.command.BlockingRequest;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -15,6 +17,12 @@ public final class BlockedState {
     ERROR
   }
 
+  /** The heap that the leader needs for a key of a blocked client, without its name. */
+  private static final int KEY_BYTES = 400;
+
+  /** How often a node holds a request's bytes: twice as a whole, and twice as the names of keys. */
+  private static final int COPIES = 4;
+
   /** The sequence number of the current wait, or 0 if there is none. */
   private volatile long number;
 
@@ -22,7 +30,18 @@ public final class BlockedState {
   public volatile @Nullable List<WaitedKey> forwardedKeys;
 
   private long lastNumber;
-  private boolean isForElements;
+
+  /** The request of a wait for elements; null for any other state. */
+  private @Nullable Arguments request;
+
+  private final KeptMemory.Part memory = new KeptMemory.Part();
+
+  /**
+   * Whether the request is among this leader's waiters. It then counts until the leader answers or
+   * drops it, even if the client has left.
+   */
+  public boolean isOnThisLeader;
+
   private long beginNanos;
   private long timeoutMillis;
 
@@ -41,28 +60,45 @@ public final class BlockedState {
     number = ++lastNumber;
   }
 
-  /**
-   * Begins a wait such as BLPOP.
-   *
-   * @param newTimeoutMillis 0 for none
-   */
-  public void beginForElements(long nowNanos, long newTimeoutMillis) {
-    isForElements = true;
+  /** Begins a wait such as BLPOP. Returns false if the node has no memory for it. */
+  public boolean tryBeginForElements(
+      long nowNanos, Arguments arguments, BlockingRequest asked, KeptMemory share) {
+    long bytes =
+        (long) KEY_BYTES * asked.keyCount()
+            + COPIES * Arguments.encodedBytes(arguments)
+            + 2L * Integer.BYTES * arguments.count();
+    if (!memory.tryResize(bytes, share)) {
+      return false;
+    }
+    request = arguments;
     beginNanos = nowNanos;
-    timeoutMillis = newTimeoutMillis;
+    timeoutMillis = asked.timeoutMillis();
     ending = null;
     begin();
+    return true;
+  }
+
+  /** The request of a wait for elements, or null. It is checked again when the users change. */
+  public @Nullable Arguments request() {
+    return request;
+  }
+
+  void releaseMemory() {
+    memory.shrink(0);
   }
 
   boolean isForElements() {
-    return isForElements;
+    return request != null;
   }
 
   void end() {
-    isForElements = false;
+
     if (number != 0) { // Writing a volatile field costs more than reading it.
       number = 0;
       forwardedKeys = null;
+      request = null;
+      isOnThisLeader = false;
+      releaseMemory();
     }
   }
 

@@ -262,6 +262,7 @@ public abstract class DispatchedClient implements Client {
       connection().close();
     }
     if (isGone()) {
+      inFlight.discharge();
       return; // The client waits for no reply.
     }
     if (isAsking()) { // The held command will ask again.
@@ -291,10 +292,9 @@ public abstract class DispatchedClient implements Client {
     return hasGivenUp || isGone();
   }
 
-  /** Releases everything that is charged to a client that has disconnected. */
+  /** Releases what is charged to a client that has disconnected. */
   public final void onLeft() {
-    inFlight.discharge();
-    inFlight.endReturn();
+    inFlight.onLeft();
     replies.clear();
     transaction.end();
   }

@@ -41,6 +41,13 @@ public final class ErrorReplies {
   public static final String OVERLOADED =
       "OOM command not allowed when waiting commands use an eighth of this node's memory";
 
+  public static final String TRANSACTIONS_FULL =
+      "OOM command not allowed when queued commands and watched keys would exceed their eighth of"
+          + " this node's memory";
+
+  public static final String BLOCKED_FULL =
+      "OOM command not allowed when blocked clients would exceed their eighth of this node's memory";
+
   public static final String NO_REPLY_MEMORY =
       "ERR the command was executed, but other replies use the memory that its reply needs";
 

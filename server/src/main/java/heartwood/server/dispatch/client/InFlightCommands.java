@@ -33,6 +33,12 @@ public final class InFlightCommands {
     WAIT
   }
 
+  /** The heap that the objects of a forwarded command take, on this node and on the leader. */
+  private static final int FORWARDED_BYTES = 250;
+
+  /** So many commands of a client count without their objects. {@code maxclients} bounds those. */
+  private static final int FEW_COMMANDS = 16;
+
   private final DispatchedClient client;
 
   /** Null until a command needs it. */
@@ -57,7 +63,7 @@ public final class InFlightCommands {
   /** The {@link #enteredCount} of the last PUBLISH behind such a write. */
   private long lastMessage;
 
-  /** Null until the client sends a command with tracking on. */
+  /** Null unless the client has tracking on, and commands in flight. */
   private @Nullable KeysInFlight keys;
 
   /**
@@ -128,8 +134,17 @@ public final class InFlightCommands {
     lane = newLane;
     count++;
     enteredCount++;
-    bytes += commandBytes;
-    requireNonNull(dispatcher).pendingBytes().add(commandBytes);
+    long more = commandBytes + (lane == Lane.FORWARD && count > FEW_COMMANDS ? FORWARDED_BYTES : 0);
+    bytes += more;
+    requireNonNull(dispatcher).pendingBytes().add(more);
+  }
+
+  /**
+   * Enters with a blocking command, which {@link BlockedState} counts. Its one byte in the backlog
+   * shows that the loop is not idle.
+   */
+  public void enterBlocked(Lane newLane) {
+    enter(newLane, 1);
   }
 
   /** The command that has just entered the lane is a write, or needs an entry like one. */
@@ -169,13 +184,20 @@ public final class InFlightCommands {
 
   /** See {@link KeysInFlight#forgetAnswered}. */
   boolean forgetAnsweredKeys() {
-    return keys != null && keys.forgetAnswered(this);
+    if (keys == null) {
+      return false;
+    }
+    boolean hasWritten = keys.forgetAnswered(this);
+    if (keys.isEmpty()) {
+      keys = null; // Its tables may have grown.
+    }
+    return hasWritten;
   }
 
-  /** The dispatcher begins another command, or tries a held one again. */
-  public void beginCommand() {
+  /** The dispatcher has taken, refused or held a command. */
+  public void endCommand() {
     if (keys != null) {
-      keys.beginCommand();
+      keys.endCommand();
     }
   }
 
@@ -204,6 +226,8 @@ public final class InFlightCommands {
     }
     if (count == 0) {
       leaveLane();
+    } else if (count == 1 && client.isBlocked()) {
+      releaseBytes(); // Only a forwarded WAIT is left, which may last for ever.
     } else if (bytes > 0 && enteredCount - count >= chargeMark) {
       requireNonNull(dispatcher).pendingBytes().release(markedBytes);
       bytes -= markedBytes;
@@ -225,11 +249,33 @@ public final class InFlightCommands {
       backpressure.onNothingOnItsWay();
     }
     lane = Lane.NONE;
-    discharge();
+    releaseBytes();
   }
 
-  /** Removes the bytes from the backlog, once the client is answered or has disconnected. */
+  /**
+   * The client has disconnected. Commands that this node still holds count until they end, or a
+   * client could fill the heap by connecting again and again.
+   */
+  void onLeft() {
+    boolean areHeld =
+        switch (lane) {
+          case LOG, READ, LOCAL, BOUNDED -> true;
+          case WAIT -> client.blocked().isOnThisLeader;
+          case NONE, FORWARD -> false;
+        };
+    if (!areHeld || returned != null) {
+      discharge();
+    }
+    endReturn();
+  }
+
+  /** Stops counting the commands of a client that has left, because they will get no answer. */
   public void discharge() {
+    releaseBytes();
+    client.blocked().releaseMemory();
+  }
+
+  private void releaseBytes() {
     if (dispatcher != null) {
       dispatcher.pendingBytes().release(bytes);
     }

@@ -15,11 +15,18 @@ import java.util.Map;
  * <p>A command is identified by its mark: see {@link InFlightCommands#takenMark}.
  */
 public final class KeysInFlight {
+  /** Beyond this size, commands count as using any key. That only delays invalidations a little. */
+  private static final int MAX_BYTES = 256 << 10;
+
+  /** The heap that a key takes here, without its name. */
+  private static final int KEY_BYTES = 200;
+
   private static final class Command {
     final List<ByteBuffer> keys = new ArrayList<>(1);
     boolean usesAnyKey;
     boolean isWrite;
     long mark;
+    long bytes;
   }
 
   private final ArrayDeque<Command> unanswered = new ArrayDeque<>();
@@ -29,6 +36,9 @@ public final class KeysInFlight {
 
   private long anyKeyMark;
 
+  /** The size of the keys of the unanswered commands. */
+  private long bytes;
+
   /** The command that is being dispatched. */
   private Command current = new Command();
 
@@ -36,7 +46,12 @@ public final class KeysInFlight {
 
   /** The current command names this key. */
   public void add(byte[] key, boolean isWrite) {
+    if (bytes + current.bytes + KEY_BYTES + key.length > MAX_BYTES) {
+      addAny(isWrite);
+      return;
+    }
     current.keys.add(ByteBuffer.wrap(key));
+    current.bytes += KEY_BYTES + key.length;
     current.isWrite |= isWrite;
   }
 
@@ -46,8 +61,12 @@ public final class KeysInFlight {
     current.isWrite |= isWrite;
   }
 
-  void beginCommand() {
+  void endCommand() {
     current = new Command();
+  }
+
+  boolean isEmpty() {
+    return unanswered.isEmpty() && current.keys.isEmpty() && !current.usesAnyKey;
   }
 
   /** The current command is in flight. */
@@ -57,6 +76,7 @@ public final class KeysInFlight {
       current.keys.forEach(key -> marks.put(key, mark));
       anyKeyMark = current.usesAnyKey ? mark : anyKeyMark;
       unanswered.addLast(current);
+      bytes += current.bytes;
     }
   }
 
@@ -80,6 +100,7 @@ public final class KeysInFlight {
       Command answered = unanswered.removeFirst();
       answered.keys.forEach(key -> marks.remove(key, answered.mark));
       hasWritten |= answered.isWrite;
+      bytes -= answered.bytes;
     }
     return hasWritten;
   }

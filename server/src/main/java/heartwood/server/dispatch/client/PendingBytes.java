@@ -1,17 +1,18 @@
 package heartwood.server.dispatch.client;
 
-import org.jspecify.annotations.Nullable;
+import heartwood.resp.Request;
+import heartwood.server.replication.CommandBatch;
 
 /**
  * Counts the bytes of the unanswered commands of one event loop's clients. Each client may always
  * have a few unanswered commands; this class limits the total. Confined to the loop.
  */
 public final class PendingBytes {
+  /** Each client may have such a read pending, even if the memory for commands is used up. */
+  private static final int SMALL_READ_BYTES = 1024;
+
   private final long limitBytes;
   private long bytes;
-
-  /** Bytes of commands that wait for EXEC, and of watched keys. */
-  private long queuedBytes;
 
   public PendingBytes(long limitBytes) {
     this.limitBytes = limitBytes;
@@ -25,34 +26,6 @@ public final class PendingBytes {
     bytes -= less;
   }
 
-  /** The bytes that one client has queued for EXEC. */
-  static final class Share {
-    private long bytes;
-    private @Nullable PendingBytes charged;
-
-    void add(long more, PendingBytes pendingBytes) {
-      bytes += more;
-      charged = pendingBytes;
-      pendingBytes.queuedBytes += more;
-    }
-
-    long bytes() {
-      return bytes;
-    }
-
-    void release() {
-      if (charged != null) {
-        charged.queuedBytes -= bytes;
-      }
-      bytes = 0;
-    }
-  }
-
-  public long queuedBytes() {
-    return queuedBytes;
-  }
-
-  /** The bytes of unanswered commands, excluding those queued for EXEC. */
   public long bytes() {
     return bytes;
   }
@@ -70,11 +43,8 @@ public final class PendingBytes {
     return bytes >= limitBytes;
   }
 
-  /**
-   * Whether no more commands can be queued for EXEC. This is a separate limit, so that clients that
-   * never send EXEC cannot block the others.
-   */
-  public boolean isQueueFull() {
-    return queuedBytes >= limitBytes;
+  /** Whether a read must wait until other commands are answered. */
+  public boolean mustDelay(Request read) {
+    return isFull() && CommandBatch.commandBytes(read) > SMALL_READ_BYTES;
   }
 }

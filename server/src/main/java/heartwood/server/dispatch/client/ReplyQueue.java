@@ -50,7 +50,7 @@ public final class ReplyQueue {
   private final DispatchedClient client;
 
   /** Invariant: each run follows at least one unanswered command. */
-  private final ArrayDeque<Run> runs = new ArrayDeque<>(0);
+  private ArrayDeque<Run> runs = new ArrayDeque<>(0);
 
   /** How many of the client's commands were in flight, and are answered. */
   private long answeredCount;
@@ -122,6 +122,9 @@ public final class ReplyQueue {
 
   private Run removeFirst() {
     Run first = runs.removeFirst();
+    if (runs.isEmpty()) {
+      runs = new ArrayDeque<>(0); // Its array may have grown.
+    }
     localCount -= first.count;
     localBytes -= first.length;
     if (charged != null) {

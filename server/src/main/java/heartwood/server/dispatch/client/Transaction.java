@@ -23,7 +23,16 @@ import org.jspecify.annotations.Nullable;
  * client's event loop.
  */
 public final class Transaction {
-  private record WatchedName(int database, ByteBuffer key) {}
+  /** Comparable, so that keys with equal hashes do not slow the map down. */
+  private record WatchedName(int database, ByteBuffer key) implements Comparable<WatchedName> {
+    @Override
+    public int compareTo(WatchedName other) {
+      return database == other.database ? key.compareTo(other.key) : database - other.database;
+    }
+  }
+
+  /** The heap that the objects of a queued command or a watched key take, without its bytes. */
+  private static final int ITEM_BYTES = 200;
 
   private static final int NO_SLOT = -1;
 
@@ -43,10 +52,20 @@ public final class Transaction {
   /** Whether EXEC has arrived. It may be held, and dispatched again. */
   private boolean isExecBegun;
 
-  private final List<QueuedCommand> commands = new ArrayList<>();
-  private final Map<WatchedName, WatchedKey> watched = new LinkedHashMap<>();
-  private final PendingBytes.Share commandBytes = new PendingBytes.Share();
-  private final PendingBytes.Share watchedBytes = new PendingBytes.Share();
+  // Both are replaced instead of cleared, which would keep their grown arrays.
+  private List<QueuedCommand> commands = new ArrayList<>();
+  private Map<WatchedName, WatchedKey> watched = new LinkedHashMap<>();
+
+  /** The size of the commands in a log entry. */
+  private long commandBytes;
+
+  /** The size of the watched keys in a log entry. */
+  private long watchedBytes;
+
+  /** The arguments of all commands. Each has an offset on the heap. */
+  private long argumentCount;
+
+  private final KeptMemory.Part memory = new KeptMemory.Part();
   private int slot = NO_SLOT;
   private boolean hasSeveralSlots;
 
@@ -74,13 +93,22 @@ public final class Transaction {
   }
 
   /**
+   * Queues a command. Returns false if the node has no memory for it.
+   *
    * @param commandSlot the slot of the command's keys, or a negative number if it has none
    */
-  public void add(CommandSpec spec, Request command, int commandSlot, PendingBytes pendingBytes) {
+  public boolean tryAdd(CommandSpec spec, Request command, int commandSlot, KeptMemory share) {
+    long bytes = CommandBatch.commandBytes(command);
+    long moreBytes = ITEM_BYTES + bytes + (long) Integer.BYTES * command.count();
+    if (!memory.tryResize(heapBytes() + moreBytes, share)) {
+      return false;
+    }
     commands.add(new QueuedCommand(spec, command));
-    commandBytes.add(CommandBatch.commandBytes(command), pendingBytes);
+    commandBytes += bytes;
+    argumentCount += command.count();
     hasSeveralSlots |= commandSlot >= 0 && slot >= 0 && commandSlot != slot;
     slot = commandSlot >= 0 ? commandSlot : slot;
+    return true;
   }
 
   public List<QueuedCommand> commands() {
@@ -92,16 +120,45 @@ public final class Transaction {
     return hasSeveralSlots;
   }
 
+  /** The size of the transaction in a log entry. */
   public long bytes() {
-    return commandBytes.bytes() + watchedBytes.bytes();
+    return commandBytes + watchedBytes;
+  }
+
+  private long heapBytes() {
+    return bytes()
+        + (long) ITEM_BYTES * (commands.size() + watched.size())
+        + Integer.BYTES * argumentCount;
+  }
+
+  /**
+   * Watches the last arguments of a request. Returns false if the node has no memory for them.
+   *
+   * @param result an array with the mark of each key
+   */
+  public boolean tryWatch(int database, Request request, EncodedReply result, KeptMemory share) {
+    long mostBytes =
+        Arguments.encodedBytes(request)
+            + (long) (ITEM_BYTES + WatchedKey.HEAD_BYTES) * request.count();
+    if (!memory.tryResize(heapBytes() + mostBytes, share)) {
+      return false;
+    }
+    List<EncodedReply> marks = result.elements();
+    int first = request.count() - marks.size();
+    for (int i = first; i < request.count(); i++) {
+      watch(
+          new WatchedKey(database, Arguments.bytesOf(request, i), marks.get(i - first).integer()));
+    }
+    memory.shrink(heapBytes());
+    return true;
   }
 
   /** Watches a key. If it is watched already, both conditions must hold. */
-  public void watch(WatchedKey key, PendingBytes pendingBytes) {
+  private void watch(WatchedKey key) {
     WatchedName name = new WatchedName(key.database(), ByteBuffer.wrap(key.key()));
     WatchedKey earlier = watched.putIfAbsent(name, key);
     if (earlier == null) {
-      watchedBytes.add(key.key().length + WatchedKey.HEAD_BYTES, pendingBytes);
+      watchedBytes += key.key().length + WatchedKey.HEAD_BYTES;
     } else {
       long mark = KeyWatch.combine(earlier.mark(), key.mark());
       watched.put(name, new WatchedKey(key.database(), earlier.key(), mark));
@@ -133,8 +190,9 @@ public final class Transaction {
 
   public void unwatch() {
     hasFailedWatch = false;
-    watched.clear();
-    watchedBytes.release();
+    watched = new LinkedHashMap<>();
+    watchedBytes = 0;
+    memory.shrink(heapBytes());
   }
 
   /** Returns false if EXEC was dispatched before. */
@@ -167,8 +225,9 @@ public final class Transaction {
     isOpen = false;
     isSpoiled = false;
     isExecBegun = false;
-    commands.clear();
-    commandBytes.release();
+    commands = new ArrayList<>();
+    commandBytes = 0;
+    argumentCount = 0;
     unwatch();
     slot = NO_SLOT;
     hasSeveralSlots = false;

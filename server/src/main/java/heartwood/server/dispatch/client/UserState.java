@@ -15,9 +15,6 @@ public final class UserState {
   /** Whether the client's internal query logs the users of the configuration. */
   public boolean isInitializing;
 
-  /** The last request that may block. It is checked again when the users change. */
-  public @Nullable Arguments blocking;
-
   private @Nullable Long waitSinceNanos;
 
   /** How long the next command has waited for the users. The first call starts the wait. */

@@ -34,7 +34,6 @@ public final class BatchCompletion {
   private final Replies replies;
   private final CommandObserver observer;
   private final LeadershipView leadership;
-  private final KeyPositions keys = new KeyPositions();
 
   public BatchCompletion(
       Reads reads, Replies replies, CommandObserver observer, LeadershipView leadership) {
@@ -263,6 +262,7 @@ public final class BatchCompletion {
       return nowhere;
     }
     Arguments args = batch.arguments(i);
+    KeyPositions keys = new KeyPositions();
     if (!batch.spec(i).findKeys(args, keys) || keys.count() == 0) {
       return nowhere;
     }

@@ -74,6 +74,7 @@ final class CostEstimates {
     hasScript = false;
     mix(batch.user(operation));
     add(batch.spec(operation), batch.arguments(operation, arguments));
+    arguments.clear();
     return (int) (kind >>> (Long.SIZE - SLOT_BITS));
   }
 

@@ -30,8 +30,7 @@ final class ForwardedClient extends LoopClient {
 
   private final long id;
   private final ForwardServer server;
-  private final ArrayDeque<Held> held = new ArrayDeque<>();
-  private final Arguments arguments = new Arguments();
+  private ArrayDeque<Held> held = new ArrayDeque<>(0);
 
   /** The forwarding node has authenticated the client, and sends its settings with each command. */
   private final ClientState state = new ClientState(true);
@@ -94,6 +93,7 @@ final class ForwardedClient extends LoopClient {
     state.database(CommandHeader.database(command, 0));
     userNumber = CommandHeader.user(command, 0);
     commandId = CommandHeader.commandId(command, 0);
+    Arguments arguments = new Arguments(); // A reused one would keep the command.
     CommandHeader.decodeArguments(command, 0, arguments);
     Request request = OnceRequest.of(CommandHeader.token(command, 0), arguments);
     boolean isTaken = context().dispatcher().dispatch(this, request) == Outcome.TAKEN;
@@ -148,6 +148,9 @@ final class ForwardedClient extends LoopClient {
     while (!held.isEmpty()
         && dispatch(held.getFirst().flags(), held.getFirst().ticket(), held.getFirst().command())) {
       held.removeFirst();
+      if (held.isEmpty()) {
+        held = new ArrayDeque<>(0); // Its array may have grown.
+      }
     }
   }
 
@@ -256,5 +259,6 @@ final class ForwardedClient extends LoopClient {
   /** Called when the forwarding node reports that the client has disconnected. */
   void leave() {
     isGone = true;
+    held.clear();
   }
 }

@@ -242,6 +242,7 @@ abstract class LoopClient extends DispatchedClient implements Recipient, ReplyRe
 
   @Override
   public final void fail(Throwable fault) {
+    inFlight().discharge(); // Its replies may be lost.
     context.fail(address(), fault, this::disconnect);
   }
 

@@ -331,7 +331,7 @@ final class RequestReader implements ClientSocket.Listener {
   private void keepInput(ByteBuf in) {
     if (!hold.isHeld()) { // Behind a held request, AUTH may be waiting with a whole pipeline.
       client.deadlines().limitBeforeLogin(in.readableBytes());
-      memory.reserve((long) in.readableBytes() + decoder.bytesWanted());
+      memory.reserve((long) in.readableBytes() + decoder.bytesWanted() + decoder.heapBytes());
     }
     ByteBuf kept = in;
     if (in.readerIndex() > Math.max(RequestMemory.SMALL_BYTES, in.readableBytes())) {
@@ -340,13 +340,15 @@ final class RequestReader implements ClientSocket.Listener {
       unread = kept;
       in.release();
     }
-    if (!memory.tryHold(kept.capacity()) && !client.state().isNoEvict()) {
+    if (!memory.tryHold((long) kept.capacity() + decoder.heapBytes())
+        && !client.state().isNoEvict()) {
       client.evict("the requests of all clients use too much memory");
       dropInput();
     }
   }
 
   private void dropInput() {
+    decoder.reset();
     memory.tryHold(0);
     memory.endReservation();
     ByteBuf rest = unread;

@@ -452,6 +452,7 @@ public final class ReplicatedKeyspace implements StateMachine {
         offset = applyBatch(proposal, batch, payload, offset, seed);
       }
     }
+    arguments.clear();
     boolean isStopped = state.revision() >= lastRevision;
     if (offset != commandsEnd && !isStopped && !isCut()) {
       throw new MalformedException(

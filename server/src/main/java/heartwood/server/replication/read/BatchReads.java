@@ -1,7 +1,6 @@
 package heartwood.server.replication.read;
 
 import heartwood.resp.ReplySink;
-import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandAction.AskNodes;
 import heartwood.server.keyspace.limit.LongReadException;
 import heartwood.server.keyspace.statistics.KeyspaceCounters;
@@ -29,7 +28,7 @@ final class BatchReads {
   private final LongSupplier clockMillis;
   private final LongReads longReads;
   private final ReadsAwaitingMemory awaitingMemory;
-  private final Arguments arguments = new Arguments();
+
   private final ReadRunner runner;
   private @Nullable PubSubRequests pubSubRequests;
 
@@ -77,10 +76,10 @@ final class BatchReads {
     if (result == null || mustAwaitMemory(batch, operation)) {
       return false;
     }
-    batch.arguments(operation, arguments);
+
     counters.onRead(result.foundCount(), result.missedCount());
     counters.parallelReads.increment();
-    replies.end(batch, operation, arguments, result.reply(), result.nanos());
+    replies.end(batch, operation, batch.arguments(operation), result.reply(), result.nanos());
     return true;
   }
 
@@ -124,6 +123,7 @@ final class BatchReads {
     }
     counters.onRead(runner.foundCount(), runner.missedCount());
     replies.end(batch, operation, runner.arguments(), begin);
+    runner.arguments().clear();
     return true;
   }
 
@@ -157,6 +157,7 @@ final class BatchReads {
         && !(mustBeSmall && reply.isDropped())) {
       counters.onRead(runner.foundCount(), runner.missedCount());
       replies.end(batch, operation, runner.arguments(), begin, reply);
+      runner.arguments().clear();
       return true;
     }
     replies.calls().cancel();
@@ -174,6 +175,7 @@ final class BatchReads {
       runner.run(batch, operation, state.rightsOf(batch, operation), ttlClockMillis(mode), reply);
       return true;
     } catch (LongReadException e) {
+      runner.arguments().clear();
       return false;
     }
   }

@@ -18,7 +18,6 @@ final class PubSubRequests {
   private final CurrentState state;
   private final BatchReplies replies;
   private final MessageExchange exchange;
-  private final Arguments arguments = new Arguments();
 
   PubSubRequests(CurrentState state, BatchReplies replies, MessageExchange exchange) {
     this.state = state;
@@ -32,7 +31,7 @@ final class PubSubRequests {
       return;
     }
     long begin = System.nanoTime();
-    batch.arguments(operation, arguments);
+    Arguments arguments = batch.arguments(operation);
     Asked asked;
     try {
       asked = command.question().ask(arguments);

@@ -137,7 +137,7 @@ public final class Selector {
     return null;
   }
 
-  boolean allowsChannel(byte[] name, boolean isPattern) {
+  private boolean allowsChannel(byte[] name, boolean isPattern) {
     return isPattern
         ? channels.contains(Rules.text(name))
         : channels.allows(name, Patterns.READ_WRITE);

@@ -198,10 +198,6 @@ public final class User {
     return selectors.stream().anyMatch(Selector::mayReadAnyKey);
   }
 
-  public boolean mayListenTo(byte[] channel, boolean isPattern) {
-    return selectors.stream().anyMatch(selector -> selector.allowsChannel(channel, isPattern));
-  }
-
   public List<String> flags() {
     List<String> flags = new ArrayList<>(List.of(isOn ? "on" : "off"));
     if (needsNoPassword) {

@@ -40,6 +40,12 @@ public final class MemoryBounds {
   /** The limit for the unanswered commands of all clients together: an eighth of the heap. */
   public static final long MAX_BACKLOG_BYTES = Runtime.getRuntime().maxMemory() / BACKLOG_SHARE;
 
+  /** The limit for the queued commands and watched keys of all clients: an eighth of the heap. */
+  public static final long MAX_TRANSACTIONS_BYTES = MAX_BACKLOG_BYTES;
+
+  /** The limit for the requests of all blocked clients: an eighth of the heap. */
+  public static final long MAX_BLOCKED_BYTES = MAX_BACKLOG_BYTES;
+
   /**
    * Reads wait while clients have not received this much of their replies: an eighth of the heap.
    */
