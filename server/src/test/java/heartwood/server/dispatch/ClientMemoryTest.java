@@ -233,7 +233,8 @@ class ClientMemoryTest {
       Object next = open.remove();
       if (!seen.add(next) || next instanceof Enum) {
         continue;
-      } else if (next instanceof String text) {
+      }
+      if (next instanceof String text) {
         bytes += text.length();
       } else if (next instanceof ByteBuffer buffer) {
         bytes += buffer.capacity();
