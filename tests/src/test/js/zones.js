@@ -73,6 +73,7 @@ const LOADS = {
   shared: { tasks: 16, connections: 1, work: (client, key) => client.send(transaction(key), 6) },
   transactions: { work: (client, key) => client.send(transaction(key), 6, 10) },
   interleaved: { work: (client) => client.send([`SET a ${VALUE}`, 'PING', `SET b ${VALUE}`, 'SELECT 0'], 4, 5) },
+  time: { work: (client) => client.send([`SET a ${VALUE}`, 'TIME'], 6, 10) },
   newConnection: {
     work: async (client, key, port) => {
       const fresh = await connectResp(port);

@@ -24,6 +24,7 @@ ROWS: dict[str, tuple[str, tuple[float, ...]]] = {
     "shared": ("`MULTI INCR EXPIRE EXEC`, 16 tasks on one connection", (1.8, 2.9)),
     "transactions": ("a pipeline of ten transactions", (1.7, 2.9)),
     "interleaved": ("a pipeline of ten SETs with `PING` or `SELECT` between", (1.7, 2.9)),
+    "time": ("a pipeline of ten SETs, each with `TIME`", (1.7, 2.9)),
     "newConnection": ("100 GETs on a new connection", (1.9, 2.9)),
     "ttl": ("`TTL`, 16 clients", (1.7, 2.8)),
     "queue": ("`RPUSH` and then `BLPOP` of one list, 16 clients", (2.5, 4.7)),

@@ -56,6 +56,11 @@ final class LocalCommands {
         && slots.commonSlot(spec, request) == SlotRules.CROSS) {
       return localReplies.reject(client, spec, ErrorReplies.CROSS_SLOT);
     }
+    if (spec.has(CommandTrait.RUNS_LATE) && client.awaitsReplies() && !client.isSilent()) {
+      Arguments kept = Arguments.copyOf(request);
+      localReplies.sendLate(client, () -> runLate(client, spec, kept));
+      return Outcome.TAKEN;
+    }
     Arguments args = Arguments.from(request);
     try {
       MomentFinder finder = action.moment();
@@ -85,6 +90,10 @@ final class LocalCommands {
       localReplies.sendBegun(client);
     }
     return Outcome.TAKEN;
+  }
+
+  private void runLate(DispatchedClient client, CommandSpec spec, Arguments args) {
+    client.ensure(tryRun(client, spec, args), "a command that runs late is never held");
   }
 
   /**
@@ -145,7 +154,7 @@ final class LocalCommands {
    * its messages.
    */
   private static boolean mustComeAlone(DispatchedClient client, CommandSpec spec) {
-    return client.awaitsReplies()
-        && (!spec.has(CommandTrait.RUNS_EARLY) || client.state().subscriptions().isAny());
+    boolean mayPass = spec.has(CommandTrait.RUNS_EARLY) || spec.has(CommandTrait.RUNS_LATE);
+    return client.awaitsReplies() && (!mayPass || client.state().subscriptions().isAny());
   }
 }

@@ -66,6 +66,18 @@ public final class LocalReplies {
     client.replies().add(bytes, length, backlog);
   }
 
+  /** Runs an action that begins a reply when the client's earlier commands are answered. */
+  void sendLate(DispatchedClient client, Runnable action) {
+    client
+        .replies()
+        .addLate(
+            () -> {
+              action.run();
+              return Arrays.copyOf(scratch.bytes(), scratch.length());
+            },
+            backlog);
+  }
+
   /** Returns a copy of the current reply, to be sent as part of another reply. */
   byte[] takeBegun(DispatchedClient client) {
     return client.tryHoldReply(scratch.length())

@@ -60,6 +60,25 @@ class ConnectionTest {
   }
 
   @Test
+  void timeSplitsNoPipelineAndIsReadAfterTheEarlierCommands() {
+    DispatchRig node = new DispatchRig().lead().upgrade();
+    node.isTimeBroken = false;
+    node.isDiskStuck = true;
+    long index = node.log.lastIndex();
+    ScriptedClient piped = node.client().send("INCR n", "TIME", "PING", "INCR n", "TIME", "TIME");
+    node.settle();
+
+    node.clockMillis += 5;
+    String time = ":" + node.clockMillis;
+    node.isDiskStuck = false;
+    node.settle();
+
+    assertThat(piped.heard).containsExactly(":1", time, "+PONG", ":2", time, time);
+    assertThat(node.log.lastIndex()).isEqualTo(index + 1);
+    assertThat(node.dispatcher.isIdle()).isTrue();
+  }
+
+  @Test
   void localReplyGoesBetweenRepliesThatTheLeaderSendsTogether() {
     rig.follow();
     client.send("INCR n", "PING", "INCR n", "ECHO a", "ECHO b", "INCR n");

@@ -113,6 +113,9 @@ final class DispatchRig implements NodeListener {
         throw new AssertionError("a connection has failed", fault);
       };
 
+  /** Whether TIME has a bug. Otherwise it replies with {@link #clockMillis}. */
+  boolean isTimeBroken = true;
+
   boolean isPeerUp = true;
   boolean areHeartbeatsLost;
   boolean isLoopStuck;
@@ -196,7 +199,10 @@ final class DispatchRig implements NodeListener {
     table.connection(
         "time",
         (args, connection, reply) -> {
-          throw new IllegalStateException("as planned");
+          if (isTimeBroken) {
+            throw new IllegalStateException("as planned");
+          }
+          reply.integer(clockMillis);
         });
     replies = new Outboxes(apply::addLast);
     EngineState local =

@@ -91,5 +91,6 @@ final class PlayedFollower implements ReplyLink {
   @Override
   public void close() {
     isOpen = false;
+    rig.loop.addLast(server::onClosed);
   }
 }

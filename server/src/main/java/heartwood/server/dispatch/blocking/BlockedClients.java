@@ -64,7 +64,6 @@ public final class BlockedClients implements WritePath.Retries {
   private final BooleanSupplier hasSpace;
   private final BlockedExecution execution;
   private final CommandSpec retrySpec;
-  private final AddedElements added = new AddedElements();
   private final WaitQueues queues = new WaitQueues();
   private final QueueChecks checks;
   private final Waiters waiters;
@@ -245,7 +244,7 @@ public final class BlockedClients implements WritePath.Retries {
     if (count() == 0) {
       return List.of();
     }
-    RetryPlanner planner = new RetryPlanner(queues, added);
+    RetryPlanner planner = new RetryPlanner(queues);
     BlockedClient next = nextDue();
     while (next != null && planner.tryAdd(next)) {
       next = nextDue();

@@ -33,7 +33,7 @@ final class RetryPlanner {
   static final int MAX_TRY_BYTES = 64 << 10;
 
   private final WaitQueues waitQueues;
-  private final AddedElements added;
+  private final AddedElements added = new AddedElements();
   private final Arguments args = new Arguments();
 
   private final List<Tries> tries = new ArrayList<>();
@@ -54,9 +54,8 @@ final class RetryPlanner {
   /** Whether a client was left out for lack of room. No younger one may take its place. */
   private boolean isFull;
 
-  RetryPlanner(WaitQueues waitQueues, AddedElements added) {
+  RetryPlanner(WaitQueues waitQueues) {
     this.waitQueues = waitQueues;
-    this.added = added;
   }
 
   /**

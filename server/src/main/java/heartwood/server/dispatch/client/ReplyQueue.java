@@ -2,6 +2,7 @@ package heartwood.server.dispatch.client;
 
 import java.util.ArrayDeque;
 import java.util.Arrays;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,6 +23,9 @@ public final class ReplyQueue {
   /** Neighbouring local replies are joined up to this size, so that they cost one write. */
   private static final int MAX_JOINED_BYTES = 4096;
 
+  /** What a reply counts that is not made yet. */
+  private static final int LATE_BYTES = 128;
+
   /** Local replies with no other command between them. */
   private static final class Run {
     /** The {@link #answeredCount} at which they are due. */
@@ -30,6 +34,9 @@ public final class ReplyQueue {
     byte[] bytes;
     int length;
     int count = 1;
+
+    /** Makes the only reply when it is due; null if {@link #bytes} has the replies. */
+    @Nullable Supplier<byte[]> late;
 
     Run(long position, byte[] reply) {
       this.position = position;
@@ -72,14 +79,33 @@ public final class ReplyQueue {
       client.write(reply, 0, length, 1);
       return;
     }
-    client.ensure(!client.inFlight().hasReturned(), "no local reply passes a returned command");
-    long position = answeredCount + client.unansweredCount();
     Run last = runs.peekLast();
-    if (last != null && last.position == position && last.length + length <= MAX_JOINED_BYTES) {
+    if (last != null
+        && last.late == null
+        && last.position == nextPosition()
+        && last.length + length <= MAX_JOINED_BYTES) {
       last.append(reply, length);
     } else {
-      runs.addLast(new Run(position, Arrays.copyOf(reply, length)));
+      runs.addLast(new Run(nextPosition(), Arrays.copyOf(reply, length)));
     }
+    charge(length, backlog);
+  }
+
+  /** Makes and sends a local reply in its turn. An earlier command must be in flight. */
+  public void addLate(Supplier<byte[]> reply, PendingBytes backlog) {
+    Run run = new Run(nextPosition(), new byte[0]);
+    run.late = reply;
+    run.length = LATE_BYTES;
+    runs.addLast(run);
+    charge(LATE_BYTES, backlog);
+  }
+
+  private long nextPosition() {
+    client.ensure(!client.inFlight().hasReturned(), "no local reply passes a returned command");
+    return answeredCount + client.unansweredCount();
+  }
+
+  private void charge(int length, PendingBytes backlog) {
     localCount++;
     localBytes += length;
     charged = backlog;
@@ -98,6 +124,10 @@ public final class ReplyQueue {
     while (!runs.isEmpty() && runs.getFirst().position <= answeredCount) {
       client.ensure(runs.getFirst().position == answeredCount, "no reply passes a local reply");
       Run due = removeFirst();
+      if (due.late != null) {
+        due.bytes = due.late.get();
+        due.length = due.bytes.length;
+      }
       client.write(due.bytes, 0, due.length, due.count);
     }
     client.ensure(

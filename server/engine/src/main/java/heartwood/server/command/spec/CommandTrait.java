@@ -76,6 +76,11 @@ public enum CommandTrait {
    * So it may run before those are answered.
    */
   RUNS_EARLY,
+  /**
+   * Changes nothing, and has a short reply that depends only on the clock. It runs when the earlier
+   * commands are answered, and later ones do not wait for it.
+   */
+  RUNS_LATE,
   /** A read that replies with a remaining time, so it needs a recent timestamp. */
   SHOWS_TTL,
   /** Its argument is the database of the following commands. */
