@@ -72,7 +72,7 @@ public final class CommandExecutor {
       ReadTxn txn,
       CommandContext context,
       ReplySink reply) {
-    keyspace.begin(txn, context);
+    keyspace.beginCounted(txn, context);
     run(command, args, database, reply);
   }
 

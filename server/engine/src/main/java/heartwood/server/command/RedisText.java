@@ -8,6 +8,9 @@ public final class RedisText {
   private static final long KILO = 1024;
   private static final int MAX_PATTERN_BYTES = 16 * 1024;
 
+  /** The part after a star is tried at each position of a name. */
+  private static final int MAX_STARRED_BYTES = 1024;
+
   private RedisText() {}
 
   public static byte[] ascii(String text) {
@@ -20,12 +23,24 @@ public final class RedisText {
    */
   public static void requireShortPatterns(Arguments args, int from) {
     long bytes = 0;
+    long starredBytes = 0;
     for (int i = from; i < args.count(); i++) {
       bytes += args.length(i) + 1L;
+      if (bytes <= MAX_PATTERN_BYTES && args.text(i).contains("*")) {
+        starredBytes += args.length(i);
+      }
     }
     if (bytes > MAX_PATTERN_BYTES) {
       throw new CommandException(
           "ERR patterns: " + bytes + " bytes (expected: <= " + MAX_PATTERN_BYTES + ")");
+    }
+    if (starredBytes > MAX_STARRED_BYTES) {
+      throw new CommandException(
+          "ERR patterns with *: "
+              + starredBytes
+              + " bytes (expected: <= "
+              + MAX_STARRED_BYTES
+              + ")");
     }
   }
 

@@ -70,6 +70,7 @@ public final class ExpiryIndex {
         count++;
       }
     }
+    keyspace.onExpiredRows(count);
     return count;
   }
 

@@ -113,6 +113,7 @@ public final class FieldExpiries {
         count++;
       }
     }
+    keyspace.onExpiredRows(count);
     return count;
   }
 

@@ -162,6 +162,7 @@ public final class KeyScan {
       return true;
     }
     if (goneAt <= stampMillis) {
+      keyspace.onExpiredRows(1);
       return false;
     }
     keyspace.clock().dependOn(goneAt);

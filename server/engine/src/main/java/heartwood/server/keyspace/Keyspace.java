@@ -6,6 +6,7 @@ import heartwood.server.keyspace.author.AuthorTable;
 import heartwood.server.keyspace.event.CallListener;
 import heartwood.server.keyspace.event.DestructiveWrites;
 import heartwood.server.keyspace.event.KeyspaceChanges;
+import heartwood.server.keyspace.limit.CountedReads;
 import heartwood.server.keyspace.limit.EntrySteps;
 import heartwood.server.keyspace.limit.ReadBudget;
 import heartwood.server.keyspace.settings.HistorySettings;
@@ -85,6 +86,9 @@ public final class Keyspace {
   private @Nullable MomentGuard guard;
 
   private @Nullable ReadTxn reads;
+
+  /** Kept for the next read, which mostly has the same transaction. */
+  private @Nullable CountedReads counted;
 
   /** The write transaction, which is also {@link #reads}; null unless a revision is written. */
   private @Nullable WriteTxn writes;
@@ -184,6 +188,7 @@ public final class Keyspace {
     guard = null;
     authors = null;
     reads = null;
+    counted = null;
     writes = null;
     writer.discard();
     indexes.discard();
@@ -198,6 +203,14 @@ public final class Keyspace {
   /** Begins reading, until the next begin. */
   public void begin(ReadTxn txn, CommandContext commandContext) {
     begin(txn, commandContext, null);
+  }
+
+  /** Begins a client's read, whose scans may throw a {@link LongReadException}. */
+  public void beginCounted(ReadTxn txn, CommandContext commandContext) {
+    if (counted == null || counted.txn() != txn) {
+      counted = new CountedReads(txn, budget);
+    }
+    begin(budget.maxRows() == Long.MAX_VALUE ? txn : counted, commandContext);
   }
 
   private void begin(ReadTxn txn, CommandContext commandContext, @Nullable WriteTxn writeTxn) {
@@ -228,6 +241,9 @@ public final class Keyspace {
   public void beginMetering() {
     if (has(Feature.COMMAND_BUDGET)) {
       meter.start(writes);
+    }
+    if (writes != null && has(Feature.CHARGED_COMPUTING)) {
+      budget.limitMatches();
     }
   }
 
@@ -380,6 +396,13 @@ public final class Keyspace {
 
   public ReadBudget budget() {
     return budget;
+  }
+
+  /** Charges a write for rows that it passes because they have expired. Reads count all rows. */
+  public void onExpiredRows(long rows) {
+    if (writes != null && has(Feature.CHARGED_COMPUTING)) {
+      budget.willVisit(rows);
+    }
   }
 
   public EntrySteps steps() {
@@ -543,9 +566,12 @@ public final class Keyspace {
   public Keyspace at(long revision, long stampMillis) {
     ReadTxn view = past().at(revision);
     Keyspace then = new Keyspace(types);
+    then.budget.copyLimitsOf(budget);
     then.budget.limitRows(budget.maxRowsOfViews());
     then.loadPast(this, view, revision);
-    then.begin(view, new CommandContext(stampMillis, 0, revision).as(rights()));
+    then.begin(
+        reads instanceof CountedReads ? new CountedReads(view, then.budget) : view,
+        new CommandContext(stampMillis, 0, revision).as(rights()));
     then.meter.beginViewOf(meter);
     then.databases.select(databases.selected());
     return then;

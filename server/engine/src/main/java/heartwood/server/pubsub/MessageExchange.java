@@ -1,5 +1,6 @@
 package heartwood.server.pubsub;
 
+import heartwood.server.keyspace.limit.LongReadException;
 import heartwood.server.pubsub.PubSubRequest.Place;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -90,7 +91,12 @@ public final class MessageExchange {
    * count only if that succeeds. Any thread.
    */
   public SubscriberCounts answer(PubSubRequest question) {
-    SubscriberCounts counts = question.answer(registry);
+    SubscriberCounts counts;
+    try {
+      counts = question.answer(registry);
+    } catch (LongReadException e) {
+      return SubscriberCounts.givenUp();
+    }
     Place place = question.place();
     if (place == null) {
       return counts;

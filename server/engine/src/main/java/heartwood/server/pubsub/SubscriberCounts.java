@@ -15,6 +15,9 @@ public final class SubscriberCounts {
    */
   private static final byte[] MISSED = {'!'};
 
+  /** In a list of names, no real count is this high: each node adds 1. */
+  private static final long GIVEN_UP = 1L << 40;
+
   private final Map<ByteBuffer, Long> counts = new LinkedHashMap<>();
 
   public void add(ByteBuffer name, long count) {
@@ -39,6 +42,18 @@ public final class SubscriberCounts {
   /** Whether a node with subscribers has dropped the message. */
   public boolean hasMissed() {
     return of(MISSED) > 0;
+  }
+
+  /** The answer of a node that would need too many steps to match its names. */
+  static SubscriberCounts givenUp() {
+    SubscriberCounts answer = new SubscriberCounts();
+    answer.add(ByteBuffer.wrap(MISSED), GIVEN_UP);
+    return answer;
+  }
+
+  /** Whether a list of names lacks those of a node that has {@linkplain #givenUp given up}. */
+  public boolean isGivenUp() {
+    return of(MISSED) >= GIVEN_UP;
   }
 
   /** The names in the order in which they were added first. */

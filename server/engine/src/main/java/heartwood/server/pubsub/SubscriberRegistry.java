@@ -1,6 +1,9 @@
 package heartwood.server.pubsub;
 
-import heartwood.server.keyspace.KeyLayout;
+import static java.util.Objects.requireNonNull;
+
+import heartwood.server.keyspace.limit.LongReadException;
+import heartwood.server.keyspace.limit.ReadBudget;
 import heartwood.server.keyspace.name.GlobPattern;
 import java.nio.ByteBuffer;
 import java.util.EnumMap;
@@ -10,6 +13,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,6 +29,17 @@ public final class SubscriberRegistry implements Subscribers {
 
   /** The approximate memory of a subscription, without its name. */
   private static final int SUBSCRIPTION_BYTES = 400;
+
+  /**
+   * Matching cannot move to a reader, because messages keep their order. So one message or question
+   * has this many steps, and a few more for each name that it meets.
+   */
+  private static final long MATCH_STEPS = 8_000_000;
+
+  private static final int STEPS_A_NAME = 1_200;
+
+  /** A short channel leaves a pattern few steps, because a client can send many such messages. */
+  private static final int MAX_STEPS_A_CHANNEL_BYTE = 64;
 
   /** The subscribers of one name. Invariant: not empty while it is in the map. */
   private static final class Audience {
@@ -132,14 +147,45 @@ public final class SubscriberRegistry implements Subscribers {
       push(audience, new Push.Delivery(kind, channel, message));
     }
     if (!message.isSharded()) {
-      of(ChannelKind.PATTERN)
-          .forEach(
-              (name, listening) -> {
-                if (matches(listening, message.channel())) {
-                  push(listening, new Push.Delivery(ChannelKind.PATTERN, name, message));
-                }
-              });
+      forEachMatch(
+          message.channel(),
+          (name, listening) ->
+              push(listening, new Push.Delivery(ChannelKind.PATTERN, name, message)),
+          undecided -> undecided.clients.forEach(Subscriptions::onMessagesLost));
     }
+  }
+
+  /**
+   * Finds the patterns that match a channel. Each has an equal share of the steps.
+   *
+   * @param onUndecided gets those that need more
+   */
+  private void forEachMatch(
+      byte[] channel, BiConsumer<ByteBuffer, Audience> onMatch, Consumer<Audience> onUndecided) {
+    int count = nameCount(ChannelKind.PATTERN);
+    if (count == 0) {
+      return;
+    }
+    long share = Math.min(MATCH_STEPS / count, (long) MAX_STEPS_A_CHANNEL_BYTE * channel.length);
+    ReadBudget budget = budgetOf(STEPS_A_NAME + share);
+    of(ChannelKind.PATTERN)
+        .forEach(
+            (name, audience) -> {
+              budget.begin(false);
+              try {
+                if (requireNonNull(audience.pattern).matches(channel, budget)) {
+                  onMatch.accept(name, audience);
+                }
+              } catch (LongReadException e) {
+                onUndecided.accept(audience);
+              }
+            });
+  }
+
+  private static ReadBudget budgetOf(long steps) {
+    ReadBudget budget = new ReadBudget();
+    budget.limitRows(steps / ReadBudget.STEPS_A_ROW);
+    return budget;
   }
 
   /** Disconnects the clients that may have missed keyspace notifications, so that they know. */
@@ -170,20 +216,16 @@ public final class SubscriberRegistry implements Subscribers {
     audience.clients.forEach(client -> client.push(push));
   }
 
-  private static boolean matches(Audience audience, byte[] channel) {
-    GlobPattern pattern = audience.pattern;
-    return pattern != null && pattern.matches(channel);
-  }
-
   @Override
   public long receivers(Message message) {
-    long receivers = subscribers(kindOf(message), ByteBuffer.wrap(message.channel()));
+    long[] receivers = {subscribers(kindOf(message), ByteBuffer.wrap(message.channel()))};
     if (!message.isSharded()) {
-      for (Audience listening : of(ChannelKind.PATTERN).values()) {
-        receivers += matches(listening, message.channel()) ? listening.clients.size() : 0;
-      }
+      forEachMatch(
+          message.channel(),
+          (name, listening) -> receivers[0] += listening.clients.size(),
+          undecided -> {});
     }
-    return receivers;
+    return receivers[0];
   }
 
   @Override
@@ -192,9 +234,13 @@ public final class SubscriberRegistry implements Subscribers {
     return audience == null ? 0 : audience.clients.size();
   }
 
+  /**
+   * @throws LongReadException if matching takes too many steps
+   */
   @Override
   public List<ByteBuffer> names(ChannelKind kind, GlobPattern pattern) {
-    return names(kind).stream().filter(name -> pattern.matches(KeyLayout.bytes(name))).toList();
+    ReadBudget budget = budgetOf(MATCH_STEPS + (long) STEPS_A_NAME / 4 * nameCount(kind));
+    return names(kind).stream().filter(name -> pattern.matches(name.array(), budget)).toList();
   }
 
   /** The names of a kind that have subscribers. */

@@ -35,7 +35,10 @@ final class ClientPushes implements Monitor {
         .receiver(push -> push(push.bytes(), () -> held.take(push.bytes(), () -> send(push))));
     state
         .subscriptions()
-        .lossListener(() -> client.cut("one command caused too many notifications"));
+        .lossListener(
+            () ->
+                client.cut(
+                    "one command caused too many notifications, or a pattern took too many steps"));
     state
         .tracking()
         .receiver(invalidation -> push(invalidation.bytes(), () -> held.take(invalidation)));

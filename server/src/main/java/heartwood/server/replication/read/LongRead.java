@@ -5,6 +5,7 @@ import heartwood.server.command.CommandException;
 import heartwood.server.keyspace.Rights;
 import heartwood.server.keyspace.limit.LongReadException;
 import heartwood.server.keyspace.limit.MemoryBounds;
+import heartwood.server.keyspace.limit.ReadBudget;
 import heartwood.server.keyspace.statistics.KeyspaceCounters;
 import heartwood.server.replication.BatchReplies;
 import heartwood.server.replication.Client;
@@ -30,9 +31,6 @@ final class LongRead {
 
   /** CPU time, or a pause of the machine would make a short read wait for the long ones. */
   private static final long NANOS_WITHOUT_SLOT = 250_000_000;
-
-  /** Reading the clock for each row would cost as much as the row itself. */
-  private static final int ROWS_PER_CHECK = 256;
 
   private final CommandBatch batch;
   private final int operation;
@@ -155,7 +153,8 @@ final class LongRead {
   }
 
   private void onProgress() {
-    if (++rows % ROWS_PER_CHECK == 0) {
+    // Reading the clock for each row would cost as much as the row itself.
+    if (++rows % ReadBudget.WATCH_RUNS_A_CHECK == 0) {
       limit.check();
       if (!hasSlot && THREADS.getCurrentThreadCpuTime() - beginCpuNanos > NANOS_WITHOUT_SLOT) {
         requireSlot();

@@ -128,6 +128,10 @@ final class PublishCommands {
   }
 
   private static void replyNames(SubscriberCounts tally, ReplySink reply) {
+    if (tally.isGivenUp()) {
+      reply.error("ERR matching the channels takes too many steps: use a simpler pattern");
+      return;
+    }
     reply.array(tally.counts().size());
     tally.counts().keySet().forEach(name -> reply.bulk(name.duplicate()));
   }

@@ -266,6 +266,7 @@ final class ScriptRun {
     } else {
       callOwn(args, false, reply);
     }
+    meter.steps(keyspace.has(Feature.CHARGED_DECIMALS) ? args.parsingSteps() : 0);
     budget.afterCall();
     return reply;
   }

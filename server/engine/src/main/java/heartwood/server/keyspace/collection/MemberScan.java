@@ -105,6 +105,7 @@ public final class MemberScan {
       if (filter.passes(cursor.value())) {
         return true;
       }
+      keyspace.onExpiredRows(1);
     }
     return false;
   }

@@ -1,8 +1,8 @@
 package heartwood.server.keyspace.limit;
 
 /**
- * A command needs more memory than it may have. All nodes throw it at the same point. The whole
- * revision must be discarded.
+ * A command needs more memory or steps than it may have. All nodes throw it at the same point. The
+ * whole revision must be discarded.
  */
 public final class LargeChangeException extends RuntimeException {
   private static final long serialVersionUID = 1L;
@@ -35,6 +35,11 @@ public final class LargeChangeException extends RuntimeException {
   /** Only one node runs a read, so its own memory is the limit. */
   public static LargeChangeException overReadLimit() {
     return new LargeChangeException("ERR the reply is too large for this node's memory");
+  }
+
+  static LargeChangeException overMatchLimit(long maxSteps) {
+    return new LargeChangeException(
+        "ERR patterns used up their budget of " + maxSteps + " steps, nothing was written");
   }
 
   public static LargeChangeException entryIsFull() {

@@ -12,11 +12,25 @@ public final class ReadBudget {
   /** This many steps, of about a nanosecond each, cost as much as visiting one row. */
   public static final int STEPS_A_ROW = 300;
 
+  /** About the steps between two runs of the watch, in work that is counted in portions. */
+  public static final int STEPS_A_PORTION = 1 << 14;
+
+  /** A watch may look at its limits only once in so many runs. */
+  public static final int WATCH_RUNS_A_CHECK = 256;
+
+  /** As much as a script may do in all. A change needs a cluster version. */
+  private static final long MAX_MATCH_STEPS = 1_500_000_000;
+
   private long maxRows = Long.MAX_VALUE;
   private boolean isWrite;
   private long steps;
   private long limitedSteps;
   private long visitedRows;
+
+  /** The moves of cursors. They may differ between nodes, so nothing is charged for them. */
+  private long scannedRows;
+
+  private long matchStepsLeft = Long.MAX_VALUE;
   private Runnable stepWatch = () -> {};
   private @Nullable LongSupplier stopwatchNanos;
 
@@ -25,6 +39,13 @@ public final class ReadBudget {
     steps = 0;
     limitedSteps = 0;
     visitedRows = 0;
+    scannedRows = 0;
+    matchStepsLeft = Long.MAX_VALUE;
+  }
+
+  /** Limits the steps of all matches until the next begin. Nothing else ends a match in a write. */
+  public void limitMatches() {
+    matchStepsLeft = MAX_MATCH_STEPS;
   }
 
   /** Whether the present command may write, so that all nodes run it. */
@@ -86,7 +107,23 @@ public final class ReadBudget {
   public void onSteps(long more) {
     steps += more;
     requireShort(steps / STEPS_A_ROW);
-    stepWatch.run();
+    for (long runs = Math.min(more / STEPS_A_PORTION, WATCH_RUNS_A_CHECK); runs >= 0; runs--) {
+      stepWatch.run();
+    }
+  }
+
+  /** Counts the steps of matching a glob pattern. */
+  public void onMatchSteps(long more) {
+    onSteps(more);
+    matchStepsLeft -= more;
+    if (matchStepsLeft < 0) {
+      throw LargeChangeException.overMatchLimit(MAX_MATCH_STEPS);
+    }
+  }
+
+  /** Cursors get twice the limit, so that a read that has announced its rows stays short. */
+  void onCursorMove() {
+    requireShort(++scannedRows / 2);
   }
 
   /**
@@ -114,6 +151,10 @@ public final class ReadBudget {
 
   public void setStopwatch(LongSupplier nanos) {
     stopwatchNanos = nanos;
+  }
+
+  public boolean hasRealStopwatch() {
+    return stopwatchNanos != null;
   }
 
   /** Real time during a long read. Elsewhere it is estimated from steps, alike on all nodes. */

@@ -11,25 +11,48 @@ import org.jspecify.annotations.Nullable;
  * <p>On a mismatch, only the last star is extended and matched again. Earlier stars never need to
  * take more text, because the last star can take it instead. So a match takes at most pattern ×
  * text steps, while the recursive algorithm takes exponentially many for {@code *a*a*a*b}. Both may
- * be long, so a read counts these steps in its {@link ReadBudget}.
+ * be long, so a command counts these steps in its {@link ReadBudget}.
+ *
+ * <p>A write is charged for exactly those steps. Other matches take two shortcuts. The part after
+ * the last star is compared only with the end of the text. And a match that backtracks much starts
+ * again in {@link #matchesInParallel}, which reads the text once.
  */
 public final class GlobPattern {
-  /** Steps are counted in portions of this size. */
-  private static final int STEPS_A_PORTION = 1 << 14;
+  /** A longer pattern takes no shortcuts, because their table has 32 bytes for each of its own. */
+  public static final int MAX_FAST_BYTES = 64 << 10;
+
+  private static final int LETTERS = 256;
+
+  /** Steps are counted in small portions, because a subscriber's pattern may have only few. */
+  private static final int STEPS_A_COUNT = 512;
 
   private final byte[] pattern;
   private final boolean matchesAll;
 
+  /** The position after the last star, if there is one and the pattern takes shortcuts. */
+  private final int tail;
+
+  /** The number of elements from {@link #tail} on. */
+  private final int tailElements;
+
   public GlobPattern(byte[] pattern) {
     this.pattern = pattern;
     this.matchesAll = pattern.length == 1 && pattern[0] == '*';
+    int afterStar = -1;
+    int elements = 0;
+    for (int p = 0; p < pattern.length && pattern.length <= MAX_FAST_BYTES; p = endOfElement(p)) {
+      afterStar = pattern[p] == '*' ? p + 1 : afterStar;
+      elements = pattern[p] == '*' ? 0 : elements + 1;
+    }
+    tail = afterStar;
+    tailElements = elements;
   }
 
   public byte[] bytes() {
     return pattern.clone();
   }
 
-  /** Whether the pattern matches a text. At least one of the two must be short. */
+  /** Whether the pattern matches a text. The pattern must be short. */
   public boolean matches(byte[] text) {
     return matches(text, null);
   }
@@ -44,19 +67,30 @@ public final class GlobPattern {
     if (matchesAll) {
       return true;
     }
+    boolean takesShortcuts = tail >= 0 && (budget == null || !budget.isWrite());
+    // Backtracking may take as many steps as the other algorithm.
+    long stepsLeft = (long) LETTERS * pattern.length + (long) text.length * (1 + words());
     long steps = 0;
     int p = 0;
     int t = 0;
     int afterStar = -1;
     int starText = 0;
     while (true) {
-      if (++steps >= STEPS_A_PORTION) {
+      if (++steps >= STEPS_A_COUNT) {
         count(budget, steps);
+        stepsLeft -= steps;
         steps = 0;
+        if (takesShortcuts && stepsLeft < 0) {
+          return matchesInParallel(text, budget);
+        }
       }
       if (p < pattern.length && pattern[p] == '*') {
         afterStar = ++p;
         starText = t;
+        if (takesShortcuts && p == tail) {
+          afterStar = -1;
+          t = Math.max(t, text.length - tailElements);
+        }
         continue;
       }
       if (t == text.length) {
@@ -76,6 +110,51 @@ public final class GlobPattern {
         return false;
       }
     }
+  }
+
+  /**
+   * Follows all ways to match at once (Shift-And: Baeza-Yates and Gonnet, "A new approach to text
+   * searching", 1992). Bit n of the state says that the first n elements other than stars match the
+   * text so far. Each byte of the text takes a step for every 64 of them.
+   */
+  private boolean matchesInParallel(byte[] text, @Nullable ReadBudget budget) {
+    count(budget, (long) LETTERS * pattern.length);
+    long[][] accepting = new long[LETTERS][words()];
+    long[] stars = new long[words()];
+    int elements = 0;
+    for (int p = 0; p < pattern.length; p = endOfElement(p)) {
+      if (pattern[p] == '*') {
+        stars[elements / Long.SIZE] |= 1L << elements;
+        continue;
+      }
+      elements++;
+      for (int letter = 0; letter < LETTERS; letter++) {
+        accepting[letter][elements / Long.SIZE] |=
+            matchOne(p, (byte) letter) >= 0 ? 1L << elements : 0;
+      }
+    }
+    long[] state = new long[elements / Long.SIZE + 1];
+    state[0] = 1;
+    int bytesAPortion = ReadBudget.STEPS_A_PORTION / state.length;
+    for (int from = 0; from < text.length; from += bytesAPortion) {
+      int to = Math.min(text.length, from + bytesAPortion);
+      count(budget, (long) (to - from) * state.length);
+      for (int t = from; t < to; t++) {
+        long[] accepted = accepting[text[t] & 0xff];
+        long carry = 0;
+        for (int i = 0; i < state.length; i++) {
+          long word = state[i];
+          state[i] = ((word << 1 | carry) & accepted[i]) | (word & stars[i]);
+          carry = word >>> (Long.SIZE - 1);
+        }
+      }
+    }
+    return (state[elements / Long.SIZE] & 1L << elements) != 0;
+  }
+
+  /** Enough longs for a bit before and after each element. */
+  private int words() {
+    return pattern.length / Long.SIZE + 1;
   }
 
   /**
@@ -146,7 +225,7 @@ public final class GlobPattern {
 
   private static void count(@Nullable ReadBudget budget, long steps) {
     if (budget != null) {
-      budget.onSteps(steps);
+      budget.onMatchSteps(steps);
     }
   }
 

@@ -48,7 +48,8 @@ public final class SearchMeter {
               + keyspace.meter().maxLimitedSteps()
               + " steps, nothing was written");
     }
-    stepsUntilCheck -= more;
+    // Work that was paid in advance counts 0 while it takes its real time.
+    stepsUntilCheck -= steps == 0 && budget.hasRealStopwatch() ? ReadBudget.STEPS_A_PORTION : more;
     if (stepsUntilCheck < 0) {
       Errors.require(
           budget.stopwatchNanos() - beginNanos <= timeoutMillis * 1_000_000L,

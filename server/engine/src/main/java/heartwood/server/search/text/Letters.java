@@ -3,7 +3,9 @@ package heartwood.server.search.text;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import heartwood.server.keyspace.limit.ReadBudget;
 import java.util.Arrays;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** Compares terms letter by letter. If a term is not UTF-8, each byte is a letter. Stateless. */
@@ -44,11 +46,15 @@ final class Letters {
   /**
    * Whether a term fits a pattern with *, ? and backslashes. Only the last star is ever extended.
    */
-  static boolean fit(int[] pattern, int[] term) {
+  static boolean fit(int[] pattern, int[] term, LongConsumer meter) {
+    int steps = 0;
     int next = 0;
     int afterStar = -1;
     int starEnd = 0;
     for (int i = 0; i < term.length || next < pattern.length; ) {
+      if (++steps % ReadBudget.STEPS_A_PORTION == 0) {
+        meter.accept(0);
+      }
       int symbol = next < pattern.length ? pattern[next] : -1;
       int literal = symbol == '\\' && next + 1 < pattern.length ? next + 1 : next;
       if (symbol == '*') {

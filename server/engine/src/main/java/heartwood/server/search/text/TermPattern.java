@@ -1,5 +1,6 @@
 package heartwood.server.search.text;
 
+import heartwood.server.keyspace.limit.ReadBudget;
 import java.util.function.LongConsumer;
 
 /**
@@ -20,7 +21,8 @@ public sealed interface TermPattern {
   /**
    * Tests a term. The caller counts the work of reading it once.
    *
-   * @param meter counts any further work, in steps of about a nanosecond; may throw
+   * @param meter counts any further work, in steps of about a nanosecond; may throw. A long match
+   *     pays first, and then counts 0 regularly, so that the meter can end it
    */
   boolean matches(String term, LongConsumer meter);
 
@@ -82,7 +84,19 @@ public sealed interface TermPattern {
     @Override
     public boolean matches(String term, LongConsumer meter) {
       meter.accept((long) Math.max(0, term.length() - text.length()) * text.length());
-      return term.contains(text);
+      int starts = term.length() - text.length() + 1;
+      if ((long) starts * text.length() <= ReadBudget.STEPS_A_PORTION) {
+        return term.contains(text);
+      }
+      int startsAPortion = 1 + ReadBudget.STEPS_A_PORTION / text.length();
+      for (int from = 0; from < starts; from += startsAPortion) {
+        int end = Math.min(starts, from + startsAPortion) + text.length() - 1;
+        if (term.substring(from, end).contains(text)) {
+          return true;
+        }
+        meter.accept(0);
+      }
+      return false;
     }
   }
 
@@ -108,7 +122,7 @@ public sealed interface TermPattern {
     @Override
     public boolean matches(String term, LongConsumer meter) {
       meter.accept(200 + (10L + term.length()) * (10L + text.length()));
-      return Letters.fit(Letters.of(text), Letters.of(term));
+      return Letters.fit(Letters.of(text), Letters.of(term), meter);
     }
   }
 }

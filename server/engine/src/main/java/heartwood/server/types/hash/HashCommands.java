@@ -108,8 +108,8 @@ public final class HashCommands {
 
   /** HINCRBYFLOAT key field increment: replies with the sum. */
   private static void hincrbyfloat(Arguments args, Keyspace keyspace, ReplySink reply) {
-    boolean mayBeHex = LongDouble.takesHexadecimal(keyspace);
-    LongDouble increment = LongDouble.parse(args.bytes(3), mayBeHex, Errors.NOT_A_FLOAT);
+
+    LongDouble increment = LongDouble.parse(args.bytes(3), keyspace, Errors.NOT_A_FLOAT);
     if (!increment.isFinite()) {
       throw new CommandException(Errors.NAN_OR_INFINITY);
     }
@@ -119,8 +119,8 @@ public final class HashCommands {
     LongDouble present =
         value == null
             ? LongDouble.ZERO
-            : LongDouble.parse(KeyLayout.bytes(value), mayBeHex, Errors.HASH_VALUE_NOT_A_FLOAT);
-    byte[] sum = present.plus(increment).digits();
+            : LongDouble.parse(KeyLayout.bytes(value), keyspace, Errors.HASH_VALUE_NOT_A_FLOAT);
+    byte[] sum = present.plus(increment).digits(keyspace);
     hash.putKeepingExpiry(field, sum);
     keyspace.events().ofKey(NotificationClass.HASH, "hincrbyfloat", hash.entry());
     reply.bulk(sum);

@@ -13,6 +13,7 @@ import heartwood.server.types.set.SetValue;
 import heartwood.server.types.zset.Scores;
 import heartwood.server.types.zset.SortedSetType;
 import heartwood.server.types.zset.SortedSetValue;
+import heartwood.server.version.Feature;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -123,6 +124,11 @@ final class SortInput {
     List<Weighted> weighted = new ArrayList<>(elements.size());
     for (byte[] element : elements) {
       byte[] text = by == null ? element : textFor(element, by);
+      if (!isAlphabetic && text != null && keyspace.has(Feature.CHARGED_DECIMALS)) {
+        keyspace
+            .budget()
+            .onSteps(3 * Scores.steps(text.length)); // A script's step is three of these.
+      }
       weighted.add(new Weighted(element, isAlphabetic ? 0 : number(text), text));
     }
     Comparator<Weighted> order = isAlphabetic ? BY_TEXT : BY_NUMBER;

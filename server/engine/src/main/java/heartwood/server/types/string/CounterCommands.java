@@ -60,14 +60,14 @@ public final class CounterCommands {
 
   /** INCRBYFLOAT key increment: replies with the sum. */
   private static void incrbyfloat(Arguments args, Keyspace keyspace, ReplySink reply) {
-    boolean mayBeHex = LongDouble.takesHexadecimal(keyspace);
+
     StringValue string = StringValue.open(keyspace, args.bytes(1));
     LongDouble value =
         string.exists()
-            ? LongDouble.parse(string.copy(), mayBeHex, Errors.NOT_A_FLOAT)
+            ? LongDouble.parse(string.copy(), keyspace, Errors.NOT_A_FLOAT)
             : LongDouble.ZERO;
-    LongDouble increment = LongDouble.parse(args.bytes(2), mayBeHex, Errors.NOT_A_FLOAT);
-    byte[] sum = value.plus(increment).digits();
+    LongDouble increment = LongDouble.parse(args.bytes(2), keyspace, Errors.NOT_A_FLOAT);
+    byte[] sum = value.plus(increment).digits(keyspace);
     string.set(sum);
     keyspace.events().ofKey(NotificationClass.STRING, "incrbyfloat", string.entry());
     reply.bulk(sum);

@@ -23,7 +23,7 @@ final class IncrexCommand {
 
   private IncrexCommand(Arguments args, Keyspace keyspace) {
     this.keyspace = keyspace;
-    this.options = IncrexOptions.parse(args);
+    this.options = IncrexOptions.parse(args, keyspace);
     this.key = args.bytes(1);
   }
 
@@ -74,7 +74,7 @@ final class IncrexCommand {
     StringValue string = StringValue.open(keyspace, key);
     LongDouble value =
         string.exists()
-            ? LongDouble.parse(string.page(0), true, Errors.NOT_A_FLOAT)
+            ? LongDouble.parse(string.page(0), keyspace, Errors.NOT_A_FLOAT)
             : LongDouble.ZERO;
     require(value.isFinite(), "ERR value cannot be Infinity");
     LongDouble result = value.plusOrInfinite(increment);
@@ -84,17 +84,18 @@ final class IncrexCommand {
     }
     LongDouble applied = result.isFinite() ? result.plusOrInfinite(value.negated()) : result;
     require(applied.isFinite(), "ERR applied increment would be Infinity");
+    byte[] digits = result.digits(keyspace);
     if (isWithin || options.saturates()) {
-      store(string, result.digits(), "incrbyfloat", expiry);
+      store(string, digits, "incrbyfloat", expiry);
     }
     reply.array(2);
-    replyFloat(result, reply);
-    replyFloat(applied, reply);
+    replyFloat(digits, reply);
+    replyFloat(applied.digits(keyspace), reply);
   }
 
-  private static void replyFloat(LongDouble number, ReplySink reply) {
-    String digits = new String(number.digits(), StandardCharsets.ISO_8859_1);
-    reply.doubleValue(Double.parseDouble(digits), digits);
+  private static void replyFloat(byte[] digits, ReplySink reply) {
+    String text = new String(digits, StandardCharsets.ISO_8859_1);
+    reply.doubleValue(Double.parseDouble(text), text);
   }
 
   private void store(StringValue string, byte[] digits, String event, long expiry) {

@@ -6,11 +6,13 @@ import heartwood.server.command.Errors;
 import heartwood.server.command.Numbers;
 import heartwood.server.command.data.common.LongDouble;
 import heartwood.server.keyspace.KeyEntry;
+import heartwood.server.keyspace.Keyspace;
 import org.jspecify.annotations.Nullable;
 
 /** The options of INCREX. Each may be given once, in any order. Immutable once parsed. */
 final class IncrexOptions {
   private final Arguments args;
+  private final Keyspace keyspace;
   private long increment = 1;
   private @Nullable LongDouble floatIncrement;
   private boolean hasIncrement;
@@ -24,12 +26,13 @@ final class IncrexOptions {
   private int upperBound;
   private int expiration;
 
-  private IncrexOptions(Arguments args) {
+  private IncrexOptions(Arguments args, Keyspace keyspace) {
+    this.keyspace = keyspace;
     this.args = args;
   }
 
-  static IncrexOptions parse(Arguments args) {
-    IncrexOptions options = new IncrexOptions(args);
+  static IncrexOptions parse(Arguments args, Keyspace keyspace) {
+    IncrexOptions options = new IncrexOptions(args, keyspace);
     for (int i = 2; i < args.count(); i++) {
       if (i + 1 < args.count() && options.tryReadWithOperand(i)) {
         i++;
@@ -48,7 +51,7 @@ final class IncrexOptions {
     } else if (args.is(i, "byfloat") && !hasIncrement) {
       hasIncrement = true;
       floatIncrement =
-          LongDouble.parse(args.bytes(i + 1), true, "ERR Increment is not a valid float");
+          LongDouble.parse(args.bytes(i + 1), keyspace, "ERR Increment is not a valid float");
       if (!floatIncrement.isFinite()) {
         throw new CommandException("ERR BYFLOAT increment cannot be Infinity");
       }
@@ -117,7 +120,8 @@ final class IncrexOptions {
   }
 
   private LongDouble decimal(int argument, String name) {
-    return LongDouble.parse(args.bytes(argument), true, "ERR " + name + " is not a valid float");
+    return LongDouble.parse(
+        args.bytes(argument), keyspace, "ERR " + name + " is not a valid float");
   }
 
   boolean persists() {

@@ -49,6 +49,7 @@ sealed interface MemberRange {
 
     private static ScorePoint point(Arguments args, int argument, boolean isMin) {
       boolean isExclusive = args.length(argument) > 0 && args.byteAt(argument, 0) == '(';
+      args.addParsingSteps(Scores.steps(args.length(argument)));
       double score = Scores.requireBound(args.bytes(argument), isExclusive ? 1 : 0, ERROR);
       return ScorePoint.ofScore(score, isMin == isExclusive);
     }

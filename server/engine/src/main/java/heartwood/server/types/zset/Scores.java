@@ -11,18 +11,27 @@ public final class Scores {
   /** Integers with up to this many digits are exact as doubles. */
   private static final int MAX_EXACT_DIGITS = 15;
 
+  /** The JDK computes with this many digits, and only reads the others. */
+  private static final int MAX_SIGNIFICANT_DIGITS = 1100;
+
   /** This pattern never backtracks, so matching takes linear time. */
   private static final Pattern DECIMAL =
       Pattern.compile("[+-]?+(\\d++\\.?+\\d*+|\\.\\d++)([eE][+-]?+\\d++)?+");
 
   private static final Pattern INFINITY =
       Pattern.compile("[+-]?inf(inity)?", Pattern.CASE_INSENSITIVE);
-  private static final Pattern NOT_ZERO = Pattern.compile("[+-]?[0.]*[1-9].*");
+  private static final Pattern NOT_ZERO = Pattern.compile("[+-]?+[0.]*+[1-9].*+");
 
   private Scores() {}
 
+  /** What parsing a score costs a script. A change needs a cluster version. */
+  public static long steps(int length) {
+    return 2L * length + 4L * Math.min(length, MAX_SIGNIFICANT_DIGITS);
+  }
+
   /** A number within the range of a double, or an infinity. */
   public static double require(Arguments args, int argument, String error) {
+    args.addParsingSteps(steps(args.length(argument)));
     return require(args.bytes(argument), 0, error);
   }
 

@@ -2,7 +2,10 @@ package heartwood.server.keyspace.name;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import heartwood.server.keyspace.limit.ReadBudget;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -69,6 +72,44 @@ class GlobPatternTest {
   @Test
   void manyStarsDoNotCauseExponentialBacktracking() {
     assertThat(matches("*a".repeat(50) + "b", "a".repeat(10_000))).isFalse();
+  }
+
+  @Test
+  void shortcutsGiveTheResultsOfBacktracking() {
+    Random random = new Random(73);
+    List<String> elements = List.of("a", "a", "?", "[a-b]", "[^b]", "\\a", "*", "b", "[", "\\");
+    for (int i = 0; i < 20_000; i++) {
+      boolean isLong = i % 200 == 0; // Then it backtracks enough for the other algorithm.
+      StringBuilder pattern = new StringBuilder();
+      for (int part = 0; part < (isLong ? 2 : 1); part++) {
+        pattern.append(isLong ? "*" : "");
+        random
+            .ints(random.nextInt(isLong ? 100 : 7), 0, isLong ? 6 : elements.size())
+            .forEach(each -> pattern.append(elements.get(each)));
+        pattern.append(isLong ? "b*" : "");
+      }
+      byte[] text = new byte[random.nextInt(isLong ? 10_000 : 7)];
+      for (int t = 0; t < text.length; t++) {
+        text[t] = (byte) (random.nextInt(isLong ? 3_000 : 3) == 0 ? 'b' : 'a');
+      }
+      GlobPattern glob = new GlobPattern(pattern.toString().getBytes(StandardCharsets.UTF_8));
+      ReadBudget ofWrite = new ReadBudget();
+      ofWrite.begin(true);
+
+      assertThat(glob.matches(text)).as("%s", pattern).isEqualTo(glob.matches(text, ofWrite));
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"b, 10", "b*, 12000"})
+  void aReadDoesNotPayTheProductOfBothLengths(String end, long maxRows) {
+    byte[] pattern = ("*" + "a".repeat(1_000) + end).getBytes(StandardCharsets.UTF_8);
+    byte[] text = "a".repeat(60_000).getBytes(StandardCharsets.UTF_8);
+    ReadBudget budget = new ReadBudget();
+
+    assertThat(new GlobPattern(pattern).matches(text, budget)).isFalse();
+
+    assertThat(budget.visitedRows()).isLessThan(maxRows); // Backtracking takes 400,000.
   }
 
   private static boolean matches(String pattern, String text) {

@@ -1,14 +1,13 @@
 package heartwood.server.command.data.common;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import heartwood.server.command.CommandException;
 import heartwood.server.command.Errors;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.version.Feature;
-import java.math.BigDecimal;
 import java.math.BigInteger;
-import java.math.MathContext;
-import java.math.RoundingMode;
-import java.nio.charset.StandardCharsets;
+import java.util.function.LongConsumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -16,224 +15,222 @@ import org.jspecify.annotations.Nullable;
 /**
  * A floating point number of INCRBYFLOAT and HINCRBYFLOAT. Redis computes with C's long double,
  * which on x86-64 has 64 bits of mantissa, and prints {@code %.17Lf} without trailing zeros. This
- * class does the same with big decimals. So every machine gets the same digits as Redis on x86-64.
+ * class does the same with big integers. So every machine gets the same digits as Redis on x86-64.
  * Immutable and thread-safe.
  *
  * <p>A finite value is always exactly a binary fraction of at most 64 significant bits (fewer near
  * zero). Parsing and adding round once, half to even. Printing rounds the exact value once.
  */
 public final class LongDouble {
-  public static final LongDouble ZERO = new LongDouble(BigDecimal.ZERO);
-
-  private static final LongDouble INFINITE = new LongDouble(null);
-  private static final LongDouble NEGATIVE_INFINITE = new LongDouble(null);
-
   private static final int MANTISSA_BITS = 64;
   private static final int MAX_EXPONENT = 16_384; // every finite value is below 2^16384
   private static final int MIN_EXPONENT = -16_445; // of the last bit of the smallest value
   private static final int MAX_TEXT_BYTES = 5 * 1024 - 1;
   private static final int MAX_DECIMAL_EXPONENT = 5_200;
   private static final int FRACTION_DIGITS = 17;
+  private static final BigInteger FRACTION_SCALE = BigInteger.TEN.pow(FRACTION_DIGITS);
+  private static final BigInteger FIVE = BigInteger.valueOf(5);
+
+  /** No number in range has a larger exponent in its text. */
+  private static final int MAX_TEXT_EXPONENT = 1_000_000;
+
+  // The costs, in steps of about a nanosecond. A change needs a cluster version.
+  private static final int STEPS_A_NUMBER = 400;
+  private static final int STEPS_A_DIGIT = 60;
+  private static final int STEPS_A_POWER_OF_TEN = 8;
+
+  public static final LongDouble ZERO = new LongDouble(BigInteger.ZERO, 0);
 
   /** The greatest finite value. */
   public static final LongDouble MAX =
       new LongDouble(
-          new BigDecimal(
-              BigInteger.ONE
-                  .shiftLeft(MANTISSA_BITS)
-                  .subtract(BigInteger.ONE)
-                  .shiftLeft(MAX_EXPONENT - MANTISSA_BITS)));
+          BigInteger.ONE.shiftLeft(MANTISSA_BITS).subtract(BigInteger.ONE),
+          MAX_EXPONENT - MANTISSA_BITS);
 
+  private static final LongDouble INFINITE = new LongDouble(BigInteger.ONE, MAX_EXPONENT);
+  private static final LongDouble NEGATIVE_INFINITE = INFINITE.negated();
+
+  // These patterns never backtrack. Their groups are the whole part, the fraction and the exponent.
   private static final Pattern DECIMAL =
-      Pattern.compile("[+-]?(\\d+\\.?\\d*|\\.\\d+)(?:[eE]([+-]?\\d+))?");
+      Pattern.compile("[+-]?+(?=\\.?\\d)(\\d*+)\\.?+(\\d*+)(?:[eE]([+-]?+\\d++))?+");
   private static final Pattern HEXADECIMAL =
       Pattern.compile(
-          "[+-]?0[xX](?=\\.?\\p{XDigit})(\\p{XDigit}*)\\.?(\\p{XDigit}*)(?:[pP]([+-]?\\d+))?");
+          "[+-]?+0[xX](?=\\.?\\p{XDigit})(\\p{XDigit}*+)\\.?+(\\p{XDigit}*+)(?:[pP]([+-]?+\\d++))?+");
+
   private static final Pattern INFINITY =
       Pattern.compile("[+-]?inf(inity)?", Pattern.CASE_INSENSITIVE);
 
-  /** Null for an infinity of either sign. */
-  private final @Nullable BigDecimal value;
+  /** The value is mantissa × 2^exponent. An infinity is ±2^16384. */
+  private final BigInteger mantissa;
 
-  private LongDouble(@Nullable BigDecimal value) {
-    this.value = value;
+  private final int exponent;
+
+  private LongDouble(BigInteger mantissa, int exponent) {
+    this.mantissa = mantissa;
+    this.exponent = exponent;
   }
 
   public static LongDouble of(double finite) {
-    return new LongDouble(new BigDecimal(finite));
+    int exponent = Math.getExponent(finite) - 52;
+    return rounded(BigInteger.valueOf((long) Math.scalb(finite, -exponent)), exponent);
   }
 
-  /** Whether floats may be hexadecimal, as in Redis. Nodes of earlier releases refuse them. */
-  public static boolean takesHexadecimal(Keyspace keyspace) {
-    return keyspace.has(Feature.HEXADECIMAL_FLOATS);
+  /** Parses a number by the rules of the cluster's version, and charges the command for it. */
+  public static LongDouble parse(byte[] bytes, Keyspace keyspace, String error) {
+    return parse(bytes, keyspace.has(Feature.HEXADECIMAL_FLOATS), meterOf(keyspace), error);
+  }
+
+  private static LongConsumer meterOf(Keyspace keyspace) {
+    return keyspace.has(Feature.CHARGED_DECIMALS) ? keyspace.budget()::onSteps : steps -> {};
   }
 
   /**
    * @param mayBeHexadecimal whether to take numbers such as {@code 0x1.8p3}
    */
-  public static LongDouble parse(byte[] bytes, boolean mayBeHexadecimal, String error) {
-    String text = new String(bytes, StandardCharsets.ISO_8859_1);
-    if (bytes.length == 0 || bytes.length > MAX_TEXT_BYTES) {
+  static LongDouble parse(
+      byte[] bytes, boolean mayBeHexadecimal, LongConsumer meter, String error) {
+    if (bytes.length > MAX_TEXT_BYTES) {
+      meter.accept(bytes.length); // The caller has copied it.
       throw new CommandException(error);
     }
-    Matcher decimal = DECIMAL.matcher(text);
-    if (!decimal.matches()) {
-      Matcher hexadecimal = HEXADECIMAL.matcher(text);
-      if (mayBeHexadecimal && hexadecimal.matches()) {
-        return parse(hexadecimal, text.charAt(0) == '-', error);
-      }
-      if (INFINITY.matcher(text).matches()) {
-        return text.charAt(0) == '-' ? NEGATIVE_INFINITE : INFINITE;
-      }
-      throw new CommandException(error);
+    meter.accept(STEPS_A_NUMBER + (long) STEPS_A_DIGIT * bytes.length);
+    String text = new String(bytes, ISO_8859_1);
+    Matcher parts = DECIMAL.matcher(text);
+    boolean isDecimal = parts.matches();
+    if (!isDecimal && INFINITY.matcher(text).matches()) {
+      return bytes[0] == '-' ? NEGATIVE_INFINITE : INFINITE;
     }
-    BigDecimal mantissa = new BigDecimal(decimal.group(1));
-    if (mantissa.signum() == 0) {
+    Errors.require(
+        isDecimal || (mayBeHexadecimal && parts.usePattern(HEXADECIMAL).matches()), error);
+    String fraction = parts.group(2);
+    BigInteger digits = new BigInteger(parts.group(1) + fraction, isDecimal ? 10 : 16);
+    if (digits.signum() == 0) {
       return ZERO;
     }
-    String exponentDigits = decimal.group(2);
-    BigInteger exponent = exponentDigits == null ? BigInteger.ZERO : new BigInteger(exponentDigits);
-    BigInteger magnitude =
-        exponent.add(BigInteger.valueOf((long) mantissa.precision() - mantissa.scale()));
-    if (magnitude.abs().compareTo(BigInteger.valueOf(MAX_DECIMAL_EXPONENT)) > 0) {
-      throw new CommandException(error); // before computing with such a large number
-    }
-    if (text.charAt(0) == '-') {
-      mantissa = mantissa.negate();
-    }
-    return inRange(mantissa.scaleByPowerOfTen(exponent.intValueExact()), error);
+    int power = exponentOf(parts.group(3)) - (isDecimal ? 1 : 4) * fraction.length();
+    LongDouble number = isDecimal ? timesPowerOfTen(digits, power, meter) : rounded(digits, power);
+    Errors.require(number.isFinite() && number.mantissa.signum() != 0, error);
+    return bytes[0] == '-' ? number.negated() : number;
   }
 
-  private static LongDouble parse(Matcher hexadecimal, boolean isNegative, String error) {
-    String fraction = hexadecimal.group(2);
-    BigInteger mantissa = new BigInteger(hexadecimal.group(1) + fraction, 16);
-    if (mantissa.signum() == 0) {
-      return ZERO;
+  private static int exponentOf(@Nullable String text) {
+    if (text == null) {
+      return 0;
     }
-    String digits = hexadecimal.group(3);
-    BigInteger exponent =
-        (digits == null ? BigInteger.ZERO : new BigInteger(digits))
-            .subtract(BigInteger.valueOf(4L * fraction.length()));
-    BigInteger magnitude = exponent.add(BigInteger.valueOf(mantissa.bitLength()));
-    if (magnitude.abs().compareTo(BigInteger.valueOf(-MIN_EXPONENT + 1)) > 0) {
-      throw new CommandException(error); // before computing with such a large number
+    int value = 0;
+    for (int i = Character.isDigit(text.charAt(0)) ? 0 : 1; i < text.length(); i++) {
+      value = Math.min(MAX_TEXT_EXPONENT, 10 * value + text.charAt(i) - '0');
     }
-    BigDecimal power = BigDecimal.valueOf(2).pow(exponent.abs().intValueExact());
-    BigDecimal signed = new BigDecimal(isNegative ? mantissa.negate() : mantissa);
-    return inRange(exponent.signum() < 0 ? signed.divide(power) : signed.multiply(power), error);
+    return text.charAt(0) == '-' ? -value : value;
   }
 
-  private static LongDouble inRange(BigDecimal exact, String error) {
-    LongDouble rounded = rounded(exact);
-    if (!rounded.isFinite() || rounded.value().signum() == 0) {
-      throw new CommandException(error);
+  private static LongDouble timesPowerOfTen(BigInteger digits, int power, LongConsumer meter) {
+    if (power > MAX_DECIMAL_EXPONENT || power < -MAX_DECIMAL_EXPONENT - MAX_TEXT_BYTES) {
+      return power > 0 ? INFINITE : ZERO;
     }
-    return rounded;
+    meter.accept((long) STEPS_A_POWER_OF_TEN * Math.abs(power));
+    BigInteger fives = FIVE.pow(Math.abs(power));
+    if (power >= 0) {
+      return rounded(digits.multiply(fives), power);
+    }
+    // The quotient has spare bits, so its last one can stand for any remainder.
+    int shift = MANTISSA_BITS + 3 + fives.bitLength() - digits.bitLength();
+    BigInteger[] division =
+        digits
+            .shiftLeft(Math.max(0, shift))
+            .divideAndRemainder(fives.shiftLeft(Math.max(0, -shift)));
+    return rounded(division[1].signum() == 0 ? division[0] : division[0].setBit(0), power - shift);
   }
 
   public boolean isFinite() {
-    return value != null;
+    return exponent < MAX_EXPONENT;
   }
 
   /** The sum of two finite numbers; throws if it is not finite. */
   public LongDouble plus(LongDouble increment) {
-    if (!isFinite() || !increment.isFinite()) {
-      throw new CommandException(Errors.WOULD_BE_NAN_OR_INFINITY);
-    }
+    Errors.require(isFinite() && increment.isFinite(), Errors.WOULD_BE_NAN_OR_INFINITY);
     LongDouble sum = plusOrInfinite(increment);
-    if (!sum.isFinite()) {
-      throw new CommandException(Errors.WOULD_BE_NAN_OR_INFINITY);
-    }
+    Errors.require(sum.isFinite(), Errors.WOULD_BE_NAN_OR_INFINITY);
     return sum;
   }
 
   /** The sum of two finite numbers. */
   public LongDouble plusOrInfinite(LongDouble increment) {
-    return rounded(value().add(increment.value()));
+    if (increment.vanishesBeside(this)) {
+      return this;
+    }
+    if (vanishesBeside(increment)) {
+      return increment;
+    }
+    int common = Math.min(exponent, increment.exponent);
+    return rounded(
+        mantissa
+            .shiftLeft(exponent - common)
+            .add(increment.mantissa.shiftLeft(increment.exponent - common)),
+        common);
   }
 
-  /** This finite number with the other sign. */
+  /** Whether this number is certainly too small to change the other, when it is added. */
+  private boolean vanishesBeside(LongDouble other) {
+    return mantissa.signum() == 0
+        || (other.mantissa.signum() != 0 && other.exponent - exponent > 3 * MANTISSA_BITS);
+  }
+
   public LongDouble negated() {
-    return new LongDouble(value().negate());
+    return new LongDouble(mantissa.negate(), exponent);
   }
 
   public boolean isAbove(LongDouble other) {
-    return (isFinite() && other.isFinite())
-        ? value().compareTo(other.value()) > 0
-        : infinitySign() > other.infinitySign();
+    return plusOrInfinite(other.negated()).mantissa.signum() > 0;
   }
 
-  private int infinitySign() {
-    return isFinite() ? 0 : this == INFINITE ? 1 : -1;
+  /** The {@link #digits()}, charged to the command. */
+  public byte[] digits(Keyspace keyspace) {
+    byte[] digits = digits();
+    meterOf(keyspace).accept(STEPS_A_NUMBER + (long) STEPS_A_DIGIT * digits.length);
+    return digits;
   }
 
-  /** The number as Redis prints it for humans. */
+  /** This finite number as Redis prints it for humans. */
   public byte[] digits() {
-    BigDecimal shown = value().setScale(FRACTION_DIGITS, RoundingMode.HALF_EVEN);
-    String text = shown.signum() == 0 ? "0" : shown.stripTrailingZeros().toPlainString();
-    return text.getBytes(StandardCharsets.ISO_8859_1);
-  }
-
-  private BigDecimal value() {
-    BigDecimal finite = value;
-    if (finite == null) {
+    if (!isFinite()) {
       throw new IllegalStateException("the number is infinite");
     }
-    return finite;
+    BigInteger scaled = shifted(mantissa.abs().multiply(FRACTION_SCALE), exponent);
+    StringBuilder text = new StringBuilder(scaled.toString());
+    text.insert(0, "0".repeat(Math.max(0, FRACTION_DIGITS + 1 - text.length())));
+    int end = text.insert(text.length() - FRACTION_DIGITS, '.').length();
+    while (text.charAt(end - 1) == '0') {
+      end--;
+    }
+    text.setLength(text.charAt(end - 1) == '.' ? end - 1 : end);
+    if (mantissa.signum() < 0 && scaled.signum() != 0) {
+      text.insert(0, '-');
+    }
+    return text.toString().getBytes(ISO_8859_1);
   }
 
-  /** The nearest number of 64 bits; ties go to the even one. */
-  private static LongDouble rounded(BigDecimal exact) {
-    if (exact.signum() == 0) {
+  /** The number of 64 bits that is nearest to exact × 2^exponent. */
+  private static LongDouble rounded(BigInteger exact, int exponent) {
+    BigInteger magnitude = exact.abs();
+    int lastBit = Math.max(magnitude.bitLength() + exponent - MANTISSA_BITS, MIN_EXPONENT);
+    BigInteger kept = shifted(magnitude, exponent - lastBit);
+    if (kept.signum() == 0) {
       return ZERO;
     }
-    BigDecimal magnitude = exact.abs();
-    int exponent = Math.max(binaryExponent(magnitude) - MANTISSA_BITS, MIN_EXPONENT);
-    BigInteger mantissa = scaledDown(magnitude, exponent);
-    if (mantissa.bitLength() + exponent > MAX_EXPONENT) {
-      return exact.signum() < 0 ? NEGATIVE_INFINITE : INFINITE;
-    }
-    BigDecimal rounded =
-        exponent >= 0
-            ? new BigDecimal(mantissa.shiftLeft(exponent))
-            : new BigDecimal(mantissa).divide(new BigDecimal(BigInteger.ONE.shiftLeft(-exponent)));
-    return new LongDouble(exact.signum() < 0 ? rounded.negate() : rounded);
+    LongDouble number =
+        kept.bitLength() + lastBit > MAX_EXPONENT ? INFINITE : new LongDouble(kept, lastBit);
+    return exact.signum() < 0 ? number.negated() : number;
   }
 
-  /** The e with 2^(e-1) <= x < 2^e. */
-  private static int binaryExponent(BigDecimal x) {
-    BigInteger whole = x.toBigInteger();
-    if (whole.signum() > 0) {
-      return whole.bitLength();
-    }
-    // For x below one, the estimate from the decimal logarithm is a few off, and is then corrected.
-    BigDecimal power = BigDecimal.ONE.divide(x, MathContext.DECIMAL64);
-    int exponent = 1 - power.toBigInteger().bitLength();
-    while (scaledDownFloor(x, exponent).signum() > 0) {
-      exponent++;
-    }
-    while (scaledDownFloor(x, exponent - 1).signum() == 0) {
-      exponent--;
-    }
-    return exponent;
-  }
-
-  private static BigInteger scaledDownFloor(BigDecimal x, int exponent) {
-    return times(x, exponent).toBigInteger();
-  }
-
-  private static BigInteger scaledDown(BigDecimal x, int exponent) {
-    if (exponent <= 0) {
-      return times(x, exponent).setScale(0, RoundingMode.HALF_EVEN).toBigIntegerExact();
-    }
-    return x.divide(new BigDecimal(BigInteger.ONE.shiftLeft(exponent)), 0, RoundingMode.HALF_EVEN)
-        .toBigIntegerExact();
-  }
-
-  /** x / 2^exponent for exponent <= 1. */
-  private static BigDecimal times(BigDecimal x, int exponent) {
-    return exponent > 0
-        ? x.divide(BigDecimal.valueOf(2))
-        : x.multiply(new BigDecimal(BigInteger.ONE.shiftLeft(-exponent)));
+  /** The integer that is nearest to magnitude × 2^bits; ties go to the even one. */
+  private static BigInteger shifted(BigInteger magnitude, int bits) {
+    BigInteger floor = magnitude.shiftLeft(bits);
+    int half = -bits - 1;
+    boolean roundsUp =
+        bits < 0
+            && magnitude.testBit(half)
+            && (floor.testBit(0) || magnitude.getLowestSetBit() < half);
+    return roundsUp ? floor.add(BigInteger.ONE) : floor;
   }
 }

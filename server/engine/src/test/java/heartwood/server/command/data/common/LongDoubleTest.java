@@ -1,11 +1,16 @@
 package heartwood.server.command.data.common;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import heartwood.server.command.CommandException;
 import heartwood.server.command.Errors;
-import java.nio.charset.StandardCharsets;
+import java.math.BigDecimal;
+import java.math.BigInteger;
+import java.util.List;
+import java.util.Random;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -80,11 +85,99 @@ class LongDoubleTest {
         .hasMessage(Errors.WOULD_BE_NAN_OR_INFINITY);
   }
 
+  @Test
+  void resultsAndErrorsAreThoseOfTheDecimalArithmetic() {
+    Random random = new Random(73);
+    for (int i = 0; i < Integer.getInteger("floats.pairs", 2000); i++) {
+      int scale = i % 400 == 0 ? 4960 : i % 40 == 0 ? 300 : 25;
+      byte[] a = randomNumber(random, scale);
+      byte[] b = randomNumber(random, scale);
+      boolean hex = i % 16 != 1;
+
+      String actual =
+          outcome(
+              () -> {
+                LongDouble x = LongDouble.parse(a, hex, steps -> {}, "first");
+                LongDouble y = LongDouble.parse(b, hex, steps -> {}, "second");
+                String order = x.isAbove(y) + " " + y.isAbove(x);
+                return order + outcome(() -> text(x.plus(y)) + text(x.plus(y).plus(x.negated())));
+              });
+      String expected =
+          outcome(
+              () -> {
+                DecimalLongDouble x = DecimalLongDouble.parse(a, hex, "first");
+                DecimalLongDouble y = DecimalLongDouble.parse(b, hex, "second");
+                String order = x.isAbove(y) + " " + y.isAbove(x);
+                return order + outcome(() -> text(x.plus(y)) + text(x.plus(y).plus(x.negated())));
+              });
+
+      assertThat(actual)
+          .as("%s + %s", new String(a, UTF_8), new String(b, UTF_8))
+          .isEqualTo(expected);
+      double degrees = Math.scalb(random.nextDouble() - 0.5, random.nextInt(80) - 70);
+      assertThat(LongDouble.of(degrees).digits()).isEqualTo(DecimalLongDouble.of(degrees).digits());
+    }
+  }
+
+  /** Ordinary numbers, exact ties and their neighbours, both ends of the range, and garbage. */
+  private static byte[] randomNumber(Random random, int scale) {
+    int exponent = scale > 1000 ? scale - random.nextInt(60) : random.nextInt(scale);
+    exponent *= random.nextBoolean() ? 1 : -1;
+    int bits = (int) (exponent * 3.322) - 65;
+    BigInteger tie = new BigInteger(65, random).setBit(64).setBit(0);
+    String text =
+        switch (random.nextInt(6)) {
+          case 0 -> letters(random, "0019..eEpxX+-f", random.nextInt(7));
+          case 1 ->
+              List.of("inf", "INFINITY", "0", ".0e9999999999", "5.", "1e+05")
+                  .get(random.nextInt(6));
+          case 2 ->
+              "0x"
+                  + tie.toString(16)
+                  + "."
+                  + letters(random, "0008F", random.nextInt(3))
+                  + "p"
+                  + bits;
+          case 3 -> {
+            BigDecimal power = BigDecimal.valueOf(bits < 0 ? 0.5 : 2).pow(Math.abs(bits));
+            BigDecimal exact = new BigDecimal(tie).multiply(power);
+            yield exact
+                .add(exact.ulp().multiply(BigDecimal.valueOf(random.nextInt(3) - 1L, 3)))
+                .toString();
+          }
+          default ->
+              letters(random, "01234567899", random.nextInt(4))
+                  + "."
+                  + letters(random, "00123456789", random.nextInt(scale))
+                  + "e"
+                  + exponent;
+        };
+    return (letters(random, "+--", random.nextInt(2)) + text).getBytes(UTF_8);
+  }
+
+  private static String letters(Random random, String alphabet, int count) {
+    StringBuilder text = new StringBuilder();
+    random.ints(count, 0, alphabet.length()).forEach(i -> text.append(alphabet.charAt(i)));
+    return text.toString();
+  }
+
+  private static String outcome(Supplier<String> computation) {
+    try {
+      return computation.get();
+    } catch (CommandException e) {
+      return e.reply();
+    }
+  }
+
+  private static String text(DecimalLongDouble number) {
+    return new String(number.digits(), UTF_8);
+  }
+
   private static LongDouble parse(String text) {
-    return LongDouble.parse(text.getBytes(StandardCharsets.UTF_8), true, Errors.NOT_A_FLOAT);
+    return LongDouble.parse(text.getBytes(UTF_8), true, steps -> {}, Errors.NOT_A_FLOAT);
   }
 
   private static String text(LongDouble number) {
-    return new String(number.digits(), StandardCharsets.UTF_8);
+    return new String(number.digits(), UTF_8);
   }
 }

@@ -1,0 +1,117 @@
+package heartwood.server.command.data;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import heartwood.server.command.Arguments;
+import heartwood.server.command.CommandLine;
+import heartwood.server.command.DataServer;
+import heartwood.server.command.KeyspaceCommand;
+import heartwood.server.command.TreeSink;
+import heartwood.server.keyspace.limit.LongReadException;
+import heartwood.storage.WriteTxn;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Work that no command announces: expired rows, long numbers and long matches. */
+class CountedWorkTest {
+  private static final int EXPIRED = 500;
+
+  private final DataServer server = new DataServer();
+
+  @ParameterizedTest
+  @ValueSource(strings = {"DBSIZE", "HLEN h", "RANDOMKEY", "HRANDFIELD h", "HGETALL h"})
+  void aReadOfManyExpiredRowsMovesToAReader(String read) {
+    expireMany();
+    server.keyspace.budget().limitRows(20);
+
+    assertThatThrownBy(() -> IntStream.range(0, 10).forEach(i -> call(read)))
+        .isInstanceOf(LongReadException.class);
+  }
+
+  @Test
+  void aReadThatAnnouncesAllowedRowsStaysShort() {
+    expireMany();
+    server.keyspace.budget().limitRows(20);
+
+    assertThat(call("SCAN 0 COUNT 20")).doesNotStartWith("-");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"'DBSIZE'", "'HLEN', 'h'"})
+  void aScriptPaysForExpiredRowsFromVersionSeven(String words) {
+    expireMany();
+
+    assertThat(steps(6, words)).isLessThan(1_000);
+    assertThat(steps(7, words)).isGreaterThan(100 * EXPIRED);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "'INCRBYFLOAT', 'f', '1e-4900'",
+        "'INCRBYFLOAT', 'f', string.rep('1', 5000) .. 'x'",
+        "'HINCRBYFLOAT', 'h', 'f', '1e-4900'",
+        "'INCREX', 'f', 'BYFLOAT', '1', 'LBOUND', '1e-4900'",
+        "'ZCOUNT', 'z', '0', string.rep('1', 5000)",
+        "'ZADD', 'z', '0.' .. string.rep('1', 5000), 'm'"
+      })
+  void aScriptPaysForLongNumbersFromVersionSeven(String words) {
+    assertThat(steps(6, words)).isLessThan(2_000);
+    assertThat(steps(7, words)).isGreaterThan(5_000);
+  }
+
+  @Test
+  void theMatchesOfAWriteHaveALimitFromVersionSeven() {
+    KeyspaceCommand matching =
+        (args, keyspace, reply) -> {
+          keyspace.budget().onMatchSteps(2_000_000_000);
+          reply.ok();
+        };
+    TreeSink reply = new TreeSink();
+
+    for (int version = 6; version <= 7; version++) {
+      server.store.rules = version;
+      WriteTxn txn = server.store.write(++server.revision);
+      server.executor.write(
+          matching, Arguments.of(CommandLine.parse("KEYS *")), 0, txn, server.context(), reply);
+
+      assertThat(reply.take().toString()).contains(version == 6 ? "OK" : "patterns used up");
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"w'*%sb'", "*%sb*"})
+  void aSearchNoticesItsTimeoutInsideOneMatch(String form) {
+    call("FT.CREATE idx SCHEMA t TEXT NOSTEM");
+    call("HSET d t " + "a".repeat(4_000));
+    String query = form.replace("%s", "a".repeat(2_000));
+    String search = "FT.SEARCH idx \"" + query + "\" DIALECT 2 TIMEOUT 20";
+    assertThat(call(search)).doesNotStartWith("-");
+    long[] nanos = {0};
+    server.keyspace.budget().setStopwatch(() -> nanos[0] += 1_000_000);
+
+    assertThat(call(search)).contains("Timeout limit was reached");
+  }
+
+  private void expireMany() {
+    call("HSET h kept 1");
+    for (int i = 0; i < EXPIRED; i++) {
+      call("SET k" + i + " v PX 10");
+      call("HSETEX h PX 10 FIELDS 1 f" + i + " v");
+    }
+    server.stampMillis += 20;
+  }
+
+  private long steps(int version, String words) {
+    server.store.rules = version;
+    call("EVAL \"return redis.pcall(" + words + ")\" 0");
+    return server.keyspace.chargeSteps();
+  }
+
+  private String call(String line) {
+    return server.call(CommandLine.parse(line)).toString();
+  }
+}
