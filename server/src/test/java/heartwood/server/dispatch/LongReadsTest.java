@@ -106,7 +106,7 @@ class LongReadsTest {
   void anyReadThatVisitsManyRowsRunsInTheBackground() {
     fillHash();
     ask("MSET" + words(" k%1$d v"));
-    ask("SETRANGE s " + MANY * 4032L + " x");
+    ask("SET s " + "x".repeat(MANY * 4032));
     long revision = rig.state.applied().present().revision();
     List<String> commands =
         List.of(
@@ -283,7 +283,7 @@ class LongReadsTest {
     ask("SET " + "a".repeat(4_000) + " v");
     ask("HSET h " + "a".repeat(4_000) + " v");
     long begun = 0;
-    for (String pattern : List.of("*[" + letters + "]", "*" + "a".repeat(2_000) + "b")) {
+    for (String pattern : List.of("*[" + letters + "]*", "*" + "a".repeat(2_000) + "b*")) {
       for (String command :
           List.of("KEYS " + pattern, "SCAN 0 MATCH " + pattern, "HSCAN h 0 MATCH " + pattern)) {
         assertThat(ask(command)).as(command).startsWith("*").doesNotContain("aaa");
@@ -298,7 +298,7 @@ class LongReadsTest {
   void tooExpensivePatternIsAborted() {
     ask("SET " + "a".repeat(10_000) + " v");
     rig.areReadersStuck = true;
-    client.send("KEYS *[" + "b".repeat(10_000) + "]");
+    client.send("KEYS *[" + "b".repeat(10_000) + "]*");
     rig.settle();
     client.disconnect();
     rig.areReadersStuck = false;

@@ -156,11 +156,12 @@ class ParallelReadsTest {
 
   @Test
   void aLongReadLeavesItsBatch() {
-    rig.ask(other, "SETRANGE large " + 2 * CurrentState.MAX_SHORT_ROWS * 4096 + " x");
+    long zeros = CurrentState.MAX_SHORT_ROWS * 4096;
+    rig.ask(other, "SETRANGE sparse " + zeros + " x", "BITOP NOT large sparse");
 
     sendBatch("BITCOUNT large", "EXISTS" + " k".repeat(2000), "GET k");
 
-    assertThat(releaseReaders()).containsExactly(":4", ":2000", "$1 1");
+    assertThat(releaseReaders()).containsExactly(":" + (8 * zeros + 4), ":2000", "$1 1");
     assertThat(rig.longReads().begun()).isEqualTo(2);
   }
 

@@ -9,7 +9,7 @@ public final class RedisText {
   private static final int MAX_PATTERN_BYTES = 16 * 1024;
 
   /** The part after a star is tried at each position of a name. */
-  private static final int MAX_STARRED_BYTES = 1024;
+  private static final int MAX_STARRED_BYTES = 512;
 
   private RedisText() {}
 

@@ -1,6 +1,7 @@
 package heartwood.server.keyspace;
 
 import heartwood.server.keyspace.name.Slots;
+import heartwood.server.version.Feature;
 import heartwood.storage.Cursor;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
@@ -95,6 +96,15 @@ public final class KeyScan {
     return slot << HASH_BITS | rawKey.getLong(position + 7) >>> UNUSED_BITS;
   }
 
+  static int slotOf(ByteBuffer rawKey) {
+    return (int) (cursorValue(rawKey) >>> HASH_BITS);
+  }
+
+  /** The part of its slot's hashes that are not after a row's: above 0, and at most 1. */
+  static double placeInSlot(ByteBuffer rawKey) {
+    return ((cursorValue(rawKey) & HASH_MASK) + 1.0) / (HASH_MASK + 1);
+  }
+
   /** Visits every key. */
   public void all(Visitor visitor) {
     willVisit(Long.MAX_VALUE);
@@ -169,12 +179,13 @@ public final class KeyScan {
     return true;
   }
 
-  /**
-   * A random key, or null if there is none. Draws a slot first, then a position within it. So the
-   * keys of a slot have the same chance, even if they all share one hash tag.
-   */
+  /** A random key, or null if there is none. Draws a slot first, then a position within it. */
   public byte @Nullable [] random() {
     int slot = (int) keyspace.random().next(Slots.COUNT);
+    boolean mayWeigh = !keyspace.present().isWriting() || keyspace.has(Feature.CHARGED_COMPUTING);
+    if (mayWeigh && keyspace.guard() == null) { // Hidden rows may differ between nodes.
+      slot = new SlotDraw(keyspace, namespace).from(slot);
+    }
     byte[] origin = KeyLayout.directoryPosition(namespace, 0, 0);
     byte[] slotPosition = KeyLayout.directoryPosition(namespace, slot, 0);
     int met = firstSlot(slotPosition, end());
@@ -194,7 +205,7 @@ public final class KeyScan {
     try (Cursor cursor = keyspace.reads().scan(from, to)) {
       while (cursor.next()) {
         if (isVisible(cursor)) {
-          return cursor.key().getShort(cursor.key().position() + 5) & 0xffff;
+          return slotOf(cursor.key());
         }
       }
     }

@@ -2,6 +2,7 @@ package heartwood.server.pubsub;
 
 import static java.util.Objects.requireNonNull;
 
+import heartwood.server.keyspace.KeyLayout;
 import heartwood.server.keyspace.limit.LongReadException;
 import heartwood.server.keyspace.limit.ReadBudget;
 import heartwood.server.keyspace.name.GlobPattern;
@@ -240,7 +241,9 @@ public final class SubscriberRegistry implements Subscribers {
   @Override
   public List<ByteBuffer> names(ChannelKind kind, GlobPattern pattern) {
     ReadBudget budget = budgetOf(MATCH_STEPS + (long) STEPS_A_NAME / 4 * nameCount(kind));
-    return names(kind).stream().filter(name -> pattern.matches(name.array(), budget)).toList();
+    return names(kind).stream()
+        .filter(name -> pattern.matches(KeyLayout.bytes(name), budget))
+        .toList();
   }
 
   /** The names of a kind that have subscribers. */

@@ -8,11 +8,20 @@ import heartwood.server.command.Errors;
 import heartwood.server.command.Numbers;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.event.NotificationClass;
+import heartwood.server.keyspace.limit.ReadBudget;
 import heartwood.server.version.Feature;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
 
 /** Commands on the bits of strings, with the most significant bit of a byte first. */
 public final class BitCommands {
   private static final int PAGE_BYTES = 1 << 16;
+  private static final byte[] ZEROS = new byte[PAGE_BYTES];
+  private static final byte[] ONES = new byte[PAGE_BYTES];
+
+  static {
+    Arrays.fill(ONES, (byte) 0xff);
+  }
 
   private BitCommands() {}
 
@@ -80,7 +89,7 @@ public final class BitCommands {
         StringValue.open(keyspace, args.bytes(1)); // Redis 7.2 and later also read the key last.
     Range range = Range.of(string, start, end, unitBits);
     boolean isEmpty = isBackwards || range.isEmpty() || !string.exists();
-    reply.integer(isEmpty ? 0 : count(string, range.from, range.to));
+    reply.integer(isEmpty ? 0 : count(string, range.from, range.to, keyspace.budget()));
   }
 
   /** The bits of the unit that an argument names. Without that argument, the unit is a byte. */
@@ -110,21 +119,42 @@ public final class BitCommands {
   }
 
   /** Counts the bits that are set in a range of bits. */
-  private static long count(StringValue string, long from, long to) {
-    long count = 0;
-    long lastByte = (to + 7) >>> 3;
-    string.willRead(lastByte - (from >>> 3));
-    for (long page = from >>> 3; page < lastByte; page += PAGE_BYTES) {
-      byte[] bytes = string.range(page, (int) Math.min(PAGE_BYTES, lastByte - page));
-      if (page == from >>> 3) {
-        bytes[0] &= (byte) (0xff >>> (from & 7));
+  private static long count(StringValue string, long from, long to, ReadBudget budget) {
+    long firstByte = from >>> 3;
+    long endByte = (to + 7) >>> 3;
+    if (budget.isWrite()) { // It pays for copying the whole range, as in every cluster version.
+      string.willRead(endByte - firstByte);
+      for (long page = firstByte; page < endByte; page += PAGE_BYTES) {
+        string.willCopy((int) Math.min(PAGE_BYTES, endByte - page));
       }
-      if (page + bytes.length == lastByte && (to & 7) != 0) {
-        bytes[bytes.length - 1] &= (byte) (0xff00 >>> (to & 7));
-      }
-      for (byte each : bytes) {
-        count += Integer.bitCount(each & 0xff);
-      }
+    }
+    long[] count = {0};
+    string.forEachStored(
+        firstByte,
+        endByte,
+        (part, position) -> {
+          if (!budget.isWrite()) {
+            budget.onRow();
+          }
+          count[0] += count(part);
+          if (position == firstByte) {
+            count[0] -= Integer.bitCount(part.get(0) & 0xff & (0xff00 >>> (from & 7)));
+          }
+          if (position + part.limit() == endByte) {
+            count[0] -= Integer.bitCount(part.get(part.limit() - 1) & ((1 << (-to & 7)) - 1));
+          }
+        });
+    return count[0];
+  }
+
+  private static int count(ByteBuffer bytes) {
+    int count = 0;
+    int i = 0;
+    for (; i <= bytes.limit() - Long.BYTES; i += Long.BYTES) {
+      count += Long.bitCount(bytes.getLong(i));
+    }
+    for (; i < bytes.limit(); i++) {
+      count += Integer.bitCount(bytes.get(i) & 0xff);
     }
     return count;
   }
@@ -165,12 +195,12 @@ public final class BitCommands {
     long page = wantsOne ? string.skipGap(firstByte) : firstByte;
     while (page < endByte) {
       byte[] bytes = string.range(page, (int) Math.min(PAGE_BYTES, endByte - page));
-      for (int i = 0; i < bytes.length; i++) {
-        int wanted =
-            (bytes[i] ^ inversion) & (page + i == firstByte ? 0xff >>> (range.from & 7) : 0xff);
-        if (wanted != 0) {
-          return (page + i) * 8 + Integer.numberOfLeadingZeros(wanted << 24);
-        }
+      if (page == firstByte) { // The bits before the range become unwanted.
+        bytes[0] = (byte) (((bytes[0] ^ inversion) & (0xff >>> (range.from & 7))) ^ inversion);
+      }
+      int i = Arrays.mismatch(bytes, 0, bytes.length, wantsOne ? ZEROS : ONES, 0, bytes.length);
+      if (i >= 0) {
+        return (page + i) * 8 + Integer.numberOfLeadingZeros((bytes[i] ^ inversion) << 24);
       }
       page = wantsOne ? string.skipGap(page + PAGE_BYTES) : page + PAGE_BYTES;
     }

@@ -9,6 +9,7 @@ import heartwood.storage.Row;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.function.ObjLongConsumer;
 
 /**
  * A string. Up to 1024 bytes are in the metadata row. A longer string is in chunks under an object
@@ -98,33 +99,51 @@ public final class StringValue implements Value {
     keyspace.budget().willVisit(byteCount / CHUNK_BYTES);
   }
 
-  /** Copies a range of bytes, which must be within the string. */
-  public byte[] range(long from, int length) {
+  /** Charges for a copy of some bytes. */
+  void willCopy(int length) {
     willRead(length);
     keyspace.meter().requireFree(length);
+  }
+
+  /** Copies a range of bytes, which must be within the string. */
+  public byte[] range(long from, int length) {
+    willCopy(length);
     byte[] target = new byte[length];
     if (!entry.hasObject()) {
       entry.copyPayload((int) from, target, 0, length);
       return target;
     }
+    forEachStored(
+        from, from + length, (part, at) -> part.get(target, (int) (at - from), part.remaining()));
+    return target;
+  }
+
+  /**
+   * Visits the stored parts of a range within the string; all its other bytes are zero. Charges
+   * nothing.
+   *
+   * @param visitor gets a part, which is valid during the call, and its position in the string
+   */
+  void forEachStored(long from, long to, ObjLongConsumer<ByteBuffer> visitor) {
+    if (!entry.hasObject()) {
+      ByteBuffer payload = entry.payload();
+      visitor.accept(payload.slice(payload.position() + (int) from, (int) (to - from)), from);
+      return;
+    }
     byte[] start = chunkKey((int) (from / CHUNK_BYTES));
-    byte[] end = chunkKey((int) ((from + length + CHUNK_BYTES - 1) / CHUNK_BYTES));
+    byte[] end = chunkKey((int) ((to + CHUNK_BYTES - 1) / CHUNK_BYTES));
     try (Cursor cursor = keyspace.reads().scan(start, end)) {
       while (cursor.next()) {
         ByteBuffer chunk = cursor.value();
         long chunkFrom = firstPositionOf(cursor.key());
-        long copyFrom = Math.max(from, chunkFrom);
-        long copyTo = Math.min(from + length, chunkFrom + chunk.remaining() - 1);
-        if (copyFrom < copyTo) {
-          chunk.get(
-              (int) (chunk.position() + 1 + copyFrom - chunkFrom),
-              target,
-              (int) (copyFrom - from),
-              (int) (copyTo - copyFrom));
+        long partFrom = Math.max(from, chunkFrom);
+        long partTo = Math.min(to, chunkFrom + chunk.remaining() - 1);
+        if (partFrom < partTo) {
+          int offset = (int) (chunk.position() + 1 + partFrom - chunkFrom);
+          visitor.accept(chunk.slice(offset, (int) (partTo - partFrom)), partFrom);
         }
       }
     }
-    return target;
   }
 
   /** Copies up to {@link #PAGE_BYTES} bytes. The position must be within the string. */

@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import heartwood.server.command.CommandLine;
 import heartwood.server.command.DataServer;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
+import java.util.Random;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Bit commands on strings of the greatest length: what they read and write. */
@@ -30,6 +33,52 @@ class LargeBitmapTest {
     assertThat(server.store.rowsOf(ELEMENTS)).isLessThanOrEqualTo(4);
     assertThat(call("BITPOS a 1")).isEqualTo("1000000000");
     assertThat(call("BITPOS a 1 1000000001 -1 BIT")).isEqualTo(Long.toString(LAST_BIT));
+  }
+
+  @Test
+  void bitcountReadsOnlyWhatIsStored() {
+    assertThat(call("BITCOUNT a")).isEqualTo("1");
+
+    assertThat(server.keyspace.budget().visitedRows()).isEqualTo(1);
+  }
+
+  @Test
+  void bitcountInAWriteKeepsItsReleasedCost() {
+    call("EVAL \"return redis.call('BITCOUNT', 'a')\" 0");
+
+    assertThat(server.keyspace.budget().visitedRows()).isEqualTo(133_152 + 16 * 8_192);
+  }
+
+  @Test
+  void rangesOfBitsAgreeWithABitSet() {
+    Random random = new Random(74);
+    for (int bits : new int[] {80, 8_000, 200_000}) {
+      call("DEL m");
+      BitSet model = new BitSet();
+      List<Integer> edges = new ArrayList<>(List.of(8 * StringValue.CHUNK_BYTES % bits));
+      for (int run = 0; run < 5; run++) {
+        int from = run == 0 ? bits - 20 : random.nextInt(bits - 20);
+        edges.add(from);
+        model.set(from, from + 20);
+        IntStream.range(from, from + 20).forEach(bit -> call("SETBIT m " + bit + " 1"));
+      }
+      for (int i = 0; i < 300; i++) {
+        int[] ends =
+            random
+                .ints(2, 0, edges.size())
+                .map(edge -> Math.min(bits - 1, edges.get(edge) + random.nextInt(24)))
+                .sorted()
+                .toArray();
+        String range = " " + ends[0] + " " + ends[1] + " BIT";
+        int one = model.nextSetBit(ends[0]);
+        int zero = model.nextClearBit(ends[0]);
+
+        assertThat(call("BITCOUNT m" + range))
+            .isEqualTo("" + model.get(ends[0], ends[1] + 1).cardinality());
+        assertThat(call("BITPOS m 1" + range)).isEqualTo("" + (one > ends[1] ? -1 : one));
+        assertThat(call("BITPOS m 0" + range)).isEqualTo("" + (zero > ends[1] ? -1 : zero));
+      }
+    }
   }
 
   @Test

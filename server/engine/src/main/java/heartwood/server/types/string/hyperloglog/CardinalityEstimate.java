@@ -13,10 +13,17 @@ final class CardinalityEstimate {
   private CardinalityEstimate() {}
 
   static long of(byte[] registers) {
-    int[] counts = new int[Byte.MAX_VALUE + 1];
+    int[] counts = new int[HyperLogLog.VALUES];
     for (byte register : registers) {
       counts[register]++;
     }
+    return ofCounts(counts);
+  }
+
+  /**
+   * @param counts how many registers have each value
+   */
+  static long ofCounts(int[] counts) {
     double m = REGISTERS;
     double z = m * tau((m - counts[MAX_RUN + 1]) / m);
     for (int i = MAX_RUN; i >= 1; i--) {

@@ -1,6 +1,8 @@
 package heartwood.server.types.string.hyperloglog;
 
 import heartwood.server.command.CommandException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.util.Arrays;
 
 /**
@@ -34,6 +36,10 @@ final class HyperLogLog {
 
   private static final int REGISTER_BITS = 6;
   private static final int MAX_REGISTER = 63;
+
+  /** The number of values that a register can have. */
+  static final int VALUES = MAX_REGISTER + 1;
+
   private static final int DENSE_BYTES = HEADER_BYTES + REGISTERS * REGISTER_BITS / 8;
 
   /** The largest valid size. The sparse encoding needs at most one two-byte run per register. */
@@ -176,9 +182,26 @@ final class HyperLogLog {
       }
       return stored;
     }
-    byte[] registers = new byte[REGISTERS];
-    addTo(registers);
-    return CardinalityEstimate.of(registers);
+    return CardinalityEstimate.ofCounts(isDense() ? denseCounts() : SparseRegisters.counts(bytes));
+  }
+
+  /** How many registers have each value. */
+  private int[] denseCounts() {
+    // Neighbours are often equal. With a table for each of four, no increment waits for the last.
+    int[] tables = new int[4 * VALUES];
+    ByteBuffer words = ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
+    for (int at = HEADER_BYTES; at < DENSE_BYTES; at += 3) {
+      int bits = words.getInt(at - 1) >>> Byte.SIZE;
+      tables[bits & MAX_REGISTER]++;
+      tables[VALUES + ((bits >>> REGISTER_BITS) & MAX_REGISTER)]++;
+      tables[2 * VALUES + ((bits >>> (2 * REGISTER_BITS)) & MAX_REGISTER)]++;
+      tables[3 * VALUES + (bits >>> (3 * REGISTER_BITS))]++;
+    }
+    int[] counts = new int[VALUES];
+    for (int i = 0; i < tables.length; i++) {
+      counts[i % VALUES] += tables[i];
+    }
+    return counts;
   }
 
   /** Marks the stored estimate as out of date. */

@@ -15,6 +15,8 @@ public final class HyperLogLogCommands {
   /** Reading all registers of a HyperLogLog costs as much as visiting this many rows. */
   private static final int ROWS_OF_REGISTERS = 50;
 
+  private static final RecentEstimates ESTIMATES = new RecentEstimates();
+
   private HyperLogLogCommands() {}
 
   public static void register(CommandTable table) {
@@ -45,7 +47,7 @@ public final class HyperLogLogCommands {
     keyspace.budget().willVisit((long) ROWS_OF_REGISTERS * (args.count() - 1));
     if (args.count() == 2) {
       StringValue string = StringValue.open(keyspace, args.bytes(1));
-      reply.integer(string.exists() ? open(string).estimate() : 0);
+      reply.integer(string.exists() ? ESTIMATES.of(args.bytes(1), open(string)) : 0);
       return;
     }
     byte[] registers = new byte[HyperLogLog.REGISTERS];

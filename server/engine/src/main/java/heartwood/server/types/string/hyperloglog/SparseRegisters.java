@@ -77,18 +77,37 @@ final class SparseRegisters {
 
   /** Merges a sparse HyperLogLog into {@code registers}, keeping the maximum of each register. */
   static void addTo(byte[] registers, byte[] bytes) {
+    forEachRun(
+        bytes,
+        (value, from, to) -> {
+          for (int i = from; i < to && value > 0; i++) {
+            registers[i] = (byte) Math.max(registers[i], value);
+          }
+        });
+  }
+
+  /** How many registers have each value. */
+  static int[] counts(byte[] bytes) {
+    int[] counts = new int[HyperLogLog.VALUES];
+    forEachRun(bytes, (value, from, to) -> counts[value] += to - from);
+    return counts;
+  }
+
+  private interface RunVisitor {
+    void run(int value, int fromRegister, int toRegister);
+  }
+
+  private static void forEachRun(byte[] bytes, RunVisitor visitor) {
     int register = 0;
     for (int at = HyperLogLog.HEADER_BYTES; at < bytes.length; at += runBytes(bytes, at)) {
       int end = register + length(bytes, at);
-      if (end > registers.length) {
+      if (end > HyperLogLog.REGISTERS) {
         throw HyperLogLog.corrupted();
       }
-      int value = value(bytes, at);
-      for (; register < end; register++) {
-        registers[register] = (byte) Math.max(registers[register], value);
-      }
+      visitor.run(value(bytes, at), register, end);
+      register = end;
     }
-    if (register != registers.length) {
+    if (register != HyperLogLog.REGISTERS) {
       throw HyperLogLog.corrupted();
     }
   }
