@@ -28,6 +28,7 @@ public final class Arguments implements Request {
   private int count;
   private int[] offsets = new int[8];
   private int end;
+  private long parsingSteps;
 
   /** An upper limit for the bytes that a request takes in this format. */
   public static long maxEncodedBytes(Request request) {
@@ -59,6 +60,16 @@ public final class Arguments implements Request {
       position += request.length(i);
     }
     return position;
+  }
+
+  /** Counts the work of parsing a number. A script pays for it, because it can repeat the call. */
+  public void addParsingSteps(long steps) {
+    parsingSteps += steps;
+  }
+
+  /** The sum since this object was created. */
+  public long parsingSteps() {
+    return parsingSteps;
   }
 
   /** The request itself if it has this format, otherwise a copy. */
