@@ -214,4 +214,4 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.instance }} keeps only {{ $value }} s of the past: its limit of size is reached."
-          action: "Raise history-max-bytes, or exclude keys that change all the time."
+          action: "Raise history-max-bytes, or exclude keys that change all the time: INFO history names them."

@@ -23,6 +23,11 @@ public interface TablesView extends AutoCloseable {
     return OptionalLong.empty();
   }
 
+  /** The bytes of a table's pages, if this is a reader of a store that has pages. */
+  default OptionalLong byteCount(Table table) {
+    return OptionalLong.empty();
+  }
+
   @Override
   void close();
 }

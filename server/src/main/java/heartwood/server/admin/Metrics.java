@@ -354,7 +354,10 @@ final class Metrics {
         "archive_last_timestamp_seconds",
         "When the cluster's archive was last up to date; 0 if there is none",
         statistics.backups().archiveMillis() / 1000);
-    text.gauge("history_bytes", "The size of old versions", history.bytes());
+    text.gauge(
+        "history_bytes",
+        "What history takes on disk, with deleted and replaced values",
+        history.bytes());
     text.gauge("history_versions", "The number of old versions", history.versions());
     text.gauge("history_authors", "The number of different authors in history", history.authors());
     text.gauge(

@@ -35,6 +35,7 @@ import heartwood.server.pubsub.MessageExchange;
 import heartwood.server.replication.LogClock;
 import heartwood.server.replication.SliceQueue;
 import heartwood.server.replication.StepBudget;
+import heartwood.server.replication.apply.HistoryFactor;
 import heartwood.server.replication.apply.ReplicatedKeyspace;
 import heartwood.server.report.CommandObserver;
 import heartwood.server.report.NodeStatistics.Blocking;
@@ -248,14 +249,19 @@ public final class CommandEngine {
 
   /** On the apply thread, so it runs after the last sweep. */
   private void maybeSweep() {
-    boolean backfills = state.sweeper().wantsBackfill() && freeSpace.refusal() == null;
-    boolean wantsSweep = sweepThrottle.tryBegin(freeSpace.isTight().getAsBoolean(), backfills);
+    boolean hasSpace = freeSpace.refusal() == null;
+    boolean isTight = freeSpace.isTight().getAsBoolean();
+    boolean backfills = state.sweeper().wantsBackfill() && hasSpace;
+    HistoryFactor factor = state.sweeper().wantedFactor(hasSpace && !isTight);
+    boolean wantsSweep = sweepThrottle.tryBegin(isTight, backfills || factor != null);
     threads
         .raftLoop()
         .execute(
             () -> {
               asksForSweep = false;
-              if (wantsSweep && backfills) {
+              if (wantsSweep && factor != null) {
+                writes.proposeHistoryFactor(factor.percent());
+              } else if (wantsSweep && backfills) {
                 writes.proposeBackfill();
               } else if (wantsSweep) {
                 writes.proposeSweep();

@@ -287,6 +287,7 @@ final class StatisticsSections {
     lines.put("history_bytes", history.bytes());
     lines.put("history_merged_bytes", history.mergedBytes());
     lines.put("history_written_bytes", history.writtenBytes());
+    lines.put("history_limit_factor", String.format(Locale.ROOT, "%.2f", history.factor()));
     lines.put("history_authors", history.authors());
     lines.put("state_bytes", storage.stateBytes());
     lines.put("state_free_bytes", statistics.defrag().freeBytes());

@@ -23,6 +23,7 @@ import java.util.zip.CRC32C;
  *   28  command…, or with flag 2 only: budget(8), in bytes
  *       names, with flag 8 only       see {@link EntryNames}
  *       or, without flags and commands: {@code SubscriberReport}…, since cluster version 6
+ *       or, with flag 1 only: the factor for the size of history(4), in percent, since version 7
  *
  *   command = header arguments        see {@link CommandHeader} and {@code Arguments}
  * </pre>
@@ -183,6 +184,18 @@ public final class EntryFormat {
         && payload[1] == 0
         && payload.length > HEADER_BYTES
         && Feature.SCRIPTS_SEE_SUBSCRIBERS.isIn(version(payload));
+  }
+
+  /** Whether a sweep first sets the factor for the size of history. */
+  public static boolean setsHistoryFactor(byte[] payload) {
+    return commandCount(payload) == 0
+        && payload[1] == SWEEP
+        && payload.length > HEADER_BYTES
+        && Feature.MEASURED_HISTORY.isIn(version(payload));
+  }
+
+  public static int historyPercent(byte[] payload) {
+    return Bytes.getInt(payload, HEADER_BYTES);
   }
 
   public static long budgetBytes(byte[] payload) {

@@ -128,12 +128,30 @@ public final class EntryProposal implements Proposal {
   /** Creates a proposal without commands that carries encoded reports of subscribers. */
   public EntryProposal(
       byte[] reports, int version, long stampMillis, long seed, Consumer<EntryProposal> onFate) {
+    this(reports, 0, version, stampMillis, seed, onFate);
+  }
+
+  private EntryProposal(
+      byte[] body,
+      int flags,
+      int version,
+      long stampMillis,
+      long seed,
+      Consumer<EntryProposal> onFate) {
     this.batches = new ArrayList<>();
     this.tries = List.of();
     this.onFate = onFate;
-    payload = new byte[EntryFormat.HEADER_BYTES + reports.length];
-    System.arraycopy(reports, 0, payload, EntryFormat.HEADER_BYTES, reports.length);
-    EntryFormat.seal(payload, 0, version, stampMillis, seed, 0);
+    payload = new byte[EntryFormat.HEADER_BYTES + body.length];
+    System.arraycopy(body, 0, payload, EntryFormat.HEADER_BYTES, body.length);
+    EntryFormat.seal(payload, flags, version, stampMillis, seed, 0);
+  }
+
+  /** Creates a sweep that first sets the factor for the size of history. */
+  public static EntryProposal ofHistoryFactor(
+      int percent, int version, long stampMillis, long seed, Consumer<EntryProposal> onFate) {
+    byte[] body = new byte[Integer.BYTES];
+    Bytes.putInt(body, 0, percent);
+    return new EntryProposal(body, EntryFormat.SWEEP, version, stampMillis, seed, onFate);
   }
 
   /** The names of the clients, in the order of the entry's commands. Empty if none has a name. */

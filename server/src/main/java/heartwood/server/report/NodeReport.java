@@ -145,7 +145,7 @@ public record NodeReport(
    * @param applyQueue the number of entries that are committed but not applied
    * @param memoryBytes the used heap and buffers
    * @param diskBytes the size of log and state
-   * @param historyBytes the size of old versions
+   * @param historyBytes what history takes on disk
    */
   public record Load(
       long commands,

@@ -195,11 +195,12 @@ public interface NodeStatistics {
    * @param horizonMillis its time; 0 if the whole history is kept
    * @param runs the number of sorted tables with old versions
    * @param versions the number of versions in those tables
-   * @param bytes the size of those tables
+   * @param bytes what history takes on disk: those tables, the lists of changes and times, and
+   *     deleted and replaced values
    * @param mergedBytes the bytes that were rewritten since the start, to keep the number of tables
    *     low
-   * @param writtenBytes the bytes of keys and values that were written since the horizon, which
-   *     history-max-bytes limits
+   * @param writtenBytes the bytes of keys and values that were written since the horizon
+   * @param factor they may reach history-max-bytes times this
    * @param authors the number of different authors that history refers to
    * @param checkpointWaits how often the apply thread had to wait for a checkpoint
    * @param checkpointWaitMillis the total time of these waits
@@ -214,6 +215,7 @@ public interface NodeStatistics {
       long bytes,
       long mergedBytes,
       long writtenBytes,
+      double factor,
       long authors,
       long checkpointWaits,
       long checkpointWaitMillis,

@@ -463,7 +463,7 @@ final class Warnings {
           WARNING,
           null,
           "History reaches back only " + span(keptMillis) + ", because of history-max-bytes.",
-          "Raise history-max-bytes, or exclude keys that change all the time.");
+          "Raise history-max-bytes, or exclude keys that change all the time: INFO history names them.");
     }
     if (facts.clusterVersion() < ClusterVersion.LATEST && lasts("version", LASTING_SECONDS)) {
       warn(

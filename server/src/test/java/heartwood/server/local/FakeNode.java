@@ -367,6 +367,7 @@ public final class FakeNode
         4096,
         8192,
         5000,
+        1.5,
         2,
         1,
         7,

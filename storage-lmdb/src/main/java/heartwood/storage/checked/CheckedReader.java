@@ -36,6 +36,11 @@ final class CheckedReader implements TablesReader, CheckedView {
   }
 
   @Override
+  public OptionalLong byteCount(Table table) {
+    return reader.byteCount(table);
+  }
+
+  @Override
   public TablesView plain() {
     return reader;
   }

@@ -60,6 +60,11 @@ public final class ChangeList {
     return segments.forget(writer, horizon, segmentLimit);
   }
 
+  /** What the list takes in the tables; 0 if they do not say. */
+  public long byteCount(TablesView view) {
+    return view.byteCount(segments.table()).orElse(0);
+  }
+
   /** Whether there are changes after a revision at which a checkpoint ended. */
   public boolean reachesBeyond(TablesView view, long revision) {
     return segments.reachBeyond(view, revision);

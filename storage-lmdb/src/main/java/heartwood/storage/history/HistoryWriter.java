@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * Writes runs. The versions that died in a checkpoint are written in that checkpoint's
  * transactions. Runs are merged in separate transactions, between checkpoints.
  *
- * <p>Confined to the thread that writes, except for {@link #stats()}.
+ * <p>Confined to the thread that writes, except for {@link #stats()} and {@link #limitMerges}.
  */
 public final class HistoryWriter {
   /** Receives a version. The value is valid only during the call. */
@@ -61,6 +61,7 @@ public final class HistoryWriter {
 
   private volatile HistoryStats stats = HistoryStats.NONE;
   private long mergedBytes;
+  private volatile long maxMergedBytes = Long.MAX_VALUE;
 
   /**
    * @param allFloors says which versions merges must remove
@@ -295,9 +296,16 @@ public final class HistoryWriter {
     return floors;
   }
 
+  /** Asks for merged runs of at most this size, unless there are too many runs. Any thread. */
+  public void limitMerges(long bytes) {
+    maxMergedBytes = bytes;
+  }
+
   /** Whether there are runs to merge, or to search for versions below the floors. */
   public boolean wantsMerge() {
-    return merge != null || !unchecked.isEmpty() || !RunPolicy.choose(list).isEmpty();
+    return merge != null
+        || !unchecked.isEmpty()
+        || !RunPolicy.choose(list, maxMergedBytes).isEmpty();
   }
 
   /**
@@ -313,7 +321,7 @@ public final class HistoryWriter {
           return true;
         }
       } else {
-        mergeSources = RunPolicy.choose(list);
+        mergeSources = RunPolicy.choose(list, maxMergedBytes);
       }
       if (mergeSources.isEmpty()) {
         return false;

@@ -14,8 +14,8 @@ import java.util.List;
 final class RunPolicy {
   static final int FAN_IN = 8;
 
-  /** The size limit of a merged run: this, or a sixteenth of all runs if that is more. */
-  private static final long MIN_LIMIT_BYTES = 256L << 20;
+  /** The size limit of a merged run: at most this, or a sixteenth of all runs if that is more. */
+  private static final long USUAL_LIMIT_BYTES = 256L << 20;
 
   private static final int LARGEST_SHARE = 16;
 
@@ -24,10 +24,15 @@ final class RunPolicy {
 
   private RunPolicy() {}
 
-  /** The neighbouring runs to merge; empty if there is no need. */
-  static List<Run> choose(RunList list) {
+  /**
+   * The neighbouring runs to merge; empty if there is no need.
+   *
+   * @param wantedBytes a lower limit than the usual one, for a small history
+   */
+  static List<Run> choose(RunList list, long wantedBytes) {
     List<Run> runs = list.runs();
-    long limit = Math.max(MIN_LIMIT_BYTES, list.byteCount() / LARGEST_SHARE);
+    long limit =
+        Math.max(Math.min(USUAL_LIMIT_BYTES, wantedBytes), list.byteCount() / LARGEST_SHARE);
     int best = -1;
     long bestBytes = Long.MAX_VALUE;
     boolean isCrowded = runs.size() >= CROWDED;

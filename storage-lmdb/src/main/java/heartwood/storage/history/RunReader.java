@@ -55,6 +55,13 @@ public final class RunReader implements AutoCloseable {
     return ByteBuffer.wrap(bytes).asReadOnlyBuffer();
   }
 
+  /** What the runs with deaths after a revision take in the tables. */
+  public long bytesAfter(long revision) {
+    return runs.subList(firstAfter(revision), runs.size()).stream()
+        .mapToLong(run -> view.byteCount(tables.slot(run.slot())).orElse(run.byteCount()))
+        .sum();
+  }
+
   /** The first run with deaths after a revision. */
   private int firstAfter(long revision) {
     int from = 0;

@@ -154,6 +154,11 @@ public final class StampList {
     return stamps.forget(writer, horizon, segmentLimit);
   }
 
+  /** What the list takes in the tables; 0 if they do not say. */
+  public long byteCount(TablesView view) {
+    return view.byteCount(stamps.table()).orElse(0) + view.byteCount(times.table()).orElse(0);
+  }
+
   /** Whether there are stamps after a revision at which a checkpoint ended. */
   public boolean reachesBeyond(TablesView view, long revision) {
     return stamps.reachBeyond(view, revision);

@@ -266,7 +266,7 @@ final class LmdbEnvironment implements AutoCloseable {
     }
   }
 
-  private static long pagesOf(Stat stat) {
+  static long pagesOf(Stat stat) {
     return stat.branchPages + stat.leafPages + stat.overflowPages;
   }
 

@@ -10,6 +10,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.lmdbjava.Cursor;
 import org.lmdbjava.LmdbException;
+import org.lmdbjava.Stat;
 import org.lmdbjava.Txn;
 
 /** A read transaction. Confined to one thread at a time. */
@@ -64,9 +65,19 @@ final class LmdbReader implements TablesReader {
     return rowCount(txn(), table);
   }
 
+  @Override
+  public OptionalLong byteCount(Table table) {
+    Stat stat = stat(txn(), table);
+    return OptionalLong.of(LmdbEnvironment.pagesOf(stat) * stat.pageSize);
+  }
+
   static OptionalLong rowCount(Txn<ByteBuffer> txn, Table table) {
+    return OptionalLong.of(stat(txn, table).entries);
+  }
+
+  private static Stat stat(Txn<ByteBuffer> txn, Table table) {
     try {
-      return OptionalLong.of(((LmdbTables.LmdbTable) table).dbi().stat(txn).entries);
+      return ((LmdbTables.LmdbTable) table).dbi().stat(txn);
     } catch (LmdbException e) {
       throw LmdbEnvironment.translated(e, "count " + table.name());
     }

@@ -219,6 +219,11 @@ public final class MovableTables implements Tables {
     }
 
     @Override
+    public OptionalLong byteCount(Table table) {
+      return reader.byteCount(file.of(table));
+    }
+
+    @Override
     public TableCursor cursor(Table table) {
       return reader.cursor(file.of(table));
     }

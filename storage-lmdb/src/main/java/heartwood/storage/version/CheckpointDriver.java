@@ -288,6 +288,10 @@ final class CheckpointDriver {
     return checkpointCount.get();
   }
 
+  void limitMerges(long bytes) {
+    history.limitMerges(bytes);
+  }
+
   HistoryStats historyStats() {
     return history.stats();
   }

@@ -34,6 +34,9 @@ final class OverlayRotation {
 
   private volatile boolean isCheckpointWanted;
 
+  /** The active overlay's written bytes, as a share of what one run should cover. */
+  private volatile double runShare;
+
   /** See {@link VersionedStore#setIdle}. */
   private volatile boolean isIdle;
 
@@ -103,6 +106,7 @@ final class OverlayRotation {
   void seal(Applied at, HistoryMark mark, int rules) {
     layers.requireNoCursor();
     isCheckpointWanted = false;
+    runShare = 0;
     Overlay sealed = layers.active();
     layers.seal();
     if (isIdle) {
@@ -178,6 +182,10 @@ final class OverlayRotation {
     }
   }
 
+  void setRunShare(double share) {
+    runShare = share;
+  }
+
   void addReplayNanos(long nanos) {
     view.active.addReplayNanos(nanos);
   }
@@ -208,7 +216,7 @@ final class OverlayRotation {
   }
 
   boolean isRequestDue() {
-    return isCheckpointWanted && !driver.isQuiet();
+    return (isCheckpointWanted || runShare >= 1) && !driver.isQuiet();
   }
 
   void requestCheckpoint() {
@@ -233,7 +241,7 @@ final class OverlayRotation {
   }
 
   boolean isBehind(double done) {
-    return isFull() || done <= 1.25 * usedShare(view);
+    return isFull() || done <= 1.25 * Math.max(usedShare(view), runShare);
   }
 
   long writeDelayNanos() {

@@ -52,6 +52,9 @@ public final class VersionedStore implements Store {
   /** The approximate size of a version without its key and value. */
   private static final int VERSION_BYTES = 16;
 
+  /** No size of the history makes checkpoints smaller than this. */
+  private static final long MIN_RUN_BYTES = 1 << 20;
+
   /** Used in place of the value's hash when a deletion is added to the digest. */
   private static final long DELETED = 0x7f4a7c159e3779b9L;
 
@@ -91,6 +94,11 @@ public final class VersionedStore implements Store {
 
   /** Approximate bytes of all versions ever written to rows that have a history; apply thread. */
   private long writtenBytes;
+
+  /** {@link #writtenBytes} at the last seal, and how many more ask for the next; apply thread. */
+  private long sealedWrittenBytes;
+
+  private long runBytes = Long.MAX_VALUE;
 
   /** The oldest revision that can be read. Written by the apply thread; never decreases. */
   private volatile long horizon;
@@ -138,6 +146,7 @@ public final class VersionedStore implements Store {
     HistoryMark mark = readHistory();
     this.horizon = mark.horizon();
     this.writtenBytes = mark.writtenBytes();
+    this.sealedWrittenBytes = writtenBytes;
     this.past = new StorePast(new PresentEnd(), layers, changeList, stampList, kinds);
     this.rotation =
         new OverlayRotation(layers, driver, () -> applied.index(), overlayLimitBytes, ownThread);
@@ -515,6 +524,7 @@ public final class VersionedStore implements Store {
     }
     applied = now;
     isInsideEntry = false;
+    rotation.setRunShare((double) (writtenBytes - sealedWrittenBytes) / runBytes);
     rotation.maybeAdopt();
     if (!rotation.hasSealed() && (rotation.isRequestDue() || rotation.isSealDue())) {
       seal(now);
@@ -582,6 +592,7 @@ public final class VersionedStore implements Store {
   }
 
   private void seal(Applied at) {
+    sealedWrittenBytes = writtenBytes;
     rotation.seal(at, new HistoryMark(horizon, writtenBytes), rules);
   }
 
@@ -676,7 +687,21 @@ public final class VersionedStore implements Store {
     return tables.walk();
   }
 
-  /** The size of this node's history. Any thread. */
+  /**
+   * Says how large the history may become, or 0 for any size. A run is dropped only as a whole, so
+   * checkpoints and merges then write runs that are small parts of that. Apply thread.
+   */
+  public void expectHistory(long maxBytes) {
+    runBytes = maxBytes == 0 ? Long.MAX_VALUE / 2 : Math.max(MIN_RUN_BYTES, maxBytes / 8);
+    driver.limitMerges(2 * runBytes);
+  }
+
+  /** What this node's history takes on disk. Apply thread. */
+  public HistorySize historySize() {
+    return HistorySize.of(layers, changeList, stampList, past, writtenBytes);
+  }
+
+  /** Figures about this node's runs. Any thread. */
   public HistoryStats historyStats() {
     return driver.historyStats();
   }

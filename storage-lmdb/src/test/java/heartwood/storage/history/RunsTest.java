@@ -393,16 +393,16 @@ class RunsTest {
 
   @Test
   void onlyNeighboursOfOneLevelAreMergedUpToASizeLimit() {
-    assertThat(RunPolicy.choose(list(0, 0, 0, 0, 0, 0, 0))).isEmpty();
-    assertThat(RunPolicy.choose(list(0, 0, 0, 0, 0, 0, 0, 0))).hasSize(8);
-    assertThat(RunPolicy.choose(list(1, 0, 0, 0, 0, 0, 0, 0))).isEmpty();
-    List<Run> chosen = RunPolicy.choose(list(2, 1, 0, 0, 0, 0, 0, 0, 0, 0));
+    assertThat(RunPolicy.choose(list(0, 0, 0, 0, 0, 0, 0), Long.MAX_VALUE)).isEmpty();
+    assertThat(RunPolicy.choose(list(0, 0, 0, 0, 0, 0, 0, 0), Long.MAX_VALUE)).hasSize(8);
+    assertThat(RunPolicy.choose(list(1, 0, 0, 0, 0, 0, 0, 0), Long.MAX_VALUE)).isEmpty();
+    List<Run> chosen = RunPolicy.choose(list(2, 1, 0, 0, 0, 0, 0, 0, 0, 0), Long.MAX_VALUE);
     assertThat(chosen).extracting(Run::level).containsOnly(0).hasSize(8);
     List<Run> large = new ArrayList<>();
     for (int i = 0; i < 8; i++) {
       large.add(new Run(i, i, 0, i + 1, 1, 1L << 30));
     }
-    assertThat(RunPolicy.choose(new RunList(9, large))).isEmpty();
+    assertThat(RunPolicy.choose(new RunList(9, large), Long.MAX_VALUE)).isEmpty();
   }
 
   @Test
@@ -410,7 +410,7 @@ class RunsTest {
     int[] levels = new int[RunPolicy.CROWDED];
     Arrays.setAll(levels, i -> i % 2);
 
-    assertThat(RunPolicy.choose(list(levels))).hasSize(RunPolicy.FAN_IN);
+    assertThat(RunPolicy.choose(list(levels), Long.MAX_VALUE)).hasSize(RunPolicy.FAN_IN);
   }
 
   private static RunList list(int... levels) {

@@ -54,7 +54,16 @@ public final class StatusCommand implements Callable<Integer> {
     if (directory != null) {
       return show(ClusterFiles.open(directory).with(connect.ignoringPorts()), isJson);
     }
-    return show(connect.isNamed() ? ask(connect.seeds()) : found(), isJson);
+    if (connect.isNamed()) {
+      List<ClientOptions> seeds = connect.seeds();
+      return show(ask(seeds), seeds, isJson);
+    }
+    ClusterStatus status = found();
+    List<ClientOptions> members =
+        status.members().stream()
+            .map(each -> connect.withoutAddress().to(each.host(), each.port()))
+            .toList();
+    return show(status, members, isJson);
   }
 
   /** The status from the first usual port at which a node replies. */
@@ -100,10 +109,10 @@ public final class StatusCommand implements Callable<Integer> {
   static int show(ClusterFiles files, boolean isJson) {
     ClusterReports sight = AdminPorts.of(files, StatusSource.environmentToken()).look();
     ClusterStatus status = ClusterStatus.ask(files.clients(), files.numbers(), sight);
-    return show(requireRights(status, files.clients()), isJson);
+    return show(requireRights(status, files.clients()), files.clients(), isJson);
   }
 
-  private static int show(ClusterStatus status, boolean isJson) {
+  private static int show(ClusterStatus status, List<ClientOptions> nodes, boolean isJson) {
     if (isJson) {
       System.out.println(status.json());
     } else {
@@ -113,6 +122,10 @@ public final class StatusCommand implements Callable<Integer> {
         System.out.println(status.advice());
       }
       status.reports().warningLines().forEach(System.out::println);
+      if (status.reports().warnings().stream()
+          .anyMatch(each -> each.name().equals("HistoryShort"))) {
+        HistoryWriters.line(nodes).ifPresent(System.out::println);
+      }
       status.unknownWarningLines().forEach(System.out::println);
     }
     if (status.isLocked()) {

@@ -78,6 +78,25 @@ class StatusCommandTest {
     }
   }
 
+  @Test
+  void theKeysThatWriteMostAreNamedOnlyToUsersWhoMayReadThem() throws Exception {
+    try (ServerNode node = node("--requirepass", "secret")) {
+      ClientOptions stranger = ClientOptions.of("127.0.0.1", node.port());
+      ClientOptions admin = stranger.withLogin("", "secret");
+      try (RedisClient client = new RedisClient(admin)) {
+        client.call("SET", "private", "v".repeat(3_500_000));
+        client.call("SET", "app:flags", "v".repeat(1_500_000));
+        client.call("ACL", "SETUSER", "app", "on", ">x", "~app:*", "+info");
+      }
+
+      assertThat(HistoryWriters.line(List.of(admin)))
+          .hasValue("The keys that write most: private (3 MB), app:flags (1 MB).");
+      assertThat(HistoryWriters.line(List.of(stranger.withLogin("app", "x"))))
+          .hasValue("The keys that write most: app:flags (1 MB).");
+      assertThat(HistoryWriters.line(List.of(stranger))).isEmpty();
+    }
+  }
+
   private static void awaitReport(ClientOptions options, String adminAddress) {
     StatusSource source = new StatusSource(List.of(adminAddress), "");
     ClusterStatus status =

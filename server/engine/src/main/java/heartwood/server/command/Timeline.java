@@ -4,7 +4,11 @@ import heartwood.server.keyspace.BelowFloorException;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.RevisionGaps;
 import heartwood.server.keyspace.history.Pins;
+import heartwood.server.keyspace.settings.HistorySettings;
+import heartwood.server.keyspace.settings.SettingRow;
+import heartwood.server.version.Feature;
 import heartwood.storage.Past;
+import heartwood.storage.Row;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
@@ -151,7 +155,23 @@ public final class Timeline {
             + horizon
             + " ("
             + iso(past.stampOf(horizon))
-            + "), see history-retention");
+            + "), see "
+            + limitingSetting(present));
+  }
+
+  /** The setting that has moved the horizon, for an error. It is the same on every node. */
+  public static String limitingSetting(Keyspace present) {
+    HistorySettings settings = HistorySettings.read(present.reads());
+    long horizon = present.past().horizon();
+    long keptMillis = present.context().stampMillis() - present.past().stampOf(horizon);
+    if (!present.has(Feature.MEASURED_HISTORY) || keptMillis >= settings.retentionMillis()) {
+      return "history-retention";
+    }
+    // The horizon may be that of earlier settings, such as a shorter retention.
+    Row row = present.reads().get(SettingRow.HISTORY.rawKey());
+    return row != null && row.born() > horizon
+        ? "history-max-bytes and history-retention"
+        : "history-max-bytes";
   }
 
   /** The error for a moment that is older than the remaining history of a key. */

@@ -45,6 +45,7 @@ public final class Databases {
     keyspace.writer().onWrite();
     keyspace.destructiveWrites().add(DestructiveWrites.Kind.FLUSH, database, dead.keys());
     GarbageQueue.add(keyspace.writes(), KeyLayout.DEAD_NAMESPACE, dead.namespace);
+    keyspace.writer().onGarbage();
     namespaces().renew(database, keyspace.writes());
     select(selected);
   }

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.IntConsumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -93,6 +94,7 @@ public final class GarbageQueue {
         return;
       }
       txn.delete(first);
+      GarbageSize.release(txn, first);
       budgetRows--;
     }
   }
@@ -192,6 +194,19 @@ public final class GarbageQueue {
     boolean isEmpty = keys.size() < budgetRows;
     budgetRows -= keys.size();
     return isEmpty;
+  }
+
+  /** The rows that an item of the queue stands for, in ascending order. */
+  static List<GarbageSize.Range> rangesOf(byte[] deadKey) {
+    long id = ByteBuffer.wrap(deadKey).getLong(10);
+    return switch (deadKey[9]) {
+      case KeyLayout.DEAD_OBJECT -> List.of(GarbageSize.Range.of(KeyLayout.objectPosition(id)));
+      case KeyLayout.DEAD_NAMESPACE ->
+          Stream.of(KeyLayout.DIRECTORY, KeyLayout.EXPIRY, KeyLayout.FIELDS)
+              .map(table -> GarbageSize.Range.of(KeyLayout.namespacePosition(table, (int) id)))
+              .toList();
+      default -> List.of();
+    };
   }
 
   private byte @Nullable [] firstKey(byte[] from, byte[] to) {

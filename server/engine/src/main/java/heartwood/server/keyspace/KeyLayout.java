@@ -54,6 +54,8 @@ import org.jspecify.annotations.Nullable;
  *              42 │ 04                                         → the term of a cut, see EntrySteps
  *              42 │ 10 or 11 │ number 2                        → see RecentCreations
  *              42 │ 20 │ slot 2                                → see PurgedSlots
+ *              42 │ 30, 31 or 32 │ …                           → see GarbageSize
+ *              42 │ 33                                         → see HistoryFactor
  *   FLOOR      43 │ metadata key …, or 03 │ object id 8        → see Floor
  *   SCRIPT     44 │ 01 │ SHA-1 20                              → see ScriptBodies
  *              44 │ 02 │ place 4                               → SHA-1 20
@@ -126,6 +128,10 @@ public final class KeyLayout {
   static final byte COUNTER_CREATIONS = 0x10;
   static final byte COUNTER_SWAPS = 0x11;
   static final byte COUNTER_PURGES = 0x20;
+  static final byte COUNTER_GARBAGE_SUM = 0x30;
+  static final byte COUNTER_GARBAGE_PLACE = 0x31;
+  static final byte COUNTER_GARBAGE_ITEM = 0x32;
+  private static final byte COUNTER_HISTORY_FACTOR = 0x33;
 
   /** The kinds of the rows of {@link FieldExpiries}. No type may use them for anything else. */
   public static final byte FIELD = 2;
@@ -397,6 +403,10 @@ public final class KeyLayout {
 
   static byte[] counterKey(byte counter) {
     return new byte[] {COUNTER, counter};
+  }
+
+  public static byte[] historyFactorKey() {
+    return counterKey(COUNTER_HISTORY_FACTOR);
   }
 
   public static byte[] purgedSlotKey(int slot) {

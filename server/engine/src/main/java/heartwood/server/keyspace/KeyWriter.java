@@ -56,6 +56,7 @@ public final class KeyWriter {
 
   private long writeCount;
   private long writtenBytes;
+  private boolean hasNewGarbage;
   private final StoredCounter storedItems = new StoredCounter(0);
   private final StoredCounter expiredKeys = new StoredCounter(0);
   private final StoredCounter expiredFields = new StoredCounter(0);
@@ -157,6 +158,17 @@ public final class KeyWriter {
   /** Counts a write that was made without this writer. */
   public void onWrite() {
     writeCount++;
+  }
+
+  void onGarbage() {
+    hasNewGarbage = true;
+  }
+
+  /** Whether a value or a database was queued for the sweeps since the last call. */
+  public boolean takeNewGarbage() {
+    boolean had = hasNewGarbage;
+    hasNewGarbage = false;
+    return had;
   }
 
   /** How often committed revisions have stored a key or an element. Deletions do not count. */
@@ -297,6 +309,7 @@ public final class KeyWriter {
     if (entry.storedObjectId != entry.objectId()) {
       if (entry.storedObjectId != KeyEntry.NO_OBJECT && !entry.storedIsPacked) {
         queueDead(txn, entry, exclusion);
+        onGarbage();
         footprints.drop(entry.storedObjectId);
         if (entry.storedObjectId >= keyspace.state().nextObjectId().kept()
             && keyspace.meter().isOn()) {

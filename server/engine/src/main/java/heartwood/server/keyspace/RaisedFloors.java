@@ -123,6 +123,7 @@ public final class RaisedFloors {
     boolean isOver = death <= floorOf(KeyLayout.objectPosition(objectId));
     if (isOver && keyspace.reads().get(queued) != null) {
       keyspace.writer().deleteRow(queued);
+      GarbageSize.release(keyspace.writes(), queued);
       keyspace.writer().dropObject(objectId);
     }
   }

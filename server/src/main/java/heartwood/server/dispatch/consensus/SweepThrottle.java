@@ -24,7 +24,7 @@ public final class SweepThrottle {
    * Returns true if the caller must start a sweep now. Must be called only after the previous sweep
    * was applied.
    */
-  public boolean tryBegin(boolean isDiskTight, boolean backfills) {
+  public boolean tryBegin(boolean isDiskTight, boolean isWanted) {
     if (hasSwept) {
       hasSwept = false;
       sweptIndex = state.appliedIndex();
@@ -33,7 +33,7 @@ public final class SweepThrottle {
       state.requestDurable();
       return false;
     }
-    hasSwept = backfills || state.sweeper().wantsSweep();
+    hasSwept = isWanted || state.sweeper().wantsSweep();
     return hasSwept;
   }
 }

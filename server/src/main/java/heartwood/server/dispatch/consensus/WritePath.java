@@ -220,6 +220,14 @@ public final class WritePath {
     lastSweep = propose(List.of(), EntryFormat.SWEEP, clockMillis.getAsLong());
   }
 
+  /** Proposes a sweep that first sets the factor for the size of history. */
+  public void proposeHistoryFactor(int percent) {
+    lastSweep =
+        propose(
+            EntryProposal.ofHistoryFactor(
+                percent, clusterVersion.getAsInt(), clockMillis(), seeds.nextLong(), this::onFate));
+  }
+
   /** Proposes a sweep that also does a slice of an index's backfill. */
   public void proposeBackfill() {
     int flags = EntryFormat.SWEEP | EntryFormat.flagsOf(queue.budget());

@@ -1,5 +1,6 @@
 package heartwood.server.replication.apply;
 
+import heartwood.server.keyspace.GarbageSize;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.script.ScriptBodies;
 import heartwood.server.keyspace.statistics.KeyspaceSizes;
@@ -79,15 +80,8 @@ public final class KeyspaceStatistics {
 
   /** Updates {@link #averageTtlMillis} and {@link #horizon}. Called regularly. */
   public void sample() {
-    VersionedStore store = state.store();
-    store.refresh();
-    Past past = store.past();
-    horizon =
-        new HorizonPoint(
-            past.horizon(),
-            past.stampOf(past.horizon()),
-            past.writtenBytes(store.applied().revision()) - past.writtenBytes(past.horizon()),
-            state.isInitialized() ? past.stampOf(Math.max(1, past.horizon())) : 0);
+    state.store().refresh();
+    sampleHistory();
     if (!state.isInitialized()) {
       return;
     }
@@ -98,5 +92,18 @@ public final class KeyspaceStatistics {
       averages.put(each.database(), ttlSampler.sample(keyspace, each.database(), nowMillis));
     }
     averageTtls = Map.copyOf(averages);
+  }
+
+  void sampleHistory() {
+    VersionedStore store = state.store();
+    Past past = store.past();
+    horizon =
+        new HorizonPoint(
+            past.horizon(),
+            past.stampOf(past.horizon()),
+            past.writtenBytes(store.applied().revision()) - past.writtenBytes(past.horizon()),
+            state.isInitialized() ? past.stampOf(Math.max(1, past.horizon())) : 0,
+            store.historySize().storedBytes() + GarbageSize.bytes(store.read()),
+            HistoryFactor.read(store.read()));
   }
 }

@@ -178,6 +178,7 @@ public final class ReplicatedKeyspace implements StateMachine {
     reads.onLoaded();
     forwardOutcomes.onSnapshot(stored.term());
     statistics.countKeys();
+    statistics.sampleHistory();
   }
 
   /** Connects the state with pub/sub. To be called before it applies or reads anything. */
@@ -425,6 +426,9 @@ public final class ReplicatedKeyspace implements StateMachine {
       setBudget(EntryFormat.budgetBytes(payload));
     } else if (EntryFormat.hasSubscribers(payload)) {
       countSubscribers(ByteBuffer.wrap(payload).position(offset));
+      offset = payload.length;
+    } else if (EntryFormat.setsHistoryFactor(payload)) {
+      sweeper.setFactor(new HistoryFactor(EntryFormat.historyPercent(payload)));
       offset = payload.length;
     }
     int commandsEnd = names.beginEntry(payload);

@@ -8,8 +8,8 @@ import heartwood.storage.Store;
 
 /**
  * Moves the horizon forward. The horizon is the oldest revision that can be read. It depends only
- * on the settings, the pins, the jobs and the stamp of an entry, so it is the same on every node.
- * Confined to the apply thread.
+ * on the settings, their {@link HistoryFactor}, the pins, the jobs and the stamp of an entry, so it
+ * is the same on every node. Confined to the apply thread.
  */
 final class Retention {
   /**
@@ -30,6 +30,11 @@ final class Retention {
     return HistorySettings.read(store.read());
   }
 
+  /** The most written bytes that history may span; 0 is no limit. */
+  private long spanBytes(HistorySettings settings) {
+    return HistoryFactor.read(store.read()).spanBytes(settings.maxBytes());
+  }
+
   /**
    * Moves the horizon after an entry's commands were applied, as far as the entry's stamp allows.
    */
@@ -42,7 +47,7 @@ final class Retention {
       return Long.MAX_VALUE;
     }
     Past past = store.past();
-    long horizon = keeping(stampMillis - settings.retentionMillis(), settings.maxBytes());
+    long horizon = keeping(stampMillis - settings.retentionMillis(), spanBytes(settings));
     long pinned =
         Math.min(lowestPinned(settings, stampMillis), Jobs.lowestPinned(store.read(), stampMillis));
     return Math.min(horizon, endOfEntry(past, pinned));
@@ -75,7 +80,7 @@ final class Retention {
     long bound =
         keeping(
             stampMillis - settings.retentionMillis() - Pins.MAX_EXTRA_MILLIS,
-            2 * Math.min(settings.maxBytes(), Long.MAX_VALUE / 2));
+            2 * Math.min(spanBytes(settings), Long.MAX_VALUE / 2));
     return Math.min(ofAdmins, Math.max(ofOthers, bound));
   }
 
@@ -107,6 +112,6 @@ final class Retention {
     long millis = expiredUntil - past.stampOf(now);
     long step = Math.max(LEAST_STEP_MILLIS, settings.retentionMillis() / PARTS);
     return bytes > 0
-        && (millis >= step || (settings.maxBytes() > 0 && bytes >= settings.maxBytes() / PARTS));
+        && (millis >= step || (settings.maxBytes() > 0 && bytes >= spanBytes(settings) / PARTS));
   }
 }

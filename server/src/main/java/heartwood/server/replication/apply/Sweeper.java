@@ -4,6 +4,7 @@ import heartwood.server.command.RevisionCauses;
 import heartwood.server.command.once.OnceTokens;
 import heartwood.server.keyspace.CommandContext;
 import heartwood.server.keyspace.ExpirySweep;
+import heartwood.server.keyspace.GarbageSize;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.job.Jobs;
 import heartwood.server.keyspace.settings.HistorySettings;
@@ -13,6 +14,7 @@ import heartwood.server.version.Feature;
 import heartwood.storage.Past;
 import heartwood.storage.WriteTxn;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Cleans up at the end of each entry: removes expired keys and the rows of deleted values, and
@@ -30,6 +32,9 @@ public final class Sweeper {
 
   /** The rows of deleted values that a sweep entry may remove. */
   private static final int SWEEP_ENTRY_ROWS = 2048;
+
+  /** The rows of deleted values that a sweep entry may measure. */
+  private static final int MEASURED_ROWS = 4096;
 
   /** The most expired keys and fields that one revision removes. */
   private static final int SWEEP_ITEMS = 1000;
@@ -63,9 +68,14 @@ public final class Sweeper {
 
   void onLoaded() {
     retention = new Retention(state.store());
-    historySettings = retention.settings();
+    follow(retention.settings());
     isSweepUnfinished = false;
     horizonOfAuthors = -1;
+  }
+
+  private void follow(HistorySettings settings) {
+    historySettings = settings;
+    state.store().expectHistory(settings.isOff() ? 0 : settings.maxBytes());
   }
 
   /**
@@ -83,7 +93,7 @@ public final class Sweeper {
       }
       sweepExpired(Math.min(left, SWEEP_ITEMS), seed);
     }
-    historySettings = retention.settings();
+    follow(retention.settings());
     boolean isHistoryOff = historySettings.isOff();
     if (isSweep || isHistoryOff) {
       retention.apply(timestampMillis);
@@ -97,6 +107,7 @@ public final class Sweeper {
     }
     int rows = Math.max(share, isSweep ? SWEEP_ENTRY_ROWS : SWEEP_ROWS);
     state.keyspace().endEntry(txn, rows, forgotten());
+    measureGarbage(txn, isSweep ? MEASURED_ROWS : rows, isSweep || share > 0);
     txn.commit();
     txn.close();
     if (isHistoryOff) {
@@ -110,6 +121,46 @@ public final class Sweeper {
               || hasUnusedAuthors()
               || OnceTokens.hasExpired(state.store().read(), timestampMillis);
     }
+  }
+
+  /**
+   * A small entry measures only if it has deleted something, and goes on with no large value: its
+   * clients must not wait for pages on disk.
+   */
+  private void measureGarbage(WriteTxn txn, int rows, boolean isLargeEntry) {
+    boolean hasDeleted = state.keyspace().writer().takeNewGarbage();
+    if (isMeasuring() && (isLargeEntry || hasDeleted)) {
+      GarbageSize garbage = new GarbageSize(txn);
+      if (isLargeEntry || !garbage.isInsideItem()) {
+        garbage.measure(rows, forgotten());
+      }
+    }
+  }
+
+  private boolean isMeasuring() {
+    return state.keyspace().has(Feature.MEASURED_HISTORY) && !historySettings.isOff();
+  }
+
+  /**
+   * The factor that this node would log as the leader; null if the present one should stay.
+   *
+   * @param mayRise whether the disk has space for more history
+   */
+  public @Nullable HistoryFactor wantedFactor(boolean mayRise) {
+    long maxBytes = historySettings.maxBytes();
+    if (!state.isInitialized() || !isMeasuring() || maxBytes == 0) {
+      return null;
+    }
+    HistoryFactor present = HistoryFactor.read(state.store().read());
+    HistoryFactor wanted = present.adjusted(state.store(), maxBytes, mayRise, hasDead());
+    return wanted.equals(present) ? null : wanted;
+  }
+
+  void setFactor(HistoryFactor factor) {
+    WriteTxn txn = state.store().write(state.nextRevision());
+    factor.write(txn);
+    txn.commit();
+    txn.close();
   }
 
   /** Does a slice of a backfill, for a sweep entry that has a step budget. */
@@ -147,7 +198,7 @@ public final class Sweeper {
   /**
    * Whether an entry would have something to sweep: rows of deleted values or authors that the
    * horizon has passed, keys or fields that have expired by the clock, abandoned jobs, expired
-   * tokens, or versions that are older than the retention.
+   * tokens, versions that are older than the retention, or deleted values to measure.
    */
   public boolean wantsSweep() {
     long now = clockMillis.getAsLong();
@@ -157,7 +208,8 @@ public final class Sweeper {
             || hasExpired(now)
             || Jobs.hasAbandoned(state.store().read(), now)
             || OnceTokens.hasExpired(state.store().read(), now)
-            || retention.wantsEntry(now));
+            || retention.wantsEntry(now)
+            || (isMeasuring() && !GarbageSize.isComplete(state.store().read(), forgotten())));
   }
 
   /** Whether keys or fields have expired by the clock. */

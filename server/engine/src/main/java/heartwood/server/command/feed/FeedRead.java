@@ -4,6 +4,7 @@ import heartwood.resp.ReplySink;
 import heartwood.resp.RespVersion;
 import heartwood.server.command.CommandException;
 import heartwood.server.command.CommandTable;
+import heartwood.server.command.Timeline;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.RevisionGaps;
 import heartwood.server.keyspace.history.ChangeId;
@@ -168,7 +169,8 @@ public final class FeedRead {
               + position
               + " are no longer kept: the change feed begins after "
               + oldest
-              + ", see history-retention");
+              + ", see "
+              + Timeline.limitingSetting(present));
     }
     position = oldest;
   }

@@ -19,8 +19,7 @@ import java.util.List;
  * A state without this row has {@link #DEFAULT}.
  *
  * @param retentionMillis how long a moment can be read; 0: no history is kept
- * @param maxBytes the most bytes of writes to keep since the oldest moment; above that, newer
- *     moments are dropped too; 0: no limit
+ * @param maxBytes the size of the history; above that, newer moments are dropped too; 0: no limit
  * @param maxVersionsPerKey the most versions of one key, including the present one; 0: no limit
  * @param excludePatterns keys that match one of these patterns have no history, from the revision
  *     that sets them
