@@ -5,6 +5,9 @@ package heartwood.storage;
  * Closing it without a commit discards them all, as if the command had never run.
  */
 public interface WriteTxn extends ReadTxn, AutoCloseable {
+  /** What {@link #bytes} counts for a row, in addition to its key and value. */
+  int ROW_BYTES = 128;
+
   /** The revision of the command that writes the rows. */
   long revision();
 

@@ -1,5 +1,6 @@
 package heartwood.storage.version;
 
+import heartwood.storage.WriteTxn;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
@@ -17,9 +18,6 @@ final class RedoBuffer {
 
   /** The hash index starts small, because each revision that uses it clears all of it. */
   private static final int INDEXED_ROWS = 64;
-
-  /** The memory overhead of a row in addition to its key and value, here and in the overlay. */
-  private static final int ROW_BYTES = 128;
 
   /** The buffer has one version of each row, so its index and its scans all use this revision. */
   private static final long ANY_REVISION = 1;
@@ -169,7 +167,7 @@ final class RedoBuffer {
 
   private int add(byte[] key, long hash) {
     int at = rowCount++;
-    bytes += ROW_BYTES + key.length;
+    bytes += WriteTxn.ROW_BYTES + key.length;
     if (at == keys.length) {
       keys = Arrays.copyOf(keys, at * 2);
       keyHashes = Arrays.copyOf(keyHashes, at * 2);

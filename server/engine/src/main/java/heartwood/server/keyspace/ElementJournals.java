@@ -76,6 +76,10 @@ public final class ElementJournals {
     return found;
   }
 
+  public boolean contains(long job, int part, byte[] id) {
+    return keyspace.reads().get(journalKey(job, part, id)) != null;
+  }
+
   public void remove(long job, int part, byte[] id) {
     keyspace.writer().deleteRow(journalKey(job, part, id));
   }

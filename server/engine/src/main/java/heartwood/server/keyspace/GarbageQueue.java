@@ -12,9 +12,9 @@ import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Deleted values and namespaces whose rows are still stored, in the order of deletion. Deleting
- * even a huge value writes just one row here. The value's own rows are removed later, in small
- * slices. Confined to one transaction.
+ * Deleted values, namespaces and {@link UnlinkedRanges} whose rows are still stored, in the order
+ * of deletion. Deleting even a huge value writes just one row here. The value's own rows are
+ * removed later, in small slices. Confined to one transaction.
  *
  * <p>A slice deletes the first rows that it finds for the first entry of the queue. It needs no
  * record of its progress, because deleted rows are not found again. It depends only on the state,
@@ -27,7 +27,7 @@ public final class GarbageQueue {
    * The revision under which purged values are queued. They cannot be read at any revision, so they
    * are swept first.
    */
-  private static final long PURGED = 0;
+  static final long PURGED = 0;
 
   private final WriteTxn txn;
   private final IntConsumer namespaceGone;
@@ -103,6 +103,7 @@ public final class GarbageQueue {
     long id = key.getLong(10);
     return switch (kind) {
       case KeyLayout.DEAD_OBJECT -> key.getLong(1) == PURGED ? sweepPurged(id) : sweepObject(id);
+      case KeyLayout.DEAD_RANGES -> sweepUnlinked(id, key.getLong(1));
       case KeyLayout.DEAD_NAMESPACE -> sweepNamespace((int) id);
       case KeyLayout.DEAD_FOOTPRINT -> true;
       case KeyLayout.DEAD_INDEX ->
@@ -117,12 +118,38 @@ public final class GarbageQueue {
    */
   private boolean sweepPurged(long objectId) {
     boolean isGone = sweepObject(objectId);
-    byte[] floorKey = KeyLayout.floorKey(KeyLayout.objectPosition(objectId));
-    Row floor = txn.get(floorKey);
-    if (isGone && floor != null) {
-      txn.put(floorKey, KeyLayout.bytes(floor.value()));
+    if (isGone) {
+      rewriteFloor(objectId);
     }
     return isGone;
+  }
+
+  private void rewriteFloor(long objectId) {
+    byte[] floorKey = KeyLayout.floorKey(KeyLayout.objectPosition(objectId));
+    Row floor = txn.get(floorKey);
+    if (floor != null) {
+      txn.put(floorKey, KeyLayout.bytes(floor.value()));
+    }
+  }
+
+  /** Sweeps the ranges that an object has lost up to a revision, or else up to its floor. */
+  private boolean sweepUnlinked(long objectId, long revision) {
+    Row floor = txn.get(KeyLayout.floorKey(KeyLayout.objectPosition(objectId)));
+    long last = revision == PURGED && floor != null ? Floor.of(floor.value()).revision() : revision;
+    while (budgetRows > 0) {
+      UnlinkedRanges.Range range = UnlinkedRanges.first(txn, objectId, last);
+      if (range == null) {
+        if (revision == PURGED) {
+          rewriteFloor(objectId);
+        }
+        return true;
+      }
+      if (sweepRange(range.from(), range.to())) {
+        txn.delete(range.rawKey());
+        budgetRows--;
+      }
+    }
+    return false;
   }
 
   /**

@@ -21,7 +21,7 @@ public final class KeyCopy {
   private long leftOutFields;
 
   /**
-   * @param elements where to read the elements of the copied key
+   * @param elements where to read the elements of the copied key: its {@link KeyEntry#linkedRows}
    */
   public KeyCopy(Keyspace keyspace, ReadTxn elements) {
     this(keyspace, elements, keyspace.clock().expiredUntilMillis());

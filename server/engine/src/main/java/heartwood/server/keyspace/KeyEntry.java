@@ -2,6 +2,7 @@ package heartwood.server.keyspace;
 
 import static java.util.Objects.requireNonNull;
 
+import heartwood.storage.ReadTxn;
 import heartwood.storage.Row;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -325,6 +326,11 @@ public final class KeyEntry {
   /** Whether the elements are rows under the object id. */
   public boolean hasElementRows() {
     return hasObject() && !isPacked;
+  }
+
+  /** See {@link KeyType#linkedRows}. */
+  public ReadTxn linkedRows(ReadTxn view) {
+    return hasElementRows() ? requireType().linkedRows(view, this) : view;
   }
 
   /** Whether the elements are in the payload: see {@link PackedElements}. */

@@ -48,6 +48,7 @@ import org.jspecify.annotations.Nullable;
  *   DEAD       41 │ revision 8 │ kind 1 │ id 8                 → format 1; kind 1 object, 2 namespace
  *                                                              kind 3: format 1 │ FLOOR without 43
  *                                                              kind 4: see Footprints; 5: an index
+ *                                                              kind 6: an object's unlinked ranges
  *   COUNTER    42 │ 01                                         → next object id
  *              42 │ 02                                         → number of floors
  *              42 │ 03                                         → the budget, see RevisionMeter
@@ -67,6 +68,7 @@ import org.jspecify.annotations.Nullable;
  *   AUTHOR     49 │ number 4                                   → see AuthorTable
  *   INDEX      4A │ index id 8 │ …                             → see IndexLayout
  *   SUBSCRIBER 4C │ …                                          → see SubscriberTable
+ *   UNLINKED   4D │ object id 8 │ revision 8 │ …               → see UnlinkedRanges
  * </pre>
  *
  * <p>EXPIRY lists a key under the time at which it will be gone. This is its own expiry or, with
@@ -104,6 +106,7 @@ public final class KeyLayout {
   public static final byte ONCE_REPLY = 0x48;
   public static final byte INDEX = 0x4A;
   public static final byte SUBSCRIBER = 0x4C;
+  static final byte UNLINKED = 0x4D;
 
   private static final byte FIRST_WITHOUT_PAST = 0x40;
 
@@ -146,6 +149,7 @@ public final class KeyLayout {
   static final byte DEAD_FLOOR = 3;
   static final byte DEAD_FOOTPRINT = 4;
   static final byte DEAD_INDEX = 5;
+  static final byte DEAD_RANGES = 6;
 
   /** Bytes before the key in a metadata row, and before the member in a hashed element. */
   public static final int DIRECTORY_HEAD = 15;

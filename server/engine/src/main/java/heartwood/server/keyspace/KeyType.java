@@ -1,5 +1,6 @@
 package heartwood.server.keyspace;
 
+import heartwood.storage.ReadTxn;
 import java.util.List;
 
 /**
@@ -24,6 +25,19 @@ public interface KeyType {
   /** Compares two values of this type that have objects, for a rewind. */
   default ValueComparison.Result compare(ValueComparison values) {
     return values.compareRows();
+  }
+
+  /**
+   * A view without the rows that the value has {@linkplain KeyWriter#unlinkElements unlinked}. Code
+   * that reads an object's rows without knowing their type must read them here.
+   */
+  default ReadTxn linkedRows(ReadTxn view, KeyEntry entry) {
+    return view;
+  }
+
+  /** A lower bound on the memory that a copy of a value's rows takes, for {@link EarlyRefusal}. */
+  default long leastCopyBytes(Keyspace keyspace, KeyEntry entry) {
+    return 0;
   }
 
   /** The beginning of a value, for a report of conflicts. None if only its size is shown. */

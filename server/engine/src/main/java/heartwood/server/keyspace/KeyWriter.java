@@ -218,7 +218,7 @@ public final class KeyWriter {
   /** Copies a key whose elements are read elsewhere, such as in the past. */
   public void copy(KeyEntry from, ReadTxn elements, KeyEntry to) {
     announce(to, true, true);
-    new KeyCopy(keyspace, elements).copy(from, to);
+    new KeyCopy(keyspace, from.linkedRows(elements)).copy(from, to);
   }
 
   /** Like {@link #copy}, for a key whose elements a job has already copied to a new object. */
@@ -486,6 +486,22 @@ public final class KeyWriter {
   public void deleteElement(KeyEntry entry, byte[] rawKey) {
     deleteExpiredElement(entry, rawKey);
     journals.onWrite(rawKey);
+  }
+
+  /**
+   * Removes the element rows {@code from <= key < to}, in time that does not depend on their
+   * number. The type must keep the invariant of {@link UnlinkedRanges}. Footprints and journals get
+   * no marks.
+   */
+  public void unlinkElements(KeyEntry entry, byte[] from, byte[] to) {
+    long revision = keyspace.writes().revision();
+    Exclusion exclusion = keyspace.history().exclusionOf(entry);
+    Floor floor = keyspace.floor(KeyLayout.objectPosition(entry.objectId()));
+    boolean isForgotten =
+        (exclusion != null && !entry.isMoved() && entry.objectId() >= exclusion.firstObjectId())
+            || (floor != null && floor.revision() >= revision);
+    UnlinkedRanges.add(
+        this, entry.objectId(), isForgotten ? GarbageQueue.PURGED : revision, from, to);
   }
 
   /** Deletes an element although no client has asked for that. */

@@ -115,13 +115,17 @@ public final class RaisedFloors {
     keyspace.writer().putRow(rawKey, floor.encode());
   }
 
-  /** Moves an object to the head of the dead queue if it was deleted before its floor. */
+  /**
+   * Moves an object to the head of the dead queue if it was deleted before its floor. Ranges that
+   * it has lost by then move there too.
+   */
   private void hasten(long objectId, long died) {
     boolean isAlive = died == Past.Versions.ALIVE;
     long death = isAlive ? keyspace.context().revision() : died;
     byte[] queued = KeyLayout.deadKey(death, KeyLayout.DEAD_OBJECT, objectId);
-    boolean isOver = death <= floorOf(KeyLayout.objectPosition(objectId));
-    if (isOver && keyspace.reads().get(queued) != null) {
+    long floor = floorOf(KeyLayout.objectPosition(objectId));
+    UnlinkedRanges.hasten(keyspace, objectId, floor);
+    if (death <= floor && keyspace.reads().get(queued) != null) {
       keyspace.writer().deleteRow(queued);
       keyspace.writer().dropObject(objectId);
     }

@@ -2,6 +2,7 @@ package heartwood.server.keyspace;
 
 import heartwood.server.keyspace.limit.Slice;
 import heartwood.storage.Cursor;
+import heartwood.storage.ReadTxn;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.function.BiPredicate;
@@ -121,8 +122,8 @@ public final class ValueComparison {
     if (is.size() != was.size() && !is.mayElementsExpire() && !was.mayElementsExpire()) {
       return Result.DIFFERENT;
     }
-    try (Cursor left = rows(keyspace, prefixOf.apply(is.objectId()));
-        Cursor right = rows(then, prefixOf.apply(was.objectId()))) {
+    try (Cursor left = rows(is.linkedRows(keyspace.reads()), prefixOf.apply(is.objectId()));
+        Cursor right = rows(was.linkedRows(then.reads()), prefixOf.apply(was.objectId()))) {
       boolean hasLeft = left.next();
       boolean hasRight = right.next();
       while (hasLeft || hasRight) {
@@ -148,13 +149,13 @@ public final class ValueComparison {
   }
 
   /** The rows with a prefix, from the position on. */
-  private Cursor rows(Keyspace moment, byte[] prefix) {
+  private Cursor rows(ReadTxn view, byte[] prefix) {
     byte[] begin = prefix;
     if (position.length > 0) {
       begin = Arrays.copyOf(prefix, OBJECT_BYTES + position.length);
       System.arraycopy(position, 0, begin, OBJECT_BYTES, position.length);
     }
-    return moment.reads().scan(begin, KeyLayout.after(prefix));
+    return view.scan(begin, KeyLayout.after(prefix));
   }
 
   /** The part of a row's raw key after the object id. */

@@ -1,5 +1,6 @@
 package heartwood.server.keyspace.collection;
 
+import heartwood.server.keyspace.EarlyRefusal;
 import heartwood.server.keyspace.KeyEntry;
 import heartwood.server.keyspace.KeyLayout;
 import heartwood.server.keyspace.Keyspace;
@@ -40,6 +41,12 @@ public interface MemberType extends UnitType {
         : values.compareRows(
             this::comparedRows,
             (left, right) -> PackedLayout.isSameElement(left.value(), right.value()));
+  }
+
+  @Override
+  default long leastCopyBytes(Keyspace keyspace, KeyEntry entry) {
+    long lasting = entry.hasElementRows() ? entry.size() - entry.expiringElements() : 0;
+    return lasting * EarlyRefusal.MEMBER_ROW_BYTES;
   }
 
   /** The prefix of an object's rows that a comparison reads. */

@@ -2,6 +2,7 @@ package heartwood.server.keyspace.collection;
 
 import heartwood.server.keyspace.KeyEntry;
 import heartwood.server.keyspace.KeyType;
+import heartwood.server.keyspace.KeyWriter;
 import heartwood.server.keyspace.Keyspace;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -10,15 +11,23 @@ import org.jspecify.annotations.Nullable;
 /**
  * A type whose values REWIND merges {@link Unit} by unit. A value of any other type is one unit.
  *
- * <p>Each unit has one element row, which every write of the unit must rewrite or delete. Its raw
- * key after the object id must be the same in every object. The merge finds the history of a unit
- * by that row. It builds the result in a draft, which is an entry that no key has yet.
+ * <p>Each unit has one element row, which every write of the unit must rewrite, delete or unlink.
+ * Its raw key after the object id must be the same in every object. The merge finds the history of
+ * a unit by that row. It builds the result in a draft, which is an entry that no key has yet.
  */
 public interface UnitType extends KeyType {
   /** The units' rows are all rows whose kind is from this one to {@link #lastUnitKind}. */
   byte firstUnitKind();
 
   byte lastUnitKind();
+
+  /**
+   * The value has {@linkplain KeyWriter#unlinkElements unlinked} all units below this id, which is
+   * a raw key after the object id. That is their last write. Within one object the id never falls.
+   */
+  default byte[] firstLinkedId(KeyEntry entry) {
+    return new byte[0];
+  }
 
   /** Copies a unit out of its row. */
   Unit unitIn(Keyspace keyspace, KeyEntry entry, ByteBuffer rawKey, ByteBuffer row);

@@ -49,7 +49,9 @@ public record RowRange(@Nullable ReadTxn view, byte[] prefix, byte[] low, byte[]
   /** Decodes a row from its raw key and its value. Returns null if there is none. */
   public <T> @Nullable T get(byte[] id, BiFunction<ByteBuffer, ByteBuffer, T> decoder) {
     byte[] rawKey = rawKey(id);
-    Row row = view == null ? null : view.get(rawKey);
+    boolean isInside =
+        Arrays.compareUnsigned(low, rawKey) <= 0 && Arrays.compareUnsigned(rawKey, high) < 0;
+    Row row = view == null || !isInside ? null : view.get(rawKey);
     return row == null ? null : decoder.apply(ByteBuffer.wrap(rawKey), row.value());
   }
 

@@ -24,6 +24,11 @@ public final class LargeChangeException extends RuntimeException {
             + " MB of memory (command-budget), nothing was written");
   }
 
+  /** The same, with what the client can do instead. */
+  public static LargeChangeException overBudget(long budgetBytes, String advice) {
+    return new LargeChangeException(overBudget(budgetBytes).reply() + ": " + advice);
+  }
+
   /** For a type whose values must fit into one command. */
   public static LargeChangeException overValueLimit(long maxBytes) {
     return new LargeChangeException(

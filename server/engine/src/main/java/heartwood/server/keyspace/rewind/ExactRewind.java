@@ -180,7 +180,7 @@ public final class ExactRewind {
     long toObject = keyspace.writer().newObjectId();
     long leftOutFields = 0;
     for (byte[] next = KeyLayout.objectPosition(fromObject); next != null; pause.run()) {
-      KeyCopy copy = new KeyCopy(keyspace, then.reads());
+      KeyCopy copy = new KeyCopy(keyspace, then.find(key).linkedRows(then.reads()));
       next = copy.copySlice(fromObject, next, keyspace.find(key), toObject, new Slice(SLICE_BYTES));
       leftOutFields += copy.leftOutFields();
     }

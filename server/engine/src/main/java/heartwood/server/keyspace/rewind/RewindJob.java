@@ -285,7 +285,11 @@ public abstract sealed class RewindJob permits RestoreJob, UndoJob {
         || target.phase() != Phase.DIFFERENT
         || isKept(target)
         || target.copy(
-            keyspace, is, was, new KeyCopy(keyspace, then.reads(), head.firstStampMillis()), slice);
+            keyspace,
+            is,
+            was,
+            new KeyCopy(keyspace, was.linkedRows(then.reads()), head.firstStampMillis()),
+            slice);
   }
 
   /** Switches all keys and ends the job. {@link #advance} must have just returned true. */

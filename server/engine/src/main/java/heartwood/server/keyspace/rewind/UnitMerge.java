@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import heartwood.server.keyspace.ElementJournals;
 import heartwood.server.keyspace.KeyEntry;
+import heartwood.server.keyspace.KeyLayout;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.author.WriteKind;
 import heartwood.server.keyspace.collection.Unit;
@@ -12,6 +13,7 @@ import heartwood.server.keyspace.job.Job;
 import heartwood.server.keyspace.limit.Slice;
 import heartwood.storage.Past;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -35,6 +37,11 @@ final class UnitMerge implements Merge {
   private static final int SLICE_BYTES_A_UNIT = 256;
 
   private static final int MAX_WINDOW_UNITS = 1024;
+
+  /** Flags in one stored byte. */
+  private static final int IS_WATCHING = 1;
+
+  private static final int HAS_UNLINKED = 2;
 
   /**
    * Where a key's merge is stored.
@@ -70,6 +77,9 @@ final class UnitMerge implements Merge {
   private Cause cause = Cause.NONE;
   private boolean hasSubtracted;
 
+  /** The draft has caught up with the units below this id that clients have unlinked. */
+  private byte[] nextUnlinked = Units.FIRST;
+
   /**
    * Begins a merge.
    *
@@ -102,7 +112,11 @@ final class UnitMerge implements Merge {
     draft = keyspace.writer().draft(keyspace.find(past.key), StateWriter.bytesIn(in));
     window = UnitTrace.decode(in);
     isBuilt = StateWriter.flagIn(in);
-    isWatching = StateWriter.flagIn(in);
+    int flags = in.get();
+    isWatching = (flags & IS_WATCHING) != 0;
+    if ((flags & HAS_UNLINKED) != 0) {
+      nextUnlinked = StateWriter.bytesIn(in);
+    }
     hasRestored = StateWriter.flagIn(in);
     conflicts = in.getLong();
     if (past.rules.findsCauses()) {
@@ -127,7 +141,12 @@ final class UnitMerge implements Merge {
     }
     out.number(type.code()).number(top).number(objectId);
     window.encode(out.bytes(draft.exists() ? draft.encode() : new byte[0]));
-    out.flag(isBuilt).flag(isWatching).flag(hasRestored).number(conflicts);
+    boolean hasUnlinked = nextUnlinked.length > 0;
+    out.flag(isBuilt).flags((isWatching ? IS_WATCHING : 0) | (hasUnlinked ? HAS_UNLINKED : 0));
+    if (hasUnlinked) {
+      out.bytes(nextUnlinked);
+    }
+    out.flag(hasRestored).number(conflicts);
     if (past.rules.findsCauses()) {
       out.flags(cause.ordinal()).flag(hasSubtracted);
     }
@@ -198,7 +217,7 @@ final class UnitMerge implements Merge {
       if (next == null) {
         isBuilt = true;
         if (needsJournal()) {
-          return takeJournal(now, slice);
+          return takeUnlinked(now, slice) && takeJournal(now, slice);
         }
         if (window.top == keyspace.lastRevision() || place.isDryRun()) {
           return isCurrent(now);
@@ -267,6 +286,32 @@ final class UnitMerge implements Merge {
     }
   }
 
+  /** No journal names the units that clients have unlinked, but their rows are still stored. */
+  private boolean takeUnlinked(KeyEntry entry, Slice slice) {
+    byte[] end = type.firstLinkedId(entry);
+    if (end.length == 0) {
+      return true;
+    }
+    nextUnlinked = Units.max(nextUnlinked, type.firstLinkedId(past.unitsAt(top, type).entry));
+    UndoneKey.Version version = new UndoneKey.Version(keyspace, entry);
+    Units stored = Units.withUnlinked(keyspace, version, type);
+    Units now = new Units(keyspace, version, type);
+    while (Arrays.compareUnsigned(nextUnlinked, end) < 0) {
+      List<byte[]> page = stored.ids(nextUnlinked, end, capacity());
+      for (byte[] id : page) {
+        if (!slice.tryTakeRow(id.length)) {
+          return false;
+        }
+        if (!journals().contains(place.job().id(), place.number(), id)) {
+          catchUp(id, stored, now, () -> false, slice);
+        }
+        nextUnlinked = KeyLayout.after(id);
+      }
+      nextUnlinked = page.isEmpty() ? end : nextUnlinked;
+    }
+    return true;
+  }
+
   private boolean takeJournal(KeyEntry entry, Slice slice) {
     Units now = new Units(keyspace, new UndoneKey.Version(keyspace, entry), type);
     long job = place.job().id();
@@ -280,7 +325,7 @@ final class UnitMerge implements Merge {
         Keyspace then = keyspace.at(each.revision() - 1, 0);
         catchUp(
             each.id(),
-            new Units(keyspace, new UndoneKey.Version(then, entry), type),
+            Units.withUnlinked(keyspace, new UndoneKey.Version(then, entry), type),
             now,
             () -> isOnlyIncremented(each, slice),
             slice);

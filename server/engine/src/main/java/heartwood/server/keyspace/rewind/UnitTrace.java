@@ -251,7 +251,11 @@ final class UnitTrace {
   private boolean takeRows(
       UndoneKey past, UnitType type, long objectId, long first, long last, Slice slice) {
     Past history = past.keyspace.past();
-    byte[] begin = Units.rawKey(type, objectId, position);
+    UnlinkSearch unlinks = new UnlinkSearch(past, type, first, last);
+    if (Arrays.compareUnsigned(unlinks.firstId(), end) >= 0) {
+      return true;
+    }
+    byte[] begin = Units.rawKey(type, objectId, Units.max(position, unlinks.firstId()));
     for (byte[] rawKey :
         history.keys(begin, Units.rawKey(type, objectId, end), first, last, capacity + 1)) {
       WriteRun run = admit(Units.idIn(rawKey));
@@ -261,6 +265,7 @@ final class UnitTrace {
       position = Units.idIn(rawKey);
       long to = Math.min(last, run.oldestWrite() - 1);
       Increments.Numbers numbers = past.numbersOf(type, position, slice);
+      long unlinked = unlinks.revisionOf(position);
       long youngerBorn = Past.Versions.ALIVE;
       try (Past.Versions versions = history.versions(rawKey, first, to)) {
         while (!run.isComplete() && versions.next()) {
@@ -268,7 +273,10 @@ final class UnitTrace {
             return false;
           }
           past.recorded.charge(slice);
-          long died = versions.died();
+          long died = Math.min(versions.died(), unlinked);
+          if (died == versions.born()) {
+            continue; // One revision has added and unlinked it, so no moment has it.
+          }
           if (died <= to && died != youngerBorn && !past.isSweep(died)) {
             run.onWrite(died, past, past::amendsDeletedUnit, numbers);
           }

@@ -10,6 +10,7 @@ import heartwood.server.keyspace.collection.Unit;
 import heartwood.server.keyspace.collection.UnitType;
 import heartwood.server.keyspace.limit.Slice;
 import heartwood.storage.Cursor;
+import heartwood.storage.ReadTxn;
 import heartwood.storage.Row;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -40,12 +41,23 @@ final class Units {
 
   private final Keyspace present;
   private final UnitType type;
+  private final ReadTxn rows;
   private final NavigableMap<byte[], Unit> packed = new TreeMap<>(Arrays::compareUnsigned);
 
   /**
    * @throws NotMergeableException if the value has another type
    */
   Units(Keyspace present, UndoneKey.Version version, UnitType type) {
+    this(present, version, type, version.entry().linkedRows(version.keyspace().reads()));
+  }
+
+  /** Also has the units that the value has unlinked, as long as their rows are stored. */
+  static Units withUnlinked(Keyspace present, UndoneKey.Version version, UnitType type) {
+    return new Units(present, version, type, version.keyspace().reads());
+  }
+
+  private Units(Keyspace present, UndoneKey.Version version, UnitType type, ReadTxn rows) {
+    this.rows = rows;
     this.present = present;
     this.keyspace = version.keyspace();
     this.entry = version.entry();
@@ -100,6 +112,10 @@ final class Units {
     return Arrays.copyOfRange(rawKey, OBJECT_BYTES, rawKey.length);
   }
 
+  static byte[] max(byte[] id, byte[] other) {
+    return Arrays.compareUnsigned(id, other) < 0 ? other : id;
+  }
+
   /** The raw key of an id, or of a bound of ids, within the rows of an object's units. */
   static byte[] rawKey(UnitType type, long objectId, byte[] id) {
     if (id.length == 0) {
@@ -119,10 +135,9 @@ final class Units {
     }
     List<byte[]> ids = new ArrayList<>();
     long object = entry.objectId();
-    try (Cursor rows =
-        keyspace.reads().scan(rawKey(type, object, from), rawKey(type, object, end))) {
-      while (ids.size() < max && rows.next()) {
-        ids.add(idIn(KeyLayout.bytes(rows.key())));
+    try (Cursor cursor = rows.scan(rawKey(type, object, from), rawKey(type, object, end))) {
+      while (ids.size() < max && cursor.next()) {
+        ids.add(idIn(KeyLayout.bytes(cursor.key())));
       }
     }
     return ids;
@@ -140,7 +155,7 @@ final class Units {
       return packed.get(id);
     }
     byte[] rawKey = rawKey(type, entry.objectId(), id);
-    Row row = keyspace.reads().get(rawKey);
+    Row row = rows.get(rawKey);
     if (row == null) {
       return null;
     }
@@ -152,7 +167,7 @@ final class Units {
 
   /** Whether a command wrote a unit's row, in the revision that unpacked the value. */
   boolean isWrittenAtUnpacking(byte[] id) {
-    Row row = keyspace.reads().get(rawKey(type, entry.objectId(), id));
+    Row row = rows.get(rawKey(type, entry.objectId(), id));
     return row != null && !PackedLayout.isCarried(row.value());
   }
 }

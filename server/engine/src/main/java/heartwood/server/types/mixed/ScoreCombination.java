@@ -4,7 +4,9 @@ import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandException;
 import heartwood.server.command.Errors;
 import heartwood.server.command.Numbers;
+import heartwood.server.keyspace.EarlyRefusal;
 import heartwood.server.keyspace.Keyspace;
+import heartwood.server.keyspace.collection.LeastSize;
 import heartwood.server.keyspace.collection.SetDifference;
 import heartwood.server.types.zset.FoundMembers;
 import heartwood.server.types.zset.ScoredMember;
@@ -158,6 +160,20 @@ final class ScoreCombination {
       case INTERSECTION -> bySize().get(0).source.size() * sources.size();
       case DIFFERENCE -> subtraction().rows();
     };
+  }
+
+  /** Refuses a result that surely is too large to be collected and stored. */
+  void requireRoomToStore() {
+    long[] sizes = sources.stream().mapToLong(each -> each.source.size()).toArray();
+    long least =
+        switch (kind) {
+          case UNION -> LeastSize.ofUnion(sizes);
+          case INTERSECTION -> LeastSize.ofIntersection(sizes);
+          case DIFFERENCE -> LeastSize.ofDifference(sizes);
+        };
+    int copies = kind == Kind.UNION ? 2 : 1; // A union also holds its members in a map.
+    EarlyRefusal.requireRoomToStore(
+        keyspace, least, least * (copies * FoundMembers.MEMBER_BYTES + FoundMembers.ROW_BYTES));
   }
 
   /** Adds the result in the order of a sorted set. */

@@ -2,6 +2,7 @@ package heartwood.server.types.mixed;
 
 import heartwood.server.command.CommandException;
 import heartwood.server.command.data.common.FoundBytes;
+import heartwood.server.keyspace.EarlyRefusal;
 import heartwood.server.keyspace.KeyEntry;
 import heartwood.server.keyspace.KeyLayout;
 import heartwood.server.keyspace.KeyType;
@@ -87,6 +88,9 @@ final class SortInput {
    * end.
    */
   private void load(KeyEntry entry, KeyType type, long from, long to) {
+    if (request.destination() != 0) {
+      EarlyRefusal.requireRoomToStore(keyspace, to - from, (to - from) * ELEMENT_BYTES);
+    }
     boolean isReverse = request.keepsOrder() && request.isDescending();
     if (type == ListType.LIST) {
       ListValue list = ListValue.open(keyspace, entry);

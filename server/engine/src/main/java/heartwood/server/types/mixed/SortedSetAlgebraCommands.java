@@ -50,6 +50,7 @@ public final class SortedSetAlgebraCommands {
   private static void store(
       Arguments args, Keyspace keyspace, ReplySink reply, Kind kind, String name) {
     ScoreCombination combination = ScoreCombination.parse(args, 2, kind, true, keyspace, name);
+    combination.requireRoomToStore();
     keyspace.budget().willVisit(combination.rows());
     FoundMembers found = new FoundMembers(keyspace);
     combination.addTo(found);

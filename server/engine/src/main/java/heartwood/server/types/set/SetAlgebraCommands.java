@@ -7,6 +7,7 @@ import heartwood.server.command.CommandTable;
 import heartwood.server.command.Errors;
 import heartwood.server.command.Numbers;
 import heartwood.server.command.data.common.FoundKeys;
+import heartwood.server.keyspace.EarlyRefusal;
 import heartwood.server.keyspace.KeyEntry;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.event.NotificationClass;
@@ -69,6 +70,8 @@ public final class SetAlgebraCommands {
   private static void store(
       String name, Arguments args, Keyspace keyspace, ReplySink reply, SetCombination combination) {
     List<SetValue> sets = sets(args, 2, args.count(), keyspace);
+    long least = combination.leastSize(sets);
+    EarlyRefusal.requireRoomToStore(keyspace, least, least * EarlyRefusal.MEMBER_ROW_BYTES);
     keyspace.budget().willVisit(combination.rows(sets, keyspace));
     KeyEntry entry = keyspace.find(args.bytes(1));
     boolean existed = entry.exists();

@@ -1,6 +1,7 @@
 package heartwood.server.types.set;
 
 import heartwood.server.keyspace.Keyspace;
+import heartwood.server.keyspace.collection.LeastSize;
 import heartwood.server.keyspace.collection.SetDifference;
 import java.util.Comparator;
 import java.util.List;
@@ -59,6 +60,16 @@ enum SetCombination {
 
   /** About how many rows the combination reads. */
   abstract long rows(List<SetValue> sets, Keyspace keyspace);
+
+  /** The result has at least this many members. */
+  long leastSize(List<SetValue> sets) {
+    long[] sizes = sets.stream().mapToLong(SetValue::size).toArray();
+    return switch (this) {
+      case UNION -> LeastSize.ofUnion(sizes);
+      case INTERSECTION -> LeastSize.ofIntersection(sizes);
+      case DIFFERENCE -> LeastSize.ofDifference(sizes);
+    };
+  }
 
   private static SetDifference subtraction(List<SetValue> sets, Keyspace keyspace) {
     return new SetDifference(keyspace, sets.stream().map(SetValue::entry).toList());

@@ -127,10 +127,6 @@ final class DeliveryIndex {
     }
   }
 
-  void deleteAll() {
-    stream.deleteRows(prefix());
-  }
-
   /** Whether {@link #forEachIdle} would find an entry. Only reads. */
   boolean hasIdle(long minIdleMillis, long nowMillis) {
     boolean[] isFound = {false};
@@ -221,7 +217,7 @@ final class DeliveryIndex {
     }
   }
 
-  private byte[] prefix() {
+  byte[] prefix() {
     return KeyLayout.numberedKey(stream.entry().objectId(), StreamLayout.DELIVERY_INDEX, group);
   }
 

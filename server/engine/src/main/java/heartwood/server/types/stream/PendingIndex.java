@@ -69,9 +69,8 @@ final class PendingIndex {
     }
   }
 
-  void deleteAll() {
-    long objectId = stream.entry().objectId();
-    stream.deleteRows(KeyLayout.numberedKey(objectId, StreamLayout.PENDING_INDEX, group));
+  byte[] prefix() {
+    return KeyLayout.numberedKey(stream.entry().objectId(), StreamLayout.PENDING_INDEX, group);
   }
 
   private byte[] rawKey(StreamConsumer owner, StreamId id) {

@@ -100,8 +100,7 @@ final class PendingRows {
   }
 
   RowRange range() {
-    byte[] prefix = KeyLayout.numberedKey(stream.entry().objectId(), StreamLayout.PENDING, number);
-    return RowRange.of(keyspace.reads(), prefix).between(rawKey(lowest), rawKey(StreamId.MAX));
+    return RowRange.of(keyspace.reads(), prefix()).between(rawKey(lowest), rawKey(StreamId.MAX));
   }
 
   void put(PendingEntry pending) {
@@ -115,9 +114,8 @@ final class PendingRows {
     stream.deleteRow(rawKey(id));
   }
 
-  void deleteAll() {
-    long objectId = stream.entry().objectId();
-    stream.deleteRows(KeyLayout.numberedKey(objectId, StreamLayout.PENDING, number));
+  byte[] prefix() {
+    return KeyLayout.numberedKey(stream.entry().objectId(), StreamLayout.PENDING, number);
   }
 
   /** Lets later scans begin at the first entry that is still pending. */

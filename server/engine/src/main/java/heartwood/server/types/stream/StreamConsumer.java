@@ -1,5 +1,6 @@
 package heartwood.server.types.stream;
 
+import heartwood.server.keyspace.EarlyRefusal;
 import heartwood.server.keyspace.KeyLayout;
 import heartwood.server.keyspace.Varint;
 import java.nio.ByteBuffer;
@@ -107,6 +108,12 @@ public final class StreamConsumer {
   /** The total number of pending entries of the given consumers. */
   public static long pendingCount(List<StreamConsumer> consumers) {
     return consumers.stream().mapToLong(StreamConsumer::pendingCount).sum();
+  }
+
+  /** A lower bound on the memory that copying or deleting its pending entries takes. */
+  long leastPendingBytes() {
+    return pendingCount * EarlyRefusal.rowBytes(StreamLayout.PENDING_KEY_BYTES)
+        + indexedCount * EarlyRefusal.rowBytes(StreamLayout.PENDING_INDEX_KEY_BYTES);
   }
 
   void addPending(long more) {

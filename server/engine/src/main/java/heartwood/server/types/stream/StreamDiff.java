@@ -9,6 +9,7 @@ import heartwood.server.keyspace.diff.RowPairs;
 import heartwood.server.keyspace.diff.RowRange;
 import heartwood.server.keyspace.diff.ValuePair;
 import java.nio.ByteBuffer;
+import java.util.Collections;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.function.Function;
@@ -55,21 +56,34 @@ final class StreamDiff {
     return stream.exists() ? Change.text(stream.lastId()) : null;
   }
 
+  /** The footprint has no marks for unlinked entries, so all of those are compared. */
   private boolean diffEntries() {
-    RowRange older = entriesOf(values.before(), was);
-    RowRange newer = entriesOf(values.after(), is);
-    return new RowPairs(older, newer, marks)
+    StreamId unlinked = is.head().lastUnlinked;
+    if (marks == null || !unlinked.isAfter(was.head().lastUnlinked)) {
+      return diffEntries(StreamId.ZERO, StreamId.MAX, marks);
+    }
+    StreamId next = unlinked.next();
+    return page.inOrder(
+        () -> diffEntries(StreamId.ZERO, unlinked, null),
+        () -> next == null || diffEntries(next, StreamId.MAX, marks));
+  }
+
+  private boolean diffEntries(StreamId from, StreamId to, @Nullable NavigableSet<byte[]> marked) {
+    RowRange older = entriesOf(values.before(), was, from, to);
+    RowRange newer = entriesOf(values.after(), is, from, to);
+    return new RowPairs(older, newer, marked)
         .forEach(page, id -> diffEntry(textOf(id), partsOf(older, id), partsOf(newer, id)));
   }
 
-  private static RowRange entriesOf(Keyspace keyspace, StreamValue stream) {
+  private static RowRange entriesOf(
+      Keyspace keyspace, StreamValue stream, StreamId from, StreamId to) {
     long objectId = stream.entry().objectId();
     return stream.size() == 0
         ? RowRange.NONE
         : RowRange.of(keyspace, stream.entry(), StreamLayout.ENTRY)
             .between(
-                StreamLayout.entryKey(objectId, stream.firstId()),
-                StreamLayout.entryKey(objectId, stream.lastId()));
+                StreamLayout.entryKey(objectId, Collections.max(List.of(from, stream.firstId()))),
+                StreamLayout.entryKey(objectId, Collections.min(List.of(to, stream.lastId()))));
   }
 
   private static List<ByteBuffer> partsOf(RowRange entries, byte[] id) {
@@ -116,17 +130,24 @@ final class StreamDiff {
 
   private boolean diffGroup(@Nullable StreamGroup older, @Nullable StreamGroup newer) {
     ByteBuffer name = ByteBuffer.wrap(requireNonNull(newer == null ? older : newer).name());
+    boolean isUnlinked =
+        is.head().hasUnlinkedRows
+            && older != null
+            && (newer == null || newer.number() != older.number());
+    NavigableSet<byte[]> marked = isUnlinked ? null : marks;
     return page.inOrder(
         () ->
             diffConsumers(
                 name,
                 rowsOf(older, StreamGroup::consumerRange),
-                rowsOf(newer, StreamGroup::consumerRange)),
+                rowsOf(newer, StreamGroup::consumerRange),
+                marked),
         () ->
             diffPending(
                 name,
                 rowsOf(older, StreamGroup::pendingRange),
-                rowsOf(newer, StreamGroup::pendingRange)),
+                rowsOf(newer, StreamGroup::pendingRange),
+                marked),
         () -> page.add("group", name, positionOf(older), positionOf(newer)));
   }
 
@@ -139,9 +160,10 @@ final class StreamDiff {
     return group == null ? null : Change.text(group.lastDelivered());
   }
 
-  private boolean diffConsumers(ByteBuffer group, RowRange older, RowRange newer) {
+  private boolean diffConsumers(
+      ByteBuffer group, RowRange older, RowRange newer, @Nullable NavigableSet<byte[]> marked) {
     ByteBuffer exists = Change.text("");
-    return new RowPairs(older, newer, marks)
+    return new RowPairs(older, newer, marked)
         .forEach(
             page,
             id -> {
@@ -158,8 +180,9 @@ final class StreamDiff {
             });
   }
 
-  private boolean diffPending(ByteBuffer group, RowRange older, RowRange newer) {
-    return new RowPairs(older, newer, marks)
+  private boolean diffPending(
+      ByteBuffer group, RowRange older, RowRange newer, @Nullable NavigableSet<byte[]> marked) {
+    return new RowPairs(older, newer, marked)
         .forEach(
             page,
             id ->

@@ -2,6 +2,7 @@ package heartwood.server.types.stream;
 
 import static java.util.Objects.requireNonNull;
 
+import heartwood.server.keyspace.EarlyRefusal;
 import heartwood.server.keyspace.KeyLayout;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.Varint;
@@ -13,6 +14,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -141,6 +143,19 @@ public final class StreamGroup {
     return group;
   }
 
+  /** The numbers in the keys of a group's rows: its own, and that of its pending entries. */
+  static List<Long> numbersIn(ByteBuffer row) {
+    ByteBuffer value = row.slice().position(1);
+    long number = Varint.get(value);
+    StreamHead.getId(value);
+    Varint.get(value);
+    return List.of(number, Varint.get(value));
+  }
+
+  long number() {
+    return number;
+  }
+
   RowRange consumerRange() {
     return RowRange.of(
         keyspace.reads(),
@@ -192,12 +207,19 @@ public final class StreamGroup {
 
   /** Deletes the group with its consumers and pending entries. */
   public void remove() {
+    remove(keyspace.has(Feature.UNLINKED_RANGES) ? stream::unlinkRows : stream::deleteRows);
+  }
+
+  /**
+   * @param removal removes the rows that have a prefix
+   */
+  void remove(Consumer<byte[]> removal) {
     consumers.clear();
     stream.deleteRow(StreamLayout.groupKey(objectId(), name));
-    stream.deleteRows(KeyLayout.numberedKey(objectId(), StreamLayout.CONSUMER, number));
-    pendingRows.deleteAll();
-    index.deleteAll();
-    deliveries.deleteAll();
+    removal.accept(KeyLayout.numberedKey(objectId(), StreamLayout.CONSUMER, number));
+    removal.accept(pendingRows.prefix());
+    removal.accept(index.prefix());
+    removal.accept(deliveries.prefix());
   }
 
   private long objectId() {
@@ -327,6 +349,10 @@ public final class StreamGroup {
 
   /** Deletes a consumer and its pending entries, and returns the number of those. */
   public long removeConsumer(StreamConsumer consumer) {
+    EarlyRefusal.requireRoom(
+        keyspace,
+        consumer::leastPendingBytes,
+        "move the consumer's pending entries with XAUTOCLAIM first, or use XGROUP DESTROY");
     long pendingCount = consumer.pendingCount();
     List<PendingEntry> page = new ArrayList<>();
     StreamId from = StreamId.ZERO;

@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
  * begins a new one.
  *
  * <pre>
- *   1         format 1 (high four bits) │ flags (low four bits): 1 has idempotent ids, 2 a block size
+ *   1         format 1 (high four bits) │ flags (low four bits): 1 has idempotent ids, 2 a block size,
+ *             4 unlinked rows
  *   varint    the last id: ms    │ varint   sequence
  *   varint    the highest id that XDEL has deleted, the same way; 0-0 if there is none
  *   varint    the id of the first entry, the same way; 0-0 if there is none
@@ -27,6 +28,7 @@ import org.jspecify.annotations.Nullable;
  *   varint    entries in the first block, plus one; 0: not counted yet
  *   varint    the next number for the rows of a consumer group
  *   varint    with the flag: the block size, if it is not the default
+ *   varint    with the flag: the last unlinked id, as above
  *   varints   with the flag: see {@link IdempotentIds}
  * </pre>
  */
@@ -36,7 +38,8 @@ public final class StreamHead {
   private static final byte FORMAT = 1 << 4;
   private static final byte HAS_IDEMPOTENT_IDS = 1;
   private static final byte HAS_BLOCK_SIZE = 2;
-  private static final int MAX_BYTES = 1 + 13 * Varint.MAX_BYTES;
+  private static final byte HAS_UNLINKED_ROWS = 4;
+  private static final int MAX_BYTES = 1 + 15 * Varint.MAX_BYTES;
 
   StreamId last = StreamId.ZERO;
   StreamId highestDeleted = StreamId.ZERO;
@@ -54,12 +57,18 @@ public final class StreamHead {
   /** See {@link SharedLimit#STREAM_BLOCK_SIZE}. It may change only while the stream is empty. */
   int blockSize = (int) SharedLimit.STREAM_BLOCK_SIZE.defaultValue();
 
+  /** Whether the object may have rows that {@link LinkedRows} must hide. */
+  boolean hasUnlinkedRows;
+
+  /** The entries up to this id were unlinked; or 0-0. Invariant: not above {@link #last}. */
+  StreamId lastUnlinked = StreamId.ZERO;
+
   /** Null until the stream's first XADD IDMP or XCFGSET. */
   IdempotentIds.@Nullable Summary idempotentIds;
 
   static StreamHead decode(ByteBuffer payload) {
     byte format = payload.get();
-    if ((format & ~(HAS_IDEMPOTENT_IDS | HAS_BLOCK_SIZE)) != FORMAT) {
+    if ((format & ~(HAS_IDEMPOTENT_IDS | HAS_BLOCK_SIZE | HAS_UNLINKED_ROWS)) != FORMAT) {
       throw new IllegalStateException("format of a stream: " + (format >> 4 & 0xf));
     }
     StreamHead head = new StreamHead();
@@ -75,6 +84,10 @@ public final class StreamHead {
     if ((format & HAS_BLOCK_SIZE) != 0) {
       head.blockSize = (int) Varint.get(payload);
     }
+    head.hasUnlinkedRows = (format & HAS_UNLINKED_ROWS) != 0;
+    if (head.hasUnlinkedRows) {
+      head.lastUnlinked = getId(payload);
+    }
     if ((format & HAS_IDEMPOTENT_IDS) != 0) {
       head.idempotentIds = IdempotentIds.Summary.decode(payload);
     }
@@ -87,7 +100,9 @@ public final class StreamHead {
             MAX_BYTES + (idempotentIds == null ? 0 : IdempotentIds.Summary.MAX_BYTES));
     boolean hasBlockSize = blockSize != SharedLimit.STREAM_BLOCK_SIZE.defaultValue();
     int flags =
-        (idempotentIds == null ? 0 : HAS_IDEMPOTENT_IDS) | (hasBlockSize ? HAS_BLOCK_SIZE : 0);
+        (idempotentIds == null ? 0 : HAS_IDEMPOTENT_IDS)
+            | (hasBlockSize ? HAS_BLOCK_SIZE : 0)
+            | (hasUnlinkedRows ? HAS_UNLINKED_ROWS : 0);
     target.put((byte) (FORMAT | flags));
     putId(target, last);
     putId(target, highestDeleted);
@@ -100,6 +115,9 @@ public final class StreamHead {
     Varint.put(target, nextNumber);
     if (hasBlockSize) {
       Varint.put(target, blockSize);
+    }
+    if (hasUnlinkedRows) {
+      putId(target, lastUnlinked);
     }
     if (idempotentIds != null) {
       idempotentIds.encode(target);
@@ -201,6 +219,14 @@ public final class StreamHead {
   long leastBefore(long place, long size) {
     long gaps = nextPlace - firstPlace - size;
     return place - firstPlace - gaps;
+  }
+
+  long placesBefore(long place) {
+    return place - firstPlace;
+  }
+
+  long placesFrom(long place) {
+    return nextPlace - place;
   }
 
   /** Whether a stream of the given size has an entry at each place from its first to its last. */

@@ -25,6 +25,10 @@ final class StreamLayout {
   static final byte DELIVERY_INDEX = 16;
   static final byte IDEMPOTENT_ID = 17;
 
+  static final int ENTRY_KEY_BYTES = KeyLayout.ELEMENT_HEAD + 2 * Long.BYTES;
+  static final int PENDING_KEY_BYTES = ENTRY_KEY_BYTES + Long.BYTES;
+  static final int PENDING_INDEX_KEY_BYTES = PENDING_KEY_BYTES + Long.BYTES;
+
   private StreamLayout() {}
 
   static byte[] entryKey(long objectId, StreamId id) {
@@ -49,6 +53,15 @@ final class StreamLayout {
 
   static byte[] deliveryKey(long objectId, long group, long millis, long order) {
     return key(objectId, DELIVERY_INDEX, group, millis, order);
+  }
+
+  static byte kindOf(ByteBuffer raw) {
+    return raw.get(raw.position() + KeyLayout.ELEMENT_HEAD - 1);
+  }
+
+  /** Whether the keys of a kind go on with one of a group's numbers. */
+  static boolean hasGroupNumber(byte kind) {
+    return kind == CONSUMER || kind == PENDING || kind == PENDING_INDEX || kind == DELIVERY_INDEX;
   }
 
   /** The id at the end of the key of an entry or a pending entry. */

@@ -5,6 +5,7 @@ import heartwood.rdb.ValueVisitor;
 import heartwood.server.command.CommandTable;
 import heartwood.server.command.data.DataType;
 import heartwood.server.command.data.PayloadCheck;
+import heartwood.server.keyspace.EarlyRefusal;
 import heartwood.server.keyspace.KeyEntry;
 import heartwood.server.keyspace.KeyLayout;
 import heartwood.server.keyspace.Keyspace;
@@ -16,6 +17,7 @@ import heartwood.server.keyspace.diff.DiffPage;
 import heartwood.server.keyspace.diff.ValuePair;
 import heartwood.server.version.Feature;
 import heartwood.storage.Cursor;
+import heartwood.storage.ReadTxn;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
@@ -59,8 +61,7 @@ public enum StreamType implements DataType, UnitType {
 
   /** A waiting read refreshes its consumer without a write, so that time does not count. */
   private static boolean isSameRow(Cursor left, Cursor right) {
-    ByteBuffer rawKey = left.key();
-    return rawKey.get(rawKey.position() + KeyLayout.ELEMENT_HEAD - 1) == StreamLayout.CONSUMER
+    return StreamLayout.kindOf(left.key()) == StreamLayout.CONSUMER
         ? Arrays.equals(withoutSeenTime(left), withoutSeenTime(right))
         : left.value().equals(right.value());
   }
@@ -69,6 +70,28 @@ public enum StreamType implements DataType, UnitType {
     StreamConsumer consumer = StreamConsumer.decode(row.key(), row.value());
     consumer.seen(0);
     return consumer.encode(KeyLayout.bytes(row.key()));
+  }
+
+  @Override
+  public ReadTxn linkedRows(ReadTxn view, KeyEntry entry) {
+    return LinkedRows.of(view, entry.objectId(), StreamHead.decode(entry.payload()));
+  }
+
+  @Override
+  public long leastCopyBytes(Keyspace keyspace, KeyEntry entry) {
+    return entry.size() * EarlyRefusal.rowBytes(StreamLayout.ENTRY_KEY_BYTES)
+        + StreamValue.open(keyspace, entry).sumOverGroups(0, StreamConsumer::leastPendingBytes);
+  }
+
+  @Override
+  public byte[] firstLinkedId(KeyEntry entry) {
+    StreamId last =
+        entry.type() == STREAM ? StreamHead.decode(entry.payload()).lastUnlinked : StreamId.ZERO;
+    if (last.equals(StreamId.ZERO)) {
+      return new byte[0];
+    }
+    byte[] rawKey = KeyLayout.after(StreamLayout.entryKey(entry.objectId(), last));
+    return Arrays.copyOfRange(rawKey, KeyLayout.ELEMENT_HEAD - 1, rawKey.length);
   }
 
   @Override

@@ -4,7 +4,6 @@ import static java.util.Objects.requireNonNull;
 
 import heartwood.server.command.RedisText;
 import heartwood.server.keyspace.KeyEntry;
-import heartwood.server.keyspace.KeyLayout;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.collection.Unit;
 import java.nio.ByteBuffer;
@@ -28,7 +27,7 @@ final class StreamUnits {
   private StreamUnits() {}
 
   static Unit decode(Keyspace keyspace, KeyEntry entry, ByteBuffer rawKey, ByteBuffer row) {
-    if (rawKey.get(rawKey.position() + KeyLayout.ELEMENT_HEAD - 1) == StreamLayout.ENTRY) {
+    if (StreamLayout.kindOf(rawKey) == StreamLayout.ENTRY) {
       StreamEntry found = StreamEntry.decode(StreamLayout.idOf(rawKey), row).copy();
       return new Unit(ENTRY, textOf(found.id()).array(), found.parts(), KeyEntry.NO_EXPIRY);
     }
@@ -74,7 +73,7 @@ final class StreamUnits {
     }
     StreamGroup group = draft.group(unit.name());
     if (group != null) {
-      group.remove();
+      group.remove(draft::deleteRows);
     }
   }
 

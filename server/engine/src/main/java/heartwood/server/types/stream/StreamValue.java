@@ -1,5 +1,8 @@
 package heartwood.server.types.stream;
 
+import static java.util.Objects.requireNonNull;
+
+import heartwood.server.keyspace.EarlyRefusal;
 import heartwood.server.keyspace.KeyCopy;
 import heartwood.server.keyspace.KeyEntry;
 import heartwood.server.keyspace.KeyLayout;
@@ -10,12 +13,14 @@ import heartwood.server.keyspace.collection.SizeSample;
 import heartwood.server.keyspace.settings.SharedLimit;
 import heartwood.server.version.Feature;
 import heartwood.storage.Cursor;
+import heartwood.storage.ReadTxn;
 import heartwood.storage.Row;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,7 +29,8 @@ import org.jspecify.annotations.Nullable;
  * keyspace, valid within one command.
  *
  * <p>What each operation costs: adding an entry writes its row and the metadata row. An entry is
- * found by its id, and removing old entries takes time proportional to their number. Unlike other
+ * found by its id. A few old entries are deleted one by one. Many of them, or the rows of a group,
+ * are unlinked: they stay stored for the history, and {@link LinkedRows} hides them. Unlike other
  * values, a stream may be empty.
  */
 public final class StreamValue implements Value {
@@ -33,6 +39,9 @@ public final class StreamValue implements Value {
 
   /** The greatest block, also for the setting 0. Redis' limit of 4 KB has about this effect. */
   private static final int MAX_BLOCK_SIZE = 512;
+
+  /** About the memory that Redis needs for a pending entry. */
+  private static final int PENDING_BYTES = 200;
 
   private static final int PAGE_ROWS = MAX_BLOCK_SIZE; // A page holds any block.
 
@@ -75,7 +84,39 @@ public final class StreamValue implements Value {
   public long estimatedBytes(long samples) {
     SizeSample sample = new SizeSample(8);
     forEach(StreamId.ZERO, StreamId.MAX, false, each -> sample.add(each.byteCount()) < samples);
-    return sample.scaledTo(size());
+    long pendingCount =
+        keyspace.has(Feature.UNLINKED_RANGES) ? sumOverGroups(1, StreamConsumer::pendingCount) : 0;
+    return sample.scaledTo(size()) + pendingCount * PENDING_BYTES;
+  }
+
+  /**
+   * Adds up an amount for each released entry and each consumer, without keeping them in memory.
+   */
+  long sumOverGroups(long ofReleased, ToLongFunction<StreamConsumer> ofConsumer) {
+    long sum = 0;
+    try (Cursor rows =
+        linkedRows()
+            .scan(
+                KeyLayout.elementPosition(entry.objectId(), StreamLayout.GROUP),
+                KeyLayout.elementPosition(entry.objectId(), StreamLayout.PENDING))) {
+      while (rows.next()) {
+        keyspace.budget().onRow();
+        sum +=
+            StreamLayout.kindOf(rows.key()) == StreamLayout.GROUP
+                ? ofReleased
+                    * StreamGroup.decode(keyspace, this, rows.key(), rows.value()).releasedCount()
+                : ofConsumer.applyAsLong(StreamConsumer.decode(rows.key(), rows.value()));
+      }
+    }
+    return sum;
+  }
+
+  private ReadTxn linkedRows() {
+    return LinkedRows.of(keyspace.reads(), entry.objectId(), head);
+  }
+
+  StreamHead head() {
+    return head;
   }
 
   @Override
@@ -121,7 +162,7 @@ public final class StreamValue implements Value {
 
   /** An entry, valid until the next write; null if there is none. */
   public @Nullable StreamEntry find(StreamId id) {
-    if (size() == 0) {
+    if (size() == 0 || head.first().isAfter(id)) {
       return null;
     }
     Row row = keyspace.reads().get(StreamLayout.entryKey(entry.objectId(), id));
@@ -286,7 +327,7 @@ public final class StreamValue implements Value {
     return true;
   }
 
-  private @Nullable StreamEntry firstFrom(StreamId id) {
+  @Nullable StreamEntry firstFrom(StreamId id) {
     @Nullable StreamEntry[] found = new StreamEntry[1];
     forEach(
         id,
@@ -312,9 +353,15 @@ public final class StreamValue implements Value {
    */
   public long trim(long maxSize, StreamId minId) {
     long sizeBefore = size();
-    KeptEntries kept = fewKept(maxSize, minId);
-    if (kept != null) {
-      maybeMoveToNewObject(kept);
+    if (keyspace.has(Feature.UNLINKED_RANGES)) {
+      if (tryUnlink(StreamCut.find(this, maxSize, minId, sizeBefore, false))) {
+        return sizeBefore - size();
+      }
+    } else {
+      KeptEntries kept = fewKept(maxSize, minId);
+      if (kept != null) {
+        maybeMoveToNewObject(kept);
+      }
     }
     List<StreamEntry> old = new ArrayList<>();
     do {
@@ -325,6 +372,30 @@ public final class StreamValue implements Value {
       removeFirst(old, rest);
     } while (!old.isEmpty());
     return sizeBefore - size();
+  }
+
+  /** Unlinks the entries before a cut, if there is one. */
+  private boolean tryUnlink(@Nullable StreamCut cut) {
+    if (cut == null) {
+      return false;
+    }
+    StreamEntry kept = cut.kept();
+    long keptCount = size() - cut.count();
+    head.lastUnlinked = kept == null ? head.last : requireNonNull(kept.id().previous());
+    byte[] from = StreamLayout.entryKey(entry.objectId(), head.first());
+    head.setFirst(kept);
+    if (kept == null || head.isInLastBlock(kept.place())) {
+      head.setLastBlockCount(keptCount);
+    }
+    unlink(from, StreamLayout.entryKey(entry.objectId(), head.lastUnlinked), keptCount);
+    return true;
+  }
+
+  /** Unlinks the rows from a key up to the last one that has a prefix. */
+  private void unlink(byte[] from, byte[] lastPrefix, long size) {
+    head.hasUnlinkedRows = true;
+    save(size);
+    keyspace.writer().unlinkElements(entry, from, KeyLayout.after(lastPrefix));
   }
 
   /**
@@ -344,8 +415,8 @@ public final class StreamValue implements Value {
   }
 
   /**
-   * Copies the entries to keep to a new object if that is less work than deleting the others. The
-   * old rows are left to the sweep.
+   * Below cluster version 7: copies the entries to keep to a new object if that is less work than
+   * deleting the others. The old rows are left to the sweep.
    */
   private void maybeMoveToNewObject(KeptEntries kept) {
     long copiedRows = kept.count + idempotentIds().rowCount();
@@ -363,20 +434,28 @@ public final class StreamValue implements Value {
         && !BulkRemoval.hasFewerBytes(kept.bytes, size() - kept.count)) {
       return;
     }
-    long oldObject = entry.objectId();
-    // The rows of groups follow those of entries.
-    byte[] from =
-        kept.first == null
-            ? KeyLayout.elementPosition(oldObject, StreamLayout.GROUP)
-            : StreamLayout.entryKey(oldObject, kept.first.id());
-    keyspace.writer().touch(entry);
-    entry.setObjectId(keyspace.writer().newObjectId());
-    new KeyCopy(keyspace, keyspace.reads()).copyElements(oldObject, from, entry);
+    copyToNewObject(kept.first);
     head.setFirst(kept.first);
     head.setFirstBlockCount(StreamHead.NOT_COUNTED);
     head.setLastBlockCount(kept.lastBlockCount);
     save(kept.count);
     keyspace.writer().save(entry); // Queues the old rows for the sweep right away.
+  }
+
+  /** Copies the groups, and the entries from one on, if any. The caller saves the key. */
+  private void copyToNewObject(@Nullable StreamEntry first) {
+    long oldObject = entry.objectId();
+    // The rows of groups follow those of entries.
+    byte[] from =
+        first == null
+            ? KeyLayout.elementPosition(oldObject, StreamLayout.GROUP)
+            : StreamLayout.entryKey(oldObject, first.id());
+    KeyCopy copy = new KeyCopy(keyspace, linkedRows());
+    keyspace.writer().touch(entry);
+    entry.setObjectId(keyspace.writer().newObjectId());
+    copy.copyElements(oldObject, from, entry);
+    head.hasUnlinkedRows = false;
+    head.lastUnlinked = StreamId.ZERO;
   }
 
   /** Counts the entries that trimming keeps, from the last one to the first. */
@@ -425,8 +504,9 @@ public final class StreamValue implements Value {
   public long trimBlocks(long maxSize, StreamId minId, long limit) {
     long sizeBefore = size();
     long most = limit == 0 ? sizeBefore : limit;
+    boolean mayUnlink = keyspace.has(Feature.UNLINKED_RANGES);
     KeptEntries kept =
-        keyspace.has(Feature.BULK_REMOVAL) && most >= sizeBefore / 2
+        !mayUnlink && keyspace.has(Feature.BULK_REMOVAL) && most >= sizeBefore / 2
             ? fewKept(maxSize, minId)
             : null;
     if (kept != null) {
@@ -436,6 +516,11 @@ public final class StreamValue implements Value {
       }
     }
     while (size() > 0 && isFirstBlockOld(maxSize, minId)) {
+      if (mayUnlink
+          && size() == sizeBefore
+          && tryUnlink(StreamCut.find(this, maxSize, minId, most, true))) {
+        break;
+      }
       List<StreamEntry> old = new ArrayList<>();
       StreamEntry rest = collect(old, each -> head.isInFirstBlock(each.place()));
       if (limit > 0 && sizeBefore - size() + old.size() > limit) {
@@ -540,10 +625,22 @@ public final class StreamValue implements Value {
 
   /** Sets the ids and the counter that XSETID names. The caller has checked them. */
   public void setPast(StreamId last, long entriesAdded, StreamId highestDeleted) {
+    // Only an empty stream can get such an id. A sweep would delete the entries that follow it.
+    boolean mustMove = head.lastUnlinked.isAfter(last);
+    if (mustMove) {
+      EarlyRefusal.requireRoom(
+          keyspace,
+          () -> StreamType.STREAM.leastCopyBytes(keyspace, entry),
+          "an ID below trimmed entries copies the groups, so acknowledge their pending entries first");
+      copyToNewObject(null);
+    }
     head.last = last;
     head.entriesAdded = entriesAdded;
     head.highestDeleted = highestDeleted;
     save(size());
+    if (mustMove) {
+      keyspace.writer().save(entry); // Queues the old rows for the sweep right away.
+    }
   }
 
   /** Stores the changed head in the entry, so that it is written with the metadata row. */
@@ -610,6 +707,16 @@ public final class StreamValue implements Value {
     keyspace.writer().touch(entry);
     keyspace.writer().deleteElement(entry, rawKey);
     keyspace.writer().requireRoom();
+  }
+
+  /** Unlinks the rows of a group that is gone. */
+  void unlinkRows(byte[] prefix) {
+    try (Cursor rows = keyspace.reads().scan(prefix, KeyLayout.after(prefix))) {
+      if (!rows.next()) {
+        return;
+      }
+    }
+    unlink(prefix, prefix, size());
   }
 
   void deleteRows(byte[] prefix) {

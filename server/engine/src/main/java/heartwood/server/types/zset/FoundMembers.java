@@ -3,6 +3,7 @@ package heartwood.server.types.zset;
 import heartwood.resp.ReplySink;
 import heartwood.resp.RespVersion;
 import heartwood.server.command.data.common.FoundBytes;
+import heartwood.server.keyspace.EarlyRefusal;
 import heartwood.server.keyspace.Keyspace;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -18,7 +19,10 @@ public final class FoundMembers {
           .thenComparing(ScoredMember::member, Arrays::compareUnsigned);
 
   /** The memory that a member needs besides its bytes. */
-  private static final int MEMBER_BYTES = 64;
+  public static final int MEMBER_BYTES = 64;
+
+  /** The least memory for the row of a stored member, with its score. */
+  public static final long ROW_BYTES = EarlyRefusal.MEMBER_ROW_BYTES + Double.BYTES;
 
   private final List<ScoredMember> members = new ArrayList<>();
   private final FoundBytes bytes;

@@ -5,6 +5,7 @@ import heartwood.server.command.CommandException;
 import heartwood.server.command.Errors;
 import heartwood.server.command.Numbers;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -88,6 +89,13 @@ record RangeRequest(
   }
 
   void forEach(SortedSetValue set, Consumer<ScoredMember> visitor) {
+    forEach(set, visited -> {}, visitor);
+  }
+
+  /**
+   * @param willVisit gets the number of members first, unless there are none
+   */
+  void forEach(SortedSetValue set, LongConsumer willVisit, Consumer<ScoredMember> visitor) {
     if (!set.exists() || offset < 0) {
       return;
     }
@@ -95,8 +103,9 @@ record RangeRequest(
     long members = ranks.count() - offset;
     long passed = isReverse ? set.size() - ranks.to() : ranks.from();
     if (members > 0) {
-      set.forEach(
-          passed + offset, count < 0 ? members : Math.min(count, members), isReverse, visitor);
+      long visited = count < 0 ? members : Math.min(count, members);
+      willVisit.accept(visited);
+      set.forEach(passed + offset, visited, isReverse, visitor);
     }
   }
 }

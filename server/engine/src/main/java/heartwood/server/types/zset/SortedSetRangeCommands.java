@@ -5,7 +5,9 @@ import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandTable;
 import heartwood.server.command.Errors;
 import heartwood.server.command.data.common.SharedNotifications;
+import heartwood.server.keyspace.EarlyRefusal;
 import heartwood.server.keyspace.KeyEntry;
+import heartwood.server.keyspace.KeyLayout;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.event.NotificationClass;
 import heartwood.server.types.zset.RangeRequest.Kind;
@@ -54,7 +56,12 @@ public final class SortedSetRangeCommands {
   private static void zrangestore(Arguments args, Keyspace keyspace, ReplySink reply) {
     RangeRequest request = RangeRequest.parse(args, 3, null, null, true);
     FoundMembers found = new FoundMembers(keyspace);
-    request.forEach(SortedSetValue.open(keyspace, args.bytes(2)), found::add);
+    request.forEach(
+        SortedSetValue.open(keyspace, args.bytes(2)),
+        count ->
+            EarlyRefusal.requireRoomToStore(
+                keyspace, count, count * (FoundMembers.MEMBER_BYTES + FoundMembers.ROW_BYTES)),
+        found::add);
     reply.integer(store(found.members(), keyspace, args.bytes(1), "zrangestore"));
   }
 
@@ -69,6 +76,15 @@ public final class SortedSetRangeCommands {
       }
       return 0;
     }
+    EarlyRefusal.requireRoomToStore(
+        keyspace,
+        members.size(),
+        members.stream()
+            .mapToLong(
+                each ->
+                    FoundMembers.ROW_BYTES
+                        + Math.min(each.member().length, KeyLayout.MAX_WHOLE_BYTES))
+            .sum());
     SortedSetValue set = SortedSetValue.over(keyspace, entry);
     set.create(members);
     keyspace.events().ofKey(NotificationClass.SORTED_SET, command, entry);

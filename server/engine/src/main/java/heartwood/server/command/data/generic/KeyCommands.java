@@ -6,6 +6,7 @@ import heartwood.server.command.CommandException;
 import heartwood.server.command.CommandTable;
 import heartwood.server.command.Errors;
 import heartwood.server.command.Numbers;
+import heartwood.server.keyspace.EarlyRefusal;
 import heartwood.server.keyspace.KeyEntry;
 import heartwood.server.keyspace.KeyType;
 import heartwood.server.keyspace.Keyspace;
@@ -122,6 +123,10 @@ public final class KeyCommands {
     KeyEntry to = keyspace.find(database, args.bytes(2));
     boolean mayCopy = from.exists() && (mayReplace || !to.exists());
     if (mayCopy) {
+      EarlyRefusal.requireRoom(
+          keyspace,
+          () -> from.requireType().leastCopyBytes(keyspace, from),
+          "copy the elements in parts, or raise command-budget");
       keyspace.writer().copy(from, to);
       keyspace.events().ofKey(NotificationClass.GENERIC, "copy_to", to);
     }

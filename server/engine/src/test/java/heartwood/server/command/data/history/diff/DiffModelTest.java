@@ -6,8 +6,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandLine;
+import heartwood.server.command.DataServer;
+import heartwood.server.command.InternalCommand;
 import heartwood.server.command.SlicedRewind;
 import heartwood.server.command.data.SteppedServer;
+import heartwood.server.command.data.history.RandomTrims;
 import heartwood.server.keyspace.job.JobLimits;
 import heartwood.storage.version.VersionedStore;
 import heartwood.testsupport.Sizes;
@@ -64,6 +67,16 @@ class DiffModelTest extends DiffRig {
   void followsDocuments() {
     RandomJsonCommands json = new RandomJsonCommands(commands);
     follow(() -> RandomCommands.bytes(json.write()));
+  }
+
+  /** With blocks of one entry, a trim of more than ten unlinks them. */
+  @Test
+  void followsUnlinkedRanges() {
+    store.takeRules(4);
+    write(
+        DataServer.TABLE.get(InternalCommand.SET_STREAM_BLOCK_SIZE).id(),
+        Arguments.of("CONFIG", "SET", "stream-node-max-entries", "1"));
+    follow(new RandomTrims(random)::next);
   }
 
   /** Another test checks that the examples have every write command. */

@@ -45,6 +45,10 @@ final class MergeRun {
     whole = new MergeServer(clusterVersion);
     random = new SplittableRandom(seed);
     Form form = seed % 20 == 0 ? Form.LARGE : seed % 4 == 1 ? Form.PACKED : Form.ROWS;
+    if (type.equals("stream") && clusterVersion >= 7 && form == Form.ROWS) {
+      form = Form.TRIMMED;
+      List.of(sliced, whole).forEach(each -> each.setStreamBlockSize(1));
+    }
     writes = new RandomWrites(random, type, form, seed % 3 == 0);
     sliceBytes = form == Form.LARGE ? 30_000 : 300;
     String chosen = OPTIONS.get(random.nextInt(OPTIONS.size()));

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandLine;
 import heartwood.server.command.DataServer;
+import heartwood.server.command.InternalCommand;
 import heartwood.server.command.SlicedRewind;
 import heartwood.server.command.TreeSink;
 import heartwood.server.keyspace.KeyLayout;
@@ -20,6 +21,7 @@ import heartwood.storage.version.VersionedStore;
 /** A server on which a test logs the slices of a REWIND itself. Not thread-safe. */
 final class MergeServer {
   private static final byte ELEMENTS = 3;
+  private static final byte UNLINKED = 0x4D;
 
   final VersionedStore store =
       VersionedStore.openStepped(
@@ -36,6 +38,13 @@ final class MergeServer {
 
   KeyValue read(String key) {
     return KeyValue.read(key, this::call);
+  }
+
+  /** A trim of more than ten blocks unlinks its entries. */
+  void setStreamBlockSize(int entries) {
+    step(
+        DataServer.TABLE.get(InternalCommand.SET_STREAM_BLOCK_SIZE).id(),
+        Arguments.of("CONFIG", "SET", "stream-node-max-entries", "" + entries));
   }
 
   /** Returns the reply of the last slice. */
@@ -64,6 +73,19 @@ final class MergeServer {
     return sink.take();
   }
 
+  /** Sweeps until only what the history needs is left, and counts the rows of all values. */
+  long sweptRowCount() {
+    server.sweepRows = 100_000;
+    server.endEntry();
+    long count = 0;
+    try (Cursor rows = store.read().scan(new byte[] {ELEMENTS}, new byte[] {ELEMENTS + 1})) {
+      while (rows.next()) {
+        count++;
+      }
+    }
+    return count;
+  }
+
   /** When all keys and their history are gone, no row of a copy or a job may be left. */
   void requireNothingLeaked() {
     call("FLUSHALL");
@@ -76,7 +98,7 @@ final class MergeServer {
       server.endEntry();
       store.raiseHorizon(server.revision);
     }
-    for (byte table : new byte[] {ELEMENTS, KeyLayout.JOB}) {
+    for (byte table : new byte[] {ELEMENTS, KeyLayout.JOB, UNLINKED}) {
       try (Cursor rows = store.read().scan(new byte[] {table}, new byte[] {(byte) (table + 1)})) {
         assertThat(rows.next()).as("whether table %x has rows", table).isFalse();
       }

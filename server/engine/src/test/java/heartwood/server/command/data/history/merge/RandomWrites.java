@@ -16,7 +16,9 @@ final class RandomWrites {
     /** Some names are too long to be packed, and streams have several blocks. */
     ROWS,
     /** So many elements that a trim replaces the object. */
-    LARGE
+    LARGE,
+    /** Streams that grow fast and are trimmed often. With tiny blocks, that unlinks entries. */
+    TRIMMED
   }
 
   private static final int NAME_COUNT = 8;
@@ -44,7 +46,8 @@ final class RandomWrites {
 
   /** Writes that give a key many elements. */
   List<String> fill(String key) {
-    int count = form == Form.LARGE && key.equals("k0") ? LARGE_COUNT : NAME_COUNT - 2;
+    int few = form == Form.TRIMMED ? 30 : NAME_COUNT - 2;
+    int count = form == Form.LARGE && key.equals("k0") ? LARGE_COUNT : few;
     return switch (type) {
       case "hash" -> List.of("HSET " + key + many(count, i -> name(i) + " " + value()));
       case "set" -> List.of("SADD " + key + many(count, this::name));
@@ -162,6 +165,11 @@ final class RandomWrites {
 
   /** After a flush, the ids that begin with 1 are used again. */
   private String entryChange() {
+    if (form == Form.TRIMMED && random.nextBoolean()) {
+      return pick(
+          "XTRIM K MAXLEN " + random.nextInt(20),
+          "EVAL \"for i=1,12 do redis.call('XADD',KEYS[1],'*','f',i) end\" 1 K");
+    }
     return pick("XADD K 1-* f V", "XADD K 1-* f V", "XADD K * g V", "XDEL K E", "XDEL K E E");
   }
 

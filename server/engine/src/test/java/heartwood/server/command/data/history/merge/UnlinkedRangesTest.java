@@ -1,0 +1,148 @@
+package heartwood.server.command.data.history.merge;
+
+import static heartwood.server.command.data.history.RandomTrims.KEYS;
+import static heartwood.server.command.data.history.merge.KeyValue.list;
+import static heartwood.server.command.data.history.merge.KeyValue.unquoted;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import heartwood.server.command.CommandLine;
+import heartwood.server.command.data.history.RandomTrims;
+import heartwood.server.keyspace.author.Author;
+import heartwood.storage.version.VersionedStore;
+import heartwood.testsupport.Sizes;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.function.Function;
+import java.util.stream.LongStream;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * Unlinking must answer like cluster version 6, which deletes each row of such short streams. Two
+ * nodes that unlink must also agree in their bytes, although only one of them checkpoints.
+ */
+class UnlinkedRangesTest {
+  private static final int STEPS = 120;
+
+  private final MergeServer deleting = new MergeServer(6);
+  private final MergeServer unlinking = new MergeServer(VersionedStore.LAST_RULES);
+  private final MergeServer checkpointing = new MergeServer(VersionedStore.LAST_RULES);
+  private final List<MergeServer> nodes = List.of(deleting, unlinking, checkpointing);
+
+  /** The ends of the entries that all nodes can still read. */
+  private final List<Long> moments = new ArrayList<>();
+
+  private final List<String> script = new ArrayList<>();
+
+  static LongStream seeds() {
+    return LongStream.rangeClosed(1, Sizes.of("unlink.seeds", 4, 30));
+  }
+
+  @ParameterizedTest
+  @MethodSource("seeds")
+  void noAnswerShowsWhetherRowsWereDeletedOrUnlinked(long seed) {
+    Random random = new Random(seed);
+    RandomTrims writes = new RandomTrims(random);
+    nodes.forEach(each -> each.setStreamBlockSize(1 + (int) seed % 2));
+    moments.add(deleting.server.revision);
+    for (int i = 0; i < STEPS; i++) {
+      write(writes.line(), random.nextInt(3) == 0 ? "bad" : "good");
+      same("the diff", node -> changesOf(node, node.server.revision - 1));
+      int from = random.nextInt(moments.size());
+      long moment = moments.get(from);
+      long until = moments.get(Math.min(moments.size() - 1, from + 1 + random.nextInt(6)));
+      for (String key : KEYS) {
+        same("DUMP " + key);
+        same("XINFO STREAM " + key + " FULL COUNT 1");
+      }
+      switch (random.nextInt(20)) {
+        case 0, 1 -> checkpointing.store.checkpoint();
+        case 2 -> checkpointing.store.maybeMerge();
+        case 3 -> forgetBefore(from);
+        case 4, 5, 6, 7 -> read(moment);
+        case 8, 9, 10 -> undo(moment, until, random.nextBoolean() ? "BY bad" : "ONCONFLICT MERGE");
+        case 11 -> rewind("REWIND k0 k1 TO @" + moment);
+        default -> {}
+      }
+      assertThat(checkpointing.store.digest()).isEqualTo(unlinking.store.digest());
+    }
+
+    if (seed % 4 < 2) {
+      forgetBefore(moments.size() - 1);
+    } else {
+      KEYS.forEach(key -> write("TIMELINE PURGE " + key, "good"));
+    }
+    same("rows after the sweep", MergeServer::sweptRowCount);
+    nodes.forEach(MergeServer::requireNothingLeaked);
+  }
+
+  private void write(String line, String user) {
+    script.add("@" + (deleting.server.revision + 1) + " " + user + ": " + line);
+    same(
+        line,
+        node -> {
+          node.server.stampMillis++;
+          node.server.author = new Author(user, "");
+          Object reply = node.call(line);
+          node.server.endEntry();
+          return reply;
+        });
+    moments.add(deleting.server.revision);
+  }
+
+  private void forgetBefore(int moment) {
+    moments.subList(0, moment).clear();
+    nodes.forEach(each -> each.store.raiseHorizon(moments.get(0)));
+  }
+
+  private void read(long moment) {
+    for (String key : KEYS) {
+      same("HISTORY " + key + " COUNT 5");
+      same(
+          "DUMP at " + moment,
+          node -> node.server.callAt(moment, CommandLine.parse("DUMP " + key)));
+    }
+  }
+
+  private void undo(long to, long until, String options) {
+    same("TIMELINE CONFLICTS k0 @" + to + " @" + until + " " + options + " COUNT 1000");
+    rewind("REWIND k0 k1 TO @" + to + " UNTIL @" + until + " " + options);
+  }
+
+  private void rewind(String line) {
+    script.add("@" + (deleting.server.revision + 1) + " " + line);
+    same(line, node -> node.rewind(line, Integer.MAX_VALUE, () -> {}));
+    moments.add(deleting.server.revision);
+  }
+
+  private static List<Object> changesOf(MergeServer node, long revision) {
+    List<Object> changes = new ArrayList<>();
+    String cursor = "0";
+    do {
+      List<?> page = list(node.call("TIMELINE SHOW @" + revision + " CURSOR " + cursor));
+      for (Object key : list(valueOf(page, "keys"))) {
+        changes.addAll(list(valueOf(list(key), "changes")));
+      }
+      cursor = unquoted(valueOf(page, "cursor"));
+    } while (!cursor.equals("0"));
+    return changes;
+  }
+
+  private static Object valueOf(List<?> map, String name) {
+    return map.get(map.indexOf('"' + name + '"') + 1);
+  }
+
+  private void same(String line) {
+    same(line, node -> node.call(line));
+  }
+
+  private void same(String what, Function<MergeServer, Object> question) {
+    Object expected = question.apply(deleting);
+    for (MergeServer each : List.of(unlinking, checkpointing)) {
+      assertThat(question.apply(each))
+          .as(() -> String.join("\n", script) + "\n" + what)
+          .isEqualTo(expected);
+    }
+  }
+}
