@@ -41,6 +41,7 @@ GROUPS = {
         "soak": ("java_programs", "the soak tests: heavy commands, ONCE, merges and imports at full size"),
         "steady": ("steady", "an hour of mixed load with full history: memory, files and p99 must level off"),
         "hot-undo": ("hot_undo", "a preview and a rewind beside a hot key must not delay other clients"),
+        "cleanup": ("cleanup", "destroying a group with a million pending entries, and large trims, must not delay other clients"),
         "undo-oracle": ("java_programs", "an undo by writer must equal the replay without that writer, or name the key"),
         "search-answers": ("search_queries", "replays a file of RediSearch's recorded answers"),
         "search-fuzz": ("search_queries", "damaged queries for ten minutes, under a small heap"),

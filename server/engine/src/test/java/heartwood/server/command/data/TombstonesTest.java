@@ -89,9 +89,10 @@ class TombstonesTest {
   @CsvSource({"XGROUP DESTROY s g, 0", "XGROUP DELCONSUMER s g ann, 1"})
   void pendingEntriesAreDeletedInOnePass(String command, int groupRows) {
     deliverAll();
+    server.sweepRows = 3 * JOBS;
 
     assertThat(deadKeysOf(command)).isLessThan(10);
-    assertThat(server.store.rowsOf((byte) 3)).isEqualTo(JOBS + groupRows);
+assertThat(server.store.rowsOf((byte) 3)).isEqualTo(JOBS + groupRows);
   }
 
   private void deliverAll() {

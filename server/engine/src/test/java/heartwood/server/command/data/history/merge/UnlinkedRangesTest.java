@@ -77,6 +77,34 @@ class UnlinkedRangesTest {
     nodes.forEach(MergeServer::requireNothingLeaked);
   }
 
+  /** The trim comes after the merge has copied the entries, and no journal names them. */
+  @Test
+  void aMergeCatchesUpWithATrim() {
+    nodes.forEach(each -> each.setStreamBlockSize(1));
+    write("EVAL \"for i=1,60 do redis.call('XADD', KEYS[1], i, 'f', i) end\" 1 k0", "good");
+    long to = deleting.server.revision;
+    write("XDEL k0 5 50", "bad");
+    write("XADD k0 61 f v", "good");
+    String undo = "REWIND k0 TO @" + to + " UNTIL @" + (to + 1) + " BY bad";
+
+    same(
+        undo,
+        node -> {
+          Iterator<String> traffic = List.of("XDEL k0 7", "XTRIM k0 MINID 30").iterator();
+          return node.rewind(
+              undo,
+              2000,
+              () -> {
+                if (node.sweptRowCount() > 100) {
+                  traffic.forEachRemaining(node::call);
+                }
+              });
+        });
+
+    same("XRANGE k0 - +");
+    assertThat(unlinking.call("XLEN k0")).isEqualTo("33");
+  }
+
   private void write(String line, String user) {
     script.add("@" + (deleting.server.revision + 1) + " " + user + ": " + line);
     same(
