@@ -67,9 +67,9 @@ class QueueCostTest {
     deliverAll();
     call(CLAIM_ONE);
     call("XNACK s g FAIL IDS 1 7");
- server.sweepRows = 4 * ENTRIES;
+    server.sweepRows = 4 * ENTRIES;
 
- call("XGROUP DESTROY s g");
+    call("XGROUP DESTROY s g");
 
     assertThat(server.store.rowsOf(ELEMENTS)).isEqualTo(ENTRIES);
   }

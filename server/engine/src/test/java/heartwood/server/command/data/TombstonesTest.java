@@ -92,7 +92,7 @@ class TombstonesTest {
     server.sweepRows = 3 * JOBS;
 
     assertThat(deadKeysOf(command)).isLessThan(10);
-assertThat(server.store.rowsOf((byte) 3)).isEqualTo(JOBS + groupRows);
+    assertThat(server.store.rowsOf((byte) 3)).isEqualTo(JOBS + groupRows);
   }
 
   private void deliverAll() {

@@ -11,10 +11,12 @@ import heartwood.server.keyspace.author.Author;
 import heartwood.storage.version.VersionedStore;
 import heartwood.testsupport.Sizes;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Random;
 import java.util.function.Function;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
