@@ -25,7 +25,7 @@ def longest_wait_ms(node: Node, done: threading.Event, command: str) -> float:
         client.ping()
         while not done.wait(0.005):
             before = node.cpu_micros_without_jit()
-            client.execute_command(*command.split())  # type: ignore[no-untyped-call]
+            client.execute_command(*command.split())
             longest = max(longest, node.cpu_micros_without_jit() - before)
     return longest / 1000
 
@@ -50,7 +50,7 @@ def state_of(node: Node, key: str, *moment: str) -> list[object]:
     reads = f"XLEN {key}", f"XRANGE {key} - + COUNT 3", f"XPENDING {key} g", f"XPENDING {key} g - + 3 worker0"
     with node.client() as client:
         client.response_callbacks.clear()
-        replies = [client.execute_command(*moment, *read.split()) for read in reads]  # type: ignore[no-untyped-call]
+        replies = [client.execute_command(*moment, *read.split()) for read in reads]
     return [*replies[:3], [(entry_id, owner, count) for entry_id, owner, _, count in replies[3]]]
 
 

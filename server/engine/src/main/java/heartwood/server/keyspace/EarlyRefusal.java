@@ -18,7 +18,7 @@ public final class EarlyRefusal {
   private EarlyRefusal() {}
 
   /** The memory that a written or deleted row takes, without its value. */
-  public static long rowBytes(int keyBytes) {
+  public static long rowBytes(long keyBytes) {
     return WriteTxn.ROW_BYTES + keyBytes;
   }
 

@@ -171,7 +171,7 @@ final class ScoreCombination {
           case INTERSECTION -> LeastSize.ofIntersection(sizes);
           case DIFFERENCE -> LeastSize.ofDifference(sizes);
         };
-    int copies = kind == Kind.UNION ? 2 : 1; // A union also holds its members in a map.
+    long copies = kind == Kind.UNION ? 2 : 1; // A union also holds its members in a map.
     EarlyRefusal.requireRoomToStore(
         keyspace, least, least * (copies * FoundMembers.MEMBER_BYTES + FoundMembers.ROW_BYTES));
   }
