@@ -128,10 +128,6 @@ final class DeliveryIndex {
     }
   }
 
-  void deleteAll() {
-    stream.deleteRows(prefix());
-  }
-
   /**
    * Whether {@link #forEachIdle} would find an entry, or a whole batch of deleted ones. If not, the
    * keyspace's clock learns when the next entry becomes idle. Only reads.
@@ -240,7 +236,7 @@ final class DeliveryIndex {
     }
   }
 
-  private byte[] prefix() {
+  byte[] prefix() {
     return KeyLayout.numberedKey(stream.entry().objectId(), StreamLayout.DELIVERY_INDEX, group);
   }
 

@@ -67,6 +67,7 @@ class QueueCostTest {
     deliverAll();
     call(CLAIM_ONE);
     call("XNACK s g FAIL IDS 1 7");
+    server.sweepRows = 4 * ENTRIES;
 
     call("XGROUP DESTROY s g");
 
