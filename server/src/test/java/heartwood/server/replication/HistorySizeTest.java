@@ -210,6 +210,22 @@ class HistorySizeTest {
   }
 
   @Test
+  void trimmedEntriesAndDestroyedGroupsCountUntilTheyAreSwept() {
+    write("EVAL for\ti=1,3000\tdo\tredis.call('XADD','s',i,'f',i)end 0");
+    write("XGROUP CREATE s g 0", "XREADGROUP GROUP g c STREAMS s >");
+    long before = rowBytes(new byte[] {3});
+    write("XTRIM s MAXLEN 1500", "XGROUP DESTROY s g", "XTRIM s MAXLEN 0");
+    sweep();
+
+    assertThat(garbageBytes()).isCloseTo(before, withinPercentage(10));
+
+    nowMillis += 2 * DAY;
+    sweep();
+
+    assertThat(garbageBytes()).isZero();
+  }
+
+  @Test
   void aDeleteLeavesALargeValueToTheSweeps() {
     fill();
     long before = rowBytes(new byte[] {3});

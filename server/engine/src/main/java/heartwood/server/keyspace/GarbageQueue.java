@@ -224,13 +224,17 @@ public final class GarbageQueue {
   }
 
   /** The rows that an item of the queue stands for, in ascending order. */
-  static List<GarbageSize.Range> rangesOf(byte[] deadKey) {
+  static List<GarbageSize.Range> rangesOf(ReadTxn txn, byte[] deadKey) {
     long id = ByteBuffer.wrap(deadKey).getLong(10);
     return switch (deadKey[9]) {
       case KeyLayout.DEAD_OBJECT -> List.of(GarbageSize.Range.of(KeyLayout.objectPosition(id)));
       case KeyLayout.DEAD_NAMESPACE ->
           Stream.of(KeyLayout.DIRECTORY, KeyLayout.EXPIRY, KeyLayout.FIELDS)
               .map(table -> GarbageSize.Range.of(KeyLayout.namespacePosition(table, (int) id)))
+              .toList();
+      case KeyLayout.DEAD_RANGES ->
+          UnlinkedRanges.of(txn, id, ByteBuffer.wrap(deadKey).getLong(1)).stream()
+              .map(range -> new GarbageSize.Range(range.from(), range.to()))
               .toList();
       default -> List.of();
     };

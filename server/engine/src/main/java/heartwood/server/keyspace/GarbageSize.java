@@ -110,7 +110,7 @@ public final class GarbageSize {
           place[ELEMENT] = START;
           foundBytes = storedBytes(items) + sizeKey(item).length + Long.BYTES + ROW_OVERHEAD_BYTES;
         }
-        isDone = walk(GarbageQueue.rangesOf(item), ROW);
+        isDone = walk(GarbageQueue.rangesOf(txn, item), ROW);
       }
       place[ITEM] = isDone ? Arrays.copyOf(item, item.length + 1) : item;
       add(txn, sizeKey(item), foundBytes);

@@ -4,7 +4,9 @@ import heartwood.server.version.Feature;
 import heartwood.storage.Cursor;
 import heartwood.storage.ReadTxn;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,16 +57,28 @@ final class UnlinkedRanges {
   /** The first of the ranges that an object has lost up to a revision, or null. */
   static @Nullable Range first(ReadTxn txn, long objectId, long lastRevision) {
     try (Cursor rows = txn.scan(position(objectId, 0), position(objectId, lastRevision + 1))) {
-      if (!rows.next()) {
-        return null;
-      }
-      byte[] rawKey = KeyLayout.bytes(rows.key());
-      byte[] object = KeyLayout.objectPosition(objectId);
-      return new Range(
-          rawKey,
-          join(object, rawKey, HEAD_BYTES),
-          join(object, KeyLayout.bytes(rows.value()), GarbageQueue.FORMAT.length));
+      return rows.next() ? decode(objectId, rows) : null;
     }
+  }
+
+  /** The ranges that an object has lost in one revision, in ascending order. */
+  static List<Range> of(ReadTxn txn, long objectId, long revision) {
+    List<Range> ranges = new ArrayList<>();
+    try (Cursor rows = txn.scan(position(objectId, revision), position(objectId, revision + 1))) {
+      while (rows.next()) {
+        ranges.add(decode(objectId, rows));
+      }
+    }
+    return ranges;
+  }
+
+  private static Range decode(long objectId, Cursor row) {
+    byte[] rawKey = KeyLayout.bytes(row.key());
+    byte[] object = KeyLayout.objectPosition(objectId);
+    return new Range(
+        rawKey,
+        join(object, rawKey, HEAD_BYTES),
+        join(object, KeyLayout.bytes(row.value()), GarbageQueue.FORMAT.length));
   }
 
   private static byte[] position(long objectId, long revision) {

@@ -251,7 +251,10 @@ public enum Feature {
   /** Commands and library functions whose time exceeded their steps count more steps. */
   CHARGED_COMPUTING(7),
 
-  /** Destroying a group and trimming many entries unlink a range, which sweeps delete later. */
+  /**
+   * Destroying a group and trimming many entries unlink a range, which sweeps delete later. MEMORY
+   * USAGE counts pending entries.
+   */
   UNLINKED_RANGES(7),
 
   /** A write whose known size cannot fit into the command budget is refused before its work. */
