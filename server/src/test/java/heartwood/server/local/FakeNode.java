@@ -298,6 +298,11 @@ public final class FakeNode
   }
 
   @Override
+  public long missedWakeUps() {
+    return 0;
+  }
+
+  @Override
   public long connectionFaults() {
     return 0;
   }
