@@ -14,7 +14,6 @@ import heartwood.server.dispatch.blocking.BlockedClients;
 import heartwood.server.dispatch.blocking.FeedWaits;
 import heartwood.server.dispatch.blocking.ReplicationWaits;
 import heartwood.server.dispatch.client.DispatchedClient;
-import heartwood.server.dispatch.client.KeptMemory;
 import heartwood.server.dispatch.client.PendingBytes;
 import heartwood.server.dispatch.client.WaitedKey;
 import heartwood.server.dispatch.consensus.BatchCompletion;
@@ -27,6 +26,7 @@ import heartwood.server.dispatch.consensus.SubscriberSync;
 import heartwood.server.dispatch.consensus.SweepThrottle;
 import heartwood.server.dispatch.consensus.WritePath;
 import heartwood.server.keyspace.job.JobLimits;
+import heartwood.server.keyspace.limit.KeptMemory;
 import heartwood.server.keyspace.limit.MemoryBounds;
 import heartwood.server.keyspace.statistics.KeyspaceCounters;
 import heartwood.server.leadership.LeaderWait;
@@ -81,8 +81,8 @@ public final class CommandEngine {
   private final LogTimeAdvancer logTimeAdvancer;
   private final ClusterUpgrade upgrade;
   private final SubscriberSync subscribers;
-  private final KeptMemory transactionMemory = new KeptMemory(MemoryBounds.MAX_TRANSACTIONS_BYTES);
-  private final KeptMemory blockedMemory = new KeptMemory(MemoryBounds.MAX_BLOCKED_BYTES);
+  private final KeptMemory transactionMemory;
+  private final KeptMemory blockedMemory;
 
   private volatile JobLimits jobLimits = JobLimits.DEFAULT;
 
@@ -111,7 +111,9 @@ public final class CommandEngine {
     pause = new ClientPause(clock::monotonicNanos);
     logins = new Logins(state.users());
     sweepThrottle = new SweepThrottle(state);
-    trackingTable = new TrackingTable(settings.maxTrackedKeys(), clock::monotonicNanos);
+    transactionMemory = local.kept.share(MemoryBounds.MAX_TRANSACTIONS_BYTES);
+    blockedMemory = local.kept.share(MemoryBounds.MAX_BLOCKED_BYTES);
+    trackingTable = new TrackingTable(settings.maxTrackedKeys(), clock::monotonicNanos, local.kept);
     state.listeners().onChangedKeys(trackingTable);
     leadership.onChange(this::maybeInvalidateAll);
     logClock.follow(node.core().configuration().voters());

@@ -5,6 +5,8 @@ import heartwood.raft.node.NodeClock;
 import heartwood.server.command.CommandTable;
 import heartwood.server.dispatch.consensus.BatchCompletion;
 import heartwood.server.dispatch.consensus.LogTimeAdvancer;
+import heartwood.server.keyspace.limit.KeptMemory;
+import heartwood.server.keyspace.limit.MemoryBounds;
 import heartwood.server.keyspace.statistics.KeyspaceCounters;
 import heartwood.server.leadership.Leadership;
 import heartwood.server.leadership.LeadershipView;
@@ -29,6 +31,7 @@ public final class EngineState {
   final EngineThreads threads;
   final DispatchSettings settings;
   final LogClock logClock;
+  final KeptMemory kept = new KeptMemory(MemoryBounds.MAX_KEPT_BYTES);
   final MessageExchange exchange;
   final BatchCompletion completion;
 
@@ -76,7 +79,7 @@ public final class EngineState {
                 settings.longReadMaxMillis(),
                 settings.parallelReads(),
                 onStateFailure));
-    exchange = new MessageExchange(this::leaderTerm);
+    exchange = new MessageExchange(this::leaderTerm, kept);
     keyspace.attachTo(exchange);
     logClock.reached(keyspace.stampMillis());
     keyspace

@@ -9,6 +9,7 @@ import heartwood.server.command.CommandTable;
 import heartwood.server.command.Connection;
 import heartwood.server.command.Errors;
 import heartwood.server.command.Numbers;
+import heartwood.server.keyspace.limit.KeptMemory;
 import heartwood.server.tracking.KeyOrder;
 import heartwood.server.tracking.Tracking;
 import heartwood.server.tracking.TrackingOptions;
@@ -61,7 +62,8 @@ public final class TrackingCommands {
       TrackingOptions options = wish.options(client.options());
       if (!trackingTable.hasRoom(client, options)) {
         throw new CommandException(
-            "OOM command not allowed when tracked prefixes use a sixteenth of this node's memory");
+            "OOM command not allowed when tracked prefixes use a sixteenth of this node's memory"
+                + KeptMemory.OR_ALL);
       }
       trackingTable.start(client, options);
     } else if (args.is(2, "off")) {

@@ -263,6 +263,21 @@ class BlockingTest {
   }
 
   @Test
+  void aNewLeaderAppliesEarlierTermsBeforeItFindsAQueueEmpty() {
+    rig.areEntriesLost = true;
+    send(other, "RPUSH q a"); // A leader in between could have committed and acknowledged it.
+    rig.follow().lead();
+
+    send(worker, "BLPOP q 0.001");
+    pass(5);
+    rig.areEntriesLost = false;
+    rig.reconnectPeer();
+    rig.tick();
+
+    assertThat(worker.heard).containsExactly("*2 $1 q $1 a");
+  }
+
+  @Test
   void aTimeoutThatPassesDuringTheFirstCheckEndsTheWait() {
     rig.isApplyStuck = true;
     send(worker, "BLPOP q 0.001");

@@ -4,8 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.server.command.PortKind;
 import heartwood.server.dispatch.client.ErrorReplies;
-import heartwood.server.dispatch.client.KeptMemory;
+import heartwood.server.keyspace.limit.KeptMemory;
 import heartwood.server.keyspace.limit.MemoryBounds;
+import heartwood.server.pubsub.ChannelKind;
 import heartwood.server.tracking.TrackingOptions.Mode;
 import java.lang.reflect.Array;
 import java.lang.reflect.Field;
@@ -107,6 +108,20 @@ class ClientMemoryTest {
     assertThat(rig.ask(client, "EXEC")).startsWith("-EXECABORT");
     assertThat(rig.ask(client, "WATCH k", "MULTI", "INCR k", "EXEC")).isEqualTo("*1 :1");
     assertThat(rig.ask(client, "SET k " + LONG)).isEqualTo("+OK");
+  }
+
+  @Test
+  void sharesHaveACommonLimit() {
+    ScriptedClient client = rig.client();
+    rig.engine.transactionMemory().add(MemoryBounds.MAX_KEPT_BYTES);
+
+    assertThat(rig.ask(client, "BLPOP " + keys(100) + " 0")).endsWith(KeptMemory.OR_ALL);
+    assertThat(
+            rig.engine
+                .exchange()
+                .registry()
+                .hasRoom(client.state().subscriptions(), ChannelKind.CHANNEL, List.of(new byte[1])))
+        .isFalse();
   }
 
   // ---- Blocked clients ----

@@ -118,6 +118,7 @@ final class DispatchRig implements NodeListener {
 
   boolean isPeerUp = true;
   boolean areHeartbeatsLost;
+  boolean areEntriesLost;
   boolean isLoopStuck;
   boolean isDiskStuck;
   boolean isApplyStuck;
@@ -415,7 +416,9 @@ final class DispatchRig implements NodeListener {
 
   private void onSent(NodeId to, Message message) {
     sent.add(message);
-    boolean isLost = areHeartbeatsLost && message instanceof Message.Heartbeat;
+    boolean isLost =
+        (areHeartbeatsLost && message instanceof Message.Heartbeat)
+            || (areEntriesLost && message instanceof Message.AppendEntries);
     Message reply = to.equals(PEER) && isPeerUp && !isLost ? confirmation(message) : null;
     if (reply != null) {
       raftLoop.addLast(() -> node.receive(PEER, reply));

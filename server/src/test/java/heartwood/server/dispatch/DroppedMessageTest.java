@@ -3,6 +3,7 @@ package heartwood.server.dispatch;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import heartwood.server.keyspace.limit.KeptMemory;
 import heartwood.server.pubsub.ChannelKind;
 import heartwood.server.pubsub.MessageExchange;
 import heartwood.server.pubsub.PubSubRequest;
@@ -18,7 +19,8 @@ class DroppedMessageTest {
   private static final byte[] CHANNEL = "news".getBytes(UTF_8);
 
   private final DispatchRig rig = new DispatchRig().lead().upgrade();
-  private final MessageExchange follower = new MessageExchange(() -> 0);
+  private final MessageExchange follower =
+      new MessageExchange(() -> 0, new KeptMemory(Long.MAX_VALUE));
   private final long term = rig.node.core().currentTerm();
 
   DroppedMessageTest() {

@@ -24,6 +24,7 @@ import heartwood.server.dispatch.Admission;
 import heartwood.server.health.Problem;
 import heartwood.server.health.Vitals;
 import heartwood.server.keyspace.event.BusiestKeys;
+import heartwood.server.keyspace.limit.KeptMemory;
 import heartwood.server.keyspace.settings.HistorySettings;
 import heartwood.server.keyspace.settings.SharedLimit;
 import heartwood.server.pubsub.SubscriberRegistry;
@@ -121,7 +122,8 @@ public final class FakeNode
             logins,
             clock);
     PubSubCommands.register(table, new SubscriberRegistry(MAX_LISTENER_BYTES));
-    TrackingCommands.register(table, new TrackingTable(() -> 0, () -> 0, MAX_LISTENER_BYTES), this);
+    TrackingCommands.register(
+        table, new TrackingTable(() -> 0, () -> 0, new KeptMemory(MAX_LISTENER_BYTES)), this);
     BackupCommands.register(table, new FakeBackups());
     DefragCommand.register(table, () -> true);
     ConfirmTimeCommand.register(table, () -> true);

@@ -7,6 +7,7 @@ import heartwood.server.command.DataServer;
 import heartwood.server.keyspace.KeyEventFlags;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.event.NotificationClass;
+import heartwood.server.keyspace.limit.KeptMemory;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -14,7 +15,8 @@ import org.junit.jupiter.api.Test;
 
 /** One command can cause more keyspace notifications than fit into memory. */
 class LostNotificationsTest {
-  private final MessageExchange exchange = new MessageExchange(() -> 1);
+  private final MessageExchange exchange =
+      new MessageExchange(() -> 1, new KeptMemory(Long.MAX_VALUE));
   private final List<String> disconnected = new ArrayList<>();
 
   @Test

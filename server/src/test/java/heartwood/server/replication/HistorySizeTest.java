@@ -15,6 +15,8 @@ import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The size of history, and the factor for its limit. The replica acts as a leader does. */
 class HistorySizeTest {
@@ -209,16 +211,25 @@ class HistorySizeTest {
     assertThat(rowBytes(new byte[] {0x42, 0x32})).isZero();
   }
 
-  @Test
-  void trimmedEntriesAndDestroyedGroupsCountUntilTheyAreSwept() {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void trimmedEntriesAndDestroyedGroupsCountUntilTheyAreSwept(boolean isPurged) {
     write("EVAL for\ti=1,3000\tdo\tredis.call('XADD','s',i,'f',i)end 0");
     write("XGROUP CREATE s g 0", "XREADGROUP GROUP g c STREAMS s >");
-    long before = rowBytes(new byte[] {3});
+    long before = rowBytes(new byte[] {3}) + 3 * 3000 * 22; // With the overhead of each row.
+    sweep();
+    long footprints = garbageBytes();
+
     write("XTRIM s MAXLEN 1500", "XGROUP DESTROY s g", "XTRIM s MAXLEN 0");
     sweep();
 
-    assertThat(garbageBytes()).isCloseTo(before, withinPercentage(10));
+    assertThat(garbageBytes() - footprints).isCloseTo(before, withinPercentage(5));
 
+    if (isPurged) {
+      write("TIMELINE PURGE s");
+      sweep();
+      assertThat(garbageBytes()).isLessThan(footprints + before / 20);
+    }
     nowMillis += 2 * DAY;
     sweep();
 

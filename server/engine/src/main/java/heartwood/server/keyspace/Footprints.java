@@ -141,6 +141,7 @@ public final class Footprints {
             txn.put(
                 KeyLayout.deadKey(txn.revision(), KeyLayout.DEAD_FOOTPRINT, objectId),
                 Arrays.copyOf(footprint.bytes, footprint.length));
+            keyspace.writer().onGarbage();
           }
         });
     open.clear();

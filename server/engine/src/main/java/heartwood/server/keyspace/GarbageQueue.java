@@ -148,6 +148,9 @@ public final class GarbageQueue {
       }
       if (sweepRange(range.from(), range.to())) {
         txn.delete(range.rawKey());
+        // A purge sweeps a range before its own item is due.
+        GarbageSize.release(
+            txn, KeyLayout.deadKey(range.revision(), KeyLayout.DEAD_RANGES, objectId));
         budgetRows--;
       }
     }

@@ -196,12 +196,12 @@ public final class KeyEntry {
     return isWhollyChanged || version == 0 ? null : editedParts;
   }
 
-  /** Whether the key exists at the command's stamp. */
   /** Says that this command's changes can serve only the blocked clients of one consumer group. */
   public void wakeOnly(byte[] group) {
     onlyGroup = group;
   }
 
+  /** Whether the key exists at the command's stamp. */
   public boolean exists() {
     return type != null;
   }

@@ -510,14 +510,20 @@ public final class KeyWriter {
    * Removes the element rows {@code from <= key < to}, in time that does not depend on their
    * number. The type must keep the invariant of {@link UnlinkedRanges}. Footprints and journals get
    * no marks.
+   *
+   * @param isFirstOldest whether {@code from} is the key of a row, and no later row is older
    */
-  public void unlinkElements(KeyEntry entry, byte[] from, byte[] to) {
+  public void unlinkElements(KeyEntry entry, byte[] from, byte[] to, boolean isFirstOldest) {
     long revision = keyspace.writes().revision();
     Exclusion exclusion = keyspace.history().exclusionOf(entry);
     Floor floor = keyspace.floor(KeyLayout.objectPosition(entry.objectId()));
-    boolean isForgotten =
-        (exclusion != null && !entry.isMoved() && entry.objectId() >= exclusion.firstObjectId())
-            || (floor != null && floor.revision() >= revision);
+    boolean isExcluded =
+        exclusion != null
+            && !entry.isMoved()
+            && (entry.objectId() >= exclusion.firstObjectId()
+                || (isFirstOldest && !isElementKept(entry, from)));
+    boolean isForgotten = isExcluded || (floor != null && floor.revision() >= revision);
+    onGarbage();
     UnlinkedRanges.add(
         this, entry.objectId(), isForgotten ? GarbageQueue.PURGED : revision, from, to);
   }

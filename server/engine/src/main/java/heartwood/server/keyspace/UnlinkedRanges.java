@@ -28,7 +28,11 @@ final class UnlinkedRanges {
   private static final int HEAD_BYTES = 1 + 2 * Long.BYTES;
 
   /** The rows {@code from <= key < to}, and the key of the row that lists them. */
-  record Range(byte[] rawKey, byte[] from, byte[] to) {}
+  record Range(byte[] rawKey, byte[] from, byte[] to) {
+    long revision() {
+      return ByteBuffer.wrap(rawKey).getLong(1 + Long.BYTES);
+    }
+  }
 
   private UnlinkedRanges() {}
 

@@ -1,5 +1,6 @@
 package heartwood.server.pubsub;
 
+import heartwood.server.keyspace.limit.KeptMemory;
 import heartwood.server.keyspace.limit.LongReadException;
 import heartwood.server.pubsub.PubSubRequest.Place;
 import java.util.function.Consumer;
@@ -29,8 +30,8 @@ public final class MessageExchange {
   private static final OtherNodes NONE =
       (question, onAnswers) -> onAnswers.accept(new SubscriberCounts());
 
-  private final SubscriberRegistry registry = new SubscriberRegistry();
-  private final MessageInbox inbox = new MessageInbox(registry);
+  private final SubscriberRegistry registry;
+  private final MessageInbox inbox;
   private final long maxWaitingBytes = Runtime.getRuntime().maxMemory() / WAITING_SHARE;
   private final LongSupplier leaderTerm;
   private OtherNodes others = NONE;
@@ -39,8 +40,11 @@ public final class MessageExchange {
 
   /**
    * @param leaderTerm the term in which this node leads, or 0 if it does not
+   * @param kept counts all that this node's clients keep
    */
-  public MessageExchange(LongSupplier leaderTerm) {
+  public MessageExchange(LongSupplier leaderTerm, KeptMemory kept) {
+    this.registry = SubscriberRegistry.within(kept);
+    this.inbox = new MessageInbox(registry);
     this.leaderTerm = leaderTerm;
   }
 

@@ -3,6 +3,7 @@ package heartwood.server.pubsub;
 import static java.util.Objects.requireNonNull;
 
 import heartwood.server.keyspace.KeyLayout;
+import heartwood.server.keyspace.limit.KeptMemory;
 import heartwood.server.keyspace.limit.LongReadException;
 import heartwood.server.keyspace.limit.ReadBudget;
 import heartwood.server.keyspace.name.GlobPattern;
@@ -12,7 +13,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -55,10 +55,8 @@ public final class SubscriberRegistry implements Subscribers {
   private final Map<ChannelKind, ConcurrentHashMap<ByteBuffer, Audience>> audiences =
       new EnumMap<>(ChannelKind.class);
 
-  private final long maxBytes;
-
   /** The approximate memory of all subscriptions. */
-  private final AtomicLong bytes = new AtomicLong();
+  private final KeptMemory memory;
 
   private volatile BiConsumer<ChannelKind, ByteBuffer> onChange = (kind, name) -> {};
 
@@ -66,11 +64,20 @@ public final class SubscriberRegistry implements Subscribers {
     this(Runtime.getRuntime().maxMemory() / HEAP_SHARE);
   }
 
+  /** A registry whose subscriptions also count in all that a node's clients keep. */
+  static SubscriberRegistry within(KeptMemory all) {
+    return new SubscriberRegistry(all.share(Runtime.getRuntime().maxMemory() / HEAP_SHARE));
+  }
+
   /**
    * @param maxBytes the memory that all subscriptions together may take
    */
   public SubscriberRegistry(long maxBytes) {
-    this.maxBytes = maxBytes;
+    this(new KeptMemory(maxBytes));
+  }
+
+  private SubscriberRegistry(KeptMemory memory) {
+    this.memory = memory;
     for (ChannelKind kind : ChannelKind.values()) {
       audiences.put(kind, new ConcurrentHashMap<>());
     }
@@ -95,14 +102,14 @@ public final class SubscriberRegistry implements Subscribers {
     for (byte[] name : names) {
       wanted += client.has(kind, ByteBuffer.wrap(name)) ? 0 : SUBSCRIPTION_BYTES + name.length;
     }
-    return wanted == 0 || bytes.get() + wanted <= maxBytes;
+    return wanted == 0 || memory.hasRoom(wanted);
   }
 
   /** Subscribes a client. On the client's event loop. */
   public void subscribe(Subscriptions client, ChannelKind kind, byte[] name) {
     ByteBuffer key = ByteBuffer.wrap(name);
     if (client.add(kind, key)) {
-      bytes.addAndGet(SUBSCRIPTION_BYTES + name.length);
+      memory.add(SUBSCRIPTION_BYTES + name.length);
       of(kind)
           .compute(
               key,
@@ -118,7 +125,7 @@ public final class SubscriberRegistry implements Subscribers {
   /** Ends a subscription, if there is one. On the client's event loop. */
   public void unsubscribe(Subscriptions client, ChannelKind kind, ByteBuffer name) {
     if (client.remove(kind, name)) {
-      bytes.addAndGet(-(SUBSCRIPTION_BYTES + name.remaining()));
+      memory.add(-(SUBSCRIPTION_BYTES + name.remaining()));
       of(kind)
           .computeIfPresent(
               name,

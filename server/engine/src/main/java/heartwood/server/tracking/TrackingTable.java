@@ -1,6 +1,7 @@
 package heartwood.server.tracking;
 
 import heartwood.server.keyspace.event.KeyspaceChanges;
+import heartwood.server.keyspace.limit.KeptMemory;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -50,7 +51,6 @@ public final class TrackingTable implements KeyspaceChanges.Listener {
 
   private final LongSupplier maxKeys;
   private final LongSupplier clockNanos;
-  private final long maxPrefixBytes;
 
   /** The clients that have tracking on, by their {@link Tracking#author}. */
   private final ConcurrentHashMap<Long, Tracking> clients = new ConcurrentHashMap<>();
@@ -73,7 +73,7 @@ public final class TrackingTable implements KeyspaceChanges.Listener {
   private final ConcurrentHashMap<ByteBuffer, Readers> readers = new ConcurrentHashMap<>();
 
   private final ConcurrentHashMap<ByteBuffer, Set<Tracking>> prefixes = new ConcurrentHashMap<>();
-  private final AtomicLong prefixBytes = new AtomicLong();
+  private final KeptMemory prefixMemory;
   private final AtomicLong keyBytes = new AtomicLong();
   private final AtomicLong readerCount = new AtomicLong();
 
@@ -82,18 +82,12 @@ public final class TrackingTable implements KeyspaceChanges.Listener {
 
   /**
    * @param maxKeys the most keys in the table, or 0 if only the memory limit applies
+   * @param kept counts all that this node's clients keep. Prefixes get a share of it
    */
-  public TrackingTable(LongSupplier maxKeys, LongSupplier clockNanos) {
-    this(maxKeys, clockNanos, MAX_BYTES);
-  }
-
-  /**
-   * @param maxPrefixBytes the memory that the prefixes of all clients together may take
-   */
-  public TrackingTable(LongSupplier maxKeys, LongSupplier clockNanos, long maxPrefixBytes) {
+  public TrackingTable(LongSupplier maxKeys, LongSupplier clockNanos, KeptMemory kept) {
     this.clockNanos = clockNanos;
     this.maxKeys = maxKeys;
-    this.maxPrefixBytes = maxPrefixBytes;
+    this.prefixMemory = kept.share(MAX_BYTES);
   }
 
   // ---- Clients, on their event loops ----
@@ -101,7 +95,7 @@ public final class TrackingTable implements KeyspaceChanges.Listener {
   /** Whether the prefixes that these options add to a client fit into their memory limit. */
   public boolean hasRoom(Tracking client, TrackingOptions options) {
     long added = bytesOf(options) - bytesOf(client.options());
-    return added <= 0 || prefixBytes.get() + added <= maxPrefixBytes;
+    return added <= 0 || prefixMemory.hasRoom(added);
   }
 
   private static long bytesOf(@Nullable TrackingOptions options) {
@@ -112,7 +106,7 @@ public final class TrackingTable implements KeyspaceChanges.Listener {
 
   /** Turns tracking on for a client, or changes its options. */
   public void start(Tracking client, TrackingOptions options) {
-    prefixBytes.addAndGet(bytesOf(options) - bytesOf(client.options()));
+    prefixMemory.add(bytesOf(options) - bytesOf(client.options()));
     client.options(options);
     clients.put(client.author(), client);
     for (ByteBuffer prefix : options.prefixes()) {
@@ -132,7 +126,7 @@ public final class TrackingTable implements KeyspaceChanges.Listener {
     if (options == null) {
       return;
     }
-    prefixBytes.addAndGet(-bytesOf(options));
+    prefixMemory.add(-bytesOf(options));
     client.options(null);
     clients.remove(client.author());
     for (ByteBuffer prefix : options.prefixes()) {

@@ -3,6 +3,7 @@ package heartwood.server.pubsub;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import heartwood.server.keyspace.limit.KeptMemory;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -13,7 +14,8 @@ class CostlyPatternsTest {
   private static final String CHANNEL = "a".repeat(60_000);
   private static final String SUFFIX = "*" + "a".repeat(30_000) + "b";
 
-  private final MessageExchange exchange = new MessageExchange(() -> 1);
+  private final MessageExchange exchange =
+      new MessageExchange(() -> 1, new KeptMemory(Long.MAX_VALUE));
   private final List<String> events = new ArrayList<>();
 
   @Test

@@ -1,6 +1,7 @@
 package heartwood.server.dispatch.blocking;
 
 import heartwood.raft.node.RaftNode;
+import heartwood.raft.node.ReadRequest;
 import heartwood.server.command.BlockedRetry;
 import heartwood.server.command.BlockingRequest;
 import heartwood.server.command.CommandSpec;
@@ -23,6 +24,7 @@ import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -62,6 +64,7 @@ public final class BlockedClients implements WritePath.Retries {
   private final BatchCompletion completion;
   private final WritePath writes;
   private final BooleanSupplier hasSpace;
+  private final LongPredicate hasAppliedTerm;
   private final BlockedExecution execution;
   private final CommandSpec retrySpec;
   private final WaitQueues queues = new WaitQueues();
@@ -91,6 +94,7 @@ public final class BlockedClients implements WritePath.Retries {
     this.completion = completion;
     this.writes = writes;
     this.hasSpace = hasSpace;
+    this.hasAppliedTerm = term -> state.forwardOutcomes().appliedTerm() >= term;
     this.execution = state.blocking();
     this.retrySpec = BlockedRetry.of(table);
     this.checks =
@@ -137,9 +141,32 @@ public final class BlockedClients implements WritePath.Retries {
     BlockedClient blocked = new BlockedClient(this, batch, asked, ticket);
     longestTryBytes = Math.max(count() == 0 ? 0 : longestTryBytes, blocked.tryBytes());
     waiters.add(blocked, beginNanos);
-    if (!waiters.tryEnd(blocked)) {
-      checkAllKeys(blocked, true);
+    if (waiters.tryEnd(blocked)) {
+      return;
     }
+    if (hasAppliedTerm.test(batch.term())) {
+      checkAllKeys(blocked, true);
+    } else {
+      checkAfterEarlierTerms(blocked);
+    }
+  }
+
+  /** A new leader may not have applied a push that the last one acknowledged (Raft §8). */
+  private void checkAfterEarlierTerms(BlockedClient blocked) {
+    node.readIndex(
+        new ReadRequest() {
+          @Override
+          public void ready() {
+            checkAgain(blocked);
+          }
+
+          @Override
+          public void failed() {
+            if (isUnchecked(blocked)) {
+              waiters.giveBack(blocked);
+            }
+          }
+        });
   }
 
   /**

@@ -2,6 +2,7 @@ package heartwood.server.dispatch.client;
 
 import heartwood.server.command.Arguments;
 import heartwood.server.command.BlockingRequest;
+import heartwood.server.keyspace.limit.KeptMemory;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;

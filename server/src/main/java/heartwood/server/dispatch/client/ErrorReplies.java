@@ -8,6 +8,7 @@ import heartwood.server.command.Moment;
 import heartwood.server.command.RedisText;
 import heartwood.server.command.SlicedDrop;
 import heartwood.server.command.Timeline;
+import heartwood.server.keyspace.limit.KeptMemory;
 import heartwood.server.replication.NoResult;
 
 /**
@@ -43,10 +44,12 @@ public final class ErrorReplies {
 
   public static final String TRANSACTIONS_FULL =
       "OOM command not allowed when queued commands and watched keys would exceed their eighth of"
-          + " this node's memory";
+          + " this node's memory"
+          + KeptMemory.OR_ALL;
 
   public static final String BLOCKED_FULL =
-      "OOM command not allowed when blocked clients would exceed their eighth of this node's memory";
+      "OOM command not allowed when blocked clients would exceed their eighth of this node's memory"
+          + KeptMemory.OR_ALL;
 
   public static final String NO_REPLY_MEMORY =
       "ERR the command was executed, but other replies use the memory that its reply needs";

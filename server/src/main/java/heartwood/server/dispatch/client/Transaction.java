@@ -9,6 +9,7 @@ import heartwood.server.command.transaction.QueuedCommand;
 import heartwood.server.command.transaction.TransactionRequest;
 import heartwood.server.command.transaction.WatchedKey;
 import heartwood.server.keyspace.history.KeyWatch;
+import heartwood.server.keyspace.limit.KeptMemory;
 import heartwood.server.replication.CommandBatch;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

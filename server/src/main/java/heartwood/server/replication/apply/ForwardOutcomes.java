@@ -163,7 +163,7 @@ public final class ForwardOutcomes {
   }
 
   /** Any thread. */
-  long appliedTerm() {
+  public long appliedTerm() {
     return appliedTerm;
   }
 

@@ -4,6 +4,7 @@ import heartwood.resp.ReplySink;
 import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandTable;
 import heartwood.server.command.Connection;
+import heartwood.server.keyspace.limit.KeptMemory;
 import heartwood.server.keyspace.name.GlobPattern;
 import heartwood.server.pubsub.ChannelKind;
 import heartwood.server.pubsub.SubscriberRegistry;
@@ -44,7 +45,9 @@ final class SubscribeCommands {
       return;
     }
     if (!registry.hasRoom(client, kind, names)) {
-      reply.error("OOM command not allowed when subscriptions use a quarter of this node's memory");
+      reply.error(
+          "OOM command not allowed when subscriptions use a quarter of this node's memory"
+              + KeptMemory.OR_ALL);
       return;
     }
     for (byte[] name : names) {

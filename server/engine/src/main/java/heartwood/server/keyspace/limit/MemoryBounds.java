@@ -40,6 +40,11 @@ public final class MemoryBounds {
   /** The limit for the unanswered commands of all clients together: an eighth of the heap. */
   public static final long MAX_BACKLOG_BYTES = Runtime.getRuntime().maxMemory() / BACKLOG_SHARE;
 
+  /**
+   * The limit for all that clients keep: subscriptions, prefixes, transactions, blocked requests.
+   */
+  public static final long MAX_KEPT_BYTES = Runtime.getRuntime().maxMemory() / SHARE * 5;
+
   /** The limit for the queued commands and watched keys of all clients: an eighth of the heap. */
   public static final long MAX_TRANSACTIONS_BYTES = MAX_BACKLOG_BYTES;
 

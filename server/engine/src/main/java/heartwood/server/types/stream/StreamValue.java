@@ -395,7 +395,8 @@ public final class StreamValue implements Value {
   private void unlink(byte[] from, byte[] lastPrefix, long size) {
     head.hasUnlinkedRows = true;
     save(size);
-    keyspace.writer().unlinkElements(entry, from, KeyLayout.after(lastPrefix));
+    boolean areEntries = StreamLayout.kindOf(ByteBuffer.wrap(from)) == StreamLayout.ENTRY;
+    keyspace.writer().unlinkElements(entry, from, KeyLayout.after(lastPrefix), areEntries);
   }
 
   /**

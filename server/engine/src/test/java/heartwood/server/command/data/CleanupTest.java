@@ -64,6 +64,19 @@ class CleanupTest extends SteppedServer {
   }
 
   @Test
+  void aStreamThatWasExcludedLaterKeepsNoTrimmedEntries() {
+    run("XADD s 0-1 f old", "TIMELINE SET history-exclude-pattern s", "XTRIM s MAXLEN 0");
+    neglectGroup(1200);
+    quiet();
+    assertThat(isOnDisk("secret1.")).isTrue();
+
+    run("XTRIM s MAXLEN 1");
+    quiet();
+
+    assertThat(isOnDisk("secret1.")).isFalse();
+  }
+
+  @Test
   void aSweepSparesEntriesThatReuseTrimmedIds() {
     neglectGroup(1200);
     server.sweepRows = 100;
