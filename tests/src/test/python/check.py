@@ -23,6 +23,7 @@ GROUPS = {
         "full-disk": ("full_disk", "snapshots and a backup under load, on disks that are three quarters full; needs root"),
         "shared-faults": ("shared_faults", "slow disks and passing faults on all nodes at once, and restored volumes; needs root"),
         "uploads": ("crowds", "thousands of half-sent requests at a node of 512 MB"),
+        "hoarders": ("crowds", "idle clients fill all their shares of a heap of 512 MB, and the largest write still fits"),
         "large-replies": ("large_replies", "16 clients each ask for 120 MB from nodes of 512 MB"),
         "reconnects": ("crowds", "10,000 clients connect at once, beside Redis and with TLS"),
         "backup": ("backup", "backup and restore under load"),

@@ -1,5 +1,6 @@
-"""Many clients at once: slow uploads to a small node, and a storm of new connections."""
+"""Many clients at once: slow uploads to a small node, idle clients that keep memory, and a storm of new connections."""
 import contextlib
+import itertools
 import os
 import resource
 import selectors
@@ -7,12 +8,12 @@ import socket
 import ssl
 import statistics
 import time
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from concurrent.futures import ThreadPoolExecutor
 from typing import Optional
 
-from rig import BOUND_SECONDS, HOST, Rig, Skipped, expect_speed, require
-from rig.servers import Server, leader_of, start_cluster, start_server
+from rig import BOUND_SECONDS, HOST, Failed, Rig, Skipped, expect_speed, require
+from rig.servers import Server, encode, leader_of, start_cluster, start_server
 
 MEGABYTE = 1 << 20
 RETRY_SECONDS = 5
@@ -169,3 +170,35 @@ def reconnects(rig: Rig) -> None:
     print(f"TLS: Heartwood {storm_seconds(leader, options.clients, tls):.1f} s")
     assert leader.info("raft_term") == term, "the TLS clients caused an election"
     expect_speed(ours <= 3 * theirs, "Heartwood took more than three times as long as Redis")
+
+
+def hoarders(rig: Rig) -> None:
+    rig.parse()
+    node = start_server(rig, "node", "--cluster-allow-cross-slot", "yes",
+                        program=["env", "HEARTWOOD_OPTS=-Xmx512m", *rig.heartwood, "server"])
+    node.await_version()
+    names = (f"{number}:{'x' * 10_000}" for number in itertools.count())
+    requests: dict[str, Callable[[], list[object]]] = {
+        "subscriptions": lambda: ["SUBSCRIBE", *itertools.islice(names, 400)],
+        "watched keys": lambda: ["WATCH", *itertools.islice(names, 90)],
+        "blocked requests": lambda: ["BLPOP", *itertools.islice(names, 22), 0],
+        "prefixes": lambda: ["CLIENT", "TRACKING", "ON", "BCAST",
+                             *(word for name in itertools.islice(names, 90) for word in ("PREFIX", name))],
+    }
+    for what, request in requests.items():
+        for count in range(200):
+            client, = node.sockets(1)
+            client.sendall(encode(request()))
+            client.settimeout(0.2)  # A blocked client gets no reply.
+            reply = b""
+            with contextlib.suppress(TimeoutError):
+                while part := client.recv(MEGABYTE):
+                    reply = reply or part
+            if reply.startswith(b"-OOM"):
+                print(f"{count} clients keep {what}, and the next is refused")
+                break
+        else:
+            raise Failed(f"the node has no limit for {what}")
+    for number in range(6):
+        node.call("EVAL", "for i=1,115 do redis.call('SET', ARGV[1]..i, string.rep('x', 1e6)) end", 0, number)
+    print("six scripts have each written 115 MB beside them")

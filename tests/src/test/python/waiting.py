@@ -6,10 +6,10 @@ import resource
 import socket
 import statistics
 import time
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Iterator
 
 from rig import BOUND_SECONDS, HOST, Rig, expect_speed, peer, require_linux
-from rig.servers import Node, start_server
+from rig.servers import Node, encode, start_server
 
 MAX_IDLE_PERCENT = 2
 MAX_GROWTH = 15
@@ -30,10 +30,6 @@ IDLE: dict[str, list[list[object]]] = {
     "XREADGROUP of 1,000 streams": [[*GROUP, "STREAMS", *STREAMS, *">" * COUNT]],
     "the same with CLAIM": [[*CLAIM, "STREAMS", *STREAMS, *">" * COUNT]],
 }
-
-
-def encode(words: Sequence[object]) -> bytes:
-    return (f"*{len(words)}\r\n" + "".join(f"${len(str(word))}\r\n{word}\r\n" for word in words)).encode()
 
 
 @contextlib.contextmanager

@@ -16,6 +16,11 @@ from redis.retry import Retry
 from rig import BOUND_SECONDS, HOST, ROOT, Process, Rig, run
 
 
+def encode(words: Sequence[object]) -> bytes:
+    """A command in RESP, for a plain socket. Its words must be ASCII."""
+    return (f"*{len(words)}\r\n" + "".join(f"${len(str(word))}\r\n{word}\r\n" for word in words)).encode()
+
+
 class Server:
     """A port that speaks Redis' protocol."""
 
