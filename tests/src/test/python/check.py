@@ -28,6 +28,7 @@ GROUPS = {
         "backup": ("backup", "backup and restore under load"),
         "standby": ("standby", "a learner behind a slow link, and its promotion"),
         "runaway": ("runaway", "endless scripts of one user must not occupy the cluster"),
+        "sweep": ("sweep", "no variant of a command or of a Lua function may stall a node, or fill its heap"),
         "false-alarm": ("health", "full load and a CPU hog must not make the watchdog replace a leader"),
         "rollout": ("health", "a rolling restart that trusts /readyz, while a follower needs a slow snapshot"),
         "diff-copy": ("diffs", "a copy of all types from the diffs of the change feed, while leaders are killed"),

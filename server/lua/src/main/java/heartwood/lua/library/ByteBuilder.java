@@ -7,7 +7,10 @@ import java.util.Arrays;
 
 /** Builds a string from bytes. The meter is charged before memory is allocated. */
 final class ByteBuilder {
-  private final Meter meter;
+  /** For bytes that are appended one by one. */
+ private static final int BYTES_PER_STEP = 2;
+
+ private final Meter meter;
   private byte[] bytes = new byte[32];
   private int length;
 
@@ -23,8 +26,7 @@ final class ByteBuilder {
   }
 
   ByteBuilder append(int value) {
-    reserve(1);
-    bytes[length++] = (byte) value;
+    if (length % BYTES_PER_STEP == 0) { meter.compute(1); } reserve(1); bytes[length++] = (byte) value;
     return this;
   }
 
@@ -39,7 +41,7 @@ final class ByteBuilder {
   }
 
   ByteBuilder append(byte[] source, int from, int to) {
-    reserve(to - from);
+    meter.compute(1); reserve(to - from);
     System.arraycopy(source, from, bytes, length, to - from);
     length += to - from;
     return this;

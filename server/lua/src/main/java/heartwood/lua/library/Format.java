@@ -1,5 +1,7 @@
 package heartwood.lua.library;
 
+import heartwood.lua.runtime.Conversions;
+
 import heartwood.lua.runtime.Arguments;
 import heartwood.lua.runtime.LuaString;
 import heartwood.lua.runtime.NumberText;
@@ -9,7 +11,9 @@ import java.util.Locale;
 final class Format {
   private static final String FLAGS = "-+ #0";
 
-  private final Arguments call;
+  private static final int STEPS_PER_ITEM = 8;
+
+ private final Arguments call;
   private final LuaString format;
   private final ByteBuilder result;
   private int position;
@@ -43,8 +47,7 @@ final class Format {
         if (argument > call.count()) {
           throw call.error(argument, "no value");
         }
-        readItem();
-        convert(peek());
+        call.meter().compute(STEPS_PER_ITEM); readItem(); convert(peek());
         position++;
       }
     }
@@ -153,7 +156,7 @@ final class Format {
   private void decimal(int conversion, double number) {
     int digits = precision < 0 ? 6 : precision;
     // All digits of a double are computed: up to a thousand when its exponent is large.
-    call.meter().steps(digits + Math.abs(Math.getExponent(number)));
+    call.meter().steps(digits + Math.abs(Math.getExponent(number))); Conversions.chargeDigits(number, call.meter());
     String text =
         switch (conversion | 0x20) {
           case 'e' -> call.meter().numberText().scientific(number, digits, has('#'));

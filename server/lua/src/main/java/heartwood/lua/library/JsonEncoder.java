@@ -63,7 +63,7 @@ final class JsonEncoder {
   private long listLength(LuaTable table) {
     double max = 0;
     long count = 0;
-    for (int slot = table.nextSlot(0); slot >= 0; slot = table.nextSlot(slot + 1)) {
+    for (int slot = table.firstSlot(call.meter()); slot >= 0; slot = table.nextSlot(slot + 1)) {
       call.meter().steps(1);
       if (!(table.keyAt(slot) instanceof Double key) || key < 1 || Math.floor(key) != key) {
         return -1;
@@ -101,7 +101,7 @@ final class JsonEncoder {
   private void object(LuaTable table, int depth) {
     json.append('{');
     boolean isFirst = true;
-    for (int slot = table.nextSlot(0); slot >= 0; slot = table.nextSlot(slot + 1)) {
+    for (int slot = table.firstSlot(call.meter()); slot >= 0; slot = table.nextSlot(slot + 1)) {
       if (!isFirst) {
         json.append(',');
       }
@@ -134,9 +134,8 @@ final class JsonEncoder {
         return;
       }
     }
-    call.meter().steps(number == (int) number ? 1 : Conversions.FRACTION_STEPS);
-    json.append(
-        settings.precision == 14
+    call.meter().steps(number == (int) number ? 1 : Conversions.FRACTION_STEPS); Conversions.chargeDigits(number, call.meter());
+    call.meter().compute(settings.precision == 14 ? 0 : Conversions.FRACTION_STEPS); json.append( settings.precision == 14
             ? call.meter().numberText().of(number)
             : call.meter().numberText().general(number, settings.precision, false));
   }
@@ -144,7 +143,7 @@ final class JsonEncoder {
   private void text(LuaString text) {
     json.append('"');
     byte[] bytes = text.unsafeArray();
-    int plain = 0;
+    call.meter().compute(bytes.length / 8); int plain = 0;
     for (int i = 0; i < bytes.length; i++) {
       String escape = escape(bytes[i]);
       if (escape != null) {

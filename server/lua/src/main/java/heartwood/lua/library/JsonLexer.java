@@ -3,7 +3,6 @@ package heartwood.lua.library;
 import heartwood.lua.runtime.Conversions;
 import heartwood.lua.runtime.LuaString;
 import heartwood.lua.runtime.Meter;
-import heartwood.lua.runtime.NumberParser;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -174,7 +173,7 @@ final class JsonLexer {
     int end = numberEnd();
     meter.steps(Math.max(0, end - position) / 4);
     meter.requireFree((Conversions.PARSER_BYTES_PER_BYTE + 1L) * (end - position));
-    Double number = end < 0 ? null : NumberParser.parse(Arrays.copyOfRange(json, position, end));
+    Double number = end < 0 ? null : Conversions.parse(Arrays.copyOfRange(json, position, end), meter);
     if (number == null) {
       return fail("invalid number");
     }

@@ -10,42 +10,52 @@ import heartwood.lua.runtime.Values;
 final class MathLibrary {
   private static final double RADIANS_PER_DEGREE = Math.PI / 180;
 
-  private MathLibrary() {}
+  private static final int NEAR_EXPONENT = 18; private static final int NEAR_STEPS = 6; private static final int FAR_STEPS = 60;
+
+ private MathLibrary() {}
 
   static LuaTable create() {
     return new Functions(new LuaTable())
         .add("abs", call -> Math.abs(call.number(1)))
-        .add("acos", call -> StrictMath.acos(call.number(1)))
-        .add("asin", call -> StrictMath.asin(call.number(1)))
-        .add("atan", call -> StrictMath.atan(call.number(1)))
-        .add("atan2", call -> StrictMath.atan2(call.number(1), call.number(2)))
+        .add("acos", call -> StrictMath.acos(charged(call, 1)))
+        .add("asin", call -> StrictMath.asin(charged(call, 1)))
+        .add("atan", call -> StrictMath.atan(charged(call, 1)))
+        .add("atan2", call -> StrictMath.atan2(charged(call, 1), call.number(2)))
         .add("ceil", call -> Math.ceil(call.number(1)))
-        .add("cos", call -> StrictMath.cos(call.number(1)))
-        .add("cosh", call -> StrictMath.cosh(call.number(1)))
+        .add("cos", call -> StrictMath.cos(charged(call, 1)))
+        .add("cosh", call -> StrictMath.cosh(charged(call, 1)))
         .add("deg", call -> call.number(1) / RADIANS_PER_DEGREE)
-        .add("exp", call -> StrictMath.exp(call.number(1)))
+        .add("exp", call -> StrictMath.exp(charged(call, 1)))
         .add("floor", call -> Math.floor(call.number(1)))
-        .add("fmod", call -> call.number(1) % call.number(2))
+        .add("fmod", call -> charged(call, 1) % charged(call, 2))
         .add("frexp", MathLibrary::frexp)
         .add("ldexp", call -> ldexp(call.number(1), call.integer(2)))
-        .add("log", call -> StrictMath.log(call.number(1)))
-        .add("log10", call -> StrictMath.log10(call.number(1)))
+        .add("log", call -> StrictMath.log(charged(call, 1)))
+        .add("log10", call -> StrictMath.log10(charged(call, 1)))
         .add("max", MathLibrary::max)
         .add("min", MathLibrary::min)
-        .add("mod", call -> call.number(1) % call.number(2))
+        .add("mod", call -> charged(call, 1) % charged(call, 2))
         .add("modf", MathLibrary::modf)
-        .add("pow", call -> StrictMath.pow(call.number(1), call.number(2)))
+        .add("pow", call -> StrictMath.pow(charged(call, 1), call.number(2)))
         .add("rad", call -> call.number(1) * RADIANS_PER_DEGREE)
         .add("random", MathLibrary::random)
         .add("randomseed", MathLibrary::seed)
-        .add("sin", call -> StrictMath.sin(call.number(1)))
-        .add("sinh", call -> StrictMath.sinh(call.number(1)))
+        .add("sin", call -> StrictMath.sin(charged(call, 1)))
+        .add("sinh", call -> StrictMath.sinh(charged(call, 1)))
         .add("sqrt", call -> Math.sqrt(call.number(1)))
-        .add("tan", call -> StrictMath.tan(call.number(1)))
-        .add("tanh", call -> StrictMath.tanh(call.number(1)))
+        .add("tan", call -> StrictMath.tan(charged(call, 1)))
+        .add("tanh", call -> StrictMath.tanh(charged(call, 1)))
         .set("huge", Double.POSITIVE_INFINITY)
         .set("pi", Math.PI)
         .table();
+  }
+
+  /** An argument of a slow function. One that is far from 1 must be reduced, which takes longer. */
+  private static double charged(Arguments call, int position) {
+    double number = call.number(position);
+    boolean isFar = number != 0 && Math.abs(Math.getExponent(number)) > NEAR_EXPONENT;
+    call.meter().compute(isFar ? FAR_STEPS : NEAR_STEPS);
+    return number;
   }
 
   private static Object max(Arguments call) {

@@ -92,7 +92,7 @@ final class MessagePackEncoder {
   private boolean isList(LuaTable table) {
     int count = 0;
     double max = 0;
-    for (int slot = table.nextSlot(0); slot >= 0; slot = table.nextSlot(slot + 1)) {
+    for (int slot = table.firstSlot(meter); slot >= 0; slot = table.nextSlot(slot + 1)) {
       meter.steps(1);
       if (!(table.keyAt(slot) instanceof Double key) || key <= 0 || key.intValue() != key) {
         return false;
@@ -104,7 +104,7 @@ final class MessagePackEncoder {
   }
 
   private void list(LuaTable table, int level) {
-    int length = table.length();
+    int length = table.length(meter);
     header(length, 0x90, 16, 0xdc);
     for (int i = 1; i <= length; i++) {
       encode(table.get(i), level + 1);
@@ -113,11 +113,11 @@ final class MessagePackEncoder {
 
   private void map(LuaTable table, int level) {
     int count = 0;
-    for (int slot = table.nextSlot(0); slot >= 0; slot = table.nextSlot(slot + 1)) {
+    for (int slot = table.firstSlot(meter); slot >= 0; slot = table.nextSlot(slot + 1)) {
       count++;
     }
     header(count, 0x80, 16, 0xde);
-    for (int slot = table.nextSlot(0); slot >= 0; slot = table.nextSlot(slot + 1)) {
+    for (int slot = table.firstSlot(meter); slot >= 0; slot = table.nextSlot(slot + 1)) {
       encode(table.keyAt(slot), level + 1);
       encode(table.valueAt(slot), level + 1);
     }

@@ -1,5 +1,7 @@
 package heartwood.lua.library;
 
+import heartwood.lua.runtime.Meter;
+
 import heartwood.lua.runtime.Arguments;
 import heartwood.lua.runtime.Conversions;
 import heartwood.lua.runtime.LuaFunction;
@@ -141,8 +143,8 @@ final class StringLibrary {
   }
 
   private static byte[] copy(Arguments call, LuaString text) {
-    call.meter().string(text.length());
-    return text.toArray();
+    call.meter().string(text.length()); call.meter().compute(text.length() / 8); // The caller changes each byte.
+ return text.toArray();
   }
 
   // ---- Patterns ----
@@ -154,7 +156,7 @@ final class StringLibrary {
     if (start > text.length()) {
       start = text.length();
     }
-    if (wantsPlace && (Conversions.isTrue(call.get(4)) || isPlain(pattern))) {
+    if (wantsPlace && (Conversions.isTrue(call.get(4)) || isPlain(pattern, call.meter()))) {
       int found = indexOf(call, text, pattern, (int) start);
       return found < 0 ? null : Values.of(found + 1.0, (double) (found + pattern.length()));
     }
@@ -185,7 +187,8 @@ final class StringLibrary {
     return pattern.length() > 0 && pattern.byteAt(0) == '^';
   }
 
-  private static boolean isPlain(LuaString pattern) {
+  private static boolean isPlain(LuaString pattern, Meter meter) {
+ meter.compute(pattern.length() / 2);
     for (int i = 0; i < pattern.length(); i++) {
       if (SPECIAL.indexOf(pattern.byteAt(i)) >= 0) {
         return false;
@@ -204,17 +207,20 @@ final class StringLibrary {
         same++;
       }
       if (same == p.length) {
-        call.meter().scan(compared);
-        return i;
+        chargeSearch(call, compared); call.meter().compute(same / 8); return i;
       }
       compared += same + 1;
       if (compared > 1 << 16) {
-        call.meter().scan(compared);
+        chargeSearch(call, compared);
         compared = 0;
       }
     }
+    chargeSearch(call, compared);
+    return -1; }
+
+  private static void chargeSearch(Arguments call, int compared) {
     call.meter().scan(compared);
-    return -1;
+    call.meter().compute(compared / 6);
   }
 
   private static Object allMatches(Arguments create) {
@@ -285,8 +291,7 @@ final class StringLibrary {
 
   private static void fillIn(
       Arguments call, LuaString template, Matcher matcher, int start, int end, ByteBuilder to) {
-    int i = 0;
-    while (i < template.length()) {
+    call.meter().compute(template.length() / 4); int i = 0; while (i < template.length()) {
       int c = template.byteAt(i++);
       if (c != '%') {
         to.append(c);

@@ -17,7 +17,7 @@ final class TableLibrary {
         .add("concat", TableLibrary::concat)
         .add("foreach", TableLibrary::forEach)
         .add("foreachi", TableLibrary::forEachItem)
-        .add("getn", call -> (double) call.table(1).length())
+        .add("getn", call -> (double) call.table(1).length(call.meter()))
         .add("insert", TableLibrary::insert)
         .add("maxn", TableLibrary::maxNumber)
         .add("remove", TableLibrary::remove)
@@ -30,7 +30,7 @@ final class TableLibrary {
     LuaTable table = call.table(1);
     LuaString separator = call.string(2, LuaString.EMPTY);
     long first = call.integer(3, 1);
-    long last = call.isAbsent(4) ? table.length() : call.integer(4);
+    long last = call.isAbsent(4) ? table.length(call.meter()) : call.integer(4);
     ByteBuilder joined = new ByteBuilder(call.meter());
     for (long i = first; i <= last; i++) {
       Object value = table.get((double) i);
@@ -56,7 +56,7 @@ final class TableLibrary {
   private static @Nullable Object forEach(Arguments call) {
     LuaTable table = call.table(1);
     LuaFunction function = call.function(2);
-    for (int slot = table.nextSlot(0); slot >= 0; slot = table.nextSlot(slot + 1)) {
+    for (int slot = table.firstSlot(call.meter()); slot >= 0; slot = table.nextSlot(slot + 1)) {
       call.meter().steps(1);
       Object result = call.state().callForOne(function, table.keyAt(slot), table.valueAt(slot));
       if (result != null) {
@@ -69,7 +69,7 @@ final class TableLibrary {
   private static @Nullable Object forEachItem(Arguments call) {
     LuaTable table = call.table(1);
     LuaFunction function = call.function(2);
-    int length = table.length();
+    int length = table.length(call.meter());
     for (int i = 1; i <= length; i++) {
       call.meter().steps(1);
       Object result = call.state().callForOne(function, (double) i, table.get(i));
@@ -82,7 +82,7 @@ final class TableLibrary {
 
   private static Object insert(Arguments call) {
     LuaTable table = call.table(1);
-    int end = table.length() + 1;
+    int end = table.length(call.meter()) + 1;
     if (call.count() == 2) {
       set(call, table, end, call.get(2));
       return Values.NONE;
@@ -92,7 +92,7 @@ final class TableLibrary {
     }
     int position = (int) call.integer(2);
     end = Math.max(end, position);
-    call.meter().steps((end - (long) position) / 8);
+    call.meter().steps((end - (long) position) / 8); call.meter().compute(end - (long) position);
     for (int i = end; i > position; i--) {
       set(call, table, i, table.get(i - 1));
     }
@@ -107,7 +107,7 @@ final class TableLibrary {
   private static Object maxNumber(Arguments call) {
     LuaTable table = call.table(1);
     double max = 0;
-    for (int slot = table.nextSlot(0); slot >= 0; slot = table.nextSlot(slot + 1)) {
+    for (int slot = table.firstSlot(call.meter()); slot >= 0; slot = table.nextSlot(slot + 1)) {
       call.meter().steps(1);
       if (table.keyAt(slot) instanceof Double key && key > max) {
         max = key;
@@ -118,13 +118,13 @@ final class TableLibrary {
 
   private static @Nullable Object remove(Arguments call) {
     LuaTable table = call.table(1);
-    int length = table.length();
+    int length = table.length(call.meter());
     int position = (int) call.integer(2, length);
     if (position < 1 || position > length) {
       return Values.NONE;
     }
     Object removed = table.get(position);
-    call.meter().steps((length - position) / 8);
+    call.meter().steps((length - position) / 8); call.meter().compute(length - position);
     for (int i = position; i < length; i++) {
       set(call, table, i, table.get(i + 1));
     }
@@ -139,7 +139,7 @@ final class TableLibrary {
 
   private static Object sort(Arguments call) {
     LuaTable table = call.table(1);
-    int length = table.length();
+    int length = table.length(call.meter());
     LuaFunction order = call.isAbsent(2) ? null : call.function(2);
     new Sorter(call, table, order).sort(length);
     return Values.NONE;

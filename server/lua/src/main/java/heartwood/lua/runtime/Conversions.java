@@ -8,6 +8,8 @@ public final class Conversions {
   /** The steps charged for formatting a non-integer number. */
   public static final int FRACTION_STEPS = 16;
 
+ private static final int DIGITS_STEPS = 64; private static final int HEX_STEPS = 100;
+
   /** The bytes of a numeric string that are parsed per step charged. */
   private static final int PARSED_PER_STEP = 4;
 
@@ -48,9 +50,36 @@ public final class Conversions {
       if (string.isLong()) {
         meter.requireFree((long) PARSER_BYTES_PER_BYTE * string.length());
       }
-      return NumberParser.parse(string.unsafeArray());
+      return parse(string.unsafeArray(), meter);
     }
     return null;
+  }
+
+  /** Parses a number, and charges for the arithmetic that its digits and its exponent need. */
+  public static @Nullable Double parse(byte[] text, Meter meter) {
+    Double number = NumberParser.parse(text);
+    boolean isShortInteger = text.length <= NumberParser.SHORT_DIGITS;
+    boolean isHex = false;
+    for (byte c : text) {
+      isShortInteger &= c == '-' || (c >= '0' && c <= '9');
+      isHex |= (c | 0x20) == 'x';
+    }
+    if (!isShortInteger) {
+      int exponent = number == null ? 0 : exponentSize(number);
+      meter.compute((isHex ? HEX_STEPS : 0) + 2L * text.length + exponent / 3);
+    }
+return number;
+  }
+
+  /** Charges for finding the decimal digits of a number, which is slow for a large exponent. */
+  public static void chargeDigits(double number, Meter meter) {
+    if (number != (long) number || Math.abs(number) >= 1e14) {
+      meter.compute(DIGITS_STEPS + 2L * exponentSize(number));
+    }
+  }
+
+  private static int exponentSize(double number) {
+    return number == 0 ? 0 : Math.abs(Math.getExponent(number));
   }
 
   /** Converts a string or a number to a string. Returns null for any other value. */
@@ -62,7 +91,7 @@ public final class Conversions {
   }
 
   public static LuaString text(double number, Meter meter) {
-    meter.steps(number == (int) number ? 1 : FRACTION_STEPS);
+    meter.steps(number == (int) number ? 1 : FRACTION_STEPS); chargeDigits(number, meter);
     LuaString text =
         LuaString.wrap(meter.numberText().of(number).getBytes(StandardCharsets.US_ASCII));
     meter.string(text.length());

@@ -56,9 +56,7 @@ final class Interpreter {
               Opcode.SUBTRACT,
               Opcode.MULTIPLY,
               Opcode.DIVIDE,
-              Opcode.MODULO,
-              Opcode.POWER -> {
-            if (value(b, r, k) instanceof Double x && value(c, r, k) instanceof Double y) {
+              Opcode.MODULO -> { if (value(b, r, k) instanceof Double x && value(c, r, k) instanceof Double y) {
               r[a] = Operations.arithmetic(op, x, y);
             } else {
               frame.pc = pc;

@@ -92,8 +92,7 @@ public final class LuaString implements Comparable<LuaString> {
   public int hashCode() {
     int h = hash;
     if (h == 0) {
-      h = Arrays.hashCode(bytes) * 0x9E3779B9;
-      h ^= h >>> 15;
+      h = KeyHash.of(bytes);
       hash = h == 0 ? 1 : h;
       return hash;
     }

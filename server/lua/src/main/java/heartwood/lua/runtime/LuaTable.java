@@ -138,10 +138,11 @@ public final class LuaTable extends Numbered {
   }
 
   /** Returns a border: a key n that has a value while n + 1 has none. */
-  public int length() {
+  public int length(Meter meter) {
     int n = array.length;
     if (n > 0 && array[n - 1] == null) {
-      return border(0, n);
+      meter.compute(2);
+ return border(0, n);
     }
     if (keys.length == 0) {
       return n;
@@ -149,10 +150,10 @@ public final class LuaTable extends Numbered {
     int low = n;
     long high = n + 1L;
     while (get((int) high) != null) {
-      low = (int) high;
-      high *= 2;
+      meter.compute(4); // Also for a step of the search that follows.
+ low = (int) high; high *= 2;
       if (high > Integer.MAX_VALUE) {
-        return linearBorder();
+        return linearBorder(meter);
       }
     }
     return border(low, (int) high);
@@ -172,9 +173,7 @@ public final class LuaTable extends Numbered {
     return low;
   }
 
-  private int linearBorder() {
-    int n = 1;
-    while (get(n) != null) {
+  private int linearBorder(Meter meter) { int n = 1; while (get(n) != null) { meter.compute(2);
       n++;
     }
     return n - 1;
@@ -237,6 +236,12 @@ public final class LuaTable extends Numbered {
   }
 
   // ---- Traversal: slots of the array part, then those of the hash part ----
+
+  /** Begins a traversal of the whole table, and charges for its slots, which may all be empty. */
+  public int firstSlot(Meter meter) {
+    meter.compute(slotCount() / 4);
+    return nextSlot(0);
+  }
 
   /** Returns the first slot at or after {@code slot} that has a value, or -1 if there is none. */
   public int nextSlot(int slot) {
@@ -336,10 +341,8 @@ public final class LuaTable extends Numbered {
   /** Hashes a key for lookup. The hash never affects traversal order. */
   private static int hash(Object key) {
     if (key instanceof Double number) {
-      long bits = Double.doubleToLongBits(number + 0.0); // -0.0 and 0.0 are one key
-      int h = (int) (bits ^ (bits >>> 32)) * 0x9E3779B9;
-      return h ^ (h >>> 16);
-    }
+      return KeyHash.of(Double.doubleToLongBits(number + 0.0)); // -0.0 and 0.0 are one key
+}
     return key.hashCode();
   }
 

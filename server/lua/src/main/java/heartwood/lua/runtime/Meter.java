@@ -37,7 +37,7 @@ public final class Meter {
 
   private static final int STEPS_PER_ALLOCATION = 3;
   private static final int STEPS_PER_NATIVE_CALL = 2;
-  private static final int STEPS_PER_ERROR = 40;
+  private static final int STEPS_PER_ERROR = 40; private static final int MORE_STEPS_PER_ERROR = 100;
 
   /** The slots that a table moves in a resize for the price of one step. */
   private static final int SLOTS_PER_STEP = 2;
@@ -70,6 +70,8 @@ public final class Meter {
 
   /** The part of the limit that the host uses for other things. */
   private long hostBytes;
+
+  private boolean chargesComputing;
 
   /** The limit, less {@link #hostBytes} and {@link #bytesUsed}. */
   private long bytesLeft;
@@ -140,6 +142,18 @@ public final class Meter {
     stepsLeft -= count;
     if (stepsLeft < 0) {
       refill();
+    }
+  }
+
+  /** Turns on the charges of {@link #compute}, which logs of earlier releases do not have. */
+  public void chargeComputing() {
+    chargesComputing = true;
+  }
+
+  /** Charges for work that takes much longer than the other charges of its function say. */
+  public void compute(long count) {
+    if (chargesComputing) {
+      steps(count);
     }
   }
 
@@ -231,7 +245,7 @@ public final class Meter {
   /** Decodes a script's string for use in a message, if there is space for that. */
   public String text(LuaString string) {
     if (countsHeldBytes) {
-      steps(string.length() / Long.BYTES);
+      steps(string.length() / Long.BYTES); compute(string.length() / 2);
       requireFree((long) TEXT_BYTES_PER_BYTE * string.length());
     }
     return string.toString();
@@ -288,7 +302,7 @@ public final class Meter {
   /** Charges for throwing an error. */
   void onError() {
     if (countsHeldBytes) {
-      steps(STEPS_PER_ERROR);
+      steps(STEPS_PER_ERROR); compute(MORE_STEPS_PER_ERROR);
     }
   }
 
@@ -328,8 +342,7 @@ public final class Meter {
    */
   void onResult(@Nullable Object result) {
     if (countsHeldBytes && !(result instanceof Double) && result != Values.NONE) {
-      bytesLeft -= Sizes.SMALL_RESULT;
-    }
+      bytesLeft -= Sizes.SMALL_RESULT; if (result instanceof Values values) { compute(values.list.length); } }
   }
 
   /** Called when {@link #stepsLeft} is negative: takes more of the budget, or ends the run. */

@@ -5,7 +5,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Parses numbers like C's strtod, which Lua 5.1 uses: decimal, hexadecimal, inf and nan. */
 public final class NumberParser {
-  private NumberParser() {}
+  /** An integer with at most so many digits is exact, and needs no general parser. */
+ static final int SHORT_DIGITS = 15;
+
+ private NumberParser() {}
 
   /** Parses a number, ignoring surrounding whitespace. Returns null if the text is not a number. */
   public static @Nullable Double parse(byte[] text) {
@@ -32,7 +35,7 @@ public final class NumberParser {
     if (text[start] == '0' && end - start > 2 && (text[start + 1] | 0x20) == 'x') {
       return hexadecimal(text, start + 2, end);
     }
-    if (end - start <= 15) {
+    if (end - start <= SHORT_DIGITS) {
       long small = 0;
       int i = start;
       while (i < end && text[i] >= '0' && text[i] <= '9') {

@@ -14,7 +14,9 @@ public final class Operations {
 
   private static final int NO_OPERAND = -1;
 
-  private final LuaState state;
+  private static final int POWER_STEPS = 8;
+
+ private final LuaState state;
 
   Operations(LuaState state) {
     this.state = state;
@@ -49,7 +51,8 @@ public final class Operations {
       if (handler instanceof LuaFunction) {
         return state.callForOne(handler, value, key);
       }
-      value = handler;
+      chargeHop(key);
+value = handler;
     }
     throw state.fault("loop in gettable");
   }
@@ -77,9 +80,11 @@ public final class Operations {
         state.callForOne(handler, target, key, value);
         return;
       }
-      target = handler;
-    }
-    throw state.fault("loop in settable");
+      chargeHop(key); target = handler; } throw state.fault("loop in settable"); }
+
+  /** Charges for looking up a key again, in the next table of a chain. */
+  private void chargeHop(@Nullable Object key) {
+    state.meter().compute(key instanceof LuaString text ? 2 + text.length() / 32 : 2);
   }
 
   /**
@@ -154,8 +159,7 @@ public final class Operations {
       int op, @Nullable Object left, @Nullable Object right, int leftOperand, int rightOperand) {
     Double x = Conversions.toNumber(left, state.meter());
     Double y = x == null ? null : Conversions.toNumber(right, state.meter());
-    if (x != null && y != null) {
-      return arithmetic(op, x, y);
+    if (x != null && y != null) { state.meter().compute(op == Opcode.POWER ? POWER_STEPS : 0); return arithmetic(op, x, y);
     }
     Object handler = binaryMetamethod(left, right, Events.arithmetic(op));
     if (handler != null) {
@@ -180,7 +184,7 @@ public final class Operations {
 
   @Nullable Object length(@Nullable Object value, int operand) {
     if (value instanceof LuaTable table) {
-      return (double) table.length();
+      return (double) table.length(state.meter());
     }
     if (value instanceof LuaString string) {
       return (double) string.length();

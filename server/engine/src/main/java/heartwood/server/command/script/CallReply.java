@@ -38,6 +38,9 @@ final class CallReply implements ReplySink {
   private final List<@Nullable Object> written = new ArrayList<>(1);
   private long bytes;
   private int read;
+
+ /** Charged after the command, which would take a failed charge for its own fault. */
+ private long computingSteps;
   private @Nullable String error;
 
   CallReply(ScriptBudget budget, RespVersion version, boolean hasLargeIntegers) {
@@ -54,7 +57,7 @@ final class CallReply implements ReplySink {
   /** Charges the reply to the script's budget and returns it. */
   @Nullable Object take() {
     budget.meter().allocate(bytes);
-    budget.meter().steps(written.size());
+    budget.meter().steps(written.size()); budget.meter().compute(computingSteps);
     return next();
   }
 
@@ -216,7 +219,7 @@ final class CallReply implements ReplySink {
   }
 
   @Override
-  public void doubleValue(double value, String digits) {
+  public void doubleValue(double value, String digits) { computingSteps += digitSteps(value, digits);
     if (isResp3()) {
       add(field("double", value), BYTES_A_VALUE);
     } else {
@@ -224,8 +227,14 @@ final class CallReply implements ReplySink {
     }
   }
 
-  @Override
-  public void bool(boolean value) {
+  /** The steps for a text of {@link DoubleText}, which is slow for many digits or an exponent. */
+  static long digitSteps(double value, String digits) {
+    boolean isQuick = digits.indexOf('e') < 0 && (digits.length() <= 15 || value == (long) value);
+    long steps = isQuick ? 0 : 300 + 4L * Math.abs(Math.getExponent(value));
+    return Math.abs(value) < Double.MIN_NORMAL ? 4 * steps : steps;
+  }
+
+  @Override public void bool(boolean value) {
     if (isResp3()) {
       add(value, 0);
     } else {

@@ -116,7 +116,7 @@ final class ScriptReply {
 
   private int count(LuaTable table) {
     int count = 0;
-    for (int slot = table.nextSlot(0); slot >= 0; slot = table.nextSlot(slot + 1)) {
+    for (int slot = table.firstSlot(budget.meter()); slot >= 0; slot = table.nextSlot(slot + 1)) {
       count++;
     }
     meter.steps(count);
@@ -124,7 +124,7 @@ final class ScriptReply {
   }
 
   private void writeSlots(LuaTable table, boolean withValues) {
-    for (int slot = table.nextSlot(0); slot >= 0; slot = table.nextSlot(slot + 1)) {
+    for (int slot = table.firstSlot(budget.meter()); slot >= 0; slot = table.nextSlot(slot + 1)) {
       write(table.keyAt(slot));
       if (withValues) {
         write(table.valueAt(slot));

@@ -76,6 +76,9 @@ final class ScriptRun {
     meter = budget.meter();
     meter.setNumberText(
         keyspace.has(Feature.EXACT_SUBNORMALS) ? NumberText.EXACT : NumberText.LEGACY);
+    if (keyspace.has(Feature.CHARGED_COMPUTING)) {
+      meter.chargeComputing();
+    }
     database = keyspace.databases().selected();
     meter.watch(
         STEPS_PER_LOOK,

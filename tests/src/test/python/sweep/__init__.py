@@ -1,0 +1,46 @@
+"""Looks for requests that stop a node, among variants of every command and every function of Lua's libraries.
+
+The variants have many arguments, long ones, awkward numbers and patterns, or large keys. They run at two sizes that
+differ by ten, as a permitted user and as refused ones. The modules scripts, stalls and memory describe their methods.
+All times are CPU time of the node, without its JIT compiler.
+"""
+import fnmatch
+
+from rig import Rig, expect_speed, require_linux
+from sweep.cases import read_cases
+from sweep.memory import sweep_memory
+from sweep.report import Report
+from sweep.scripts import sweep_scripts
+from sweep.stalls import sweep_stalls
+from sweep.target import Target
+
+PARTS = ["scripts", "stalls", "memory"]
+
+
+def sweep(rig: Rig) -> None:
+    rig.option("--parts", PARTS, "what to run", choices=PARTS)
+    rig.option("--only", ["*"], "commands and functions, as in 'z*', 'client|list', 'string.*' or 'operators'")
+    rig.option("--skip", [], "the same, to leave out")
+    rig.option("--endless", 3, "how many of the slowest scripts run to their end")
+    rig.option("--rows", 15, "of each table")
+    options = rig.parse()
+    require_linux()
+
+    def is_wanted(name: str) -> bool:
+        only, skipped = (any(fnmatch.fnmatch(name, each.lower()) for each in names) for names in (options.only, options.skip))
+        return only and not skipped
+
+    target = Target(rig)
+    cases = [case for case in read_cases(target.specs) if is_wanted(case.spec.name)]
+    misses: list[str] = []
+    measured = 0
+    for part in options.parts:
+        report = Report(part, target, options.rows)
+        if part == "scripts":
+            sweep_scripts(target, cases, report, is_wanted, options.endless)
+        elif cases:
+            (sweep_stalls if part == "stalls" else sweep_memory)(target, cases, report)
+        misses += report.misses
+        measured += report.cases
+    expect_speed(measured > 0, "no case matches the options")
+    expect_speed(not misses, "\n".join([f"{len(misses)} cases have missed their target", *misses]))

@@ -1,0 +1,206 @@
+"""Reads the examples of all commands, and derives their variants. sweep-cases.txt explains its own format."""
+from __future__ import annotations
+
+import itertools
+import re
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass, field
+from typing import Any, NamedTuple
+
+from rig import ROOT, Failed
+from sweep.syntax import CLIENT, COUNTER, Argument, Command, Form, Repeat, fields, fit, options
+
+OWN_CASES = ROOT / "tests/src/test/resources/heartwood/tests/process/sweep-cases.txt"
+EXAMPLES = [OWN_CASES.with_name("pipeline-cases.txt"),
+            ROOT / "server/engine/src/test/resources/heartwood/server/command/data/write-examples.txt"]
+INTEGERS = ["-1", "2147483647", "-9223372036854775807"]
+DECIMALS = ["0.1", "1e-4900", "2.2250738585072011e-308", "1.7976931348623157e308", "0." + "3" * 4900, "1" * 4900 + "x"]
+KEYWORDS = {"km", "now", "u8", "on", "nopass", "reset"}
+
+
+class Size(NamedTuple):
+    items: int  # Arguments, or elements of a key.
+    length: int  # Bytes of a long argument.
+
+    def tenth(self) -> Size:
+        return Size(self.items // 10, self.length // 10)
+
+
+@dataclass(eq=False)
+class Spec:
+    """What the node says about a command, and what sweep-cases.txt adds."""
+
+    name: str
+    group: str
+    flags: list[str]
+    arguments: list[Argument]
+    marks: set[str] = field(default_factory=set)
+    share: float = 0  # Of the heap, which the command may keep.
+
+    def is_logged(self) -> bool:
+        return "logged" in self.marks or "write" in self.flags
+
+    def users(self) -> list[str]:
+        has_rights = self.group == "pubsub" or any(each.type == "key" for each in self.arguments)
+        return ["permitted", "no-commands", *["no-keys"] * has_rights]
+
+
+class Case(NamedTuple):
+    spec: Spec
+    given: tuple[str, ...]
+    line: str
+
+
+class Variant(NamedTuple):
+    spec: Spec
+    label: str  # The same at both sizes.
+    given: tuple[Command, ...]
+    command: Command
+    elements: int = 0  # So many are added to each key of the given commands.
+
+
+def read_specs(infos: list[Any], docs: list[Any]) -> dict[str, Spec]:
+    specs = {}
+    for info in infos:
+        doc = fields(fields(docs).get(info[0], ["group", ""]))  # Some HELP has none.
+        specs[info[0]] = Spec(info[0], doc["group"], info[2], [Argument(each) for each in doc.get("arguments", [])])
+        specs |= read_specs(info[9], doc.get("subcommands", []))
+    return specs
+
+
+def spec_of(specs: dict[str, Spec], words: Sequence[object]) -> Spec:
+    return specs.get("|".join(map(str, words[:2])).lower()) or specs[str(words[0]).lower()]
+
+
+def read_cases(specs: dict[str, Spec]) -> list[Case]:
+    """Also sets the marks and shares of the specs. Cases with the same given commands are neighbours."""
+    cases = [Case(spec, (), name.replace("|", " ")) for name, spec in specs.items() if name.endswith("|help")]
+    for file in [*EXAMPLES, OWN_CASES]:
+        given: tuple[str, ...] = ()
+        for line in file.read_text().splitlines():
+            mark, *rest = line.partition("  //")[0].split() or ["//"]
+            if mark == "given;" or mark == "given":
+                given = tuple(each for each in line.split("; ")[1:] if each != "|")
+            elif mark in ("plain", "logged"):
+                for name in rest:
+                    specs[name].marks.add(mark)
+            elif mark == "keeps":
+                for name in rest[1:]:
+                    specs[name].share = 1 / int(rest[0].removeprefix("1/"))
+            elif mark not in ("//", "lua", "skipped"):
+                first = re.sub("^[a-z]+ ", "", line.partition("  //")[0]).split("; ")[0]
+                cases.append(Case(spec_of(specs, first.split()), given, first))
+    containers = {name.partition("|")[0] for name in specs if "|" in name}
+    if missing := specs.keys() - containers - {case.spec.name for case in cases}:
+        raise Failed(f"{OWN_CASES.name} needs a case for {', '.join(sorted(missing))}")
+    return sorted(dict.fromkeys(cases), key=lambda case: case.given)
+
+
+def expand(text: str, times: int) -> str:
+    return re.sub("<<(.*?)>>", lambda part: "".join(part[1].replace("#", str(each)) for each in range(times))
+                  if "#" in part[1] else part[1] * times, text)
+
+
+def parse(line: str, size: Size) -> Command:
+    words: list[str | Repeat] = []
+    for run, quoted, bare in re.findall(r'<< (.*?) >>|"((?:\\.|[^"\\])*)"|(\S+)', line):
+        if run:
+            words.append(Repeat(tuple(run.replace("#", CLIENT + COUNTER).split()), size.items))
+        else:
+            text = expand(quoted or bare, size.items).replace("#", "1").replace("$N", str(size.items))
+            words.append(text.encode().decode("unicode_escape") if quoted else text)
+    return tuple(words)
+
+
+def describe(command: Command) -> str:
+    text = " ".join(f"[{' '.join(word.words)}]..." if isinstance(word, Repeat) else word if len(word) < 30
+                    else f"{word[:8]}...{word[-3:]}" for word in command)
+    return re.sub("[^ -~]", "?", text.replace(COUNTER, "#").replace(CLIENT, ""))
+
+
+def _variant(case: Case, size: Size, command: Command, note: str = "", elements: int = 0) -> Variant:
+    """Without given commands, a write runs on large keys that it has made itself."""
+    lines = case.given or ((case.line,) if elements and "write" in case.spec.flags else ())
+    return Variant(case.spec, describe(command) + note, tuple(parse(line, size) for line in lines), command, elements)
+
+
+def _forms(case: Case, size: Size, times: int = 0, is_distinct: bool = False) -> Iterator[tuple[Command, dict[int, str]]]:
+    """Yields the example and each of its options, with the positions and types of the arguments that are new."""
+    example, start = parse(case.line, size), case.spec.name.count("|") + 1
+    if "plain" in case.spec.marks or "<<" in case.line:
+        yield example, {}
+        return
+    values = fit(case.spec.arguments, [str(word) for word in example[start:]])
+    if values is None:
+        yield (*example, Repeat(("a",), times)) if times else example, dict.fromkeys(range(start, len(example)), "string")
+        return
+    for option in [[], *options(case.spec.arguments, values)]:
+        written = list(Form(values, option, times, is_distinct).write(case.spec.arguments))
+        new = {start + position: owner.type for position, (_, owner) in enumerate(written)
+               if owner and not (option and owner in values)}
+        if not times or not option or any(isinstance(written[position - start][0], Repeat) for position in new):
+            yield (*example[:start], *(word for word, _ in written)), new
+
+
+def _replaced(command: Command, position: int, word: str) -> Command:
+    return (*command[:position], word, *command[position + 1:])
+
+
+def _is_number(word: object) -> bool:
+    return bool(re.fullmatch(r"-?[\d.]+", str(word)))
+
+
+def small_variants(case: Case, size: Size) -> Iterator[Variant]:
+    """The example with each option, and with decimals that are hard to parse or to print."""
+    for command, new in _forms(case, size) if "<<" not in case.line else []:
+        yield _variant(case, size, command)
+        for position, kind in new.items():
+            if _is_number(command[position]):
+                for number in DECIMALS if kind != "integer" or "increment" in str(case.spec.arguments[-1].name) else DECIMALS[-1:]:
+                    yield _variant(case, size, _replaced(command, position, number))
+
+
+def data_variants(case: Case, size: Size) -> Iterator[Variant]:
+    """The example on large keys: with each option, with extreme counts and offsets, and with a key many times."""
+    if "plain" in case.spec.marks or "<<" in case.line + "".join(case.given):
+        return
+    for command, new in _forms(case, size):
+        yield _variant(case, size, command, ", large keys", size.items)
+        for position, number in itertools.product(new, INTEGERS):
+            if _is_number(command[position]):
+                yield _variant(case, size, _replaced(command, position, number), ", large keys", size.items)
+    for command, _ in _forms(case, size, 20):
+        if any(isinstance(word, Repeat) for word in command):
+            yield _variant(case, size, command, ", large keys", size.items)
+
+
+def large_variants(case: Case, size: Size) -> Iterator[Variant]:
+    """The example with many arguments, with each argument long, and with long names in its data and costly patterns."""
+    if "<<" in case.line + "".join(case.given):
+        yield _variant(case, size, parse(case.line, size))._replace(label=case.line)
+        return
+    many = (command for is_distinct in (False, True) for command, _ in _forms(case, size, size.items, is_distinct))
+    for command in dict.fromkeys(many):
+        if any(isinstance(word, Repeat) for word in command):
+            yield _variant(case, size, command)
+    tail, forms = CLIENT + "a" * size.length, list(_forms(case, size))
+    for command, new in forms:
+        for position in new:
+            word = str(command[position])
+            yield _variant(case, size, _replaced(command, position, word + ("1" * size.length if _is_number(word) else tail)))
+
+    def stretch(command: Command) -> Command:
+        return tuple(f"{word}{tail}" if position and re.fullmatch(r"[a-z]+\d?", str(word)) and word not in KEYWORDS
+                     else word for position, word in enumerate(command))
+
+    given = tuple(stretch(parse(line, size)) for line in case.given)
+    half = size.length // 2
+    for command, new in forms:
+        commands = [_replaced(stretch(command), position, pattern) for position in new if new[position] == "pattern"
+                    for pattern in ("*" + "a" * half + "b", "*a" * half + "b", "*[" + "b" * half + "]")]
+        for each in [stretch(command)] * (command is forms[0][0] and bool(given)) * ("plain" not in case.spec.marks) + commands:
+            yield Variant(case.spec, describe(each) + ", long names", given, each)
+
+
+def by_given(cases: Sequence[Case]) -> list[list[Case]]:
+    return [list(group) for _, group in itertools.groupby(cases, lambda case: case.given)]

@@ -1,0 +1,183 @@
+"""An endless script around any command or library function must end within five times the time of an empty loop.
+
+Each case loops for a number of steps, which os.clock counts. One that writes then logs its steps and passes a limit, so that
+the node discards its writes as it would those of an endless script. A case that seems too slow runs longer, and again at the
+end, when the JIT has caught up. At last the slowest cases run to their real end.
+"""
+from __future__ import annotations
+
+import collections
+import math
+import os
+import re
+from collections.abc import Callable, Iterator, Sequence
+from typing import NamedTuple
+
+from sweep.cases import OWN_CASES, Case, Size, Spec, Variant, by_given, data_variants, expand, large_variants, small_variants
+from sweep.report import Report
+from sweep.syntax import Repeat
+from sweep.target import Client, Target, encode
+
+MAX_STEPS, MAX_RATIO = 500_000_000, 5
+SIZE = Size(5_000, 50_000)  # Lua passes at most 8,000 arguments.
+FIRST_STEPS, SCREEN_SECONDS, CONFIRM_SECONDS = 100_000, 0.04, 0.25
+MISSES_A_COMMAND = 2
+LOOP = """local steps, words = tonumber(ARGV[1]), {} %s
+local start, turns = os.clock(), 1
+repeat
+  for _ = 1, turns do %s end
+  turns = math.ceil(turns * 1.5)
+until (os.clock() - start) * 1e8 >= steps
+steps = math.ceil((os.clock() - start) * 1e8)
+%s"""
+RETURN, DISCARD = "return steps", "redis.log(redis.LOG_WARNING, 'steps', steps) string.rep('x', 2^32)"
+LITERAL = re.compile(r"'[^']*'|\{[^{}]*\}|(?<![\w.])-?\d[\d.]*")
+NUMBERS = ["0.1", "-2^31", "2^31-1", "1.7976931348623157e308", "2.2250738585072011e-308", "5e-324", "'1.2345678901234567e-300'"]
+STRINGS = ["('a'):rep(L)", "('1'):rep(L)", "('\\255\\n'):rep(L/2)", "1.2345678901234567e300"]
+TABLES = [f"(function() local t = {{}} for i = 1, N do {fill} end return t end)()" for fill in (
+    "t[i] = i * 7919 % N", "t[i] = i / 7", "t[i] = 'a' .. i", "t['a' .. i] = i", "t[i] = {}",
+    "t[i + 0.5] = 1 end for key in pairs(t) do t[key] = nil", "t[2 ^ (i % 32)] = 1 t[i] = 1",
+    "t = i < 99 and setmetatable({}, {__index = t}) or t")]
+
+
+class Loop(NamedTuple):
+    """The variant has the data, and the command whose words the script gets."""
+
+    variant: Variant
+    user: str
+    before: str
+    body: str
+    size: int = 0
+
+    def label(self) -> str:
+        return self.variant.label + f", size {self.size}" * bool(self.size) + f", {self.user}" * (self.user != "permitted")
+
+
+def command_loops(cases: Sequence[Case], target: Target) -> Iterator[Loop]:
+    def loop(variant: Variant, user: str = "permitted", size: int = 0, earlier: Sequence[Sequence[object]] = ()) -> Loop:
+        calls = "".join("call(" + ",".join("'" + "".join(f"\\{ord(c):03}" for c in str(word)) + "'" for word in each) + ") "
+                        for each in earlier)
+        count = sum(len(word.words) * word.times if isinstance(word, Repeat) else 1 for word in variant.command)
+        return Loop(variant, user, "local call = redis.pcall", f"{calls}call(unpack(ARGV, 2, {count + 1}))", size)
+
+    def fitted(case: Case, size: Size) -> Iterator[Variant]:
+        for variant in large_variants(case, size):
+            width = sum(len(word.words) for word in variant.command if isinstance(word, Repeat))
+            smaller = large_variants(case, size._replace(items=size.items // max(width, 1)))
+            yield variant if width < 2 else next(each for each in smaller if each.label == variant.label)
+
+    for group in by_given([case for case in cases if "noscript" not in case.spec.flags and "plain" not in case.spec.marks]):
+        for case in group:
+            for number, variant in enumerate(small_variants(case, SIZE.tenth())):
+                yield from (loop(variant, user) for user in case.spec.users()[:None if number == 0 else 1])
+                if number == 0 and case.spec.is_logged() and not target.own_commands(variant):
+                    keys = ["DEL", *(word for each in (*variant.given, variant.command) for word in each[1:3])]
+                    yield loop(variant._replace(label=f"{variant.label}, on new keys"), earlier=[keys, *variant.given])
+            for size in SIZE.tenth(), SIZE:
+                for number, variant in enumerate(fitted(case, size)):
+                    users = case.spec.users()[:None if number == 0 and size == SIZE else 1]
+                    yield from (loop(variant, user, size.items) for user in users)
+        for size in SIZE.tenth(), SIZE:
+            yield from (loop(variant, size=size.items) for case in group for variant in data_variants(case, size))
+
+
+def library_loops(is_wanted: Callable[[str], bool]) -> Iterator[Loop]:
+    for line in re.findall("^lua (.*)", OWN_CASES.read_text(), re.MULTILINE):
+        function = re.match(r"([\w.]+)\(", line)
+        spec = Spec(function[1] if function else line, "lua", [], [])
+        if not is_wanted(spec.name if function else "operators"):
+            continue
+        literals, numbers = LITERAL.findall(line), iter(range(100))
+        body = LITERAL.sub(lambda _: f"v{next(numbers)}", line.replace(spec.name, "f", 1) if function else line)
+        forms = [(line, literals, body)]
+        for at, literal in enumerate(literals if "<<" not in line else []):
+            for other in {"'": STRINGS, "{": TABLES}.get(literal[0], NUMBERS):
+                shown = other.partition(" do ")[2].removesuffix(" end return t end)()") or other
+                forms.append((f"{line}, with {shown} for {literal}", [*literals[:at], other, *literals[at + 1:]], body))
+        if function and re.search(r"v\d+\)$", body) and "<<" not in line:
+            forms.append((f"{line}, with many more", literals, body[:-1] + ", unpack(words))"))
+        for label, values, code in forms:
+            for size in [SIZE.tenth(), SIZE] if re.search(r"<<|\b[LN]\b|words", code + "".join(values)) else [Size(0, 0)]:
+                before = f"local N, L, f = {size.items}, {size.length}, {spec.name if function else 'nil'} "
+                before += "".join(f"local v{at} = {expand(value, size.items)} " for at, value in enumerate(values))
+                before += f"for i = 1, N do words[i] = v{len(values) - 1} end " * ("words" in code)
+                statement = code if function else f"local _ = {code}"
+                guarded = re.sub(r"^f\((.*)\)$", lambda call: f"pcall(f{', ' * bool(call[1])}{call[1]})", code)
+                before += f"local function try() {statement} end local works, pcall = pcall(try), pcall"
+                both = f"if works then {statement} else {guarded if function else 'pcall(try)'} end"
+                yield Loop(Variant(spec, label, (), ()), "permitted", before, both, size.items)
+
+
+class Timer:
+    def __init__(self, target: Target) -> None:
+        self.target, self.empty_seconds = target, 60.0
+        self.clients: dict[tuple[int, str], Client] = {}
+        empty = Loop(Variant(Spec("", "", [], []), "", (), ()), "permitted", "", "")
+        self.empty_seconds = self.run(empty, 0, "while true do end")[0]
+
+    def run(self, loop: Loop, steps: int, script: str = "") -> tuple[float, int]:
+        """Returns the CPU time and the steps. A script that reaches a limit counts as having used all steps."""
+        target, key = self.target, (self.target.node.process.pid, loop.user)
+        target.prepare(loop.variant)
+        client = self.clients[key] = self.clients.get(key) or target.connect(loop.user)
+        ending = DISCARD if loop.variant.spec.is_logged() or "publish" in loop.variant.spec.name else RETURN
+        client.send(encode(("EVAL", script or LOOP % (loop.before, loop.body, ending), "0", str(steps), *loop.variant.command)))
+        with open(target.node.process.log, "rb") as log:
+            log.seek(0, os.SEEK_END)
+            began = target.cpu_seconds()
+            target.finish(client, 2 * MAX_RATIO * self.empty_seconds)
+            seconds = target.cpu_seconds() - began
+            if used := re.match(rb":(\d+)", client.head):
+                return seconds, int(used[1])
+            assert b"nothing was written" in client.head or b"NOPERM" in client.head, f"{loop.label()}: {client.head!r}"
+            if ending == DISCARD and b"2 GB" in client.head:
+                return seconds, int(target.rig.until("the steps", lambda: re.search(rb'"steps (\d+)"', log.read()), 0.0005)[1])
+        return seconds, MAX_STEPS
+
+    def ratio(self, loop: Loop, enough_seconds: float, steps: int = FIRST_STEPS) -> float:
+        """The time of a step, over that in an empty loop. A short run has overhead, so it can only show a pass."""
+        ratio = math.inf
+        while True:
+            seconds, used = self.run(loop, steps)
+            earlier, ratio = ratio, seconds / used * MAX_STEPS / self.empty_seconds
+            is_steady = ratio > 0.75 * earlier and seconds * ratio / MAX_RATIO > enough_seconds
+            if ratio <= MAX_RATIO or used >= MAX_STEPS or is_steady or seconds > enough_seconds:
+                return ratio
+            steps = 3 * used
+
+
+def sweep_scripts(target: Target, cases: Sequence[Case], report: Report, is_wanted: Callable[[str], bool], endless: int) -> None:
+    timer = Timer(target)
+    step_nanos = timer.empty_seconds / MAX_STEPS * 1e9
+    print(f"scripts: an empty loop takes {timer.empty_seconds:.2f} s, or {step_nanos:.1f} ns a step")
+    ratios: dict[Loop, float] = {}
+    for loops in library_loops(is_wanted), command_loops(cases, target):
+        for loop in loops:
+            if loop.variant.spec.name not in report.lost:
+                with report.case(loop.variant.spec.name, loop.label()):
+                    ratios[loop] = timer.ratio(loop, SCREEN_SECONDS)
+    suspects = sorted((loop for loop in ratios if ratios[loop] > MAX_RATIO), key=lambda loop: -ratios[loop])
+    print(f"scripts: {len(suspects)} of {len(ratios)} cases need a longer run")
+    missed: collections.Counter[str] = collections.Counter()
+    for loop in suspects:
+        name, screened = loop.variant.spec.name, ratios.pop(loop)
+        if missed[name] < MISSES_A_COMMAND and name not in report.lost:
+            with report.case(name, loop.label()):
+                ratios[loop] = timer.ratio(loop, CONFIRM_SECONDS, int(SCREEN_SECONDS * 1e9 / step_nanos / screened) + 1)
+                if ratios[loop] > MAX_RATIO:
+                    missed[name] += 1
+                    report.miss(f"{loop.label()}: {ratios[loop]:.1f} times an empty loop")
+    smaller = {(loop.variant.label, loop.user): ratio for loop, ratio in ratios.items() if loop.size == SIZE.tenth().items}
+    rows = []
+    for loop, ratio in ratios.items():
+        before = loop.size == SIZE.items and smaller.get((loop.variant.label, loop.user))
+        growth = f"{ratio / before:6.1f}" if before else " " * 6
+        rows.append((ratio, loop.variant.spec.name, f"{ratio * step_nanos:9.1f} {ratio:6.1f} {growth}  {loop.label()}"))
+    report.table("ns a step  ratio growth  case", rows)
+    passed = {loop.variant.spec.name: loop for loop in sorted(ratios, key=lambda loop: ratios[loop]) if ratios[loop] <= MAX_RATIO}
+    for loop in sorted(passed.values(), key=lambda loop: -ratios[loop])[:endless]:
+        with report.case(loop.variant.spec.name, f"{loop.label()}, endless"):
+            ratio = timer.run(loop, 2 * MAX_STEPS)[0] / timer.empty_seconds
+            print(f"scripts: endless: {ratio:.1f} times an empty loop, estimated at most {ratios[loop]:.1f}: {loop.label()}")
+            if ratio > MAX_RATIO:
+                report.miss(f"{loop.label()}, endless: {ratio:.1f} times an empty loop")
