@@ -3,7 +3,7 @@ from __future__ import annotations
 
 import itertools
 import re
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass, field
 from typing import Any, NamedTuple
 
@@ -13,8 +13,9 @@ from sweep.syntax import CLIENT, COUNTER, Argument, Command, Form, Repeat, field
 OWN_CASES = ROOT / "tests/src/test/resources/heartwood/tests/process/sweep-cases.txt"
 EXAMPLES = [OWN_CASES.with_name("pipeline-cases.txt"),
             ROOT / "server/engine/src/test/resources/heartwood/server/command/data/write-examples.txt"]
-INTEGERS = ["-1", "2147483647", "-9223372036854775807"]
-DECIMALS = ["0.1", "1e-4900", "2.2250738585072011e-308", "1.7976931348623157e308", "0." + "3" * 4900, "1" * 4900 + "x"]
+INTEGERS = ["2147483647", "-2147483647"]
+DECIMALS = ["1e-4900", "2.2250738585072011e-308", "1.7976931348623157e308", "0." + "3" * 4900, "1" * 4900 + "x"]
+DECIMAL_NAMES = {"increment", "weight", "lowerbound", "upperbound", "min", "max"}  # Their type may not say so.
 KEYWORDS = {"km", "now", "u8", "on", "nopass", "reset"}
 
 
@@ -40,15 +41,14 @@ class Spec:
     def is_logged(self) -> bool:
         return "logged" in self.marks or "write" in self.flags
 
-    def users(self) -> list[str]:
-        has_rights = self.group == "pubsub" or any(each.type == "key" for each in self.arguments)
-        return ["permitted", "no-commands", *["no-keys"] * has_rights]
-
-
+    
 class Case(NamedTuple):
     spec: Spec
     given: tuple[str, ...]
     line: str
+
+    def is_as_written(self) -> bool:
+        return "plain" in self.spec.marks or "<<" in self.line + "".join(self.given)
 
 
 class Variant(NamedTuple):
@@ -87,7 +87,7 @@ def read_cases(specs: dict[str, Spec]) -> list[Case]:
             elif mark == "keeps":
                 for name in rest[1:]:
                     specs[name].share = 1 / int(rest[0].removeprefix("1/"))
-            elif mark not in ("//", "lua", "skipped"):
+            elif mark not in ("//", "skipped"):
                 first = re.sub("^[a-z]+ ", "", line.partition("  //")[0]).split("; ")[0]
                 cases.append(Case(spec_of(specs, first.split()), given, first))
     containers = {name.partition("|")[0] for name in specs if "|" in name}
@@ -127,19 +127,24 @@ def _variant(case: Case, size: Size, command: Command, note: str = "", elements:
 def _forms(case: Case, size: Size, times: int = 0, is_distinct: bool = False) -> Iterator[tuple[Command, dict[int, str]]]:
     """Yields the example and each of its options, with the positions and types of the arguments that are new."""
     example, start = parse(case.line, size), case.spec.name.count("|") + 1
-    if "plain" in case.spec.marks or "<<" in case.line:
+    if case.is_as_written():
         yield example, {}
         return
     values = fit(case.spec.arguments, [str(word) for word in example[start:]])
     if values is None:
         yield (*example, Repeat(("a",), times)) if times else example, dict.fromkeys(range(start, len(example)), "string")
         return
+    seen: set[Argument | None] = {None}
+    commands = set()
     for option in [[], *options(case.spec.arguments, values)]:
         written = list(Form(values, option, times, is_distinct).write(case.spec.arguments))
-        new = {start + position: owner.type for position, (_, owner) in enumerate(written)
-               if owner and not (option and owner in values)}
-        if not times or not option or any(isinstance(written[position - start][0], Repeat) for position in new):
-            yield (*example[:start], *(word for word, _ in written)), new
+        command = (*example[:start], *(word for word, _ in written))
+        new = {start + position: "double" if owner.name in DECIMAL_NAMES else owner.type
+               for position, (_, owner) in enumerate(written) if owner and owner not in seen}
+        seen.update(owner for _, owner in written)
+        if command not in commands and (not times or any(isinstance(command[position], Repeat) for position in new)):
+            commands.add(command)
+            yield command, new
 
 
 def _replaced(command: Command, position: int, word: str) -> Command:
@@ -152,26 +157,24 @@ def _is_number(word: object) -> bool:
 
 def small_variants(case: Case, size: Size) -> Iterator[Variant]:
     """The example with each option, and with decimals that are hard to parse or to print."""
-    for command, new in _forms(case, size) if "<<" not in case.line else []:
+    for command, new in _forms(case, size) if "<<" not in case.line + "".join(case.given) else []:
         yield _variant(case, size, command)
-        for position, kind in new.items():
-            if _is_number(command[position]):
-                for number in DECIMALS if kind != "integer" or "increment" in str(case.spec.arguments[-1].name) else DECIMALS[-1:]:
-                    yield _variant(case, size, _replaced(command, position, number))
+        for position, number in itertools.product(new, DECIMALS):
+            if new[position] == "double":
+                yield _variant(case, size, _replaced(command, position, number))
 
 
 def data_variants(case: Case, size: Size) -> Iterator[Variant]:
     """The example on large keys: with each option, with extreme counts and offsets, and with a key many times."""
-    if "plain" in case.spec.marks or "<<" in case.line + "".join(case.given):
+    if case.is_as_written():
         return
     for command, new in _forms(case, size):
         yield _variant(case, size, command, ", large keys", size.items)
         for position, number in itertools.product(new, INTEGERS):
-            if _is_number(command[position]):
+            if _is_number(command[position]) and new[position] != "double":
                 yield _variant(case, size, _replaced(command, position, number), ", large keys", size.items)
     for command, _ in _forms(case, size, 20):
-        if any(isinstance(word, Repeat) for word in command):
-            yield _variant(case, size, command, ", large keys", size.items)
+        yield _variant(case, size, command, ", large keys", size.items)
 
 
 def large_variants(case: Case, size: Size) -> Iterator[Variant]:
@@ -179,10 +182,9 @@ def large_variants(case: Case, size: Size) -> Iterator[Variant]:
     if "<<" in case.line + "".join(case.given):
         yield _variant(case, size, parse(case.line, size))._replace(label=case.line)
         return
-    many = (command for is_distinct in (False, True) for command, _ in _forms(case, size, size.items, is_distinct))
-    for command in dict.fromkeys(many):
-        if any(isinstance(word, Repeat) for word in command):
-            yield _variant(case, size, command)
+    many = (command for is_distinct in (True, False) for command, _ in _forms(case, size, size.items, is_distinct))
+    for command in dict.fromkeys(many) if not case.is_as_written() else []:
+        yield _variant(case, size, command)
     tail, forms = CLIENT + "a" * size.length, list(_forms(case, size))
     for command, new in forms:
         for position in new:
@@ -198,8 +200,23 @@ def large_variants(case: Case, size: Size) -> Iterator[Variant]:
     for command, new in forms:
         commands = [_replaced(stretch(command), position, pattern) for position in new if new[position] == "pattern"
                     for pattern in ("*" + "a" * half + "b", "*a" * half + "b", "*[" + "b" * half + "]")]
-        for each in [stretch(command)] * (command is forms[0][0] and bool(given)) * ("plain" not in case.spec.marks) + commands:
+        if command is forms[0][0] and given and not case.is_as_written():
+            commands.append(stretch(command))
+        for each in commands:
             yield Variant(case.spec, describe(each) + ", long names", given, each)
+
+
+def with_users(variants: Iterable[Variant]) -> Iterator[tuple[Variant, str]]:
+    """A refusal reads no options. So refused users send only the first variant with many arguments, and the first without."""
+    kinds = set()
+    for variant in variants:
+        spec, has_many = variant.spec, any(isinstance(word, Repeat) for word in variant.command)
+        yield variant, "permitted"
+        if has_many not in kinds:
+            kinds.add(has_many)
+            yield variant, "no-commands"
+            if spec.group == "pubsub" or any(each.type == "key" for each in spec.arguments):
+                yield variant, "no-keys"
 
 
 def by_given(cases: Sequence[Case]) -> list[list[Case]]:

@@ -13,7 +13,7 @@ import time
 from collections.abc import Sequence
 
 from rig import BOUND_SECONDS, require, run
-from sweep.cases import Case, Size, Variant, by_given, large_variants
+from sweep.cases import Case, Size, Variant, by_given, large_variants, with_users
 from sweep.report import Report
 from sweep.syntax import CLIENT
 from sweep.target import HEAP_BYTES, Lost, Target, encode, exchange
@@ -22,14 +22,14 @@ CONNECTIONS = 50
 SIZE, CROWD_SIZE = Size(10_000, 1_000_000), Size(100_000, 10_000_000)
 NOISE_BYTES = 700_000
 SLACK_BYTES = 24 << 20  # For what has a small fixed cap, such as compiled scripts and the entries of logs.
+MAX_LEFT_BYTES = HEAP_BYTES // 4  # The node itself and its caches.
 IDLE_SECONDS = 0.2
 
 Request = tuple[Case, Variant, str]
 
 
 def heap_bytes(target: Target) -> int:
-    """After a checkpoint and a full collection. It speaks to the JVM as jcmd does, which is too slow to start each time."""
-    target.call("SAVE")
+    """After a full collection, without the overlay. It speaks to the JVM as jcmd does, which is too slow to start each time."""
     pid = target.node.process.pid
     if not os.path.exists(path := f"/tmp/.java_pid{pid}"):
         run("jcmd", pid, "VM.version")
@@ -38,14 +38,22 @@ def heap_bytes(target: Target) -> int:
         jvm.connect(path)
         jvm.sendall(b"1\0jcmd\0GC.run\0\0\0")
         assert jvm.recv(100).startswith(b"0"), "the JVM has refused a collection"
-    return target.info("memory", "used_memory")
+    return target.info("memory", "used_memory") - target.info("memory", "used_memory_overlay")
+
+
+def is_logged(request: Request) -> bool:
+    return request[0].spec.is_logged() and request[2] == "permitted"
 
 
 def kept_bytes(target: Target, requests: Sequence[Request]) -> int:
-    """Sends each request on a connection of its own. Returns what the heap has gained while they are still open."""
+    """Sends each request on a connection of its own. Returns what the heap has gained while they are still open.
+
+    Logged commands also change the cache of entries, so for them it returns what the heap loses when their clients leave.
+    """
     target.prepared = None
     target.prepare(requests[0][1])
-    before = heap_bytes(target)
+    others = target.info("clients", "connected_clients")
+    before = None if is_logged(requests[0]) else heap_bytes(target)
     with contextlib.ExitStack() as sockets:
         clients = [target.connect(user) for _, _, user in requests]
         for number, (client, (_, variant, _)) in enumerate(zip(clients, requests)):
@@ -59,7 +67,9 @@ def kept_bytes(target: Target, requests: Sequence[Request]) -> int:
                     break  # The others are blocked.
             if time.monotonic() > deadline:
                 raise Lost("the requests do not end")
-        return heap_bytes(target) - before
+        during = heap_bytes(target)
+    target.rig.until("the end of the clients", lambda: target.info("clients", "connected_clients") <= others, 0.005)
+    return during - (heap_bytes(target) if before is None else before)
 
 
 def keepers(target: Target, requests: Sequence[Request]) -> list[Request]:
@@ -71,13 +81,14 @@ def keepers(target: Target, requests: Sequence[Request]) -> list[Request]:
 
 def sweep_memory(target: Target, cases: Sequence[Case], report: Report) -> None:
     require("jcmd")
-    first, suspects, rows = heap_bytes(target), [], []
+    suspects: list[Request] = []
+    rows = []
     for group in by_given(cases):
-        requests = [(case, variant, user) for case in group for variant in large_variants(case, SIZE) for user in case.spec.users()]
+        requests = [(case, variant, user) for case in group for variant, user in with_users(large_variants(case, SIZE))]
         suspects += [request for request in requests if request[0].spec.share and request[2] == "permitted"]
         requests = [request for request in requests if request not in suspects]
-        for start in range(0, len(requests), CONNECTIONS):
-            batch = requests[start:start + CONNECTIONS]
+        kinds = [[request for request in requests if is_logged(request) == kind] for kind in (False, True)]
+        for batch in (kind[start:start + CONNECTIONS] for kind in kinds for start in range(0, len(kind), CONNECTIONS)):
             report.cases += len(batch) - 1
             with report.case(batch[0][0].spec.name, f"{batch[0][1].label} to {batch[-1][1].label}"):
                 suspects += keepers(target, batch)
@@ -94,4 +105,7 @@ def sweep_memory(target: Target, cases: Sequence[Case], report: Report) -> None:
     with report.case("", "the end"):
         target.prepared = None
         target.prepare(Variant(cases[0].spec, "", (), ()))
-        print(f"memory: the heap held {first >> 20} MB at first, and holds {heap_bytes(target) >> 20} MB without the clients")
+        left = heap_bytes(target)
+        print(f"memory: without the clients, the heap holds {left >> 20} MB")
+        if left > MAX_LEFT_BYTES:
+            report.miss(f"{left >> 20} MB stay without any client")

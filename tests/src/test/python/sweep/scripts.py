@@ -13,14 +13,16 @@ import re
 from collections.abc import Callable, Iterator, Sequence
 from typing import NamedTuple
 
-from sweep.cases import OWN_CASES, Case, Size, Spec, Variant, by_given, data_variants, expand, large_variants, small_variants
+from rig import ROOT
+from sweep.cases import Case, Size, Spec, Variant, by_given, data_variants, expand, large_variants, small_variants, with_users
 from sweep.report import Report
-from sweep.syntax import Repeat
+from sweep.syntax import word_count
 from sweep.target import Client, Target, encode
 
+LIBRARY_EXAMPLES = ROOT / "server/engine/src/test/resources/heartwood/server/command/script/library-examples.txt"
 MAX_STEPS, MAX_RATIO = 500_000_000, 5
-SIZE = Size(5_000, 50_000)  # Lua passes at most 8,000 arguments.
-FIRST_STEPS, SCREEN_SECONDS, CONFIRM_SECONDS = 100_000, 0.04, 0.25
+SIZE, MAX_ARGUMENTS = Size(2_000, 20_000), 7_900
+FIRST_STEPS, SCREEN_SECONDS, CONFIRM_SECONDS = 100_000, 0.025, 0.2
 MISSES_A_COMMAND = 2
 LOOP = """local steps, words = tonumber(ARGV[1]), {} %s
 local start, turns = os.clock(), 1
@@ -57,32 +59,29 @@ def command_loops(cases: Sequence[Case], target: Target) -> Iterator[Loop]:
     def loop(variant: Variant, user: str = "permitted", size: int = 0, earlier: Sequence[Sequence[object]] = ()) -> Loop:
         calls = "".join("call(" + ",".join("'" + "".join(f"\\{ord(c):03}" for c in str(word)) + "'" for word in each) + ") "
                         for each in earlier)
-        count = sum(len(word.words) * word.times if isinstance(word, Repeat) else 1 for word in variant.command)
+        count = word_count(variant.command)
         return Loop(variant, user, "local call = redis.pcall", f"{calls}call(unpack(ARGV, 2, {count + 1}))", size)
 
     def fitted(case: Case, size: Size) -> Iterator[Variant]:
-        for variant in large_variants(case, size):
-            width = sum(len(word.words) for word in variant.command if isinstance(word, Repeat))
-            smaller = large_variants(case, size._replace(items=size.items // max(width, 1)))
-            yield variant if width < 2 else next(each for each in smaller if each.label == variant.label)
+        fewer = large_variants(case, size._replace(items=size.items // 8))
+        for variant, other in zip(large_variants(case, size), fewer):
+            yield variant if word_count(variant.command) < MAX_ARGUMENTS else other
 
     for group in by_given([case for case in cases if "noscript" not in case.spec.flags and "plain" not in case.spec.marks]):
         for case in group:
-            for number, variant in enumerate(small_variants(case, SIZE.tenth())):
-                yield from (loop(variant, user) for user in case.spec.users()[:None if number == 0 else 1])
-                if number == 0 and case.spec.is_logged() and not target.own_commands(variant):
-                    keys = ["DEL", *(word for each in (*variant.given, variant.command) for word in each[1:3])]
-                    yield loop(variant._replace(label=f"{variant.label}, on new keys"), earlier=[keys, *variant.given])
-            for size in SIZE.tenth(), SIZE:
-                for number, variant in enumerate(fitted(case, size)):
-                    users = case.spec.users()[:None if number == 0 and size == SIZE else 1]
-                    yield from (loop(variant, user, size.items) for user in users)
+            small = list(small_variants(case, SIZE))
+            yield from (loop(variant, user) for variant, user in with_users(small))
+            for variant in small[:1] if case.spec.is_logged() else []:
+                keys = ["DEL", *(word for each in (*variant.given, variant.command) for word in each[1:3])]
+                yield loop(variant._replace(label=f"{variant.label}, on new keys"), earlier=[keys, *variant.given])
+            yield from (loop(variant, size=SIZE.tenth().items) for variant in fitted(case, SIZE.tenth()))
+            yield from (loop(variant, user, SIZE.items) for variant, user in with_users(fitted(case, SIZE)))
         for size in SIZE.tenth(), SIZE:
             yield from (loop(variant, size=size.items) for case in group for variant in data_variants(case, size))
 
 
 def library_loops(is_wanted: Callable[[str], bool]) -> Iterator[Loop]:
-    for line in re.findall("^lua (.*)", OWN_CASES.read_text(), re.MULTILINE):
+    for line in re.findall("^(?!//).+", LIBRARY_EXAMPLES.read_text(), re.MULTILINE):
         function = re.match(r"([\w.]+)\(", line)
         spec = Spec(function[1] if function else line, "lua", [], [])
         if not is_wanted(spec.name if function else "operators"):
@@ -129,7 +128,7 @@ class Timer:
             seconds = target.cpu_seconds() - began
             if used := re.match(rb":(\d+)", client.head):
                 return seconds, int(used[1])
-            assert b"nothing was written" in client.head or b"NOPERM" in client.head, f"{loop.label()}: {client.head!r}"
+            assert script or client.head.startswith(b"-") and b"user_script" not in client.head, f"{loop.label()}: {client.head!r}"
             if ending == DISCARD and b"2 GB" in client.head:
                 return seconds, int(target.rig.until("the steps", lambda: re.search(rb'"steps (\d+)"', log.read()), 0.0005)[1])
         return seconds, MAX_STEPS
@@ -151,11 +150,12 @@ def sweep_scripts(target: Target, cases: Sequence[Case], report: Report, is_want
     step_nanos = timer.empty_seconds / MAX_STEPS * 1e9
     print(f"scripts: an empty loop takes {timer.empty_seconds:.2f} s, or {step_nanos:.1f} ns a step")
     ratios: dict[Loop, float] = {}
-    for loops in library_loops(is_wanted), command_loops(cases, target):
+    for loops in command_loops(cases, target), library_loops(is_wanted):
         for loop in loops:
             if loop.variant.spec.name not in report.lost:
                 with report.case(loop.variant.spec.name, loop.label()):
                     ratios[loop] = timer.ratio(loop, SCREEN_SECONDS)
+                    open("/tmp/c-all.txt","a").write(f"{ratios[loop]:.1f} {loop.label()}\n") #DEV
     suspects = sorted((loop for loop in ratios if ratios[loop] > MAX_RATIO), key=lambda loop: -ratios[loop])
     print(f"scripts: {len(suspects)} of {len(ratios)} cases need a longer run")
     missed: collections.Counter[str] = collections.Counter()

@@ -7,7 +7,7 @@ from __future__ import annotations
 import time
 from collections.abc import Iterator, Sequence
 
-from sweep.cases import Case, Size, Variant, by_given, data_variants, large_variants, small_variants
+from sweep.cases import Case, Size, Variant, by_given, data_variants, large_variants, small_variants, with_users
 from sweep.report import Report
 from sweep.target import Client, Lost, Target, encode, exchange
 
@@ -29,7 +29,7 @@ def runs(cases: Sequence[Case]) -> Iterator[tuple[Variant, str, bool]]:
         for case in group:
             size = SIZE.tenth() if case.spec.is_logged() else SIZE
             yield from ((variant, "permitted", False) for variant in large_variants(case, size.tenth()))
-            yield from ((variant, user, True) for variant in large_variants(case, size) for user in case.spec.users())
+            yield from ((variant, user, True) for variant, user in with_users(large_variants(case, size)))
         for size in SIZE.tenth(), SIZE:
             yield from ((variant, "permitted", size == SIZE) for case in reads if case.given and "readonly" in case.spec.flags
                         or case.spec.group in ("history", "cluster") for variant in data_variants(case, size))

@@ -22,6 +22,10 @@ class Repeat(NamedTuple):
 Command = tuple[Union[str, Repeat], ...]
 
 
+def word_count(command: Command) -> int:
+    return sum(len(word.words) * word.times if isinstance(word, Repeat) else 1 for word in command)
+
+
 def fields(pairs: list[Any]) -> dict[str, Any]:
     return dict(zip(pairs[::2], pairs[1::2]))
 

@@ -15,7 +15,7 @@ from typing import Any
 from rig import BOUND_SECONDS, HOST, Rig
 from rig.servers import Node
 from sweep.cases import Spec, Variant, read_specs, spec_of
-from sweep.syntax import COUNTER, Command, Repeat
+from sweep.syntax import COUNTER, Command, Repeat, word_count
 
 HEAP_BYTES = 512 << 20
 USERS = {"permitted": "~* &* +@all", "no-commands": "+eval", "no-keys": "~other* &other* +@all"}
@@ -53,7 +53,7 @@ class Lost(Exception):
 def encode(*commands: Command) -> bytes:
     parts = []
     for command in commands:
-        parts.append(b"*%d\r\n" % sum(len(word.words) * word.times if isinstance(word, Repeat) else 1 for word in command))
+        parts.append(b"*%d\r\n" % word_count(command))
         parts += [_repeated(word) if isinstance(word, Repeat) else _bulk(word) for word in command]
     return b"".join(parts)
 

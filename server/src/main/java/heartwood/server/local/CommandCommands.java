@@ -23,6 +23,9 @@ import org.jspecify.annotations.Nullable;
  * COMMAND: describes the commands to clients, which use it to find keys and to suggest arguments.
  */
 final class CommandCommands {
+  /** About twice the table. The event loop writes a description for each name. */
+  private static final int MAX_NAMES = 1_000;
+
   private final CommandTable table;
 
   CommandCommands(CommandTable table) {
@@ -55,6 +58,7 @@ final class CommandCommands {
       all(args, connection, reply);
       return;
     }
+    requireFewNames(args);
     reply.array(args.count() - 2);
     for (int i = 2; i < args.count(); i++) {
       CommandSpec command = named(args, i);
@@ -68,6 +72,7 @@ final class CommandCommands {
 
   /** COMMAND DOCS [command-name ...]: leaves out unknown names. */
   private void docs(Arguments args, Connection connection, ReplySink reply) {
+    requireFewNames(args);
     List<CommandSpec> commands = new ArrayList<>();
     if (args.count() == 2) {
       commands.addAll(table.commands());
@@ -80,6 +85,14 @@ final class CommandCommands {
     }
     reply.map(commands.size());
     commands.forEach(command -> CommandDocs.write(command, reply));
+  }
+
+  private static void requireFewNames(Arguments args) {
+    int count = args.count() - 2;
+    if (count > MAX_NAMES) {
+      throw new CommandException(
+          "ERR command names: " + count + " (expected: <= " + MAX_NAMES + ")");
+    }
   }
 
   private @Nullable CommandSpec named(Arguments args, int argument) {
@@ -111,8 +124,9 @@ final class CommandCommands {
     } else if (!args.is(3, "module")) {
       throw Errors.syntax();
     } else {
+      String module = args.text(4);
       table.all().stream()
-          .filter(command -> BuiltInModule.has(args.text(4), command.facts().group()))
+          .filter(command -> BuiltInModule.has(module, command.facts().group()))
           .forEach(found::add);
     }
     reply.array(found.size());

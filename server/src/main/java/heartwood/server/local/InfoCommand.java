@@ -5,10 +5,10 @@ import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandTable;
 import heartwood.server.command.Connection;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.function.BiConsumer;
 
 /**
@@ -74,7 +74,7 @@ final class InfoCommand {
 
   /** INFO [section ...]: leaves out unknown sections. */
   private void info(Arguments args, Connection connection, ReplySink reply) {
-    Set<String> wanted = new TreeSet<>();
+    Set<String> wanted = new HashSet<>();
     for (int i = 1; i < args.count(); i++) {
       wanted.add(args.text(i).toLowerCase(Locale.ROOT));
     }

@@ -14,8 +14,10 @@ import heartwood.server.report.NodeStatistics;
 import heartwood.server.report.NodeStatistics.CommandStatistics;
 import java.time.Clock;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -95,9 +97,13 @@ final class LatencyCommands {
 
   /** LATENCY HISTOGRAM [command ...]: a container selects all of its subcommands. */
   private void histogram(Arguments args, Connection connection, ReplySink reply) {
+    Set<String> wanted = new HashSet<>();
+    for (int i = 2; i < args.count(); i++) {
+      wanted.add(args.text(i).toLowerCase(Locale.ROOT));
+    }
     List<CommandStatistics> found = new ArrayList<>();
     for (CommandStatistics command : statistics.commands()) {
-      if (command.calls() > 0 && isWanted(args, command.name())) {
+      if (command.calls() > 0 && isWanted(wanted, command.name())) {
         found.add(command);
       }
     }
@@ -118,12 +124,8 @@ final class LatencyCommands {
     }
   }
 
-  private static boolean isWanted(Arguments args, String name) {
-    boolean isWanted = args.count() == 2;
-    for (int i = 2; i < args.count(); i++) {
-      String word = args.text(i).toLowerCase(Locale.ROOT);
-      isWanted |= name.equals(word) || name.startsWith(word + "|");
-    }
-    return isWanted;
+  private static boolean isWanted(Set<String> wanted, String name) {
+    String container = name.substring(0, (name + "|").indexOf('|'));
+    return wanted.isEmpty() || wanted.contains(name) || wanted.contains(container);
   }
 }

@@ -67,9 +67,9 @@ class DeterminismTest {
           "heartwood.storage.version.CheckpointThread");
 
   /** Its random seeds decide only how long a lookup takes. */
- private static final String SEEDS_HASHES = "heartwood.lua.runtime.KeyHash";
+  private static final String SEEDS_HASHES = "heartwood.lua.runtime.KeyHash";
 
- private static final Set<String> MONOTONIC_CLOCKS =
+  private static final Set<String> MONOTONIC_CLOCKS =
       Set.of("java.lang.System.nanoTime", "heartwood.server.replication.Client.nowNanos");
 
   private static final Set<String> FORBIDDEN_METHODS =
@@ -122,7 +122,10 @@ class DeterminismTest {
     if (MONOTONIC_CLOCKS.contains(name)) {
       return !MEASURE_DURATIONS.contains(topLevelCaller(access));
     }
-    if (topLevelCaller(access).equals(SEEDS_HASHES)) { return false; } return FORBIDDEN_METHODS.contains(name)
+    if (topLevelCaller(access).equals(SEEDS_HASHES)) {
+      return false;
+    }
+    return FORBIDDEN_METHODS.contains(name)
         || (name.startsWith("java.time.") && name.endsWith(".now"))
         || FORBIDDEN_TYPES.stream().anyMatch(access.getTargetOwner()::isAssignableTo);
   }

@@ -29,7 +29,10 @@ final class BaseLibrary {
   /** The memory that the syntax tree and the compiler's buffers need for one byte of source. */
   private static final int COMPILER_BYTES_PER_SOURCE_BYTE = 96;
 
-  private static final int SMALLEST_CHUNK_BYTES = 512; private static final int STEPS_PER_CHUNK = 200; private static final int STEPS_PER_BASE_NUMBER = 64; private static final int STEPS_PER_SOURCE_BYTE = 16;
+  private static final int SMALLEST_CHUNK_BYTES = 512;
+  private static final int STEPS_PER_CHUNK = 200;
+  private static final int STEPS_PER_BASE_NUMBER = 64;
+  private static final int STEPS_PER_SOURCE_BYTE = 16;
 
   /** The maximum number of values in one call, matching Lua's stack limit. */
   static final int MAX_VALUES = 8000;
@@ -199,7 +202,8 @@ final class BaseLibrary {
     if (base < 2 || base > 36) {
       throw call.error(2, "base out of range");
     }
-    call.meter().steps(text.length() / 4); call.meter().compute(STEPS_PER_BASE_NUMBER);
+    call.meter().steps(text.length() / 4);
+    call.meter().compute(STEPS_PER_BASE_NUMBER);
     return IntegerText.parse(call.meter().text(text), base);
   }
 
@@ -231,7 +235,8 @@ final class BaseLibrary {
   }
 
   private static Object compile(LuaState state, LuaString source, String name) {
-    state.meter().steps(source.length()); state.meter().compute(STEPS_PER_CHUNK + (long) STEPS_PER_SOURCE_BYTE * source.length());
+    state.meter().steps(source.length());
+    state.meter().compute(STEPS_PER_CHUNK + (long) STEPS_PER_SOURCE_BYTE * source.length());
     state.meter().allocate((long) BYTES_PER_SOURCE_BYTE * source.length());
     state.meter().requireFree((long) COMPILER_BYTES_PER_SOURCE_BYTE * source.length());
     state.meter().expect(SMALLEST_CHUNK_BYTES + (long) BYTES_PER_SOURCE_BYTE * source.length());

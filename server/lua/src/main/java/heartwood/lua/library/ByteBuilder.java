@@ -8,9 +8,9 @@ import java.util.Arrays;
 /** Builds a string from bytes. The meter is charged before memory is allocated. */
 final class ByteBuilder {
   /** For bytes that are appended one by one. */
- private static final int BYTES_PER_STEP = 2;
+  private static final int BYTES_PER_STEP = 2;
 
- private final Meter meter;
+  private final Meter meter;
   private byte[] bytes = new byte[32];
   private int length;
 
@@ -26,7 +26,11 @@ final class ByteBuilder {
   }
 
   ByteBuilder append(int value) {
-    if (length % BYTES_PER_STEP == 0) { meter.compute(1); } reserve(1); bytes[length++] = (byte) value;
+    if (length % BYTES_PER_STEP == 0) {
+      meter.compute(1);
+    }
+    reserve(1);
+    bytes[length++] = (byte) value;
     return this;
   }
 
@@ -41,7 +45,8 @@ final class ByteBuilder {
   }
 
   ByteBuilder append(byte[] source, int from, int to) {
-    meter.compute(1); reserve(to - from);
+    meter.compute(1);
+    reserve(to - from);
     System.arraycopy(source, from, bytes, length, to - from);
     length += to - from;
     return this;

@@ -1,8 +1,7 @@
 package heartwood.lua.library;
 
-import heartwood.lua.runtime.Conversions;
-
 import heartwood.lua.runtime.Arguments;
+import heartwood.lua.runtime.Conversions;
 import heartwood.lua.runtime.LuaString;
 import heartwood.lua.runtime.NumberText;
 import java.util.Locale;
@@ -13,7 +12,7 @@ final class Format {
 
   private static final int STEPS_PER_ITEM = 8;
 
- private final Arguments call;
+  private final Arguments call;
   private final LuaString format;
   private final ByteBuilder result;
   private int position;
@@ -47,7 +46,9 @@ final class Format {
         if (argument > call.count()) {
           throw call.error(argument, "no value");
         }
-        call.meter().compute(STEPS_PER_ITEM); readItem(); convert(peek());
+        call.meter().compute(STEPS_PER_ITEM);
+        readItem();
+        convert(peek());
         position++;
       }
     }
@@ -156,7 +157,8 @@ final class Format {
   private void decimal(int conversion, double number) {
     int digits = precision < 0 ? 6 : precision;
     // All digits of a double are computed: up to a thousand when its exponent is large.
-    call.meter().steps(digits + Math.abs(Math.getExponent(number))); Conversions.chargeDigits(number, call.meter());
+    call.meter().steps(digits + Math.abs(Math.getExponent(number)));
+    Conversions.chargeDigits(number, call.meter());
     String text =
         switch (conversion | 0x20) {
           case 'e' -> call.meter().numberText().scientific(number, digits, has('#'));

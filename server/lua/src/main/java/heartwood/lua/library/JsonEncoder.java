@@ -134,8 +134,11 @@ final class JsonEncoder {
         return;
       }
     }
-    call.meter().steps(number == (int) number ? 1 : Conversions.FRACTION_STEPS); Conversions.chargeDigits(number, call.meter());
-    call.meter().compute(settings.precision == 14 ? 0 : Conversions.FRACTION_STEPS); json.append( settings.precision == 14
+    call.meter().steps(number == (int) number ? 1 : Conversions.FRACTION_STEPS);
+    Conversions.chargeDigits(number, call.meter());
+    call.meter().compute(settings.precision == 14 ? 0 : Conversions.FRACTION_STEPS);
+    json.append(
+        settings.precision == 14
             ? call.meter().numberText().of(number)
             : call.meter().numberText().general(number, settings.precision, false));
   }
@@ -143,7 +146,8 @@ final class JsonEncoder {
   private void text(LuaString text) {
     json.append('"');
     byte[] bytes = text.unsafeArray();
-    call.meter().compute(bytes.length / 8); int plain = 0;
+    call.meter().compute(bytes.length / 8);
+    int plain = 0;
     for (int i = 0; i < bytes.length; i++) {
       String escape = escape(bytes[i]);
       if (escape != null) {

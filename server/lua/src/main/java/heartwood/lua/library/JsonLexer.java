@@ -173,7 +173,8 @@ final class JsonLexer {
     int end = numberEnd();
     meter.steps(Math.max(0, end - position) / 4);
     meter.requireFree((Conversions.PARSER_BYTES_PER_BYTE + 1L) * (end - position));
-    Double number = end < 0 ? null : Conversions.parse(Arrays.copyOfRange(json, position, end), meter);
+    Double number =
+        end < 0 ? null : Conversions.parse(Arrays.copyOfRange(json, position, end), meter);
     if (number == null) {
       return fail("invalid number");
     }

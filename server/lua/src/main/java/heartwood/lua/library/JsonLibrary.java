@@ -47,7 +47,8 @@ final class JsonLibrary {
 
   private static Object newLibrary(Arguments call) {
     JsonSettings own = new JsonSettings();
-    call.meter().allocate(2000); call.meter().compute(100);
+    call.meter().allocate(2000);
+    call.meter().compute(100);
     return new JsonLibrary(any -> own).table();
   }
 

@@ -283,12 +283,14 @@ final class Matcher {
     }
     do {
       if (p >= pattern.length) {
-        meter.compute((p - start) / 4); throw call.error("malformed pattern (missing ']')");
+        meter.compute((p - start) / 4);
+        throw call.error("malformed pattern (missing ']')");
       }
       if (pattern[p++] == '%') {
         p++;
       }
-    } while (p >= pattern.length || pattern[p] != ']'); meter.compute((p - start) / 4);
+    } while (p >= pattern.length || pattern[p] != ']');
+    meter.compute((p - start) / 4);
     return p + 1;
   }
 

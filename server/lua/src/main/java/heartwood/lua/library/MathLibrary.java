@@ -10,9 +10,11 @@ import heartwood.lua.runtime.Values;
 final class MathLibrary {
   private static final double RADIANS_PER_DEGREE = Math.PI / 180;
 
-  private static final int NEAR_EXPONENT = 18; private static final int NEAR_STEPS = 6; private static final int FAR_STEPS = 60;
+  private static final int NEAR_EXPONENT = 18;
+  private static final int NEAR_STEPS = 6;
+  private static final int FAR_STEPS = 60;
 
- private MathLibrary() {}
+  private MathLibrary() {}
 
   static LuaTable create() {
     return new Functions(new LuaTable())

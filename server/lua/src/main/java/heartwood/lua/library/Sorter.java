@@ -99,7 +99,8 @@ final class Sorter {
   }
 
   private boolean isLess(@Nullable Object a, @Nullable Object b) {
-    call.meter().steps(1); call.meter().compute(2);
+    call.meter().steps(1);
+    call.meter().compute(2);
     return order == null
         ? call.state().operations().isLess(a, b)
         : Conversions.isTrue(call.state().callForOne(order, a, b));

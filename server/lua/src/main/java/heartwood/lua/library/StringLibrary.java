@@ -1,12 +1,11 @@
 package heartwood.lua.library;
 
-import heartwood.lua.runtime.Meter;
-
 import heartwood.lua.runtime.Arguments;
 import heartwood.lua.runtime.Conversions;
 import heartwood.lua.runtime.LuaFunction;
 import heartwood.lua.runtime.LuaString;
 import heartwood.lua.runtime.LuaTable;
+import heartwood.lua.runtime.Meter;
 import heartwood.lua.runtime.NativeFunction;
 import heartwood.lua.runtime.Values;
 import org.jspecify.annotations.Nullable;
@@ -143,8 +142,9 @@ final class StringLibrary {
   }
 
   private static byte[] copy(Arguments call, LuaString text) {
-    call.meter().string(text.length()); call.meter().compute(text.length() / 8); // The caller changes each byte.
- return text.toArray();
+    call.meter().string(text.length());
+    call.meter().compute(text.length() / 8); // The caller changes each byte.
+    return text.toArray();
   }
 
   // ---- Patterns ----
@@ -188,7 +188,7 @@ final class StringLibrary {
   }
 
   private static boolean isPlain(LuaString pattern, Meter meter) {
- meter.compute(pattern.length() / 2);
+    meter.compute(pattern.length() / 2);
     for (int i = 0; i < pattern.length(); i++) {
       if (SPECIAL.indexOf(pattern.byteAt(i)) >= 0) {
         return false;
@@ -207,7 +207,9 @@ final class StringLibrary {
         same++;
       }
       if (same == p.length) {
-        chargeSearch(call, compared); call.meter().compute(same / 8); return i;
+        chargeSearch(call, compared);
+        call.meter().compute(same / 8);
+        return i;
       }
       compared += same + 1;
       if (compared > 1 << 16) {
@@ -216,7 +218,8 @@ final class StringLibrary {
       }
     }
     chargeSearch(call, compared);
-    return -1; }
+    return -1;
+  }
 
   private static void chargeSearch(Arguments call, int compared) {
     call.meter().scan(compared);
@@ -291,7 +294,9 @@ final class StringLibrary {
 
   private static void fillIn(
       Arguments call, LuaString template, Matcher matcher, int start, int end, ByteBuilder to) {
-    call.meter().compute(template.length() / 4); int i = 0; while (i < template.length()) {
+    call.meter().compute(template.length() / 4);
+    int i = 0;
+    while (i < template.length()) {
       int c = template.byteAt(i++);
       if (c != '%') {
         to.append(c);

@@ -92,7 +92,8 @@ final class TableLibrary {
     }
     int position = (int) call.integer(2);
     end = Math.max(end, position);
-    call.meter().steps((end - (long) position) / 8); call.meter().compute(end - (long) position);
+    call.meter().steps((end - (long) position) / 8);
+    call.meter().compute(end - (long) position);
     for (int i = end; i > position; i--) {
       set(call, table, i, table.get(i - 1));
     }
@@ -124,7 +125,8 @@ final class TableLibrary {
       return Values.NONE;
     }
     Object removed = table.get(position);
-    call.meter().steps((length - position) / 8); call.meter().compute(length - position);
+    call.meter().steps((length - position) / 8);
+    call.meter().compute(length - position);
     for (int i = position; i < length; i++) {
       set(call, table, i, table.get(i + 1));
     }

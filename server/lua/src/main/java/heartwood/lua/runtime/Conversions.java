@@ -8,7 +8,8 @@ public final class Conversions {
   /** The steps charged for formatting a non-integer number. */
   public static final int FRACTION_STEPS = 16;
 
- private static final int DIGITS_STEPS = 64; private static final int HEX_STEPS = 100;
+  private static final int DIGITS_STEPS = 64;
+  private static final int HEX_STEPS = 100;
 
   /** The bytes of a numeric string that are parsed per step charged. */
   private static final int PARSED_PER_STEP = 4;
@@ -68,7 +69,7 @@ public final class Conversions {
       int exponent = number == null ? 0 : exponentSize(number);
       meter.compute((isHex ? HEX_STEPS : 0) + 2L * text.length + exponent / 3);
     }
-return number;
+    return number;
   }
 
   /** Charges for finding the decimal digits of a number, which is slow for a large exponent. */
@@ -91,7 +92,8 @@ return number;
   }
 
   public static LuaString text(double number, Meter meter) {
-    meter.steps(number == (int) number ? 1 : FRACTION_STEPS); chargeDigits(number, meter);
+    meter.steps(number == (int) number ? 1 : FRACTION_STEPS);
+    chargeDigits(number, meter);
     LuaString text =
         LuaString.wrap(meter.numberText().of(number).getBytes(StandardCharsets.US_ASCII));
     meter.string(text.length());

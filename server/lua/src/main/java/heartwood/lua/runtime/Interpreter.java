@@ -52,11 +52,8 @@ final class Interpreter {
           case Opcode.SET_CELL -> cell(r[a]).value = value(b, r, k);
           case Opcode.GET_UPVALUE -> r[a] = frame.closure.upvalues[b].value;
           case Opcode.SET_UPVALUE -> frame.closure.upvalues[a].value = value(b, r, k);
-          case Opcode.ADD,
-              Opcode.SUBTRACT,
-              Opcode.MULTIPLY,
-              Opcode.DIVIDE,
-              Opcode.MODULO -> { if (value(b, r, k) instanceof Double x && value(c, r, k) instanceof Double y) {
+          case Opcode.ADD, Opcode.SUBTRACT, Opcode.MULTIPLY, Opcode.DIVIDE, Opcode.MODULO -> {
+            if (value(b, r, k) instanceof Double x && value(c, r, k) instanceof Double y) {
               r[a] = Operations.arithmetic(op, x, y);
             } else {
               frame.pc = pc;

@@ -26,9 +26,9 @@ public final class LuaState {
   private static final int VALUES_PER_STEP = 8;
 
   /** For a call that Java code makes, such as pcall, a metamethod or a comparison of a sort. */
- private static final int STEPS_PER_CALLBACK = 4;
+  private static final int STEPS_PER_CALLBACK = 4;
 
- /** The number of message characters converted per step charged. */
+  /** The number of message characters converted per step charged. */
   private static final int CHARACTERS_PER_STEP = 8;
 
   final LuaTable globals;
@@ -132,7 +132,10 @@ public final class LuaState {
       list[0] = function;
       System.arraycopy(arguments, 0, list, 1, arguments.length);
     }
-    meter.compute(STEPS_PER_CALLBACK + list.length / 2); enterNative(); Object result; javaRoots.push(list);
+    meter.compute(STEPS_PER_CALLBACK + list.length / 2);
+    enterNative();
+    Object result;
+    javaRoots.push(list);
     long outer = meter.enterScript();
     try {
       if (callee instanceof Closure closure) {
@@ -215,7 +218,8 @@ public final class LuaState {
   /** Charges for a long list of values, because each frame keeps its own copy. */
   void chargeArguments(int count) {
     if (count >= VALUES_PER_STEP) {
-      meter.steps(count / VALUES_PER_STEP); meter.compute(count / 2);
+      meter.steps(count / VALUES_PER_STEP);
+      meter.compute(count / 2);
       meter.allocate((long) Sizes.ARRAY_SLOT * count);
       meter.expect((long) Sizes.NUMBER * count);
     }
@@ -352,7 +356,8 @@ public final class LuaState {
   public String where(int level) {
     int rest = level;
     for (Frame frame = current.frame; frame != null; frame = frame.caller) {
-      meter.compute(1); if (rest < frame.natives) {
+      meter.compute(1);
+      if (rest < frame.natives) {
         return "";
       }
       rest -= frame.natives;

@@ -142,7 +142,7 @@ public final class LuaTable extends Numbered {
     int n = array.length;
     if (n > 0 && array[n - 1] == null) {
       meter.compute(2);
- return border(0, n);
+      return border(0, n);
     }
     if (keys.length == 0) {
       return n;
@@ -151,7 +151,8 @@ public final class LuaTable extends Numbered {
     long high = n + 1L;
     while (get((int) high) != null) {
       meter.compute(4); // Also for a step of the search that follows.
- low = (int) high; high *= 2;
+      low = (int) high;
+      high *= 2;
       if (high > Integer.MAX_VALUE) {
         return linearBorder(meter);
       }
@@ -173,7 +174,10 @@ public final class LuaTable extends Numbered {
     return low;
   }
 
-  private int linearBorder(Meter meter) { int n = 1; while (get(n) != null) { meter.compute(2);
+  private int linearBorder(Meter meter) {
+    int n = 1;
+    while (get(n) != null) {
+      meter.compute(2);
       n++;
     }
     return n - 1;
@@ -342,7 +346,7 @@ public final class LuaTable extends Numbered {
   private static int hash(Object key) {
     if (key instanceof Double number) {
       return KeyHash.of(Double.doubleToLongBits(number + 0.0)); // -0.0 and 0.0 are one key
-}
+    }
     return key.hashCode();
   }
 

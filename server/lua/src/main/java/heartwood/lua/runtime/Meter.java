@@ -37,7 +37,8 @@ public final class Meter {
 
   private static final int STEPS_PER_ALLOCATION = 3;
   private static final int STEPS_PER_NATIVE_CALL = 2;
-  private static final int STEPS_PER_ERROR = 40; private static final int MORE_STEPS_PER_ERROR = 100;
+  private static final int STEPS_PER_ERROR = 40;
+  private static final int MORE_STEPS_PER_ERROR = 100;
 
   /** The slots that a table moves in a resize for the price of one step. */
   private static final int SLOTS_PER_STEP = 2;
@@ -245,7 +246,8 @@ public final class Meter {
   /** Decodes a script's string for use in a message, if there is space for that. */
   public String text(LuaString string) {
     if (countsHeldBytes) {
-      steps(string.length() / Long.BYTES); compute(string.length() / 2);
+      steps(string.length() / Long.BYTES);
+      compute(string.length() / 2);
       requireFree((long) TEXT_BYTES_PER_BYTE * string.length());
     }
     return string.toString();
@@ -302,7 +304,8 @@ public final class Meter {
   /** Charges for throwing an error. */
   void onError() {
     if (countsHeldBytes) {
-      steps(STEPS_PER_ERROR); compute(MORE_STEPS_PER_ERROR);
+      steps(STEPS_PER_ERROR);
+      compute(MORE_STEPS_PER_ERROR);
     }
   }
 
@@ -342,7 +345,11 @@ public final class Meter {
    */
   void onResult(@Nullable Object result) {
     if (countsHeldBytes && !(result instanceof Double) && result != Values.NONE) {
-      bytesLeft -= Sizes.SMALL_RESULT; if (result instanceof Values values) { compute(values.list.length); } }
+      bytesLeft -= Sizes.SMALL_RESULT;
+      if (result instanceof Values values) {
+        compute(values.list.length);
+      }
+    }
   }
 
   /** Called when {@link #stepsLeft} is negative: takes more of the budget, or ends the run. */

@@ -6,9 +6,9 @@ import org.jspecify.annotations.Nullable;
 /** Parses numbers like C's strtod, which Lua 5.1 uses: decimal, hexadecimal, inf and nan. */
 public final class NumberParser {
   /** An integer with at most so many digits is exact, and needs no general parser. */
- static final int SHORT_DIGITS = 15;
+  static final int SHORT_DIGITS = 15;
 
- private NumberParser() {}
+  private NumberParser() {}
 
   /** Parses a number, ignoring surrounding whitespace. Returns null if the text is not a number. */
   public static @Nullable Double parse(byte[] text) {

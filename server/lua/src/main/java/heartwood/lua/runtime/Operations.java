@@ -16,7 +16,7 @@ public final class Operations {
 
   private static final int POWER_STEPS = 8;
 
- private final LuaState state;
+  private final LuaState state;
 
   Operations(LuaState state) {
     this.state = state;
@@ -52,7 +52,7 @@ public final class Operations {
         return state.callForOne(handler, value, key);
       }
       chargeHop(key);
-value = handler;
+      value = handler;
     }
     throw state.fault("loop in gettable");
   }
@@ -80,7 +80,11 @@ value = handler;
         state.callForOne(handler, target, key, value);
         return;
       }
-      chargeHop(key); target = handler; } throw state.fault("loop in settable"); }
+      chargeHop(key);
+      target = handler;
+    }
+    throw state.fault("loop in settable");
+  }
 
   /** Charges for looking up a key again, in the next table of a chain. */
   private void chargeHop(@Nullable Object key) {
@@ -159,7 +163,9 @@ value = handler;
       int op, @Nullable Object left, @Nullable Object right, int leftOperand, int rightOperand) {
     Double x = Conversions.toNumber(left, state.meter());
     Double y = x == null ? null : Conversions.toNumber(right, state.meter());
-    if (x != null && y != null) { state.meter().compute(op == Opcode.POWER ? POWER_STEPS : 0); return arithmetic(op, x, y);
+    if (x != null && y != null) {
+      state.meter().compute(op == Opcode.POWER ? POWER_STEPS : 0);
+      return arithmetic(op, x, y);
     }
     Object handler = binaryMetamethod(left, right, Events.arithmetic(op));
     if (handler != null) {

@@ -23,6 +23,9 @@ final class CallReply implements ReplySink {
   private static final LuaString ERR = LuaString.of("err");
   private static final int BYTES_A_VALUE = 64;
 
+  /** An error is thrown and counted, and a refusal also goes to ACL LOG. */
+  private static final int STEPS_AN_ERROR = 300;
+
   /** The start of an aggregate; its values follow. */
   private record Begin(Kind kind, int count) {}
 
@@ -39,8 +42,9 @@ final class CallReply implements ReplySink {
   private long bytes;
   private int read;
 
- /** Charged after the command, which would take a failed charge for its own fault. */
- private long computingSteps;
+  /** Charged after the command, which would take a failed charge for its own fault. */
+  private long computingSteps;
+
   private @Nullable String error;
 
   CallReply(ScriptBudget budget, RespVersion version, boolean hasLargeIntegers) {
@@ -57,7 +61,8 @@ final class CallReply implements ReplySink {
   /** Charges the reply to the script's budget and returns it. */
   @Nullable Object take() {
     budget.meter().allocate(bytes);
-    budget.meter().steps(written.size()); budget.meter().compute(computingSteps);
+    budget.meter().steps(written.size());
+    budget.meter().compute(computingSteps);
     return next();
   }
 
@@ -132,6 +137,7 @@ final class CallReply implements ReplySink {
 
   @Override
   public void error(String message) {
+    computingSteps += STEPS_AN_ERROR;
     error = written.isEmpty() ? message : null;
     add(errorTable(message), BYTES_A_VALUE + message.length());
   }
@@ -219,7 +225,8 @@ final class CallReply implements ReplySink {
   }
 
   @Override
-  public void doubleValue(double value, String digits) { computingSteps += digitSteps(value, digits);
+  public void doubleValue(double value, String digits) {
+    computingSteps += digitSteps(value, digits);
     if (isResp3()) {
       add(field("double", value), BYTES_A_VALUE);
     } else {
@@ -234,7 +241,8 @@ final class CallReply implements ReplySink {
     return Math.abs(value) < Double.MIN_NORMAL ? 4 * steps : steps;
   }
 
-  @Override public void bool(boolean value) {
+  @Override
+  public void bool(boolean value) {
     if (isResp3()) {
       add(value, 0);
     } else {

@@ -35,10 +35,12 @@ final class RedisLibrary {
   private static final int LOG_WARNING = 3;
   private static final int MAX_LOGGED_BYTES = 1024;
 
- /** A command may hash an argument several times, or match it against the rules of its user. */
- private static final int ARGUMENT_BYTES_A_STEP = 2;
+  private static final int STEPS_AN_ARGUMENT = 20;
 
- private static final int STEPS_A_DIGEST = 40;
+  /** A command may hash a long name several times. */
+  private static final int STEPS_A_BYTE = 2;
+
+  private static final int STEPS_A_DIGEST = 40;
 
   private static final int REPL_AOF = 1;
   private static final int REPL_REPLICA = 2;
@@ -167,11 +169,14 @@ final class RedisLibrary {
       if (value instanceof LuaString text) {
         words[i] = text.unsafeArray();
       } else if (value instanceof Double number) {
-        String digits = text(number); call.meter().compute(CallReply.digitSteps(number, digits)); words[i] = digits.getBytes(StandardCharsets.US_ASCII);
+        String digits = text(number);
+        call.meter().compute(CallReply.digitSteps(number, digits));
+        words[i] = digits.getBytes(StandardCharsets.US_ASCII);
       } else {
         throw raised(call, "ERR Lua redis lib command arguments must be strings or integers");
       }
-      call.meter().string(words[i].length); call.meter().compute(words[i].length / ARGUMENT_BYTES_A_STEP);
+      call.meter().string(words[i].length);
+      call.meter().compute(STEPS_AN_ARGUMENT + (long) STEPS_A_BYTE * words[i].length);
     }
     return heartwood.server.command.Arguments.of(words);
   }
@@ -236,7 +241,8 @@ final class RedisLibrary {
     }
     LuaString text = Conversions.toLuaString(call.get(1), call.meter());
     byte[] bytes = text == null ? new byte[0] : text.unsafeArray();
-    call.meter().steps(bytes.length / 4); call.meter().compute(STEPS_A_DIGEST);
+    call.meter().steps(bytes.length / 4);
+    call.meter().compute(STEPS_A_DIGEST);
     return LuaString.of(Sha1.hex(Sha1.of(bytes, 0, bytes.length)));
   }
 

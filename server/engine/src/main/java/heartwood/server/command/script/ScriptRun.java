@@ -247,6 +247,7 @@ final class ScriptRun {
     budget.beforeCall(args.count());
     CallReply reply = new CallReply(budget, version, keyspace.has(Feature.LARGE_INTEGERS));
     CommandSpec spec = lookup(args);
+    meter.compute(spec == null ? 0 : CommandSteps.of(spec, args.count()));
     if (spec != null && !spec.accepts(args.count())) {
       reply.error("ERR Wrong number of args calling Redis command from script");
     } else if (spec != null && isForbidden(spec)) {

@@ -19,6 +19,7 @@ final class SharedBudget implements ScriptBudget, RevisionMeter.ScriptMemory {
 
   private static final int STEPS_AN_ARGUMENT = 10;
   private static final int WRITTEN_BYTES_A_STEP = 4;
+  private static final int STEPS_A_WRITE = 40;
 
   /** The sink does not charge for the header of an array, and a script can nest many. */
   private static final int BYTES_A_VALUE = 16;
@@ -30,6 +31,7 @@ final class SharedBudget implements ScriptBudget, RevisionMeter.ScriptMemory {
   private final RevisionMeter revision;
   private final Meter meter;
   private long paidBytes;
+  private long paidWrites;
 
   /** What the revision's meter holds for the reply of the running command. */
   private long replyBytes;
@@ -40,6 +42,7 @@ final class SharedBudget implements ScriptBudget, RevisionMeter.ScriptMemory {
     long limitBytes = revision.limitBytes() / (keyspace.isWriting() ? 1 : READS_A_BUDGET);
     meter = Meter.ofHeldBytes(MAX_STEPS, limitBytes);
     paidBytes = keyspace.writer().writtenBytes();
+    paidWrites = keyspace.writer().writeCount();
     meter.setHostBytes(revision.heldBytes());
     revision.setScript(this);
   }
@@ -73,6 +76,8 @@ final class SharedBudget implements ScriptBudget, RevisionMeter.ScriptMemory {
   public void afterCall() {
     long bytes = keyspace.writer().writtenBytes();
     meter.steps((bytes - paidBytes) / WRITTEN_BYTES_A_STEP);
+    meter.compute(STEPS_A_WRITE * (keyspace.writer().writeCount() - paidWrites));
+    paidWrites = keyspace.writer().writeCount();
     paidBytes = bytes;
     meter.scan(replyBytes);
     revision.release(replyBytes);

@@ -8,6 +8,7 @@ import heartwood.server.types.zset.ScorePoint;
 import heartwood.server.types.zset.ScoredMember;
 import heartwood.server.types.zset.SortedSetRangeCommands;
 import heartwood.server.types.zset.SortedSetValue;
+import heartwood.server.version.Feature;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -22,6 +23,9 @@ final class GeoSearch {
 
   /** The memory that a place needs besides its member's bytes. */
   private static final int PLACE_BYTES = 128;
+
+  /** What the search for both ends of a cell costs in a large set. */
+  private static final int ROWS_A_CELL = 8;
 
   private record Place(ScoredMember member, GeoPoint point, double metres) {}
 
@@ -49,6 +53,9 @@ final class GeoSearch {
   }
 
   private void scan(GeoCell cell, GeoArea area, SortedSetValue set) {
+    if (keyspace.has(Feature.CHARGED_COMPUTING) && set.size() > MEMBERS_A_PORTION) {
+      keyspace.budget().willVisit(ROWS_A_CELL);
+    }
     long from = set.rank(ScorePoint.ofScore(cell.firstScore(), false));
     long to = set.rank(ScorePoint.ofScore(cell.endScore(), false));
     long portion = request.enough() == Long.MAX_VALUE ? to - from : MEMBERS_A_PORTION;

@@ -1,0 +1,94 @@
+package heartwood.server.command.script;
+
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import heartwood.server.command.data.SteppedServer;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Slow work costs more steps from cluster version 7 on. {@code tests/check sweep} times it. */
+class ComputingStepsTest extends SteppedServer {
+  private static final String VALUES =
+      """
+      local long, list, emptied = ('a'):rep(8000), {}, {}
+      for i = 1, 8000 do list[i] = i emptied[i + 0.5] = 1 end
+      for key in pairs(emptied) do emptied[key] = nil end
+      local chain = {} for i = 1, 90 do chain = setmetatable({}, {__index = chain}) end
+      redis.call('ZADD', 'z', '1.2345678901234567e-300', 'a')
+      """;
+
+  /** The steps of version 6 are those of release 0.5.0. */
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = ';',
+      quoteCharacter = '"',
+      textBlock =
+          """
+          ('a'):find(long)                  ; 0 ; 2000
+          long:upper()                      ; 0 ; 1000
+          long:format()                     ; 0 ; 2000
+          tostring(5e-324)                  ; 0 ; 1000
+          tonumber('1.2345e-300')           ; 0 ; 200
+          cjson.decode('1.2345e-300')       ; 0 ; 200
+          math.sin(1e300)                   ; 0 ; 50
+          loadstring('return')              ; 0 ; 200
+          table.maxn(emptied)               ; 0 ; 1000
+          table.remove(list, 1)             ; 0 ; 8000
+          unpack(list, 1, 4000)             ; 0 ; 4000
+          chain.absent                      ; 0 ; 100
+          pcall(error)                      ; 0 ; 100
+          redis.call('GET', long)           ; 0 ; 4000
+          redis.call('ECHO', 5e-324)        ; 0 ; 4000
+          redis.call('ZSCORE', 'z', 'a')    ; 0 ; 4000
+          """)
+  void slowWorkIsChargedFromVersion7(String expression, long oldSteps, long minSteps) {
+    store.takeRules(6);
+    assertThat(stepsOf(expression)).isEqualTo(oldSteps);
+
+    store.takeRules(7);
+    assertThat(stepsOf(expression)).isGreaterThan(minSteps);
+  }
+
+  private long stepsOf(String expression) {
+    String script = "local start = os.clock() local _ = %s return (os.clock() - start) * 1e8 + 0.5";
+    return Long.parseLong(eval(VALUES + script.formatted(expression)));
+  }
+
+  @Test
+  void everyFunctionHasAnExampleForTheSweep() throws IOException {
+    store.takeRules(7);
+    String names =
+        eval(
+            """
+            local names = {}
+            local function add(prefix, library)
+              for name, value in pairs(library) do
+                if type(value) == 'function' then table.insert(names, prefix .. name) end
+                local isLibrary = type(value) == 'table' and value ~= _G and name ~= 'server'
+                if isLibrary then add(name .. '.', value) end
+              end
+            end
+            add('', _G)
+            return table.concat(names, ' ')""");
+
+    try (InputStream in = getClass().getResourceAsStream("library-examples.txt")) {
+      String examples = new String(requireNonNull(in).readAllBytes(), StandardCharsets.UTF_8);
+      assertThat(examples.lines().map(line -> line.replaceFirst("\\(.*", "")))
+          .containsAll(List.of(names.split(" ")));
+    }
+  }
+
+  private String eval(String script) {
+    byte[][] words =
+        List.of("EVAL", script, "0").stream()
+            .map(word -> word.getBytes(StandardCharsets.UTF_8))
+            .toArray(byte[][]::new);
+    return server.call(words).toString();
+  }
+}
