@@ -21,10 +21,14 @@ import java.util.function.Predicate;
 public final class Arguments implements Request {
   private static final int MAX_VARINT_BYTES = 5;
 
-  private byte[] bytes = new byte[0];
+  private static final int MAX_KEPT_OFFSETS = 1024;
+  private static final byte[] NO_BYTES = {};
+
+  private byte[] bytes = NO_BYTES;
   private int count;
   private int[] offsets = new int[8];
   private int end;
+  private long parsingSteps;
 
   /** An upper limit for the bytes that a request takes in this format. */
   public static long maxEncodedBytes(Request request) {
@@ -56,6 +60,16 @@ public final class Arguments implements Request {
       position += request.length(i);
     }
     return position;
+  }
+
+  /** Counts the work of parsing a number. A script pays for it, because it can repeat the call. */
+  public void addParsingSteps(long steps) {
+    parsingSteps += steps;
+  }
+
+  /** The sum since this object was created. */
+  public long parsingSteps() {
+    return parsingSteps;
   }
 
   /** The request itself if it has this format, otherwise a copy. */
@@ -135,6 +149,15 @@ public final class Arguments implements Request {
     offsets[count] = position;
     end = position;
     return end;
+  }
+
+  /** Forgets the arguments, so that a reused object does not keep a large request in memory. */
+  public void clear() {
+    bytes = NO_BYTES;
+    count = 0;
+    if (offsets.length > MAX_KEPT_OFFSETS) {
+      offsets = new int[MAX_KEPT_OFFSETS];
+    }
   }
 
   @Override
