@@ -19,7 +19,7 @@ from sweep.syntax import CLIENT
 from sweep.target import HEAP_BYTES, Lost, Target, encode, exchange
 
 CONNECTIONS = 50
-SIZE, CROWD_SIZE = Size(10_000, 1_000_000), Size(100_000, 10_000_000)
+SIZE, CROWD_SIZE = Size(10_000, 1_000_000), Size(20_000, 10_000_000)
 NOISE_BYTES = 700_000
 SLACK_BYTES = 24 << 20  # For what has a small fixed cap, such as compiled scripts and the entries of logs.
 MAX_LEFT_BYTES = HEAP_BYTES // 4  # The node itself and its caches.

@@ -112,7 +112,7 @@ class Timer:
         self.target, self.empty_seconds = target, 60.0
         self.clients: dict[tuple[int, str], Client] = {}
         empty = Loop(Variant(Spec("", "", [], []), "", (), ()), "permitted", "", "")
-        self.empty_seconds = self.run(empty, 0, "while true do end")[0]
+        self.empty_seconds = min(self.run(empty, 0, "while true do end")[0] for _ in range(2))
 
     def run(self, loop: Loop, steps: int, script: str = "") -> tuple[float, int]:
         """Returns the CPU time and the steps. A script that reaches a limit counts as having used all steps."""
@@ -139,7 +139,7 @@ class Timer:
         while True:
             seconds, used = self.run(loop, steps)
             earlier, ratio = ratio, seconds / used * MAX_STEPS / self.empty_seconds
-            is_steady = ratio > 0.75 * earlier and seconds * ratio / MAX_RATIO > enough_seconds
+            is_steady = ratio > 0.75 * earlier and seconds * ratio / MAX_RATIO > 2 * enough_seconds
             if ratio <= MAX_RATIO or used >= MAX_STEPS or is_steady or seconds > enough_seconds:
                 return ratio
             steps = 3 * used

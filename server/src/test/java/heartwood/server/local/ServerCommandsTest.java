@@ -13,6 +13,7 @@ import heartwood.server.config.Directives;
 import heartwood.server.report.NodeStatistics.CommandStatistics;
 import heartwood.server.report.NodeStatistics.DatabaseStatistics;
 import heartwood.server.report.Topology;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
@@ -28,6 +29,15 @@ class ServerCommandsTest {
   @Test
   void timeIsTheNodesClock() {
     assertThat(node.send(client, "TIME")).isEqualTo(lines("*2 $10 1700000000 $6 123000"));
+  }
+
+  @Test
+  void commandDescribesAtMostAThousandNames() {
+    assertThat(node.send(client, "COMMAND INFO" + " get".repeat(1000))).startsWith("*1000");
+    for (String subcommand : List.of("INFO", "DOCS")) {
+      assertThat(node.send(client, "COMMAND " + subcommand + " get".repeat(1001)))
+          .startsWith("-ERR command names: 1001 (expected: <= 1000)");
+    }
   }
 
   @Test

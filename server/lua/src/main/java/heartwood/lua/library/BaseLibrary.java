@@ -203,7 +203,7 @@ final class BaseLibrary {
       throw call.error(2, "base out of range");
     }
     call.meter().steps(text.length() / 4);
-    call.meter().compute(STEPS_PER_BASE_NUMBER);
+    call.meter().compute(STEPS_PER_BASE_NUMBER + (long) text.length());
     return IntegerText.parse(call.meter().text(text), base);
   }
 

@@ -10,7 +10,7 @@ import java.util.Locale;
 final class Format {
   private static final String FLAGS = "-+ #0";
 
-  private static final int STEPS_PER_ITEM = 8;
+  private static final int STEPS_PER_ITEM = 32;
 
   private final Arguments call;
   private final LuaString format;

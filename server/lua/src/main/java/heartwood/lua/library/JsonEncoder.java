@@ -28,6 +28,7 @@ final class JsonEncoder {
 
   private void write(@Nullable Object value, int depth) {
     call.meter().steps(1);
+    call.meter().compute(4);
     if (value instanceof LuaString text) {
       text(text);
     } else if (value instanceof Double number) {

@@ -72,6 +72,7 @@ final class JsonLexer {
       position++;
     }
     meter.steps(1 + (position - start) / 8);
+    meter.compute(2);
     tokenStart = position;
     value = null;
     token = scan();

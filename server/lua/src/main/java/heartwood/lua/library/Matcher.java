@@ -154,6 +154,7 @@ final class Matcher {
       i++;
     }
     meter.steps(i / 4);
+    meter.compute(i);
     for (; i >= 0; i--) {
       int result = matchHere(s + i, end + 1);
       if (result != NO_MATCH) {

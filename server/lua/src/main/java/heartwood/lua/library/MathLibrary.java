@@ -11,7 +11,7 @@ final class MathLibrary {
   private static final double RADIANS_PER_DEGREE = Math.PI / 180;
 
   private static final int NEAR_EXPONENT = 18;
-  private static final int NEAR_STEPS = 6;
+  private static final int NEAR_STEPS = 10;
   private static final int FAR_STEPS = 60;
 
   private MathLibrary() {}
@@ -38,7 +38,7 @@ final class MathLibrary {
         .add("min", MathLibrary::min)
         .add("mod", call -> charged(call, 1) % charged(call, 2))
         .add("modf", MathLibrary::modf)
-        .add("pow", call -> StrictMath.pow(charged(call, 1), call.number(2)))
+        .add("pow", call -> StrictMath.pow(charged(call, 1), charged(call, 2)))
         .add("rad", call -> call.number(1) * RADIANS_PER_DEGREE)
         .add("random", MathLibrary::random)
         .add("randomseed", MathLibrary::seed)

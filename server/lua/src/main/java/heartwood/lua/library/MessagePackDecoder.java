@@ -34,6 +34,7 @@ final class MessagePackDecoder {
 
   @Nullable Object next() {
     call.meter().steps(1);
+    call.meter().compute(2);
     int type = (int) unsigned(1);
     if (type < 0x80) {
       return (double) type;

@@ -248,11 +248,13 @@ final class StructLibrary {
     while (from + length < data.length()) {
       if (data.byteAt(from + length) == 0) {
         call.meter().scan(length);
+        call.meter().compute(length / 8);
         return length;
       }
       length++;
     }
     call.meter().scan(length);
+    call.meter().compute(length / 8);
     throw call.error("unfinished string in data");
   }
 

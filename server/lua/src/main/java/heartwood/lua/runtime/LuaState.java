@@ -26,7 +26,7 @@ public final class LuaState {
   private static final int VALUES_PER_STEP = 8;
 
   /** For a call that Java code makes, such as pcall, a metamethod or a comparison of a sort. */
-  private static final int STEPS_PER_CALLBACK = 4;
+  private static final int STEPS_PER_CALLBACK = 8;
 
   /** The number of message characters converted per step charged. */
   private static final int CHARACTERS_PER_STEP = 8;

@@ -147,6 +147,7 @@ public final class LuaTable extends Numbered {
     if (keys.length == 0) {
       return n;
     }
+    meter.compute(2);
     int low = n;
     long high = n + 1L;
     while (get((int) high) != null) {

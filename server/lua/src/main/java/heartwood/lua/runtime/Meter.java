@@ -37,8 +37,10 @@ public final class Meter {
 
   private static final int STEPS_PER_ALLOCATION = 3;
   private static final int STEPS_PER_NATIVE_CALL = 2;
+  private static final int MORE_STEPS_PER_NATIVE_CALL = 8;
   private static final int STEPS_PER_ERROR = 40;
   private static final int MORE_STEPS_PER_ERROR = 100;
+  private static final int STEPS_PER_TEXT = 10;
 
   /** The slots that a table moves in a resize for the price of one step. */
   private static final int SLOTS_PER_STEP = 2;
@@ -247,7 +249,7 @@ public final class Meter {
   public String text(LuaString string) {
     if (countsHeldBytes) {
       steps(string.length() / Long.BYTES);
-      compute(string.length() / 2);
+      compute(STEPS_PER_TEXT + string.length() / 2);
       requireFree((long) TEXT_BYTES_PER_BYTE * string.length());
     }
     return string.toString();
@@ -317,6 +319,7 @@ public final class Meter {
   long enterNative() {
     if (countsHeldBytes) {
       steps(STEPS_PER_NATIVE_CALL);
+      compute(MORE_STEPS_PER_NATIVE_CALL);
       expect(0); // See onResult.
     }
     long outer = nativeStart;
@@ -347,7 +350,7 @@ public final class Meter {
     if (countsHeldBytes && !(result instanceof Double) && result != Values.NONE) {
       bytesLeft -= Sizes.SMALL_RESULT;
       if (result instanceof Values values) {
-        compute(values.list.length);
+        compute(2L * values.list.length);
       }
     }
   }

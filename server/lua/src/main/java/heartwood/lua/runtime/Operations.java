@@ -14,7 +14,7 @@ public final class Operations {
 
   private static final int NO_OPERAND = -1;
 
-  private static final int POWER_STEPS = 8;
+  private static final int POWER_STEPS = 24;
 
   private final LuaState state;
 
@@ -29,6 +29,7 @@ public final class Operations {
   }
 
   @Nullable Object index(@Nullable Object indexed, @Nullable Object key, int operand) {
+    state.meter().compute(2);
     Object value = indexed;
     for (int i = 0; i < MAX_CHAIN; i++) {
       Object handler;
@@ -88,7 +89,7 @@ public final class Operations {
 
   /** Charges for looking up a key again, in the next table of a chain. */
   private void chargeHop(@Nullable Object key) {
-    state.meter().compute(key instanceof LuaString text ? 2 + text.length() / 32 : 2);
+    state.meter().compute(key instanceof LuaString text ? 4 + text.length() / 32 : 4);
   }
 
   /**

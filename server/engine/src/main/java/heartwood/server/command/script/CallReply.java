@@ -22,6 +22,7 @@ final class CallReply implements ReplySink {
   private static final LuaString OK = LuaString.of("ok");
   private static final LuaString ERR = LuaString.of("err");
   private static final int BYTES_A_VALUE = 64;
+  private static final int BYTES_A_STEP = 4;
 
   /** An error is thrown and counted, and a refusal also goes to ACL LOG. */
   private static final int STEPS_AN_ERROR = 300;
@@ -62,7 +63,7 @@ final class CallReply implements ReplySink {
   @Nullable Object take() {
     budget.meter().allocate(bytes);
     budget.meter().steps(written.size());
-    budget.meter().compute(computingSteps);
+    budget.meter().compute(computingSteps + bytes / BYTES_A_STEP);
     return next();
   }
 

@@ -3,17 +3,33 @@ package heartwood.server.command.script;
 import heartwood.server.command.CommandSpec;
 
 /**
- * The steps that a script pays for commands whose arguments or definitions take long to parse,
- * besides those for any call. A change needs a cluster version. Stateless.
+ * The steps that a script pays for commands that do much besides reading and writing rows. They add
+ * to the steps of any call. A change needs a cluster version. Stateless.
  */
 final class CommandSteps {
   private CommandSteps() {}
 
   static long of(CommandSpec spec, int argumentCount) {
     return switch (spec.name()) {
-      case "info", "restore", "restore-asking", "swapdb" -> 600;
-      case "xadd" -> 300;
-      case "lpush", "rpush", "lpushx", "rpushx" -> 30L * argumentCount;
+      case "flushall", "flushdb" -> 3000;
+      case "zlexcount", "zrangebylex", "zrevrangebylex", "zremrangebylex" -> 1000;
+      case "info", "restore", "restore-asking", "swapdb", "sort", "sort_ro" -> 600;
+      case "xadd", "xautoclaim", "bitop", "object|encoding" -> 300;
+      case "sdiff",
+          "sinter",
+          "sunion",
+          "zdiff",
+          "zinter",
+          "zunion",
+          "xread",
+          "sdiffstore",
+          "sinterstore",
+          "sunionstore",
+          "zdiffstore",
+          "zinterstore",
+          "zunionstore" ->
+          80L * argumentCount;
+      case "lpush", "rpush", "lpushx", "rpushx", "pfadd", "xclaim" -> 30L * argumentCount;
       default ->
           switch (spec.facts().group()) {
             case "search" -> 1500;

@@ -41,6 +41,7 @@ final class RedisLibrary {
   private static final int STEPS_A_BYTE = 2;
 
   private static final int STEPS_A_DIGEST = 40;
+  private static final int STEPS_A_LOGGED_CHARACTER = 4;
 
   private static final int REPL_AOF = 1;
   private static final int REPL_REPLICA = 2;
@@ -267,6 +268,7 @@ final class RedisLibrary {
       }
     }
     call.meter().steps(1000);
+    call.meter().compute((long) STEPS_A_LOGGED_CHARACTER * text.length());
     String line = LogText.printable(text.toString());
     switch (level) {
       case LOG_WARNING -> logger.warn("script logged text=\"{}\"", line);

@@ -95,6 +95,11 @@ final class ListTree {
     if (row == null) {
       throw new IllegalStateException("row " + part.row() + " of a list is missing");
     }
+    if (keyspace.has(Feature.CHARGED_COMPUTING)) {
+      keyspace
+          .budget()
+          .onSteps(row.value().remaining() / 2); // Its elements are decoded one by one.
+    }
     return row.value().slice();
   }
 

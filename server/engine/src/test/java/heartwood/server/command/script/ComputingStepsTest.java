@@ -30,22 +30,22 @@ class ComputingStepsTest extends SteppedServer {
       quoteCharacter = '"',
       textBlock =
           """
-          ('a'):find(long)                  ; 0 ; 2000
-          long:upper()                      ; 0 ; 1000
-          long:format()                     ; 0 ; 2000
-          tostring(5e-324)                  ; 0 ; 1000
-          tonumber('1.2345e-300')           ; 0 ; 200
-          cjson.decode('1.2345e-300')       ; 0 ; 200
-          math.sin(1e300)                   ; 0 ; 50
-          loadstring('return')              ; 0 ; 200
-          table.maxn(emptied)               ; 0 ; 1000
-          table.remove(list, 1)             ; 0 ; 8000
-          unpack(list, 1, 4000)             ; 0 ; 4000
-          chain.absent                      ; 0 ; 100
-          pcall(error)                      ; 0 ; 100
-          redis.call('GET', long)           ; 0 ; 4000
-          redis.call('ECHO', 5e-324)        ; 0 ; 4000
-          redis.call('ZSCORE', 'z', 'a')    ; 0 ; 4000
+          ('a'):find(long)                  ;   10 ; 2000
+          long:upper()                      ;  262 ; 1000
+          long:format()                     ;  541 ; 2000
+          tostring(5e-324)                  ;   29 ; 1000
+          tonumber('1.2345e-300')           ;   13 ; 200
+          cjson.decode('1.2345e-300')       ;   15 ; 200
+          math.sin(1e300)                   ;   11 ; 50
+          loadstring('return')              ;   19 ; 200
+          table.maxn(emptied)               ;   11 ; 1000
+          table.remove(list, 1)             ; 1011 ; 8000
+          unpack(list, 1, 4000)             ;  512 ; 4000
+          chain.absent                      ;    6 ; 100
+          pcall(error)                      ;   52 ; 100
+          redis.call('GET', long)           ;  394 ; 4000
+          redis.call('ECHO', 5e-324)        ;  144 ; 4000
+          redis.call('ZSCORE', 'z', 'a')    ;  158 ; 4000
           """)
   void slowWorkIsChargedFromVersion7(String expression, long oldSteps, long minSteps) {
     store.takeRules(6);
