@@ -136,7 +136,8 @@ def _forms(case: Case, size: Size, times: int = 0, is_distinct: bool = False) ->
         return
     seen: set[Argument | None] = {None}
     commands = set()
-    for option in [[], *options(case.spec.arguments, values)]:
+    no_option: list[Argument] = []
+    for option in [no_option, *options(case.spec.arguments, values)]:
         written = list(Form(values, option, times, is_distinct).write(case.spec.arguments))
         command = (*example[:start], *(word for word, _ in written))
         new = {start + position: "double" if owner.name in DECIMAL_NAMES else owner.type

@@ -11,6 +11,7 @@ import os
 import socket
 import time
 from collections.abc import Sequence
+from pathlib import Path
 
 from rig import BOUND_SECONDS, require, run
 from sweep.cases import Case, Size, Variant, by_given, large_variants, with_users
@@ -33,7 +34,7 @@ def heap_bytes(target: Target) -> int:
     pid = target.node.process.pid
     if not os.path.exists(path := f"/tmp/.java_pid{pid}"):
         run("jcmd", pid, "VM.version")
-        target.rig.callback(lambda: os.path.exists(path) and os.unlink(path))
+        target.rig.callback(Path(path).unlink, missing_ok=True)
     with socket.socket(socket.AF_UNIX) as jvm:
         jvm.connect(path)
         jvm.sendall(b"1\0jcmd\0GC.run\0\0\0")

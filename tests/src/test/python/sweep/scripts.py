@@ -155,7 +155,6 @@ def sweep_scripts(target: Target, cases: Sequence[Case], report: Report, is_want
             if loop.variant.spec.name not in report.lost:
                 with report.case(loop.variant.spec.name, loop.label()):
                     ratios[loop] = timer.ratio(loop, SCREEN_SECONDS)
-                    open("/tmp/c-all.txt","a").write(f"{ratios[loop]:.1f} {loop.label()}\n") #DEV
     suspects = sorted((loop for loop in ratios if ratios[loop] > MAX_RATIO), key=lambda loop: -ratios[loop])
     print(f"scripts: {len(suspects)} of {len(ratios)} cases need a longer run")
     missed: collections.Counter[str] = collections.Counter()

@@ -82,7 +82,8 @@ def sweep_stalls(target: Target, cases: Sequence[Case], report: Report) -> None:
             seconds, wait = measure(target, other, variant, user)
             for _ in range(TRIES - 1):
                 if is_bound and MAX_WAIT_SECONDS < wait < TRIES * TRIES * MAX_WAIT_SECONDS:
-                    seconds, wait = map(min, zip((seconds, wait), measure(target, other, variant, user)))
+                    again = measure(target, other, variant, user)
+                    seconds, wait = min(seconds, again[0]), min(wait, again[1])
             if is_bound and wait > MAX_WAIT_SECONDS:
                 report.miss(f"{label}{', at a tenth' * (not is_larger)}: a SET waits {wait * 1000:.0f} ms")
             if not is_larger:

@@ -80,7 +80,7 @@ class ComputingStepsTest extends SteppedServer {
     try (InputStream in = getClass().getResourceAsStream("library-examples.txt")) {
       String examples = new String(requireNonNull(in).readAllBytes(), StandardCharsets.UTF_8);
       assertThat(examples.lines().map(line -> line.replaceFirst("\\(.*", "")))
-          .containsAll(List.of(names.split(" ")));
+          .containsAll(List.of(names.replace("\"", "").split(" ")));
     }
   }
 
