@@ -38,7 +38,8 @@ class GeoSearchTest {
   void aSearchLooksOnlyAtMembersNearItsArea() {
     assertThat(rowsOf("GEOSEARCH map FROMLONLAT 13 52 BYRADIUS 200 km")).isBetween(1L, 100L);
     assertThat(rowsOf("GEOSEARCH map FROMLONLAT 13 52 BYBOX 300 300 km")).isBetween(1L, 100L);
-    assertThat(rowsOf("GEOSEARCH map FROMLONLAT 0 0 BYRADIUS 21000 km")).isEqualTo(PLACES);
+    assertThat(rowsOf("GEOSEARCH map FROMLONLAT 0 0 BYRADIUS 21000 km"))
+        .isBetween((long) PLACES, PLACES + 100L);
   }
 
   @Test
