@@ -66,6 +66,9 @@ class DeterminismTest {
           "heartwood.server.replication.SlicedWrite",
           "heartwood.storage.version.CheckpointThread");
 
+  /** Its random seeds decide only how long a lookup takes. */
+  private static final String SEEDS_HASHES = "heartwood.lua.runtime.KeyHash";
+
   private static final Set<String> MONOTONIC_CLOCKS =
       Set.of("java.lang.System.nanoTime", "heartwood.server.replication.Client.nowNanos");
 
@@ -118,6 +121,9 @@ class DeterminismTest {
     String name = nameOf(access.getTarget());
     if (MONOTONIC_CLOCKS.contains(name)) {
       return !MEASURE_DURATIONS.contains(topLevelCaller(access));
+    }
+    if (topLevelCaller(access).equals(SEEDS_HASHES)) {
+      return false;
     }
     return FORBIDDEN_METHODS.contains(name)
         || (name.startsWith("java.time.") && name.endsWith(".now"))

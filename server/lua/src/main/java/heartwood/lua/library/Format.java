@@ -1,6 +1,7 @@
 package heartwood.lua.library;
 
 import heartwood.lua.runtime.Arguments;
+import heartwood.lua.runtime.Conversions;
 import heartwood.lua.runtime.LuaString;
 import heartwood.lua.runtime.NumberText;
 import java.util.Locale;
@@ -8,6 +9,8 @@ import java.util.Locale;
 /** Implements {@code string.format}, which follows C's printf. */
 final class Format {
   private static final String FLAGS = "-+ #0";
+
+  private static final int STEPS_PER_ITEM = 32;
 
   private final Arguments call;
   private final LuaString format;
@@ -43,6 +46,7 @@ final class Format {
         if (argument > call.count()) {
           throw call.error(argument, "no value");
         }
+        call.meter().compute(STEPS_PER_ITEM);
         readItem();
         convert(peek());
         position++;
@@ -154,6 +158,7 @@ final class Format {
     int digits = precision < 0 ? 6 : precision;
     // All digits of a double are computed: up to a thousand when its exponent is large.
     call.meter().steps(digits + Math.abs(Math.getExponent(number)));
+    Conversions.chargeDigits(number, call.meter());
     String text =
         switch (conversion | 0x20) {
           case 'e' -> call.meter().numberText().scientific(number, digits, has('#'));

@@ -154,6 +154,7 @@ final class Matcher {
       i++;
     }
     meter.steps(i / 4);
+    meter.compute(i);
     for (; i >= 0; i--) {
       int result = matchHere(s + i, end + 1);
       if (result != NO_MATCH) {
@@ -283,12 +284,14 @@ final class Matcher {
     }
     do {
       if (p >= pattern.length) {
+        meter.compute((p - start) / 4);
         throw call.error("malformed pattern (missing ']')");
       }
       if (pattern[p++] == '%') {
         p++;
       }
     } while (p >= pattern.length || pattern[p] != ']');
+    meter.compute((p - start) / 4);
     return p + 1;
   }
 

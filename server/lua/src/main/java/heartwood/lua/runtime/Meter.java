@@ -37,7 +37,10 @@ public final class Meter {
 
   private static final int STEPS_PER_ALLOCATION = 3;
   private static final int STEPS_PER_NATIVE_CALL = 2;
+  private static final int MORE_STEPS_PER_NATIVE_CALL = 8;
   private static final int STEPS_PER_ERROR = 40;
+  private static final int MORE_STEPS_PER_ERROR = 100;
+  private static final int STEPS_PER_TEXT = 10;
 
   /** The slots that a table moves in a resize for the price of one step. */
   private static final int SLOTS_PER_STEP = 2;
@@ -70,6 +73,8 @@ public final class Meter {
 
   /** The part of the limit that the host uses for other things. */
   private long hostBytes;
+
+  private boolean chargesComputing;
 
   /** The limit, less {@link #hostBytes} and {@link #bytesUsed}. */
   private long bytesLeft;
@@ -140,6 +145,18 @@ public final class Meter {
     stepsLeft -= count;
     if (stepsLeft < 0) {
       refill();
+    }
+  }
+
+  /** Turns on the charges of {@link #compute}, which logs of earlier releases do not have. */
+  public void chargeComputing() {
+    chargesComputing = true;
+  }
+
+  /** Charges for work that takes much longer than the other charges of its function say. */
+  public void compute(long count) {
+    if (chargesComputing) {
+      steps(count);
     }
   }
 
@@ -232,6 +249,7 @@ public final class Meter {
   public String text(LuaString string) {
     if (countsHeldBytes) {
       steps(string.length() / Long.BYTES);
+      compute(STEPS_PER_TEXT + string.length() / 2);
       requireFree((long) TEXT_BYTES_PER_BYTE * string.length());
     }
     return string.toString();
@@ -289,6 +307,7 @@ public final class Meter {
   void onError() {
     if (countsHeldBytes) {
       steps(STEPS_PER_ERROR);
+      compute(MORE_STEPS_PER_ERROR);
     }
   }
 
@@ -300,6 +319,7 @@ public final class Meter {
   long enterNative() {
     if (countsHeldBytes) {
       steps(STEPS_PER_NATIVE_CALL);
+      compute(MORE_STEPS_PER_NATIVE_CALL);
       expect(0); // See onResult.
     }
     long outer = nativeStart;
@@ -329,6 +349,9 @@ public final class Meter {
   void onResult(@Nullable Object result) {
     if (countsHeldBytes && !(result instanceof Double) && result != Values.NONE) {
       bytesLeft -= Sizes.SMALL_RESULT;
+      if (result instanceof Values values) {
+        compute(2L * values.list.length);
+      }
     }
   }
 

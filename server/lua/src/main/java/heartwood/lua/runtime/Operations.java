@@ -14,6 +14,8 @@ public final class Operations {
 
   private static final int NO_OPERAND = -1;
 
+  private static final int POWER_STEPS = 24;
+
   private final LuaState state;
 
   Operations(LuaState state) {
@@ -27,6 +29,7 @@ public final class Operations {
   }
 
   @Nullable Object index(@Nullable Object indexed, @Nullable Object key, int operand) {
+    state.meter().compute(2);
     Object value = indexed;
     for (int i = 0; i < MAX_CHAIN; i++) {
       Object handler;
@@ -49,6 +52,7 @@ public final class Operations {
       if (handler instanceof LuaFunction) {
         return state.callForOne(handler, value, key);
       }
+      chargeHop(key);
       value = handler;
     }
     throw state.fault("loop in gettable");
@@ -77,9 +81,15 @@ public final class Operations {
         state.callForOne(handler, target, key, value);
         return;
       }
+      chargeHop(key);
       target = handler;
     }
     throw state.fault("loop in settable");
+  }
+
+  /** Charges for looking up a key again, in the next table of a chain. */
+  private void chargeHop(@Nullable Object key) {
+    state.meter().compute(key instanceof LuaString text ? 4 + text.length() / 32 : 4);
   }
 
   /**
@@ -155,6 +165,7 @@ public final class Operations {
     Double x = Conversions.toNumber(left, state.meter());
     Double y = x == null ? null : Conversions.toNumber(right, state.meter());
     if (x != null && y != null) {
+      state.meter().compute(op == Opcode.POWER ? POWER_STEPS : 0);
       return arithmetic(op, x, y);
     }
     Object handler = binaryMetamethod(left, right, Events.arithmetic(op));
@@ -180,7 +191,7 @@ public final class Operations {
 
   @Nullable Object length(@Nullable Object value, int operand) {
     if (value instanceof LuaTable table) {
-      return (double) table.length();
+      return (double) table.length(state.meter());
     }
     if (value instanceof LuaString string) {
       return (double) string.length();

@@ -22,6 +22,10 @@ final class CallReply implements ReplySink {
   private static final LuaString OK = LuaString.of("ok");
   private static final LuaString ERR = LuaString.of("err");
   private static final int BYTES_A_VALUE = 64;
+  private static final int BYTES_A_STEP = 4;
+
+  /** An error is thrown and counted, and a refusal also goes to ACL LOG. */
+  private static final int STEPS_AN_ERROR = 300;
 
   /** The start of an aggregate; its values follow. */
   private record Begin(Kind kind, int count) {}
@@ -38,6 +42,10 @@ final class CallReply implements ReplySink {
   private final List<@Nullable Object> written = new ArrayList<>(1);
   private long bytes;
   private int read;
+
+  /** Charged after the command, which would take a failed charge for its own fault. */
+  private long computingSteps;
+
   private @Nullable String error;
 
   CallReply(ScriptBudget budget, RespVersion version, boolean hasLargeIntegers) {
@@ -55,6 +63,7 @@ final class CallReply implements ReplySink {
   @Nullable Object take() {
     budget.meter().allocate(bytes);
     budget.meter().steps(written.size());
+    budget.meter().compute(computingSteps + bytes / BYTES_A_STEP);
     return next();
   }
 
@@ -129,6 +138,7 @@ final class CallReply implements ReplySink {
 
   @Override
   public void error(String message) {
+    computingSteps += STEPS_AN_ERROR;
     error = written.isEmpty() ? message : null;
     add(errorTable(message), BYTES_A_VALUE + message.length());
   }
@@ -217,11 +227,19 @@ final class CallReply implements ReplySink {
 
   @Override
   public void doubleValue(double value, String digits) {
+    computingSteps += digitSteps(value, digits);
     if (isResp3()) {
       add(field("double", value), BYTES_A_VALUE);
     } else {
       bulk(digits);
     }
+  }
+
+  /** The steps for a text of {@link DoubleText}, which is slow for many digits or an exponent. */
+  static long digitSteps(double value, String digits) {
+    boolean isQuick = digits.indexOf('e') < 0 && (digits.length() <= 15 || value == (long) value);
+    long steps = isQuick ? 0 : 300 + 4L * Math.abs(Math.getExponent(value));
+    return Math.abs(value) < Double.MIN_NORMAL ? 4 * steps : steps;
   }
 
   @Override

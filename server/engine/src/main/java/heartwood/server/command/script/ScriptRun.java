@@ -76,6 +76,9 @@ final class ScriptRun {
     meter = budget.meter();
     meter.setNumberText(
         keyspace.has(Feature.EXACT_SUBNORMALS) ? NumberText.EXACT : NumberText.LEGACY);
+    if (keyspace.has(Feature.CHARGED_COMPUTING)) {
+      meter.chargeComputing();
+    }
     database = keyspace.databases().selected();
     meter.watch(
         STEPS_PER_LOOK,
@@ -244,6 +247,7 @@ final class ScriptRun {
     budget.beforeCall(args.count());
     CallReply reply = new CallReply(budget, version, keyspace.has(Feature.LARGE_INTEGERS));
     CommandSpec spec = lookup(args);
+    meter.compute(spec == null ? 0 : CommandSteps.of(spec, args.count()));
     if (spec != null && !spec.accepts(args.count())) {
       reply.error("ERR Wrong number of args calling Redis command from script");
     } else if (spec != null && isForbidden(spec)) {
