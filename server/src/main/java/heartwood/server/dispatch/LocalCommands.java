@@ -16,6 +16,7 @@ import heartwood.server.dispatch.client.DispatchedClient;
 import heartwood.server.dispatch.client.ErrorReplies;
 import heartwood.server.dispatch.client.Outcome;
 import heartwood.server.keyspace.Rights;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
 import org.slf4j.Logger;
@@ -26,6 +27,11 @@ import org.slf4j.LoggerFactory;
  */
 final class LocalCommands {
   private static final Logger logger = LoggerFactory.getLogger(LocalCommands.class);
+
+  /** A subscribing command with more names runs in slices, but in no more than so many. */
+  private static final int NAMES_A_SLICE = 2000;
+
+  private static final int MAX_SLICES = 64;
 
   private final Users users;
   private final SlotRules slots;
@@ -56,9 +62,12 @@ final class LocalCommands {
         && slots.commonSlot(spec, request) == SlotRules.CROSS) {
       return localReplies.reject(client, spec, ErrorReplies.CROSS_SLOT);
     }
+    if (spec.has(CommandFlag.PUBSUB) && request.count() > NAMES_A_SLICE + 1) {
+      return takeSlice(client, spec, request);
+    }
     if (spec.has(CommandTrait.RUNS_LATE) && client.awaitsReplies() && !client.isSilent()) {
       Arguments kept = Arguments.copyOf(request);
-      localReplies.sendLate(client, () -> runLate(client, spec, kept));
+      localReplies.sendLate(client, () -> runNow(client, spec, kept));
       return Outcome.TAKEN;
     }
     Arguments args = Arguments.from(request);
@@ -92,8 +101,27 @@ final class LocalCommands {
     return Outcome.TAKEN;
   }
 
-  private void runLate(DispatchedClient client, CommandSpec spec, Arguments args) {
-    client.ensure(tryRun(client, spec, args), "a command that runs late is never held");
+  /**
+   * Runs SUBSCRIBE or one of its kin for the next names, and lets the loop serve others until the
+   * next tick. Each name has a reply of its own, so the client sees no difference.
+   */
+  private Outcome takeSlice(DispatchedClient client, CommandSpec spec, Request request) {
+    int[] next = client.heldWork().beginOnce(() -> new int[] {1});
+    int count =
+        Math.min(request.count() - next[0], Math.max(NAMES_A_SLICE, request.count() / MAX_SLICES));
+    byte[][] words = new byte[1 + count][];
+    Arrays.setAll(words, i -> Arguments.bytesOf(request, i == 0 ? 0 : next[0] + i - 1));
+    next[0] += count;
+    runNow(client, spec, Arguments.of(words));
+    boolean hasFailed = localReplies.isBegunAnError();
+    if (!hasFailed || !client.isSilent()) {
+      localReplies.sendBegun(client);
+    }
+    return hasFailed || next[0] == request.count() ? Outcome.TAKEN : Outcome.AWAITS_TICK;
+  }
+
+  private void runNow(DispatchedClient client, CommandSpec spec, Arguments args) {
+    client.ensure(tryRun(client, spec, args), "the command is never held");
   }
 
   /**

@@ -23,9 +23,6 @@ import org.jspecify.annotations.Nullable;
  * COMMAND: describes the commands to clients, which use it to find keys and to suggest arguments.
  */
 final class CommandCommands {
-  /** About twice the table. The event loop writes a description for each name. */
-  private static final int MAX_NAMES = 1_000;
-
   private final CommandTable table;
 
   CommandCommands(CommandTable table) {
@@ -58,7 +55,7 @@ final class CommandCommands {
       all(args, connection, reply);
       return;
     }
-    requireFewNames(args);
+    RedisText.requireFewNames(args.count() - 2, "command names");
     reply.array(args.count() - 2);
     for (int i = 2; i < args.count(); i++) {
       CommandSpec command = named(args, i);
@@ -72,7 +69,7 @@ final class CommandCommands {
 
   /** COMMAND DOCS [command-name ...]: leaves out unknown names. */
   private void docs(Arguments args, Connection connection, ReplySink reply) {
-    requireFewNames(args);
+    RedisText.requireFewNames(args.count() - 2, "command names");
     List<CommandSpec> commands = new ArrayList<>();
     if (args.count() == 2) {
       commands.addAll(table.commands());
@@ -85,14 +82,6 @@ final class CommandCommands {
     }
     reply.map(commands.size());
     commands.forEach(command -> CommandDocs.write(command, reply));
-  }
-
-  private static void requireFewNames(Arguments args) {
-    int count = args.count() - 2;
-    if (count > MAX_NAMES) {
-      throw new CommandException(
-          "ERR command names: " + count + " (expected: <= " + MAX_NAMES + ")");
-    }
   }
 
   private @Nullable CommandSpec named(Arguments args, int argument) {

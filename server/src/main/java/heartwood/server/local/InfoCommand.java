@@ -4,6 +4,7 @@ import heartwood.resp.ReplySink;
 import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandTable;
 import heartwood.server.command.Connection;
+import heartwood.server.command.RedisText;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -74,6 +75,7 @@ final class InfoCommand {
 
   /** INFO [section ...]: leaves out unknown sections. */
   private void info(Arguments args, Connection connection, ReplySink reply) {
+    RedisText.requireFewNames(args.count() - 1, "sections");
     Set<String> wanted = new HashSet<>();
     for (int i = 1; i < args.count(); i++) {
       wanted.add(args.text(i).toLowerCase(Locale.ROOT));

@@ -25,6 +25,9 @@ import org.jspecify.annotations.Nullable;
 
 /** CLIENT TRACKING, CACHING, TRACKINGINFO and GETREDIR. The client's own node runs them. */
 public final class TrackingCommands {
+  /** The event loop sorts and registers all prefixes of a client in one go. */
+  private static final int MAX_PREFIXES = 10_000;
+
   private static final String SWITCH =
       " mode%s before disabling tracking for this client, and then re-enabling it with a different"
           + " mode.";
@@ -147,6 +150,9 @@ public final class TrackingCommands {
      * keys match.
      */
     private List<ByteBuffer> allPrefixes(List<ByteBuffer> former) {
+      require(
+          former.size() + prefixes.size() <= MAX_PREFIXES,
+          "a client can track at most " + MAX_PREFIXES + " prefixes");
       List<ByteBuffer> all = new ArrayList<>(former);
       all.addAll(prefixes);
       ByteBuffer everything = ByteBuffer.allocate(0);

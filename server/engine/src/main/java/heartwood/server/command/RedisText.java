@@ -11,6 +11,9 @@ public final class RedisText {
   /** The part after a star is tried at each position of a name. */
   private static final int MAX_STARRED_BYTES = 512;
 
+  /** About twice the table of commands. */
+  private static final int MAX_NAMES = 1_000;
+
   private RedisText() {}
 
   public static byte[] ascii(String text) {
@@ -41,6 +44,14 @@ public final class RedisText {
               + " bytes (expected: <= "
               + MAX_STARRED_BYTES
               + ")");
+    }
+  }
+
+  /** Refuses a request about the node that would keep its event loop busy with names. */
+  public static void requireFewNames(int count, String what) {
+    if (count > MAX_NAMES) {
+      throw new CommandException(
+          "ERR " + what + ": " + count + " (expected: <= " + MAX_NAMES + ")");
     }
   }
 

@@ -16,6 +16,8 @@ public final class MessageExchange {
    */
   private static final int WAITING_SHARE = 32;
 
+  private static final int MANY_NAMES = 1000;
+
   /** The other nodes of the cluster. */
   public interface OtherNodes {
     /**
@@ -79,6 +81,24 @@ public final class MessageExchange {
           sum.addAll(answers);
           onAnswers.accept(sum);
         });
+  }
+
+  /** Whether answering a question takes long, so that it should not run on the apply thread. */
+  public boolean isLarge(PubSubRequest question) {
+    int nameCount =
+        switch (question.kind()) {
+          case PUBLISH, SPUBLISH -> 0;
+          case NUMSUB, SHARDNUMSUB -> question.words().size();
+          case CHANNELS -> registry.nameCount(ChannelKind.CHANNEL);
+          case SHARDCHANNELS -> registry.nameCount(ChannelKind.SHARD);
+          case PATTERNS -> registry.nameCount(ChannelKind.PATTERN);
+        };
+    return nameCount > MANY_NAMES;
+  }
+
+  /** Asks only the other nodes, with a question that is no message. */
+  public void askOthers(PubSubRequest question, Consumer<SubscriberCounts> onAnswers) {
+    others.ask(question, onAnswers);
   }
 
   private Place nextPlace(long revision) {

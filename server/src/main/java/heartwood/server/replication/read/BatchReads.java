@@ -48,8 +48,8 @@ final class BatchReads {
     this.awaitingMemory = new ReadsAwaitingMemory(replies.unobserved(), longReads, this::tryResume);
   }
 
-  void attachTo(MessageExchange exchange) {
-    pubSubRequests = new PubSubRequests(state, replies, exchange);
+  void attachTo(MessageExchange exchange, Readers readers) {
+    pubSubRequests = new PubSubRequests(state, replies, exchange, readers);
   }
 
   ReadsAwaitingMemory awaitingMemory() {

@@ -5,10 +5,13 @@ import heartwood.server.command.CommandAction.AskNodes;
 import heartwood.server.command.CommandException;
 import heartwood.server.command.NodesCommand.Asked;
 import heartwood.server.pubsub.MessageExchange;
+import heartwood.server.pubsub.SubscriberCounts;
 import heartwood.server.replication.BatchReplies;
+import heartwood.server.replication.Client;
 import heartwood.server.replication.CommandBatch;
 import heartwood.server.replication.CurrentState;
 import heartwood.server.replication.DeferredReply;
+import java.util.ArrayDeque;
 
 /**
  * Runs PUBLISH and the other commands that the leader answers with the help of all nodes. The
@@ -18,8 +21,16 @@ final class PubSubRequests {
   private final CurrentState state;
   private final BatchReplies replies;
   private final MessageExchange exchange;
+  private final Readers readers;
 
-  PubSubRequests(CurrentState state, BatchReplies replies, MessageExchange exchange) {
+  /** The questions about many names. Only the first one runs, because its answer may be large. */
+  private final ArrayDeque<Large> large = new ArrayDeque<>();
+
+  private record Large(Asked asked, Client client, boolean isSilent, DeferredReply reply) {}
+
+  PubSubRequests(
+      CurrentState state, BatchReplies replies, MessageExchange exchange, Readers readers) {
+    this.readers = readers;
     this.state = state;
     this.replies = replies;
     this.exchange = exchange;
@@ -41,6 +52,13 @@ final class PubSubRequests {
     }
     DeferredReply reply = replies.defer(batch, operation);
     replies.ran(batch, operation, arguments, begin, null, 0); // Waiting time is not counted.
+    if (exchange.isLarge(asked.question())) {
+      large.addLast(new Large(asked, batch.client(operation), batch.isSilent(operation), reply));
+      if (large.size() == 1) {
+        beginLarge();
+      }
+      return;
+    }
     exchange.ask(
         asked.question(),
         state.revision(),
@@ -50,5 +68,39 @@ final class PubSubRequests {
           }
           replies.end(reply);
         });
+  }
+
+  private void beginLarge() {
+    while (!large.isEmpty() && large.getFirst().client().isGone()) {
+      replies.end(large.removeFirst().reply());
+    }
+    Large first = large.peekFirst();
+    if (first != null) {
+      exchange.askOthers(
+          first.asked().question(),
+          answers -> readers.forLongReads().execute(() -> finishLarge(first, answers)));
+    }
+  }
+
+  /** On a reader. */
+  private void finishLarge(Large question, SubscriberCounts ofOthers) {
+    try {
+      SubscriberCounts sum = exchange.answer(question.asked().question());
+      sum.addAll(ofOthers);
+      if (!question.isSilent()) {
+        question.asked().reply().accept(sum, question.reply().sink());
+      }
+    } catch (RuntimeException | Error failure) {
+      readers.onFailure().accept(failure);
+      return;
+    }
+    readers
+        .apply()
+        .execute(
+            () -> {
+              replies.end(large.removeFirst().reply());
+              beginLarge();
+              replies.flush();
+            });
   }
 }

@@ -37,6 +37,7 @@ public final class Reads {
 
   private final CurrentState state;
   private final BatchReplies replies;
+  private final Readers readers;
   private final ReadRunner runner;
   private final LongReads longReads;
   private final BatchReads batchReads;
@@ -56,6 +57,7 @@ public final class Reads {
       Readers readers) {
     this.state = state;
     this.replies = replies;
+    this.readers = readers;
     longReads = new LongReads(readers, replies.unobserved(), counters);
     long seed = clockMillis.getAsLong(); // Deterministic in the simulation.
     cursors = new Cursors(clockMillis);
@@ -151,7 +153,7 @@ public final class Reads {
 
   /** Lets batches hold PUBLISH and the other commands that involve all nodes. */
   public void attachTo(MessageExchange exchange) {
-    batchReads.attachTo(exchange);
+    batchReads.attachTo(exchange, readers);
   }
 
   /** Runs a read at its place in an entry. It waits for no log time. */

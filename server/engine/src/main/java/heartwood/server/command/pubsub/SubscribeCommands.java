@@ -59,11 +59,10 @@ final class SubscribeCommands {
   /** UNSUBSCRIBE [channel ...]: without arguments, unsubscribes from all channels. */
   private void remove(ChannelKind kind, Arguments args, Connection connection, ReplySink reply) {
     Subscriptions client = connection.state().subscriptions();
-    List<ByteBuffer> all = client.all(kind);
-    if (args.count() == 1 && all.isEmpty()) {
+    if (args.count() == 1 && client.count(kind) == 0) {
       tell(kind.unsubscribeWord(), null, client.toldCount(kind), reply);
     } else if (args.count() == 1) {
-      all.forEach(name -> remove(client, kind, name, reply));
+      client.all(kind).forEach(name -> remove(client, kind, name, reply));
     } else {
       for (int i = 1; i < args.count(); i++) {
         remove(client, kind, ByteBuffer.wrap(args.bytes(i)), reply);
