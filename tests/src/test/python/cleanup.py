@@ -93,7 +93,7 @@ def cleanup(rig: Rig) -> None:
     unlinked_rows = 2 * options.pending + 2 * options.trimmed
     assert node.info("raft_applied_index") - first_index >= unlinked_rows // (ROWS_A_SWEEP + 1), "too few sweeps have run"
     assert len(node.call("XRANGE", "jobs", "-", "+")) == kept and state_of(node, "restored") == old
-    node.call("XDEL", "restored", options.pending - 1)
-    measure(node, "without a target: a trim after XDEL, which must count", "GET other",
-            lambda: node.call("XTRIM", "restored", "MINID", options.trimmed + 1))
+    node.call("XDEL", "restored", options.trimmed + 2, options.pending - 1)  # The trim ends in a section with a gap.
+    waits.append(measure(node, "a trim after XDEL", "SET other value",
+                         lambda: node.call("XTRIM", "restored", "MINID", options.trimmed + 1)))
     expect_speed(max(waits) < MAX_WAIT_MS, "another client waited too long")

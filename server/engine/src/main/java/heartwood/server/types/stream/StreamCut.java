@@ -3,6 +3,7 @@ package heartwood.server.types.stream;
 import static java.util.Objects.requireNonNull;
 
 import heartwood.server.keyspace.collection.BulkRemoval;
+import heartwood.server.types.stream.StreamHead.Section;
 import java.math.BigInteger;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -12,16 +13,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * Where a large trim divides a stream. Immutable.
  *
- * <p>In a dense stream, the places of two entries say how many lie between them, so a few lookups
- * find the cut. If entries were deleted from the middle, the shorter side is counted.
+ * <p>In a dense section, the places of two entries say how many lie between them, so a few lookups
+ * find the cut. In a section with gaps, the shorter side is counted. See {@link StreamGaps}.
  *
  * @param count how many entries go
  * @param kept the first one that stays, or null. Only its id and place are valid
  */
 record StreamCut(long count, @Nullable StreamEntry kept) {
-  /** A trim of more than this many blocks is large, even if they are small. */
-  private static final int MANY_BLOCKS = 10;
-
   /**
    * Finds the cut, or null if so few entries go that they are better deleted.
    *
@@ -31,7 +29,7 @@ record StreamCut(long count, @Nullable StreamEntry kept) {
   static @Nullable StreamCut find(
       StreamValue stream, long maxSize, StreamId minId, long limit, boolean isInBlocks) {
     StreamHead head = stream.head();
-    long few = Math.min(BulkRemoval.MANY_ELEMENTS, (long) MANY_BLOCKS * head.blockSize);
+    long few = Math.min(BulkRemoval.MANY_ELEMENTS, (long) StreamHead.MANY_BLOCKS * head.blockSize);
     long most = Math.min(limit, stream.size());
     if (most <= few) {
       return null;
@@ -52,33 +50,42 @@ record StreamCut(long count, @Nullable StreamEntry kept) {
 
   /** The number of entries before one. If there are more than {@code max}, it may return that. */
   private static long countBefore(StreamValue stream, StreamEntry entry, long max) {
-    long places = stream.head().placesBefore(entry.place());
-    if (stream.head().isDense(stream.size())) {
-      return places;
+    Section section =
+        stream.head().lastSection(stream.size(), each -> each.from() <= entry.place());
+    long places = entry.place() - section.from();
+    if (section.isDense() || section.before() >= max) {
+      return section.before() + places;
     }
-    long[] count = {0};
-    if (Math.min(places, max) <= stream.head().placesFrom(entry.place())) {
+    long[] count = {section.before()};
+    if (Math.min(places, max - section.before()) <= section.to() - entry.place()) {
       StreamId before = requireNonNull(entry.id().previous());
-      stream.forEach(StreamId.ZERO, before, false, each -> ++count[0] < max);
-      return count[0];
+      stream.forEach(
+          StreamId.ZERO, before, true, each -> each.place() >= section.from() && ++count[0] < max);
+    } else {
+      count[0] += section.count();
+      stream.forEach(
+          entry.id(), StreamId.MAX, false, each -> each.place() < section.to() && --count[0] >= 0);
     }
-    stream.forEach(entry.id(), StreamId.MAX, false, each -> ++count[0] > 0);
-    return stream.size() - count[0];
+    return count[0];
   }
 
   private static StreamCut atRank(StreamValue stream, long rank) {
     if (rank == stream.size()) {
       return new StreamCut(rank, null);
     }
-    if (stream.head().isDense(stream.size())) {
-      return new StreamCut(rank, search(stream, rank));
+    Section section = stream.head().lastSection(stream.size(), each -> each.before() <= rank);
+    long inside = rank - section.before();
+    if (section.isDense()) {
+      return new StreamCut(rank, requireNonNull(search(stream, section.from() + inside)));
     }
-    boolean isReverse = rank > stream.size() / 2;
-    long[] skipped = {isReverse ? stream.size() - 1 - rank : rank};
+    boolean isReverse = inside > section.count() / 2;
+    StreamEntry edge = search(stream, isReverse ? section.to() : section.from());
+    long[] skipped = {isReverse ? section.count() - inside - (edge == null ? 1 : 0) : inside};
+    StreamId start = edge == null ? StreamId.MAX : edge.id();
     @Nullable StreamEntry[] found = new StreamEntry[1];
     stream.forEach(
-        StreamId.ZERO,
-        StreamId.MAX,
+        isReverse ? StreamId.ZERO : start,
+        isReverse ? start : StreamId.MAX,
         isReverse,
         each -> {
           found[0] = each;
@@ -87,24 +94,26 @@ record StreamCut(long count, @Nullable StreamEntry kept) {
     return new StreamCut(rank, found[0]);
   }
 
-  /** A binary search over the ids of a dense stream. It takes at most 128 lookups. */
-  private static StreamEntry search(StreamValue stream, long rank) {
+  /** The first entry from a place on, or null. A binary search over ids, of at most 128 lookups. */
+  private static @Nullable StreamEntry search(StreamValue stream, long place) {
     BigInteger low = numberOf(stream.firstId());
     BigInteger high = numberOf(stream.lastId());
+    StreamEntry later = null;
     while (low.compareTo(high) <= 0) {
       BigInteger middle = low.add(high).shiftRight(1);
       StreamEntry found =
           stream.firstFrom(
               new StreamId(middle.shiftRight(Long.SIZE).longValue(), middle.longValue()));
-      if (found == null || stream.head().placesBefore(found.place()) > rank) {
+      if (found == null || found.place() > place) {
+        later = found;
         high = middle.subtract(BigInteger.ONE);
-      } else if (stream.head().placesBefore(found.place()) < rank) {
+      } else if (found.place() < place) {
         low = numberOf(found.id()).add(BigInteger.ONE);
       } else {
         return found;
       }
     }
-    throw new IllegalStateException("a dense stream has no entry of rank " + rank);
+    return later;
   }
 
   private static BigInteger numberOf(StreamId id) {

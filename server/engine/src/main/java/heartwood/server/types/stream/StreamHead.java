@@ -4,6 +4,7 @@ import heartwood.server.keyspace.Varint;
 import heartwood.server.keyspace.settings.SharedLimit;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  *   1         format 1 (high four bits) │ flags (low four bits): 1 has idempotent ids, 2 a block size,
- *             4 unlinked rows
+ *             4 unlinked rows, 8 recorded gaps
  *   varint    the last id: ms    │ varint   sequence
  *   varint    the highest id that XDEL has deleted, the same way; 0-0 if there is none
  *   varint    the id of the first entry, the same way; 0-0 if there is none
@@ -29,16 +30,33 @@ import org.jspecify.annotations.Nullable;
  *   varint    the next number for the rows of a consumer group
  *   varint    with the flag: the block size, if it is not the default
  *   varint    with the flag: the last unlinked id, as above
+ *   varints   with the flag: see {@link StreamGaps}
  *   varints   with the flag: see {@link IdempotentIds}
  * </pre>
  */
 public final class StreamHead {
+  /**
+   * The places {@code from <= place < to}.
+   *
+   * @param before how many entries precede them
+   * @param count how many entries they have
+   */
+  record Section(long from, long to, long before, long count) {
+    boolean isDense() {
+      return to - from == count;
+    }
+  }
+
   static final long NOT_COUNTED = -1;
+
+  /** A trim of more than this many blocks is large, even if they are small. */
+  static final int MANY_BLOCKS = 10;
 
   private static final byte FORMAT = 1 << 4;
   private static final byte HAS_IDEMPOTENT_IDS = 1;
   private static final byte HAS_BLOCK_SIZE = 2;
   private static final byte HAS_UNLINKED_ROWS = 4;
+  private static final byte HAS_GAPS = 8;
   private static final int MAX_BYTES = 1 + 15 * Varint.MAX_BYTES;
 
   StreamId last = StreamId.ZERO;
@@ -63,12 +81,16 @@ public final class StreamHead {
   /** The entries up to this id were unlinked; or 0-0. Invariant: not above {@link #last}. */
   StreamId lastUnlinked = StreamId.ZERO;
 
+  /** Null if the stream is dense or short, and below cluster version 7. */
+  private @Nullable StreamGaps gaps;
+
   /** Null until the stream's first XADD IDMP or XCFGSET. */
   IdempotentIds.@Nullable Summary idempotentIds;
 
   static StreamHead decode(ByteBuffer payload) {
     byte format = payload.get();
-    if ((format & ~(HAS_IDEMPOTENT_IDS | HAS_BLOCK_SIZE | HAS_UNLINKED_ROWS)) != FORMAT) {
+    if ((format & ~(HAS_IDEMPOTENT_IDS | HAS_BLOCK_SIZE | HAS_UNLINKED_ROWS | HAS_GAPS))
+        != FORMAT) {
       throw new IllegalStateException("format of a stream: " + (format >> 4 & 0xf));
     }
     StreamHead head = new StreamHead();
@@ -88,6 +110,9 @@ public final class StreamHead {
     if (head.hasUnlinkedRows) {
       head.lastUnlinked = getId(payload);
     }
+    if ((format & HAS_GAPS) != 0) {
+      head.gaps = StreamGaps.decode(payload);
+    }
     if ((format & HAS_IDEMPOTENT_IDS) != 0) {
       head.idempotentIds = IdempotentIds.Summary.decode(payload);
     }
@@ -97,12 +122,15 @@ public final class StreamHead {
   byte[] encode() {
     ByteBuffer target =
         ByteBuffer.allocate(
-            MAX_BYTES + (idempotentIds == null ? 0 : IdempotentIds.Summary.MAX_BYTES));
+            MAX_BYTES
+                + (gaps == null ? 0 : StreamGaps.MAX_BYTES)
+                + (idempotentIds == null ? 0 : IdempotentIds.Summary.MAX_BYTES));
     boolean hasBlockSize = blockSize != SharedLimit.STREAM_BLOCK_SIZE.defaultValue();
     int flags =
         (idempotentIds == null ? 0 : HAS_IDEMPOTENT_IDS)
             | (hasBlockSize ? HAS_BLOCK_SIZE : 0)
-            | (hasUnlinkedRows ? HAS_UNLINKED_ROWS : 0);
+            | (hasUnlinkedRows ? HAS_UNLINKED_ROWS : 0)
+            | (gaps == null ? 0 : HAS_GAPS);
     target.put((byte) (FORMAT | flags));
     putId(target, last);
     putId(target, highestDeleted);
@@ -118,6 +146,9 @@ public final class StreamHead {
     }
     if (hasUnlinkedRows) {
       putId(target, lastUnlinked);
+    }
+    if (gaps != null) {
+      gaps.encode(target);
     }
     if (idempotentIds != null) {
       idempotentIds.encode(target);
@@ -142,7 +173,11 @@ public final class StreamHead {
   /** Adds an entry and returns its place. */
   long add(StreamId id) {
     if (lastBlockCount == 0) {
-      nextPlace = endOfBlock(nextPlace - 1);
+      long end = endOfBlock(nextPlace - 1);
+      if (gaps != null) {
+        gaps.add(end - 1, end - nextPlace);
+      }
+      nextPlace = end;
     }
     long place = nextPlace++;
     lastBlockCount = place % blockSize == 0 ? 1 : lastBlockCount + 1;
@@ -163,12 +198,49 @@ public final class StreamHead {
    * #setFirst}.
    */
   void remove(long place) {
+    if (gaps != null) {
+      gaps.add(place, 1);
+    }
     if (isInLastBlock(place)) {
       lastBlockCount--;
     }
     if (firstBlockCount != NOT_COUNTED && isInFirstBlock(place)) {
       firstBlockCount--;
     }
+  }
+
+  /** Begins to record gaps, if a stream of the given size is long. Call it before a change. */
+  void maybeRecordGaps(long size) {
+    long width = (long) MANY_BLOCKS * blockSize;
+    if (gaps == null && size > 0 && nextPlace - firstPlace > width) {
+      gaps = new StreamGaps(width, isDense(size) ? firstPlace : nextPlace - 1);
+    }
+  }
+
+  /** Forgets the gaps that a stream of the given size has left behind. Call it after a change. */
+  void forgetOldGaps(long size) {
+    if (size == 0 || isDense(size)) {
+      gaps = null;
+    } else if (gaps != null) {
+      gaps.forgetUpTo(firstPlace);
+    }
+  }
+
+  /** The last section that passes a test, or else the first, in a stream of the given size. */
+  Section lastSection(long size, Predicate<Section> test) {
+    long to = nextPlace;
+    long before = size;
+    for (int i = gaps == null ? -1 : gaps.sectionCount(); gaps != null && i >= 0; i--) {
+      long from = Math.min(gaps.startOf(i), to);
+      long count = to - from - gaps.countIn(i);
+      before -= count;
+      Section section = new Section(from, to, before, count);
+      if (test.test(section)) {
+        return section;
+      }
+      to = from;
+    }
+    return new Section(firstPlace, to, 0, before);
   }
 
   /** Sets the first entry, or null if the stream is now empty. */
@@ -223,10 +295,6 @@ public final class StreamHead {
 
   long placesBefore(long place) {
     return place - firstPlace;
-  }
-
-  long placesFrom(long place) {
-    return nextPlace - place;
   }
 
   /** Whether a stream of the given size has an entry at each place from its first to its last. */

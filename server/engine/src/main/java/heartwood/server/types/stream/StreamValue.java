@@ -276,6 +276,7 @@ public final class StreamValue implements Value {
       long setting = SharedLimit.STREAM_BLOCK_SIZE.read(keyspace.reads());
       head.blockSize = (int) (setting == 0 ? MAX_BLOCK_SIZE : Math.min(setting, MAX_BLOCK_SIZE));
     }
+    maybeRecordGaps();
     putRow(StreamLayout.entryKey(entry.objectId(), id), StreamEntry.encode(head.add(id), parts));
     save(size() + 1);
   }
@@ -340,7 +341,14 @@ public final class StreamValue implements Value {
     return found[0];
   }
 
+  private void maybeRecordGaps() {
+    if (keyspace.has(Feature.UNLINKED_RANGES)) {
+      head.maybeRecordGaps(size());
+    }
+  }
+
   private void delete(List<StreamEntry> entries) {
+    maybeRecordGaps();
     for (StreamEntry each : entries) {
       deleteRow(StreamLayout.entryKey(entry.objectId(), each.id()));
       head.remove(each.place());
@@ -648,6 +656,7 @@ public final class StreamValue implements Value {
     isChanged = true;
     keyspace.writer().touch(entry);
     entry.setSize(size);
+    head.forgetOldGaps(size);
     byte[] payload = head.encode();
     entry.setPayload(payload, 0, payload.length);
   }

@@ -47,6 +47,17 @@ class CleanupTest extends SteppedServer {
     assertThat(at(before, "XRANGE s 1 1")).contains("secret1.");
   }
 
+  @ParameterizedTest
+  @CsvSource({"MAXLEN 4500, 3497", "MINID 4051, 4048", "MAXLEN 3950, 4047", "MINID ~ 5555, 5498"})
+  void aTrimCountsOnlyNearItsEndAfterEntriesWereDeleted(String threshold, String reply) {
+    neglectGroup(MANY);
+    run("XDEL s 7999 1500 4020");
+
+    assertThat(call("XTRIM s " + threshold)).isEqualTo(reply);
+
+    assertThat(server.keyspace.budget().visitedRows()).isLessThan(400);
+  }
+
   @Test
   void aPurgeRemovesUnlinkedRowsFromTheDisk() {
     neglectGroup(1200);

@@ -79,6 +79,30 @@ class UnlinkedRangesTest {
     nodes.forEach(MergeServer::requireNothingLeaked);
   }
 
+  /** The streams are long enough for their {@code StreamGaps} to merge sections. */
+  @ParameterizedTest
+  @MethodSource("seeds")
+  void aTrimRemovesTheSameEntriesWhereverTheGapsAre(long seed) {
+    Random random = new Random(seed);
+    nodes.forEach(each -> each.setStreamBlockSize(1 + (int) seed % 3));
+    int last = 0;
+    for (int i = 0; i < 60; i++) {
+      int size = Integer.parseInt(deleting.call("XLEN k0").toString());
+      String loop = "EVAL \"for i=%d,%d,%d do redis.call(%s) end\" 0";
+      if (size < 800) {
+        same(loop.formatted(last + 1, last += random.nextInt(900), 1, "'XADD', 'k0', i, 'f', i"));
+      }
+      int from = Math.max(1, last - random.nextInt(random.nextBoolean() ? 9 : size + 1));
+      same(loop.formatted(from, from + random.nextInt(60), 1 + i % 7, "'XDEL', 'k0', i"));
+      int kept = size * (50 + random.nextInt(50)) / 100;
+      String threshold = random.nextBoolean() ? "MAXLEN%s " + kept : "MINID%s " + (last - kept);
+      boolean isExact = random.nextBoolean();
+      String limit = isExact ? "" : " LIMIT " + random.nextInt(400);
+      same("XTRIM k0 " + threshold.formatted(isExact ? "" : " ~") + limit);
+      same("XINFO STREAM k0");
+    }
+  }
+
   /** The trim comes after the merge has copied the entries, and no journal names them. */
   @Test
   void aMergeCatchesUpWithATrim() {
