@@ -1,8 +1,10 @@
 """Runs the checks in Java that start their own servers."""
-from rig import ROOT, Rig, require, run
+from rig import ROOT, Rig, peer, require_linux, run
 from rig.builds import java_with_tests_of, maven
+from rig.servers import start_server
 
-TYPES = ["hash", "list", "set", "sorted-set", "stream", "geo"]
+TYPES = ["hash", "list", "set", "sorted-set", "stream", "geo",
+         "old-consumers", "long-pending-list", "stream-with-gaps", "mass-expiry", "sparse-bitmap", "one-hash-tag"]
 
 
 def soak(rig: Rig) -> None:
@@ -35,10 +37,21 @@ def lettuce(rig: Rig) -> None:
 def collections(rig: Rig) -> None:
     rig.option("--sizes", [100_000, 1_000_000], "multiples of 200", nargs=2, type=int)
     rig.option("--types", TYPES, "what to measure", choices=TYPES)
-    options = rig.parse(runs_heartwood=False)
-    require("redis-server")
-    run(*java_with_tests_of("server/engine"), "-Dredis.server=redis-server",
-        "heartwood.server.command.data.CollectionBenchmark", rig.directory, *options.sizes, *options.types, is_shown=True)
+    rig.option("--commands", "", "a regular expression that selects commands, such as ^XTRIM")
+    rig.option("--parts", ["cpu", "growth"], "a node's CPU time at the smaller size, and the growth", choices=["cpu", "growth"])
+    options = rig.parse()
+    program, java = peer("redis", "redis-server"), java_with_tests_of("server/engine")
+    if "cpu" in options.parts:
+        require_linux()
+        node = start_server(rig, "node")
+        node.await_version()
+        redis = start_server(rig, "redis", "--appendonly", "yes", "--appendfsync", "always", "--save", "",
+                             "--auto-aof-rewrite-percentage", 0, program=[program])
+        run(*java, "heartwood.server.command.data.CollectionCpuTimes", node.port, node.process.pid, redis.port, redis.process.pid,
+            options.sizes[0], options.commands, *options.types, is_shown=True)
+    if "growth" in options.parts:
+        run(*java, f"-Dredis.server={program}", "heartwood.server.command.data.CollectionBenchmark",
+            rig.directory, *options.sizes, options.commands, *options.types, is_shown=True)
 
 
 def tracing_cost(rig: Rig) -> None:

@@ -14,13 +14,12 @@ import java.util.function.Predicate;
  * prints a Markdown table, and exits with 1 if a command fails its verdict.
  *
  * <pre>
- *   CollectionBenchmark DIR [SMALL LARGE [hash|list|set|sorted-set|stream|geo ...]]
+ *   CollectionBenchmark DIR SMALL LARGE REGEX GROUP ...
  * </pre>
  *
- * <p>The sizes are multiples of 200, by default 100,000 and a million. Each command is timed on the
- * fresh collection, and again after a twentieth as many elements have come and gone. Both sizes and
- * both servers are interleaved, and a figure is the median of the rounds. See {@link
- * CollectionSample} for what is timed.
+ * <p>The sizes are multiples of 200. Each command is timed on the fresh collection, and again after
+ * a twentieth as many elements have come and gone. Both sizes and both servers are interleaved, and
+ * a figure is the median of the rounds. See {@link CollectionSample} for what is timed.
  *
  * <p>GROWS: the cost rose by more than twice Redis' documented growth times log n. The factor of
  * two allows for CPU caches; the next worse complexity would give a factor of ten. CHURN: the cost
@@ -51,9 +50,9 @@ final class CollectionBenchmark {
 
   public static void main(String[] args) throws IOException {
     Path dir = Path.of(args[0]);
-    int smallSize = args.length > 1 ? Integer.parseInt(args[1]) : 100_000;
-    int largeSize = args.length > 1 ? Integer.parseInt(args[2]) : 1_000_000;
-    List<String> groups = Arrays.stream(args).skip(3).toList();
+    int smallSize = Integer.parseInt(args[1]);
+    int largeSize = Integer.parseInt(args[2]);
+    List<String> groups = Arrays.stream(args).skip(4).toList();
     System.out.printf(
         "Microseconds at %d / %d elements.%n%n"
             + "| command | documented | fresh | after churn | Redis, fresh | Redis, after churn"
@@ -61,11 +60,12 @@ final class CollectionBenchmark {
         smallSize, largeSize);
     long failedCount = 0;
     for (CollectionLoad load : CollectionLoad.values()) {
-      if (groups.isEmpty() || groups.contains(load.group)) {
-        warmUp(dir, load);
+      List<Case> cases = load.cases(args[3]);
+      if (groups.contains(load.group) && !cases.isEmpty()) {
+        warmUp(dir, load, cases);
         try (CollectionSample small = new CollectionSample(dir, load, smallSize);
             CollectionSample large = new CollectionSample(dir, load, largeSize)) {
-          failedCount += new CollectionBenchmark(small, large).run(load.cases());
+          failedCount += new CollectionBenchmark(small, large).run(cases);
         }
       }
     }
@@ -74,11 +74,11 @@ final class CollectionBenchmark {
   }
 
   /** Lets the JIT compile the commands, on a collection of their own. */
-  private static void warmUp(Path dir, CollectionLoad load) throws IOException {
+  private static void warmUp(Path dir, CollectionLoad load, List<Case> cases) throws IOException {
     try (CollectionSample sample = new CollectionSample(dir, load, 30_000)) {
       sample.fill();
       for (int round = 0; round < 10; round++) {
-        for (Case each : load.cases()) {
+        for (Case each : cases) {
           sample.time(each, each.growth().isCheap() ? 200 : 1);
         }
       }

@@ -1,6 +1,10 @@
 package heartwood.server.command.data;
 
+import static heartwood.server.command.data.CollectionTemplates.numbered;
+
 import java.util.List;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -174,6 +178,7 @@ enum CollectionLoad {
       NlogN ZUNIONSTORE d 2 part one0
       NlogN ZDIFFSTORE d 601 part !
       N ZRANGESTORE d k 0 &; ZREMRANGEBYRANK d 0 -11
+      N ZUNIONSTORE d 1 part; ZREMRANGEBYRANK d 10 <
       """) {
     @Override
     Stream<String> fill(int size) {
@@ -276,7 +281,7 @@ enum CollectionLoad {
           .mapToObj(
               batch ->
                   IntStream.range(batch * BATCH, (batch + 1) * BATCH)
-                      .mapToObj(i -> " " + position(i) + CollectionTemplates.numbered(" m#", i))
+                      .mapToObj(i -> " " + position(i) + numbered(" m#", i))
                       .collect(Collectors.joining("", "GEOADD k", "")));
     }
 
@@ -288,6 +293,183 @@ enum CollectionLoad {
     @Override
     Stream<String> churn(int count) {
       return each(count, "GEOADD k 10.5 0.005 gone#", "ZREM k gone#");
+    }
+  },
+
+  /** A twentieth as many consumers as entries. Each has read one, and only ten have it pending. */
+  OLD_CONSUMERS(
+      "old-consumers",
+      """
+      1 XINFO STREAM k
+      1 XINFO GROUPS k
+      N XINFO CONSUMERS k g
+      N XPENDING k g
+      1 XPENDING k g - + 10
+      1 XREADGROUP GROUP g busy COUNT 1 STREAMS k >
+      1 XAUTOCLAIM k g bob 0 0 COUNT 1
+      1 XCLAIM k g bob 0 ^ FORCE; XACK k g ^
+      1 XGROUP CREATECONSUMER k g new%; XGROUP DELCONSUMER k g new%
+      1 XADD k * f v
+      """) {
+    @Override
+    Stream<String> fill(int size) {
+      return Stream.of(
+              streamWithGroup(size),
+              each(10, "XREADGROUP GROUP g c# COUNT 1 STREAMS k >"),
+              each(size / PART, "XREADGROUP GROUP g c# COUNT 1 NOACK STREAMS k >"))
+          .flatMap(lines -> lines);
+    }
+
+    @Override
+    Stream<String> churn(int count) {
+      return each(count, "XGROUP CREATECONSUMER k g gone#", "XGROUP DELCONSUMER k g gone#");
+    }
+  },
+
+  /** All entries are pending, and none has been idle for long. */
+  LONG_PENDING_LIST(
+      "long-pending-list",
+      """
+      1 XINFO GROUPS k
+      1 XPENDING k g
+      log XPENDING k g # + 10 busy
+      N XPENDING k g IDLE 99999999 - + 10
+      log XREADGROUP GROUP g busy COUNT 10 STREAMS k #
+      1 XREADGROUP GROUP g bob COUNT 1 CLAIM 99999999 STREAMS k >
+      1 XAUTOCLAIM k g bob 99999999 # COUNT 10
+      1 XAUTOCLAIM k g bob 0 # COUNT 10 JUSTID
+      1 XACK k g ^
+      1 XDELEX k DELREF IDS 1 ^
+      1 MEMORY USAGE k
+      N XAUTOCLAIM k g gone 0 # COUNT & JUSTID; XGROUP DELCONSUMER k g gone
+      """) {
+    @Override
+    Stream<String> fill(int size) {
+      return Stream.concat(
+          streamWithGroup(size),
+          each(size / BATCH, "XREADGROUP GROUP g busy COUNT " + BATCH + " STREAMS k >"));
+    }
+
+    @Override
+    Stream<String> churn(int count) {
+      return each(count, "XACK k g #");
+    }
+  },
+
+  /** One entry in a hundred was deleted. The key "part" is a twentieth as long. */
+  STREAM_WITH_GAPS(
+      "stream-with-gaps",
+      """
+      log XRANGE k # + COUNT 10
+      1 XINFO STREAM k
+      1 XINFO GROUPS k
+      1 XREADGROUP GROUP g busy COUNT 1 STREAMS k >
+      1 XTRIM k MAXLEN ~ 99999999
+      1 XTRIM k MINID $
+      1 XDEL k ^
+      N COPY part d REPLACE; XTRIM d MAXLEN <
+      """) {
+    @Override
+    Stream<String> fill(int size) {
+      return Stream.of(
+              streamWithGroup(size),
+              each(size / PART, "XADD part # f v"),
+              IntStream.range(0, size / BATCH)
+                  .mapToObj(i -> i * BATCH + 1)
+                  .flatMap(i -> Stream.of(numbered("XDEL k #", i), numbered("XDEL part #", i))))
+          .flatMap(lines -> lines);
+    }
+
+    @Override
+    Stream<String> churn(int count) {
+      return each(count, "XADD k 20000000-# f v", "XDEL k 20000000-#");
+    }
+  },
+
+  /** The lower half of the keys, and of the fields of k, expires at once and is swept. */
+  MASS_EXPIRY(
+      "mass-expiry",
+      """
+      1 GET m#
+      1 TTL m^
+      1 DBSIZE
+      1 RANDOMKEY
+      1 SCAN 0
+      1 HGET k m#
+      1 HLEN k
+      1 HRANDFIELD k
+      1 HSCAN k 0
+      N HKEYS k
+      1 SET m^ v EX 9999
+      1 EXPIRE m^ 9999
+      1 HEXPIRE k 9999 FIELDS 1 m^
+      """) {
+    @Override
+    Stream<String> fill(int size) {
+      String fields = "HSETEX k %s FIELDS " + BATCH;
+      return Stream.of(
+              each(size / 2, "SET m# v PX 1"),
+              batches(fields.formatted("PX 1"), 0, size / 2, "m# 1"),
+              IntStream.range(size / 2, size).mapToObj(i -> numbered("SET m# v EX 9999", i)),
+              batches(fields.formatted("EX 9999"), size / 2, size, "m# 1"))
+          .flatMap(lines -> lines);
+    }
+
+    @Override
+    Stream<String> churn(int count) {
+      return each(count, "SET gone# v PX 1", "HSETEX k PX 1 FIELDS 1 gone# 1");
+    }
+  },
+
+  /** Twenty bits in 50 bytes for each element, and a dense HyperLogLog. */
+  SPARSE_BITMAP(
+      "sparse-bitmap",
+      """
+      1 GETBIT k #
+      1 BITFIELD_RO k GET u8 #
+      N BITCOUNT k
+      N BITPOS k 1 1
+      N BITOP OR d k k
+      1 PFCOUNT visitors
+      1 PFADD visitors new%
+      1 SETBIT k # 1
+      1 BITFIELD k INCRBY u8 # 1
+      """) {
+    @Override
+    Stream<String> fill(int size) {
+      return Stream.concat(
+          IntStream.rangeClosed(1, 20).mapToObj(i -> "SETBIT k " + 20L * i * size + " 1"),
+          batches("PFADD visitors", 0, size, "m#"));
+    }
+
+    @Override
+    Stream<String> churn(int count) {
+      return each(count, "SETBIT k # 1", "SETBIT k # 0");
+    }
+  },
+
+  /** All keys but one in a hundred have the same hash tag. */
+  ONE_HASH_TAG(
+      "one-hash-tag",
+      """
+      1 GET {t}m#
+      1 MGET {t}m# {t}m^
+      1 RANDOMKEY
+      1 SCAN 0
+      1 SCAN 0 MATCH {t}*
+      N KEYS {t}*000
+      1 SET {t}new% v
+      1 SET {t}new% v; RENAME {t}new% {t}m#
+      1 DEL {t}m#
+      """) {
+    @Override
+    Stream<String> fill(int size) {
+      return Stream.concat(batches("MSET", 0, size, "{t}m# v"), each(size / BATCH, "SET m# v"));
+    }
+
+    @Override
+    Stream<String> churn(int count) {
+      return each(count, "SET {t}gone# v", "DEL {t}gone#");
     }
   };
 
@@ -340,7 +522,7 @@ enum CollectionLoad {
     }
   }
 
-  /** The group of the command table. */
+  /** The group of the command table, or a name for aged data. */
   final String group;
 
   private final String cases;
@@ -350,8 +532,10 @@ enum CollectionLoad {
     this.cases = cases;
   }
 
-  List<Case> cases() {
-    return cases.lines().map(Case::parse).toList();
+  /** The cases whose timed command has a match of a regular expression. */
+  List<Case> cases(String regex) {
+    Predicate<String> isWanted = Pattern.compile(regex).asPredicate();
+    return cases.lines().map(Case::parse).filter(each -> isWanted.test(each.command())).toList();
   }
 
   /** The commands that build a collection. The size is a multiple of 200. */
@@ -363,7 +547,7 @@ enum CollectionLoad {
   private static Stream<String> each(int count, String... templates) {
     return IntStream.range(0, count)
         .boxed()
-        .flatMap(i -> Stream.of(templates).map(each -> CollectionTemplates.numbered(each, i)));
+        .flatMap(i -> Stream.of(templates).map(each -> numbered(each, i)));
   }
 
   private static Stream<String> batches(String command, int from, int to, String template) {
@@ -371,12 +555,15 @@ enum CollectionLoad {
         .mapToObj(
             first ->
                 IntStream.range(first, Math.min(to, first + BATCH))
-                    .mapToObj(i -> CollectionTemplates.numbered(template, i))
+                    .mapToObj(i -> numbered(template, i))
                     .collect(Collectors.joining(" ", command + " ", "")));
   }
 
+  private static Stream<String> streamWithGroup(int size) {
+    return Stream.concat(each(size, "XADD k # f v"), Stream.of("XGROUP CREATE k g 0"));
+  }
+
   private static Stream<String> smallSets() {
-    return IntStream.range(0, SMALL_SETS)
-        .mapToObj(i -> CollectionTemplates.numbered("SADD one" + i + " m#", i));
+    return IntStream.range(0, SMALL_SETS).mapToObj(i -> numbered("SADD one" + i + " m#", i));
   }
 }

@@ -16,6 +16,7 @@ import java.util.stream.IntStream;
  *   %   a number that was never used before
  *   $   the number of the second element, then of the third, and so on
  *   &amp;   a twentieth of the size
+ *   &lt;   a fiftieth of the size
  *   =   padding that makes an element 100 bytes long
  *   !   the keys of 600 sets with one member each
  *   &#64;   a stream id after all earlier ones
@@ -75,6 +76,7 @@ final class CollectionTemplates {
         .replace("?", Integer.toString(element))
         .replace("%", Long.toString(madeCount))
         .replace("&", Integer.toString(size / CollectionLoad.PART))
+        .replace("<", Integer.toString(size / 50))
         .replace("!", SMALL_SETS)
         .replace("@", Long.toString(++lastMillis));
   }
