@@ -48,6 +48,7 @@ class FeatureVersionsTest {
   private static final String UNRELEASED =
       """
       BOUNDED_CLAIMS CHARGED_DECIMALS CHARGED_COMPUTING UNLINKED_RANGES EARLY_REFUSALS
+      GROUP_TOTALS
       MEASURED_HISTORY
       """;
 

@@ -257,6 +257,9 @@ public enum Feature {
    */
   UNLINKED_RANGES(7),
 
+  /** The row of a group with many consumers counts them and their pending entries. */
+  GROUP_TOTALS(7),
+
   /** A write whose known size cannot fit into the command budget is refused before its work. */
   EARLY_REFUSALS(7),
 

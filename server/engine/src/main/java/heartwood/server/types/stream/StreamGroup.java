@@ -25,12 +25,13 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  *   group row   03 │ object id 8 │ 09 │ name …   →
  *
- *   1        format 1 (high four bits) │ flags (low four bits): 1 has a delivery index
+ *   1        format 1 (high four bits) │ flags (low four bits): 1 has a delivery index, 2 totals
  *   varint   the group's number in the keys of its consumers
  *   varint   the id that was delivered last: ms │ varint   sequence
  *   varint   entries read, plus one; 0: unknown
  *   varints  see {@link PendingRows}
  *   varints  with the flag: see {@link DeliveryIndex}
+ *   varint   with the flag: consumers │ varint   their pending entries
  *   rest     the full name, when the raw key holds only its hash
  * </pre>
  */
@@ -42,9 +43,16 @@ public final class StreamGroup {
     boolean visit(PendingEntry pending);
   }
 
+  /** The consumers of a group, and the pending entries that they have. */
+  record Totals(long consumerCount, long pendingCount) {}
+
   private static final byte FORMAT = 1 << 4;
   private static final byte HAS_DELIVERY_INDEX = 1;
+ private static final byte HAS_TOTALS = 2;
   private static final int PAGE_ROWS = 512;
+
+  /** A group stores its totals once a new consumer makes it larger than this. */
+  private static final int FEW_CONSUMERS = 16;
 
   /** The memory of a decoded group or consumer, besides its name. */
   private static final int OPEN_BYTES = 256;
@@ -59,6 +67,10 @@ public final class StreamGroup {
   private StreamId lastDelivered = StreamId.ZERO;
   private long entriesRead = StreamValue.UNKNOWN;
 
+  /** Null if the group's row does not store them. */
+  private @Nullable Totals totals;
+
+  private boolean hasNewConsumer;
   private boolean isChanged;
 
   /** The consumers that were looked up. */
@@ -123,7 +135,7 @@ public final class StreamGroup {
       Keyspace keyspace, StreamValue stream, ByteBuffer rawKey, ByteBuffer row) {
     ByteBuffer value = row.slice();
     byte format = value.get();
-    if ((format & ~HAS_DELIVERY_INDEX) != FORMAT) {
+    if ((format & ~(HAS_DELIVERY_INDEX | HAS_TOTALS)) != FORMAT) {
       throw new IllegalStateException("format of a consumer group: " + (format >> 4 & 0xf));
     }
     long number = Varint.get(value);
@@ -131,15 +143,14 @@ public final class StreamGroup {
     long read = Varint.get(value) - 1;
     PendingRows pendingRows = PendingRows.decode(keyspace, stream, value);
     DeliveryIndex deliveries = new DeliveryIndex(keyspace, stream, number, pendingRows);
-    if (format != FORMAT) {
-      deliveries.decode(value);
-    }
+    if ((format & HAS_DELIVERY_INDEX) != 0) { deliveries.decode(value); }
+    Totals totals = (format & HAS_TOTALS) == 0 ? null : new Totals(Varint.get(value), Varint.get(value));
     boolean isHashed = KeyLayout.isHashed(rawKey.remaining(), KeyLayout.ELEMENT_HEAD);
     byte[] name =
         isHashed ? KeyLayout.bytes(value) : KeyLayout.tail(rawKey, KeyLayout.ELEMENT_HEAD);
     StreamGroup group = new StreamGroup(keyspace, stream, name, number, pendingRows, deliveries);
     group.lastDelivered = last;
-    group.entriesRead = read;
+    group.entriesRead = read; group.totals = totals;
     return group;
   }
 
@@ -171,18 +182,17 @@ public final class StreamGroup {
     ByteBuffer row =
         ByteBuffer.allocate(
             1
-                + 4 * Varint.MAX_BYTES
+                + 6 * Varint.MAX_BYTES
                 + PendingRows.MAX_BYTES
                 + DeliveryIndex.MAX_BYTES
                 + (isHashed ? name.length : 0));
-    row.put(deliveries.isOn() ? (byte) (FORMAT | HAS_DELIVERY_INDEX) : FORMAT);
+    int flags = (deliveries.isOn() ? HAS_DELIVERY_INDEX : 0) | (totals == null ? 0 : HAS_TOTALS); row.put((byte) (FORMAT | flags));
     Varint.put(row, number);
     StreamHead.putId(row, lastDelivered);
     Varint.put(row, entriesRead + 1);
     pendingRows.encode(row);
     if (deliveries.isOn()) {
-      deliveries.encode(row);
-    }
+      deliveries.encode(row); } if (totals != null) { Varint.put(row, totals.consumerCount); Varint.put(row, totals.pendingCount); }
     if (isHashed) {
       row.put(name);
     }
@@ -197,11 +207,45 @@ public final class StreamGroup {
         stream.putRow(rawKey, each.encode(rawKey));
       }
     }
+    if (hasNewConsumer && totals == null && keyspace.has(Feature.GROUP_TOTALS)) {
+      Totals counted = countRows();
+      totals = counted.consumerCount > FEW_CONSUMERS ? counted : null;
+    }
+    hasNewConsumer = false;
     isChanged |= deliveries.takeChange();
     if (pendingRows.takeChange() || isChanged) {
       isChanged = false;
       byte[] rawKey = StreamLayout.groupKey(objectId(), name);
       stream.putRow(rawKey, encode(rawKey));
+    }
+  }
+
+  /** It counts no steps, so that a script can join a group that was large before the upgrade. */
+  private Totals countRows() {
+    long consumerCount = 0;
+    long pendingCount = 0;
+    try (Cursor cursor = scanConsumers()) {
+      for (; cursor.next(); consumerCount++) {
+        pendingCount += StreamConsumer.decode(cursor.key(), cursor.value()).pendingCount();
+      }
+    }
+    return new Totals(consumerCount, pendingCount);
+  }
+
+  private Cursor scanConsumers() {
+    byte[] begin = KeyLayout.numberedKey(objectId(), StreamLayout.CONSUMER, number);
+    return keyspace.reads().scan(begin, KeyLayout.after(begin));
+  }
+
+  Totals totals() {
+    if (totals != null) { return totals; }
+    List<StreamConsumer> all = consumers();
+    return new Totals(all.size(), StreamConsumer.pendingCount(all));
+  }
+
+  private void addToTotals(long consumerCount, long pendingCount) {
+    if (totals != null) {
+      totals = new Totals(totals.consumerCount + consumerCount, totals.pendingCount + pendingCount);
     }
   }
 
@@ -307,7 +351,7 @@ public final class StreamGroup {
   /** Adds a consumer, which must not exist. */
   public StreamConsumer addConsumer(byte[] consumerName) {
     StreamConsumer added = new StreamConsumer(consumerName);
-    added.seen(now());
+    added.seen(now()); hasNewConsumer = true; addToTotals(1, 0);
     onPartChanged();
     return keep(added);
   }
@@ -336,8 +380,7 @@ public final class StreamGroup {
   /** All consumers in the order of their names. */
   public List<StreamConsumer> consumers() {
     List<StreamConsumer> all = new ArrayList<>();
-    byte[] begin = KeyLayout.numberedKey(objectId(), StreamLayout.CONSUMER, number);
-    try (Cursor cursor = keyspace.reads().scan(begin, KeyLayout.after(begin))) {
+    try (Cursor cursor = scanConsumers()) {
       while (cursor.next()) {
         keyspace.budget().onRow();
         collect(keyspace, cursor);
@@ -364,7 +407,7 @@ public final class StreamGroup {
       from = page.size() < PAGE_ROWS ? null : page.get(PAGE_ROWS - 1).id().next();
     }
     consumers.remove(ByteBuffer.wrap(consumer.name()));
-    stream.deleteRow(consumerKey(consumer.name()));
+    stream.deleteRow(consumerKey(consumer.name())); addToTotals(-1, 0);
     if (keyspace.has(Feature.MERGING_REWIND)) {
       onPartChanged();
       save();
@@ -449,7 +492,7 @@ public final class StreamGroup {
       if (owner != null) {
         takeFrom(owner, id);
       }
-      consumer.addPending(1);
+      consumer.addPending(1); addToTotals(0, 1);
       index.add(consumer, id);
     }
     deliveries.put(
@@ -525,7 +568,7 @@ public final class StreamGroup {
 
   private void takeFrom(StreamConsumer owner, StreamId id) {
     index.remove(owner, id);
-    owner.addPending(-1);
+    owner.addPending(-1); addToTotals(0, -1);
   }
 
   private StreamConsumer ownerOf(PendingEntry pending) {

@@ -104,7 +104,16 @@ class CleanupTest extends SteppedServer {
   }
 
   @Test
-  void memoryUsageCountsPendingEntries() {
+  void xinfoGroupsReadsNoConsumerOnceAnOldGroupGetsANewOne() {
+    run("XGROUP CREATE s g 0 MKSTREAM", "XADD s 1 f v", "XREADGROUP GROUP g ann STREAMS s >");
+    fill(6, 100, "'XGROUP', 'CREATECONSUMER', 's', 'g', i");
+    fill(VersionedStore.LAST_RULES, 1, "'XGROUP', 'CREATECONSUMER', 's', 'g', 'new'");
+
+    assertThat(call("XINFO GROUPS s")).contains("\"consumers\", 102, \"pending\", 1,");
+    assertThat(server.keyspace.budget().visitedRows()).isLessThan(5);
+  }
+
+  @Test void memoryUsageCountsPendingEntries() {
     neglectGroup(1000);
     long withPending = Long.parseLong(call("MEMORY USAGE s"));
 
