@@ -69,6 +69,10 @@ public final class StreamConsumer {
     return consumer;
   }
 
+  static long pendingCountIn(ByteBuffer row) {
+    return Varint.get(row.slice().position(1));
+  }
+
   byte[] encode(byte[] rawKey) {
     boolean isHashed = KeyLayout.isHashed(rawKey.length, KeyLayout.MEMBER_HEAD);
     ByteBuffer row = ByteBuffer.allocate(1 + 5 * Varint.MAX_BYTES + (isHashed ? name.length : 0));

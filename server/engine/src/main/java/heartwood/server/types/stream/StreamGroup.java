@@ -48,7 +48,7 @@ public final class StreamGroup {
 
   private static final byte FORMAT = 1 << 4;
   private static final byte HAS_DELIVERY_INDEX = 1;
- private static final byte HAS_TOTALS = 2;
+  private static final byte HAS_TOTALS = 2;
   private static final int PAGE_ROWS = 512;
 
   /** A group stores its totals once a new consumer makes it larger than this. */
@@ -143,14 +143,18 @@ public final class StreamGroup {
     long read = Varint.get(value) - 1;
     PendingRows pendingRows = PendingRows.decode(keyspace, stream, value);
     DeliveryIndex deliveries = new DeliveryIndex(keyspace, stream, number, pendingRows);
-    if ((format & HAS_DELIVERY_INDEX) != 0) { deliveries.decode(value); }
-    Totals totals = (format & HAS_TOTALS) == 0 ? null : new Totals(Varint.get(value), Varint.get(value));
+    if ((format & HAS_DELIVERY_INDEX) != 0) {
+      deliveries.decode(value);
+    }
+    Totals totals =
+        (format & HAS_TOTALS) == 0 ? null : new Totals(Varint.get(value), Varint.get(value));
     boolean isHashed = KeyLayout.isHashed(rawKey.remaining(), KeyLayout.ELEMENT_HEAD);
     byte[] name =
         isHashed ? KeyLayout.bytes(value) : KeyLayout.tail(rawKey, KeyLayout.ELEMENT_HEAD);
     StreamGroup group = new StreamGroup(keyspace, stream, name, number, pendingRows, deliveries);
     group.lastDelivered = last;
-    group.entriesRead = read; group.totals = totals;
+    group.entriesRead = read;
+    group.totals = totals;
     return group;
   }
 
@@ -186,13 +190,19 @@ public final class StreamGroup {
                 + PendingRows.MAX_BYTES
                 + DeliveryIndex.MAX_BYTES
                 + (isHashed ? name.length : 0));
-    int flags = (deliveries.isOn() ? HAS_DELIVERY_INDEX : 0) | (totals == null ? 0 : HAS_TOTALS); row.put((byte) (FORMAT | flags));
+    int flags = (deliveries.isOn() ? HAS_DELIVERY_INDEX : 0) | (totals == null ? 0 : HAS_TOTALS);
+    row.put((byte) (FORMAT | flags));
     Varint.put(row, number);
     StreamHead.putId(row, lastDelivered);
     Varint.put(row, entriesRead + 1);
     pendingRows.encode(row);
     if (deliveries.isOn()) {
-      deliveries.encode(row); } if (totals != null) { Varint.put(row, totals.consumerCount); Varint.put(row, totals.pendingCount); }
+      deliveries.encode(row);
+    }
+    if (totals != null) {
+      Varint.put(row, totals.consumerCount);
+      Varint.put(row, totals.pendingCount);
+    }
     if (isHashed) {
       row.put(name);
     }
@@ -226,7 +236,7 @@ public final class StreamGroup {
     long pendingCount = 0;
     try (Cursor cursor = scanConsumers()) {
       for (; cursor.next(); consumerCount++) {
-        pendingCount += StreamConsumer.decode(cursor.key(), cursor.value()).pendingCount();
+        pendingCount += StreamConsumer.pendingCountIn(cursor.value());
       }
     }
     return new Totals(consumerCount, pendingCount);
@@ -238,7 +248,9 @@ public final class StreamGroup {
   }
 
   Totals totals() {
-    if (totals != null) { return totals; }
+    if (totals != null) {
+      return totals;
+    }
     List<StreamConsumer> all = consumers();
     return new Totals(all.size(), StreamConsumer.pendingCount(all));
   }
@@ -351,7 +363,9 @@ public final class StreamGroup {
   /** Adds a consumer, which must not exist. */
   public StreamConsumer addConsumer(byte[] consumerName) {
     StreamConsumer added = new StreamConsumer(consumerName);
-    added.seen(now()); hasNewConsumer = true; addToTotals(1, 0);
+    added.seen(now());
+    hasNewConsumer = true;
+    addToTotals(1, 0);
     onPartChanged();
     return keep(added);
   }
@@ -379,15 +393,22 @@ public final class StreamGroup {
 
   /** All consumers in the order of their names. */
   public List<StreamConsumer> consumers() {
-    List<StreamConsumer> all = new ArrayList<>();
+    return consumersWith(0);
+  }
+
+  /** The consumers whose rows count at least this many pending entries. It is charged for all. */
+  List<StreamConsumer> consumersWith(long leastPending) {
+    List<StreamConsumer> found = new ArrayList<>();
     try (Cursor cursor = scanConsumers()) {
       while (cursor.next()) {
         keyspace.budget().onRow();
         collect(keyspace, cursor);
-        all.add(keep(StreamConsumer.decode(cursor.key(), cursor.value())));
+        if (StreamConsumer.pendingCountIn(cursor.value()) >= leastPending) {
+          found.add(keep(StreamConsumer.decode(cursor.key(), cursor.value())));
+        }
       }
     }
-    return all;
+    return found;
   }
 
   /** Deletes a consumer and its pending entries, and returns the number of those. */
@@ -407,7 +428,8 @@ public final class StreamGroup {
       from = page.size() < PAGE_ROWS ? null : page.get(PAGE_ROWS - 1).id().next();
     }
     consumers.remove(ByteBuffer.wrap(consumer.name()));
-    stream.deleteRow(consumerKey(consumer.name())); addToTotals(-1, 0);
+    stream.deleteRow(consumerKey(consumer.name()));
+    addToTotals(-1, 0);
     if (keyspace.has(Feature.MERGING_REWIND)) {
       onPartChanged();
       save();
@@ -492,7 +514,8 @@ public final class StreamGroup {
       if (owner != null) {
         takeFrom(owner, id);
       }
-      consumer.addPending(1); addToTotals(0, 1);
+      consumer.addPending(1);
+      addToTotals(0, 1);
       index.add(consumer, id);
     }
     deliveries.put(
@@ -568,7 +591,8 @@ public final class StreamGroup {
 
   private void takeFrom(StreamConsumer owner, StreamId id) {
     index.remove(owner, id);
-    owner.addPending(-1); addToTotals(0, -1);
+    owner.addPending(-1);
+    addToTotals(0, -1);
   }
 
   private StreamConsumer ownerOf(PendingEntry pending) {

@@ -254,8 +254,7 @@ final class StreamGroupCommands {
   }
 
   private static void summarize(StreamGroup group, ReplySink reply) {
-    List<StreamConsumer> busy =
-        group.consumers().stream().filter(each -> each.pendingCount() > 0).toList();
+    List<StreamConsumer> busy = group.consumersWith(1);
     reply.array(4);
     long pendingCount = StreamConsumer.pendingCount(busy) + group.releasedCount();
     reply.integer(pendingCount);

@@ -182,9 +182,11 @@ final class StreamInfoCommands {
     List<StreamGroup> groups = requireStream(args, keyspace).groups();
     reply.array(groups.size());
     for (StreamGroup group : groups) {
-      StreamGroup.Totals totals = group.totals(); reply.map(6);
+      StreamGroup.Totals totals = group.totals();
+      reply.map(6);
       field(reply, "name", group.name());
-      field(reply, "consumers", totals.consumerCount()); field(reply, "pending", totals.pendingCount() + group.releasedCount());
+      field(reply, "consumers", totals.consumerCount());
+      field(reply, "pending", totals.pendingCount() + group.releasedCount());
       id("last-delivered-id", group.lastDelivered(), reply);
       numberOrNull("entries-read", group.entriesRead(), reply);
       numberOrNull("lag", group.lag(), reply);

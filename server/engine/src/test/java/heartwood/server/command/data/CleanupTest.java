@@ -113,7 +113,8 @@ class CleanupTest extends SteppedServer {
     assertThat(server.keyspace.budget().visitedRows()).isLessThan(5);
   }
 
-  @Test void memoryUsageCountsPendingEntries() {
+  @Test
+  void memoryUsageCountsPendingEntries() {
     neglectGroup(1000);
     long withPending = Long.parseLong(call("MEMORY USAGE s"));
 

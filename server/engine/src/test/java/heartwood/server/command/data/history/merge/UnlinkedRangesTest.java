@@ -56,7 +56,8 @@ class UnlinkedRangesTest {
       long moment = moments.get(from);
       long until = moments.get(Math.min(moments.size() - 1, from + 1 + random.nextInt(6)));
       for (String key : KEYS) {
-        same("DUMP " + key); same("XINFO GROUPS " + key);
+        same("DUMP " + key);
+        same("XINFO GROUPS " + key);
         same("XINFO STREAM " + key + " FULL COUNT 1");
       }
       switch (random.nextInt(20)) {
@@ -109,10 +110,21 @@ class UnlinkedRangesTest {
   void theTotalsOfALargeGroupFollowItsConsumers(long seed) {
     List<String> templates =
         List.of(
-            "XADD k0 * f v", "XREADGROUP GROUP g c# COUNT 2 STREAMS k0 k0 > >", "XREADGROUP GROUP g c# CLAIM 0 COUNT 2 STREAMS k0 >",
-            "XCLAIM k0 g c# 0 # # FORCE", "XAUTOCLAIM k0 g c# 0 # COUNT 2", "XACK k0 g # #", "XNACK k0 g FAIL IDS 2 # # FORCE",
-            "XACKDEL k0 g DELREF IDS 2 # #", "XACKDEL k0 g ACKED IDS 1 #", "XDELEX k0 DELREF IDS 1 #", "XDEL k0 #", "XTRIM k0 MAXLEN 75 DELREF",
-            "XGROUP DELCONSUMER k0 g c#", "XGROUP CREATECONSUMER k0 g c#", "XGROUP SETID k0 g #");
+            "XADD k0 * f v",
+            "XREADGROUP GROUP g c# COUNT 2 STREAMS k0 k0 > >",
+            "XREADGROUP GROUP g c# CLAIM 0 COUNT 2 STREAMS k0 >",
+            "XCLAIM k0 g c# 0 # # FORCE",
+            "XAUTOCLAIM k0 g c# 0 # COUNT 2",
+            "XACK k0 g # #",
+            "XNACK k0 g FAIL IDS 2 # # FORCE",
+            "XACKDEL k0 g DELREF IDS 2 # #",
+            "XACKDEL k0 g ACKED IDS 1 #",
+            "XDELEX k0 DELREF IDS 1 #",
+            "XDEL k0 #",
+            "XTRIM k0 MAXLEN 75 DELREF",
+            "XGROUP DELCONSUMER k0 g c#",
+            "XGROUP CREATECONSUMER k0 g c#",
+            "XGROUP SETID k0 g #");
     same("XGROUP CREATE k0 g 0 MKSTREAM");
     for (int i = 1; i < 90; i++) {
       same("XADD k0 " + i + " f v");
