@@ -47,6 +47,17 @@ class CleanupTest extends SteppedServer {
     assertThat(at(before, "XRANGE s 1 1")).contains("secret1.");
   }
 
+  @ParameterizedTest
+  @CsvSource({"MAXLEN 4500, 3497", "MINID 4051, 4048", "MAXLEN 3950, 4047", "MINID ~ 5555, 5498"})
+  void aTrimCountsOnlyNearItsEndAfterEntriesWereDeleted(String threshold, String reply) {
+    neglectGroup(MANY);
+    run("XDEL s 7999 1500 4020");
+
+    assertThat(call("XTRIM s " + threshold)).isEqualTo(reply);
+
+    assertThat(server.keyspace.budget().visitedRows()).isLessThan(400);
+  }
+
   @Test
   void aPurgeRemovesUnlinkedRowsFromTheDisk() {
     neglectGroup(1200);
@@ -103,6 +114,16 @@ class CleanupTest extends SteppedServer {
 
     run("XAUTOCLAIM s g bob 0 0 COUNT 50");
     assertThat(call("XGROUP DELCONSUMER s g ann")).isEqualTo("3150");
+  }
+
+  @Test
+  void xinfoGroupsReadsNoConsumerOnceAnOldGroupGetsANewOne() {
+    run("XGROUP CREATE s g 0 MKSTREAM", "XADD s 1 f v", "XREADGROUP GROUP g ann STREAMS s >");
+    fill(6, 100, "'XGROUP', 'CREATECONSUMER', 's', 'g', i");
+    fill(VersionedStore.LAST_RULES, 1, "'XGROUP', 'CREATECONSUMER', 's', 'g', 'new'");
+
+    assertThat(call("XINFO GROUPS s")).contains("\"consumers\", 102, \"pending\", 1,");
+    assertThat(server.keyspace.budget().visitedRows()).isLessThan(5);
   }
 
   @Test

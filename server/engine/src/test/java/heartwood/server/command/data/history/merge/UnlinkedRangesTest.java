@@ -15,6 +15,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Random;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -56,6 +57,7 @@ class UnlinkedRangesTest {
       long until = moments.get(Math.min(moments.size() - 1, from + 1 + random.nextInt(6)));
       for (String key : KEYS) {
         same("DUMP " + key);
+        same("XINFO GROUPS " + key);
         same("XINFO STREAM " + key + " FULL COUNT 1");
       }
       switch (random.nextInt(20)) {
@@ -77,6 +79,63 @@ class UnlinkedRangesTest {
     }
     same("rows after the sweep", MergeServer::sweptRowCount);
     nodes.forEach(MergeServer::requireNothingLeaked);
+  }
+
+  /** The streams are long enough for their {@code StreamGaps} to merge sections. */
+  @ParameterizedTest
+  @MethodSource("seeds")
+  void aTrimRemovesTheSameEntriesWhereverTheGapsAre(long seed) {
+    Random random = new Random(seed);
+    nodes.forEach(each -> each.setStreamBlockSize(1 + (int) seed % 3));
+    int last = 0;
+    for (int i = 0; i < 60; i++) {
+      int size = Integer.parseInt(deleting.call("XLEN k0").toString());
+      String loop = "EVAL \"for i=%d,%d,%d do redis.call(%s) end\" 0";
+      if (size < 800) {
+        same(loop.formatted(last + 1, last += random.nextInt(900), 1, "'XADD', 'k0', i, 'f', i"));
+      }
+      int from = Math.max(1, last - random.nextInt(random.nextBoolean() ? 9 : size + 1));
+      same(loop.formatted(from, from + random.nextInt(60), 1 + i % 7, "'XDEL', 'k0', i"));
+      int kept = size * (50 + random.nextInt(50)) / 100;
+      String threshold = random.nextBoolean() ? "MAXLEN%s " + kept : "MINID%s " + (last - kept);
+      boolean isExact = random.nextBoolean();
+      String limit = isExact ? "" : " LIMIT " + random.nextInt(400);
+      same("XTRIM k0 " + threshold.formatted(isExact ? "" : " ~") + limit);
+      same("XINFO STREAM k0");
+    }
+  }
+
+  @ParameterizedTest
+  @MethodSource("seeds")
+  void theTotalsOfALargeGroupFollowItsConsumers(long seed) {
+    List<String> templates =
+        List.of(
+            "XADD k0 * f v",
+            "XREADGROUP GROUP g c# COUNT 2 STREAMS k0 k0 > >",
+            "XREADGROUP GROUP g c# CLAIM 0 COUNT 2 STREAMS k0 >",
+            "XCLAIM k0 g c# 0 # # FORCE",
+            "XAUTOCLAIM k0 g c# 0 # COUNT 2",
+            "XACK k0 g # #",
+            "XNACK k0 g FAIL IDS 2 # # FORCE",
+            "XACKDEL k0 g DELREF IDS 2 # #",
+            "XACKDEL k0 g ACKED IDS 1 #",
+            "XDELEX k0 DELREF IDS 1 #",
+            "XDEL k0 #",
+            "XTRIM k0 MAXLEN 75 DELREF",
+            "XGROUP DELCONSUMER k0 g c#",
+            "XGROUP CREATECONSUMER k0 g c#",
+            "XGROUP SETID k0 g #");
+    same("XGROUP CREATE k0 g 0 MKSTREAM");
+    for (int i = 1; i < 90; i++) {
+      same("XADD k0 " + i + " f v");
+      same("XREADGROUP GROUP g c" + i + " STREAMS k0 >");
+    }
+    Random random = new Random(seed);
+    for (int i = 0; i < STEPS; i++) {
+      String template = templates.get(random.nextInt(templates.size()));
+      same(Pattern.compile("#").matcher(template).replaceAll(each -> "" + random.nextInt(100)));
+      same("XINFO GROUPS k0");
+    }
   }
 
   /** The trim comes after the merge has copied the entries, and no journal names them. */
