@@ -105,9 +105,9 @@ def xadd_millis(node: Node, group_count: int) -> float:
 def compare(title: str, measure: Callable[[Node, int], float], size: int, ours: Node, theirs: Node, rounds: int) -> bool:
     cases = [(ours, size // 10), (ours, size), (theirs, size)]
     rows = [[measure(node, count) for node, count in cases] for _ in range(2 * rounds)][rounds:]  # The first warm up.
-    small, large, redis = map(statistics.median, zip(*rows))
+    small, large, redis = (statistics.median(row[column] for row in rows) for column in range(3))
     print(f"| {title} | {small:.2f} | {large:.2f} | {large / small:.1f} | {redis:.2f} | {large / redis:.1f} |")
-    return bool(large <= MAX_GROWTH * small and large <= MAX_REDIS_RATIO * redis)
+    return large <= MAX_GROWTH * small and large <= MAX_REDIS_RATIO * redis
 
 
 def waiting(rig: Rig) -> None:

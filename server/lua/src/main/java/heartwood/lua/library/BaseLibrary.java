@@ -147,6 +147,7 @@ final class BaseLibrary {
     if (first > last) {
       return Values.NONE;
     }
+    call.meter().compute(Math.min(last - first, MAX_VALUES) * (table.stepsPerMove() - 1) / 2);
     long count = last - first + 1;
     if (count <= 0 || count + call.count() > MAX_VALUES) {
       throw call.error("too many results to unpack");

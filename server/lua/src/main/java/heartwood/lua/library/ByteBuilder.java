@@ -7,9 +7,6 @@ import java.util.Arrays;
 
 /** Builds a string from bytes. The meter is charged before memory is allocated. */
 final class ByteBuilder {
-  /** For bytes that are appended one by one. */
-  private static final int BYTES_PER_STEP = 2;
-
   private final Meter meter;
   private byte[] bytes = new byte[32];
   private int length;
@@ -26,9 +23,7 @@ final class ByteBuilder {
   }
 
   ByteBuilder append(int value) {
-    if (length % BYTES_PER_STEP == 0) {
-      meter.compute(1);
-    }
+    meter.compute(1);
     reserve(1);
     bytes[length++] = (byte) value;
     return this;

@@ -158,6 +158,7 @@ final class Format {
     int digits = precision < 0 ? 6 : precision;
     // All digits of a double are computed: up to a thousand when its exponent is large.
     call.meter().steps(digits + Math.abs(Math.getExponent(number)));
+    call.meter().compute(digits);
     Conversions.chargeDigits(number, call.meter());
     String text =
         switch (conversion | 0x20) {

@@ -94,6 +94,7 @@ final class JsonDecoder {
               + ") at character "
               + (lexer.tokenStart() + 1));
     }
+    call.meter().compute(12);
     return call.meter().table();
   }
 

@@ -147,7 +147,7 @@ final class JsonEncoder {
   private void text(LuaString text) {
     json.append('"');
     byte[] bytes = text.unsafeArray();
-    call.meter().compute(bytes.length / 8);
+    call.meter().compute(bytes.length / 2);
     int plain = 0;
     for (int i = 0; i < bytes.length; i++) {
       String escape = escape(bytes[i]);

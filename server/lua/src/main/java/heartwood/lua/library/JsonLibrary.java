@@ -48,7 +48,7 @@ final class JsonLibrary {
   private static Object newLibrary(Arguments call) {
     JsonSettings own = new JsonSettings();
     call.meter().allocate(2000);
-    call.meter().compute(100);
+    call.meter().compute(400);
     return new JsonLibrary(any -> own).table();
   }
 

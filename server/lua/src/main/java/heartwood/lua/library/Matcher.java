@@ -38,6 +38,7 @@ final class Matcher {
 
   /** Where the match that starts at {@code from} ends; -1 if there is none. */
   int match(int from, int patternStart) {
+    meter.compute(3);
     count = 0;
     return matchHere(from, patternStart);
   }

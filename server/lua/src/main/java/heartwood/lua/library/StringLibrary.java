@@ -188,7 +188,7 @@ final class StringLibrary {
   }
 
   private static boolean isPlain(LuaString pattern, Meter meter) {
-    meter.compute(pattern.length() / 2);
+    meter.compute(2L * pattern.length());
     for (int i = 0; i < pattern.length(); i++) {
       if (SPECIAL.indexOf(pattern.byteAt(i)) >= 0) {
         return false;

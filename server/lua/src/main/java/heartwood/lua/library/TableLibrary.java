@@ -93,7 +93,7 @@ final class TableLibrary {
     int position = (int) call.integer(2);
     end = Math.max(end, position);
     call.meter().steps((end - (long) position) / 8);
-    call.meter().compute(end - (long) position);
+    call.meter().compute((end - (long) position) * table.stepsPerMove());
     for (int i = end; i > position; i--) {
       set(call, table, i, table.get(i - 1));
     }
@@ -126,7 +126,7 @@ final class TableLibrary {
     }
     Object removed = table.get(position);
     call.meter().steps((length - position) / 8);
-    call.meter().compute(length - position);
+    call.meter().compute((long) (length - position) * table.stepsPerMove());
     for (int i = position; i < length; i++) {
       set(call, table, i, table.get(i + 1));
     }

@@ -400,6 +400,7 @@ public final class LuaState {
    * returned.
    */
   public @Nullable Object[] resume(Coroutine coroutine, @Nullable Object[] arguments) {
+    meter.compute(4 * STEPS_PER_CALLBACK);
     long outer = meter.enterScript();
     try {
       return switchTo(coroutine, arguments);

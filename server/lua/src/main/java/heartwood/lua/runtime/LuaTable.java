@@ -137,6 +137,13 @@ public final class LuaTable extends Numbered {
     return slot < 0 ? null : values[slot];
   }
 
+  /**
+   * What reading or moving an item of a list costs. It may be in the hash part, if that is large.
+   */
+  public int stepsPerMove() {
+    return index == null ? 1 : 6;
+  }
+
   /** Returns a border: a key n that has a value while n + 1 has none. */
   public int length(Meter meter) {
     int n = array.length;

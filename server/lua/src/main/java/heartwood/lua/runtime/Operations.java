@@ -14,7 +14,7 @@ public final class Operations {
 
   private static final int NO_OPERAND = -1;
 
-  private static final int POWER_STEPS = 24;
+  private static final int POWER_STEPS = 48;
 
   private final LuaState state;
 
@@ -165,7 +165,7 @@ public final class Operations {
     Double x = Conversions.toNumber(left, state.meter());
     Double y = x == null ? null : Conversions.toNumber(right, state.meter());
     if (x != null && y != null) {
-      state.meter().compute(op == Opcode.POWER ? POWER_STEPS : 0);
+      state.meter().compute(op == Opcode.POWER ? POWER_STEPS : 8);
       return arithmetic(op, x, y);
     }
     Object handler = binaryMetamethod(left, right, Events.arithmetic(op));
@@ -273,6 +273,7 @@ public final class Operations {
     }
     if (a instanceof LuaString x && b instanceof LuaString y) {
       state.meter().scan(Math.min(x.length(), y.length()));
+      state.meter().compute(2);
       return x.compareTo(y) < 0;
     }
     Object handler = comparison(a, b, Events.LESS);
@@ -288,6 +289,7 @@ public final class Operations {
     }
     if (a instanceof LuaString x && b instanceof LuaString y) {
       state.meter().scan(Math.min(x.length(), y.length()));
+      state.meter().compute(2);
       return x.compareTo(y) <= 0;
     }
     Object handler = comparison(a, b, Events.AT_MOST);

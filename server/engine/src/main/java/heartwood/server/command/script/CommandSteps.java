@@ -11,10 +11,21 @@ final class CommandSteps {
 
   static long of(CommandSpec spec, int argumentCount) {
     return switch (spec.name()) {
-      case "flushall", "flushdb" -> 3000;
-      case "zlexcount", "zrangebylex", "zrevrangebylex", "zremrangebylex" -> 1000;
-      case "info", "restore", "restore-asking", "swapdb", "sort", "sort_ro" -> 600;
-      case "xadd", "xautoclaim", "bitop", "object|encoding" -> 300;
+      case "flushall", "flushdb", "pfmerge", "zremrangebylex" -> 4000;
+      case "zlexcount", "zrangebylex", "zrevrangebylex" -> 1000;
+      case "pfadd" -> 600 + 60L * argumentCount;
+      case "info",
+          "restore",
+          "restore-asking",
+          "swapdb",
+          "sort",
+          "sort_ro",
+          "bitop",
+          "dump",
+          "lset",
+          "linsert" ->
+          700;
+      case "xadd", "xautoclaim", "bitcount", "digest", "object|encoding" -> 300;
       case "sdiff",
           "sinter",
           "sunion",
@@ -29,7 +40,7 @@ final class CommandSteps {
           "zinterstore",
           "zunionstore" ->
           80L * argumentCount;
-      case "lpush", "rpush", "lpushx", "rpushx", "pfadd", "xclaim" -> 30L * argumentCount;
+      case "lpush", "rpush", "lpushx", "rpushx", "xclaim" -> 30L * argumentCount;
       default ->
           switch (spec.facts().group()) {
             case "search" -> 1500;

@@ -18,6 +18,7 @@ import heartwood.server.search.schema.ByteStrings;
 import heartwood.server.search.schema.Field;
 import heartwood.server.search.schema.FieldType;
 import heartwood.server.search.schema.IndexDefinition;
+import heartwood.server.version.Feature;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.ToDoubleFunction;
@@ -89,6 +90,9 @@ final class QueryCommands {
     Errors.require(field.type() == FieldType.TAG, "Not a tag field");
     SortedSet<String> tags =
         field.has(Field.Flag.NOINDEX) ? new TreeSet<>() : new Search(keyspace, index).tags(field);
+    if (keyspace.has(Feature.CHARGED_COMPUTING)) {
+      keyspace.budget().willVisit(2L * tags.size()); // Each is sorted into a set.
+    }
     reply.set(tags.size());
     tags.forEach(tag -> reply.bulk(ByteStrings.bytes(tag)));
   }

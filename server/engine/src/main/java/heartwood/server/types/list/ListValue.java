@@ -38,6 +38,9 @@ public final class ListValue implements Value {
   /** The most non-empty elements that normally fit in a row. Used for estimates. */
   private static final int ELEMENTS_A_ROW = 64;
 
+  /** In the steps of {@code ReadBudget}. A change needs a cluster version. */
+  private static final int STEPS_A_COMPARISON = 30;
+
   /** What comparing an element costs in addition to its bytes. One row holds many of them. */
   private static final int COMPARED_ELEMENT_BYTES = 8;
 
@@ -154,11 +157,19 @@ public final class ListValue implements Value {
       walk.moveTo(index);
       if (!walk.mayContain(bits)) {
         passed = end == ListEnd.LEFT ? walk.to() : size - walk.from();
-      } else if (walk.get(index).equals(value) && !visitor.test(index)) {
-        return;
-      } else {
-        passed++;
+        continue;
       }
+      chargeComparisons(1);
+      if (walk.get(index).equals(value) && !visitor.test(index)) {
+        return;
+      }
+      passed++;
+    }
+  }
+
+  private void chargeComparisons(int count) {
+    if (keyspace.has(Feature.CHARGED_COMPUTING)) {
+      keyspace.budget().onSteps((long) STEPS_A_COMPARISON * count);
     }
   }
 
@@ -394,6 +405,7 @@ public final class ListValue implements Value {
       walk.moveTo(next);
       long from = walk.from();
       List<ByteBuffer> present = walk.mayContain(bits) ? walk.elements().views() : List.of();
+      chargeComparisons(present.size());
       if (!present.contains(value)) {
         next = end == ListEnd.LEFT ? walk.to() : from - 1;
         continue;

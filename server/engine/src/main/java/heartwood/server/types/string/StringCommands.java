@@ -162,6 +162,9 @@ public final class StringCommands {
   private static void digest(Arguments args, Keyspace keyspace, ReplySink reply) {
     StringValue string = StringValue.open(keyspace, args.bytes(1));
     if (string.exists()) {
+      if (keyspace.has(Feature.CHARGED_COMPUTING)) {
+        keyspace.budget().onSteps(string.length() / 4);
+      }
       reply.bulk(StringDigest.of(string));
     } else {
       reply.nullBulk();
