@@ -1,4 +1,7 @@
-"""What blocked clients cost one node in CPU time: while nothing happens, and for each job, beside Redis."""
+"""What blocked clients cost one node in CPU time: while nothing happens, and for each job, beside Redis.
+
+A node without clients has a cost of its own, for its ticks. So each idle case is compared with that.
+"""
 from __future__ import annotations
 
 import contextlib
@@ -21,7 +24,6 @@ CLAIM = [*GROUP, "CLAIM", 3_600_000]
 
 # The command of each client.
 IDLE: dict[str, list[list[object]]] = {
-    "no client": [],
     "1,000 clients in BLPOP": [["BLPOP", f"q{number}", 3600] for number in range(COUNT)],
     "1,000 clients with CLAIM": [[*CLAIM, "STREAMS", stream, ">"] for stream in STREAMS],
     "1,000 clients in WAIT": [["WAIT", 1, 0]] * COUNT,
@@ -112,7 +114,7 @@ def compare(title: str, measure: Callable[[Node, int], float], size: int, ours: 
 
 def waiting(rig: Rig) -> None:
     rig.option("--rounds", 5, "interleaved rounds for each cost of a job, after as many to warm up")
-    rig.option("--seconds", 7, "how long each idle case is measured")
+    rig.option("--seconds", 5, "how long each idle case is measured")
     options = rig.parse()
     require_linux()
     resource.setrlimit(resource.RLIMIT_NOFILE, (resource.getrlimit(resource.RLIMIT_NOFILE)[1],) * 2)
@@ -128,10 +130,10 @@ def waiting(rig: Rig) -> None:
     for stream in STREAMS:  # Each has a pending entry, which is not idle for long enough.
         pipeline.xadd(stream, {"f": "v"}).xgroup_create(stream, "g", 0).xreadgroup("g", "other", {stream: ">"})
     pipeline.execute()
-    print("\n| while nothing happens | % of a core |\n|---|---|")
+    print("\n| % of a core, while nothing happens | without the clients | with them | difference |\n|---|---|---|---|")
     for title, commands in IDLE.items():
-        percent = idle_percent(ours, commands, options.seconds) if options.seconds else 0
-        print(f"| {title} | {percent:.2f} |")
-        verdicts.append(percent < MAX_IDLE_PERCENT)
+        without, waits = (idle_percent(ours, each, options.seconds) for each in ([], commands))
+        print(f"| {title} | {without:.2f} | {waits:.2f} | {waits - without:.2f} |")
+        verdicts.append(waits - without < MAX_IDLE_PERCENT)
     assert "not woken" not in ours.process.log.read_text(), "a client needed the safety net"
     expect_speed(all(verdicts), "blocked clients cost too much")

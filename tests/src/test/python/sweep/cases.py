@@ -13,7 +13,7 @@ from sweep.syntax import CLIENT, COUNTER, Argument, Command, Form, Repeat, field
 OWN_CASES = ROOT / "tests/src/test/resources/heartwood/tests/process/sweep-cases.txt"
 EXAMPLES = [OWN_CASES.with_name("pipeline-cases.txt"),
             ROOT / "server/engine/src/test/resources/heartwood/server/command/data/write-examples.txt"]
-INTEGERS = ["2147483647", "-2147483647"]
+INTEGERS = ["2147483647", "-2147483647", "4611686018427387904"]
 DECIMALS = ["1e-4900", "2.2250738585072011e-308", "1.7976931348623157e308", "0." + "3" * 4900, "1" * 4900 + "x"]
 DECIMAL_NAMES = {"increment", "weight", "lowerbound", "upperbound", "min", "max"}  # Their type may not say so.
 KEYWORDS = {"km", "now", "u8", "on", "nopass", "reset"}

@@ -34,7 +34,7 @@ steps = math.ceil((os.clock() - start) * 1e8)
 %s"""
 RETURN, DISCARD = "return steps", "redis.log(redis.LOG_WARNING, 'steps', steps) string.rep('x', 2^32)"
 LITERAL = re.compile(r"'[^']*'|\{[^{}]*\}|(?<![\w.])-?\d[\d.]*")
-NUMBERS = ["0.1", "-2^31", "2^31-1", "1.7976931348623157e308", "2.2250738585072011e-308", "5e-324", "'1.2345678901234567e-300'"]
+NUMBERS = ["0.1", "-2^31", "2^31-1", "-2^62", "1.7976931348623157e308", "2.2250738585072011e-308", "5e-324", "'1.2345678901234567e-300'"]
 STRINGS = ["('a'):rep(L)", "('1'):rep(L)", "('\\255\\n'):rep(L/2)", "1.2345678901234567e300"]
 TABLES = [f"(function() local t = {{}} for i = 1, N do {fill} end return t end)()" for fill in (
     "t[i] = i * 7919 % N", "t[i] = i / 7", "t[i] = 'a' .. i", "t['a' .. i] = i", "t[i] = {}",

@@ -105,7 +105,8 @@ def exchange(clients: Sequence[Client], seconds: float) -> bool:
 
 class Target:
     def __init__(self, rig: Rig) -> None:
-        self.rig, self.node = rig, Node(rig, "node", "--disk-min-free", 0, "--busy-poll-us", 0)
+        self.rig, self.node = rig, Node(rig, "node", "--disk-min-free", 0, "--busy-poll-us", 0,
+                                        "--io-threads", 1)
         self.threads: dict[str, int | None] = {}
         self.start()
         self.specs: dict[str, Spec] = read_specs(self.call("COMMAND"), self.call("COMMAND", "DOCS"))

@@ -29,7 +29,7 @@ final class LocalCommands {
   private static final Logger logger = LoggerFactory.getLogger(LocalCommands.class);
 
   /** A subscribing command with more names runs in slices, but in no more than so many. */
-  private static final int NAMES_A_SLICE = 2000;
+  private static final int NAMES_A_SLICE = 4000;
 
   private static final int MAX_SLICES = 64;
 
@@ -103,7 +103,7 @@ final class LocalCommands {
 
   /**
    * Runs SUBSCRIBE or one of its kin for the next names, and lets the loop serve others until the
-   * next tick. Each name has a reply of its own, so the client sees no difference.
+   * next tick. Each name has a reply of its own, so the replies stay the same.
    */
   private Outcome takeSlice(DispatchedClient client, CommandSpec spec, Request request) {
     int[] next = client.heldWork().beginOnce(() -> new int[] {1});

@@ -124,6 +124,19 @@ class ClientMemoryTest {
         .isFalse();
   }
 
+  @Test
+  void subscriptionsAndPrefixesLeaveRoomForTransactions() {
+    KeptMemory all = new KeptMemory(5 << 20);
+    KeptMemory subscriptions = all.share(4 << 20);
+    KeptMemory prefixes = all.share(1 << 20);
+    subscriptions.add(4 << 20);
+
+    assertThat(prefixes.hasRoom(1 << 20)).isFalse();
+    assertThat(prefixes.hasRoom(1 << 19)).isTrue();
+    prefixes.add(1 << 19);
+    assertThat(new KeptMemory.Part().tryResize(1 << 19, all.share(2 << 20))).isTrue();
+  }
+
   // ---- Blocked clients ----
 
   @ParameterizedTest

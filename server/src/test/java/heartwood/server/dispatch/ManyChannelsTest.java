@@ -23,10 +23,9 @@ class ManyChannelsTest {
   void aLongSubscribeRunsInSlices() {
     client.send("SUBSCRIBE " + String.join(" ", NAMES), "PING");
     rig.settle();
-    assertThat(client.state().subscriptions().count(ChannelKind.CHANNEL)).isEqualTo(2000);
+    assertThat(client.state().subscriptions().count(ChannelKind.CHANNEL)).isEqualTo(4000);
 
-    rig.elapse(10);
-    rig.elapse(10);
+    rig.elapse(100);
 
     assertThat(client.heard).hasSize(5001);
     assertThat(client.heard.get(4999)).endsWith("c4999 :5000");

@@ -147,12 +147,12 @@ final class BaseLibrary {
     if (first > last) {
       return Values.NONE;
     }
-    call.meter().compute(Math.min(last - first, MAX_VALUES) * (table.stepsPerMove() - 1) / 2);
     long count = last - first + 1;
     if (count <= 0 || count + call.count() > MAX_VALUES) {
       throw call.error("too many results to unpack");
     }
     call.meter().steps(count / 8);
+    call.meter().compute((count - 1) * (table.stepsPerMove() - 1) / 2);
     @Nullable Object[] values = new @Nullable Object[(int) count];
     for (int i = 0; i < count; i++) {
       values[i] = table.get((double) (first + i));

@@ -156,7 +156,7 @@ public final class Meter {
   /** Charges for work that takes much longer than the other charges of its function say. */
   public void compute(long count) {
     if (chargesComputing) {
-      steps(count);
+      steps(count < 0 ? Long.MAX_VALUE / 2 : count); // An overflow must not give steps back.
     }
   }
 

@@ -42,9 +42,16 @@ public final class KeptMemory {
     return usedBytes.get();
   }
 
-  /** Threads that ask at the same time may all get a yes. Each has one request. */
+  /**
+   * Whether the share can grow, and leave a tenth of the common limit to its other shares. Threads
+   * that ask at the same time may all get a yes. Each has one request.
+   */
   public boolean hasRoom(long moreBytes) {
-    return usedBytes.get() + moreBytes <= limitBytes && (whole == null || whole.hasRoom(moreBytes));
+    return fits(moreBytes) && (whole == null || whole.fits(moreBytes + whole.limitBytes / 10));
+  }
+
+  private boolean fits(long moreBytes) {
+    return usedBytes.get() + moreBytes <= limitBytes && (whole == null || whole.fits(moreBytes));
   }
 
   /** Counts bytes, or releases them if the number is negative. */
@@ -58,7 +65,7 @@ public final class KeptMemory {
   private boolean tryChange(long fromBytes, long toBytes) {
     add(toBytes - fromBytes); // First, so that two threads cannot both take the last room.
     long spareBytes = toBytes > LARGE_BYTES ? limitBytes / 4 : 0;
-    boolean fits = toBytes <= Math.max(SMALL_BYTES, fromBytes) || hasRoom(spareBytes);
+    boolean fits = toBytes <= Math.max(SMALL_BYTES, fromBytes) || fits(spareBytes);
     if (!fits) {
       add(fromBytes - toBytes);
     }

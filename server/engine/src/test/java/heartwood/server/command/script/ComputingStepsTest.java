@@ -55,6 +55,13 @@ class ComputingStepsTest extends SteppedServer {
     assertThat(stepsOf(expression)).isGreaterThan(minSteps);
   }
 
+  @Test
+  void aHugeRangeEarnsNoSteps() {
+    store.takeRules(7);
+
+    assertThat(stepsOf("pcall(unpack, math, -2^62, 2^62)")).isBetween(1L, 1000L);
+  }
+
   private long stepsOf(String expression) {
     String script = "local start = os.clock() local _ = %s return (os.clock() - start) * 1e8 + 0.5";
     return Long.parseLong(eval(VALUES + script.formatted(expression)));
