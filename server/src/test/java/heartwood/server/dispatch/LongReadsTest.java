@@ -49,6 +49,15 @@ class LongReadsTest {
   }
 
   @Test
+  void aLongScriptIsCompiledOnAReader() {
+    DispatchRig node = new DispatchRig().lead().upgrade();
+
+    assertThat(node.ask(node.client(), "EVAL_RO return(1)--" + "x".repeat(20_000) + " 0"))
+        .isEqualTo(":1");
+    assertThat(node.longReads().begun()).isEqualTo(1);
+  }
+
+  @Test
   void othersAreServedWhileALongReadRuns() {
     fillHash();
     rig.areReadersStuck = true;

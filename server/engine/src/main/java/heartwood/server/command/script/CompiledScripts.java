@@ -3,6 +3,7 @@ package heartwood.server.command.script;
 import heartwood.server.command.CommandException;
 import heartwood.server.keyspace.KeyLayout;
 import heartwood.server.keyspace.ScriptCount;
+import heartwood.server.keyspace.limit.ReadBudget;
 import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
 import java.util.function.Function;
@@ -19,6 +20,8 @@ final class CompiledScripts {
   /** The maximum size of a text. The compiled form is about sixteen times as large. */
   private static final int MAX_TEXT_BYTES = 1 << 20;
 
+  private static final int TEXT_BYTES_A_ROW = 16;
+
   /** An entry of the map, with its key. */
   private static final int ENTRY_BYTES = 200;
 
@@ -32,12 +35,17 @@ final class CompiledScripts {
 
   private long bytes;
 
-  /** The compiled form of a text, from the cache if it is there. */
-  Script get(byte[] key, ByteBuffer text, Function<byte[], Script> compiler) {
+  /**
+   * The compiled form of a text, from the cache if it is there.
+   *
+   * @param budget moves a read to a reader before it compiles a long text. It is charged nothing
+   */
+  Script get(byte[] key, ByteBuffer text, ReadBudget budget, Function<byte[], Script> compiler) {
     Script found = find(key, text);
     if (found != null) {
       return found;
     }
+    budget.requireShort(text.remaining() / TEXT_BYTES_A_ROW);
     Script script = compiler.apply(copyOf(text));
     add(key, script, null);
     return script;

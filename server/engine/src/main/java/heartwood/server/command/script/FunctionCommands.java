@@ -74,7 +74,9 @@ final class FunctionCommands {
     ByteBuffer code = requireNonNull(libraries.code(library));
     ScriptThread.run(
         () -> {
-          Script script = compiled.get(library.getBytes(UTF_8), code, Script::compileLibrary);
+          Script script =
+              compiled.get(
+                  library.getBytes(UTF_8), code, keyspace.budget(), Script::compileLibrary);
           try (ScriptBudget budget = ScriptBudget.open(keyspace)) {
             new ScriptRun(table, keyspace, budget, isRead, isRead)
                 .callFunction(script, name, args, keyCount, reply);
@@ -152,7 +154,10 @@ final class FunctionCommands {
               List<Definition> functions =
                   run.definitionsOf(
                       compiled.get(
-                          name.getBytes(UTF_8), ByteBuffer.wrap(code), Script::compileLibrary));
+                          name.getBytes(UTF_8),
+                          ByteBuffer.wrap(code),
+                          keyspace.budget(),
+                          Script::compileLibrary));
               if (functions.isEmpty()) {
                 throw new CommandException("ERR No functions registered");
               }

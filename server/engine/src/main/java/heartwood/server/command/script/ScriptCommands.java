@@ -53,7 +53,7 @@ public final class ScriptCommands {
     ByteBuffer known = bodies.find(sha1);
     ScriptThread.run(
         () -> {
-          Script script = compile(sha1, known == null ? args.slice(1) : known);
+          Script script = compile(sha1, known == null ? args.slice(1) : known, keyspace);
           if (known == null && !isRead) {
             bodies.addPassing(sha1, script.text());
           }
@@ -83,7 +83,7 @@ public final class ScriptCommands {
     if (text == null) {
       throw new CommandException(UNKNOWN);
     }
-    script = compile(sha1, text);
+    script = compile(sha1, text, keyspace);
     if (edition != null) {
       compiled.add(sha1, script, edition);
     }
@@ -101,8 +101,8 @@ public final class ScriptCommands {
     return (int) count;
   }
 
-  private Script compile(byte[] sha1, ByteBuffer text) {
-    return compiled.get(sha1, text, Script::compile);
+  private Script compile(byte[] sha1, ByteBuffer text, Keyspace keyspace) {
+    return compiled.get(sha1, text, keyspace.budget(), Script::compile);
   }
 
   private void run(
@@ -128,7 +128,7 @@ public final class ScriptCommands {
   private void load(Arguments args, Keyspace keyspace, ReplySink reply) {
     byte[] sha1 = Sha1.of(args.array(), args.offset(2), args.length(2));
     ScriptThread.run(
-        () -> new ScriptBodies(keyspace).load(sha1, compile(sha1, args.slice(2)).text()));
+        () -> new ScriptBodies(keyspace).load(sha1, compile(sha1, args.slice(2), keyspace).text()));
     reply.bulk(Sha1.hex(sha1));
   }
 
