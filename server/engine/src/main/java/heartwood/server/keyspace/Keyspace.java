@@ -53,6 +53,9 @@ import org.jspecify.annotations.Nullable;
  * </ol>
  */
 public final class Keyspace {
+  private static final int FREE_NAME_BYTES = 256;
+  private static final int STEPS_A_NAME_BYTE = 4;
+
   public static final int DEFAULT_DATABASES = 16;
 
   private final KeyTypes types;
@@ -402,6 +405,13 @@ public final class Keyspace {
   public void onExpiredRows(long rows) {
     if (writes != null && has(Feature.CHARGED_COMPUTING)) {
       budget.willVisit(rows);
+    }
+  }
+
+  /** Charges for one lookup of a name that a command sends once, but may look up many times. */
+  public void onRepeatedName(int nameBytes) {
+    if (nameBytes > FREE_NAME_BYTES && (writes == null || has(Feature.CHARGED_COMPUTING))) {
+      budget.onMatchSteps((long) STEPS_A_NAME_BYTE * nameBytes);
     }
   }
 

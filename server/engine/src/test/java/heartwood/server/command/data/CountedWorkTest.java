@@ -83,6 +83,24 @@ class CountedWorkTest {
   }
 
   @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "'SORT', 'l', 'GET', string.rep('n', 10000) .. '*'",
+        "'SORT', 'l', 'BY', 'h*->' .. string.rep('n', 10000)",
+        "'XREADGROUP', 'GROUP', 'g', string.rep('n', 10000), 'STREAMS', unpack(s)"
+      })
+  void aLongNameCountsForEachLookupFromVersionSeven(String words) {
+    IntStream.range(0, 100).forEach(i -> call("RPUSH l " + i));
+    call("XGROUP CREATE s g $ MKSTREAM");
+    String streams = "'s', ".repeat(100) + "'>', ".repeat(99) + "'>'";
+    String longName = words.replace("unpack(s)", streams);
+
+    long more = steps(7, longName) - steps(7, longName.replace("10000", "1"));
+
+    assertThat(more).isGreaterThan(100 * 10_000);
+  }
+
+  @ParameterizedTest
   @ValueSource(strings = {"w'*%sb'", "*%sb*"})
   void aSearchNoticesItsTimeoutInsideOneMatch(String form) {
     call("FT.CREATE idx SCHEMA t TEXT NOSTEM");
