@@ -48,7 +48,7 @@ class CommandBudgetOnNodesTest {
       rig.restartWith(small, "-Xmx200m");
       Await.until(
           "a budget for 200 MB", BOUND, () -> budgetMb(leader) >= 40 && budgetMb(leader) <= 50);
-      assertThat(Replied.text(copy(client, 250_000))).contains("command-budget");
+      assertThat(Replied.text(copy(client, 75_000))).contains("command-budget");
       rig.requireEqualDigests();
 
       client.call("CONFIG", "SET", "command-budget", "2mb");
