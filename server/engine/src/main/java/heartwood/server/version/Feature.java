@@ -264,7 +264,9 @@ public enum Feature {
   EARLY_REFUSALS(7),
 
   /** The leader logs a factor for the size limit of history, from what history really stores. */
-  MEASURED_HISTORY(7);
+  MEASURED_HISTORY(7),
+  /** HSCAN, SSCAN and ZSCAN return in one page what Redis would keep in a listpack. */
+  SMALL_SCANS(7);
 
   private final int since;
 

@@ -4,6 +4,7 @@ import heartwood.server.keyspace.KeyEntry;
 import heartwood.server.keyspace.KeyLayout;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.Value;
+import heartwood.server.version.Feature;
 import java.util.function.IntConsumer;
 
 /**
@@ -65,6 +66,23 @@ public abstract class MemberValue<V> implements Value {
     }
     keyspace.budget().willVisit(Math.min(count, entry.size()));
     return scan().page(cursor, count, each(visitor));
+  }
+
+  /**
+   * A {@link #page} for a client. Redis returns a listpack in one page, whatever the cursor and the
+   * count, and some applications rely on that.
+   */
+  public final long scanPage(long cursor, long count, V visitor) {
+    if (entry.isLarge() || !keyspace.has(Feature.SMALL_SCANS)) {
+      return page(cursor, count, visitor);
+    }
+    forEachAsListpack(visitor);
+    return 0;
+  }
+
+  /** Visits all members of a small value, in Redis' order if the value knows it. */
+  protected void forEachAsListpack(V visitor) {
+    forEach(visitor);
   }
 
   /** Visits {@code count} different members drawn at random. Invariant: count <= size. */

@@ -224,7 +224,7 @@ public final class HashCommands {
       next =
           cursor.advance(
               from ->
-                  hash.page(
+                  hash.scanPage(
                       from,
                       options.count(),
                       (field, value) -> {

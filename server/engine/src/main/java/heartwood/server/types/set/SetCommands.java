@@ -184,7 +184,7 @@ public final class SetCommands {
       next =
           cursor.advance(
               from ->
-                  set.page(
+                  set.scanPage(
                       from,
                       options.count(),
                       member -> {

@@ -162,7 +162,7 @@ public final class SortedSetCommands {
       next =
           cursor.advance(
               from ->
-                  set.page(
+                  set.scanPage(
                       from,
                       options.count(),
                       each -> {

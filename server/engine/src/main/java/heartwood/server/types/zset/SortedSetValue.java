@@ -385,6 +385,11 @@ public final class SortedSetValue extends MemberValue<Consumer<ScoredMember>> {
   }
 
   @Override
+  protected void forEachAsListpack(Consumer<ScoredMember> visitor) {
+    forEach(0, size(), false, visitor);
+  }
+
+  @Override
   public long estimatedBytes(long samples) {
     SizeSample sample = new SizeSample(2 * SizeSample.ENTRY_BYTES);
     page(0, Math.min(samples, size()), each -> sample.add(each.member().length));

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import heartwood.server.command.CommandLine;
+import heartwood.server.command.DataServer;
 import heartwood.storage.version.VersionedStore;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -65,6 +66,43 @@ class PackedCollectionsTest extends SteppedServer {
     assertThat(plain(call("SMEMBERS k"))).isEqualTo(ascending);
     assertThat(plain(call("SSCAN k 0"))).isEqualTo("0 " + ascending);
     assertThat(plain(call("SDIFF k few one"))).isEqualTo(ascending.replaceAll(" [579]\\b", ""));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "SADD, ' #LONG', 128, SSCAN",
+    "HSET, ' #LONG v', 512, HSCAN",
+    "ZADD, ' # #LONG', 128, ZSCAN"
+  })
+  void whatRedisKeepsInAListpackIsScannedInOnePage(
+      String add, String element, int limit, String scan) {
+    String elements = element.replace("LONG", "x".repeat(61));
+    run(add + " k" + many(limit, elements), add + " more" + many(limit + 1, elements));
+
+    for (String cursor : List.of(" 0", " 4503599627370496")) {
+      assertThat(plain(call(scan + " k" + cursor)))
+          .startsWith("0 ")
+          .contains(many(limit, " #x").trim().split(" ", -1));
+    }
+    assertThat(plain(call(scan + " more 0"))).doesNotStartWith("0 ");
+  }
+
+  @Test
+  void smallSortedSetInRowsIsScannedByScore() {
+    String tail = "x".repeat(40);
+    run("ZADD k" + many(40, " # #" + tail));
+
+    assertThat(plain(call("ZSCAN k 0 NOSCORES"))).isEqualTo("0" + many(40, " #" + tail));
+  }
+
+  @Test
+  void smallSetInRowsHasPagesBeforeVersion7() {
+    SteppedServer stepped = new SteppedServer() {};
+    stepped.store.takeRules(6);
+    DataServer old = stepped.server;
+    old.call(CommandLine.parse("SADD k" + many(29, " #" + "x".repeat(40))));
+
+    assertThat((List<?>) ((List<?>) old.call(CommandLine.parse("SSCAN k 0"))).get(1)).hasSize(10);
   }
 
   /** A command that reaches a limit, one that passes it, and the size that results. */
