@@ -1,5 +1,7 @@
 package heartwood.server.command;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import heartwood.resp.Request;
 import heartwood.server.command.CommandAction.Family;
 import heartwood.server.command.CommandAction.OnConnection;
@@ -7,6 +9,7 @@ import heartwood.server.command.CommandAction.Read;
 import heartwood.server.command.CommandAction.Write;
 import heartwood.server.command.spec.CommandDescription;
 import heartwood.server.command.spec.CommandFile;
+import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -234,10 +237,10 @@ public final class CommandTable {
     }
     StringBuilder message = new StringBuilder("ERR unknown command '");
     message.append(shown(request, 0, MAX_SHOWN_BYTES)).append("', with args beginning with: ");
-    int begin = message.length();
-    for (int i = 1; i < request.count() && message.length() - begin < MAX_SHOWN_BYTES; i++) {
-      int room = MAX_SHOWN_BYTES - (message.length() - begin);
-      message.append('\'').append(shown(request, i, room)).append("' ");
+    for (int i = 1, room = MAX_SHOWN_BYTES; i < request.count() && room > 0; i++) {
+      String quoted = "'" + shown(request, i, room) + "' ";
+      message.append(quoted);
+      room -= quoted.getBytes(UTF_8).length;
     }
     return message.toString();
   }
@@ -330,11 +333,11 @@ public final class CommandTable {
    * An argument as Redis prints it in errors: one character per byte, up to a limit or a zero byte.
    */
   private static String shown(Request request, int argument, int maxBytes) {
-    StringBuilder text = new StringBuilder();
+    ByteArrayOutputStream text = new ByteArrayOutputStream();
     int length = Math.min(request.length(argument), maxBytes);
     for (int i = 0; i < length && request.byteAt(argument, i) != 0; i++) {
-      text.append((char) (request.byteAt(argument, i) & 0xff));
+      text.write(request.byteAt(argument, i));
     }
-    return text.toString();
+    return text.toString(UTF_8);
   }
 }

@@ -111,6 +111,16 @@ class CommandTableTest {
   }
 
   @Test
+  void unknownWordsAreQuotedAsTheyWereSent() {
+    assertThat(table.unknown(Arguments.of("nö", "büro", "ü".repeat(57), "c", "d")))
+        .isEqualTo(
+            "ERR unknown command 'nö', with args beginning with: 'büro' '"
+                + "ü".repeat(57)
+                + "' 'c' ");
+    assertThat(table.unknown(Arguments.of("client", "büro"))).contains("'büro'");
+  }
+
+  @Test
   void arityIncludesTheNameAndMayBeAMinimum() {
     assertThat(spec("get").accepts(2)).isTrue();
     assertThat(spec("get").accepts(3)).isFalse();
