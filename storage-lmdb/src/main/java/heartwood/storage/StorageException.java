@@ -35,6 +35,15 @@ public class StorageException extends RuntimeException {
     }
   }
 
+  /** This system cannot run LMDB. The message says what to do. */
+  public static final class Unsupported extends StorageException {
+    private static final long serialVersionUID = 1L;
+
+    public Unsupported(String message, Throwable cause) {
+      super(message, cause);
+    }
+  }
+
   /** A directory is missing, in use, already there, or belongs to another node. */
   public static final class WrongDirectory extends StorageException {
     private static final long serialVersionUID = 1L;

@@ -3,6 +3,7 @@ package heartwood.tools;
 import heartwood.server.BuildInfo;
 import heartwood.server.StartException;
 import heartwood.storage.FileFault;
+import heartwood.storage.StorageException;
 import heartwood.tools.backup.ArchiveCommand;
 import heartwood.tools.backup.BackupCommand;
 import heartwood.tools.backup.RestoreCommand;
@@ -194,7 +195,7 @@ public final class Main implements Runnable {
       err.println("heartwood: " + failure.getMessage());
       return failure.exitCode();
     }
-    if (e instanceof StartException) {
+    if (e instanceof StartException || e instanceof StorageException.Unsupported) {
       err.println("heartwood: " + e.getMessage());
     } else if (e instanceof IOException || e instanceof UncheckedIOException) {
       err.println("heartwood: " + FileFault.describe(e));

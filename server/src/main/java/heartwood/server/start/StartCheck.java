@@ -9,6 +9,8 @@ import heartwood.server.directory.NodeData;
 import heartwood.server.directory.UnusableDirectoryException;
 import heartwood.server.net.tls.NodeTls;
 import heartwood.storage.FileFault;
+import heartwood.storage.StorageException;
+import heartwood.storage.lmdb.NativeLibrary;
 import java.nio.file.InvalidPathException;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -49,7 +51,21 @@ public final class StartCheck {
   }
 
   public static void requireStartable(ServerConfig config) {
+    requireSupportedSystem(System.getProperty("os.name"));
     checkPortsAndReport(config, problemsBeforePorts(config));
+  }
+
+  /** Windows cannot sync a directory, and LMDB would allocate its whole map on the disk there. */
+  static void requireSupportedSystem(String osName) {
+    if (osName.startsWith("Windows")) {
+      throw new CannotStartException(
+          "Heartwood does not run on Windows: use WSL 2 or a Linux container.");
+    }
+    try {
+      NativeLibrary.load();
+    } catch (StorageException.Unsupported e) {
+      throw new CannotStartException(String.valueOf(e.getMessage()));
+    }
   }
 
   private static List<String> problemsBeforePorts(ServerConfig config) {

@@ -22,6 +22,7 @@ import heartwood.storage.version.VersionedStore;
 import java.io.IOException;
 import java.lang.management.BufferPoolMXBean;
 import java.lang.management.ManagementFactory;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -30,6 +31,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * The counters of the node, for INFO and similar commands. Thread-safe.
@@ -37,9 +40,9 @@ import java.util.function.Supplier;
  * <p>{@link #sample} measures the rates. It is called once a second.
  */
 public final class NodeCounters implements NodeStatistics {
-  private static final Path PROC_STATM = Path.of("/proc/self/statm");
+  private static final Path PROC_STATUS = Path.of("/proc/self/status");
   private static final Path PROC_STAT = Path.of("/proc/self/stat");
-  private static final int PAGE_BYTES = 4096;
+  private static final Pattern RESIDENT = Pattern.compile("(?m)^VmRSS:\\s*(\\d+) kB");
 
   private final CommandEngine engine;
   private final ReplicatedKeyspace state;
@@ -211,10 +214,16 @@ public final class NodeCounters implements NodeStatistics {
 
   private static long residentBytes() {
     try {
-      return Long.parseLong(Files.readString(PROC_STATM).split(" ", 3)[1]) * PAGE_BYTES;
+      return residentBytes(Files.readString(PROC_STATUS, StandardCharsets.ISO_8859_1));
     } catch (IOException | RuntimeException e) {
       return 0; // The file exists only on Linux.
     }
+  }
+
+  /** The status counts kilobytes. The file statm counts pages, whose size differs by system. */
+  static long residentBytes(String status) {
+    Matcher line = RESIDENT.matcher(status);
+    return line.find() ? Long.parseLong(line.group(1)) << 10 : 0;
   }
 
   private static long totalBytes() {

@@ -1,10 +1,12 @@
 package heartwood.storage.lmdb;
 
 import heartwood.storage.Directories;
+import heartwood.storage.StorageException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
 import org.lmdbjava.Meta;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -16,18 +18,26 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Thread-safe.
  */
-final class NativeLibrary {
+public final class NativeLibrary {
   private static final Logger logger = LoggerFactory.getLogger(NativeLibrary.class);
 
   /** Where the binding unpacks the library. */
   private static final String PROPERTY = "lmdbjava.extract.dir";
 
   private static boolean isLoaded;
+  private static @Nullable LinkageError failure;
 
   private NativeLibrary() {}
 
-  /** Loads the library once. Does nothing if the user has chosen a directory to unpack it in. */
-  static synchronized void load() {
+  /**
+   * Loads the library once. Does nothing if the user has chosen a directory to unpack it in.
+   *
+   * @throws StorageException.Unsupported if this system cannot load it
+   */
+  public static synchronized void load() {
+    if (failure != null) {
+      throw cannotLoad(failure);
+    }
     if (isLoaded || System.getProperty(PROPERTY) != null) {
       return;
     }
@@ -36,7 +46,19 @@ final class NativeLibrary {
       loadThrough(Files.createTempDirectory("heartwood-lmdb-"));
     } catch (IOException | UncheckedIOException e) {
       logger.debug("cannot create or delete the temporary directory for the LMDB library", e);
+    } catch (LinkageError e) {
+      failure = e;
+      throw cannotLoad(e);
     }
+  }
+
+  private static StorageException cannotLoad(LinkageError cause) {
+    return new StorageException.Unsupported(
+        "LMDB's native library cannot be loaded. It needs macOS or Linux with glibc, and the temporary directory "
+            + System.getProperty("java.io.tmpdir")
+            + " must allow executables. If that is mounted noexec, name another one with"
+            + " -Djava.io.tmpdir=DIR, which the heartwood command takes from HEARTWOOD_OPTS.",
+        cause);
   }
 
   private static void loadThrough(Path directory) {
