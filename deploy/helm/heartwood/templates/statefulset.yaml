@@ -8,8 +8,6 @@
 {{- range $directive, $value := .Values.config }}
 {{- if or (hasKey $directives $directive) (has $directive (list "cluster-self" "requirepass" "admin-token")) }}
 {{- fail (printf "config.%s: the chart sets this directive itself; remove it" $directive) }}
-{{- else if regexMatch "^(history-.+|once-.+|max-data-bytes|stream-node-max-entries)$" $directive }}
-{{- fail (printf "config.%s: this is a setting of the cluster. Remove it, and use CONFIG SET on any node" $directive) }}
 {{- end }}
 {{- $_ := set $directives $directive $value }}
 {{- end }}

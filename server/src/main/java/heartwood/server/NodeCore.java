@@ -119,6 +119,7 @@ final class NodeCore {
   private final EngineState state;
   private final PeerTransport transport;
   private final NotificationFeed notifications;
+  private final FirstValueCheck firstValues;
   private final Consumer<Throwable> onFailure;
   private volatile boolean hasFailed;
 
@@ -195,6 +196,7 @@ final class NodeCore {
     exports = newExports();
     notifications =
         new NotificationFeed(engine.state(), engine.leadership(), engine.exchange(), node, config);
+    firstValues = new FirstValueCheck(engine, config.current());
     network = newNetwork(gossip);
     registerCommands();
   }
@@ -208,7 +210,7 @@ final class NodeCore {
         observer,
         nodeClock,
         new EngineThreads(raftLoop, threads.applying(), threads.readers(), threads.batchReaders()),
-        NodeSettings.dispatch(config, this::leaderWaitMillis),
+        NodeSettings.dispatch(config, self, this::leaderWaitMillis),
         this::onStateFailure);
   }
 
@@ -358,6 +360,7 @@ final class NodeCore {
     node.tick();
     engine.tick();
     notifications.tick();
+    firstValues.tick();
     network.tick();
     backups.tick(network.clients());
     noteWhetherLogIsRepairable();

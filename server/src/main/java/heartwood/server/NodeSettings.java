@@ -1,13 +1,16 @@
 package heartwood.server;
 
 import heartwood.raft.core.CoreOptions;
+import heartwood.raft.message.Member;
 import heartwood.raft.node.LeaderLease;
 import heartwood.raft.node.NodeClock;
 import heartwood.raft.node.NodeOptions;
 import heartwood.server.config.Directives;
+import heartwood.server.config.FirstValues;
 import heartwood.server.config.LiveConfig;
 import heartwood.server.config.ServerConfig;
 import heartwood.server.config.Sizing;
+import heartwood.server.directory.NodeData;
 import heartwood.server.dispatch.DispatchSettings;
 import heartwood.server.keyspace.limit.MemoryBounds;
 import heartwood.server.replication.read.Readers.Policy;
@@ -56,7 +59,7 @@ final class NodeSettings {
         () -> config.get(Directives.READ_MODE).equals(Directives.LEASE));
   }
 
-  static DispatchSettings dispatch(LiveConfig config, LongSupplier leaderWaitMillis) {
+  static DispatchSettings dispatch(LiveConfig config, Member self, LongSupplier leaderWaitMillis) {
     Policy auto =
         Sizing.of(config.current()).hasProcessorsForReaders() ? Policy.COLD_OR_LARGE : Policy.COLD;
     return new DispatchSettings(
@@ -74,7 +77,11 @@ final class NodeSettings {
             },
         () -> config.get(Directives.TRACKING_TABLE_MAX_KEYS),
         () -> config.get(Directives.CLUSTER_VERSION_MAX),
-        () -> maxBudgetBytes(config.current()));
+        () -> maxBudgetBytes(config.current()),
+        FirstValues.toLog(config.current()),
+        NodeData.hasPlaceholder(config.current(), self)
+            ? config.get(Directives.PROXY_PORT)
+            : self.proxyPort());
   }
 
   /** The largest command budget that this node's heap and its operator allow. */

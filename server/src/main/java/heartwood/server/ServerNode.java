@@ -13,6 +13,7 @@ import heartwood.server.command.acl.UserTable;
 import heartwood.server.config.ConfigException;
 import heartwood.server.config.Directives;
 import heartwood.server.config.LiveConfig;
+import heartwood.server.config.PeerAddress;
 import heartwood.server.config.ServerConfig;
 import heartwood.server.directory.NodeData;
 import heartwood.server.directory.UnusableDirectoryException;
@@ -25,6 +26,7 @@ import heartwood.server.start.FirstStart;
 import heartwood.server.start.LeaderSearch;
 import heartwood.server.start.PortGuide;
 import heartwood.server.start.StartCheck;
+import heartwood.server.status.OwnAddress;
 import heartwood.server.threads.Daemons;
 import heartwood.server.threads.Relay;
 import heartwood.server.trace.SpanSink;
@@ -247,6 +249,7 @@ public final class ServerNode implements AutoCloseable {
     timers.add(
         clientLoops.scheduleAtFixedRate(
             observability::sample, SAMPLE_MILLIS, SAMPLE_MILLIS, MILLISECONDS));
+    logPlainAddress();
     logger.info(
         "ready to accept connections node={} host={} redirectPort={} proxyPort={} peerPort={} appliedIndex={} cluster={}",
         core.self.id(),
@@ -264,6 +267,21 @@ public final class ServerNode implements AutoCloseable {
             sentinelPort(),
             core.network.replicaPort())
         .forEach((port, clients) -> logger.info("port open port={} clients=\"{}\"", port, clients));
+  }
+
+  private void logPlainAddress() {
+    ServerConfig config = core.config.current();
+    Member told = new OwnAddress(config, this::port, this::proxyPort).told(core.self);
+    String url = PortGuide.plainUrl(config, told);
+    if (url != null) {
+      logger.info("applications connect here url={}", url);
+    }
+    if (sentinelPort() != 0) {
+      logger.info(
+          "applications that fail over ask the Sentinels address={} masterName={}",
+          new PeerAddress(PortGuide.host(config, told), sentinelPort()),
+          config.get(Directives.SENTINEL_MASTER_NAME));
+    }
   }
 
   private void reportRewrittenFiles() {

@@ -97,10 +97,12 @@ public final class AdminServer implements AutoCloseable {
     this.metrics = new Metrics(reporter, view, statistics);
   }
 
-  /** Listens on the configured addresses. Does nothing if no admin port is configured. */
+  /** Listens on the configured addresses. Without an admin port, it only says how to get one. */
   public void open() {
     int wanted = config.get(Directives.ADMIN_PORT);
     if (wanted == 0) {
+      logger.info(
+          "no dashboard or metrics, start with --admin-port 7301 to get them node={}", node);
       return;
     }
     EventLoopGroup group = sockets.group(node + "-admin", 1);

@@ -5,6 +5,9 @@ import java.util.Locale;
 
 /** Writes the directives as text, for {@code --help} and for docs/configuration.md. */
 public final class ConfigHelp {
+  /** Follows the help of a directive of {@link FirstValues}. */
+  public static final String FOUNDING_NOTE = " Only a new cluster takes it; later, use CONFIG SET.";
+
   private ConfigHelp() {}
 
   /** A paragraph for each directive that can be set, as a flag. */
@@ -14,6 +17,7 @@ public final class ConfigHelp {
       if (directive.change() != Directive.Change.FIXED) {
         text.append("  --").append(directive.name()).append(' ').append(directive.placeholder());
         text.append("\n        ").append(directive.help());
+        text.append(directive.change() == Directive.Change.AT_FOUNDING ? FOUNDING_NOTE : "");
         text.append(" Default: ").append(shownDefault(directive)).append(".\n");
       }
     }

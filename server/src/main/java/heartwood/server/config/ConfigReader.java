@@ -1,6 +1,6 @@
 package heartwood.server.config;
 
-import heartwood.server.command.settings.SharedSetting;
+import heartwood.server.unicode.Lookalikes;
 import heartwood.storage.FileFault;
 import java.io.IOException;
 import java.nio.charset.CharacterCodingException;
@@ -15,8 +15,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,13 +44,6 @@ public final class ConfigReader {
           "user",
           "tls-key-file-pass",
           "tls-client-key-file-pass");
-
-  /**
-   * Characters that look like spaces or quotes but are not. Text from web pages and emails often
-   * contains them.
-   */
-  private static final Pattern LOOKALIKE =
-      Pattern.compile("[\u00a0\u2007\u202f\u200b\u2060\ufeff]|(?<=\\s)[\u201c\u201d\u201e\u2018]");
 
   private final List<String> mistakes = new ArrayList<>();
   private final List<String> remarks = new ArrayList<>();
@@ -221,7 +212,7 @@ public final class ConfigReader {
 
   /** A line without its secret. */
   private static String shown(String line) {
-    String name = line.split("\\s+", 2)[0];
+    String name = Lookalikes.firstWord(line);
     return SECRETS.contains(name.toLowerCase(Locale.ROOT)) ? name + " …" : line;
   }
 
@@ -245,17 +236,15 @@ public final class ConfigReader {
     }
     int mistakesBefore = mistakes.size();
     List<String> values = words.subList(1, words.size());
-    if (scanned != null) {
+    if (Lookalikes.hint(words.get(0)) != null) {
+      mistakes.add(place + ": unknown directive");
+    } else if (scanned != null) {
       scanned.add(new Given(place, words.get(0).toLowerCase(Locale.ROOT), values));
     } else {
       apply(place, words.get(0), withConfigDir(file, name, values));
     }
-    Matcher lookalike = LOOKALIKE.matcher(line);
-    if (lookalike.find() && line.indexOf('"') < 0 && line.indexOf('\'') < 0) {
-      String told =
-          String.format(
-              "U+%04X counts as a letter there, not as a space or a quote",
-              (int) lookalike.group().charAt(0));
+    String told = Lookalikes.hint(line.contains("\"") || line.contains("'") ? words.get(0) : line);
+    if (told != null) {
       if (mistakes.size() == mistakesBefore) {
         remarks.add(place + ": " + told);
       } else {
@@ -383,9 +372,6 @@ public final class ConfigReader {
     Directive<?> directive = Directives.named(lower);
     if (RedisDirectives.knows(lower)) {
       foreign.add(new Given(place, lower, words));
-    } else if (directive == null
-        && (lower.startsWith("history-") || SharedSetting.named(lower) != null)) {
-      mistakes.add(place + ": all nodes share this setting: use CONFIG SET while the cluster runs");
     } else if (directive == null) {
       mistakes.add(place + ": unknown directive" + nearest(name));
     } else if (place.file() == null

@@ -16,7 +16,9 @@ public final class Directive<T> {
     /** Only before the node starts. */
     AT_START,
     /** Never. The directive exists only to inform clients. */
-    FIXED
+    FIXED,
+    /** Only a new cluster takes the value. After that, CONFIG SET changes it on all nodes. */
+    AT_FOUNDING
   }
 
   /** Whether nodes may have different values. */

@@ -21,6 +21,10 @@ final class DirectiveGroup {
     return new Draft<>(this, name, type, defaultWords, Change.AT_START, Scope.NODE);
   }
 
+  <T> Draft<T> atFounding(String name, ValueType<T> type, String defaultWords) {
+    return new Draft<>(this, name, type, defaultWords, Change.AT_FOUNDING, Scope.CLUSTER);
+  }
+
   <T> Draft<T> fixed(String name, ValueType<T> type, String defaultWords) {
     return new Draft<>(this, name, type, defaultWords, Change.FIXED, Scope.NODE);
   }

@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * All directives. Each is defined in the interface of its topic, and used through this class, as in
- * {@code Directives.PORT}. Only {@link TlsDirectives} has names of its own. Immutable.
+ * {@code Directives.PORT}. Only {@link TlsDirectives} and {@link FirstValues} stand apart.
+ * Immutable.
  */
 public final class Directives
     implements ClientDirectives,
@@ -36,6 +37,7 @@ public final class Directives
             PROCESS_GROUP,
             LIMIT_GROUP,
             COMPRESSION_GROUP,
+            FirstValues.GROUP,
             TlsDirectives.GROUP,
             FIXED_GROUP)
         .flatMap(DirectiveGroup::stream)

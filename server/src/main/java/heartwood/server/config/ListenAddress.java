@@ -56,6 +56,19 @@ public final class ListenAddress {
     return complete;
   }
 
+  /**
+   * The best port for clients that do not know Redis Cluster; 0 if no port serves them.
+   *
+   * @param isSingle whether the node has no peer port, so that it never redirects a client
+   */
+  public static int plainPort(ServerConfig config, boolean isSingle, int port, int proxyPort) {
+    if (!config.get(Directives.CLUSTER_ENABLED)) {
+      return port;
+    }
+    boolean servesBoth = isSingle && config.get(Directives.CLUSTER_ALLOW_CROSS_SLOT);
+    return proxyPort == 0 && servesBoth ? port : proxyPort;
+  }
+
   /** Whether the node is configured as a single server, without peers or members. */
   public static boolean isAlone(ServerConfig config) {
     return config.get(Directives.CLUSTER_MEMBERS).isEmpty() && !hasPeers(config);

@@ -22,7 +22,7 @@ public final class RedisConfig {
           acllog-max-len client-output-buffer-limit client-query-buffer-limit
           latency-monitor-threshold loglevel maxclients notify-keyspace-events proto-max-bulk-len
           slowlog-log-slower-than slowlog-max-len tcp-backlog tcp-keepalive timeout tls-protocols
-          tracking-table-max-keys"""
+          stream-node-max-entries tracking-table-max-keys"""
               .split("\\s+", -1));
 
   /** The caller makes users of these. */

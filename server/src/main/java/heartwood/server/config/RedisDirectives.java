@@ -28,7 +28,7 @@ final class RedisDirectives {
           repl-diskless-sync-period replica-announce-ip replica-announce-port replica-announced
           replica-read-only save shutdown-on-sigint shutdown-on-sigterm shutdown-timeout
           slave-announce-ip slave-announce-port slave-read-only socket-mark-id
-          stream-node-max-entries syslog-enabled syslog-facility syslog-ident tls-ciphers
+          syslog-enabled syslog-facility syslog-ident tls-ciphers
           tls-ciphersuites tls-dh-params-file tls-prefer-server-ciphers
           tls-session-cache-size tls-session-cache-timeout tls-session-caching
           availability-zone commandlog-execution-slower-than commandlog-large-reply-max-len
@@ -45,7 +45,6 @@ final class RedisDirectives {
    */
   private static final Map<String, String> REMARKS =
       Map.of(
-          "stream-node-max-entries", "all nodes share this setting: set it with CONFIG SET",
           "acl-pubsub-default", "a new user has no channels: give it the rule allchannels",
           "tls-ciphers", "only ECDHE with AES-GCM or ChaCha20 is used",
           "daemonize", "the node runs in the foreground",

@@ -1,6 +1,8 @@
 package heartwood.server.config;
 
+import heartwood.server.command.CommandException;
 import heartwood.server.command.settings.SettingText;
+import heartwood.server.command.settings.SharedSetting;
 import heartwood.server.keyspace.KeyEventFlags;
 import heartwood.server.users.PasswordHash;
 import java.math.BigDecimal;
@@ -52,7 +54,7 @@ abstract class ValueType<T> {
   }
 
   /** The value of a repeated directive: the last one, except for lists. */
-  T add(T earlier, T later) {
+  T add(T earlier, T later) throws ConfigException {
     return later;
   }
 
@@ -300,6 +302,35 @@ abstract class ValueType<T> {
       @Override
       List<PeerAddress> parse(List<String> words) throws ConfigException {
         return super.parse(List.of(String.join(" ", words).split("[\\s,]+", -1)));
+      }
+    };
+  }
+
+  /** The value of a shared setting, as CONFIG SET takes it and CONFIG GET shows it. */
+  static ValueType<String> shared(SharedSetting setting, String placeholder) {
+    return new ValueType<>(placeholder) {
+      @Override
+      boolean takesSeveralWords() {
+        return false; // The setting splits its own text.
+      }
+
+      @Override
+      String parse(List<String> words) throws ConfigException {
+        try {
+          return setting.normalize(String.join(" ", words));
+        } catch (CommandException e) {
+          throw new ConfigException(e.reply().replaceFirst("^ERR (CONFIG SET .*? - )?", ""));
+        }
+      }
+
+      @Override
+      boolean isList() {
+        return setting == SharedSetting.HISTORY_EXCLUDE_PATTERN;
+      }
+
+      @Override
+      String add(String earlier, String later) throws ConfigException {
+        return isList() ? parse(List.of(earlier, later)) : later;
       }
     };
   }

@@ -19,6 +19,7 @@ import heartwood.server.dispatch.client.WaitedKey;
 import heartwood.server.dispatch.consensus.BatchCompletion;
 import heartwood.server.dispatch.consensus.BoundedStaleness;
 import heartwood.server.dispatch.consensus.ClusterUpgrade;
+import heartwood.server.dispatch.consensus.FirstEntry;
 import heartwood.server.dispatch.consensus.LogTimeAdvancer;
 import heartwood.server.dispatch.consensus.MembershipRequests;
 import heartwood.server.dispatch.consensus.ReadPath;
@@ -126,6 +127,7 @@ public final class CommandEngine {
     writes =
         new WritePath(
             node,
+            new FirstEntry(node, state, local.table, settings.firstValues()),
             retries,
             raftLoop,
             apply,

@@ -1,6 +1,8 @@
 package heartwood.server.dispatch;
 
+import heartwood.server.command.settings.SharedSetting;
 import heartwood.server.replication.read.Readers;
+import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
@@ -22,6 +24,8 @@ import java.util.function.Supplier;
  * @param maxClusterVersion the highest cluster version that this node accepts, see {@code
  *     ClusterVersion}
  * @param maxBudgetBytes the largest command budget that this node accepts
+ * @param firstValues what this node logs first if it is the first leader of a new cluster
+ * @param proxyPort the proxy port that clients are told; 0: none
  */
 public record DispatchSettings(
     BooleanSupplier allowsCrossSlot,
@@ -33,4 +37,6 @@ public record DispatchSettings(
     Supplier<Readers.Policy> parallelReads,
     LongSupplier maxTrackedKeys,
     IntSupplier maxClusterVersion,
-    LongSupplier maxBudgetBytes) {}
+    LongSupplier maxBudgetBytes,
+    Map<SharedSetting, String> firstValues,
+    int proxyPort) {}

@@ -94,7 +94,7 @@ final class HistoryReadPath {
   private Outcome checkSlots(DispatchedClient client, HistoryRead asked) {
     boolean hasSlots = asked.hasCommand() && !client.isProxied();
     return hasSlots && slots.commonSlot(asked.spec(), asked.request()) == SlotRules.CROSS
-        ? localReplies.reject(client, asked.spec(), ErrorReplies.CROSS_SLOT)
+        ? localReplies.reject(client, asked.spec(), slots.crossSlotError(client))
         : read(client, asked);
   }
 

@@ -60,7 +60,7 @@ final class LocalCommands {
     if (spec.hasKeys()
         && !client.isProxied()
         && slots.commonSlot(spec, request) == SlotRules.CROSS) {
-      return localReplies.reject(client, spec, ErrorReplies.CROSS_SLOT);
+      return localReplies.reject(client, spec, slots.crossSlotError(client));
     }
     if (spec.has(CommandFlag.PUBSUB) && request.count() > NAMES_A_SLICE + 1) {
       return takeSlice(client, spec, request);

@@ -109,7 +109,7 @@ public final class LoopDispatcher implements Dispatcher {
     DispatchSettings settings = engine.settings();
     accumulator = new BatchAccumulator(threads, routes);
     held = new HeldClients(threads.loop(), leadership, applied, leaderWait);
-    slots = new SlotRules(settings.allowsCrossSlot());
+    slots = new SlotRules(settings);
     localReplies = new LocalReplies(scratch, pendingBytes, observer);
     HistoryReadRouting routing =
         new HistoryReadRouting(applied, engine.logClock()::millis, settings.momentWaitMillis());
@@ -319,7 +319,7 @@ public final class LoopDispatcher implements Dispatcher {
             ? SlotRules.NONE
             : slots.commonSlot(spec, request);
     if (slot == SlotRules.CROSS) {
-      return reject(client, spec, ErrorReplies.CROSS_SLOT);
+      return reject(client, spec, slots.crossSlotError(client));
     }
     if (spec.isWrite() && pendingBytes.isFull()) {
       return reject(client, spec, ErrorReplies.OVERLOADED);

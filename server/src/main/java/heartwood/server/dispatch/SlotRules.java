@@ -3,6 +3,8 @@ package heartwood.server.dispatch;
 import heartwood.resp.Request;
 import heartwood.server.command.CommandSpec;
 import heartwood.server.command.spec.KeyPositions;
+import heartwood.server.dispatch.client.DispatchedClient;
+import heartwood.server.dispatch.client.ErrorReplies;
 import heartwood.server.keyspace.name.Slots;
 import java.util.function.BooleanSupplier;
 
@@ -17,11 +19,25 @@ public final class SlotRules {
   private static final int KEPT_BYTES = 1 << 20;
 
   private final BooleanSupplier allowsCrossSlot;
+  private final int proxyPort;
 
   private byte[] keyBytes = new byte[512];
 
-  SlotRules(BooleanSupplier allowsCrossSlot) {
-    this.allowsCrossSlot = allowsCrossSlot;
+  SlotRules(DispatchSettings settings) {
+    this.allowsCrossSlot = settings.allowsCrossSlot();
+    this.proxyPort = settings.proxyPort();
+  }
+
+  /**
+   * The error for {@link #CROSS}, with the port that would take the command. go-redis compares the
+   * whole text with that of Redis, in {@code ErrCrossSlot}, so its connections get no more.
+   */
+  String crossSlotError(DispatchedClient client) {
+    return proxyPort == 0 || client.state().libraryName().startsWith("go-redis")
+        ? ErrorReplies.CROSS_SLOT
+        : ErrorReplies.CROSS_SLOT
+            + ". This port is for cluster clients; others use port "
+            + proxyPort;
   }
 
   /**

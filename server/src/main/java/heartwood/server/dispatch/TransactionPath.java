@@ -130,7 +130,7 @@ final class TransactionPath {
         return refuseWhole(client, spec, WATCH_FAILED);
       }
       return transaction.hasSeveralSlots() && !slots.mayDiffer()
-          ? refuseWhole(client, spec, ErrorReplies.CROSS_SLOT)
+          ? refuseWhole(client, spec, slots.crossSlotError(client))
           : exec.take(client, spec, OnceRequest.tokenOf(request));
     }
     if (LocalReplies.mustWait(client)) {
@@ -275,7 +275,7 @@ final class TransactionPath {
    */
   private @Nullable String redirection(DispatchedClient client, CommandSpec spec, int slot) {
     if (slot == SlotRules.CROSS) {
-      return ErrorReplies.CROSS_SLOT;
+      return slots.crossSlotError(client);
     }
     Leadership present = leadership.present();
     Member otherLeader = present.isSelf() ? null : present.leader();

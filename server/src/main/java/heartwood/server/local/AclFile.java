@@ -13,8 +13,10 @@ import heartwood.server.config.Directives;
 import heartwood.server.config.LiveConfig;
 import heartwood.server.config.TextFile;
 import heartwood.server.threads.Daemons;
+import heartwood.server.unicode.Lookalikes;
 import heartwood.storage.FileFault;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -23,12 +25,16 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Reads and writes the {@code aclfile} on a thread of its own, because an event loop must not wait
  * for the disk. A connection has one request at a time. Thread-safe.
  */
 public final class AclFile {
+  private static final Logger logger = LoggerFactory.getLogger(AclFile.class);
+
   private final LiveConfig config;
   private final CommandTable table;
   private final Executor worker = Daemons.worker("acl-file", 0);
@@ -44,8 +50,18 @@ public final class AclFile {
    * @throws RuleException if a line is invalid
    */
   public static Map<String, List<String>> read(Path file, CommandTable table) throws IOException {
-    return UserLines.parse(
-        file.toString(), TextFile.raw(Files.readAllBytes(file)).lines().toList(), table);
+    List<String> lines = TextFile.raw(Files.readAllBytes(file)).lines().toList();
+    Map<String, List<String>> users = UserLines.parse(file.toString(), lines, table);
+    // Redis accepts them in a name, a password or a pattern, where they swallow the next rule.
+    for (int i = 0; i < lines.size(); i++) {
+      String line = new String(lines.get(i).getBytes(ISO_8859_1), StandardCharsets.UTF_8);
+      String hint = line.trim().startsWith("#") ? null : Lookalikes.hint(line);
+      if (hint != null) {
+        logger.warn(
+            "doubtful line in the ACL file file={} line={} reason=\"{}\"", file, i + 1, hint);
+      }
+    }
+    return users;
   }
 
   /**

@@ -79,12 +79,14 @@ final class ConfigCommands {
         putMatches(pattern, shownNames);
       }
     }
+    shownNames.keySet().removeIf(ConfigCommands::isFirstValue);
     ServerConfig current = config.current();
     Predicate<String> isAsked = matchesAny(args);
     List<SharedSetting> shared =
         Stream.of(SharedSetting.values())
             .filter(
-                each -> Directives.named(each.setting()) == null && isAsked.test(each.setting()))
+                each ->
+                    each != SharedSetting.NOTIFY_KEYSPACE_EVENTS && isAsked.test(each.setting()))
             .toList();
     List<String> inert = InertSettings.names().stream().filter(isAsked).toList();
     reply.map(shownNames.size() + shared.size() + inert.size());
@@ -101,6 +103,11 @@ final class ConfigCommands {
       reply.bulk(each.setting());
       reply.bulk(each.text(statistics.history().settings(), statistics.sharedLimits()));
     }
+  }
+
+  /** The cluster's value counts for such a directive, and not that of this node's file. */
+  private static boolean isFirstValue(Directive<?> directive) {
+    return directive.change() == Directive.Change.AT_FOUNDING;
   }
 
   /** Whether one of the patterns matches a name. */

@@ -4,6 +4,8 @@ import heartwood.server.command.ClientPause;
 import heartwood.server.command.Connection;
 import heartwood.server.command.PortKind;
 import heartwood.server.config.Directives;
+import heartwood.server.config.ListenAddress;
+import heartwood.server.config.ServerConfig;
 import heartwood.server.config.Sizing;
 import heartwood.server.report.ClusterMember;
 import heartwood.server.report.NodeStatistics.Blocking;
@@ -42,6 +44,13 @@ final class NodeSections {
     lines.put("run_id", identity.runId());
     lines.put("tcp_port", port(connection));
     lines.put("admin_port", node.config().get(Directives.ADMIN_PORT));
+    ClusterMember own = node.cluster().topology(connection).own();
+    ServerConfig config = node.config().current();
+    lines.put(
+        "plain_port",
+        ListenAddress.plainPort(config, own.peerPort() == 0, own.redirectPort(), own.proxyPort()));
+    lines.put("sentinel_port", config.get(Directives.SENTINEL_PORT));
+    lines.put("sentinel_master_name", config.get(Directives.SENTINEL_MASTER_NAME));
     lines.put("server_time_usec", now.getEpochSecond() * 1_000_000 + now.getNano() / 1000);
     lines.put("uptime_in_seconds", uptimeSeconds);
     lines.put("uptime_in_days", uptimeSeconds / SECONDS_PER_DAY);

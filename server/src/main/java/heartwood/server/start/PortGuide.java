@@ -1,9 +1,16 @@
 package heartwood.server.start;
 
+import heartwood.raft.message.Member;
+import heartwood.server.config.BindAddress;
 import heartwood.server.config.Directives;
+import heartwood.server.config.ListenAddress;
+import heartwood.server.config.PeerAddress;
 import heartwood.server.config.ServerConfig;
+import heartwood.server.config.TlsDirectives;
+import heartwood.server.config.TlsMode;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** Says which port is for which clients, for the start log. Stateless. */
 public final class PortGuide {
@@ -11,6 +18,40 @@ public final class PortGuide {
   private static final String CLUSTER = "cluster clients (redis-cli -c, JedisCluster)";
 
   private PortGuide() {}
+
+  public static String url(String host, int port, boolean isTls) {
+    return (isTls ? "rediss://" : "redis://") + new PeerAddress(host, port);
+  }
+
+  /**
+   * The URL for plain clients; null if no port serves them.
+   *
+   * @param told the node's address for clients
+   */
+  public static @Nullable String plainUrl(ServerConfig config, Member told) {
+    int port =
+        ListenAddress.plainPort(
+            config, told.peerPort() == 0, told.redirectPort(), told.proxyPort());
+    boolean isTls = TlsMode.of(config, TlsDirectives.CLIENTS) == TlsMode.REQUIRE;
+    return port == 0 ? null : url(host(config, told), port, isTls);
+  }
+
+  /** A single node may announce no host. Then one from {@code bind} counts. */
+  public static String host(ServerConfig config, Member told) {
+    if (!told.host().isEmpty()) {
+      return told.host();
+    }
+    String host =
+        BindAddress.parse(config.get(Directives.BIND)).stream()
+            .map(BindAddress::host)
+            .findFirst()
+            .orElse("*");
+    return switch (host) {
+      case "*", "0.0.0.0" -> "127.0.0.1";
+      case "::*", "::" -> "::1";
+      default -> host;
+    };
+  }
 
   /**
    * The ports are those on which the node listens; 0: there is none.

@@ -31,7 +31,7 @@ public final class OwnAddress {
    *
    * @param self this node as it is in the Raft configuration
    */
-  Member told(Member self) {
+  public Member told(Member self) {
     if (!NodeData.hasPlaceholder(config, self)) {
       return self;
     }

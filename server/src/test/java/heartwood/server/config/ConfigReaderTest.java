@@ -3,6 +3,7 @@ package heartwood.server.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import heartwood.server.command.settings.SharedSetting;
 import heartwood.server.users.PasswordHash;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -11,6 +12,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -334,13 +337,43 @@ class ConfigReaderTest {
   }
 
   @Test
-  void clusterWideSettingsAreRefusedAsDirectives() {
-    assertThatThrownBy(() -> ConfigReader.read(List.of("--max-data-bytes", "1gb")))
-        .hasMessageContaining("use CONFIG SET");
-    assertThatThrownBy(() -> ConfigReader.read(List.of("--history-retention", "1h")))
-        .isInstanceOf(ConfigException.class)
-        .hasMessage(
-            "--history-retention: all nodes share this setting:"
-                + " use CONFIG SET while the cluster runs");
+  void firstValuesTakeTheFormsOfConfigSetAndPatternsAddUp() throws Exception {
+    ServerConfig config =
+        read(
+            "history-retention 7d",
+            "history-max-bytes 10gb",
+            "history-exclude-pattern a:* b:*",
+            "history-exclude-pattern 'c:* a:*'",
+            "max-data-bytes 1kb");
+
+    assertThat(FirstValues.toLog(config))
+        .containsOnly(
+            Map.entry(SharedSetting.HISTORY_RETENTION, "168h"),
+            Map.entry(SharedSetting.HISTORY_EXCLUDE_PATTERN, "a:* b:* c:*"),
+            Map.entry(SharedSetting.MAX_DATA_BYTES, "1024"));
+    assertThat(FirstValues.toLog(config.with(Directives.CLUSTER_VERSION_MAX, 2)))
+        .doesNotContainKey(SharedSetting.MAX_DATA_BYTES);
+  }
+
+  @Test
+  void everySharedSettingIsADirectiveThatChecksItsValue() {
+    for (SharedSetting each : SharedSetting.values()) {
+      String wrong = "?".repeat(2000);
+
+      assertThatThrownBy(() -> read(each.setting() + " " + wrong))
+          .hasMessageContaining("line 1")
+          .hasMessageNotContainingAny("unknown directive", "ERR");
+    }
+  }
+
+  @Test
+  void noBreakSpaceAfterADirectiveIsNamedAndHidesNoLessOfASecret() throws Exception {
+    Path file = file("user\u00a0app\u00a0on\u00a0>secret '~*'");
+
+    for (ThrowingCallable reading :
+        List.<ThrowingCallable>of(
+            () -> ConfigReader.read(file), () -> ConfigReader.scan(file, remark -> {}))) {
+      assertThatThrownBy(reading).hasMessageContaining("U+00A0").hasMessageNotContaining("secret");
+    }
   }
 }

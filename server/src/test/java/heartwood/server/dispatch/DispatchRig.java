@@ -60,6 +60,7 @@ import java.time.ZoneOffset;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -72,6 +73,9 @@ import org.jspecify.annotations.Nullable;
  */
 @SuppressWarnings("deprecation") // Uses the store's test hooks.
 final class DispatchRig implements NodeListener {
+  static final String CROSS_SLOT =
+      "-CROSSSLOT Keys in request don't hash to the same slot. This port is for cluster clients; others use port 7101";
+
   private static final NodeId SELF = new NodeId(1);
   static final NodeId PEER = new NodeId(2);
   static final NodeId RIVAL = new NodeId(3);
@@ -226,7 +230,9 @@ final class DispatchRig implements NodeListener {
                 () -> parallelReads,
                 () -> maxTrackedKeys,
                 () -> ClusterVersion.LATEST,
-                () -> budgetBytes),
+                () -> budgetBytes,
+                Map.of(),
+                7101),
             failure -> {
               throw new AssertionError("the state has failed", failure);
             });

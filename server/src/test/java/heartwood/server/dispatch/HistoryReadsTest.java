@@ -254,8 +254,7 @@ class HistoryReadsTest {
         .isEqualTo("-ERR invalid time '10m': for a time ago write -10m");
     assertThat(call("AT 13:05 GET k")).startsWith("-ERR invalid time '13:05': add the date");
     assertThat(call("AT #nowhere GET k")).isEqualTo("-ERR no such pin 'nowhere'");
-    assertThat(call("AT -1s MGET foo bar"))
-        .isEqualTo("-CROSSSLOT Keys in request don't hash to the same slot");
+    assertThat(call("AT -1s MGET foo bar")).isEqualTo(DispatchRig.CROSS_SLOT);
   }
 
   @Test

@@ -278,9 +278,19 @@ class LoopDispatcherTest {
 
       client.send("MSET foo 1 bar 2");
 
-      assertThat(client.heard)
-          .containsExactly("-CROSSSLOT Keys in request don't hash to the same slot");
+      assertThat(client.heard).containsExactly(DispatchRig.CROSS_SLOT);
     }
+  }
+
+  @Test
+  void clientThatComparesTheWholeCrossSlotErrorGetsRedisText() {
+    ScriptedClient client = new DispatchRig().lead().client();
+    client.state().libraryName("go-redis(,go1.24)");
+
+    client.send("MGET foo bar");
+
+    assertThat(client.heard)
+        .containsExactly("-CROSSSLOT Keys in request don't hash to the same slot");
   }
 
   @Test

@@ -168,8 +168,7 @@ class TransactionTest {
     ScriptedClient client = rig.client();
     client.send("MULTI", "SET a 1", "SET b 1", "EXEC", "EXISTS a");
     rig.settle();
-    assertThat(client.heard)
-        .endsWith("-CROSSSLOT Keys in request don't hash to the same slot", ":0");
+    assertThat(client.heard).endsWith(DispatchRig.CROSS_SLOT, ":0");
 
     rig.follow();
     ScriptedClient other = rig.client();

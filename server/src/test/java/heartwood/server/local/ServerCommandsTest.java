@@ -308,7 +308,8 @@ class ServerCommandsTest {
   @Test
   void everyDirectiveCanBeSetToItsCurrentValue() {
     for (Directive<?> directive : Directives.all()) {
-      if (directive.change() != Directive.Change.LIVE) {
+      if (directive.change() == Directive.Change.AT_START
+          || directive.change() == Directive.Change.FIXED) {
         String value = node.config.current().text(directive);
         assertThat(node.send(client, "CONFIG", "SET", directive.name(), value))
             .as(directive.name())

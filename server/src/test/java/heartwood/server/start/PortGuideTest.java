@@ -3,6 +3,8 @@ package heartwood.server.start;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.entry;
 
+import heartwood.raft.message.Member;
+import heartwood.raft.message.NodeId;
 import heartwood.server.config.ConfigException;
 import heartwood.server.config.ConfigReader;
 import heartwood.server.config.ServerConfig;
@@ -45,6 +47,19 @@ class PortGuideTest {
     assertThat(
             PortGuide.clientsByPort(config(MEMBER + " --cluster-enabled no"), false, 6379, 0, 0, 0))
         .containsExactly(entry(6379, "plain clients (redis-cli, Jedis, redis-py, BullMQ)"));
+  }
+
+  @Test
+  void urlNamesAPortThatTakesEveryCommandOfPlainClients() throws ConfigException {
+    Member single = new Member(new NodeId(1), "", 6379, 0, 0, 0);
+    Member member = new Member(new NodeId(1), "db", 6379, 6380, 6381, 0);
+    Member withoutProxy = new Member(new NodeId(1), "db", 6379, 0, 6381, 0);
+
+    assertThat(PortGuide.plainUrl(config("--bind *"), single)).isEqualTo("redis://127.0.0.1:6379");
+    assertThat(PortGuide.plainUrl(config("--bind ::1"), single)).isEqualTo("redis://[::1]:6379");
+    assertThat(PortGuide.plainUrl(config(MEMBER + " --tls-clients require"), member))
+        .isEqualTo("rediss://db:6380");
+    assertThat(PortGuide.plainUrl(config(MEMBER), withoutProxy)).isNull();
   }
 
   private static ServerConfig config(String flags) throws ConfigException {

@@ -13,6 +13,7 @@ import heartwood.server.command.CommandTable;
 import heartwood.server.command.PortKind;
 import heartwood.server.command.WaitCommand;
 import heartwood.server.command.pubsub.PubSubCommands;
+import heartwood.server.command.settings.SharedSetting;
 import heartwood.server.config.Directives;
 import heartwood.server.config.LiveConfig;
 import heartwood.server.config.ServerConfig;
@@ -59,6 +60,7 @@ import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.concurrent.Executor;
@@ -125,7 +127,8 @@ final class KeyspaceProcess {
       long seed,
       long leaderWaitMillis,
       int maxClusterVersion,
-      long maxBudgetBytes) {
+      long maxBudgetBytes,
+      Map<SharedSetting, String> firstValues) {
     this.simulation = simulation;
     this.node = node;
     this.seed = seed;
@@ -166,7 +169,9 @@ final class KeyspaceProcess {
                 () -> simulation.random().chance(readerChance) ? Policy.ALWAYS : Policy.NEVER,
                 () -> 0,
                 () -> maxClusterVersion,
-                () -> maxBudgetBytes),
+                () -> maxBudgetBytes,
+                firstValues,
+                0),
             failure -> {
               throw new SimulationFailure(node.id() + " cannot read its state", failure);
             });

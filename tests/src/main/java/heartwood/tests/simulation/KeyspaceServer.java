@@ -159,7 +159,8 @@ final class KeyspaceServer extends SimSnapshots implements SimServer {
             random.nextLong(),
             leaderWaitMillis,
             maxClusterVersion,
-            maxBudgetBytes);
+            maxBudgetBytes,
+            workload.firstValues(node.id()));
     return ConfigurationCodec.decode(store.applied().configuration());
   }
 

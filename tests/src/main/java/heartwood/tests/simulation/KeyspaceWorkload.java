@@ -5,6 +5,7 @@ import static heartwood.simulation.SimulationFailure.require;
 import heartwood.raft.message.Configuration;
 import heartwood.raft.message.NodeId;
 import heartwood.server.command.acl.User;
+import heartwood.server.command.settings.SharedSetting;
 import heartwood.server.dispatch.client.ErrorReplies;
 import heartwood.server.pubsub.Subscriptions;
 import heartwood.server.replication.apply.ReplicatedKeyspace;
@@ -22,6 +23,7 @@ import heartwood.tests.history.OperationKind;
 import heartwood.tests.history.Outcome;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -103,6 +105,7 @@ final class KeyspaceWorkload implements Workload {
 
   private int feedClientCount;
   private int userCount;
+  private @Nullable FirstValueChecker firstValues;
 
   /** The share of commands that use queues. In some runs nearly all of them do. */
   private final double queueChance;
@@ -217,12 +220,25 @@ final class KeyspaceWorkload implements Workload {
 
   /** A node has applied an entry. */
   void onApplied(ReplicatedKeyspace state) {
+    if (firstValues != null) {
+      firstValues.onApplied(state);
+    }
     if (hasMovingSubscribers) {
       SubscriberChecker.requireOneChannelEach(state);
     }
     if (feed != null) {
       feed.onApplied(state);
     }
+  }
+
+  /** Gives each node first values of its own. To be called before the run. */
+  FirstValueChecker withFirstValues() {
+    firstValues = new FirstValueChecker();
+    return firstValues;
+  }
+
+  Map<SharedSetting, String> firstValues(NodeId node) {
+    return firstValues == null ? Map.of() : FirstValueChecker.valuesOf(node);
   }
 
   private User anyWriter() {

@@ -294,6 +294,8 @@ class ArchitectureTest {
   static void everySettableDirectiveIsRead(JavaClasses classes) throws IllegalAccessException {
     Set<Directive<?>> unread = new HashSet<>(Directives.all());
     unread.removeIf(directive -> directive.change() == Directive.Change.FIXED);
+    unread.removeIf(
+        directive -> directive.change() == Directive.Change.AT_FOUNDING); // All are logged.
     for (JavaClass type : classes.that(resideInAPackage("heartwood.server.config"))) {
       for (JavaField field : type.getFields()) {
         if (field.getRawType().isEquivalentTo(Directive.class)

@@ -1,5 +1,6 @@
 package heartwood.dist;
 
+import heartwood.server.config.ConfigHelp;
 import heartwood.server.config.Directive;
 import heartwood.server.config.Directives;
 import java.util.Map;
@@ -30,7 +31,10 @@ final class SampleConfig {
       String help =
           directive.help()
               + (directive.scope() == Directive.Scope.CLUSTER ? " The same on all nodes." : "")
-              + (directive.change() == Directive.Change.LIVE ? " CONFIG SET can change it." : "");
+              + (directive.change() == Directive.Change.LIVE ? " CONFIG SET can change it." : "")
+              + (directive.change() == Directive.Change.AT_FOUNDING
+                  ? ConfigHelp.FOUNDING_NOTE
+                  : "");
       text.append('\n');
       help.replaceAll("(.{1," + COLUMNS + "})(?: |$)", "$1\n")
           .lines()

@@ -65,6 +65,7 @@ public final class WritePath {
   public static final int MAX_ENTRY_BYTES = 256 * 1024;
 
   private final RaftNode node;
+  private final FirstEntry first;
   private final Relay<Retries> blocked;
   private final Executor raftLoop;
   private final Executor apply;
@@ -108,6 +109,7 @@ public final class WritePath {
    */
   public WritePath(
       RaftNode node,
+      FirstEntry first,
       Relay<Retries> blocked,
       Executor raftLoop,
       Executor apply,
@@ -117,6 +119,7 @@ public final class WritePath {
       BatchCompletion completion,
       long seed) {
     this.node = node;
+    this.first = first;
     this.blocked = blocked;
     this.raftLoop = raftLoop;
     this.apply = apply;
@@ -247,6 +250,9 @@ public final class WritePath {
     isProposing = true;
     try {
       isAwaitingApply = true; // Set first, so that an entry that ends meanwhile is not missed.
+      if (first.isAwaited()) {
+        first.advance(clockMillis(), seeds.nextLong());
+      }
       do {
         advance();
       } while (tryProposeCommands());
@@ -279,6 +285,9 @@ public final class WritePath {
     // Retries wait for the next round. Their own entries could keep it from ever beginning.
     boolean isDue = hasBatches || (blocked.get().isEntryDue() && !queue.hasTurns());
     if (!isDue || !queue.mayPropose() || !node.hasProposalSlot() || isStateFull.getAsBoolean()) {
+      return false;
+    }
+    if (first.isAwaited()) {
       return false;
     }
     beforeCommands.accept(queue.admitted());
@@ -380,7 +389,7 @@ public final class WritePath {
     if (proposal.hasClients()) {
       queue.onProposed(proposal);
     }
-    node.propose(proposal);
+    first.proposeAfter(proposal);
     return proposal;
   }
 

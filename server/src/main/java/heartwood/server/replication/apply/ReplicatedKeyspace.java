@@ -276,7 +276,7 @@ public final class ReplicatedKeyspace implements StateMachine {
   @Override
   public void apply(LogEntry entry, @Nullable Proposal proposal) {
     try {
-      applyEntry(entry, proposal);
+      applyEntry(entry, proposal instanceof EntryProposal own ? own : null);
     } catch (RuntimeException | Error e) {
       if (!(e instanceof StorageException)) {
         failedEntry = FailedEntry.of(entry.index(), running, e);
@@ -285,13 +285,13 @@ public final class ReplicatedKeyspace implements StateMachine {
     }
   }
 
-  private void applyEntry(LogEntry entry, @Nullable Proposal proposal) {
+  private void applyEntry(LogEntry entry, @Nullable EntryProposal own) {
     executedCount = 0;
     awaitRoom();
     LongSupplier replayClock = replayClock();
     long began = replayClock.getAsLong();
     if (entry.kind() == EntryKind.COMMANDS) {
-      EntryProposal own = (EntryProposal) proposal;
+
       EntryFormat.requireIntact(entry.payload());
       if (own == null) {
         reads.beforeUnknownWrites();
@@ -319,8 +319,8 @@ public final class ReplicatedKeyspace implements StateMachine {
     feeds.onApplied();
     forwardOutcomes.onApplied(entry.term());
     replies.flush();
-    if (proposal != null) {
-      handBack((EntryProposal) proposal);
+    if (own != null) {
+      handBack(own);
     }
   }
 

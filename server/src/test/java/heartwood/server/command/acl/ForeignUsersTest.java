@@ -72,6 +72,16 @@ class ForeignUsersTest {
     }
   }
 
+  @Test
+  void noBreakSpaceIsNamedAsTheCauseOfAnInvalidLine() {
+    for (String line : List.of("user_app_on", "user app on_~*", "user app_on_~*")) {
+      String raw = line.replace("_", "\u00c2\u00a0");
+
+      assertThatThrownBy(() -> UserLines.parse("f", List.of(raw), table))
+          .hasMessageContainingAll("f:1:", "U+00A0");
+    }
+  }
+
   private boolean mayRun(User user, String name) {
     CommandSpec command = table.named(name);
     return command != null

@@ -3,6 +3,7 @@ package heartwood.server.command.acl;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import heartwood.server.command.CommandTable;
+import heartwood.server.unicode.Lookalikes;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -34,7 +35,7 @@ public final class UserLines {
       List<String> words = List.of(line.split("\\s+", -1));
       try {
         if (words.size() < 2 || !words.get(0).equals("user")) {
-          throw new RuleException("should start with user keyword followed by the username");
+          throw explained("should start with user keyword followed by the username", words);
         }
         add(words.subList(1, words.size()), table, users);
       } catch (RuleException e) {
@@ -55,10 +56,19 @@ public final class UserLines {
 
   private static void add(List<String> words, CommandTable table, Map<String, List<String>> users) {
     String name = Rules.readable(words.get(0));
-    Rules.requireName(name);
-    List<String> prepared = Rules.prepare(words.subList(1, words.size()), table);
+    List<String> prepared;
+    try {
+      Rules.requireName(name);
+      prepared = Rules.prepare(words.subList(1, words.size()), table);
+    } catch (RuleException e) {
+      throw explained(e.reason(), words);
+    }
     if (users.put(name, User.empty(0, name).with(prepared).rules()) != null) {
       throw new RuleException("Duplicate user '" + name + "' found");
     }
+  }
+
+  private static RuleException explained(String reason, List<String> words) {
+    return new RuleException(Lookalikes.explain(reason, Rules.readable(String.join(" ", words))));
   }
 }

@@ -34,7 +34,7 @@ public enum SharedSetting {
   MAX_DATA_BYTES(InternalCommand.SET_LIMIT, SharedLimit.MAX_DATA_BYTES),
   SEARCH_DEFAULT_DIALECT(InternalCommand.SET_DIALECT, SharedLimit.SEARCH_DIALECT),
 
-  /** It is also a directive, which follows the shared value. */
+  /** Its directive holds until the first CONFIG SET, and then follows the shared value. */
   NOTIFY_KEYSPACE_EVENTS(InternalCommand.SET_KEY_EVENTS, null);
 
   private final String setting = name().toLowerCase(Locale.ROOT).replace('_', '-');
@@ -80,16 +80,51 @@ public enum SharedSetting {
       case HISTORY_MAX_BYTES -> Long.toString(history.maxBytes());
       case HISTORY_MAX_VERSIONS_PER_KEY -> Long.toString(history.maxVersionsPerKey());
       case HISTORY_EXCLUDE_PATTERN -> String.join(" ", history.excludePatterns());
-      case ONCE_RETENTION -> SettingText.duration(limits.get(SharedLimit.ONCE_RETENTION));
-      default -> Long.toString(limits.get(Objects.requireNonNull(limit)));
+      default -> limitText(limits.get(Objects.requireNonNull(limit)));
     };
+  }
+
+  public String defaultText() {
+    return text(HistorySettings.DEFAULT, SharedLimit.Values.DEFAULT);
+  }
+
+  /**
+   * What {@link #text} would return after a CONFIG SET to this value.
+   *
+   * @throws CommandException if the value is invalid
+   */
+  public String normalize(String value) {
+    return limit == null
+        ? text(change(HistorySettings.DEFAULT, value), SharedLimit.Values.DEFAULT)
+        : limitText(limitValue(limit, request(value)));
+  }
+
+  private String limitText(long value) {
+    return this == ONCE_RETENTION ? SettingText.duration(value) : Long.toString(value);
+  }
+
+  /** Whether a cluster version has the command that the log has for this setting. */
+  public boolean isIn(int clusterVersion) {
+    return limit == null || limit.feature().isIn(clusterVersion);
+  }
+
+  /** The arguments of the command that sets a value. */
+  public Arguments request(String value) {
+    return Arguments.of("CONFIG", "SET", setting, value);
+  }
+
+  /** The command that the log has in place of CONFIG SET. */
+  public CommandSpec commandIn(CommandTable table) {
+    return command == null
+        ? Objects.requireNonNull(table.named("timeline|set"))
+        : table.get(command);
   }
 
   /** The command for a CONFIG SET of one shared setting; null for any other CONFIG SET. */
   private static @Nullable CommandSpec commandFor(Request request, CommandTable table) {
     for (SharedSetting each : values()) {
       if (request.count() == 4 && AsciiWords.equal(request, 2, each.setting)) {
-        return each.command == null ? table.named("timeline|set") : table.get(each.command);
+        return each.commandIn(table);
       }
     }
     return null;
@@ -115,30 +150,33 @@ public enum SharedSetting {
   }
 
   private void setHistory(String text, Keyspace keyspace) {
-    HistorySettings old = HistorySettings.read(keyspace.reads());
-    HistorySettings changed =
-        new HistorySettings(
-            this == HISTORY_RETENTION ? SettingText.duration(text) : old.retentionMillis(),
-            this == HISTORY_MAX_BYTES ? SettingText.bytes(text) : old.maxBytes(),
-            this == HISTORY_MAX_VERSIONS_PER_KEY
-                ? SettingText.versions(text)
-                : old.maxVersionsPerKey(),
-            this == HISTORY_EXCLUDE_PATTERN ? SettingText.patterns(text) : old.excludePatterns());
+    HistorySettings changed = change(HistorySettings.read(keyspace.reads()), text);
     if (!keyspace.history().change(changed, keyspace)) {
       throw new CommandException(
           "ERR the patterns were changed too often: try again after history-retention has passed");
     }
   }
 
+  private HistorySettings change(HistorySettings old, String text) {
+    return new HistorySettings(
+        this == HISTORY_RETENTION ? SettingText.duration(text) : old.retentionMillis(),
+        this == HISTORY_MAX_BYTES ? SettingText.bytes(text) : old.maxBytes(),
+        this == HISTORY_MAX_VERSIONS_PER_KEY ? SettingText.versions(text) : old.maxVersionsPerKey(),
+        this == HISTORY_EXCLUDE_PATTERN ? SettingText.patterns(text) : old.excludePatterns());
+  }
+
+  private static long limitValue(SharedLimit limit, Arguments args) {
+    return switch (limit) {
+      case STREAM_BLOCK_SIZE -> SettingText.blockSize(args);
+      case ONCE_RETENTION -> SettingText.onceRetention(args.text(3));
+      case SEARCH_DIALECT -> SettingText.dialect(args);
+      case ONCE_MAX_TOKENS -> SettingText.count(args);
+      case MAX_DATA_BYTES -> SettingText.bytes(args.text(3));
+    };
+  }
+
   private static void setLimit(SharedLimit limit, Arguments args, Keyspace keyspace) {
-    long value =
-        switch (limit) {
-          case STREAM_BLOCK_SIZE -> SettingText.blockSize(args);
-          case ONCE_RETENTION -> SettingText.onceRetention(args.text(3));
-          case SEARCH_DIALECT -> SettingText.dialect(args);
-          case ONCE_MAX_TOKENS -> SettingText.count(args);
-          case MAX_DATA_BYTES -> SettingText.bytes(args.text(3));
-        };
+    long value = limitValue(limit, args);
     if (limit == SharedLimit.ONCE_RETENTION) {
       OnceTokens.keepFloor(keyspace);
     }

@@ -81,6 +81,10 @@ public enum SharedLimit {
     return defaultValue;
   }
 
+  public Feature feature() {
+    return feature;
+  }
+
   public SettingRow row() {
     return row;
   }

@@ -1,0 +1,52 @@
+package heartwood.server;
+
+import heartwood.server.command.settings.SharedSetting;
+import heartwood.server.config.FirstValues;
+import heartwood.server.config.ServerConfig;
+import heartwood.server.dispatch.CommandEngine;
+import heartwood.server.keyspace.settings.HistorySettings;
+import heartwood.server.keyspace.settings.SharedLimit;
+import java.util.Map;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Warns once after a start about each of the node's {@link FirstValues} that the cluster does not
+ * have. Confined to the raft loop, except for the comparison on the apply thread.
+ */
+final class FirstValueCheck {
+  private static final Logger logger = LoggerFactory.getLogger(FirstValueCheck.class);
+
+  private final CommandEngine engine;
+  private final Map<SharedSetting, String> given;
+  private boolean isDone;
+
+  FirstValueCheck(CommandEngine engine, ServerConfig config) {
+    this.engine = engine;
+    this.given = FirstValues.given(config);
+    this.isDone = given.isEmpty();
+  }
+
+  void tick() {
+    if (!isDone && engine.leadership().present().isKnown() && engine.state().applied().isBorn()) {
+      isDone = true;
+      engine.afterCatchUp(this::compare);
+    }
+  }
+
+  private void compare() {
+    HistorySettings history = HistorySettings.read(engine.state().store().read());
+    SharedLimit.Values limits = engine.state().applied().sharedLimits();
+    given.forEach(
+        (setting, configured) -> {
+          String shared = setting.text(history, limits);
+          if (!shared.equals(configured)) {
+            logger.warn(
+                "configured setting differs from the cluster's and is ignored, CONFIG SET changes it setting={} configured=\"{}\" cluster=\"{}\"",
+                setting.setting(),
+                configured,
+                shared);
+          }
+        });
+  }
+}

@@ -1,0 +1,77 @@
+package heartwood.server.config;
+
+import heartwood.server.command.settings.SharedSetting;
+import java.util.EnumMap;
+import java.util.Map;
+
+/**
+ * The directives that give a new cluster the first values of its {@link SharedSetting}s. A node
+ * never applies them by itself: the first leader logs its own. Stateless.
+ */
+public final class FirstValues {
+  static final DirectiveGroup GROUP = new DirectiveGroup();
+
+  private static final Map<SharedSetting, Directive<String>> DIRECTIVES =
+      new EnumMap<>(SharedSetting.class);
+
+  static {
+    define(
+        SharedSetting.HISTORY_RETENTION, "TIME", "How long old versions are kept; 0: no history.");
+    define(
+        SharedSetting.HISTORY_MAX_BYTES,
+        "BYTES",
+        "Size of history above which younger versions are dropped too; 0: no limit.");
+    define(
+        SharedSetting.HISTORY_MAX_VERSIONS_PER_KEY,
+        "N",
+        "Maximum number of versions of one key; 0: no limit.");
+    define(
+        SharedSetting.HISTORY_EXCLUDE_PATTERN,
+        "PATTERN …",
+        "Patterns of keys that have no history. Several lines add up.");
+    define(
+        SharedSetting.MAX_DATA_BYTES,
+        "BYTES",
+        "Size of the data above which writes that add data are refused; 0: no limit.");
+    define(SharedSetting.ONCE_RETENTION, "TIME", "How long a token of ONCE is valid.");
+    define(SharedSetting.ONCE_MAX_TOKENS, "N", "Maximum number of stored tokens of ONCE.");
+    define(SharedSetting.SEARCH_DEFAULT_DIALECT, "N", "Dialect of a search that names none.");
+    define(
+        SharedSetting.STREAM_NODE_MAX_ENTRIES,
+        "N",
+        "Entries in a block of a stream. Trimming with ~ removes whole blocks.");
+  }
+
+  private FirstValues() {}
+
+  private static void define(SharedSetting setting, String placeholder, String help) {
+    ValueType<String> type = ValueType.shared(setting, placeholder);
+    DIRECTIVES.put(
+        setting, GROUP.atFounding(setting.setting(), type, setting.defaultText()).help(help));
+  }
+
+  /** The values that a configuration sets, as CONFIG GET shows them. */
+  public static Map<SharedSetting, String> given(ServerConfig config) {
+    Map<SharedSetting, String> values = new EnumMap<>(SharedSetting.class);
+    DIRECTIVES.forEach(
+        (setting, directive) -> {
+          if (config.isGiven(directive)) {
+            values.put(setting, config.get(directive));
+          }
+        });
+    return values;
+  }
+
+  /** The given values that need an entry, and that the releases of all members can apply. */
+  public static Map<SharedSetting, String> toLog(ServerConfig config) {
+    int version = config.get(Directives.CLUSTER_VERSION_MAX);
+    Map<SharedSetting, String> values = given(config);
+    values
+        .entrySet()
+        .removeIf(
+            each ->
+                each.getValue().equals(each.getKey().defaultText())
+                    || !each.getKey().isIn(version));
+    return values;
+  }
+}

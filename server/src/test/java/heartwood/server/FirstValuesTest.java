@@ -1,0 +1,99 @@
+package heartwood.server;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.AppenderBase;
+import heartwood.server.config.ConfigException;
+import heartwood.server.config.ConfigReader;
+import heartwood.testsupport.SingleNode;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.nio.file.Path;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
+
+@Tag("slow")
+class FirstValuesTest {
+  private static final String VALUES =
+      "--history-retention 7d --history-max-bytes 3gb --history-max-versions-per-key 9"
+          + " --history-exclude-pattern session:* --max-data-bytes 8gb --once-retention 1h"
+          + " --once-max-tokens 77 --search-default-dialect 2 --stream-node-max-entries 50";
+
+  private final Path directory;
+
+  FirstValuesTest(@TempDir Path directory) {
+    this.directory = directory;
+  }
+
+  @Test
+  void newClusterHasTheValuesBeforeItsFirstWrite() throws Exception {
+    try (ServerNode node = start(VALUES)) {
+      assertThat(send(node, "SET session:1 a", "SET session:1 b", "HISTORY session:1"))
+          .doesNotContain(" a ");
+      assertThat(
+              send(node, "CONFIG GET history-* once-* max-data-bytes search-d* stream-node-max-e*"))
+          .contains(
+              "history-retention 168h",
+              "history-max-bytes 3221225472",
+              "history-max-versions-per-key 9",
+              "history-exclude-pattern session:*",
+              "max-data-bytes 8589934592",
+              "once-retention 1h",
+              "once-max-tokens 77",
+              "search-default-dialect 2",
+              "stream-node-max-entries 50");
+    }
+  }
+
+  @Test
+  void existingClusterKeepsItsValuesAndTheNodeWarns() throws Exception {
+    try (ServerNode node = start("--history-retention 7d")) {
+      send(node, "CONFIG SET history-retention 2h");
+    }
+    BlockingQueue<String> warnings = new LinkedBlockingQueue<>();
+    AppenderBase<ILoggingEvent> appender =
+        new AppenderBase<>() {
+          @Override
+          protected void append(ILoggingEvent event) {
+            warnings.add(event.getFormattedMessage());
+          }
+        };
+    appender.start();
+    Logger logger = (Logger) LoggerFactory.getLogger(FirstValueCheck.class);
+    logger.addAppender(appender);
+
+    try (ServerNode node =
+        start("--history-retention 7d --history-max-bytes 10gb --max-data-bytes 1kb")) {
+      assertThat(send(node, "SET k v", "CONFIG GET history-retention max-data-bytes"))
+          .isEqualTo("+OK *4 history-retention 2h max-data-bytes 0 +OK ");
+      assertThat(warnings.take()).endsWith("history-retention configured=\"168h\" cluster=\"2h\"");
+      assertThat(warnings.take()).endsWith("max-data-bytes configured=\"1024\" cluster=\"0\"");
+    } finally {
+      logger.detachAppender(appender);
+    }
+  }
+
+  private ServerNode start(String flags) throws ConfigException {
+    return ServerNode.start(
+        ConfigReader.read(SingleNode.flags(directory, flags.split(" ", -1))), null);
+  }
+
+  /** The replies in one line, without the lengths of strings. */
+  private static String send(ServerNode node, String... commands) throws IOException {
+    try (Socket client = new Socket(InetAddress.getLoopbackAddress(), node.port())) {
+      client
+          .getOutputStream()
+          .write((String.join("\r\n", commands) + "\r\nQUIT\r\n").getBytes(UTF_8));
+      String replies = new String(client.getInputStream().readAllBytes(), UTF_8);
+      return replies.replaceAll("\\$\\d+\r\n", "").replace("\r\n", " ");
+    }
+  }
+}
