@@ -27,6 +27,8 @@ final class SubcommandReference {
           "addresses",
           "ClusterDirOption",
           "folders",
+          "WithDir",
+          "folders",
           "ConnectOptions",
           "login",
           "TlsOptions",

@@ -13,16 +13,12 @@ import java.util.List;
 import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The options that say which nodes to read from, and how fast. A picocli mixin. */
 final class SourceOptions {
   private static final Pattern RATE = Pattern.compile("(?i)(\\d{1,9})(kb|mb|gb|)");
-
-  @Option(names = "--dir", paramLabel = "DIR", description = "The directory of a local cluster.")
-  private @Nullable Path directory;
 
   @Option(
       names = "--rate",
@@ -37,11 +33,11 @@ final class SourceOptions {
       description = "How long to wait for a reply or for a leader. Default: 15s.")
   private Duration timeout = Duration.ofSeconds(15);
 
-  @Mixin private TargetOptions connect = new TargetOptions();
+  @Mixin private TargetOptions connect = new TargetOptions.WithDir();
 
   /** Fails if the user lacks one of the rights. */
   Nodes nodes(ToolRights rights) {
-    Path local = directory;
+    Path local = connect.localFolder();
     List<ClientOptions> clients =
         local == null
             ? connect.all()

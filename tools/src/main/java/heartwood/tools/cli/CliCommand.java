@@ -45,7 +45,7 @@ import picocli.CommandLine.Parameters;
           + " redis-cli for those."
     })
 public final class CliCommand implements Callable<Integer> {
-  @Mixin private TargetOptions connect = new TargetOptions();
+  @Mixin private TargetOptions connect = new TargetOptions.WithDir();
 
   @Option(
       names = "-u",

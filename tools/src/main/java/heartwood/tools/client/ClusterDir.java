@@ -10,41 +10,87 @@ import heartwood.server.config.TlsDirectives;
 import heartwood.storage.Directories;
 import heartwood.storage.FileFault;
 import heartwood.tools.console.Failure;
+import heartwood.tools.console.ShellWord;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/** The folder that {@code heartwood init} has written. Immutable. */
-public record ClusterDir(Path path, List<Node> nodes) {
+/**
+ * The folder of a cluster. Immutable.
+ *
+ * @param isLocal whether {@code heartwood cluster start} has written it, and not {@code heartwood
+ *     init}
+ */
+public record ClusterDir(Path path, List<Node> nodes, boolean isLocal) {
   private static final String CONFIG = "heartwood.conf";
 
   /** The folder of a voter or a learner. */
   public record Node(Path folder, ServerConfig config, MemberAddress address) {}
 
-  /** Fails if the folder has no node. */
+  /** Reads a folder of {@code heartwood init}. Fails if it has no node. */
   public static ClusterDir read(Path path) {
-    List<Path> entries = Files.isDirectory(path) ? Directories.list(path) : List.of();
-    List<Node> nodes =
-        entries.stream()
-            .filter(folder -> Files.exists(folder.resolve(CONFIG)))
-            .map(ClusterDir::node)
-            .toList();
+    List<Node> nodes = initFiles(path).stream().map(ClusterDir::nodeOf).toList();
     if (nodes.isEmpty()) {
       throw Failure.failed(
           path + " is not the folder of an earlier heartwood init: it has no HOST/" + CONFIG);
     }
-    return new ClusterDir(path, nodes);
+    return new ClusterDir(path, nodes, false);
+  }
+
+  /** Reads a folder of either kind. */
+  static ClusterDir readAny(Path path) {
+    if (isLocal(path)) {
+      return new ClusterDir(path, localFiles(path).stream().map(ClusterDir::nodeOf).toList(), true);
+    }
+    if (initFiles(path).isEmpty()) {
+      throw noCluster(path);
+    }
+    return read(path);
+  }
+
+  public static Failure noCluster(Path path) {
+    return Failure.failed(
+        "there is no cluster in "
+            + path
+            + ". To create one: heartwood cluster start --dir "
+            + ShellWord.of(path));
+  }
+
+  static boolean isLocal(Path path) {
+    return !localFiles(path).isEmpty();
+  }
+
+  private static List<Path> initFiles(Path path) {
+    return files(path, ".*", CONFIG);
+  }
+
+  /** The folder of a removed node has a suffix. */
+  private static List<Path> localFiles(Path path) {
+    return files(path, "node-\\d+", "node.conf");
+  }
+
+  private static List<Path> files(Path path, String folderPattern, String name) {
+    List<Path> entries = Files.isDirectory(path) ? Directories.list(path) : List.of();
+    return entries.stream()
+        .filter(folder -> String.valueOf(folder.getFileName()).matches(folderPattern))
+        .map(folder -> folder.resolve(name))
+        .filter(Files::exists)
+        .toList();
   }
 
   public static Node node(Path folder) {
+    return nodeOf(folder.resolve(CONFIG));
+  }
+
+  private static Node nodeOf(Path file) {
     try {
-      ServerConfig config = ConfigReader.read(folder.resolve(CONFIG));
+      ServerConfig config = ConfigReader.read(file);
       MemberAddress address = ListenAddress.own(config);
       if (address == null) {
-        throw Failure.failed(folder.resolve(CONFIG) + " does not name its node's address");
+        throw Failure.failed(file + " does not name its node's address");
       }
-      return new Node(folder, config, address);
+      return new Node(file.resolveSibling(""), config, address);
     } catch (ConfigException e) {
       throw Failure.failed(e.reason());
     }
@@ -56,6 +102,9 @@ public record ClusterDir(Path path, List<Node> nodes) {
 
   /** How to reach a node's proxy port. The folder gives what the command line does not. */
   public ClientOptions connection(Node node, ConnectOptions given) {
+    if (isLocal) {
+      return new LocalLogin(node.config(), given).at(node.address().proxyPort());
+    }
     String user = given.user().isEmpty() ? "admin" : given.user();
     return ClientOptions.of(node.address().host(), node.address().proxyPort())
         .withLogin(user, given.givenPassword().isEmpty() ? passwordOf(user) : given.givenPassword())

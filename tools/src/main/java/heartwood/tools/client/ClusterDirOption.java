@@ -6,13 +6,13 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The option that names the folder of {@code heartwood init}, as a picocli mixin. */
+/** The option that names a cluster's folder, as a picocli mixin. */
 public final class ClusterDirOption {
   @Option(
       names = "--cluster-dir",
       paramLabel = "DIR",
       description =
-          "The folder of heartwood init. Default: the environment variable HEARTWOOD_CLUSTER_DIR.")
+          "The cluster's folder. Default: the environment variable HEARTWOOD_CLUSTER_DIR.")
   private @Nullable String given;
 
   private String variable;
@@ -34,15 +34,21 @@ public final class ClusterDirOption {
     return given != null;
   }
 
-  @Nullable ClusterDir find() {
-    return given == null && variable.isEmpty() ? null : require();
+  /** Null if neither the command line nor the variable names a folder. */
+  @Nullable Path path() {
+    return given == null && variable.isEmpty() ? null : requirePath();
   }
 
+  /** For the tools that change a folder of {@code heartwood init}. */
   public ClusterDir require() {
+    return ClusterDir.read(requirePath());
+  }
+
+  private Path requirePath() {
     String path = given == null ? variable : given;
     if (path.isEmpty()) {
       throw Failure.usage("name the folder of heartwood init with --cluster-dir");
     }
-    return ClusterDir.read(Path.of(path));
+    return Path.of(path);
   }
 }

@@ -9,6 +9,7 @@ import heartwood.tools.console.ShellWord;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.ToIntFunction;
@@ -21,7 +22,7 @@ import picocli.CommandLine.Option;
  * Which nodes a tool connects to, and how. Every tool that works on a running cluster has this
  * picocli mixin. Confined to one thread.
  */
-public final class TargetOptions {
+public sealed class TargetOptions {
   private static final int DEFAULT_PORT = 6379;
   private static final int PROBE_MILLIS = 2000;
 
@@ -35,7 +36,7 @@ public final class TargetOptions {
       names = {"-p", "--port", "--ports"},
       paramLabel = "[HOST:]PORT",
       description =
-          "One or more members, separated by commas. Default: those of --cluster-dir, or 6379.")
+          "One or more members, separated by commas. Default: those of the folder, or 6379.")
   private List<String> ports = List.of();
 
   @Mixin private ClusterDirOption clusterDir;
@@ -45,12 +46,49 @@ public final class TargetOptions {
   @SuppressWarnings("unused") // picocli acts on these options itself
   private HelpOptions help = new HelpOptions();
 
+  /** Adds {@code --dir}, for the tools in which it has no other meaning. */
+  public static final class WithDir extends TargetOptions {
+    @Option(
+        names = "--dir",
+        paramLabel = "DIR",
+        description = "The folder of heartwood cluster start or of heartwood init.")
+    private @Nullable Path directory;
+
+    @Override
+    @Nullable Path dir() {
+      return directory;
+    }
+  }
+
   public TargetOptions() {
     this(new ClusterDirOption());
   }
 
   TargetOptions(ClusterDirOption clusterDir) {
     this.clusterDir = clusterDir;
+  }
+
+  @Nullable Path dir() {
+    return null;
+  }
+
+  private boolean isFolderGiven() {
+    return dir() != null || clusterDir.isGiven();
+  }
+
+  private @Nullable Path folderPath() {
+    if (dir() != null && clusterDir.isGiven()) {
+      throw Failure.usage("give either --dir or --cluster-dir");
+    }
+    return dir() != null ? dir() : clusterDir.path();
+  }
+
+  /** The folder of {@code heartwood cluster start}, if that names the nodes; otherwise null. */
+  public @Nullable Path localFolder() {
+    Path path = folderPath();
+    return path != null && (dir() != null || !hasAddress()) && ClusterDir.isLocal(path)
+        ? path
+        : null;
   }
 
   /** Makes only the command line count. */
@@ -89,10 +127,10 @@ public final class TargetOptions {
     }
   }
 
-  /** The login and TLS options, for a tool that has its addresses from {@code --dir}. */
+  /** The login and TLS options, for a tool that has its addresses from {@link #localFolder}. */
   public ConnectOptions withoutAddress() {
-    if (hasAddress() || clusterDir.isGiven()) {
-      throw Failure.usage("give either --dir or " + (hasAddress() ? "-p" : "--cluster-dir"));
+    if (hasAddress()) {
+      throw Failure.usage("give either --dir or -p");
     }
     return connect;
   }
@@ -111,8 +149,9 @@ public final class TargetOptions {
    * so its folder does not apply to the addresses of other servers.
    */
   public @Nullable ClusterDir folder() {
-    ClusterDir folder = clusterDir.find();
-    if (folder == null || clusterDir.isGiven() || !hasAddress()) {
+    Path path = folderPath();
+    ClusterDir folder = path == null ? null : ClusterDir.readAny(path);
+    if (folder == null || isFolderGiven() || !hasAddress()) {
       return folder;
     }
     int port = folder.nodes().get(0).address().proxyPort();

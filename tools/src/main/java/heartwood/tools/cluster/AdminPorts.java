@@ -4,6 +4,7 @@ import heartwood.server.config.MemberAddress;
 import heartwood.tools.client.ClientOptions;
 import heartwood.tools.client.TargetOptions;
 import heartwood.tools.console.Failure;
+import heartwood.tools.status.ClusterReports;
 import heartwood.tools.status.StatusSource;
 import java.time.Duration;
 import java.util.List;
@@ -14,10 +15,21 @@ public final class AdminPorts {
   /** That of the first node of a local cluster. */
   private static final int DEFAULT_PORT = 7301;
 
+  public static final String HINT =
+      "heartwood server has a dashboard, warnings and metrics only with an admin port: start it with --admin-port "
+          + DEFAULT_PORT
+          + ".";
+
   /** The first handshake of a JVM is slow. */
   private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
   private AdminPorts() {}
+
+  /** Whether the tool has asked only the port that it tries without an address. */
+  public static boolean isOnlyDefault(ClusterReports sight) {
+    return sight.nodes().size() == 1
+        && sight.nodes().get(0).address().equals("127.0.0.1:" + DEFAULT_PORT);
+  }
 
   public static StatusSource of(ClusterFiles files, String token) {
     return new StatusSource(files.adminAddresses(), token, files.adminTls())
@@ -55,7 +67,7 @@ public final class AdminPorts {
     }
     String address = MemberStatus.adminAddress(target.withTimeout(TIMEOUT));
     if (address == null) {
-      throw Failure.failed("unknown: " + target.address() + " names no admin port.");
+      throw Failure.failed("unknown: " + target.address() + " names no admin port. " + HINT);
     }
     return address;
   }

@@ -118,6 +118,7 @@ public final class ClusterCommand implements Runnable {
         files.members().stream().map(member -> String.valueOf(member.redirectPort())).toList();
     List<String> proxyPorts =
         files.members().stream().map(member -> String.valueOf(member.proxyPort())).toList();
+    files.plainAddresses().lines().forEach(System.out::println);
     System.out.printf(
         "%d nodes are running on 127.0.0.1, ports %s (redirect: redis-cli -c) and %s (proxy). The"
             + " leader is %s.%n",

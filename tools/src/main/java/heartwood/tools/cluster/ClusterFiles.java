@@ -3,7 +3,6 @@ package heartwood.tools.cluster;
 import heartwood.server.config.ConfigException;
 import heartwood.server.config.ConfigFile;
 import heartwood.server.config.ConfigReader;
-import heartwood.server.config.Directive;
 import heartwood.server.config.Directives;
 import heartwood.server.config.ListenAddress;
 import heartwood.server.config.MemberAddress;
@@ -13,7 +12,10 @@ import heartwood.storage.FileFault;
 import heartwood.storage.PrivateFiles;
 import heartwood.tools.client.ClientOptions;
 import heartwood.tools.client.ClientTls;
+import heartwood.tools.client.ClusterDir;
 import heartwood.tools.client.ConnectOptions;
+import heartwood.tools.client.LocalLogin;
+import heartwood.tools.client.PlainAddresses;
 import heartwood.tools.console.Failure;
 import heartwood.tools.console.ShellWord;
 import java.io.IOException;
@@ -98,16 +100,13 @@ public final class ClusterFiles {
   /** Opens the cluster in a directory. */
   public static ClusterFiles open(Path directory) {
     if (!exists(directory)) {
-      throw Failure.failed(
-          Files.exists(directory.resolve("admin-password"))
-              ? "this is a folder of heartwood init. Tools take it as --cluster-dir "
-                  + ShellWord.of(directory)
-              : "there is no cluster in "
-                  + directory
-                  + ". To create one: heartwood cluster start --dir "
-                  + ShellWord.of(directory));
+      throw Files.exists(directory.resolve("admin-password"))
+          ? Failure.failed(
+              "this is a folder of heartwood init. Tools take it as --cluster-dir "
+                  + ShellWord.of(directory))
+          : ClusterDir.noCluster(directory);
     }
-    Path absolute = directory.toAbsolutePath().normalize();
+    Path absolute = real(directory);
     List<NodeFiles> nodes = new ArrayList<>();
     for (int number = 1; number <= MAX_NUMBER; number++) {
       NodeFiles node = new NodeFiles(number, absolute.resolve("node-" + number));
@@ -121,9 +120,12 @@ public final class ClusterFiles {
   /** Writes the files of a new cluster. Does not start anything. */
   public static ClusterFiles create(Path directory, int nodeCount, int basePort) {
     List<MemberAddress> members = members(nodeCount, basePort);
-    Path absolute = directory.toAbsolutePath().normalize();
     String clusterId = "local-" + UUID.randomUUID().toString().substring(0, 8);
     try {
+      if (!Files.isDirectory(directory)) {
+        PrivateFiles.createDirectories(directory);
+      }
+      Path absolute = real(directory);
       // Write node 1 last. A run that is interrupted before that can be repeated.
       for (int number = nodeCount; number >= 1; number--) {
         NodeFiles node = new NodeFiles(number, absolute.resolve("node-" + number));
@@ -134,7 +136,16 @@ public final class ClusterFiles {
     } catch (IOException e) {
       throw Failure.failed("cannot write the cluster\'s files: " + FileFault.describe(e));
     }
-    return open(absolute);
+    return open(directory);
+  }
+
+  /** The nodes' files and processes name their directory, and a link to it may go away. */
+  private static Path real(Path directory) {
+    try {
+      return directory.toRealPath();
+    } catch (IOException e) {
+      throw Failure.failed(FileFault.describe(e));
+    }
   }
 
   /** Fails if a port of a new cluster is in use. Call it before anything is written. */
@@ -295,6 +306,11 @@ public final class ClusterFiles {
     }
   }
 
+  /** Where applications connect, from the nodes' files. */
+  public PlainAddresses plainAddresses() {
+    return PlainAddresses.of(nodes.stream().map(this::config).toList());
+  }
+
   /** The client options for all nodes. */
   public List<ClientOptions> clients() {
     return nodes.stream().map(this::client).toList();
@@ -303,33 +319,12 @@ public final class ClusterFiles {
   /** The client options for a node. */
   ClientOptions client(NodeFiles node) {
     ServerConfig config = config(node);
-    return ClientOptions.of("127.0.0.1", config.get(Directives.PORT))
-        .withLogin(connect.user(), password(config.get(Directives.REQUIREPASS)))
-        .withTls(tls(config, TlsDirectives.CLIENTS));
+    return new LocalLogin(config, connect).at(config.get(Directives.PORT));
   }
 
   /** How to reach the admin ports with TLS; null for plaintext. */
   public @Nullable ClientTls adminTls() {
-    return tls(config(nodes.get(0)), TlsDirectives.ADMIN);
-  }
-
-  private @Nullable ClientTls tls(ServerConfig config, Directive<String> port) {
-    ClientTls given = connect.hasTlsDetails() ? connect.tls() : ClusterTls.clientOf(config, port);
-    return given == null ? connect.tls() : given;
-  }
-
-  /**
-   * Returns the password from the command line, or else the node's own. The environment's comes
-   * last, because it may be for another server.
-   */
-  private String password(String configured) {
-    if (!connect.givenPassword().isEmpty()) {
-      return connect.givenPassword();
-    }
-    // The configured password is the default user's.
-    return configured.isEmpty() || !connect.user().isEmpty()
-        ? ClientOptions.environmentPassword()
-        : configured;
+    return new LocalLogin(config(nodes.get(0)), connect).tls(TlsDirectives.ADMIN);
   }
 
   /** The number of each node, by its address for clients. */

@@ -8,6 +8,7 @@ import heartwood.server.report.NodeReport.Health;
 import heartwood.server.report.NodeReport.Health.State;
 import heartwood.server.report.NodeReport.Member;
 import heartwood.tools.client.ClientOptions;
+import heartwood.tools.client.PlainAddresses;
 import heartwood.tools.console.Failure;
 import heartwood.tools.console.TextTable;
 import heartwood.tools.status.ClusterReports;
@@ -170,6 +171,31 @@ record ClusterStatus(
         : (health.cause() + " " + health.advice()).strip();
   }
 
+  /**
+   * Asks the members that reply where applications connect.
+   *
+   * @param logins the options for some members. The others get those of the first
+   */
+  PlainAddresses plainAddresses(List<ClientOptions> logins) {
+    List<ClientOptions> nodes = new ArrayList<>();
+    for (MemberStatus member : members) {
+      if (member.isReachable()) {
+        ClientOptions login =
+            logins.stream()
+                .filter(each -> each.address().equals(member.address()))
+                .findFirst()
+                .orElse(logins.get(0));
+        nodes.add(login.at(member.host(), member.port()).withTimeout(TIMEOUT));
+      }
+    }
+    return PlainAddresses.ask(nodes);
+  }
+
+  /** Whether members reply, and none has named an admin port. */
+  boolean hasNoAdminPort() {
+    return reports.nodes().isEmpty() && members.stream().anyMatch(MemberStatus::isReachable);
+  }
+
   /** Says whose warnings this tool could not read, although the member replies, and why. */
   List<String> unknownWarningLines() {
     Map<String, String> addressesByReason = new LinkedHashMap<>();
@@ -227,7 +253,7 @@ record ClusterStatus(
     return commitIndex - member.appliedIndex();
   }
 
-  String json() {
+  String json(PlainAddresses plain) {
     List<Object> rows = new ArrayList<>();
     for (MemberStatus member : members) {
       Map<String, @Nullable Object> row = new LinkedHashMap<>();
@@ -255,6 +281,7 @@ record ClusterStatus(
     boolean isKnown = reports.reports().stream().anyMatch(report -> report.warnings() != null);
     all.put("warnings", isKnown ? reports.warnings() : null);
     all.put("members", rows);
+    all.put("connect", plain);
     return JsonText.of(all);
   }
 }

@@ -7,19 +7,14 @@ import heartwood.server.config.ServerConfig;
 import heartwood.server.config.TextFile;
 import heartwood.server.config.TlsDirectives;
 import heartwood.server.config.TlsMode;
-import heartwood.server.net.tls.Authorities;
-import heartwood.server.net.tls.Identity;
-import heartwood.server.net.tls.UnusableTlsException;
 import heartwood.storage.FileFault;
 import heartwood.tools.certs.CertificateAuthority;
-import heartwood.tools.client.ClientTls;
 import heartwood.tools.console.Failure;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /** TLS for a local cluster. Its CA and certificates are in {@code DIR/tls}. Stateless. */
 final class ClusterTls {
@@ -81,30 +76,5 @@ final class ClusterTls {
       }
     }
     return lines;
-  }
-
-  /**
-   * How to connect to a node with the files that it names itself; null if it takes plaintext.
-   *
-   * @param port tls-clients or tls-admin
-   */
-  static @Nullable ClientTls clientOf(ServerConfig config, Directive<String> port) {
-    if (TlsMode.of(config, port) != TlsMode.REQUIRE) {
-      return null;
-    }
-    try {
-      return new ClientTls(
-          Authorities.read(
-              config.get(TlsDirectives.CA_CERT_FILE), config.get(TlsDirectives.CA_CERT_DIR)),
-          config.get(TlsDirectives.AUTH_CLIENTS).equals("yes")
-              ? Identity.read(
-                  config.get(TlsDirectives.CERT_FILE),
-                  config.get(TlsDirectives.KEY_FILE),
-                  config.get(TlsDirectives.KEY_FILE_PASS))
-              : null,
-          "");
-    } catch (UnusableTlsException e) {
-      throw Failure.failed(String.valueOf(e.getMessage()));
-    }
   }
 }

@@ -43,15 +43,13 @@ public final class DefragCommand implements Callable<Integer> {
           "All members, one at a time, the leader last. The cluster must be healthy. This is the default for a folder without an address.")
   private boolean isWholeCluster;
 
-  @Option(names = "--dir", paramLabel = "DIR", description = "All nodes of this local cluster.")
-  private @Nullable Path directory;
-
-  @Mixin private TargetOptions connect = new TargetOptions();
+  @Mixin private TargetOptions connect = new TargetOptions.WithDir();
 
   @Spec private @Nullable CommandSpec spec;
 
   @Override
   public Integer call() {
+    Path directory = connect.localFolder();
     List<ClientOptions> targets =
         directory == null
             ? connect.seeds()

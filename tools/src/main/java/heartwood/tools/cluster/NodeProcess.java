@@ -9,11 +9,13 @@ import heartwood.tools.console.Failure;
 import heartwood.tools.launch.JvmFlags;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
 
 /**
  * A node of a local cluster as a process of this machine. The process has the node's directory in
@@ -25,6 +27,8 @@ public final class NodeProcess {
 
   /** Tells a process which node of a local cluster it is. */
   static final String DIRECTORY_PROPERTY = "heartwood.node";
+
+  private static final String MARK = "-D" + DIRECTORY_PROPERTY + "=";
 
   /** Starts the process in a separate session, so that Ctrl-C in the terminal does not stop it. */
   private static final Path SETSID = Path.of("/usr/bin/setsid");
@@ -57,7 +61,20 @@ public final class NodeProcess {
       LockSupport.parkNanos(LOOK_NANOS);
       commandLine = commandLine(process);
     }
-    return commandLine.contains(mark(node));
+    // An earlier release may have named the directory through a link, and it may have been renamed.
+    Path workingDirectory = Path.of("/proc", String.valueOf(process.pid()), "cwd");
+    return commandLine.stream()
+        .filter(word -> word.startsWith(MARK))
+        .flatMap(word -> Stream.of(word.substring(MARK.length()), workingDirectory.toString()))
+        .anyMatch(path -> isSame(path, node.directory()));
+  }
+
+  private static boolean isSame(String path, Path directory) {
+    try {
+      return Files.isSameFile(Path.of(path), directory);
+    } catch (IOException | InvalidPathException e) {
+      return false;
+    }
   }
 
   /** Reads the command line from /proc, because the process handle truncates long ones. */
@@ -73,10 +90,6 @@ public final class NodeProcess {
     return List.of(process.info().arguments().orElse(new String[0]));
   }
 
-  private static String mark(NodeFiles node) {
-    return "-D" + DIRECTORY_PROPERTY + "=" + node.directory();
-  }
-
   /**
    * Starts the process without waiting for the node.
    *
@@ -90,7 +103,7 @@ public final class NodeProcess {
       command.add(SETSID.toString());
     }
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    command.add(mark(node));
+    command.add(MARK + node.directory());
     command.addAll(JvmFlags.ofLocalNode(files.config(node), files.nodes().size()));
     command.addAll(List.of("-cp", System.getProperty("java.class.path"), MAIN_CLASS));
     command.addAll(List.of("server", node.config().toString()));

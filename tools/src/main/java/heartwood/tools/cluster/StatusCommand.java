@@ -1,6 +1,7 @@
 package heartwood.tools.cluster;
 
 import heartwood.tools.client.ClientOptions;
+import heartwood.tools.client.PlainAddresses;
 import heartwood.tools.client.TargetOptions;
 import heartwood.tools.client.ToolRights;
 import heartwood.tools.console.ExitCode;
@@ -12,7 +13,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -24,10 +24,7 @@ import picocli.CommandLine.Option;
         "Shows the members of a cluster, one per line. Exits with 3 if the cluster is unhealthy.",
     footer = {"", "Without an address it tries 6379, and then the ports of heartwood cluster."})
 public final class StatusCommand implements Callable<Integer> {
-  @Option(names = "--dir", paramLabel = "DIR", description = "The directory of a local cluster.")
-  private @Nullable Path directory;
-
-  @Mixin private TargetOptions connect = new TargetOptions();
+  @Mixin private TargetOptions connect = new TargetOptions.WithDir();
 
   @Option(names = "--json", description = "Print one line of JSON.")
   private boolean isJson;
@@ -51,6 +48,7 @@ public final class StatusCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
+    Path directory = connect.localFolder();
     if (directory != null) {
       return show(ClusterFiles.open(directory).with(connect.ignoringPorts()), isJson);
     }
@@ -113,9 +111,11 @@ public final class StatusCommand implements Callable<Integer> {
   }
 
   private static int show(ClusterStatus status, List<ClientOptions> nodes, boolean isJson) {
+    PlainAddresses plain = status.plainAddresses(nodes);
     if (isJson) {
-      System.out.println(status.json());
+      System.out.println(status.json(plain));
     } else {
+      plain.lines().forEach(System.out::println);
       System.out.print(status.table());
       System.out.println(status.sentence());
       if (!status.advice().isEmpty()) {
@@ -127,6 +127,9 @@ public final class StatusCommand implements Callable<Integer> {
         HistoryWriters.line(nodes).ifPresent(System.out::println);
       }
       status.unknownWarningLines().forEach(System.out::println);
+      if (status.hasNoAdminPort()) {
+        System.out.println(AdminPorts.HINT);
+      }
     }
     if (status.isLocked()) {
       return ExitCode.FAILED; // The health is unknown.

@@ -58,7 +58,7 @@ public final class ExportCommand implements Callable<Integer> {
       description = "The file to write, or - for standard output.")
   private String target = "";
 
-  @Mixin private TargetOptions connect = new TargetOptions();
+  @Mixin private TargetOptions connect = new TargetOptions.WithDir();
 
   @Option(
       names = "--at",

@@ -39,7 +39,7 @@ import picocli.CommandLine.Spec;
 public final class ChangesCommand implements Callable<Integer> {
   private static final int BLOCK_MILLIS = 1000;
 
-  @Mixin private TargetOptions connect = new TargetOptions();
+  @Mixin private TargetOptions connect = new TargetOptions.WithDir();
 
   @Option(names = "--from", paramLabel = "MOMENT", description = "Begin after this moment.")
   private @Nullable String from;

@@ -41,7 +41,7 @@ public final class RewindCommand implements Callable<Integer> {
   /** An interrupted run leaves its pin, so that it can be resumed for this long. */
   private static final int PIN_SECONDS = 86_400;
 
-  @Mixin private TargetOptions connect = new TargetOptions();
+  @Mixin private TargetOptions connect = new TargetOptions.WithDir();
 
   @Option(
       names = "--to",

@@ -44,7 +44,7 @@ public final class ImportCommand implements Callable<Integer> {
               + ".")
   private String source = "";
 
-  @Mixin private TargetOptions connect = new TargetOptions();
+  @Mixin private TargetOptions connect = new TargetOptions.WithDir();
 
   @Option(names = "--check", description = "Only list what cannot be imported. Write nothing.")
   private boolean onlyChecks;

@@ -6,6 +6,8 @@ import heartwood.server.config.Directives;
 import heartwood.server.config.PeerAddress;
 import heartwood.server.config.RedisConfig;
 import heartwood.server.config.ServerConfig;
+import heartwood.server.start.PortGuide;
+import heartwood.tools.client.PlainAddresses;
 import heartwood.tools.console.ShellWord;
 import java.nio.file.Path;
 import java.time.LocalDate;
@@ -158,6 +160,10 @@ final class InitReport {
 
   void firstUse(ServerConfig config, LocalDate lastDay) {
     PeerAddress first = config.get(Directives.CLUSTER_PEERS).get(0);
+    List<String> urls =
+        config.get(Directives.CLUSTER_PEERS).stream()
+            .map(peer -> PortGuide.url(peer.host(), config.get(Directives.PROXY_PORT), true))
+            .toList();
     text.append(
         """
         When all nodes have started:
@@ -168,6 +174,7 @@ final class InitReport {
         """
             .formatted(ShellWord.of(directory)));
     archiver();
+    new PlainAddresses(urls, List.of(), "").lines().forEach(line -> text.append(line).append('\n'));
     text.append(
         """
         Give applications these Sentinels, so that they go on when a node dies:

@@ -12,6 +12,7 @@ import heartwood.server.command.spec.AclCategory;
 import heartwood.server.config.RedisConfig;
 import heartwood.server.config.TextFile;
 import heartwood.server.recovery.ReplayCommands;
+import heartwood.server.unicode.Lookalikes;
 import heartwood.server.users.PasswordHash;
 import heartwood.tools.console.Failure;
 import java.io.IOException;
@@ -100,7 +101,8 @@ final class RedisUsers {
       if (words.get(0).equals("user")) {
         add(words.subList(1, words.size()), place);
       } else if (!words.get(0).isEmpty() && !words.get(0).startsWith("#")) {
-        throw Failure.failed(place + ": expected: user NAME RULE…");
+        throw Failure.failed(
+            Lookalikes.explain(place + ": expected: user NAME RULE…", texts.get(i)));
       }
     }
     notes.add("The aclfile was read from " + file + ".");
@@ -110,6 +112,9 @@ final class RedisUsers {
     if (words.isEmpty()) {
       throw Failure.failed(place + ": a user has no name");
     }
+    if (Lookalikes.hint(words.get(0)) != null) {
+      throw Failure.failed(Lookalikes.explain(place + ": a user's name is invalid", words.get(0)));
+    }
     if (given.put(words.get(0), words.subList(1, words.size())) != null) {
       throw Failure.failed(place + ": the user " + words.get(0) + " is defined twice");
     }
@@ -118,13 +123,21 @@ final class RedisUsers {
   // ---- Converting
 
   private void convert(String name, List<String> words) {
+    String hint = Lookalikes.hint(String.join(" ", words));
     List<String> rules;
     try {
       List<String> line = Stream.concat(Stream.of(name), withDefaultChannels(words)).toList();
       rules = new ArrayList<>(UserLines.parse(List.of(line), table).values().iterator().next());
     } catch (RuleException e) {
+      if (hint != null) {
+        // Redis would not start with this line, so the file was damaged on its way here.
+        throw Failure.failed("the user " + name + " has an invalid rule; " + hint);
+      }
       notes.add("The user " + name + " is left out. " + e.reason() + ".");
       return;
+    }
+    if (hint != null) {
+      notes.add("Check the rules of the user " + name + ": " + hint + ".");
     }
     if (name.equals(Login.DEFAULT_NAME)) {
       applyRequirepass(rules);

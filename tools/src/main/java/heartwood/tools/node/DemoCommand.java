@@ -100,6 +100,7 @@ public final class DemoCommand implements Callable<Integer> {
       if (isWithLoad) {
         startLoad(cluster);
       }
+      files.plainAddresses().lines().forEach(System.out::println);
       welcome(cluster, directory, isTemporary, commandCount);
       return serve(client);
     }

@@ -5,6 +5,7 @@ import heartwood.server.report.NodeReport.Event;
 import heartwood.server.report.NodeReport.Health;
 import heartwood.server.report.NodeReport.Member;
 import heartwood.server.report.NodeReport.Percentiles;
+import heartwood.tools.cluster.AdminPorts;
 import heartwood.tools.console.TextTable;
 import heartwood.tools.status.ClusterReports;
 import heartwood.tools.status.ClusterReports.NodeSight;
@@ -60,6 +61,9 @@ final class Frame {
     lines.add(cluster + time(sight.atMillis()));
     if (main == null) {
       lines.add("Unknown: no node gives its status.");
+      if (AdminPorts.isOnlyDefault(sight)) {
+        lines.addAll(wrapped(AdminPorts.HINT, width));
+      }
       lines.add("");
     } else {
       Health health = main.health();

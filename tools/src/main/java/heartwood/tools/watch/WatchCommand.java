@@ -29,9 +29,6 @@ public final class WatchCommand implements Callable<Integer> {
   private static final int HEIGHT = 30;
   private static final long JSON_MILLIS = 1000;
 
-  @Option(names = "--dir", paramLabel = "DIR", description = "The directory of a local cluster.")
-  private @Nullable Path directory;
-
   @Option(
       names = "--token",
       paramLabel = "TOKEN",
@@ -46,7 +43,7 @@ public final class WatchCommand implements Callable<Integer> {
   @Option(names = "--json", description = "Print a line of JSON a second; with --once only one.")
   private boolean isJson;
 
-  @Mixin private TargetOptions connect = new TargetOptions();
+  @Mixin private TargetOptions connect = new TargetOptions.WithDir();
 
   @Override
   public Integer call() throws IOException {
@@ -82,6 +79,7 @@ public final class WatchCommand implements Callable<Integer> {
   }
 
   private StatusSource source() {
+    Path directory = connect.localFolder();
     if (directory == null) {
       return AdminPorts.of(connect, token());
     }

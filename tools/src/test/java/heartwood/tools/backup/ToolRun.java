@@ -4,8 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.tools.Main;
 import heartwood.tools.console.ExitCode;
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.nio.charset.StandardCharsets;
 import java.util.stream.Stream;
 
 /** A run of {@code heartwood} in this JVM, and all that it printed. */
@@ -16,6 +19,18 @@ public record ToolRun(int exitCode, String text) {
     String[] arguments = Stream.of(words).map(String::valueOf).toArray(String[]::new);
     int exitCode = Main.commandLineFor(arguments).setOut(writer).setErr(writer).execute(arguments);
     return new ToolRun(exitCode, text.toString());
+  }
+
+  /** Also captures {@code System.out}, so no other test may run meanwhile. */
+  public static String allOutput(Object... words) {
+    PrintStream standard = System.out;
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    System.setOut(new PrintStream(bytes, true, StandardCharsets.UTF_8));
+    try {
+      return of(words).text() + bytes.toString(StandardCharsets.UTF_8);
+    } finally {
+      System.setOut(standard);
+    }
   }
 
   public static String succeeding(Object... words) {

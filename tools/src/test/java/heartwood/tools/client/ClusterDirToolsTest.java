@@ -7,8 +7,6 @@ import heartwood.server.ServerNode;
 import heartwood.testsupport.Await;
 import heartwood.tools.backup.ToolRun;
 import heartwood.tools.cluster.FreeBasePort;
-import java.io.ByteArrayOutputStream;
-import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -52,7 +50,7 @@ class ClusterDirToolsTest {
     Path rdb = folder.resolveSibling("dump.rdb");
     Path backup = folder.resolveSibling("backup");
     admin.call("SET", "k", "old");
-    ToolRun.succeeding("export", "--cluster-dir", folder, "--to", rdb);
+    ToolRun.succeeding("export", "--dir", folder, "--to", rdb);
     ToolRun.succeeding(
         "backup", "--cluster-dir", folder, "-h", "127.0.0.1", "--user", "archive", "--to", backup);
     assertThat(backup).isNotEmptyFile();
@@ -74,6 +72,7 @@ class ClusterDirToolsTest {
   @Test
   void warningsAreShownOrCalledUnknown() throws Exception {
     await(WARNING, "status", "--cluster-dir", folder);
+    await("^Connect to rediss://127.0.0.1:" + port + "\nSentinels", "status", "--dir", folder);
     await(WARNING, "watch", "--cluster-dir", folder, "-p", port);
     await(WARNING, "watch", "--cluster-dir", folder, "-p", node.adminPort());
     await("rejected the given password", "watch", "--cluster-dir", folder, "-p", port, "-a", "no");
@@ -113,18 +112,7 @@ class ClusterDirToolsTest {
     Await.value(
         pattern,
         Duration.ofMinutes(1),
-        () -> output(words),
+        () -> ToolRun.allOutput(words),
         text -> text.matches("(?s).*" + pattern + ".*"));
-  }
-
-  private static String output(Object... words) {
-    PrintStream standard = System.out;
-    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-    System.setOut(new PrintStream(bytes, true, UTF_8));
-    try {
-      return ToolRun.of(words).text() + bytes.toString(UTF_8);
-    } finally {
-      System.setOut(standard);
-    }
   }
 }

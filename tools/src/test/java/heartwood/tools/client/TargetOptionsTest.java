@@ -66,7 +66,8 @@ class TargetOptionsTest {
               } else {
                 assertThat(command.getCommandSpec().optionsMap().keySet())
                     .as(name)
-                    .containsAll(options);
+                    .containsAll(options)
+                    .contains("--dir");
                 assertThat(command.getCommandSpec().findOption('h').usageHelp()).as(name).isFalse();
                 assertThat(main.parseArgs(name, "-h").subcommand().isUsageHelpRequested()).isTrue();
               }

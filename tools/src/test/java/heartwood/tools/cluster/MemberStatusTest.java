@@ -3,6 +3,7 @@ package heartwood.tools.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.tools.client.ClientOptions;
+import heartwood.tools.client.PlainAddresses;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -53,7 +54,7 @@ class MemberStatusTest {
     assertThat(status.isHealthy()).isFalse();
     assertThat(status.sentence()).startsWith("degraded: 1 of 2 members reply");
     assertThat(status.table()).contains("unreachable").contains("Connection refused");
-    assertThat(status.json())
+    assertThat(status.json(PlainAddresses.of(List.of())))
         .startsWith("{\"healthy\":false,\"leader\":\"127.0.0.1:7001\"")
         .contains("\"reachable\":false,\"problem\":\"Connection refused\"");
   }
@@ -72,7 +73,7 @@ class MemberStatusTest {
 
     assertThat(status.sentence())
         .isEqualTo("down: 1 of 1 members reply, none of them is the leader.");
-    assertThat(status.json()).contains("\"leader\":null");
+    assertThat(status.json(PlainAddresses.of(List.of()))).contains("\"leader\":null");
   }
 
   @Test

@@ -8,6 +8,7 @@ import heartwood.server.ServerNode;
 import heartwood.server.config.ConfigReader;
 import heartwood.testsupport.Await;
 import heartwood.tools.client.ClientOptions;
+import heartwood.tools.client.PlainAddresses;
 import heartwood.tools.client.RedisClient;
 import heartwood.tools.console.ExitCode;
 import heartwood.tools.console.Failure;
@@ -42,6 +43,26 @@ class StatusCommandTest {
         .isInstanceOfSatisfying(
             Failure.class, e -> assertThat(e.exitCode()).isEqualTo(ExitCode.UNHEALTHY))
         .hasMessageContaining("Use --dir DIR or -p [HOST:]PORT to name one");
+  }
+
+  @Test
+  void singleServerShowsItsUrlAndThatItLacksAnAdminPort() throws Exception {
+    try (ServerNode node = node()) {
+      List<ClientOptions> seeds = List.of(ClientOptions.of("127.0.0.1", node.port()));
+
+      Await.until(
+          "the URL",
+          PATIENCE,
+          () -> {
+            ClusterStatus status =
+                ClusterStatus.ask(seeds, Map.of(), new StatusSource(List.of(), "").look());
+            return status.hasNoAdminPort()
+                && status
+                    .plainAddresses(seeds)
+                    .lines()
+                    .equals(List.of("Connect to redis://127.0.0.1:" + node.port()));
+          });
+    }
   }
 
   @Test
@@ -108,7 +129,8 @@ class StatusCommandTest {
     assertThat(status.sentence())
         .isEqualTo(
             "healthy: 1 of 1 members reply, the leader of term 1 is " + options.address() + ".");
-    assertThat(status.json()).contains("\"title\":\"Healthy. n1 leads.\"", "\"node\":1,");
+    assertThat(status.json(PlainAddresses.of(List.of())))
+        .contains("\"title\":\"Healthy. n1 leads.\"", "\"node\":1,");
   }
 
   /** On a busy machine the node may reply later than the command waits, so this asks again. */

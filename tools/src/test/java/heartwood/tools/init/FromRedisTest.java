@@ -170,6 +170,9 @@ class FromRedisTest {
     "include missing.conf, missing.conf",
     "user a on|user a off, the user a is defined twice",
     "requirepass \"open, Unbalanced quotes",
+    "port 1|user\u00a0a on, U+00A0",
+    "user a\u00a0on, U+00A0",
+    "user a on\u00a0>pw, U+00A0",
     "hello world, has no directive of Redis"
   })
   void fileThatMayHideRestrictionsIsRefused(String lines, String message) throws IOException {

@@ -36,7 +36,11 @@ class InitCommandTest {
   @Test
   void applicationsGetTheSentinelPortsOfAllNodes() {
     assertThat(init("db1 db2 db3").requireExit(0))
-        .contains("db1:6383,db2:6383,db3:6383", "mymaster");
+        .containsSubsequence(
+            "Connect to rediss://db1:",
+            " or rediss://db3:",
+            "db1:6383,db2:6383,db3:6383",
+            "mymaster");
   }
 
   @ParameterizedTest

@@ -108,6 +108,14 @@ class FrameTest {
   }
 
   @Test
+  void silentDefaultPortComesWithTheFlagThatOpensIt() {
+    NodeSight silent = new NodeSight("", "127.0.0.1:7301", null, "no answer");
+
+    assertThat(String.join(" ", frame.lines(new ClusterReports(NOW, List.of(silent)), 100, 30)))
+        .contains("--admin-port 7301");
+  }
+
+  @Test
   void slowCommandsDoNotPushOutAnElection() {
     List<Event> events = new ArrayList<>(List.of(new Event(0, 0, "elected", "n1 leads", null)));
     for (int i = 1; i <= 30; i++) {
