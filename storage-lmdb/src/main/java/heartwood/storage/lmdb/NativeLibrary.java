@@ -6,7 +6,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import org.jspecify.annotations.Nullable;
 import org.lmdbjava.Meta;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,7 +24,6 @@ public final class NativeLibrary {
   private static final String PROPERTY = "lmdbjava.extract.dir";
 
   private static boolean isLoaded;
-  private static @Nullable LinkageError failure;
 
   private NativeLibrary() {}
 
@@ -35,21 +33,18 @@ public final class NativeLibrary {
    * @throws StorageException.Unsupported if this system cannot load it
    */
   public static synchronized void load() {
-    if (failure != null) {
-      throw cannotLoad(failure);
-    }
+
     if (isLoaded || System.getProperty(PROPERTY) != null) {
       return;
     }
-    isLoaded = true;
     try {
       loadThrough(Files.createTempDirectory("heartwood-lmdb-"));
     } catch (IOException | UncheckedIOException e) {
       logger.debug("cannot create or delete the temporary directory for the LMDB library", e);
     } catch (LinkageError e) {
-      failure = e;
       throw cannotLoad(e);
     }
+    isLoaded = true;
   }
 
   private static StorageException cannotLoad(LinkageError cause) {
