@@ -58,6 +58,7 @@ GROUPS = {
         "second-year": ("second_year", "the manual's commands for init's cluster, from renewal to a restore; needs root"),
         "deb": ("packages", "installs the Debian package on this machine, and removes it; needs root"),
         "image": ("packages", "the container image; needs root"),
+        "drop-in": ("drop_in", "the image in place of Redis and Valkey, with their commands and volumes; needs root"),
         "arm64": ("packages", "the tarball on an emulated ARM64"),
         "embedded": ("packages", "the embedded jar in a user's Maven project"),
         "memory": ("packages", "a node stays within the memory that it is given"),

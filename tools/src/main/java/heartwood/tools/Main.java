@@ -25,6 +25,7 @@ import heartwood.tools.importing.ImportCommand;
 import heartwood.tools.init.InitCommand;
 import heartwood.tools.node.DemoCommand;
 import heartwood.tools.node.LogSettings;
+import heartwood.tools.node.RedisServerCommand;
 import heartwood.tools.node.ServerCommand;
 import heartwood.tools.node.VerifyCommand;
 import heartwood.tools.watch.WatchCommand;
@@ -82,7 +83,7 @@ public final class Main implements Runnable {
   @Spec private @Nullable CommandSpec spec;
 
   public static void main(String[] arguments) {
-    boolean isServer = arguments.length > 0 && arguments[0].equals("server");
+    boolean isServer = arguments.length > 0 && arguments[0].matches("(redis-)?server");
     if (arguments.length > 0 && WITHOUT_LOG.contains(arguments[0])) {
       LogSettings.silence();
     }
@@ -91,7 +92,7 @@ public final class Main implements Runnable {
     }
     System.exit(
         isServer
-            ? serve(List.of(arguments).subList(1, arguments.length))
+            ? serve(arguments[0], List.of(arguments).subList(1, arguments.length))
             : commandLineFor(arguments).execute(arguments));
   }
 
@@ -118,9 +119,14 @@ public final class Main implements Runnable {
    * Runs a node without picocli, which does not parse directives anyway, and would take a sixth of
    * the CPU time of a node's start.
    */
-  private static int serve(List<String> arguments) {
+  private static int serve(String name, List<String> arguments) {
+    boolean isRedis = name.equals("redis-server");
+    if (isRedis && !arguments.isEmpty() && arguments.get(0).matches("-v|--version")) {
+      return commandLine().execute("--version");
+    }
     try {
-      return new ServerCommand(arguments).runAsProcess();
+      return (isRedis ? new RedisServerCommand(arguments) : new ServerCommand(arguments))
+          .runAsProcess();
     } catch (Exception e) {
       return onFailure(e, new PrintWriter(System.err, true, Charset.defaultCharset()));
     }
@@ -134,6 +140,7 @@ public final class Main implements Runnable {
   public static CommandLine commandLine(Iterable<Subcommand> others) {
     CommandLine main = new CommandLine(new Main());
     main.addSubcommand("server", server(new ServerCommand()));
+    main.addSubcommand("redis-server", server(new RedisServerCommand(List.of())));
     main.addSubcommand("verify", server(new VerifyCommand()));
     main.addSubcommand("cli", cli());
     others.forEach(main::addSubcommand);

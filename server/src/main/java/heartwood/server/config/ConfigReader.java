@@ -15,6 +15,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -32,7 +33,7 @@ public final class ConfigReader {
   private static final String CONFIG_DIR = "$CONFIG_DIR";
 
   /** The placeholders of the directives whose value is a path. */
-  private static final Set<String> PATHS = Set.of("FILE", "DIR", "PATH");
+  static final Set<String> PATHS = Set.of("FILE", "DIR", "PATH");
 
   /** Directives whose values are secret and must not appear in messages. */
   private static final Set<String> SECRETS =
@@ -121,6 +122,18 @@ public final class ConfigReader {
   public static ServerConfig read(
       List<String> arguments, Map<String, String> environment, Consumer<String> onRemark)
       throws ConfigException {
+    return read(arguments, environment, onRemark, given -> false);
+  }
+
+  /**
+   * @param takes sees each Redis directive that this server lacks, and says if it has dealt with it
+   */
+  static ServerConfig read(
+      List<String> arguments,
+      Map<String, String> environment,
+      Consumer<String> onRemark,
+      Predicate<Given> takes)
+      throws ConfigException {
     ConfigReader reader = new ConfigReader();
     Path file = fileOf(arguments);
     if (file != null) {
@@ -129,6 +142,7 @@ public final class ConfigReader {
     Environment.settings(environment).forEach(reader::variable);
     reader.flags(arguments.subList(file == null ? 0 : 1, arguments.size()));
     reader.maybeNameSelf(environment.getOrDefault("HOSTNAME", ""));
+    reader.foreign.removeIf(takes);
     reader.judgeForeign();
     if (!reader.mistakes.isEmpty()) {
       ConfigException refusal =

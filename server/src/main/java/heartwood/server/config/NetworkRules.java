@@ -12,7 +12,8 @@ public final class NetworkRules {
           + " user. In this mode connections are only accepted from the loopback interface. To"
           + " connect from elsewhere, set a password with the requirepass directive or with CONFIG"
           + " SET requirepass on loopback, or, where the network itself is trusted, turn protected"
-          + " mode off with protected-mode no.";
+          + " mode off with protected-mode no, or with the environment variable"
+          + " HEARTWOOD_PROTECTED_MODE=no.";
 
   private NetworkRules() {}
 

@@ -41,6 +41,13 @@ public final class ServerConfig {
     return new ServerConfig(changed);
   }
 
+  /** This configuration with the defaults for a group of directives. */
+  ServerConfig without(DirectiveGroup group) {
+    Map<Directive<?>, Object> changed = new HashMap<>(given);
+    group.stream().forEach(changed::remove);
+    return new ServerConfig(changed);
+  }
+
   /** Whether the directive was set, even if to its default value. */
   public boolean isGiven(Directive<?> directive) {
     return given.containsKey(directive);

@@ -2,6 +2,7 @@ package heartwood.server.directory;
 
 import heartwood.storage.Directories;
 import heartwood.storage.PrivateFiles;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -18,6 +19,8 @@ import org.slf4j.LoggerFactory;
 final class DirectoryModes {
   private static final Logger logger = LoggerFactory.getLogger(DirectoryModes.class);
 
+  private static final int STICKY_BIT = 01000;
+
   private static final Pattern OURS =
       Pattern.compile(
           "(log|state)(\\.new)?|log\\.recovered|log-before-recovery.*|recoveries\\.txt|RUNNING|METERED|(PASSWORD|FOUNDING).*");
@@ -31,7 +34,7 @@ final class DirectoryModes {
     List<Path> children = Directories.list(directory);
     List<Path> ours = children.stream().filter(DirectoryModes::isOurs).toList();
     List<Path> changed = new ArrayList<>();
-    if (!ours.isEmpty() && ours.size() == children.size()) {
+    if (!ours.isEmpty() && ours.size() == children.size() && !isSticky(directory)) {
       changed.addAll(PrivateFiles.tighten(directory));
     }
     ours.forEach(child -> changed.addAll(PrivateFiles.tighten(child))); // The file may be a link.
@@ -40,6 +43,15 @@ final class DirectoryModes {
           "data was readable by other users, restricted it to its owner dir={} files={}",
           directory,
           changed.size());
+    }
+  }
+
+  /** Such a directory is shared on purpose, as /tmp and the image's volume are. */
+  private static boolean isSticky(Path directory) {
+    try {
+      return ((int) Files.getAttribute(directory, "unix:mode") & STICKY_BIT) != 0;
+    } catch (IOException | UnsupportedOperationException e) {
+      return false;
     }
   }
 

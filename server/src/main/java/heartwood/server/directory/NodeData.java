@@ -39,6 +39,7 @@ import org.jspecify.annotations.Nullable;
  *   dir/METERED         exists if a heap below 1 GB is enough for the log: {@link MeteredMark}
  *   dir/PASSWORD        the last password that was set while the cluster was running
  *   dir/BACKUP          when the last backup was made, and how far the archive reaches
+ *   dir/IMPORTED        exists if the data began as that of a Redis here: {@link RedisFiles}
  *   dir/FOUNDING        exists only while the node founds a cluster: {@link FoundingFile}
  * </pre>
  *

@@ -14,6 +14,7 @@ import heartwood.server.command.CommandException;
 import heartwood.server.command.Connection;
 import heartwood.server.command.RawOutput;
 import heartwood.server.command.script.ScriptThread;
+import heartwood.server.directory.RedisFiles;
 import heartwood.server.local.Exports;
 import heartwood.server.replication.apply.ReplicatedKeyspace;
 import heartwood.server.report.NodeStatistics.Disk;
@@ -49,6 +50,7 @@ public final class NodeExports implements Exports, AutoCloseable {
 
   private static final String FILE = "dump.rdb";
   private static final String PARTIAL_FILE = "dump.rdb.partial";
+  private static final String REDIS_FILE = "dump.rdb.before-heartwood";
   private static final int MAX_TRANSFERS = 4;
   private static final int CHUNK_BYTES = 256 << 10;
 
@@ -124,10 +126,14 @@ public final class NodeExports implements Exports, AutoCloseable {
 
   private void writeFile(Request request) throws IOException, InterruptedException {
     Path partial = directory.resolve(PARTIAL_FILE);
-    requireOwnOrAbsent(directory.resolve(FILE));
+    boolean hasRedisFile = requireReplaceable(directory.resolve(FILE));
     try (FileChannel file = PrivateFiles.open(partial, CREATE, WRITE, TRUNCATE_EXISTING)) {
       long keyCount = new Staging(parts, request, progress -> {}).writeTo(file);
       file.force(true);
+      if (hasRedisFile) {
+        Directories.rename(directory.resolve(FILE), directory.resolve(REDIS_FILE));
+        logger.warn("renamed the dump of Redis to make room for SAVE file={}", REDIS_FILE);
+      }
       Files.move(partial, directory.resolve(FILE), StandardCopyOption.ATOMIC_MOVE);
       Directories.sync(directory);
       logger.info("data saved file={} keys={} bytes={}", FILE, keyCount, file.size());
@@ -136,14 +142,24 @@ public final class NodeExports implements Exports, AutoCloseable {
     }
   }
 
-  /** A node may run in the directory of a former Redis, whose file may be the only copy. */
-  private static void requireOwnOrAbsent(Path file) throws IOException {
-    if (Files.exists(file)) {
-      try (InputStream in = Files.newInputStream(file)) {
-        if (!new String(in.readNBytes(MARKED_BYTES), ISO_8859_1).contains(RdbExport.MARK)) {
-          throw new CommandException("ERR another program has written " + file + ": move it away");
-        }
-      }
+  /**
+   * A node may run in the directory of a former Redis, whose file may be the only copy. After an
+   * import, that file gets another name. Returns whether it needs that.
+   */
+  private boolean requireReplaceable(Path file) throws IOException {
+    if (!Files.exists(file) || isOwn(file)) {
+      return false;
+    }
+    if (!RedisFiles.areImported(directory) || Files.exists(directory.resolve(REDIS_FILE))) {
+      throw new CommandException("ERR another program has written " + file + ": move it away");
+    }
+    return true;
+  }
+
+  /** Whether Heartwood has written an RDB file. */
+  public static boolean isOwn(Path file) throws IOException {
+    try (InputStream in = Files.newInputStream(file)) {
+      return new String(in.readNBytes(MARKED_BYTES), ISO_8859_1).contains(RdbExport.MARK);
     }
   }
 

@@ -16,8 +16,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The operating system of the image: a Java runtime from jlink, and this machine's {@code sh} and
- * shared libraries. The image has no base, so building it needs no registry. Stateless.
+ * The operating system of the image: a Java runtime from jlink, and this machine's {@link
+ * #PROGRAMS} and shared libraries. The image has no base, so building it needs no registry.
+ * Stateless.
  */
 final class ImageSystem {
   static final String JAVA = "opt/java";
@@ -26,6 +27,9 @@ final class ImageSystem {
   private static final String MODULES =
       "java.base,java.instrument,java.logging,java.naming,java.net.http,java.xml,jdk.crypto.ec,"
           + "jdk.jcmd,jdk.jfr,jdk.management,jdk.net,jdk.unsupported";
+
+  /** Compose files use {@code $(cat /run/secrets/…)} and {@code redis-cli ping | grep PONG}. */
+  private static final List<String> PROGRAMS = List.of("/bin/sh", "/bin/cat", "/bin/grep");
 
   private static final String ADVICE = " To build only the other packages, add --only tar,deb.";
 
@@ -57,7 +61,10 @@ final class ImageSystem {
       installation
           .below("lib/native/Linux-" + System.getProperty("os.arch"))
           .writeTo(scratch.resolve("native"));
-      FileTree system = new FileTree().addCopy(JAVA, runtime).addCopy("bin/sh", Path.of("/bin/sh"));
+      FileTree system = new FileTree().addCopy(JAVA, runtime);
+      for (String program : PROGRAMS) {
+        system.addCopy(inImage(Path.of(program)), Path.of(program));
+      }
       for (Path library : librariesFor(scratch)) {
         system.addCopy(inImage(library), library);
       }
@@ -83,9 +90,13 @@ final class ImageSystem {
     run(List.of(runtime.resolve("bin/java").toString(), "-Xshare:dump"));
   }
 
-  /** The shared libraries that sh and the programs in a directory need from this machine. */
+  /**
+   * The shared libraries that the programs, and the libraries in a directory, need from this
+   * machine.
+   */
   private static Set<Path> librariesFor(Path directory) throws IOException {
-    List<String> ldd = new ArrayList<>(List.of("ldd", "/bin/sh"));
+    List<String> ldd = new ArrayList<>(List.of("ldd"));
+    ldd.addAll(PROGRAMS);
     try (Stream<Path> files = Files.walk(directory)) {
       files.map(Path::toString).filter(name -> name.endsWith(".so")).forEach(ldd::add);
     }
@@ -106,7 +117,16 @@ final class ImageSystem {
   /** Names the system from which the files come, and copies their licences if it has Debian's. */
   private static void addNotices(FileTree system) throws IOException {
     List<Path> notices = new ArrayList<>(List.of(Path.of("/etc/os-release")));
-    for (String name : List.of("libc6", "libgcc-s1", "libstdc++6", "zlib1g", "dash")) {
+    for (String name :
+        List.of(
+            "libc6",
+            "libgcc-s1",
+            "libstdc++6",
+            "zlib1g",
+            "dash",
+            "coreutils",
+            "grep",
+            "libpcre2-8-0")) {
       notices.add(DOCS.resolve(name).resolve("copyright"));
     }
     notices.add(Path.of("/usr/share/common-licenses"));

@@ -16,7 +16,12 @@ import org.apache.commons.codec.digest.DigestUtils;
  */
 final class OciImage {
   private static final String HOME = "opt/heartwood";
+  private static final String PROGRAMS = "usr/local/bin";
   private static final int USER = 10_001;
+
+  /** The user of the images of Redis and Valkey, who owns their volumes. */
+  private static final int REDIS_USER = 999;
+
   private static final String MEDIA = "application/vnd.oci.image.";
 
   private final ObjectMapper json =
@@ -32,22 +37,37 @@ final class OciImage {
    * @param system the first layer: what the launcher needs to run
    */
   static byte[] of(Checkout checkout, FileTree installation, FileTree system) throws IOException {
-    return new OciImage(checkout).write(List.of(system, application(installation)));
+    return new OciImage(checkout).write(List.of(system, application(checkout, installation)));
   }
 
-  private static FileTree application(FileTree installation) {
-    return new FileTree()
+  private static FileTree application(Checkout checkout, FileTree installation) throws IOException {
+    FileTree tree = new FileTree();
+    for (String name : List.of("docker-entrypoint.sh", "redis-server", "redis-cli")) {
+      tree.addFile(
+          PROGRAMS + "/" + name, checkout.template("image/bin/" + name), FileTree.EXECUTABLE);
+    }
+    return tree.addLink(PROGRAMS + "/valkey-server", "redis-server")
+        .addLink(PROGRAMS + "/valkey-cli", "redis-cli")
         .addTree(HOME, installation)
         .addText(
             "etc/heartwood/heartwood.conf",
             SampleConfig.with(Map.of(Directives.DIR, "/data", Directives.BIND, "* -::*")))
         .addText(
-            "etc/passwd",
-            "root:x:0:0::/:/bin/sh\nheartwood:x:%1$s:%1$s::/data:/bin/sh\n".formatted(USER))
-        .addText("etc/group", "root:x:0:\nheartwood:x:" + USER + ":\n")
+            "etc/passwd", "root:x:0:0::/:/bin/sh\n" + accounts("%1$s:x:%2$s:%2$s::/data:/bin/sh\n"))
+        .addText("etc/group", "root:x:0:\n" + accounts("%s:x:%s:\n"))
         .addText("etc/nsswitch.conf", "passwd: files\ngroup: files\nhosts: files dns\n")
-        .addDirectory("data", 0700, USER)
+        // A new volume gets this mode, and must suit any user. A node's own files are private.
+        .addDirectory("data", 01777, USER)
         .addDirectory("tmp", 01777, 0);
+  }
+
+  /**
+   * @param line a format that takes a name and a number
+   */
+  private static String accounts(String line) {
+    return line.formatted("heartwood", USER)
+        + line.formatted("redis", REDIS_USER)
+        + line.formatted("valkey", REDIS_USER);
   }
 
   private byte[] write(List<FileTree> trees) throws IOException {
@@ -97,11 +117,11 @@ final class OciImage {
     Map<String, Object> process =
         Map.of(
             "User", USER + ":" + USER,
-            "Entrypoint", List.of("/" + HOME + "/bin/heartwood"),
+            "Entrypoint", List.of("/" + PROGRAMS + "/docker-entrypoint.sh"),
             "Cmd", List.of("server", "/etc/heartwood/heartwood.conf"),
             "Env",
                 List.of(
-                    "PATH=/" + HOME + "/bin:/" + ImageSystem.JAVA + "/bin:/bin",
+                    "PATH=/" + HOME + "/bin:/" + ImageSystem.JAVA + "/bin:/" + PROGRAMS + ":/bin",
                     "JAVA_HOME=/" + ImageSystem.JAVA,
                     "LANG=C.UTF-8"),
             "WorkingDir", "/data",

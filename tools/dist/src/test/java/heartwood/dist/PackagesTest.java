@@ -172,6 +172,7 @@ class PackagesTest {
     assertThat(config.at("/rootfs/diff_ids/1").asText())
         .isEqualTo("sha256:" + DigestUtils.sha256Hex(layer));
     assertThat(untar(layer)).containsKey(config.at("/config/Entrypoint/0").asText().substring(1));
+    assertThat(untar(layer)).containsKeys("usr/local/bin/redis-server", "usr/local/bin/valkey-cli");
   }
 
   /** The parts of a package that has the real manual, and no jars. */

@@ -187,7 +187,7 @@ public final class CliCommand implements Callable<Integer> {
     return asked;
   }
 
-  private static ClientOptions ofUri(String text, ClientOptions defaults) {
+  static ClientOptions ofUri(String text, ClientOptions defaults) {
     URI uri;
     int database = defaults.database();
     try {
@@ -203,7 +203,8 @@ public final class CliCommand implements Callable<Integer> {
     if (!isTls && !"redis".equals(uri.getScheme())) {
       throw Failure.usage("-u '" + text + "': must begin with redis:// or rediss://");
     }
-    String login = uri.getRawUserInfo() == null ? "" : uri.getRawUserInfo();
+    // The decoder is made for forms, in which a plus stands for a space.
+    String login = uri.getRawUserInfo() == null ? "" : uri.getRawUserInfo().replace("+", "%2B");
     int colon = login.indexOf(':');
     return new ClientOptions(
         uri.getHost() == null ? defaults.host() : uri.getHost(),

@@ -16,6 +16,7 @@ final class FileSource implements Source {
   private final Path path;
   private final @Nullable UnpackedFile unpacked;
   private final List<SourceFile> files;
+  private final boolean loadsTruncated;
   private final RetryingClient cluster;
   private final Settings settings;
 
@@ -29,13 +30,19 @@ final class FileSource implements Source {
 
   private long commandOffset;
 
-  FileSource(Path path, RetryingClient cluster, Settings settings) throws IOException {
+  /**
+   * @param loadsTruncated whether the last file may end inside a command or a transaction
+   */
+  FileSource(Path path, boolean loadsTruncated, RetryingClient cluster, Settings settings)
+      throws IOException {
     this.path = path;
+    this.loadsTruncated = loadsTruncated;
     this.unpacked =
         UnpackedFile.isNeededFor(path)
             ? new UnpackedFile(path, new Spool(settings.spool(), "file-for-" + cluster))
             : null;
-    this.files = unpacked == null ? SourceFile.allOf(path) : List.of(unpacked.file());
+    this.files =
+        new ArrayList<>(unpacked == null ? SourceFile.allOf(path) : List.of(unpacked.file()));
     this.cluster = cluster;
     this.settings = settings;
   }
@@ -60,14 +67,19 @@ final class FileSource implements Source {
   @Override
   public void check(SourceCheck check) throws IOException {
     try (Progress progress = Progress.begin("checking", totalBytes(0))) {
-      for (SourceFile file : files) {
+      for (int part = 0; part < files.size(); part++) {
+        SourceFile file = files.get(part);
+        boolean mayBeTruncated = loadsTruncated && part == files.size() - 1;
         commandOffset = file.readSnapshot(check, progress::add);
         file.readCommands(
             commandOffset,
             0,
+            mayBeTruncated,
             (database, command, end) -> check(check, database, command, end),
             progress::add);
-        if (transactionOffset >= 0) {
+        if (mayBeTruncated) {
+          files.set(part, withoutIncompleteEnd(file));
+        } else if (transactionOffset >= 0) {
           throw Failure.failed(
               file.name()
                   + ": truncated: the input ends inside the transaction at offset "
@@ -77,6 +89,17 @@ final class FileSource implements Source {
       }
     }
     keepsEmptyRoot = check.jsonRules().keepsEmptyRoot();
+  }
+
+  /** To be called after the check of a file's commands. */
+  private SourceFile withoutIncompleteEnd(SourceFile file) {
+    long end = transactionOffset >= 0 ? transactionOffset : commandOffset;
+    if (end < file.size()) {
+      settings.report(
+          "Warning: %s ends inside a command or a transaction. Its last %d bytes are left out.",
+          file.name(), file.size() - end);
+    }
+    return new SourceFile(file.path(), file.name(), end);
   }
 
   private void check(SourceCheck check, int database, List<byte[]> command, long end) {
@@ -128,7 +151,7 @@ final class FileSource implements Source {
       progress.add(offset);
     }
     CommandReplay replay = new CommandReplay(writer, 0, unsupported, keepsEmptyRoot);
-    file.readCommands(offset, writer.mark(0).database(), replay, progress::add);
+    file.readCommands(offset, writer.mark(0).database(), false, replay, progress::add);
     writer.flush();
     if (done.isEmpty() || replay.commandCount() > 0) {
       done.add(RdbLoad.count(replay.commandCount(), "command", "commands"));

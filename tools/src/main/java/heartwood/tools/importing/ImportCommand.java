@@ -97,7 +97,7 @@ public final class ImportCommand implements Callable<Integer> {
       names = "--batch-bytes",
       paramLabel = "N",
       description = "The size of one write to the cluster. Default: ${DEFAULT-VALUE}.")
-  private int batchBytes = 256 << 10;
+  private int batchBytes = Settings.DEFAULT_BATCH_BYTES;
 
   @Override
   public Integer call() throws IOException {
@@ -117,7 +117,7 @@ public final class ImportCommand implements Callable<Integer> {
             spool,
             out);
     List<ClientOptions> nodes =
-        connect.all().stream().map(each -> each.withName("heartwood-import")).toList();
+        connect.all().stream().map(each -> each.withName(Settings.NAME)).toList();
     (aborts ? ToolRights.IMPORT_ABORT : onlyChecks ? ToolRights.IMPORT_CHECK : ToolRights.IMPORT)
         .require(nodes);
     try (RetryingClient cluster = RetryingClient.connectToCluster(nodes)) {
@@ -140,7 +140,7 @@ public final class ImportCommand implements Callable<Integer> {
   private Source open(@Nullable Path file, RetryingClient cluster, Settings settings)
       throws IOException {
     if (file != null) {
-      return new FileSource(file, cluster, settings);
+      return new FileSource(file, false, cluster, settings);
     }
     Shards shards = Shards.connect(SourceUrl.parse(source, sourceOptions), sourceOptions);
     return new LiveSource(shards, cluster, settings);

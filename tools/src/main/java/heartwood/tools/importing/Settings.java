@@ -20,6 +20,17 @@ record Settings(
     int batchBytes,
     Path spool,
     PrintWriter out) {
+  /** The name of the importer's connections, which history shows. */
+  static final String NAME = "heartwood-import";
+
+  static final int DEFAULT_BATCH_BYTES = 256 << 10;
+
+  /** The defaults, for an import into an empty cluster. */
+  static Settings ofNewImport(boolean skipsUnsupported, Path spool, PrintWriter out) {
+    return new Settings(
+        false, false, skipsUnsupported, false, false, true, "", DEFAULT_BATCH_BYTES, spool, out);
+  }
+
   void report(String format, Object... values) {
     out.println(String.format(Locale.ROOT, format, values));
     out.flush();

@@ -159,8 +159,17 @@ record SourceFile(Path path, String name, long size) {
     };
   }
 
-  /** Reads the commands from an offset to the end. */
-  void readCommands(long offset, int database, CommandStream.Visitor visitor, LongConsumer onRead)
+  /**
+   * Reads the commands from an offset to the end.
+   *
+   * @param mayBeTruncated whether to ignore an incomplete command at the end
+   */
+  void readCommands(
+      long offset,
+      int database,
+      boolean mayBeTruncated,
+      CommandStream.Visitor visitor,
+      LongConsumer onRead)
       throws IOException {
     if (offset == size || isEndMark(offset)) {
       return;
@@ -177,7 +186,9 @@ record SourceFile(Path path, String name, long size) {
         onRead.accept(chunk.length);
       }
     }
-    commands.requireWhole();
+    if (!mayBeTruncated) {
+      commands.requireWhole();
+    }
   }
 
   /**

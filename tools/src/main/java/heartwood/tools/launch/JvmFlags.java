@@ -3,6 +3,7 @@ package heartwood.tools.launch;
 import com.sun.management.HotSpotDiagnosticMXBean;
 import heartwood.server.config.ConfigException;
 import heartwood.server.config.ConfigReader;
+import heartwood.server.config.RedisCommandLine;
 import heartwood.server.config.ServerConfig;
 import heartwood.server.directory.MeteredMark;
 import heartwood.tools.console.Failure;
@@ -102,7 +103,7 @@ public final class JvmFlags {
   List<String> of(List<String> arguments) {
     String command = arguments.isEmpty() ? "" : arguments.get(0);
     return switch (command) {
-      case "server", "demo" ->
+      case "server", "redis-server", "demo" ->
           ofNode(NodeSize.of(Machine.detect(), 1, () -> isMetered(arguments)), nodeFlags());
       case "recover", "restore", "verify" -> ofTool(LESS_INLINING + " " + replayHeap(), "");
       case "simulate" -> ofTool("", "");
@@ -113,7 +114,7 @@ public final class JvmFlags {
     };
   }
 
-  /** Whether {@code server} or {@code demo} will apply only entries with a command budget. */
+  /** Whether a server or {@code demo} will apply only entries with a command budget. */
   private boolean isMetered(List<String> arguments) {
     if (arguments.get(0).equals("demo")) {
       // Only with --dir may the demo continue with data of an earlier release.
@@ -124,7 +125,10 @@ public final class JvmFlags {
       Path file = ConfigReader.fileOf(settings);
       // A pipe can be read only once, and the server needs it.
       return (file == null || Files.isRegularFile(file))
-          && MeteredMark.isMetered(ConfigReader.read(settings, environment, remark -> {}));
+          && MeteredMark.isMetered(
+              arguments.get(0).equals("server")
+                  ? ConfigReader.read(settings, environment, remark -> {})
+                  : new RedisCommandLine(settings, environment, remark -> {}).config());
     } catch (ConfigException | InvalidPathException e) {
       return false; // The server reports the mistake, and does not start.
     }

@@ -15,12 +15,14 @@ import heartwood.tools.console.ExitCode;
 import heartwood.tools.console.Failure;
 import heartwood.tools.console.HelpOptions;
 import heartwood.tools.trace.OtlpExporter;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.function.Consumer;
 import org.jline.utils.Signals;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -33,7 +35,7 @@ import picocli.CommandLine.Parameters;
     name = "server",
     description = "Runs one node.",
     customSynopsis = "heartwood server [CONFIG] [--directive value …]…")
-public final class ServerCommand implements Callable<Integer> {
+public sealed class ServerCommand implements Callable<Integer> permits RedisServerCommand {
   private static final Logger logger = LoggerFactory.getLogger(ServerCommand.class);
   private static final long MAX_FAILED_STOP_MILLIS = 30_000;
 
@@ -53,12 +55,12 @@ public final class ServerCommand implements Callable<Integer> {
   }
 
   @Override
-  public Integer call() throws InterruptedException {
+  public Integer call() throws IOException, InterruptedException {
     return run(() -> {});
   }
 
   /** Like {@link #call}, but halts the JVM if it is still there long after a failure. */
-  public int runAsProcess() throws InterruptedException {
+  public int runAsProcess() throws IOException, InterruptedException {
     Runtime runtime = Runtime.getRuntime();
     Runnable beginDeadline =
         StopDeadline.prepare(MAX_FAILED_STOP_MILLIS, () -> runtime.halt(ExitCode.FAILED));
@@ -70,7 +72,7 @@ public final class ServerCommand implements Callable<Integer> {
     }
   }
 
-  private int run(Runnable beforeFailedStop) throws InterruptedException {
+  private int run(Runnable beforeFailedStop) throws IOException, InterruptedException {
     if (asksForHelp(arguments)) {
       printHelp();
       return ExitCode.OK;
@@ -85,6 +87,11 @@ public final class ServerCommand implements Callable<Integer> {
     LogSettings.apply(config);
     remarks.forEach(remark -> logger.warn("configuration warning text=\"{}\"", remark));
     Sizing.of(config).log();
+    try {
+      prepareData();
+    } finally {
+      LogSettings.flush(); // The reason for a failure must come after the log lines.
+    }
     WarmUp.before(config, Path.of(System.getProperty("java.io.tmpdir")));
     SystemdNotifier systemd =
         SystemdNotifier.of(config.get(Directives.SUPERVISED), System.getenv("NOTIFY_SOCKET"));
@@ -112,6 +119,13 @@ public final class ServerCommand implements Callable<Integer> {
     node.awaitEnd();
     return node.hasFailed() ? ExitCode.FAILED : ExitCode.OK;
   }
+
+  ServerConfig read(List<String> words, Consumer<String> onRemark) throws ConfigException {
+    return ConfigReader.read(words, System.getenv(), onRemark);
+  }
+
+  /** Runs before the node opens its directory. */
+  void prepareData() throws IOException {}
 
   /** Picocli does not parse directives, so it would not find its own option among them. */
   static boolean asksForHelp(List<String> arguments) {
@@ -154,7 +168,7 @@ public final class ServerCommand implements Callable<Integer> {
 
   private ServerConfig config(List<String> remarks) {
     try {
-      ServerConfig config = ConfigReader.read(arguments, System.getenv(), remarks::add);
+      ServerConfig config = read(arguments, remarks::add);
       if (LogSettings.problemOf(config) != null) {
         throw Failure.failed(String.join("\n", problemsOf(config, Set.of())));
       }
@@ -198,7 +212,7 @@ public final class ServerCommand implements Callable<Integer> {
     }
   }
 
-  private static void printHelp() {
+  void printHelp() {
     System.out.println("Usage: heartwood server [CONFIG] [--directive value …]…");
     System.out.println(
         "Runs one node. Takes a configuration file in the syntax of redis.conf, and flags, which");

@@ -1,0 +1,181 @@
+package heartwood.server.config;
+
+import heartwood.server.config.ConfigReader.Given;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+
+/**
+ * The command line and the configuration of a {@code redis-server} that one node replaces. They are
+ * read by Redis' rules, and have Redis' defaults. Immutable.
+ */
+public final class RedisCommandLine {
+  /** The flag of {@code heartwood import} with that name, for the first import. */
+  private static final String SKIP_UNSUPPORTED = "--skip-unsupported";
+
+  /** The directives that a node lacks and this class reads, with Redis' defaults. */
+  private static final Map<String, String> DEFAULTS =
+      Map.of(
+          "appendonly", "no",
+          "appenddirname", "appendonlydir",
+          "appendfilename", "appendonly.aof",
+          "aof-load-truncated", "yes",
+          "dbfilename", "dump.rdb",
+          "maxmemory", "0",
+          "maxmemory-policy", "noeviction");
+
+  private final Map<String, String> values = new HashMap<>(DEFAULTS);
+  private final ServerConfig config;
+  private final boolean skipsUnsupported;
+
+  /**
+   * @param onRemark receives each warning, as a sentence
+   */
+  public RedisCommandLine(
+      List<String> arguments, Map<String, String> environment, Consumer<String> onRemark)
+      throws ConfigException {
+    List<String> flags = new ArrayList<>(asFlags(arguments));
+    skipsUnsupported = flags.removeIf(SKIP_UNSUPPORTED::equals);
+    config = withRedisDefaults(ConfigReader.read(flags, environment, onRemark, this::take));
+    for (String name : List.of("appendonly", "aof-load-truncated")) {
+      if (!value(name).matches("(?i)yes|no")) {
+        throw new ConfigException(name + ": argument must be 'yes' or 'no'");
+      }
+    }
+    if (!value("maxmemory-policy").equalsIgnoreCase("noeviction")
+        && ValueType.memoryValue(value("maxmemory")) > 0) {
+      onRemark.accept(
+          "maxmemory-policy "
+              + value("maxmemory-policy")
+              + " has no effect: nothing is evicted, so the data can grow until the disk is full."
+              + " Give the keys an expiry");
+    }
+    if (!value("dbfilename").equals(Directives.DBFILENAME.defaultValue())) {
+      onRemark.accept("dbfilename only names the file of the first import: SAVE writes dump.rdb");
+    }
+  }
+
+  /** Turns the forms of flags that only Redis knows into those of {@link ConfigReader}. */
+  private static List<String> asFlags(List<String> arguments) throws ConfigException {
+    List<String> flags = new ArrayList<>();
+    for (int at = 0; at < arguments.size(); at++) {
+      String argument = arguments.get(at);
+      List<String> words = new ArrayList<>(List.of(argument));
+      if (argument.matches("(?s)--[\\w-]+\\s.*")) { // "--port 6380" as one argument
+        words = ConfigWords.split(argument);
+      }
+      String flag = words.remove(0);
+      // Any other flag needs a value, and that may begin with two hyphens.
+      boolean needsValue =
+          flag.matches("--[\\w-]+") && !flag.matches("(?i)--save|" + SKIP_UNSUPPORTED);
+      if (needsValue && words.isEmpty() && at + 1 < arguments.size()) {
+        words.add(arguments.get(++at));
+      }
+      Directive<?> directive = needsValue ? Directives.named(flag.substring(2)) : null;
+      if (directive != null && directive.type().takesSeveralWords() && words.size() == 1) {
+        words = ConfigWords.split(words.get(0)); // --bind "0.0.0.0 ::"
+        words = words.isEmpty() ? new ArrayList<>(List.of("")) : words;
+      }
+      flags.add(words.isEmpty() ? flag : flag + "=" + words.remove(0));
+      flags.addAll(words);
+    }
+    return flags;
+  }
+
+  /** Notes the value of one of the {@link #DEFAULTS}. Returns whether the reader may forget it. */
+  private boolean take(Given line) {
+    return values.replace(line.name(), String.join(" ", line.words())) != null
+        && !line.name().equals("maxmemory");
+  }
+
+  private static ServerConfig withRedisDefaults(ServerConfig given) throws ConfigException {
+    Path directory =
+        Path.of(given.isGiven(Directives.DIR) ? given.get(Directives.DIR) : "")
+            .toAbsolutePath()
+            .normalize();
+    if (Files.notExists(directory)) { // A volume may be missing. The node would start empty.
+      throw new ConfigException("dir " + directory + ": No such file or directory");
+    }
+    ServerConfig config = given.with(Directives.DIR, directory.toString());
+    for (Directive<?> directive : Directives.all()) {
+      if (ConfigReader.PATHS.contains(directive.placeholder())
+          && !config.text(directive).isEmpty()) {
+        // Redis makes dir its working directory.
+        config = config.replaced(directive, directory.resolve(config.text(directive)).toString());
+      }
+    }
+    if (!config.isGiven(Directives.CLUSTER_ENABLED)) {
+      config = config.with(Directives.CLUSTER_ENABLED, false);
+    }
+    if (config.get(Directives.PORT) != 0) {
+      return config.isGiven(Directives.BIND) ? config : config.replaced(Directives.BIND, "* -::*");
+    }
+    if (config.get(Directives.UNIXSOCKET).isEmpty()) {
+      throw new ConfigException("port 0: configured to not listen anywhere");
+    }
+    return config.with(Directives.BIND, List.of()); // For Redis, port 0 turns TCP off.
+  }
+
+  private String value(String name) {
+    return values.getOrDefault(name, "");
+  }
+
+  public ServerConfig config() {
+    return config;
+  }
+
+  /**
+   * The configuration of a private node that creates this node's data in another directory. It
+   * listens on a free port of loopback, and has neither users nor limits for clients.
+   */
+  public ServerConfig configForImport(Path directory, String password) {
+    return config
+        .without(Directives.CLIENT_GROUP)
+        .without(Directives.ADMIN_GROUP)
+        .without(Directives.ACCESS_GROUP)
+        .without(Directives.LIMIT_GROUP)
+        .without(TlsDirectives.GROUP)
+        .with(Directives.DIR, directory.toString())
+        .with(Directives.PORT, 0)
+        .with(Directives.BIND, List.of("127.0.0.1"))
+        .with(Directives.CLUSTER_ENABLED, false)
+        .with(Directives.REQUIREPASS, password);
+  }
+
+  public Path directory() {
+    return Path.of(config.get(Directives.DIR));
+  }
+
+  public boolean isAppendOnly() {
+    return value("appendonly").equalsIgnoreCase("yes");
+  }
+
+  public Path rdbFile() {
+    return directory().resolve(value("dbfilename"));
+  }
+
+  /** Lists the parts of the append-only file, from Redis 7.0 on. */
+  public Path manifest() {
+    return directory()
+        .resolve(value("appenddirname"))
+        .resolve(value("appendfilename") + ".manifest");
+  }
+
+  /** The append-only file of an earlier Redis. */
+  public Path singleAppendOnlyFile() {
+    return directory().resolve(value("appendfilename"));
+  }
+
+  /** Whether an append-only file may end inside a command, as after a crash. */
+  public boolean loadsTruncated() {
+    return value("aof-load-truncated").equalsIgnoreCase("yes");
+  }
+
+  public boolean skipsUnsupported() {
+    return skipsUnsupported;
+  }
+}

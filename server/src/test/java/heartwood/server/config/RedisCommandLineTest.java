@@ -1,0 +1,86 @@
+package heartwood.server.config;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class RedisCommandLineTest {
+  private final List<String> remarks = new ArrayList<>();
+
+  @Test
+  void hasTheDefaultsOfRedisAndStaysProtected() throws ConfigException {
+    RedisCommandLine redis = read();
+
+    assertThat(redis.config().get(Directives.PORT)).isEqualTo(6379);
+    assertThat(redis.config().text(Directives.BIND)).isEqualTo("* -::*");
+    assertThat(redis.config().get(Directives.CLUSTER_ENABLED)).isFalse();
+    assertThat(redis.config().get(Directives.PROTECTED_MODE)).isTrue();
+    assertThat(redis.rdbFile()).isEqualTo(Path.of("dump.rdb").toAbsolutePath());
+    assertThat(redis.isAppendOnly()).isFalse();
+    assertThat(remarks).isEmpty();
+  }
+
+  @Test
+  void readsFlagsByTheRulesOfRedis() throws ConfigException {
+    ServerConfig config =
+        read("--save", "--port 6380", "--requirepass", "--a b", "--bind", "127.0.0.1 ::1", "--save")
+            .config();
+
+    assertThat(config.get(Directives.PORT)).isEqualTo(6380);
+    assertThat(config.get(Directives.REQUIREPASS)).isEqualTo("--a b");
+    assertThat(config.get(Directives.BIND)).containsExactly("127.0.0.1", "::1");
+  }
+
+  @Test
+  void aPasswordThatTheShellHasDroppedStopsTheStart() {
+    assertThatThrownBy(() -> read("--requirepass")).hasMessageContaining("wrong number");
+    assertThatThrownBy(() -> read("--requirepass", "--protected-mode", "no"))
+        .hasMessageContaining("wrong number");
+  }
+
+  @Test
+  void flagsOverrideTheFileAndPathsBeginAtDir(@TempDir Path directory)
+      throws ConfigException, IOException {
+    Path file = directory.resolve("redis.conf");
+    Files.write(
+        file, List.of("dir " + directory, "appendonly no", "appendfilename a", "aclfile users"));
+
+    RedisCommandLine redis = read(file.toString(), "--appendonly", "YES");
+
+    assertThat(redis.isAppendOnly()).isTrue();
+    assertThat(redis.manifest()).isEqualTo(directory.resolve("appendonlydir/a.manifest"));
+    assertThat(redis.config().get(Directives.ACLFILE)).isEqualTo(directory + "/users");
+  }
+
+  @Test
+  void anEvictionPolicyIsAcceptedWithAWarning() throws ConfigException {
+    read("--maxmemory", "256mb", "--maxmemory-policy", "allkeys-lru");
+
+    assertThat(remarks).anyMatch(remark -> remark.contains("nothing is evicted"));
+  }
+
+  @Test
+  void portZeroOpensNoPort() throws ConfigException {
+    assertThat(read("--port", "0", "--unixsocket", "s").config().get(Directives.BIND)).isEmpty();
+    assertThatThrownBy(() -> read("--port", "0")).hasMessageContaining("not listen anywhere");
+  }
+
+  @Test
+  void mistakesThatWouldHideDataStopTheStart(@TempDir Path directory) {
+    assertThatThrownBy(() -> read("--appendonly", "true")).hasMessageContaining("'yes' or 'no'");
+    assertThatThrownBy(() -> read("--dir", directory + "/unmounted"))
+        .hasMessageContaining("No such file");
+  }
+
+  private RedisCommandLine read(String... arguments) throws ConfigException {
+    return new RedisCommandLine(List.of(arguments), Map.of(), remarks::add);
+  }
+}

@@ -1,0 +1,356 @@
+"""Replaces Redis by the image, as a Compose file would, and compares the keys.
+
+The check unpacks the image and runs it with chroot, a read-only root and a noexec /tmp. Each container has a network
+namespace on a private bridge, so the check is a client from another address. Real servers write the volumes, which
+then get the owner and the modes of Redis' image.
+"""
+from __future__ import annotations
+
+import contextlib
+import json
+import os
+import resource
+import shlex
+import shutil
+import signal
+import socket
+import statistics
+import subprocess
+from collections.abc import Callable, Iterator
+from pathlib import Path
+from typing import Any, NamedTuple
+
+import redis
+
+from rig import BOUND_SECONDS, HOST, Process, Rig, expect_speed, network, peer, require, require_linux, run
+from rig.servers import Node
+
+PASSWORD = "a+password"
+REDIS_USER = "999:999"
+OPEN = {"HEARTWOOD_PROTECTED_MODE": "no"}
+MAX_HEALTH_CHECK_SECONDS = 0.5
+BULK_KEYS = 100_000
+
+MOUNTS = """
+    mount -o bind,ro "$1" "$1"
+    mount -t proc proc "$1/proc"
+    mount -t tmpfs -o noexec tmpfs "$1/tmp"
+    for device in null random urandom; do mount --bind "/dev/$device" "$1/dev/$device"; done
+    mount --bind "$2" "$1/data"
+    shift 2
+    exec "$@"
+"""
+
+CONFIG = f"""
+bind 0.0.0.0
+dir /data
+save 900 1
+appendonly yes
+appendfsync everysec
+requirepass {PASSWORD}
+logfile ""
+daemonize no
+"""
+
+
+class Form(NamedTuple):
+    """A service of a Compose file, and the server that has written its volume."""
+
+    server: str
+    kind: str
+    command: str
+    health_check: str
+    environment: dict[str, str] = {}
+    password: str | None = PASSWORD
+    user: str = REDIS_USER
+    port: int = 6379
+
+
+FORMS = [
+    Form("redis 7.0", "aof", "redis-server --appendonly yes", "redis-cli ping", OPEN, None),
+    Form("redis 7.0", "rdb", "--save 60 1 --loglevel warning", "redis-cli ping | grep PONG", OPEN, None, "redis"),
+    Form("redis 8.8", "rdb", """sh -c 'redis-server --requirepass "$PW"'""", 'redis-cli -a "$PW" --no-auth-warning ping',
+         {"PW": PASSWORD}),
+    Form("redis 8.8", "aof", "redis-server /etc/redis/redis.conf", "redis-cli -n 9 --raw incr ping", {"REDISCLI_AUTH": PASSWORD}),
+    Form("valkey", "rdb", "valkey-server --save 30 1 --protected-mode no", "valkey-cli -h localhost -p 6379 ping", {}, None, "valkey"),
+    Form("valkey", "aof", "valkey-server", "valkey-cli ping",
+         {"VALKEY_EXTRA_FLAGS": f"--appendonly yes --requirepass {PASSWORD}", "VALKEYCLI_AUTH": PASSWORD}),
+    Form("redis 7.0", "rdb", 'redis-server --save "" --maxmemory 256mb --maxmemory-policy allkeys-lru --databases 10'
+         f" --notify-keyspace-events Ex --requirepass {PASSWORD}", f"redis-cli -u redis://default:{PASSWORD}@localhost:6379/0 ping"),
+    Form("redis 8.8", "aof", f'redis-server "--appendonly yes" "--requirepass {PASSWORD}" --save --port 6380 --bind 0.0.0.0'
+         " --unixsocket /data/redis.sock --unixsocketperm 770", f"redis-cli -s /data/redis.sock --pass {PASSWORD} ping", port=6380),
+    Form("redis 7.0", "aof", """/bin/sh -c 'exec redis-server --appendonly yes --requirepass "$(cat /run/secrets/redis)"'""",
+         'redis-cli -a "$(cat /run/secrets/redis)" ping | grep -q PONG && echo PONG', user="0:0"),
+    Form("valkey", "aof", f"/etc/redis/redis.conf --user app on >{PASSWORD} ~* +@all", f"redis-cli --user app -a {PASSWORD} -r 1 ping"),
+]
+
+
+class Image:
+    def __init__(self, rig: Rig, packages: Path) -> None:
+        layout, self.root = rig.directory / "layout", rig.directory / "root"
+        layout.mkdir()
+        self.root.mkdir()
+        run("tar", "-xf", next(packages.glob("heartwood-*-image.tar")), "-C", layout)
+        manifest = json.loads((layout / "manifest.json").read_text())[0]
+        for layer in manifest["Layers"]:
+            run("tar", "-xpzf", layout / layer, "--numeric-owner", "-C", self.root)
+        self.config = json.loads((layout / manifest["Config"]).read_text())["config"]
+        # A container engine adds or mounts these.
+        hosts = "".join(f"10.77.0.1{number} node-{number}\n" for number in (1, 2, 3))
+        for name, text in {"dev/null": "", "dev/random": "", "dev/urandom": "", "proc/.keep": "", "run/secrets/redis": PASSWORD,
+                           "etc/hosts": f"{HOST} localhost\n{hosts}", "etc/redis/redis.conf": CONFIG}.items():
+            (self.root / name).parent.mkdir(parents=True, exist_ok=True)
+            (self.root / name).write_text(text)
+
+
+class Host:
+    """Runs one container at a time."""
+
+    def __init__(self, rig: Rig, image: Image, number: int) -> None:
+        self.rig, self.image, self.name, self.address = rig, image, f"node-{number}", f"10.77.0.1{number}"
+        self.machine = network.Machine(rig, self.address)
+
+    def inside(self, volume: Path, form: Form, *command: str) -> list[str]:
+        variables = {"HOSTNAME": self.name, "HEARTWOOD_MEMORY": "512m"} | form.environment
+        return [*self.machine.prefix, "unshare", "--mount", "sh", "-ec", MOUNTS, "sh", str(self.image.root), str(volume),
+                "env", "-i", *self.image.config["Env"], *(f"{name}={value}" for name, value in variables.items()),
+                str(shutil.which("chroot")), f"--userspec={form.user}", str(self.image.root),
+                "/bin/sh", "-c", 'cd "$0" && exec "$@"', self.image.config["WorkingDir"], *command]
+
+    def start(self, volume: Path, form: Form, is_watched: bool = True) -> Process:
+        (self.rig.directory / f"{self.name}.log").unlink(missing_ok=True)
+        command = self.inside(volume, form, *self.image.config["Entrypoint"], *shlex.split(form.command))
+        return Process(self.rig, self.name, *command, is_watched=is_watched)
+
+    def to_end(self, volume: Path, form: Form) -> tuple[int, str]:
+        process = self.start(volume, form, is_watched=False)
+        process.wait(BOUND_SECONDS)
+        process.kill()
+        return process.returncode, process.log.read_text()
+
+    def listens(self, port: int) -> bool:
+        with socket.socket() as probe:
+            return probe.connect_ex((self.address, port)) == 0
+
+    @contextlib.contextmanager
+    def running(self, volume: Path, form: Form) -> Iterator[Process]:
+        """Ends with kill -9."""
+        process = self.start(volume, form)
+        self.rig.until(f"the port of {form.command}", lambda: self.listens(form.port))
+        yield process
+        process.kill()
+        self.rig.until("the end of the node", lambda: not self.listens(form.port))
+
+    def shell(self, volume: Path, form: Form, line: str) -> subprocess.CompletedProcess[str]:
+        return subprocess.run(self.inside(volume, form, "/bin/sh", "-c", line), text=True, stdin=subprocess.DEVNULL,
+                              capture_output=True, timeout=BOUND_SECONDS)
+
+    def clients(self, form: Form) -> Callable[..., Any]:
+        return lambda db=0: redis.Redis(self.address, form.port, db, form.password, socket_timeout=BOUND_SECONDS)
+
+
+def write_keys(client: Any, prefix: str) -> None:
+    client.set(f"{prefix}:bytes", bytes(range(256)))
+    client.set(f"{prefix}:expiring", "x", ex=86_400)
+    client.hset(f"{prefix}:hash", mapping={f"field{n}": n for n in range(600)})
+    client.rpush(f"{prefix}:list", *range(1000))
+    client.lpop(f"{prefix}:list")
+    client.sadd(f"{prefix}:set", "a", "b", 3)
+    client.zadd(f"{prefix}:scores", {"a": 1.5, "b": -2})
+    client.xadd(f"{prefix}:stream", {"job": 1})
+    client.xgroup_create(f"{prefix}:stream", "workers", 0)
+    client.xreadgroup("workers", "one", {f"{prefix}:stream": ">"})
+    client.pipeline().incr("counter").delete(f"{prefix}:set").sadd(f"{prefix}:set", "c").execute()
+
+
+def keys_of(clients: Callable[..., Any]) -> dict[object, object]:
+    """Reads with plain commands, so it shares no code with the importer's own comparison."""
+    found: dict[object, object] = {}
+    for database in 0, 3:
+        client = clients(db=database)
+        readers = {b"string": client.get, b"hash": client.hgetall, b"set": client.smembers,
+                   b"list": lambda key: client.lrange(key, 0, -1), b"zset": lambda key: client.zrange(key, 0, -1, withscores=True),
+                   b"stream": lambda key: (client.xrange(key), client.xpending(key, "workers"))}
+        keys = set(client.scan_iter(count=10_000))
+        bulk = sorted(key for key in keys if key.startswith(b"bulk:"))
+        for first in range(0, len(bulk), 5000):
+            found |= zip(bulk[first:first + 5000], client.mget(bulk[first:first + 5000]))
+        for key in keys.difference(bulk):
+            found[database, key] = readers[client.type(key)](key), client.execute_command("PEXPIRETIME", key)
+    return found | {"function": clients(db=0).execute_command("FCALL", "answer", 0)}
+
+
+class Volume:
+    def __init__(self, rig: Rig, name: str, form: Form, bulk_keys: int = 0) -> None:
+        self.node = Node(rig, name, "--appendonly", "yes" if form.kind == "aof" else "no")
+        self.path = self.node.directory
+        self.path.mkdir()
+        self.program = {"redis 7.0": "/usr/bin/redis-server", "redis 8.8": peer("redis", "redis-server"),
+                        "valkey": peer("valkey", "valkey-server")}[form.server]
+        assert form.server.replace("redis ", "v=") in run(self.program, "--version").lower(), f"{self.program} is not {form.server}"
+        with self.in_redis():
+            client: Any = self.node.client()
+            client.execute_command("FUNCTION", "LOAD", "#!lua name=lib\nredis.register_function('answer', function() return 42 end)")
+            write_keys(client, "early")
+            for first in range(0, bulk_keys, 5000):
+                client.mset({f"bulk:{n}": f"{n:0100}" for n in range(first, first + 5000)})
+            if form.kind == "aof":
+                client.save()  # An outdated dump, which Redis ignores.
+                client.bgrewriteaof()
+                rig.until("the rewrite", lambda: not client.info("persistence")["aof_rewrite_in_progress"])
+            write_keys(client, "late")
+            write_keys(self.node.client(db=3), "other")
+            self.keys = keys_of(self.node.client)
+            if form.kind == "rdb":
+                client.save()
+        run("chown", "-R", REDIS_USER, self.path)
+        run("chmod", "-R", "go=", *self.path.iterdir())
+        self.files = {file: file.read_bytes() for file in self.path.rglob("*") if file.is_file()}
+
+    @contextlib.contextmanager
+    def in_redis(self) -> Iterator[None]:
+        self.node.start("--save", "", program=[self.program])
+        self.node.await_reply()
+        yield
+        self.node.process.stop()
+
+    def expect_untouched(self) -> None:
+        assert all(file.read_bytes() == content for file, content in self.files.items()), "a file of Redis has changed"
+        with self.in_redis():
+            assert keys_of(self.node.client) == self.keys, "Redis has other keys afterwards"
+
+
+def check_forms(rig: Rig, host: Host) -> None:
+    for number, form in enumerate(FORMS):
+        volume = Volume(rig, f"volume{number}", form)
+        with host.running(volume.path, form) as process:
+            health = host.shell(volume.path, form, form.health_check)
+            assert (health.returncode, health.stdout) == (0, "1\n" if "incr" in form.health_check else "PONG\n"), health
+            assert keys_of(host.clients(form)) == volume.keys, f"other keys after {form.command}"
+            assert host.clients(form)().info("server")["redis_mode"] == "standalone"
+            if form.password:
+                assert first_reply(host, form).startswith("-NOAUTH"), f"{form.command} needs no password"
+            assert ("nothing is evicted" in process.log.read_text()) == ("allkeys-lru" in form.command)
+        assert host.shell(volume.path, form, form.health_check).returncode != 0, "a stopped node is healthy"
+        volume.expect_untouched()
+        print(f"ok: {form.server}, {form.kind}: {form.command}")
+
+
+def first_reply(host: Host, form: Form) -> str:
+    with socket.create_connection((host.address, form.port), BOUND_SECONDS) as client:
+        client.sendall(b"DBSIZE\r\n")
+        return client.recv(4096).decode()
+
+
+def check_first_start(rig: Rig, host: Host) -> None:
+    form = FORMS[0]
+    volume = Volume(rig, "large", form, BULK_KEYS)
+    staging, marker = volume.path / "import.partial", volume.path / "IMPORTED"
+
+    def has_some_keys() -> bool:
+        return subprocess.run(["grep", "-rqsF", "bulk:", staging / "log"]).returncode == 0
+
+    for moment, condition, pause in ("start", staging.exists, 0.01), ("middle", has_some_keys, 0.05), ("end", marker.exists, 0.001):
+        process = host.start(volume.path, form)
+        rig.until(f"the import's {moment}", condition, pause)
+        assert not host.listens(form.port), "the port is open during the import"
+        process.kill()
+        assert marker.exists() == (moment == "end"), f"the kill has missed the import's {moment}"
+    client = host.clients(form)
+    with host.running(volume.path, form):
+        assert keys_of(client) == volume.keys, "other keys after the kills"
+        client().set("counter", "new")
+    with host.running(volume.path, form) as process:
+        assert client().get("counter") == b"new", "a second start has imported again"
+        client().flushall()
+        os.killpg(process.pid, signal.SIGTERM)
+        process.finish()
+    with host.running(volume.path, form):
+        assert client().dbsize() == 0, "a start after FLUSHALL has imported again"
+    volume.expect_untouched()
+    print("ok: three kills during the first start, a second start, and one after FLUSHALL")
+
+
+def check_access(rig: Rig, host: Host) -> None:
+    own_user = host.image.config["User"]
+    code, output = host.to_end(Volume(rig, "foreign", FORMS[0]).path, FORMS[0]._replace(user=own_user))
+    assert code == 1 and f'user: "{REDIS_USER}"' in output, output
+    print("ok: a volume of another user ends the node with advice")
+
+    volume, form = new_volume(rig, host, "new"), Form("", "", "redis-server", "redis-cli ping", {}, None)
+    with host.running(volume, form):
+        reply = first_reply(host, form)
+        assert reply.startswith("-DENIED") and "HEARTWOOD_PROTECTED_MODE=no" in reply, reply
+        print("ok: without a password and the variable, another address is refused")
+        seconds = statistics.median(cpu_seconds(lambda: host.shell(volume, form, form.health_check)) for _ in range(5))
+    print(f"a health check takes {seconds:.2f} s of CPU time")
+    expect_speed(seconds < MAX_HEALTH_CHECK_SECONDS, "a health check takes too much CPU time")
+
+    form = Form("", "", shlex.join(host.image.config["Cmd"]), "", OPEN, None, own_user)
+    with host.running(new_volume(rig, host, "default"), form):
+        assert host.clients(form)().info("server")["redis_mode"] == "cluster"
+    print("ok: the default command is still heartwood server")
+
+
+def new_volume(rig: Rig, host: Host, name: str) -> Path:
+    run("cp", "-a", host.image.root / "data", rig.directory / name)
+    return rig.directory / name
+
+
+def cpu_seconds(health_check: Callable[[], subprocess.CompletedProcess[str]]) -> float:
+    before = resource.getrusage(resource.RUSAGE_CHILDREN)
+    assert health_check().stdout == "PONG\n"
+    after = resource.getrusage(resource.RUSAGE_CHILDREN)
+    return after.ru_utime + after.ru_stime - before.ru_utime - before.ru_stime
+
+
+def check_growth(rig: Rig, hosts: list[Host]) -> None:
+    """The steps of docs/drop-in.md."""
+    form = Form("redis 8.8", "rdb", f"redis-server --requirepass {PASSWORD}", "")
+    volume = Volume(rig, "grown", form)
+    with hosts[0].running(volume.path, form):
+        hosts[0].clients(form)().set("counter", 7)
+        keys = keys_of(hosts[0].clients(form))
+    form = form._replace(environment={"HEARTWOOD_DIR": "/data", "HEARTWOOD_CLUSTER_ID": "shop", "HEARTWOOD_PEER_INSECURE": "yes",
+                                      "HEARTWOOD_CLUSTER_PEERS": "node-1:6381 node-2:6381 node-3:6381"})
+    code, output = hosts[0].to_end(volume.path, form._replace(command="recover --if-needed --new-cluster-id shop --yes"))
+    assert code == 0, output
+    volumes = [volume.path, *(new_volume(rig, host, host.name) for host in hosts[1:])]
+    processes = [host.start(path, form) for host, path in zip(hosts, volumes)]
+
+    def holds(condition: Callable[[], bool]) -> Callable[[], bool]:
+        def attempt() -> bool:
+            with contextlib.suppress(redis.RedisError):
+                return condition()
+            return False
+        return attempt
+
+    first = hosts[0].clients(form)()
+    rig.until("three voters", holds(lambda: str(first.execute_command("RAFT", "MEMBERS")).count("voter") == 3), 0.5)
+    processes[0].kill()
+    rig.until("the keys without the first node", holds(lambda: keys_of(hosts[2].clients(form)) == keys), 0.5)
+    assert hosts[1].clients(form)().incr("counter") == 8
+    print("ok: the node has grown into a cluster, which outlives it")
+
+
+def drop_in(rig: Rig) -> None:
+    parts = ["forms", "first-start", "access", "growth"]
+    rig.option("packages", None, "what heartwood dist --out has written; default: a new image", nargs="?")
+    rig.option("--parts", parts, "what to check", choices=parts)
+    options = rig.parse(runs_heartwood=False)
+    require_linux(as_root=True)
+    require("ip", "unshare", "nsenter", "chroot", "/usr/bin/redis-server")
+    if not network.is_isolated():
+        if not options.packages:
+            run(*rig.heartwood, "dist", "--only", "image", "--out", rig.directory, is_shown=True)
+        network.run_isolated(rig, "drop-in", options.packages or rig.directory, "--parts", *options.parts)
+        return
+    os.umask(0o022)
+    network.create_network("10.77.0.1")
+    image = Image(rig, Path(options.packages))
+    hosts = [Host(rig, image, number) for number in (1, 2, 3)]
+    for part, check in ("forms", check_forms), ("first-start", check_first_start), ("access", check_access):
+        if part in options.parts:
+            check(rig, hosts[0])
+    if "growth" in options.parts:
+        check_growth(rig, hosts)

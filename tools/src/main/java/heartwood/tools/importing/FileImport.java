@@ -1,0 +1,35 @@
+package heartwood.tools.importing;
+
+import heartwood.tools.client.ClientOptions;
+import heartwood.tools.client.RetryingClient;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.util.List;
+
+/**
+ * Imports a file into an empty node that the caller discards after a failure. Immutable.
+ *
+ * @param file an RDB file, an append-only file or a manifest
+ * @param loadsTruncated whether to leave out an incomplete command at the end, as Redis does
+ */
+public record FileImport(Path file, boolean loadsTruncated, boolean skipsUnsupported) {
+  /**
+   * @param spool where a gzipped file is unpacked
+   * @param out receives the report
+   */
+  public void run(ClientOptions node, Path spool, PrintWriter out) throws IOException {
+    Settings settings = Settings.ofNewImport(skipsUnsupported, spool, out);
+    try (RetryingClient cluster = RetryingClient.connect(List.of(node.withName(Settings.NAME)));
+        FileSource source = new FileSource(file, loadsTruncated, cluster, settings)) {
+      SourceCheck check = new SourceCheck(settings, cluster);
+      source.check(check);
+      check.requireImportable();
+      BatchWriter writer = BatchWriter.open(cluster, settings, source.name(), source.shardCount());
+      Unsupported unsupported = new Unsupported(settings, writer);
+      source.copy(writer, unsupported);
+      writer.end();
+      unsupported.reportCount();
+    }
+  }
+}

@@ -1,0 +1,197 @@
+package heartwood.tools.node;
+
+import heartwood.server.ServerNode;
+import heartwood.server.config.ConfigFile;
+import heartwood.server.config.Directives;
+import heartwood.server.config.ListenAddress;
+import heartwood.server.config.RedisCommandLine;
+import heartwood.server.config.ServerConfig;
+import heartwood.server.directory.RedisFiles;
+import heartwood.storage.Directories;
+import heartwood.storage.DirectoryLock;
+import heartwood.tools.client.ClientOptions;
+import heartwood.tools.console.Failure;
+import heartwood.tools.importing.FileImport;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.UUID;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Gives a new node the data of the Redis whose directory it takes over. Confined to one thread.
+ *
+ * <p>A private node imports into {@code dir/import.partial}. So no client, and no other command of
+ * Heartwood, ever sees a part of the data. The marker {@link RedisFiles#IMPORTED} is the commit.
+ *
+ * <pre>
+ *   marker   dir/log   a start
+ *   no       no        imports from the beginning, if Redis has left a file
+ *   no       yes       imports nothing, because the node has data of its own
+ *   yes      no        moves state and log up from import.partial; refuses if they are not there
+ *   yes      yes       imports nothing; refuses if Redis has written its files since
+ * </pre>
+ */
+final class FirstImport {
+  private static final Logger logger = LoggerFactory.getLogger(FirstImport.class);
+
+  static final String STAGING = "import.partial";
+
+  private final RedisCommandLine redis;
+  private final RedisVolume volume;
+  private final Path directory;
+  private final Path staging;
+  private final Path marker;
+
+  FirstImport(RedisCommandLine redis) {
+    this.redis = redis;
+    volume = new RedisVolume(redis);
+    directory = redis.directory();
+    staging = directory.resolve(STAGING);
+    marker = directory.resolve(RedisFiles.IMPORTED);
+  }
+
+  /** Returns when the node may start. */
+  void run() throws IOException {
+    Path log = directory.resolve("log");
+    for (Path folder : List.of(directory, log, staging)) {
+      RedisVolume.require(Files.notExists(folder) || Files.isWritable(folder), "write to", folder);
+    }
+    if (Files.exists(log)
+        && Files.notExists(directory.resolve("state"))
+        && !Files.exists(log.resolve(DirectoryLock.FILE_NAME))) {
+      throw Failure.failed(log + " is not a node's log, but the node needs that name. Rename it.");
+    }
+    if (Files.exists(staging)) {
+      withStaging(() -> {}); // Finishes or discards what a crash has left.
+    }
+    if (Files.exists(marker)) {
+      requireUnchanged();
+    } else if (Files.exists(log)) {
+      for (Path file : volume.files()) {
+        logger.warn(
+            "file of Redis is not imported, because the node has data of its own; see heartwood import file=\"{}\"",
+            file);
+      }
+    } else {
+      maybeImport();
+    }
+  }
+
+  private void requireUnchanged() throws IOException {
+    if (Files.notExists(directory.resolve("log"))) {
+      throw Failure.failed(
+          "the node's data is missing from %s, and Redis' files lack all writes since their import. Restore a backup, or delete %s to import them again."
+              .formatted(directory, marker));
+    }
+    List<String> imported = Files.readAllLines(marker);
+    for (Path file : volume.files()) {
+      if (!imported.contains(volume.fingerprint(file))) {
+        throw Failure.failed(
+            "%s has changed since the import, so Redis and this node may both have writes that the other lacks. To keep the node's data, move Redis' files away. To import them instead, move log, state and %s out of %s."
+                .formatted(file, RedisFiles.IMPORTED, directory));
+      }
+    }
+  }
+
+  private void maybeImport() throws IOException {
+    List<String> fingerprints = fingerprints();
+    Path source = volume.source();
+    if (source == null) {
+      return;
+    }
+    if (!ListenAddress.isAlone(redis.config())) {
+      throw Failure.failed(
+          "only a single node can import %s. Start it without cluster-peers and cluster-members first, or move the file away."
+              .formatted(source));
+    }
+    ServerNode.requireStartable(redis.config()); // Reports the usual mistakes before the long wait.
+    logger.info("importing the data of Redis before the ports open file=\"{}\"", source);
+    Directories.create(staging);
+    withStaging(
+        () -> {
+          copy(source);
+          if (!fingerprints().equals(fingerprints)) {
+            throw Failure.failed(source + " has changed during the import. Stop Redis first.");
+          }
+          ConfigFile.replace(marker, fingerprints);
+        });
+    logger.info("import finished file=\"{}\"", source);
+    System.gc(); // Collects the private node now, while no client waits.
+  }
+
+  private List<String> fingerprints() throws IOException {
+    List<String> lines = new ArrayList<>();
+    for (Path file : volume.files()) {
+      lines.add(volume.fingerprint(file));
+    }
+    return lines;
+  }
+
+  private interface Work {
+    void run() throws IOException;
+  }
+
+  /** Does the work under the folder's lock. Then keeps the folder's data only if it is complete. */
+  private void withStaging(Work work) throws IOException {
+    DirectoryLock lock = DirectoryLock.acquire(staging);
+    try (lock) {
+      try {
+        work.run();
+      } finally {
+        if (Files.exists(marker) && Files.exists(staging.resolve("log"))) {
+          moveUp();
+        }
+        Directories.delete(staging);
+      }
+    }
+  }
+
+  /** The log comes last, because a directory with a log counts as a node's. */
+  private void moveUp() {
+    if (Files.exists(directory.resolve("log"))) {
+      Directories.delete(marker); // heartwood server has created other data since the crash.
+      return;
+    }
+    for (String name : List.of("state", "log")) {
+      if (Files.exists(staging.resolve(name))) {
+        Directories.rename(staging.resolve(name), directory.resolve(name));
+        Directories.sync(staging);
+      }
+    }
+  }
+
+  private void copy(Path source) throws IOException {
+    String password = UUID.randomUUID().toString();
+    ServerConfig config = redis.configForImport(staging, password);
+    StringWriter report = new StringWriter();
+    // An operator, or a script that waits for "ready", would take this node for the real one.
+    LogSettings.applyLevel(config.with(Directives.LOGLEVEL, "warning"));
+    try (ServerNode node = ServerNode.start(config, null)) {
+      boolean mayBeTruncated = redis.isAppendOnly() && redis.loadsTruncated();
+      new FileImport(source, mayBeTruncated, redis.skipsUnsupported())
+          .run(
+              ClientOptions.of("127.0.0.1", node.port()).withLogin("", password),
+              staging.resolve("spool"),
+              new PrintWriter(report));
+    } finally {
+      LogSettings.applyLevel(config);
+      log(report.toString());
+    }
+  }
+
+  private static void log(String report) {
+    for (String line : report.lines().toList()) {
+      if (line.matches("(Warning|Skipped|\\s).*")) {
+        logger.warn("import warning text=\"{}\"", line.strip());
+      } else {
+        logger.info("import report text=\"{}\"", line);
+      }
+    }
+  }
+}

@@ -1,0 +1,55 @@
+package heartwood.tools.node;
+
+import static java.util.Objects.requireNonNull;
+
+import heartwood.server.config.ConfigException;
+import heartwood.server.config.RedisCommandLine;
+import heartwood.server.config.ServerConfig;
+import java.io.IOException;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+
+/**
+ * {@code heartwood redis-server}: a {@link ServerCommand} that reads Redis' command line, and
+ * begins with Redis' data. Confined to the main thread.
+ */
+@Command(
+    name = "redis-server",
+    description = "Runs one node in place of a Redis: with its flags, its files and its data.",
+    customSynopsis = "heartwood redis-server [CONFIG] [--directive value …]…")
+public final class RedisServerCommand extends ServerCommand {
+  private @Nullable RedisCommandLine redis;
+
+  public RedisServerCommand(List<String> arguments) {
+    super(arguments);
+  }
+
+  @Override
+  ServerConfig read(List<String> words, Consumer<String> onRemark) throws ConfigException {
+    redis = new RedisCommandLine(words, System.getenv(), onRemark);
+    return redis.config();
+  }
+
+  @Override
+  void prepareData() throws IOException {
+    new FirstImport(requireNonNull(redis)).run();
+  }
+
+  @Override
+  void printHelp() {
+    System.out.print(
+        """
+        Usage: heartwood redis-server [CONFIG] [--directive value …]…
+        Runs one node in place of a Redis. It takes Redis' flags and redis.conf, and has Redis' defaults:
+        port 6379 on all addresses, the working directory as dir, and cluster-enabled no.
+        Its first start imports the RDB file or append-only file that Redis would load.
+
+          --skip-unsupported   Import without the data that Heartwood cannot hold, and log what that is.
+
+        Without a password, it refuses other machines, unless HEARTWOOD_PROTECTED_MODE=no is set.
+        heartwood server --help lists all directives.
+        """);
+  }
+}

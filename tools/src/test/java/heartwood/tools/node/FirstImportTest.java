@@ -1,0 +1,118 @@
+package heartwood.tools.node;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import heartwood.server.ServerNode;
+import heartwood.server.config.ConfigException;
+import heartwood.server.config.Directives;
+import heartwood.server.config.RedisCommandLine;
+import heartwood.server.config.ServerConfig;
+import heartwood.testsupport.SingleNode;
+import heartwood.tools.client.ClientOptions;
+import heartwood.tools.client.RedisClient;
+import heartwood.tools.client.Words;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
+
+@Tag("slow")
+@Isolated("changes the log level of the process")
+class FirstImportTest {
+  /** An RDB file without a checksum, in which k is "dump". */
+  private static final String DUMP = "REDIS0009\0\1k\4dump\377\0\0\0\0\0\0\0\0";
+
+  private static final String APPEND = "*3\r\n$6\r\nAPPEND\r\n$1\r\nk\r\n$1\r\nx\r\n";
+
+  private final Path directory;
+
+  FirstImportTest(@TempDir Path directory) {
+    this.directory = directory;
+  }
+
+  @Test
+  void importsOnceAndKeepsTheDumpOfRedis() throws Exception {
+    write("dump.rdb", DUMP);
+    write(FirstImport.STAGING + "/log/left-by-a-crash", "");
+
+    assertThat(run("GET k", "FLUSHALL")).containsExactly("dump", "OK");
+    assertThat(run("GET k", "SAVE", "SAVE")).containsExactly("", "OK", "OK");
+
+    assertThat(directory.resolve("dump.rdb.before-heartwood")).content(ISO_8859_1).isEqualTo(DUMP);
+    assertThat(directory.resolve(FirstImport.STAGING)).doesNotExist();
+    prepare(); // The node's own dump is no change by Redis.
+    write("appendonly.aof", APPEND);
+    assertThatThrownBy(this::prepare).hasMessageContaining("has changed since the import");
+  }
+
+  @Test
+  void finishesAnInterruptedMoveButDoesNotReplaceLostData() throws Exception {
+    write("dump.rdb", DUMP);
+    write("appendonly.aof", APPEND + APPEND + "*1\r\n$5\r\nMULTI\r\n" + APPEND + "*1\r\n$4\r\nEX");
+    prepare("--appendonly", "yes");
+    Path staging = Files.createDirectory(directory.resolve(FirstImport.STAGING));
+    Files.move(directory.resolve("log"), staging.resolve("log"));
+
+    assertThat(run("GET k")).containsExactly("xx");
+
+    Files.move(directory.resolve("log"), directory.resolve("lost"));
+    assertThatThrownBy(this::prepare).hasMessageContaining("data is missing");
+  }
+
+  @Test
+  void aNodeWithDataOfItsOwnImportsNothing() throws Exception {
+    run();
+    write("dump.rdb", DUMP);
+
+    assertThat(run("GET k")).containsExactly("");
+  }
+
+  @Test
+  void aFailedImportLeavesOnlyTheFileOfRedis() throws IOException {
+    write("appendonly.aof", APPEND + "*3\r\n");
+
+    assertThatThrownBy(() -> prepare("--appendonly", "yes", "--aof-load-truncated", "no"))
+        .hasMessageContaining("truncated");
+    assertThatThrownBy(this::prepare).hasMessageContaining("start once with --appendonly yes");
+    assertThatThrownBy(() -> prepare("--appendonly", "yes", "--cluster-peers", "127.0.0.1:1"))
+        .hasMessageContaining("only a single node");
+    assertThat(directory.toFile().list()).containsExactly("appendonly.aof");
+  }
+
+  private void write(String name, String bytes) throws IOException {
+    Files.createDirectories(directory.resolve(name).resolveSibling(""));
+    Files.writeString(directory.resolve(name), bytes, ISO_8859_1);
+  }
+
+  private ServerConfig prepare(String... more) throws ConfigException, IOException {
+    List<String> flags = SingleNode.flags(directory, more);
+    flags.addAll(List.of("--unixsocket", "s")); // With port 0, there is no TCP.
+    RedisCommandLine redis = new RedisCommandLine(flags, Map.of(), remark -> {});
+    new FirstImport(redis).run();
+    return redis.config();
+  }
+
+  /** Starts the node, and returns its replies. */
+  private List<String> run(String... commands) throws ConfigException, IOException {
+    ServerConfig config = prepare().with(Directives.BIND, List.of("127.0.0.1"));
+    List<String> replies = new ArrayList<>();
+    try (ServerNode node = ServerNode.start(config, null);
+        RedisClient client =
+            new RedisClient(
+                ClientOptions.of("127.0.0.1", node.port()).withTimeout(Duration.ofMinutes(2)))) {
+      for (String command : commands) {
+        replies.add(Words.textOrEmpty(client.call(command.split(" ", -1))));
+      }
+    }
+    return replies;
+  }
+}
