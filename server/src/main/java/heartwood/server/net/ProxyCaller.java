@@ -61,8 +61,8 @@ public final class ProxyCaller {
     this.replies = replies;
     this.sockets = sockets;
     this.tls = tls;
-    InetAddress bound =
-        BindAddress.parse(config.get(Directives.BIND).get(0)).resolve(0).getAddress();
+    String first = config.get(Directives.BIND).stream().findFirst().orElse("*"); // None: no TCP.
+    InetAddress bound = BindAddress.parse(first).resolve(0).getAddress();
     InetAddress loopback = bound instanceof Inet6Address ? NetUtil.LOCALHOST6 : NetUtil.LOCALHOST4;
     this.address = bound == null || bound.isAnyLocalAddress() ? loopback : bound;
     this.port = port;

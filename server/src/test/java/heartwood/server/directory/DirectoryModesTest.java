@@ -53,6 +53,16 @@ class DirectoryModesTest {
     assertThat(readableByOthers(data)).containsExactly(data, mine);
   }
 
+  @Test
+  void stickyDirectoryKeepsItsPermissions() throws Exception {
+    set(Files.createDirectories(data.resolve("log")), "rwxr-xr-x");
+    Files.setAttribute(data, "unix:mode", 01777);
+
+    DirectoryModes.tighten(data);
+
+    assertThat(readableByOthers(data)).containsExactly(data);
+  }
+
   private static List<Path> readableByOthers(Path directory) throws IOException {
     List<Path> found = new ArrayList<>();
     for (Path path : all(directory)) {

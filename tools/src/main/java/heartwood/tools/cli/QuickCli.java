@@ -1,25 +1,17 @@
 package heartwood.tools.cli;
 
-import heartwood.resp.ProtocolException;
 import heartwood.resp.Reply;
-import heartwood.resp.netty.ReplyDecoder;
-import heartwood.resp.netty.RequestEncoder;
 import heartwood.tools.client.ClientOptions;
 import heartwood.tools.client.Words;
 import heartwood.tools.console.ExitCode;
 import heartwood.tools.console.Failure;
 import heartwood.tools.console.Terminals;
-import io.netty.buffer.ByteBuf;
-import io.netty.buffer.Unpooled;
-import io.netty.util.internal.logging.InternalLoggerFactory;
-import io.netty.util.internal.logging.JdkLoggerFactory;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnixDomainSocketAddress;
-import java.nio.channels.SocketChannel;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -27,9 +19,9 @@ import java.util.Set;
 
 /**
  * {@code heartwood redis-cli} for one command, as a health check sends it every few seconds. Most
- * of the CPU time of {@link CliCommand} goes into starting picocli and the log, so this class does
- * without them. The launcher runs it first, and runs that class if the command line needs more.
- * Confined to one thread.
+ * of the CPU time of {@link CliCommand} goes into starting picocli, Netty and the log, so this
+ * class does without them. The launcher runs it first, and runs that class if the command line
+ * needs more. Confined to one thread.
  */
 public final class QuickCli {
   /** The exit code that asks the launcher for {@code heartwood cli}. Nothing was sent then. */
@@ -40,15 +32,11 @@ public final class QuickCli {
   private static final Set<String> WITH_VALUE =
       Set.of("-h", "-p", "-s", "-a", "--user", "-n", "-u");
 
-  /** These have more than one reply. */
-  private static final Set<String> ENDLESS =
-      Set.of("subscribe", "psubscribe", "ssubscribe", "monitor");
-
-  private static final int READ_BYTES = 16 << 10;
+  /** These have more than one reply, or may switch to RESP3. */
+  private static final Set<String> FOR_FULL_CLI =
+      Set.of("subscribe", "psubscribe", "ssubscribe", "monitor", "hello");
 
   private final Map<String, String> options = new HashMap<>();
-  private final ReplyDecoder decoder = new ReplyDecoder();
-  private final ByteBuf arrived = Unpooled.buffer();
   private final PrintStream out;
   private final PrintStream err;
 
@@ -58,7 +46,6 @@ public final class QuickCli {
   }
 
   public static void main(String[] arguments) {
-    InternalLoggerFactory.setDefaultFactory(JdkLoggerFactory.INSTANCE); // Not Logback.
     int exitCode = new QuickCli(System.out, System.err).run(List.of(arguments));
     System.out.flush();
     System.exit(exitCode);
@@ -78,7 +65,7 @@ public final class QuickCli {
       }
     }
     List<byte[]> command = Words.of(arguments.subList(at, arguments.size()).toArray());
-    if (command.isEmpty() || ENDLESS.contains(Words.name(command))) {
+    if (command.isEmpty() || FOR_FULL_CLI.contains(Words.name(command))) {
       return NEEDS_FULL_CLI;
     }
     ClientOptions server;
@@ -109,23 +96,23 @@ public final class QuickCli {
 
   private int send(ClientOptions server, List<byte[]> command) {
     String socket = options.get("-s");
-    try (SocketChannel channel =
-        SocketChannel.open(
+    try (PlainConnection connection =
+        new PlainConnection(
             socket == null
                 ? new InetSocketAddress(InetAddress.getByName(server.host()), server.port())
                 : UnixDomainSocketAddress.of(socket))) {
       if (!server.password().isEmpty()) {
         prepare(
-            channel,
+            connection,
             server.user().isEmpty()
                 ? Words.of("AUTH", server.password())
                 : Words.of("AUTH", server.user(), server.password()));
       }
-      if (server.database() != 0 && !prepare(channel, Words.of("SELECT", server.database()))) {
+      if (server.database() != 0 && !prepare(connection, Words.of("SELECT", server.database()))) {
         return ExitCode.FAILED; // The command would run in database 0.
       }
-      return print(call(channel, command));
-    } catch (IOException | ProtocolException e) {
+      return print(connection.call(command));
+    } catch (IOException e) {
       if (e instanceof EOFException && Words.name(command).equals("shutdown")) {
         return ExitCode.OK;
       }
@@ -136,28 +123,13 @@ public final class QuickCli {
   }
 
   /** Returns whether the command has succeeded. */
-  private boolean prepare(SocketChannel channel, List<byte[]> command) throws IOException {
-    String error = Words.error(call(channel, command));
+  private boolean prepare(PlainConnection connection, List<byte[]> command) throws IOException {
+    String error = Words.error(connection.call(command));
     if (error != null) {
       err.writeBytes(command.get(0));
       err.println(" failed: " + error);
     }
     return error == null;
-  }
-
-  private Reply call(SocketChannel channel, List<byte[]> command) throws IOException {
-    ByteBuf request = Unpooled.buffer();
-    RequestEncoder.encode(request, command);
-    while (request.isReadable()) {
-      request.readBytes(channel, request.readableBytes());
-    }
-    Reply reply;
-    while ((reply = decoder.decode(arrived)) == null) {
-      if (arrived.discardReadBytes().writeBytes(channel, READ_BYTES) < 0) {
-        throw new EOFException("Server closed the connection");
-      }
-    }
-    return reply;
   }
 
   /** As in redis-cli, an error reply changes the exit code only with {@code -e}. */

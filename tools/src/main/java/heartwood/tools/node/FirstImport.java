@@ -9,6 +9,7 @@ import heartwood.server.config.ServerConfig;
 import heartwood.server.directory.RedisFiles;
 import heartwood.storage.Directories;
 import heartwood.storage.DirectoryLock;
+import heartwood.storage.StorageException;
 import heartwood.tools.client.ClientOptions;
 import heartwood.tools.console.Failure;
 import heartwood.tools.importing.FileImport;
@@ -139,7 +140,12 @@ final class FirstImport {
 
   /** Does the work under the folder's lock. Then keeps the folder's data only if it is complete. */
   private void withStaging(Work work) throws IOException {
-    DirectoryLock lock = DirectoryLock.acquire(staging);
+    DirectoryLock lock;
+    try {
+      lock = DirectoryLock.acquire(staging);
+    } catch (StorageException.WrongDirectory e) {
+      throw Failure.failed(String.valueOf(e.getMessage()));
+    }
     try (lock) {
       try {
         work.run();

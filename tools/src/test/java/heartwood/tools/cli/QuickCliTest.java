@@ -30,6 +30,8 @@ class QuickCliTest {
       assertThat(run("-u redis://:a+b@127.0.0.1:" + node.port() + "/1 incr ping")).isEqualTo("0 1");
       assertThat(run(port + " -a a+b -n 99 incr ping")).startsWith("1 SELECT failed");
       assertThat(run(port + " -a a+b --no-raw get ping")).isEqualTo("0 \"1\"");
+      assertThat(run(port + " -a a+b set text \nü\r\n")).isEqualTo("0 OK");
+      assertThat(run(port + " -a a+b mget ping none text ping")).isEqualTo("0 1\n\n\nü\r\n\n1");
       assertThat(run(port + " -a wrong ping")).startsWith("0 AUTH failed").contains("NOAUTH");
       assertThat(run(port + " -a wrong -e ping")).startsWith("1 AUTH failed");
     }

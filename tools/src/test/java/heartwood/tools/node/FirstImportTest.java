@@ -9,10 +9,12 @@ import heartwood.server.config.ConfigException;
 import heartwood.server.config.Directives;
 import heartwood.server.config.RedisCommandLine;
 import heartwood.server.config.ServerConfig;
+import heartwood.storage.DirectoryLock;
 import heartwood.testsupport.SingleNode;
 import heartwood.tools.client.ClientOptions;
 import heartwood.tools.client.RedisClient;
 import heartwood.tools.client.Words;
+import heartwood.tools.console.Failure;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -70,7 +72,9 @@ class FirstImportTest {
 
   @Test
   void aNodeWithDataOfItsOwnImportsNothing() throws Exception {
-    run();
+    try (ServerNode withoutTcp = ServerNode.start(prepare(), null)) {
+      assertThat(withoutTcp.port()).isZero();
+    }
     write("dump.rdb", DUMP);
 
     assertThat(run("GET k")).containsExactly("");
@@ -86,6 +90,17 @@ class FirstImportTest {
     assertThatThrownBy(() -> prepare("--appendonly", "yes", "--cluster-peers", "127.0.0.1:1"))
         .hasMessageContaining("only a single node");
     assertThat(directory.toFile().list()).containsExactly("appendonly.aof");
+  }
+
+  @Test
+  void aSecondProcessLeavesARunningImportAlone() throws IOException {
+    write(FirstImport.STAGING + "/log/in-use", "");
+    DirectoryLock lock = DirectoryLock.acquire(directory.resolve(FirstImport.STAGING));
+
+    try (lock) {
+      assertThatThrownBy(this::prepare).isInstanceOf(Failure.class).hasMessageContaining("in use");
+    }
+    assertThat(directory.resolve(FirstImport.STAGING + "/log/in-use")).exists();
   }
 
   private void write(String name, String bytes) throws IOException {
