@@ -20,8 +20,8 @@ import java.util.List;
 
 /**
  * A RESP2 connection for {@link QuickCli}, over TCP or a Unix socket. It does not use the codec,
- * because loading Netty's buffers would double the CPU time of a health check. Confined to one
- * thread.
+ * because loading Netty's buffers would take half of the CPU time of a health check. Confined to
+ * one thread.
  */
 final class PlainConnection implements AutoCloseable {
   private static final byte[] LINE_END = {'\r', '\n'};
