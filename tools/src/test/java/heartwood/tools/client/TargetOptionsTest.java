@@ -34,6 +34,7 @@ class TargetOptionsTest {
           "certs",
           "recover",
           "server",
+          "redis-server",
           "verify",
           "completion");
 
