@@ -132,7 +132,7 @@ def waiting(rig: Rig) -> None:
     pipeline.execute()
     print("\n| % of a core, while nothing happens | without the clients | with them | difference |\n|---|---|---|---|")
     for title, commands in IDLE.items():
-        without, waits = (idle_percent(ours, each, options.seconds) for each in ([], commands))
+        without, waits = idle_percent(ours, [], options.seconds), idle_percent(ours, commands, options.seconds)
         print(f"| {title} | {without:.2f} | {waits:.2f} | {waits - without:.2f} |")
         verdicts.append(waits - without < MAX_IDLE_PERCENT)
     assert "not woken" not in ours.process.log.read_text(), "a client needed the safety net"
