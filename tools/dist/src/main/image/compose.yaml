@@ -1,6 +1,6 @@
 # Three Heartwood nodes on one machine:
 #
-#   docker load --input heartwood-@version@-image.tar
+#   docker load --input heartwood-@version@*-image.tar
 #   export REDISCLI_AUTH=a-long-random-password
 #   docker compose up --detach
 #   redis-cli -p 7101 SET user:1 alice      # or 7102, or 7103

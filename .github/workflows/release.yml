@@ -1,0 +1,65 @@
+name: Release
+
+on:
+  push:
+    tags: ["*"]
+
+permissions:
+  contents: read
+
+concurrency:
+  group: ${{ github.workflow }}-${{ github.ref }}
+
+env:
+  LANG: C.UTF-8
+
+jobs:
+  build:
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 45
+    strategy:
+      matrix:
+        # The image takes its Java and C library from the machine that builds it. The other files run on both.
+        include:
+          - os: ubuntu-24.04
+            parts: packages image
+          - os: ubuntu-24.04-arm
+            parts: image
+    container:
+      image: debian:bookworm
+      # The check of the image mounts it, and makes a network namespace.
+      options: --init --privileged
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - run: .ci/release/build "$GITHUB_REF_NAME" ${{ matrix.parts }}
+        env:
+          MAINTAINER: ${{ vars.MAINTAINER }}
+      - uses: actions/upload-artifact@v4
+        with:
+          name: release-${{ matrix.os }}
+          path: target/release
+          if-no-files-found: error
+
+  publish:
+    needs: build
+    runs-on: ubuntu-24.04
+    timeout-minutes: 30
+    permissions:
+      contents: write
+      packages: write
+    container:
+      image: debian:bookworm
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/download-artifact@v5
+        with:
+          path: target/release
+          merge-multiple: true
+      - run: .ci/release/publish "$GITHUB_REF_NAME" target/release
+        env:
+          GH_TOKEN: ${{ github.token }}
+          REGISTRY: ${{ vars.REGISTRY }}
