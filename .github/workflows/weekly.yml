@@ -22,6 +22,7 @@ jobs:
           - lettuce diff-copy differential redisson
           - undo-oracle search-model search-fuzz
           - frameworks applications init-sentinel search-clients
+          - connect shards release
           - backup standby reconnects false-alarm hot-undo
           - soak
           - steady
@@ -33,11 +34,10 @@ jobs:
     env:
       LANG: C.UTF-8
     steps:
-      - name: Install Git, Maven and the tools of the checks
+      - name: Install Git, Maven and the JDK
         run: |
           apt-get update
-          apt-get install -y --no-install-recommends bzip2 ca-certificates curl e2fsprogs gcc git libc6-dev maven openjdk-17-jdk-headless procps
-          apt-get install -y --no-install-recommends libnginx-mod-nchan python3-celery python3-rq ruby-sidekiq
+          apt-get install -y --no-install-recommends bzip2 ca-certificates curl git maven openjdk-17-jdk-headless procps
           git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - uses: actions/checkout@v5
         with:
