@@ -22,7 +22,7 @@ jobs:
           - lettuce diff-copy differential redisson
           - undo-oracle search-model search-fuzz
           - frameworks applications init-sentinel search-clients
-          - connect shards release
+          - connect shards drop-in release
           - backup standby reconnects false-alarm hot-undo
           - soak
           - steady

@@ -7,6 +7,6 @@ case ${1:-} in
   --help | --version) exec heartwood "$@" ;;
   --?* | *.conf) exec redis-server "$@" ${VALKEY_EXTRA_FLAGS:-} ;;
   redis-server | valkey-server) exec "$@" ${VALKEY_EXTRA_FLAGS:-} ;;
-  sh | bash | redis-* | valkey-* | heartwood | docker-entrypoint.sh | */*) exec "$@" ;;
+  sh | ash | bash | redis-* | valkey-* | heartwood | docker-entrypoint.sh | */*) exec "$@" ;;
   *) exec heartwood "$@" ;;
 esac

@@ -16,7 +16,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -68,6 +67,9 @@ public final class ConfigReader {
   /** If this is not null, the lines of files are only collected here. */
   private @Nullable List<Given> scanned;
 
+  /** Whether the input was written for a Redis that has run here. */
+  private boolean replacesRedis;
+
   private boolean lacksFile;
 
   /** An error of the system that may pass, unlike a wrong name or a missing permission. */
@@ -114,19 +116,21 @@ public final class ConfigReader {
   public static ServerConfig read(
       List<String> arguments, Map<String, String> environment, Consumer<String> onRemark)
       throws ConfigException {
-    return read(arguments, environment, onRemark, given -> false);
+    return read(arguments, environment, onRemark, null);
   }
 
   /**
-   * @param takes sees each Redis directive that this server lacks, and says if it has dealt with it
+   * @param takes sees each Redis directive that this server lacks, and says if it has dealt with
+   *     it; null unless the node replaces a Redis
    */
   static ServerConfig read(
       List<String> arguments,
       Map<String, String> environment,
       Consumer<String> onRemark,
-      Predicate<Given> takes)
+      @Nullable Predicate<Given> takes)
       throws ConfigException {
     ConfigReader reader = new ConfigReader();
+    reader.replacesRedis = takes != null;
     Path file = fileOf(arguments);
     if (file != null) {
       reader.file(file, null);
@@ -134,7 +138,7 @@ public final class ConfigReader {
     Environment.settings(environment).forEach(reader::variable);
     reader.flags(arguments.subList(file == null ? 0 : 1, arguments.size()));
     reader.maybeNameSelf(environment.getOrDefault("HOSTNAME", ""));
-    reader.foreign.removeIf(takes);
+    reader.foreign.removeIf(line -> takes != null && takes.test(line));
     reader.judgeForeign();
     if (!reader.mistakes.isEmpty()) {
       ConfigException refusal =
@@ -294,8 +298,9 @@ public final class ConfigReader {
     }
     if (files.isEmpty()) {
       // A copy of a Redis' file without its folders would lose the restrictions in them.
-      Path folder = file.toAbsolutePath().resolveSibling(words.get(1)).resolveSibling("");
-      if (scanned != null && !Files.isDirectory(folder)) {
+      Path base = replacesRedis ? redisDirectory() : file.resolveSibling("");
+      Path folder = base.toAbsolutePath().resolve(words.get(1)).resolveSibling("");
+      if ((scanned != null || replacesRedis) && !Files.isDirectory(folder)) {
         mistakes.add(place + ": the folder is missing. Copy its files here, or remove the line");
       } else {
         remarks.add(place + ": no file matches");
@@ -304,19 +309,26 @@ public final class ConfigReader {
     files.forEach(each -> file(each, place));
   }
 
+  /** Redis' working directory at the present line. Each {@code dir} changes it. */
+  private Path redisDirectory() {
+    if (scanned == null) {
+      return Path.of(config.isGiven(Directives.DIR) ? config.get(Directives.DIR) : "");
+    }
+    Path directory = open.get(0).resolveSibling(""); // Files from another machine lie together.
+    for (Given line : scanned) {
+      if (line.name().equals("dir")) {
+        directory = directory.resolve(String.join(" ", line.words()));
+      }
+    }
+    return directory;
+  }
+
   /**
-   * Redis takes a relative name from its working directory, which each {@code dir} changes. So a
-   * scan looks there first. Files from another machine lie together.
+   * Redis takes a relative name from its working directory, so a file of Redis looks there first.
    */
   private List<Path> includedFiles(Path file, String name) throws IOException {
-    if (scanned != null) {
-      Path directory = open.get(0).resolveSibling("");
-      for (Given line : scanned) {
-        if (line.name().equals("dir")) {
-          directory = directory.resolve(String.join(" ", line.words()));
-        }
-      }
-      List<Path> files = IncludePattern.files(directory, name);
+    if (scanned != null || replacesRedis) {
+      List<Path> files = IncludePattern.files(redisDirectory(), name);
       if (files.stream().anyMatch(Files::exists)) {
         return files;
       }

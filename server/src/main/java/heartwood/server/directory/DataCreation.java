@@ -42,6 +42,10 @@ final class DataCreation {
     }
     if (config.get(Directives.CLUSTER_JOIN)) {
       requireJoinable(config);
+    } else if (RedisFiles.areImported(directory)) {
+      throw new UnusableDirectoryException(
+          "dir %s: the node's data is missing, and Redis' files lack all writes since their import. If an import was interrupted, start heartwood redis-server again. Otherwise restore a backup into another directory, or delete %s to import Redis' files again."
+              .formatted(directory, RedisFiles.IMPORTED));
     } else if (ClusterIds.expected(config).isPresent()) {
       throw new UnusableDirectoryException(
           "dir "

@@ -21,7 +21,7 @@ public final class RedisFiles {
 
   /** Call it when a node starts without keys, because Redis would have loaded these files. */
   public static void warnAbout(Path directory) {
-    if (areImported(directory)) {
+    if (areImported(directory)) { // The keys were deleted since.
       return;
     }
     for (Path file : Directories.list(directory)) {

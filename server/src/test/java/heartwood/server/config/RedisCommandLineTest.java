@@ -61,6 +61,20 @@ class RedisCommandLineTest {
   }
 
   @Test
+  void anIncludedPasswordIsFoundBelowDirOrStopsTheStart(@TempDir Path directory)
+      throws ConfigException, IOException {
+    Path data = Files.createDirectory(directory.resolve("data"));
+    Path file = directory.resolve("redis.conf");
+    Files.write(file, List.of("dir " + data, "protected-mode no", "include auth/*.conf"));
+    assertThatThrownBy(() -> read(file.toString())).hasMessageContaining("folder is missing");
+
+    Path folder = Files.createDirectory(data.resolve("auth"));
+    Files.writeString(folder.resolve("a.conf"), "requirepass secret");
+
+    assertThat(read(file.toString()).config().get(Directives.REQUIREPASS)).isEqualTo("secret");
+  }
+
+  @Test
   void anEvictionPolicyIsAcceptedWithAWarning() throws ConfigException {
     read("--maxmemory", "256mb", "--maxmemory-policy", "allkeys-lru");
 

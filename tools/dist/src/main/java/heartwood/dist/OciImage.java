@@ -48,6 +48,7 @@ final class OciImage {
     }
     return tree.addLink(PROGRAMS + "/valkey-server", "redis-server")
         .addLink(PROGRAMS + "/valkey-cli", "redis-cli")
+        .addLink(PROGRAMS + "/ash", "/bin/sh")
         .addTree(HOME, installation)
         .addText(
             "etc/heartwood/heartwood.conf",

@@ -7,6 +7,7 @@ import heartwood.server.config.ListenAddress;
 import heartwood.server.config.RedisCommandLine;
 import heartwood.server.config.ServerConfig;
 import heartwood.server.directory.RedisFiles;
+import heartwood.server.export.NodeExports;
 import heartwood.storage.Directories;
 import heartwood.storage.DirectoryLock;
 import heartwood.storage.StorageException;
@@ -34,7 +35,7 @@ import org.slf4j.LoggerFactory;
  *   marker   dir/log   a start
  *   no       no        imports from the beginning, if Redis has left a file
  *   no       yes       imports nothing, because the node has data of its own
- *   yes      no        moves state and log up from import.partial; refuses if they are not there
+ *   yes      no        moves state and log up from import.partial; without them, the node refuses
  *   yes      yes       imports nothing; refuses if Redis has written its files since
  * </pre>
  */
@@ -81,15 +82,16 @@ final class FirstImport {
       }
     } else {
       maybeImport();
+      return;
+    }
+    if (Files.isReadable(redis.rdbFile()) && NodeExports.isOwn(redis.rdbFile())) {
+      logger.warn(
+          "dump of an earlier SAVE is not loaded, to restore it move log, state and IMPORTED away file=\"{}\"",
+          redis.rdbFile());
     }
   }
 
   private void requireUnchanged() throws IOException {
-    if (Files.notExists(directory.resolve("log"))) {
-      throw Failure.failed(
-          "the node's data is missing from %s, and Redis' files lack all writes since their import. Restore a backup, or delete %s to import them again."
-              .formatted(directory, marker));
-    }
     List<String> imported = Files.readAllLines(marker);
     for (Path file : volume.files()) {
       if (!imported.contains(volume.fingerprint(file))) {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import heartwood.server.ServerNode;
 import heartwood.server.config.ConfigException;
+import heartwood.server.config.ConfigReader;
 import heartwood.server.config.Directives;
 import heartwood.server.config.RedisCommandLine;
 import heartwood.server.config.ServerConfig;
@@ -67,7 +68,23 @@ class FirstImportTest {
     assertThat(run("GET k")).containsExactly("xx");
 
     Files.move(directory.resolve("log"), directory.resolve("lost"));
-    assertThatThrownBy(this::prepare).hasMessageContaining("data is missing");
+    assertThatThrownBy(this::run).hasMessageContaining("data is missing");
+    assertThatThrownBy(() -> ServerNode.start(ConfigReader.read(SingleNode.flags(directory)), null))
+        .hasMessageContaining("data is missing");
+    Files.move(directory.resolve("lost"), directory.resolve("log.recovered"));
+    assertThatThrownBy(this::run).hasMessageContaining("a recovery was interrupted");
+  }
+
+  @Test
+  void aSavedDumpIsRestoredOnceTheDataIsMovedAway() throws Exception {
+    run("SET k good", "SAVE", "SET k bad");
+    assertThat(run("GET k")).containsExactly("bad");
+
+    for (String name : List.of("log", "state")) {
+      Files.move(directory.resolve(name), directory.resolve("old-" + name));
+    }
+
+    assertThat(run("GET k")).containsExactly("good");
   }
 
   @Test

@@ -329,9 +329,7 @@ public final class CommandTable {
     byId[command.id()] = command;
   }
 
-  /**
-   * An argument as Redis prints it in errors: one character per byte, up to a limit or a zero byte.
-   */
+  /** An argument as Redis prints it in errors: up to a limit or a zero byte. */
   private static String shown(Request request, int argument, int maxBytes) {
     ByteArrayOutputStream text = new ByteArrayOutputStream();
     int length = Math.min(request.length(argument), maxBytes);

@@ -265,6 +265,7 @@ public enum Feature {
 
   /** The leader logs a factor for the size limit of history, from what history really stores. */
   MEASURED_HISTORY(7),
+
   /** HSCAN, SSCAN and ZSCAN return in one page what Redis would keep in a listpack. */
   SMALL_SCANS(7);
 
