@@ -267,7 +267,10 @@ public enum Feature {
   MEASURED_HISTORY(7),
 
   /** HSCAN, SSCAN and ZSCAN return in one page what Redis would keep in a listpack. */
-  SMALL_SCANS(7);
+  SMALL_SCANS(7),
+
+  /** An undo names the keys in which an earlier undo may have left no trace. */
+  UNDO_SEQUENCES(7);
 
   private final int since;
 

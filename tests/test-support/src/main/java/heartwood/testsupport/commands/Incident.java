@@ -101,6 +101,35 @@ public final class Incident {
     return new Write(write.millis, write.isBad, write.isScript, commands);
   }
 
+  /** A command that uses no other key. Its amounts often cancel, and its values return. */
+  public Command onOneKey(String key, long atMillis) {
+    millis = atMillis;
+    String step = pick("1", "-1");
+    boolean isOnOneUnit = seed % 3 == 1 && List.of("hash", "set", "zset").contains(type);
+    if (isOnOneUnit && random.nextInt(3) > 0) {
+      return switch (type) {
+        case "hash" ->
+            on("field", pick("HSET " + key + " a " + digit(), "HDEL " + key + " a"), "a");
+        case "set" -> on("member", pick("SADD ", "SREM ") + key + " a", "a");
+        default -> on("member", pick("ZADD " + key + " " + digit(), "ZREM " + key) + " a", "a");
+      };
+    }
+    return switch (isOnOneUnit ? 1 + random.nextInt(2) : random.nextInt(12)) {
+      case 0 -> whole("DEL " + key);
+      case 1 -> new Command("PEXPIREAT " + key + " " + expiry(), EXPIRY);
+      case 2 -> new Command("PERSIST " + key, EXPIRY);
+      case 3, 4, 5, 6 ->
+          switch (type) {
+            case "string" -> whole("INCRBY " + key + " " + step);
+            case "hash" -> on("field", "HINCRBY " + key + " a " + step, "a");
+            case "zset" -> on("member", "ZINCRBY " + key + " " + step + " a", "a");
+            case "json" -> on("member", "JSON.NUMINCRBY " + key + " $.a " + step, "$.a");
+            default -> change(key);
+          };
+      default -> change(key);
+    };
+  }
+
   private Command any() {
     int first = random.nextInt(3) * random.nextInt(2);
     String key = KEYS.get(first);

@@ -79,6 +79,7 @@ final class Doubts {
     hasExpiry |= newer.expiry() != KeyEntry.NO_EXPIRY || older.expiry() != KeyEntry.NO_EXPIRY;
     isEmptied |= newer.type() == null;
     long growth = newer.size() - older.size();
+    growth = growth > 0 && past.undos.haveTaken(newer.revision()) ? 0 : growth;
     nextAddition = growth > 0 ? newer.revision() : nextAddition;
     neededSize = Math.max(1, neededSize);
     neededSize = growth >= neededSize ? 0 : neededSize + Math.max(0, -growth);
@@ -90,6 +91,11 @@ final class Doubts {
    */
   void onPartialUndo(HistoryEvent newer, HistoryEvent older) {
     isFound |= !isReplaced && newer.type() == null && older.expiry() != KeyEntry.NO_EXPIRY;
+  }
+
+  /** Takes an undo that may have brought damage back. */
+  void onReturnedDamage() {
+    isFound |= !isReplaced && isRead;
   }
 
   /** Takes a write that is newer than all that it has seen. */

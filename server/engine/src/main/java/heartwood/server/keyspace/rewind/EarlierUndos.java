@@ -2,30 +2,26 @@ package heartwood.server.keyspace.rewind;
 
 import static java.util.Objects.requireNonNull;
 
-import heartwood.server.keyspace.KeyLayout;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.author.WriteMark;
+import heartwood.server.keyspace.history.HistoryEvent;
+import heartwood.server.keyspace.history.KeyHistory;
 import heartwood.storage.Past;
-import heartwood.storage.Row;
-import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells the undos in a key's history from good writes. Each undo that changes keys rewrites one
- * row, whose versions are kept as long as those of the keys. Confined to one command.
- *
- * <pre>
- *   01 │ 2A   →   revision 8 │ {@link UndoScope} without patterns
- * </pre>
+ * Says what earlier undos mean for one key. The package's page has the rules. Confined to one
+ * command.
  */
 public final class EarlierUndos {
-  private static final byte[] ROW = KeyLayout.metaKey(KeyLayout.META_UNDO);
 
   /** How many undos of undos are followed back to the first one. */
   private static final int MAX_DEPTH = 8;
 
-  private static final int MAX_VERSIONS = 10_000;
+  /** So many versions of a key are searched for the writes that an earlier undo has taken. */
+  private static final int MAX_EVENTS = 1000;
 
   /** What a revision is to the undo that reads it. */
   enum Relation {
@@ -40,38 +36,30 @@ public final class EarlierUndos {
     OTHER
   }
 
-  private record Undo(long revision, UndoScope scope) {
-    static Undo decode(ByteBuffer row) {
-      ByteBuffer in = row.slice();
-      return new Undo(in.getLong(), UndoScope.decode(in, UndoRules.VERSION_6));
-    }
-  }
-
   private final UndoneKey past;
+  private @Nullable List<UndoRecord> covering;
+  private final List<UndoRecord> others = new ArrayList<>();
+  private boolean isCut;
 
   EarlierUndos(UndoneKey past) {
     this.past = past;
   }
 
-  static void record(Keyspace keyspace, UndoScope scope) {
-    StateWriter out = new StateWriter().number(keyspace.context().revision());
-    scope.with(List.of()).encode(out);
-    keyspace.writer().putRow(ROW, KeyLayout.bytes(out.toBuffer()));
-  }
-
   /** Whether an undo may have restored keys that existed only inside the interval. */
   public static boolean mayHaveRevivedKeys(Keyspace keyspace, UndoScope scope) {
-    if (!scope.rules().knowsEarlierUndos()) {
+    if (scope.rules().checksSequences()) {
+      return !UndoRecord.since(keyspace, scope).isEmpty();
+    } else if (!scope.rules().knowsEarlierUndos()) {
       return false;
     }
     try (Past.Versions versions =
-        keyspace.past().versions(ROW, scope.untilRevision(), keyspace.lastRevision())) {
+        keyspace.past().versions(UndoRecord.ROW, scope.untilRevision(), keyspace.lastRevision())) {
       for (int count = 0; versions.next(); count++) {
-        Undo undo = Undo.decode(versions.value());
-        if (count == MAX_VERSIONS
-            || (undo.revision > scope.untilRevision()
-                && undo.scope.toRevision() > scope.toRevision()
-                && scope.contains(undo.scope))) {
+        UndoRecord undo = UndoRecord.decode(versions.value());
+        if (count == UndoRecord.MAX_COUNT
+            || (undo.revision() > scope.untilRevision()
+                && undo.scope().toRevision() > scope.toRevision()
+                && scope.contains(undo.scope()))) {
           return true;
         }
       }
@@ -81,7 +69,7 @@ public final class EarlierUndos {
 
   Relation relationOf(long revision) {
     UndoScope other = scopeOf(revision);
-    if (other == null) {
+    if (other == null || (past.rules.checksSequences() && revision <= past.scope.toRevision())) {
       return Relation.NO_UNDO;
     }
     boolean hasSubtracted = past.recorded.markOf(revision).reach() == WriteMark.Reach.AMENDS_UNITS;
@@ -99,8 +87,8 @@ public final class EarlierUndos {
         || !past.operations.isRewind(past.recorded.commandOf(revision))) {
       return null;
     }
-    Undo last = lastAt(revision);
-    return last != null && last.revision == revision ? last.scope : null;
+    UndoRecord last = UndoRecord.lastAt(past.keyspace, revision);
+    return last != null && last.revision() == revision ? last.scope() : null;
   }
 
   /** Whether the undo of one revision took another revision as damage. */
@@ -117,21 +105,121 @@ public final class EarlierUndos {
       if (whole.contains(other)) {
         return true;
       }
+      if (past.rules.checksSequences()) {
+        return other.isOnlyRewound() && takesOnlyPartsOf(whole, other);
+      }
       // Only the history since the start of this undo is pinned.
-      Undo undone =
+      UndoRecord undone =
           other.isOnlyRewound() && other.toRevision() >= past.scope.toRevision()
-              ? lastAt(other.untilRevision())
+              ? UndoRecord.lastAt(past.keyspace, other.untilRevision())
               : null;
-      if (undone == null || undone.revision <= other.toRevision()) {
+      if (undone == null || undone.revision() <= other.toRevision()) {
         return false;
       }
-      other = undone.scope;
+      other = undone.scope();
     }
     return false;
   }
 
-  private @Nullable Undo lastAt(long revision) {
-    Row row = past.keyspace.past().at(revision).get(ROW);
-    return row == null ? null : Undo.decode(row.value());
+  private boolean takesOnlyPartsOf(UndoScope whole, UndoScope takeBack) {
+    long start = takeBack.toRevision();
+    boolean hasPart = false;
+    past.keyspace.budget().onSteps(covering().size());
+    for (UndoRecord undo : covering()) {
+      if (undo.first() > takeBack.untilRevision() || undo.revision() <= start) {
+        continue;
+      } else if (undo.scope().isOnlyRewound()) {
+        start = Math.min(start, undo.scope().toRevision());
+      } else if (isPartOf(whole, undo.scope())) {
+        hasPart = true;
+      } else {
+        return false;
+      }
+    }
+    return hasPart && start >= past.scope.toRevision();
+  }
+
+  /** Whether an undo may have written the key after the interval, and before a revision. */
+  boolean existBefore(long revision) {
+    return covering().stream()
+        .anyMatch(undo -> undo.revision() > past.scope.untilRevision() && undo.first() < revision);
+  }
+
+  /** Whether an undo that is in force took writes that this one does not take. */
+  boolean haveOthers() {
+    return !covering().isEmpty() && !others.isEmpty();
+  }
+
+  /** Whether such an undo took a revision. */
+  boolean haveTaken(long revision) {
+    return haveOthers() && others.stream().anyMatch(undo -> past.isIn(undo.scope(), revision));
+  }
+
+  /** Whether such an undo took writes that no trace can read, so that the whole key is in doubt. */
+  boolean areCut() {
+    return past.records.size() == UndoRecord.MAX_COUNT || (haveOthers() && isCut);
+  }
+
+  /** The revision after which the traces of an author must read the key's writes. */
+  long start() {
+    long start = past.scope.toRevision();
+    if (!haveOthers() || isCut || !past.scope.hasAuthor()) {
+      return start;
+    }
+    for (UndoRecord undo : others) {
+      start = Math.min(start, undo.scope().toRevision());
+    }
+    return Math.max(start, new KeyHistory(past.keyspace, past.key).horizon());
+  }
+
+  private List<UndoRecord> covering() {
+    if (covering != null) {
+      return covering;
+    }
+    covering = past.records.stream().filter(undo -> undo.covers(past.key, past.keyspace)).toList();
+    List<UndoScope> inForce = new ArrayList<>(List.of(past.scope));
+    for (UndoRecord undo : covering) {
+      past.keyspace.budget().onSteps(inForce.size());
+      if (inForce.stream().noneMatch(undo::isIn)) {
+        inForce.add(undo.scope());
+        if (!isPartOf(past.scope, undo.scope())) {
+          others.add(undo);
+        }
+      }
+    }
+    isCut = others.stream().anyMatch(this::isCut);
+    return covering;
+  }
+
+  /** Without an author, the writes are not read one by one, so both ends of the interval cut. */
+  private boolean isCut(UndoRecord undo) {
+    UndoScope scope = past.scope;
+    long start = undo.scope().toRevision();
+    if (scope.hasAuthor()) {
+      return tookWrite(undo, start, new KeyHistory(past.keyspace, past.key).horizon());
+    }
+    return tookWrite(undo, start, scope.toRevision())
+        || (start < scope.untilRevision()
+            && tookWrite(undo, scope.untilRevision(), Long.MAX_VALUE));
+  }
+
+  /** Whether an undo may have taken a write to the key in {@code after < r <= last}. */
+  private boolean tookWrite(UndoRecord undo, long after, long last) {
+    long end = Math.min(last, undo.scope().untilRevision());
+    if (end <= after) {
+      return false;
+    }
+    KeyHistory history = new KeyHistory(past.keyspace, past.key);
+    int[] left = {MAX_EVENTS};
+    history.walk(
+        after + 1,
+        end,
+        event -> {
+          past.keyspace.budget().willVisit(1);
+          left[0] = past.isIn(undo.scope(), event.revision()) ? 0 : left[0] - 1;
+          return left[0] > 0;
+        });
+    HistoryEvent base = history.base();
+    return left[0] == 0 || (history.horizon() > after && (base == null || base.revision() > after));
   }
 }

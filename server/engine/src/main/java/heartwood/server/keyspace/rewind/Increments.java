@@ -1,5 +1,7 @@
 package heartwood.server.keyspace.rewind;
 
+import static java.util.Objects.requireNonNull;
+
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
@@ -105,12 +107,18 @@ final class Increments {
     if (undo == null) {
       hasOtherWrite = !past.recorded.markOf(revision).isIncrement();
     } else {
+      boolean isTakenBack =
+          past.rules.checksSequences()
+              && undos.keySet().stream()
+                  .anyMatch(
+                      newer -> past.isIn(requireNonNull(past.undos.scopeOf(newer)), revision));
       hasUndo = true;
       undos.put(revision, false);
       // Without an author, the bad writes are not read one by one.
       hasOtherWrite =
           !past.scope.hasAuthor()
               || undo.isOnlyRewound()
+              || isTakenBack
               || undo.policy() == UndoScope.Policy.RESTORE
               || undos.size() >= MAX_UNDOS;
     }
@@ -118,7 +126,11 @@ final class Increments {
   }
 
   void onDamage(UndoneKey past, long revision, Numbers numbers) {
-    isMixed |= hasOtherWrite;
+    // An undo that took the write and left no trace may have found that it cancels another.
+    isMixed |=
+        hasOtherWrite
+            || (past.undos.haveTaken(revision)
+                && undos.keySet().stream().noneMatch(undo -> past.undos.hasUndone(undo, revision)));
     hasUndo |= past.undos.scopeOf(revision) != null;
     if (sum == null || !needsSum(past)) {
       sum = null;

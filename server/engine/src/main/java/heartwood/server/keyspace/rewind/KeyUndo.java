@@ -122,7 +122,15 @@ final class KeyUndo {
    * @throws BelowFloorException if the key's history was purged or trimmed
    */
   boolean advance(Slice slice) {
-    new KeyHistory(past.keyspace, past.key).requireAskable(past.scope.toRevision());
+    KeyHistory history = new KeyHistory(past.keyspace, past.key);
+    history.requireAskable(past.scope.toRevision());
+    if (past.start < Math.min(history.horizon(), past.scope.toRevision())) {
+      close(); // The job pins no history before its interval.
+      trace = new WholeTrace(past, moves);
+      phase = Phase.TRACING;
+      comparedCount = 0;
+      position = ValueComparison.BEGINNING;
+    }
     Phase last;
     do {
       last = phase;

@@ -254,7 +254,12 @@ final class MoveCheck {
     keyspace.databases().select(source.database());
     try {
       work.accept(
-          new UndoneKey(keyspace, target.scope, target.operations, KeyLayout.bytes(source.key())));
+          new UndoneKey(
+              keyspace,
+              target.scope,
+              target.operations,
+              KeyLayout.bytes(source.key()),
+              target.records));
     } catch (BelowFloorException | ForbiddenKeyException e) {
       mustStay = true;
     } finally {

@@ -125,6 +125,10 @@ final class RecordedWrites implements WriteRules {
       return newer.expiry() != older.expiry(); // Restoring a whole key does not damage its expiry.
     }
     return newer.expiry() != older.expiry()
+        // A key that comes back gets the expiry that it had last, and not an older one.
+        || (past.rules.checksSequences()
+            && newer.type() == null
+            && past.isByAuthor(newer.revision()))
         || markOf(newer.revision()).setsExpiry()
         || writesAll(newer, older);
   }

@@ -52,6 +52,7 @@ public abstract sealed class RewindJob permits RestoreJob, UndoJob {
   private static final int RESTORES_INDEXES = 4;
   private static final int KNOWS_UNDOS = 8;
   private static final int LISTS_CAUSES = 16;
+  private static final int CHECKS_SEQUENCES = 32;
 
   /**
    * What a command asks for.
@@ -179,7 +180,9 @@ public abstract sealed class RewindJob permits RestoreJob, UndoJob {
     UndoRules rules =
         (flags & READS_MARKS) == 0
             ? UndoRules.VERSION_4
-            : (flags & KNOWS_UNDOS) == 0 ? UndoRules.VERSION_5 : UndoRules.VERSION_6;
+            : (flags & KNOWS_UNDOS) == 0
+                ? UndoRules.VERSION_5
+                : (flags & CHECKS_SEQUENCES) == 0 ? UndoRules.VERSION_6 : UndoRules.VERSION_7;
     long credit = rest.hasRemaining() ? rest.getLong() : 0;
     UndoScope scope = rest.hasRemaining() ? UndoScope.decode(rest, rules) : null;
     Mode mode =
@@ -381,6 +384,7 @@ public abstract sealed class RewindJob permits RestoreJob, UndoJob {
         (mode.isDryRun() ? IS_DRY_RUN : 0)
             | (head.rules().readsMarks() ? READS_MARKS : 0)
             | (head.rules().knowsEarlierUndos() ? KNOWS_UNDOS : 0)
+            | (head.rules().checksSequences() ? CHECKS_SEQUENCES : 0)
             | (mode.listsCauses() ? LISTS_CAUSES : 0)
             | (head.restoresIndexes() ? RESTORES_INDEXES : 0));
     out.flag(mode.listsKeys()).number(mode.cursor()).number(mode.untilRevision());

@@ -52,6 +52,8 @@ final class StringTrace {
     isOneUnit = hasTie && (isDamage || !past.scope.hasAuthor());
     if (!hasTie && !past.recorded.writesOnlyExpiry(written)) {
       value.onWrite(written, past, past::amendsWrittenUnit, this::numberAt);
+    } else if (hasTie && !value.isComplete() && past.undos.haveTaken(written)) {
+      value.onDoubt();
     }
   }
 

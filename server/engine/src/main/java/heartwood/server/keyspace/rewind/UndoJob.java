@@ -34,6 +34,8 @@ final class UndoJob extends RewindJob {
    */
   private long credit;
 
+  private @Nullable List<UndoRecord> records;
+
   UndoJob(Keyspace keyspace, Job job, Head head, UndoScope.Operations operations) {
     super(keyspace, job, head, operations);
     scope = requireNonNull(mode.scope());
@@ -50,7 +52,7 @@ final class UndoJob extends RewindJob {
 
   @Override
   void saveRest(StateWriter out) {
-    scope.encode(out.number(credit));
+    out.number(credit).rest(scope.toBuffer());
     if (scope.rules().storesFindings()) {
       moves.encode(out);
     }
@@ -104,10 +106,13 @@ final class UndoJob extends RewindJob {
   @Override
   public List<KeyResult> finish() {
     List<KeyResult> results = super.finish();
-    if (scope.rules().knowsEarlierUndos()
-        && !mode.isDryRun()
-        && results.stream().anyMatch(each -> each.result().outcome().isWrite())) {
-      EarlierUndos.record(keyspace, scope);
+    boolean isRecorded =
+        scope.rules().checksSequences()
+            || (scope.rules().knowsEarlierUndos()
+                && results.stream().anyMatch(each -> each.result().outcome().isWrite()));
+    if (isRecorded && !mode.isDryRun()) {
+      List<byte[]> keys = results.stream().map(KeyResult::key).toList();
+      UndoRecord.write(keyspace, scope, scope.patterns().isEmpty() ? keys : List.of());
     }
     return results;
   }
@@ -161,7 +166,8 @@ final class UndoJob extends RewindJob {
   }
 
   private UndoneKey pastOf(byte[] key) {
-    return new UndoneKey(keyspace, scope, operations, key);
+    records = records == null ? UndoRecord.since(keyspace, scope) : records;
+    return new UndoneKey(keyspace, scope, operations, key, records);
   }
 
   private UnitMerge.Place placeOf(int number) {

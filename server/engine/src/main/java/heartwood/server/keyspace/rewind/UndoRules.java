@@ -10,12 +10,13 @@ import heartwood.server.version.Feature;
 public enum UndoRules {
   VERSION_4,
   VERSION_5,
-  VERSION_6;
+  VERSION_6,
+  VERSION_7;
 
   /** The rules of a command that begins now. */
   public static UndoRules of(Keyspace keyspace) {
     if (keyspace.has(Feature.RECORDED_UNDOS)) {
-      return VERSION_6;
+      return keyspace.has(Feature.UNDO_SEQUENCES) ? VERSION_7 : VERSION_6;
     }
     return keyspace.has(Feature.WRITE_MARKS) ? VERSION_5 : VERSION_4;
   }
@@ -72,16 +73,21 @@ public enum UndoRules {
 
   /** Whether undos are recorded, and told from good writes: see {@link EarlierUndos}. */
   boolean knowsEarlierUndos() {
-    return this == VERSION_6;
+    return compareTo(VERSION_6) >= 0;
   }
 
   /** Whether each conflict has a {@link Cause}, and increments can be subtracted. */
   public boolean findsCauses() {
-    return this == VERSION_6;
+    return compareTo(VERSION_6) >= 0;
   }
 
   /** Whether a string's value and its expiry are two units. */
   boolean splitsStrings() {
-    return this == VERSION_6;
+    return compareTo(VERSION_6) >= 0;
+  }
+
+  /** Whether it considers earlier undos that did not write a unit, and expiries of emptied keys. */
+  boolean checksSequences() {
+    return this == VERSION_7;
   }
 }

@@ -139,7 +139,8 @@ public record UndoScope(
         .anyMatch(i -> patterns.get(i).matches(key, keyspace.budget()) == (i > 0));
   }
 
-  void encode(StateWriter out) {
+  ByteBuffer toBuffer() {
+    StateWriter out = new StateWriter();
     out.number(toRevision).number(toStampMillis).number(untilRevision);
     for (String text : Arrays.asList(policy.name(), user, client)) {
       out.flag(text != null);
@@ -152,6 +153,7 @@ public record UndoScope(
       out.count(patterns.size());
       patterns.forEach(each -> out.bytes(each.bytes()));
     }
+    return out.toBuffer();
   }
 
   static UndoScope decode(ByteBuffer in, UndoRules rules) {

@@ -11,6 +11,7 @@ import heartwood.server.keyspace.history.RevisionAuthors;
 import heartwood.server.keyspace.history.TreeType;
 import heartwood.server.keyspace.limit.Slice;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
@@ -36,6 +37,9 @@ final class UndoneKey {
   final WriteRules writes;
   final UndoRules rules;
 
+  /** From {@link UndoRecord#since}. */
+  final List<UndoRecord> records;
+
   // What a complete WholeTrace has found out, for the traces of units.
 
   /** The revision before the oldest damage that no other writer has replaced. */
@@ -57,6 +61,16 @@ final class UndoneKey {
   private final Map<Long, Units> open = new HashMap<>();
 
   UndoneKey(Keyspace keyspace, UndoScope scope, UndoScope.Operations operations, byte[] key) {
+    this(keyspace, scope, operations, key, UndoRecord.since(keyspace, scope));
+  }
+
+  UndoneKey(
+      Keyspace keyspace,
+      UndoScope scope,
+      UndoScope.Operations operations,
+      byte[] key,
+      List<UndoRecord> records) {
+    this.records = records;
     this.keyspace = keyspace;
     this.scope = scope;
     this.operations = operations;
@@ -80,6 +94,7 @@ final class UndoneKey {
   /** Whether a revision after the start of an interval is before its end, and has its author. */
   boolean isIn(UndoScope undone, long revision) {
     if (revision > undone.untilRevision()
+        || (rules.checksSequences() && revision <= undone.toRevision())
         || (undone.isOnlyRewound()
             && !operations.isRewind(KeyHistory.firstOperationOf(keyspace, revision)))) {
       return false;

@@ -82,12 +82,13 @@ enum Verdict {
       @Nullable Unit now,
       Slice slice) {
     Long excess = run.excess(past, past.numbersOf(type, id, slice));
-    return excess == null || (now == null && !past.subtracts())
+    if (excess == null || (now == null && !past.subtracts())) {
+      return null;
+    }
+    Long repaired = Increments.shift(Units.integerIn(type, now), excess, 0L);
+    return before == null && run.mayBeAbsent(repaired)
         ? null
-        : Units.withInteger(
-            type,
-            now != null ? now : before,
-            Increments.shift(Units.integerIn(type, now), excess, 0L));
+        : Units.withInteger(type, now != null ? now : before, repaired);
   }
 
   /** Judges the expiry of a key. A key that is absent now has none to restore. */

@@ -64,6 +64,7 @@ final class WholeTrace {
     top = past.keyspace.lastRevision();
     revision = top;
     followedTop = top;
+    past.start = rules.checksSequences() ? past.undos.start() : past.start;
     searched =
         rules.limitsLaterWrites() && past.scope.hasAuthor() ? past.scope.untilRevision() : FOUND;
     key = WriteRun.of(past.scope);
@@ -144,7 +145,10 @@ final class WholeTrace {
     if (!rules.findsDoubts() || !key.exists()) {
       return true;
     }
-    past.start = key.before();
+    past.start = past.undos.haveOthers() ? past.start : key.before();
+    if (past.undos.areCut()) {
+      key.onDoubt();
+    }
     if (key.isWrittenLater() && mergedType() == null) {
       return true; // The key stays as it is, and so does what was moved into it.
     }
@@ -237,6 +241,9 @@ final class WholeTrace {
       if (string != null) {
         string.giveUp();
       }
+      if (past.undos.existBefore(written)) {
+        key.onDoubt();
+      }
       revision = until; // It stays a conflict, even if an older write has repaired it.
       return false;
     }
@@ -252,6 +259,9 @@ final class WholeTrace {
     if (isDamage && rules.knowsEarlierUndos() && !past.isIn(past.scope, written)) {
       if (past.recorded.isLaterMerge(written)) {
         doubts.onPartialUndo(newer, older);
+      }
+      if (rules.checksSequences()) {
+        doubts.onReturnedDamage();
       }
     } else if (isDamage) {
       doubts.onDamage(past, written - 1, written);
@@ -313,8 +323,8 @@ final class WholeTrace {
     if (!key.exists() || key.isUndone() || !(key.isWrittenLater() || hasEarlierRun)) {
       return null;
     }
-    if (past.keepsMoves && !past.scope.hasAuthor()) {
-      return null; // No trace reads which units the moves wrote.
+    if ((past.keepsMoves && !past.scope.hasAuthor()) || past.undos.areCut()) {
+      return null; // No trace reads which units the moves or the earlier undo have taken.
     }
     boolean isOver =
         past.keyspace.clock().isDue(past.before(key).entry().goneAt())

@@ -31,6 +31,7 @@ final class WriteRun {
   private static final int IS_OVERWRITTEN = 8;
   private static final int IS_UNDONE = 16;
   private static final int HAS_OTHER_UNDO = 32;
+  private static final int IS_IN_DOUBT = 64;
 
   /** The revisions at which the unit has its values before and after the damage. */
   private long before = NONE;
@@ -57,6 +58,9 @@ final class WriteRun {
 
   /** Whether an undo of other writes may have taken back the older good writes. */
   private boolean hasOtherUndo;
+
+  /** Whether an earlier undo makes the values before and after the run unreliable. */
+  private boolean isInDoubt;
 
   /** Null under rules that find no causes. */
   private @Nullable Increments increments;
@@ -91,6 +95,9 @@ final class WriteRun {
     }
     Relation relation = past.undos.relationOf(revision);
     hasOtherUndo |= relation == Relation.OTHER;
+    isInDoubt |=
+        past.rules.checksSequences()
+            && (revision < after ? past.undos.haveTaken(revision) : relation == Relation.OTHER);
     if (revision > after) {
       onWriteAfterRun(revision, past, amends, relation);
     } else if (!past.scope.hasAuthor()) {
@@ -119,6 +126,7 @@ final class WriteRun {
     }
     if (past.scope.hasAuthor()) {
       onDamage(revision);
+
     } else {
       after = Math.max(after, revision);
     }
@@ -127,9 +135,9 @@ final class WriteRun {
 
   private void onWriteAfterRun(
       long revision, UndoneKey past, LongPredicate amends, Relation relation) {
-    isComplete = exists() && !needsOlderWrites(past);
+    isComplete = exists() && !needsOlderWrites(past) && !past.undos.existBefore(revision);
     isWrittenLater = true;
-    if (replacedAt == NONE && past.rules.needsProof() && !amends.test(revision)) {
+    if (replacedAt == NONE && !isInDoubt && past.rules.needsProof() && !amends.test(revision)) {
       replacedAt = revision;
     }
     if (past.rules.findsCauses() && !hasOtherUndo) {
@@ -168,6 +176,15 @@ final class WriteRun {
     }
   }
 
+  void onDoubt() {
+    isInDoubt = true;
+  }
+
+  /** Whether a counter that the damage created may have no increment left, and should be absent. */
+  boolean mayBeAbsent(@Nullable Long repaired) {
+    return isInDoubt && Long.valueOf(0).equals(repaired);
+  }
+
   boolean isUndone() {
     return isUndone;
   }
@@ -194,6 +211,8 @@ final class WriteRun {
   Cause cause(UndoneKey past) {
     if (isOverwritten) {
       return Cause.OVERWRITTEN;
+    } else if (isInDoubt && !isWrittenLater) {
+      return Cause.DOUBT;
     }
     return isWrittenLater && increments != null && increments.arePure() && !past.subtracts()
         ? Cause.INCREMENTED
@@ -218,7 +237,7 @@ final class WriteRun {
   }
 
   boolean isWrittenLater() {
-    return isWrittenLater;
+    return isWrittenLater || isInDoubt;
   }
 
   /**
@@ -227,7 +246,9 @@ final class WriteRun {
    * chance.
    */
   List<Long> settlingRevisions() {
-    return Stream.of(isMixed() ? NONE : after, replacedAt).filter(each -> each != NONE).toList();
+    return Stream.of(isMixed() || isInDoubt ? NONE : after, replacedAt)
+        .filter(each -> each != NONE)
+        .toList();
   }
 
   /** The revisions at which a unit that is absent now may have existed. */
@@ -246,20 +267,9 @@ final class WriteRun {
   }
 
   WriteRun copy() {
-    WriteRun copy = new WriteRun();
-    copy.before = before;
-    copy.after = after;
-    copy.oldestWrite = oldestWrite;
-    copy.isWrittenLater = isWrittenLater;
-    copy.isComplete = isComplete;
-    copy.isAmended = isAmended;
-    copy.amendedAt = amendedAt;
-    copy.replacedAt = replacedAt;
-    copy.isOverwritten = isOverwritten;
-    copy.isUndone = isUndone;
-    copy.hasOtherUndo = hasOtherUndo;
-    copy.increments = increments == null ? null : increments.copy();
-    return copy;
+    StateWriter out = new StateWriter();
+    encode(out);
+    return decode(out.toBuffer());
   }
 
   void encode(StateWriter out) {
@@ -271,7 +281,8 @@ final class WriteRun {
             | (increments != null ? HAS_INCREMENTS : 0)
             | (isOverwritten ? IS_OVERWRITTEN : 0)
             | (isUndone ? IS_UNDONE : 0)
-            | (hasOtherUndo ? HAS_OTHER_UNDO : 0));
+            | (hasOtherUndo ? HAS_OTHER_UNDO : 0)
+            | (isInDoubt ? IS_IN_DOUBT : 0));
     if (hasMore) {
       out.number(amendedAt).number(replacedAt);
     }
@@ -296,6 +307,8 @@ final class WriteRun {
     run.isOverwritten = (flags & IS_OVERWRITTEN) != 0;
     run.isUndone = (flags & IS_UNDONE) != 0;
     run.hasOtherUndo = (flags & HAS_OTHER_UNDO) != 0;
+    run.isInDoubt = (flags & IS_IN_DOUBT) != 0;
+
     run.increments = (flags & HAS_INCREMENTS) == 0 ? null : new Increments(in);
     return run;
   }

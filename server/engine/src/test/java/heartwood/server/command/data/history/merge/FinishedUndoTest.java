@@ -85,6 +85,57 @@ class FinishedUndoTest {
     assertThat(undo(early, until, BAD)).isEqualTo(Map.of("k", "doubt"));
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"RPUSH k #", "HSET k # 1", "INCRBY k #"})
+  void aWidenedUndoSeesWhatTheNarrowOneBroughtBack(String write) {
+    long early = server.write("good", "SET other 1");
+    long late = server.write("bad", write.replace("#", "50"));
+    long until = server.write("bad", "DEL k");
+    undo(late, until, "ONCONFLICT KEEP");
+    server.write("good", write.replace("#", "1"));
+
+    assertThat(undo(early, until, "ONCONFLICT KEEP")).containsKey("k");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {SUBTRACT, "ONCONFLICT SUBTRACT"})
+  void aRepeatThatStartsBetweenWritesThatCancelNamesTheKeyAndLeavesIt(String options) {
+    long early = server.write("good", "MSET stock 100 price 450");
+    long late = server.write("bad", "DECRBY stock 5; SET price 0");
+    long until = server.write("bad", "INCRBY stock 5; SET price 450");
+    server.write("good", "DECR stock");
+    assertThat(undo(early, until, options)).isEmpty();
+
+    assertThat(undo(late, until, options)).containsOnlyKeys("stock", "price");
+
+    assertThat(read("MGET stock price")).isEqualTo("[99, 450]");
+    assertThat(undo(early, until, options)).isEmpty();
+  }
+
+  @Test
+  void anUndoOfOtherKeysOrOtherFieldsIsNoReasonForDoubt() {
+    long early = server.write("good", "SET k right; HSET h a right b right");
+    long late = server.write("bad", "SET k second; HSET h a wrong");
+    long until = server.write("bad", "SET k third; HSET h b wrong");
+    server.results("h", "TO @" + early + " UNTIL @" + late + " " + BAD, SLICE_BYTES);
+
+    assertThat(undo(late, until, BAD)).isEmpty();
+
+    assertThat(List.of(read("GET k"), read("HVALS h"))).containsExactly("second", "[right, right]");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"HSET k a 1, HSET k a 2, HDEL k a", "ZADD k 1 a, ZADD k 2 a, ZREM k a"})
+  void aKeyThatTheDamageEmptiedKeepsAGoodPersist(String create, String change, String remove) {
+    long to = server.write("good", create + "; EXPIRE k 900");
+    server.write("bad", change);
+    server.write("good", "PERSIST k");
+
+    undo(to, server.write("bad", remove), BAD);
+
+    assertThat(read("TTL k")).isEqualTo("-1");
+  }
+
   /** Both ends of an interval such as "the last hour" move on. */
   @Test
   void aRepeatWithALaterIntervalFindsNothingLeft() {

@@ -135,18 +135,23 @@ final class IncidentServer {
   /** Runs all pages of an undo. Returns the cause of each key that has conflicts. */
   Map<String, String> undo(String options, int sliceBytes) {
     Map<String, String> causes = new TreeMap<>();
+    results("*", options, sliceBytes).stream()
+        .filter(key -> number(key.get(4)) > 0)
+        .forEach(key -> causes.put(unquoted(key.get(0)), unquoted(key.get(7))));
+    return causes;
+  }
+
+  /** Runs all pages of an undo, and returns the reply for each key. */
+  List<List<?>> results(String pattern, String options, int sliceBytes) {
+    List<List<?>> results = new ArrayList<>();
     String cursor = "0";
     do {
-      List<?> page =
-          KeyValue.list(
-              rewind("REWIND MATCH * " + options + " WITHCAUSES CURSOR " + cursor, sliceBytes));
+      String line = "REWIND MATCH " + pattern + " " + options + " WITHCAUSES CURSOR " + cursor;
+      List<?> page = KeyValue.list(rewind(line, sliceBytes));
       cursor = unquoted(page.get(1));
-      KeyValue.list(page.get(3)).stream()
-          .map(KeyValue::list)
-          .filter(key -> number(key.get(4)) > 0)
-          .forEach(key -> causes.put(unquoted(key.get(0)), unquoted(key.get(7))));
+      KeyValue.list(page.get(3)).forEach(key -> results.add(KeyValue.list(key)));
     } while (!cursor.equals("0"));
-    return causes;
+    return results;
   }
 
   private Object log(int id, Arguments args) {

@@ -1,0 +1,101 @@
+package heartwood.server.keyspace.rewind;
+
+import heartwood.server.keyspace.KeyLayout;
+import heartwood.server.keyspace.Keyspace;
+import heartwood.storage.Row;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What history knows about an undo. Each of its pages rewrites one row, whose versions are kept as
+ * long as those of the keys. Before cluster version 7, only a page that changed a key did, and the
+ * row ended after a scope without patterns. Immutable.
+ *
+ * <pre>
+ *   01 │ 2A   →   revision 8 │ {@link UndoScope} │ first 8 │ database 4 │ hash of a named key 4 …
+ * </pre>
+ *
+ * @param first the revision of the first in an unbroken series of equal records
+ * @param keyHashes sorted; empty if patterns choose the keys
+ */
+record UndoRecord(long revision, UndoScope scope, long first, int database, int[] keyHashes) {
+  static final byte[] ROW = KeyLayout.metaKey(KeyLayout.META_UNDO);
+
+  /** The most records that one command reads. */
+  static final int MAX_COUNT = 10_000;
+
+  private static final int ANY_DATABASE = -1;
+
+  /** Records a page of an undo, whose database is selected. */
+  static void write(Keyspace keyspace, UndoScope scope, List<byte[]> namedKeys) {
+    long revision = keyspace.context().revision();
+    StateWriter out = new StateWriter().number(revision);
+    if (scope.rules().checksSequences()) {
+      int database = keyspace.databases().selected();
+      int[] hashes = namedKeys.stream().mapToInt(Arrays::hashCode).sorted().toArray();
+      UndoRecord last = lastAt(keyspace, keyspace.lastRevision());
+      boolean goesOn =
+          last != null
+              && last.database == database
+              && last.scope.toBuffer().equals(scope.toBuffer())
+              && Arrays.equals(last.keyHashes, hashes);
+      out.rest(scope.toBuffer()).number(goesOn ? last.first : revision).count(database);
+      Arrays.stream(hashes).forEach(out::count);
+    } else {
+      out.rest(scope.with(List.of()).toBuffer());
+    }
+    keyspace.writer().putRow(ROW, KeyLayout.bytes(out.toBuffer()));
+  }
+
+  static UndoRecord decode(ByteBuffer row) {
+    ByteBuffer in = row.slice();
+    long revision = in.getLong();
+    UndoScope scope = UndoScope.decode(in, UndoRules.VERSION_6);
+    long first = in.hasRemaining() ? in.getLong() : revision;
+    int database = in.hasRemaining() ? in.getInt() : ANY_DATABASE;
+    int[] hashes = new int[in.remaining() / Integer.BYTES];
+    in.asIntBuffer().get(hashes);
+    return new UndoRecord(revision, scope, first, database, hashes);
+  }
+
+  static @Nullable UndoRecord lastAt(Keyspace keyspace, long revision) {
+    Row row = keyspace.past().at(revision).get(ROW);
+    return row == null ? null : decode(row.value());
+  }
+
+  /**
+   * The undos after the start of a scope, newest first. With {@link #MAX_COUNT}, there are more.
+   */
+  static List<UndoRecord> since(Keyspace keyspace, UndoScope scope) {
+    List<UndoRecord> records = new ArrayList<>();
+    long revision = scope.rules().checksSequences() ? keyspace.lastRevision() : 0;
+    while (revision > scope.toRevision() && records.size() < MAX_COUNT) {
+      UndoRecord last = lastAt(keyspace, revision);
+      if (last == null || last.revision <= scope.toRevision()) {
+        break;
+      }
+      keyspace.budget().willVisit(1 + last.keyHashes.length / 64);
+      records.add(last);
+      revision = last.first - 1;
+    }
+    return records;
+  }
+
+  /** Whether it may have judged a key of the selected database. */
+  boolean covers(byte[] key, Keyspace keyspace) {
+    return (database == ANY_DATABASE || database == keyspace.databases().selected())
+        && (keyHashes.length == 0 || Arrays.binarySearch(keyHashes, Arrays.hashCode(key)) >= 0)
+        && !scope.leavesOut(key, keyspace);
+  }
+
+  /** Whether another undo takes all its pages back. */
+  boolean isIn(UndoScope other) {
+    return other.user() == null
+        && other.client() == null
+        && other.toRevision() < first
+        && revision <= other.untilRevision();
+  }
+}
