@@ -8,6 +8,7 @@ import heartwood.server.config.LiveConfig;
 import heartwood.server.directory.CheckpointSchedule;
 import heartwood.server.directory.DataQuota;
 import heartwood.server.directory.DiskSpace;
+import heartwood.server.directory.Erasure;
 import heartwood.server.directory.FileWatch;
 import heartwood.server.directory.LogScrub;
 import heartwood.server.directory.NodeData;
@@ -34,6 +35,7 @@ final class DiskUpkeep implements AutoCloseable {
   final CheckpointSchedule checkpoints;
   final StateScrub scrub;
   final StateDefrag defrag;
+  final Erasure erasure;
   final Repairs repairs;
 
   private final LiveConfig config;
@@ -50,6 +52,7 @@ final class DiskUpkeep implements AutoCloseable {
       EngineState state,
       RaftNode node,
       Executor raftLoop,
+      Executor apply,
       LeadershipTransfer transfer) {
     this.config = config;
     this.data = data;
@@ -94,6 +97,7 @@ final class DiskUpkeep implements AutoCloseable {
             this::stopNode);
     defrag =
         new StateDefrag(name, data.files(), keyspace::store, minFreeBytes, this::onCopyFailure);
+    erasure = new Erasure(data, defrag, keyspace, node, raftLoop, apply);
     repairs = new Repairs(name, DiskFault.nameOf(data.directory()));
     tasks = new UpkeepTasks(name);
   }

@@ -173,7 +173,7 @@ final class NodeCore {
     node = newRaftNode(nodeClock, seed);
     toRaft.connect(node);
     transfer = new LeadershipTransfer(self.id(), node, state.leadership(), raftLoop);
-    disk = new DiskUpkeep(config, clock, data, state, node, raftLoop, transfer);
+    disk = new DiskUpkeep(config, clock, data, state, node, raftLoop, threads.apply(), transfer);
     toDisk.connect(disk);
     engine = new CommandEngine(state, node, disk.freeSpace(), seed);
     toEngine.connect(engine);
@@ -287,6 +287,7 @@ final class NodeCore {
     PubSubCommands.register(table, engine.exchange().registry());
     BackupCommands.register(table, backups);
     DefragCommand.register(table, disk.defrag::tryBegin);
+    DefragCommand.registerErase(table, disk.erasure::advance);
     ConfirmTimeCommand.register(table, engine.logClock()::tryConfirmJump);
     TrackingCommands.register(table, engine.trackingTable(), network.clients());
   }

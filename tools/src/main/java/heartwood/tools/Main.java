@@ -14,6 +14,7 @@ import heartwood.tools.cluster.ClusterCommand;
 import heartwood.tools.cluster.DefragCommand;
 import heartwood.tools.cluster.RecoverCommand;
 import heartwood.tools.cluster.StatusCommand;
+import heartwood.tools.console.Escapes;
 import heartwood.tools.console.ExitCode;
 import heartwood.tools.console.Failure;
 import heartwood.tools.console.HelpOptions;
@@ -21,6 +22,7 @@ import heartwood.tools.console.SecretVariables;
 import heartwood.tools.console.Subcommand;
 import heartwood.tools.export.ExportCommand;
 import heartwood.tools.history.ChangesCommand;
+import heartwood.tools.history.EraseCommand;
 import heartwood.tools.history.RewindCommand;
 import heartwood.tools.importing.ImportCommand;
 import heartwood.tools.init.InitCommand;
@@ -69,6 +71,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
       CertsCommand.class,
       RewindCommand.class,
       ChangesCommand.class,
+      EraseCommand.class,
       DefragCommand.class,
       RecoverCommand.class
     },
@@ -87,6 +90,16 @@ public final class Main implements Runnable {
     boolean isServer = arguments.length > 0 && arguments[0].matches("(redis-)?server");
     if (arguments.length > 0 && WITHOUT_LOG.contains(arguments[0])) {
       LogSettings.silence();
+    }
+    int undecoded = Escapes.firstUndecoded(arguments);
+    if (undecoded > 0) {
+      // The argument may be a password, so it is not shown.
+      System.err.println(
+          "heartwood: argument "
+              + undecoded
+              + " has bytes that are not valid in the locale's encoding, so nothing was done."
+              + " For text, set a UTF-8 locale that is installed, such as LC_ALL=C.UTF-8. In a key or pattern, write such a byte as \\xac and add --escaped.");
+      System.exit(ExitCode.USAGE);
     }
     if (!isServer) {
       SecretVariables.warnings(System.getenv()).forEach(System.err::println);

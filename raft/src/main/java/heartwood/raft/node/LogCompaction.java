@@ -4,6 +4,7 @@ import heartwood.raft.core.Input;
 import heartwood.raft.core.RaftCore;
 import heartwood.raft.log.LogStore;
 import heartwood.raft.message.Member;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -140,6 +141,20 @@ final class LogCompaction {
       compact(index);
     }
     return isKept;
+  }
+
+  /** See {@link RaftNode#dropLog}. */
+  @Nullable String drop(long index, boolean isForced) {
+    RaftCore core = node.core();
+    if (index <= core.baseIndex()) {
+      return null;
+    } else if (!isForced && hold.keepAfterIndex(core.baseIndex(), 0) < index) {
+      return "the archive or a backup still needs its log";
+    } else if (!isForced && snapshotSource.keepAfterIndex() < index) {
+      return "a node that gets a snapshot still needs its log";
+    }
+    forget(index);
+    return "its log is not compacted yet";
   }
 
   private void compact(long index) {

@@ -424,6 +424,16 @@ public final class RaftNode {
     compaction.setHold(hold);
   }
 
+  /**
+   * Begins to delete the log up to an applied entry, whatever its size. Returns null once that is
+   * done, and otherwise the obstacle.
+   *
+   * @param isForced whether to ignore the {@link LogHold}, and peers that pull a snapshot
+   */
+  public @Nullable String dropLog(long index, boolean isForced) {
+    return compaction.drop(index, isForced);
+  }
+
   /** Replaces {@link NodeOptions#maxLogBytes}, for a log that grows with the state. */
   public void setMaxLogBytes(long bytes) {
     compaction.setMaxLogBytes(bytes);

@@ -12,6 +12,7 @@ import heartwood.server.config.LiveConfig;
 import heartwood.server.config.MemberAddress;
 import heartwood.server.config.ServerConfig;
 import heartwood.server.replication.apply.ReplicatedKeyspace;
+import heartwood.storage.Directories;
 import heartwood.storage.DirectoryLock;
 import heartwood.storage.DiskFault;
 import heartwood.storage.FileFault;
@@ -24,6 +25,7 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.function.Consumer;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
@@ -51,6 +53,7 @@ public final class NodeData {
   private final NodeIdentity identity;
   private final LmdbLogStore log;
   private final StateFiles files;
+  private volatile @Nullable NodeSnapshots snapshots;
   private final Configuration configuration;
   private final RunningMark mark;
 
@@ -267,14 +270,37 @@ public final class NodeData {
 
   public NodeSnapshots snapshots(
       LiveConfig config, ReplicatedKeyspace state, Consumer<Throwable> onDamage) {
-    return new NodeSnapshots(
-        identity.nodeId(),
-        files,
-        () -> config.get(Directives.DISK_MIN_FREE),
-        () -> DataOpening.hasOthers(config.current(), log),
-        state.reads()::stopReaders,
-        state::load,
-        onDamage);
+    snapshots =
+        new NodeSnapshots(
+            identity.nodeId(),
+            files,
+            () -> config.get(Directives.DISK_MIN_FREE),
+            () -> DataOpening.hasOthers(config.current(), log),
+            state.reads()::stopReaders,
+            state::load,
+            onDamage);
+    return snapshots;
+  }
+
+  /**
+   * Deletes the snapshots, and what repairs and recoveries have put aside. Returns the copies of
+   * the state that are still in use.
+   */
+  List<Path> discardOldCopies() {
+    if (log.suspectTerm() != 0) {
+      throw new StorageException("its log is being repaired");
+    }
+    NodeSnapshots present = snapshots;
+    if (present != null) {
+      present.withdraw();
+      present.discardReceived();
+    }
+    LogCopy.discard(directory.resolve("log"));
+    Directories.list(directory).stream()
+        .filter(child -> String.valueOf(child.getFileName()).matches("log-before-recovery(-\\d+)?"))
+        .forEach(Directories::delete);
+    Directories.sync(directory);
+    return files.discardStatesAside();
   }
 
   /** Whether the last process died, possibly in the middle of a write. */

@@ -27,6 +27,16 @@ public final class StateDefrag implements AutoCloseable {
 
   private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
+  /** Work around a defragmentation, on its thread. */
+  interface Job {
+    default void beforeCopy(DefragProgress progress) {}
+
+    default void afterCopy(DefragProgress progress) {}
+
+    /** Called last, with null after a success. */
+    default void onEnd(@Nullable String error) {}
+  }
+
   private final String node;
   private final StateFiles files;
   private final Supplier<VersionedStore> store;
@@ -59,23 +69,28 @@ public final class StateDefrag implements AutoCloseable {
   }
 
   /** Begins a defragmentation. False if one is running, or if the node is stopping. */
-  public synchronized boolean tryBegin() {
+  public boolean tryBegin() {
+    return tryBegin(new Job() {});
+  }
+
+  synchronized boolean tryBegin(Job job) {
     if (running != null || isClosed) {
       return false;
     }
     DefragProgress progress = new DefragProgress();
     ended =
         CompletableFuture.runAsync(
-            () -> run(progress), task -> Daemons.start(node + "-defrag", task));
+            () -> run(job, progress), task -> Daemons.start(node + "-defrag", task));
     running = progress;
     return true;
   }
 
-  private void run(DefragProgress progress) {
+  private void run(Job job, DefragProgress progress) {
     long began = System.nanoTime();
     long freedBytes = 0;
     String error = "";
     try {
+      job.beforeCopy(progress);
       logger.info("defragmentation started node={} stateBytes={}", node, files.usedBytes());
       checkpoint(progress);
       // The log cannot be compacted during the copy, and a follower cannot refuse writes.
@@ -83,6 +98,7 @@ public final class StateDefrag implements AutoCloseable {
       freedBytes = files.defragment(reservedBytes, progress);
       await(files::closeFormerFiles, progress);
       refresh();
+      job.afterCopy(progress);
       logger.info(
           "defragmentation finished node={} freedBytes={} durationMs={}",
           node,
@@ -98,10 +114,11 @@ public final class StateDefrag implements AutoCloseable {
       }
     }
     end(freedBytes, error);
+    job.onEnd(error.isEmpty() ? null : error);
   }
 
   /** Frees the pages of recent deletes, and empties the overlay for the writes during the copy. */
-  private void checkpoint(DefragProgress progress) {
+  void checkpoint(DefragProgress progress) {
     long index = store.get().applied().index();
     await(
         () -> {
@@ -115,7 +132,7 @@ public final class StateDefrag implements AutoCloseable {
         progress);
   }
 
-  private static void await(BooleanSupplier condition, DefragProgress progress) {
+  static void await(BooleanSupplier condition, DefragProgress progress) {
     while (!condition.getAsBoolean()) {
       progress.requireNotCancelled();
       LockSupport.parkNanos(POLL_NANOS);

@@ -21,6 +21,7 @@ import heartwood.storage.version.StateCheck;
 import heartwood.storage.version.VersionedStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
@@ -359,6 +360,11 @@ public final class StateFiles implements AutoCloseable {
 
   synchronized long missingBytes(SnapshotId id) {
     return directory.missingBytes(id);
+  }
+
+  /** See {@link StateDirectory#discardStatesAside}. */
+  synchronized List<Path> discardStatesAside() {
+    return directory.discardStatesAside();
   }
 
   synchronized long bytesAside() {

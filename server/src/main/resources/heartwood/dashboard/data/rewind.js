@@ -305,10 +305,14 @@ export function commandOf(plan, addresses) {
     return keyCommand(plan).map(quoted).join(' ');
   }
   const option = (name, bytes) => (bytes === undefined ? '' : ` --${name} ${forShell(bytes)}`);
-  return `heartwood rewind -p ${addresses}${plan.pattern === '*' ? '' : option('match', plan.pattern)}`
+  const match = /[^ -~]/.test(plan.pattern) ? ` --escaped${option('match', escapedPattern(plan.pattern))}` : option('match', plan.pattern);
+  return `heartwood rewind -p ${addresses}${plan.pattern === '*' ? '' : match}`
     + ` ${plan.database === null ? '--all' : `--db ${plan.database}`} --to @${plan.to} --until @${plan.until}`
     + (plan.isOnlyRewound ? ' --only-rewound' : '') + option('by', plan.by) + option('client', plan.client)
     + (plan.onConflict === undefined ? '' : ` --on-conflict ${plan.onConflict}`);
 }
+
+/** Java cannot take arbitrary bytes as an argument. A byte after a backslash is a literal one. */
+const escapedPattern = pattern => pattern.replace(/\\[^]?|[^ -~]/g, found => `\\x${hexOf(found.at(-1))}`);
 
 const forShell = bytes => (/^[ -&(-~]*$/.test(bytes) ? `'${bytes}'` : `$'${bytes.replace(/[^ -~]|['\\]/g, byte => `\\x${hexOf(byte)}`)}'`);

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -61,6 +62,16 @@ public final class HistoryWriter {
 
   private volatile HistoryStats stats = HistoryStats.NONE;
   private long mergedBytes;
+
+  /** How often {@link #rewriteAll} was called, and how many of these calls are done. */
+  private final AtomicLong wantedRewrites = new AtomicLong();
+
+  private volatile long finishedRewrites;
+  private long begunRewrites;
+
+  /** The runs with a lower id wait for their rewrite. */
+  private long firstRewrittenId;
+
   private volatile long maxMergedBytes = Long.MAX_VALUE;
 
   /**
@@ -264,7 +275,32 @@ public final class HistoryWriter {
 
   /** Whether there are so many runs that merging should continue without pauses. */
   public boolean isMergeUrgent() {
+    return isRewriting() || isCrowded();
+  }
+
+  private boolean isCrowded() {
     return list.runs().size() >= RunPolicy.CROWDED - RunPolicy.FAN_IN;
+  }
+
+  /** Has every run rewritten without the versions below a floor or the horizon. Any thread. */
+  public void rewriteAll() {
+    wantedRewrites.incrementAndGet();
+  }
+
+  /** Any thread. */
+  public boolean isRewriting() {
+    return finishedRewrites < wantedRewrites.get();
+  }
+
+  private List<Run> nextToRewrite() {
+    if (begunRewrites < wantedRewrites.get()) {
+      begunRewrites = wantedRewrites.get();
+      firstRewrittenId = list.nextId();
+    }
+    List<Run> next =
+        list.runs().stream().filter(each -> each.id() < firstRewrittenId).limit(1).toList();
+    finishedRewrites = next.isEmpty() ? begunRewrites : finishedRewrites;
+    return next;
   }
 
   /**
@@ -313,7 +349,13 @@ public final class HistoryWriter {
    * the floors is rewritten alone. False if there was nothing to do.
    */
   public boolean mergeStep(long horizon) {
-    if (merge == null) {
+    if (merge == null && isRewriting()) {
+      List<Run> crowded = isCrowded() ? RunPolicy.choose(list, maxMergedBytes) : List.of();
+      mergeSources = crowded.isEmpty() ? nextToRewrite() : crowded;
+      if (mergeSources.isEmpty()) {
+        return true;
+      }
+    } else if (merge == null) {
       Long next = unchecked.poll();
       if (next != null) {
         mergeSources = list.runs().stream().filter(each -> holdsCovered(each, next)).toList();

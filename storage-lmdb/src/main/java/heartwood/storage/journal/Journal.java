@@ -180,6 +180,11 @@ public final class Journal implements AutoCloseable {
     files.deleteSpare(inUse, isDiskLow);
   }
 
+  /** Empties or deletes all files but the current one. Their records must be saved elsewhere. */
+  public void clearOtherFiles() throws IOException {
+    files.clearExcept(number);
+  }
+
   private static Set<Integer> with(Set<Integer> some, int another) {
     Set<Integer> all = new HashSet<>(some);
     all.add(another);

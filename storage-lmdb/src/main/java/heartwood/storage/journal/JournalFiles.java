@@ -266,6 +266,20 @@ final class JournalFiles {
     }
   }
 
+  /** Deletes all files but one. Those that always exist are replaced by empty ones. */
+  void clearExcept(int kept) throws IOException {
+    requireSameDirectory();
+    for (int number : except(Set.of(kept))) {
+      if (number < ALWAYS_THERE) {
+        create(directory, number, owner, fileBytes);
+      } else {
+        numbers.remove(number);
+        Files.deleteIfExists(path(directory, number));
+      }
+    }
+    Directories.sync(directory);
+  }
+
   /** Opens a file to be overwritten. The previous writer must be closed. */
   JournalWriter openForWriting(int number) throws IOException {
     return new JournalWriter(path(directory, number), writeBuffer, direct);

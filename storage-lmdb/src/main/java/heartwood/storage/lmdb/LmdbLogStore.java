@@ -588,6 +588,34 @@ public final class LmdbLogStore implements LogStore, PeerBindings {
     }
   }
 
+  /**
+   * Rewrites all files, so that none has bytes of a deleted entry. Writes wait meanwhile. A crash
+   * leaves a sound log, and so does a disk that has no space for the copy.
+   */
+  public void rewriteFiles() {
+    synchronized (compaction) {
+      rewriteAlone();
+    }
+  }
+
+  private synchronized void rewriteAlone() {
+    awaitFiles();
+    awaitMoved(); // From here on the monitor is never released, so no entry arrives.
+    List<JournaledEntry> dirty = dirtyEntries().stream().map(JournaledEntry::toCopy).toList();
+    table.write(dirty, hardState(), journal.lastSequence());
+    tail.clear(lastIndex() + 1);
+    dirtyFrom = Long.MAX_VALUE;
+    isDirty = false;
+    try (JournalReader payloads = journal.reader()) {
+      table.rewrite(payloads);
+      journal.clearOtherFiles();
+      turnJournal();
+      journal.clearOtherFiles();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
   @Override
   public synchronized void reset(long index, long term) {
     table.requireHealthy();

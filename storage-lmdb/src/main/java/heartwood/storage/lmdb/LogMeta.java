@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.lmdbjava.Cursor;
 import org.lmdbjava.Dbi;
 import org.lmdbjava.Txn;
 
@@ -141,6 +142,17 @@ final class LogMeta {
   @Nullable Long peer(Txn<ByteBuffer> txn, NodeId peer) {
     ByteBuffer row = get(txn, "peer-" + peer.number());
     return row == null ? null : row.getLong();
+  }
+
+  /** Copies all rows into the table of another environment, and returns that. */
+  LogMeta copyTo(Txn<ByteBuffer> txn, LogMeta target, Txn<ByteBuffer> targetTxn) {
+    try (Cursor<ByteBuffer> rows = table.openCursor(txn)) {
+      for (boolean isOn = rows.first(); isOn; isOn = rows.next()) {
+        String name = StandardCharsets.UTF_8.decode(rows.key().duplicate()).toString();
+        target.table.reserve(targetTxn, key(name), rows.val().remaining()).put(rows.val());
+      }
+    }
+    return target;
   }
 
   private void put(Txn<ByteBuffer> txn, String name, ByteBuffer written) {

@@ -23,7 +23,9 @@ import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.lmdbjava.Cursor;
 import org.lmdbjava.Dbi;
@@ -50,9 +52,19 @@ final class LogTable implements AutoCloseable {
   /** The maximum number of entries deleted in one transaction. It keeps commits short. */
   private static final int SLICE_ENTRIES = 1000;
 
-  private final LmdbEnvironment environment;
-  private final Dbi<ByteBuffer> log;
-  private final LogMeta meta;
+  /** Where {@link #rewrite} builds the new file. */
+  private static final String REWRITE = "rewrite";
+
+  private static final int COPY_BYTES = 16 << 20;
+
+  private final LmdbOptions options;
+
+  /** {@link #rewrite} replaces the next three fields under the write lock and the monitor. */
+  private final ReentrantReadWriteLock fileLock = new ReentrantReadWriteLock();
+
+  private LmdbEnvironment environment;
+  private Dbi<ByteBuffer> log;
+  private LogMeta meta;
   private final NodeIdentity identity;
   private final Queue<Reader> idleReaders = new ConcurrentLinkedQueue<>();
   private final ByteBuffer writeKey = ByteBuffer.allocateDirect(Long.BYTES);
@@ -79,7 +91,8 @@ final class LogTable implements AutoCloseable {
 
   private record Change(LogView view, long lastChain, KeptFiles files) {}
 
-  private LogTable(LmdbEnvironment environment) {
+  private LogTable(LmdbEnvironment environment, LmdbOptions options) {
+    this.options = options;
     this.environment = environment;
     this.log = environment.table("log-" + GROUP);
     this.meta = new LogMeta(environment.table("meta"));
@@ -120,7 +133,9 @@ final class LogTable implements AutoCloseable {
     LmdbLogStore.readThrough(directory);
     LmdbEnvironment environment = openEnvironment(directory, options);
     try {
-      return new LogTable(environment);
+      LogTable table = new LogTable(environment, options);
+      Directories.delete(directory.resolve(REWRITE));
+      return table;
     } catch (RuntimeException e) {
       environment.close();
       throw e instanceof LmdbException fault ? asLogFault(fault) : e;
@@ -173,17 +188,30 @@ final class LogTable implements AutoCloseable {
    * at a time.
    */
   void requireFile() {
+    withFile(() -> lastSeen = checkedAttributes());
+  }
+
+  private BasicFileAttributes checkedAttributes() {
     Path file = environment.directory().resolve(DataFileCheck.FILE_NAME);
     BasicFileAttributes now = LogMeta.asLogFault(() -> Directories.attributes(file));
     if (lastSeen != null
         && (now.size() < lastSeen.size() || !Objects.equals(now.fileKey(), lastSeen.fileKey()))) {
       throw new LogException.Corrupt(file + " was replaced or truncated");
     }
-    lastSeen = now;
+    return now;
+  }
+
+  private <T extends @Nullable Object> T withFile(Supplier<T> action) {
+    fileLock.readLock().lock();
+    try {
+      return action.get();
+    } finally {
+      fileLock.readLock().unlock();
+    }
   }
 
   FileRoom room() {
-    return environment.room(List.of(log, meta.table()));
+    return withFile(() -> environment.room(List.of(log, meta.table())));
   }
 
   NodeIdentity identity() {
@@ -259,6 +287,10 @@ final class LogTable implements AutoCloseable {
   }
 
   private <T extends @Nullable Object> T reading(Function<Reader, T> action) {
+    return this.<T>withFile(() -> readingFile(action));
+  }
+
+  private <T extends @Nullable Object> T readingFile(Function<Reader, T> action) {
     environment.enter();
     try {
       Reader reader = idleReaders.poll();
@@ -440,6 +472,71 @@ final class LogTable implements AutoCloseable {
         });
   }
 
+  /**
+   * Moves the entries to a new file, with the payloads that were in the journal. LMDB leaves old
+   * bytes in free pages, and in the unused parts of others. A failure of the copy changes nothing.
+   */
+  synchronized void rewrite(JournalReader journal) {
+    requireHealthy();
+    Path directory = environment.directory();
+    Path copy = directory.resolve(REWRITE);
+    try {
+      Directories.delete(copy);
+      Directories.create(copy);
+      try (LmdbEnvironment target = openEnvironment(copy, options)) {
+        copyTo(target, journal);
+      } catch (LmdbException e) {
+        throw LmdbEnvironment.translated(e, "copy the log");
+      }
+      switchTo(copy.resolve(DataFileCheck.FILE_NAME), directory);
+    } finally {
+      Directories.delete(copy);
+    }
+  }
+
+  private void copyTo(LmdbEnvironment target, JournalReader journal) {
+    Dbi<ByteBuffer> rows = target.table("log-" + GROUP);
+    LogMeta copied = new LogMeta(target.table("meta"));
+    long chain = view.state().baseChain();
+    for (long next = view.state().baseIndex() + 1; next <= lastIndex(); ) {
+      try (Txn<ByteBuffer> txn = target.env().txnWrite()) {
+        for (LogEntry entry : read(next, Long.MAX_VALUE, COPY_BYTES, journal)) {
+          JournaledEntry whole = new JournaledEntry(entry, null);
+          chain = LogRow.chain(chain, entry);
+          ByteBuffer key = keyOf(writeKey, next++);
+          LogRow.encode(
+              whole, chain, rows.reserve(txn, key, LogRow.sizeOf(whole), PutFlags.MDB_APPEND));
+        }
+        txn.commit();
+      }
+    }
+    if (chain != lastChain) {
+      throw LogRow.corrupt(lastIndex(), "does not follow from the entries before it");
+    }
+    try (Txn<ByteBuffer> txn = target.env().txnWrite()) {
+      reading(reader -> meta.copyTo(reader.txn, copied, txn));
+      copied.putFiles(txn, GROUP, KeptFiles.NONE);
+      txn.commit();
+    }
+  }
+
+  private void switchTo(Path newFile, Path directory) {
+    fileLock.writeLock().lock();
+    try {
+      closeFile();
+      Directories.rename(newFile, directory.resolve(DataFileCheck.FILE_NAME));
+      environment = openEnvironment(directory, options);
+      log = environment.table("log-" + GROUP);
+      meta = new LogMeta(environment.table("meta"));
+      files = KeptFiles.NONE;
+      lastSeen = null;
+    } catch (RuntimeException e) {
+      throw poisoned(e);
+    } finally {
+      fileLock.writeLock().unlock();
+    }
+  }
+
   /** Writes to the disk at the first contact with a peer. Later calls only look the peer up. */
   boolean bindPeer(NodeId peer, long incarnation) {
     return peerIncarnation(peer).orElseGet(() -> firstBinding(peer, incarnation)) == incarnation;
@@ -516,7 +613,12 @@ final class LogTable implements AutoCloseable {
     if (poison == null) {
       poison = new LogException.Poisoned("log closed", null);
     }
+    closeFile();
+  }
+
+  private void closeFile() {
     environment.closeAfter(() -> idleReaders.forEach(reader -> reader.txn.close()));
+    idleReaders.clear();
   }
 
   private static long sizeOf(ByteBuffer row) {

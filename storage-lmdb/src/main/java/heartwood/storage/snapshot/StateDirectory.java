@@ -19,6 +19,7 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongSupplier;
@@ -392,6 +393,14 @@ public final class StateDirectory implements AutoCloseable {
       LostState.discard(directory);
     }
     return missingBytes(id);
+  }
+
+  /** Deletes the states that were set aside. Returns the copies that are in use. */
+  public List<Path> discardStatesAside() {
+    LostState.discard(directory);
+    return Directories.list(directory).stream()
+        .filter(child -> Files.isDirectory(child) && !child.equals(current))
+        .toList();
   }
 
   /** How much more free space a snapshot needs. */

@@ -215,7 +215,16 @@ final class CheckpointDriver {
   }
 
   boolean wantsMerge() {
-    return wantsMerge && failure == null;
+    return (wantsMerge || history.isRewriting()) && failure == null;
+  }
+
+  void rewriteHistory() {
+    history.rewriteAll();
+  }
+
+  boolean isRewritingHistory() {
+    requireHealthy();
+    return history.isRewriting();
   }
 
   /**

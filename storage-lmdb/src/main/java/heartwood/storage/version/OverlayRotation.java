@@ -223,6 +223,12 @@ final class OverlayRotation {
     isCheckpointWanted = true;
   }
 
+  void wakeCheckpointThread() {
+    if (checkpointThread != null) {
+      checkpointThread.wake();
+    }
+  }
+
   void limitOverlays(long bytes, long replayNanos) {
     wantedLimits =
         new OverlayLimits(bytes, replayNanos == 0 ? OverlayLimits.UNLIMITED : replayNanos);

@@ -644,6 +644,20 @@ public final class VersionedStore implements Store {
   }
 
   /**
+   * Rewrites all runs, in the background and without pauses. They lose the versions that the last
+   * checkpoint cannot read. Any thread.
+   */
+  public void rewriteHistory() {
+    driver.rewriteHistory();
+    rotation.wakeCheckpointThread();
+  }
+
+  /** Whether that is unfinished. Any thread. */
+  public boolean isRewritingHistory() {
+    return driver.isRewritingHistory();
+  }
+
+  /**
    * Writes a slice of the sealed overlay, if there is one and this node's log is durable up to its
    * index. True if something was written. The last slice makes the checkpoint durable. Called by
    * the driver of the simulation.

@@ -7,17 +7,20 @@ import heartwood.raft.log.HardState;
 import heartwood.raft.log.LogException;
 import heartwood.raft.log.LogStore;
 import heartwood.raft.log.NodeIdentity;
+import heartwood.raft.message.EntryKind;
 import heartwood.raft.message.LogEntry;
 import heartwood.raft.message.NodeId;
 import heartwood.storage.Directories;
 import heartwood.testsupport.Sizes;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -106,6 +109,44 @@ class SmallJournalTest extends LogStoreContract {
         requireHolds(moved, base, model, at + " moved");
       }
       log.close();
+    }
+  }
+
+  @Test
+  void aRewriteDropsTheBytesOfCompactedEntriesWhileOthersReadAndWrite() throws IOException {
+    LmdbLogStore log = log();
+    String secret = "a secret in the first entries";
+    HardState state = new HardState(1, null, 0);
+    for (int index = 1; index <= 300; index++) {
+      byte[] payload = secret.getBytes(StandardCharsets.US_ASCII);
+      log.write(batch(state, List.of(new LogEntry(index, 1, EntryKind.COMMANDS, payload))));
+    }
+    log.bindPeer(new NodeId(2), 99);
+    List<LogEntry> kept = run(301, 400, 1);
+    log.write(batch(state, kept.subList(0, 1)));
+    log.compact(300);
+
+    CompletableFuture<Void> others =
+        CompletableFuture.runAsync(
+            () -> {
+              for (LogEntry entry : kept.subList(1, kept.size())) {
+                log.write(batch(state, List.of(entry)));
+                assertSame(log.read(301, 301, 0), kept.subList(0, 1));
+              }
+            });
+    do {
+      log.rewriteFiles();
+    } while (!others.isDone());
+    others.join();
+
+    LmdbLogStore reopened = reopen(log);
+    assertSame(reopened.read(301, 700, Integer.MAX_VALUE), kept);
+    assertThat(reopened.peerIncarnation(new NodeId(2))).hasValue(99);
+    reopened.close();
+    for (Path file : Directories.list(directory())) {
+      assertThat(Files.readString(file, StandardCharsets.ISO_8859_1).contains(secret))
+          .as("%s", file)
+          .isFalse();
     }
   }
 

@@ -15,6 +15,7 @@ import heartwood.testsupport.Await;
 import heartwood.testsupport.TestLog;
 import heartwood.tools.client.Words;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -219,6 +220,10 @@ public final class LocalCluster implements AutoCloseable {
 
   public AdjustableClock clock(int node) {
     return clocks.get(node - 1);
+  }
+
+  public Path directory(int node) {
+    return layout.dataDirectory(address(node));
   }
 
   public MemberAddress address(int node) {

@@ -7,6 +7,7 @@ import heartwood.tools.client.ClientOptions;
 import heartwood.tools.client.ClientTls;
 import heartwood.tools.client.RedisClient;
 import heartwood.tools.client.TargetOptions;
+import heartwood.tools.console.Escapes;
 import heartwood.tools.console.ExitCode;
 import heartwood.tools.console.Failure;
 import heartwood.tools.console.Terminals;
@@ -100,6 +101,8 @@ public final class CliCommand implements Callable<Integer> {
   @SuppressWarnings("unused") // scripts pass it to redis-cli
   private boolean isQuiet;
 
+  @Mixin private Escapes escapes = new Escapes();
+
   @Parameters(paramLabel = "COMMAND", arity = "0..*", description = "A command and its arguments.")
   private List<String> command = List.of();
 
@@ -138,8 +141,7 @@ public final class CliCommand implements Callable<Integer> {
   }
 
   private int repeat(Shell shell) throws IOException, InterruptedException {
-    List<byte[]> words =
-        new ArrayList<>(command.stream().map(word -> word.getBytes(UTF_8)).toList());
+    List<byte[]> words = new ArrayList<>(command.stream().map(escapes::word).toList());
     if (isLastFromInput) {
       words.add(System.in.readAllBytes());
     }

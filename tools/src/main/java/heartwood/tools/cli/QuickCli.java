@@ -3,6 +3,7 @@ package heartwood.tools.cli;
 import heartwood.resp.Reply;
 import heartwood.tools.client.ClientOptions;
 import heartwood.tools.client.Words;
+import heartwood.tools.console.Escapes;
 import heartwood.tools.console.ExitCode;
 import heartwood.tools.console.Failure;
 import heartwood.tools.console.Terminals;
@@ -65,7 +66,9 @@ public final class QuickCli {
       }
     }
     List<byte[]> command = Words.of(arguments.subList(at, arguments.size()).toArray());
-    if (command.isEmpty() || FOR_FULL_CLI.contains(Words.name(command))) {
+    if (command.isEmpty()
+        || Escapes.firstUndecoded(arguments.toArray(String[]::new)) > 0
+        || FOR_FULL_CLI.contains(Words.name(command))) {
       return NEEDS_FULL_CLI;
     }
     ClientOptions server;

@@ -29,6 +29,19 @@ public final class ToolRights {
           "TIMELINE CONFLICTS key now now",
           "TIMELINE PIN name now",
           "TIMELINE UNPIN name");
+  public static final ToolRights ERASE =
+      new ToolRights(
+          WRITE_ALL,
+          "TIMELINE KEYS *",
+          "TIMELINE PURGE key",
+          "TIMELINE INFO",
+          "TIMELINE UNPIN name",
+          "EXISTS key",
+          "RAFT MEMBERS",
+          "RAFT APPLIED",
+          "RAFT TRANSFER",
+          "RAFT ERASE 1");
+
   public static final ToolRights CHANGES =
       new ToolRights(
           READ_ALL,

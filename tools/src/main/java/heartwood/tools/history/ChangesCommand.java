@@ -12,6 +12,7 @@ import heartwood.tools.client.RetryingClient;
 import heartwood.tools.client.TargetOptions;
 import heartwood.tools.client.ToolRights;
 import heartwood.tools.client.Words;
+import heartwood.tools.console.Escapes;
 import heartwood.tools.console.ExitCode;
 import heartwood.tools.console.Failure;
 import java.io.IOException;
@@ -49,6 +50,8 @@ public final class ChangesCommand implements Callable<Integer> {
 
   @Option(names = "--match", paramLabel = "PATTERN", description = "Only keys with this pattern.")
   private String pattern = "*";
+
+  @Mixin private Escapes escapes = new Escapes();
 
   @Option(names = "--db", paramLabel = "N", description = "The database. Default: 0.")
   private int database;
@@ -148,7 +151,7 @@ public final class ChangesCommand implements Callable<Integer> {
               cluster.call("TIMELINE", "SHOW", "@" + first.revision(), "CURSOR", cursor),
               "TIMELINE SHOW");
       requireSameCluster(cluster);
-      GlobPattern glob = new GlobPattern(Words.word(pattern));
+      GlobPattern glob = new GlobPattern(escapes.pattern(pattern));
       for (Reply key : Words.list(Words.field(page, "keys"))) {
         // The pages of a reset have all keys of its database.
         if (Words.field(key, "key") instanceof Reply.BulkString name
@@ -172,11 +175,12 @@ public final class ChangesCommand implements Callable<Integer> {
   /** Ids are the same on all nodes, so a read may be repeated on any of them. */
   private List<Reply> read(RetryingClient cluster, String id) throws IOException {
     List<byte[]> xread = follows ? Words.of("XREAD", "BLOCK", BLOCK_MILLIS) : Words.of("XREAD");
-    String feed = (showsDiffs ? FeedName.DIFF_PREFIX : FeedName.PREFIX) + pattern;
+    String name = (showsDiffs ? FeedName.DIFF_PREFIX : FeedName.PREFIX) + pattern;
+    byte[] feed = escapes.pattern(name);
     xread.addAll(Words.of("STREAMS", feed, id));
     Reply reply = cluster.callAll(database, List.of(xread)).get(0);
     if (mayReadKey && isKey(cluster, feed)) {
-      throw Failure.failed("the key " + feed + " hides the feed of that name: rename or delete it");
+      throw Failure.failed("the key " + name + " hides the feed of that name: rename or delete it");
     }
     requireSameCluster(cluster);
     return require(reply, "XREAD") instanceof Reply.Null
@@ -185,7 +189,7 @@ public final class ChangesCommand implements Callable<Integer> {
   }
 
   /** Without the right to EXISTS, it reads two streams at once. Only a feed refuses that. */
-  private boolean isKey(RetryingClient cluster, String feed) {
+  private boolean isKey(RetryingClient cluster, byte[] feed) {
     if (mayCallExists
         && cluster.callAll(database, List.of(Words.of("EXISTS", feed))).get(0)
             instanceof Reply.IntegerReply count) {

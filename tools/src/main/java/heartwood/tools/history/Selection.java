@@ -4,11 +4,14 @@ import static java.util.stream.Collectors.joining;
 
 import heartwood.server.keyspace.Keyspace;
 import heartwood.tools.client.Words;
+import heartwood.tools.console.Escapes;
 import heartwood.tools.console.Failure;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The options that say which keys a rewind takes, and whose writes. Read-only once parsed. */
@@ -49,8 +52,11 @@ final class Selection {
   @Option(names = "--only-rewound", description = "Only what a rewind wrote.")
   boolean isOnlyRewound;
 
+  @Mixin private Escapes escapes = new Escapes();
+
   /** Fails if the options select nothing, or contradict each other. */
   void requireValid() {
+    Stream.concat(Stream.ofNullable(pattern), excluded.stream()).forEach(escapes::pattern);
     if (isAll && database != null) {
       throw Failure.usage("give either --db or --all");
     } else if (database != null && !ALL_DATABASES.contains(database)) {
@@ -70,8 +76,8 @@ final class Selection {
     return isAll || pattern == null ? ALL_DATABASES : List.of(0);
   }
 
-  String pattern() {
-    return pattern == null ? "*" : pattern;
+  byte[] pattern() {
+    return escapes.pattern(pattern == null ? "*" : pattern);
   }
 
   boolean hasAuthor() {
@@ -83,7 +89,7 @@ final class Selection {
   }
 
   void addExcluded(List<byte[]> command) {
-    excluded.forEach(each -> command.addAll(Words.of("EXCLUDE", each)));
+    excluded.forEach(each -> command.addAll(Words.of("EXCLUDE", escapes.pattern(each))));
   }
 
   void addAuthor(List<byte[]> command) {
@@ -100,7 +106,8 @@ final class Selection {
 
   /** The options that select the same keys, for a shell. */
   String keyOptions() {
-    return option("--match", pattern)
+    return escapes.option()
+        + option("--match", pattern)
         + (database == null ? "" : " --db " + database)
         + (database == null && (isAll || pattern == null) ? " --all" : "")
         + excluded.stream().map(each -> option("--exclude", each)).collect(joining());

@@ -1,5 +1,6 @@
 package heartwood.server.keyspace;
 
+import heartwood.server.keyspace.event.NotificationClass;
 import heartwood.storage.Cursor;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -135,6 +136,13 @@ public final class FieldExpiries {
     }
     leftOut(due.size());
     return due.size();
+  }
+
+  /** Deletes all expired fields now, as a sweep would. The key must have others. */
+  public void sweepAll() {
+    keyspace.writer().countExpiredFields(sweep(Integer.MAX_VALUE));
+    keyspace.events().ofKey(NotificationClass.HASH, "hexpired", entry);
+    keyspace.writer().save(entry);
   }
 
   /** Updates the entry after its earliest expired fields were deleted, or left out of a copy. */

@@ -52,6 +52,12 @@ public interface KeyType {
     return 0;
   }
 
+  /**
+   * Overwrites what the rows of a value still hold of its removed elements. The value, and the
+   * revision of its key, stay the same.
+   */
+  default void clearRemains(Keyspace keyspace, KeyEntry entry) {}
+
   /** About how many element rows a value of this size has. It limits the pages of a rewind. */
   default long rowsOf(long size) {
     return size;

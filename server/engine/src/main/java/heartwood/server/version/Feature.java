@@ -270,7 +270,10 @@ public enum Feature {
   SMALL_SCANS(7),
 
   /** An undo names the keys in which an earlier undo may have left no trace. */
-  UNDO_SEQUENCES(7);
+  UNDO_SEQUENCES(7),
+
+  /** A purge also clears what the rows of the current value keep of removed elements. */
+  PURGED_REMAINS(7);
 
   private final int since;
 

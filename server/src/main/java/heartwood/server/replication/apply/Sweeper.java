@@ -222,6 +222,16 @@ public final class Sweeper {
         && state.reading().databases().nextExpiry() <= millis;
   }
 
+  /** Whether no rows are left of purged values, and of those that were deleted up to a revision. */
+  public boolean hasSwept(long horizon) {
+    return !state.reading().hasDead(horizon + 1);
+  }
+
+  /** Whether a job that began up to a revision is unfinished. It may hold a copy of a value. */
+  public boolean hasJobsUpTo(long revision) {
+    return Jobs.existUpTo(state.store().read(), revision);
+  }
+
   private boolean hasDead() {
     return state.reading().hasDead(forgotten());
   }

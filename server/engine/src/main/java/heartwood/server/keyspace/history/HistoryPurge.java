@@ -1,5 +1,6 @@
 package heartwood.server.keyspace.history;
 
+import heartwood.server.keyspace.FieldExpiries;
 import heartwood.server.keyspace.FloorReason;
 import heartwood.server.keyspace.KeyEntry;
 import heartwood.server.keyspace.KeyLayout;
@@ -79,6 +80,7 @@ public final class HistoryPurge {
       return false;
     }
     removeExpired(key, revision);
+    clearRemains(key, revision);
     IntStream.concat(IntStream.of(Slots.slotOf(key)), floors.slots())
         .distinct()
         .forEach(slot -> PurgedSlots.add(keyspace, slot));
@@ -97,6 +99,21 @@ public final class HistoryPurge {
     KeyEntry present = keyspace.find(key);
     if (present.isStored() && !present.exists() && revision > keyspace.lastRevision()) {
       keyspace.writer().remove(present);
+    }
+  }
+
+  /** The old versions of these rows end in this revision, so only a floor there covers them. */
+  private void clearRemains(byte[] key, long revision) {
+    if (keyspace.has(Feature.PURGED_REMAINS) && revision > keyspace.lastRevision()) {
+      KeyEntry present = keyspace.find(key);
+      if (present.exists() && present.hasElementRows()) {
+        present.detach();
+        if (present.expiringElements() > 0
+            && keyspace.clock().isDue(present.firstElementExpiry())) {
+          new FieldExpiries(keyspace, present).sweepAll();
+        }
+        present.requireType().clearRemains(keyspace, present);
+      }
     }
   }
 

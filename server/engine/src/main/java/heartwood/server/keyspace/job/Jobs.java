@@ -55,6 +55,11 @@ public final class Jobs {
     return heads(txn, stampMillis).stream().anyMatch(Head::isAbandoned);
   }
 
+  /** A job's id is the revision in which it began. */
+  public static boolean existUpTo(ReadTxn txn, long revision) {
+    return heads(txn, 0).stream().anyMatch(head -> head.id() <= revision);
+  }
+
   /** Deletes some rows of abandoned jobs, and moves their objects to the dead queue. */
   public static void sweep(WriteTxn txn, long stampMillis) {
     int budgetRows = SWEEP_ROWS;

@@ -9,6 +9,7 @@ import heartwood.storage.Row;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 
 /**
@@ -225,6 +226,34 @@ final class ListTree {
     deleteRow(part);
   }
 
+  /** Empties the popped elements in chunks. Their number stays, so no branch changes. */
+  void clearRemains() {
+    for (int level = 1; level <= root.height(); level++) {
+      for (ListEnd end : ListEnd.values()) {
+        clearRemains(root.parts(end, level), level);
+      }
+    }
+  }
+
+  private void clearRemains(List<ListPart> parts, int level) {
+    for (ListPart part : parts) {
+      if (level > 1) {
+        clearRemains(readBranch(part), level - 1);
+        continue;
+      }
+      ElementRun stored = new ElementRun(read(part).position(1));
+      if (stored.count() > part.count()) {
+        List<ByteBuffer> elements =
+            new ArrayList<>(Collections.nCopies(part.skipped(), ByteBuffer.allocate(0)));
+        elements.addAll(readChunk(part).views());
+        ElementRun cleared = ElementRun.of(elements);
+        if (cleared.byteCount() < stored.byteCount()) {
+          keyspace.writer().refreshElement(entry, rawKey(part.row()), chunkRow(cleared));
+        }
+      }
+    }
+  }
+
   // Changing the middle.
 
   /**
@@ -328,11 +357,13 @@ final class ListTree {
   }
 
   private ListPart writeChunk(long row, ElementRun elements) {
-    ByteBuffer target = ByteBuffer.allocate(1 + elements.byteCount());
-    target.put(CHUNK).put(elements.bytes());
-    keyspace.writer().putElement(entry, rawKey(row), target.array());
+    keyspace.writer().putElement(entry, rawKey(row), chunkRow(elements));
     ListPart chunk = new ListPart(row, elements.count(), 0);
     return hasFilters() ? chunk.withFilter(ListFilter.of(elements)) : chunk;
+  }
+
+  private static byte[] chunkRow(ElementRun elements) {
+    return ByteBuffer.allocate(1 + elements.byteCount()).put(CHUNK).put(elements.bytes()).array();
   }
 
   private boolean hasFilters() {

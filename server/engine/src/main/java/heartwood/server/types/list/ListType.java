@@ -64,6 +64,11 @@ public enum ListType implements DataType {
   }
 
   @Override
+  public void clearRemains(Keyspace keyspace, KeyEntry entry) {
+    ListValue.open(keyspace, entry).clearRemains();
+  }
+
+  @Override
   public ValueType rdbType() {
     return ValueType.LIST;
   }

@@ -320,6 +320,10 @@ public final class ListValue implements Value {
     save(count);
   }
 
+  void clearRemains() {
+    tree.clearRemains();
+  }
+
   /** Moves the element at one end to an end of the same list. */
   public void rotate(ListEnd from, ListEnd to) {
     byte[] element = KeyLayout.bytes(get(from == ListEnd.LEFT ? 0 : size() - 1));

@@ -10,6 +10,7 @@ import heartwood.server.version.Feature;
 import heartwood.storage.Row;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -351,6 +352,35 @@ final class ScoreTree {
 
   private static ScorePoint after(ScoredMember member) {
     return ScorePoint.ofMember(member.score(), member.member(), true);
+  }
+
+  /** Computes all limits again. An old one may have the score and the name of a removed member. */
+  void renewLimits() {
+    renewLimits(ROOT);
+  }
+
+  /** The first and the last member below a node. */
+  private record Ends(ScoredMember first, ScoredMember last) {}
+
+  private Ends renewLimits(long id) {
+    ScoreNode node = read(id);
+    keyspace.budget().onRow();
+    if (node.children == null) {
+      return new Ends(node.entries.get(0), node.entries.get(node.entries.size() - 1));
+    }
+    byte[] stored = node.encode();
+    Ends all = renewLimits(node.children.get(0).id());
+    node.entries.set(0, new ScoredMember(new byte[0], 0)); // The first limit is ignored.
+    for (int i = 1; i < node.children.size(); i++) {
+      Ends next = renewLimits(node.children.get(i).id());
+      node.entries.set(i, ScoreNode.limit(all.last, next.first));
+      all = new Ends(all.first, next.last);
+    }
+    byte[] renewed = node.encode();
+    if (!Arrays.equals(stored, renewed)) {
+      keyspace.writer().refreshElement(entry, nodeKey(id), renewed);
+    }
+    return all;
   }
 
   // Reading.

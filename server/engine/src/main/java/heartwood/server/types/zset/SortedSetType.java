@@ -39,6 +39,11 @@ public enum SortedSetType implements DataType, MemberType {
   }
 
   @Override
+  public void clearRemains(Keyspace keyspace, KeyEntry entry) {
+    new ScoreTree(keyspace, entry).renewLimits();
+  }
+
+  @Override
   public Value open(Keyspace keyspace, KeyEntry entry) {
     return SortedSetValue.open(keyspace, entry);
   }

@@ -73,6 +73,7 @@ public abstract class SteppedServer {
         try (TableCursor cursor = reader.cursor(table)) {
           for (boolean on = cursor.first(); on; on = cursor.next()) {
             rows.add(bytes(cursor.value()));
+            rows.add(bytes(cursor.key()));
           }
         }
       }

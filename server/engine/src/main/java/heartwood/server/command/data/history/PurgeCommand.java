@@ -7,16 +7,27 @@ import heartwood.server.command.CommandTable;
 import heartwood.server.command.Errors;
 import heartwood.server.command.RevisionCauses;
 import heartwood.server.command.Timeline;
+import heartwood.server.keyspace.KeyLayout;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.history.HistoryPurge;
 import heartwood.server.keyspace.history.KeyHistory;
+import heartwood.server.keyspace.history.StoredNames;
+import heartwood.server.keyspace.name.GlobPattern;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
 import java.util.Set;
 
 /**
  * TIMELINE PURGE: removes the history of a key, for example when a person's data must be deleted.
+ * TIMELINE KEYS finds such keys.
  */
 public final class PurgeCommand {
   private static final Set<String> RENAMES = Set.of("rename", "renamenx", "move");
+
+  private static final int DEFAULT_COUNT = 100;
+  private static final int MAX_COUNT = 10_000;
+  private static final int ROWS_A_NAME = 4;
 
   private final CommandTable table;
 
@@ -26,6 +37,51 @@ public final class PurgeCommand {
 
   public static void register(CommandTable table) {
     table.write("timeline|purge", new PurgeCommand(table)::purge);
+    table.read("timeline|keys", PurgeCommand::keys);
+  }
+
+  /** TIMELINE KEYS pattern [CURSOR cursor] [COUNT count]: replies like SCAN. */
+  private static void keys(Arguments args, Keyspace keyspace, ReplySink reply) {
+    GlobPattern pattern = new GlobPattern(args.bytes(2));
+    byte[] cursor = {};
+    long count = DEFAULT_COUNT;
+    for (int i = 3; i < args.count(); i += 2) {
+      if (i + 1 < args.count() && args.is(i, "cursor")) {
+        cursor = cursorIn(args, i + 1);
+      } else if (i + 1 < args.count() && args.is(i, "count")) {
+        count = HistoryCommand.requireCount(args, i + 1, MAX_COUNT);
+      } else {
+        throw Errors.syntax();
+      }
+    }
+
+    keyspace.budget().willVisit(ROWS_A_NAME * count);
+    List<byte[]> keys = new ArrayList<>();
+    byte[] next =
+        new StoredNames(keyspace)
+            .page(
+                cursor,
+                (int) count,
+                key -> {
+                  if (pattern.matches(key, keyspace.budget())
+                      && keyspace.rights().mayRead(args, key)) {
+                    keys.add(key);
+                  }
+                });
+    reply.array(2);
+    reply.bulk(next.length == 0 ? "0" : HexFormat.of().formatHex(next));
+    reply.array(keys.size());
+    keys.forEach(reply::bulk);
+  }
+
+  private static byte[] cursorIn(Arguments args, int argument) {
+    if (args.is(argument, "0")) {
+      return new byte[0];
+    } else if (args.length(argument) > 2 * KeyLayout.DIRECTORY_HEAD
+        || !args.text(argument).matches("([0-9a-f]{2})+")) {
+      throw new CommandException(Errors.INVALID_CURSOR);
+    }
+    return HexFormat.of().parseHex(args.text(argument));
   }
 
   /**

@@ -1,0 +1,77 @@
+package heartwood.tools.console;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.ByteArrayOutputStream;
+import java.util.HexFormat;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import picocli.CommandLine.Option;
+
+/** The option {@code --escaped}, which lets an argument have any bytes. Read-only once parsed. */
+public final class Escapes {
+  private static final Pattern ESCAPE = Pattern.compile("\\\\(x\\p{XDigit}{2}|.?)", Pattern.DOTALL);
+
+  /** What the JVM puts in place of bytes that it cannot decode. */
+  private static final char REPLACEMENT = '\uFFFD';
+
+  @Option(
+      names = "--escaped",
+      description =
+          "Keys and patterns have escapes: \\xac for any byte, and \\\\, \\\", \\n, \\r and \\t.")
+  private boolean isOn;
+
+  /** The number of the first argument that the JVM has changed, from 1; or 0. */
+  public static int firstUndecoded(String[] arguments) {
+    for (int i = 0; i < arguments.length; i++) {
+      if (arguments[i].indexOf(REPLACEMENT) >= 0) {
+        return i + 1;
+      }
+    }
+    return 0;
+  }
+
+  /** The option for a command line that a tool prints; empty if it is off. */
+  public String option() {
+    return isOn ? " --escaped" : "";
+  }
+
+  public byte[] word(String argument) {
+    return bytesOf(argument, false);
+  }
+
+  /** An escaped byte stands for itself, even if it is a wildcard. */
+  public byte[] pattern(String argument) {
+    return bytesOf(argument, true);
+  }
+
+  private byte[] bytesOf(String argument, boolean isPattern) {
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    int from = 0;
+    for (Matcher escape = ESCAPE.matcher(argument); isOn && escape.find(); from = escape.end()) {
+      bytes.writeBytes(argument.substring(from, escape.start()).getBytes(UTF_8));
+      int value = valueOf(escape.group(1), argument);
+      if (isPattern && "*?[]^-\\".indexOf(value) >= 0) {
+        bytes.write('\\');
+      }
+      bytes.write(value);
+    }
+    bytes.writeBytes(argument.substring(from).getBytes(UTF_8));
+    return bytes.toByteArray();
+  }
+
+  private static int valueOf(String escape, String argument) {
+    return switch (escape) {
+      case "n" -> '\n';
+      case "r" -> '\r';
+      case "t" -> '\t';
+      case "\\", "\"", "*", "?", "[", "]" -> escape.charAt(0);
+      default -> {
+        if (escape.length() < 3) {
+          throw Failure.usage("'" + argument + "' has an unknown escape: \\" + escape);
+        }
+        yield HexFormat.fromHexDigits(escape, 1, 3);
+      }
+    };
+  }
+}

@@ -1,0 +1,169 @@
+package heartwood.tools.history;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
+
+import heartwood.tools.client.ClientOptions;
+import heartwood.tools.client.RetryingClient;
+import heartwood.tools.client.TargetOptions;
+import heartwood.tools.client.ToolRights;
+import heartwood.tools.console.Escapes;
+import heartwood.tools.console.ExitCode;
+import heartwood.tools.console.Failure;
+import heartwood.tools.console.Terminals;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.io.PrintWriter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code heartwood erase}: preview, question, purge, each node's files, and the report. */
+@Command(
+    name = "erase",
+    description = "Removes the old values of keys from the history, and from every node's files.",
+    footer = {
+      "",
+      "It keeps current values, so delete or change those first.",
+      "Example: heartwood erase -p 6379 user:42 cart:42",
+      "Example: heartwood erase -p 6379 --match '*:42' --all"
+    })
+public final class EraseCommand implements Callable<Integer> {
+  @Mixin private TargetOptions connect = new TargetOptions.WithDir();
+
+  @Parameters(paramLabel = "KEY", arity = "0..*", description = "The keys, also deleted ones.")
+  private List<String> keys = List.of();
+
+  @Option(
+      names = "--match",
+      paramLabel = "PATTERN",
+      description = "All keys with this pattern, also deleted ones.")
+  private @Nullable String pattern;
+
+  @Option(names = "--db", paramLabel = "N", description = "The database. Default: 0.")
+  private @Nullable Integer database;
+
+  @Option(names = "--all", description = "Look in all databases.")
+  private boolean isAll;
+
+  @Mixin private Escapes escapes = new Escapes();
+
+  @Option(names = "--dry-run", description = "Show the preview, and change nothing.")
+  private boolean isDryRun;
+
+  @Option(names = "--yes", description = "Do not ask.")
+  private boolean isConfirmed;
+
+  @Option(
+      names = "--force",
+      description =
+          "Also delete log entries that the archive or a stopped node still needs. The archive then"
+              + " has a gap, and the node needs a snapshot.")
+  private boolean isForced;
+
+  @Spec private @Nullable CommandSpec spec;
+
+  @Override
+  public Integer call() throws IOException {
+    if (keys.isEmpty() && pattern == null) {
+      throw Failure.usage("say what to erase: keys, or --match PATTERN");
+    }
+    List<Integer> databases = databases();
+    Purge purge =
+        new Purge(
+            databases,
+            keys.stream().map(escapes::word).toList(),
+            pattern == null ? null : escapes.pattern(pattern));
+    List<ClientOptions> nodes = connect.all();
+    ToolRights.ERASE.in(databases.get(databases.size() - 1)).require(nodes);
+    PrintWriter out = requireNonNull(spec).commandLine().getOut();
+    try (RetryingClient cluster = RetryingClient.connectToCluster(nodes)) {
+      Purge.requireSupport(cluster);
+      NodeErasures files = new NodeErasures(cluster, isForced, out);
+      List<String> silent = files.silentNodes();
+      preview(purge.preview(cluster), files.size(), silent, out);
+      if (isDryRun) {
+        return ExitCode.OK;
+      } else if (!silent.isEmpty() && !isForced) {
+        throw Failure.unhealthy(
+            "nothing was erased. Start or remove "
+                + String.join(", ", silent)
+                + ", or add --force");
+      } else if (!isConfirmed && !confirm(out)) {
+        throw Failure.failed(
+            "nothing was erased." + (Terminals.isInput() ? "" : " Without a terminal, add --yes."));
+      }
+      Purge.Count purged = purge.run(cluster);
+      out.println("Purged the history of " + Tally.keys(purged.keyCount) + ".");
+      out.flush();
+      Map<String, String> left = files.run();
+      report(purged, left, out);
+      return left.isEmpty() ? ExitCode.OK : ExitCode.FAILED;
+    }
+  }
+
+  private List<Integer> databases() {
+    if (isAll && database != null) {
+      throw Failure.usage("give either --db or --all");
+    } else if (database != null && !Selection.ALL_DATABASES.contains(database)) {
+      throw Failure.usage("--db must be between 0 and " + (Selection.ALL_DATABASES.size() - 1));
+    }
+    return isAll ? Selection.ALL_DATABASES : List.of(database == null ? 0 : database);
+  }
+
+  private void preview(Purge.Count found, int nodeCount, List<String> silent, PrintWriter out) {
+    out.println("This removes the history of " + Tally.keys(found.keyCount) + found.examples());
+    if (found.existingCount > 0) {
+      out.println("Current values stay. They exist in " + found.existing());
+    }
+    out.println(
+        (nodeCount == 1 ? "The node then rewrites its" : "Each node in turn then rewrites its")
+            + " log and state, and deletes the files that a repair or a recovery has put aside.");
+    silent.forEach(node -> out.println("WARNING: " + node + " does not answer."));
+    if (isForced) {
+      out.println("WARNING: --force deletes log entries that the archive or a node may need.");
+    }
+    out.flush();
+  }
+
+  private static boolean confirm(PrintWriter out) throws IOException {
+    out.print("This cannot be undone. Erase? [y/N] ");
+    out.flush();
+    String answer = new BufferedReader(new InputStreamReader(System.in, UTF_8)).readLine();
+    return answer != null && answer.strip().matches("(?i)y(es)?");
+  }
+
+  private static void report(Purge.Count purged, Map<String, String> left, PrintWriter out) {
+    List<String> places = new ArrayList<>();
+    if (purged.existingCount > 0) {
+      places.add("the current values of " + purged.existing());
+    }
+    places.addAll(
+        List.of(
+            "copies under other keys, such as those of COPY, and the target of a RENAME",
+            "the names of the keys",
+            "the stored replies of ONCE, until once-retention has passed",
+            "earlier backups, the archive, and the disks of nodes that were removed",
+            "RDB files and AOFs, such as dump.rdb in a node's directory",
+            "values in the body of a script or function",
+            "the text logs, the audit log, and the logs of your applications"));
+    out.println();
+    out.println("This did not reach:");
+    places.forEach(place -> out.println("  - " + place));
+    left.forEach((node, reason) -> out.println("  - the files of " + node + ": " + reason));
+    out.println(
+        left.isEmpty()
+            ? "The old values are in no node's log or state."
+            : "The erasure is incomplete. Remove the cause, and run the same command again.");
+    out.flush();
+  }
+}

@@ -1,0 +1,208 @@
+package heartwood.tools.history;
+
+import heartwood.resp.Reply;
+import heartwood.server.backup.BackupService;
+import heartwood.server.directory.Erasure;
+import heartwood.storage.FileFault;
+import heartwood.tools.client.Member;
+import heartwood.tools.client.RedisClient;
+import heartwood.tools.client.RetryingClient;
+import heartwood.tools.client.ServerError;
+import heartwood.tools.client.Words;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
+
+/** Runs RAFT ERASE on one member after another, the leader last. Confined to one thread. */
+final class NodeErasures {
+  private static final Duration POLL = Duration.ofMillis(100);
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+  /** How long a node may be away, or behind the purge. */
+  private static final Duration PATIENCE = Duration.ofSeconds(60);
+
+  private static final Map<String, String> STEPS =
+      Map.of(
+          "defrag", "waiting for a defragmentation to end",
+          "sweep", "deleting the rows of purged values",
+          "log", "rewriting the log",
+          "history", "rewriting the history",
+          "state", "rewriting the state",
+          "copies", "deleting old copies");
+
+  private final RetryingClient cluster;
+  private final boolean isForced;
+  private final PrintWriter out;
+  private List<Member> members;
+
+  /** The last index that each member is known to have applied. */
+  private final Map<Member, Long> applied = new HashMap<>();
+
+  NodeErasures(RetryingClient cluster, boolean isForced, PrintWriter out) {
+    this.cluster = cluster;
+    this.isForced = isForced;
+    this.out = out;
+    members = Member.allOf(memberList());
+  }
+
+  int size() {
+    return members.size();
+  }
+
+  List<String> silentNodes() {
+    return members.stream().filter(member -> !tryRefresh(member)).map(Member::node).toList();
+  }
+
+  /** Erases what was purged so far. Returns the reason for each node that is left. */
+  Map<String, String> run() {
+    long purged = indexIn(RewindCommand.require(cluster.call("RAFT", "APPLIED"), "RAFT APPLIED"));
+    members = Member.allOf(memberList());
+    Map<String, String> left = new TreeMap<>();
+    for (Member member : members) {
+      if (!awaitIndex(member, purged)) {
+        left.put(member.node(), "it has not applied the purge");
+      }
+    }
+    if (!left.isEmpty() && !isForced) {
+      String reason = "their log is kept for " + String.join(", ", left.keySet());
+      members.forEach(member -> left.putIfAbsent(member.node(), reason));
+    }
+    List<Member> reached = new ArrayList<>(members);
+    reached.removeIf(member -> left.containsKey(member.node()));
+    String leader = leader();
+    reached.sort(Comparator.comparing(member -> member.node().equals(leader)));
+    for (Member member : reached) {
+      // The more of its log a node deletes, the less it must copy.
+      reached.forEach(this::tryRefresh);
+      long index = Collections.min(reached.stream().map(applied::get).toList());
+      passArchiveProof();
+      moveLeadershipFrom(member);
+      erase(member, index, left);
+      if (!left.containsKey(member.node())) {
+        out.println(member.node() + ": log and state are rewritten");
+        out.flush();
+      }
+    }
+    // A node may have got a snapshot from one whose turn came later.
+    for (Member member : reached) {
+      if (!left.containsKey(member.node())) {
+        erase(member, purged, left);
+      }
+    }
+    Member.allOf(memberList()).stream()
+        .filter(member -> members.stream().noneMatch(known -> known.node().equals(member.node())))
+        .forEach(member -> left.put(member.node(), "it has joined meanwhile"));
+    return left;
+  }
+
+  private boolean awaitIndex(Member member, long index) {
+    long began = System.nanoTime();
+    while (!tryRefresh(member) || applied.getOrDefault(member, 0L) < index) {
+      boolean wasAway = isForced && !applied.containsKey(member);
+      if (wasAway || System.nanoTime() - began > PATIENCE.toNanos()) {
+        return false;
+      }
+      LockSupport.parkNanos(POLL.toNanos());
+    }
+    return true;
+  }
+
+  private boolean tryRefresh(Member member) {
+    try (RedisClient client = clientOf(member)) {
+      applied.put(member, indexIn(Words.requireNoError(client.call("RAFT", "APPLIED", "STALE"))));
+      return true;
+    } catch (IOException e) {
+      return false;
+    }
+  }
+
+  /**
+   * A log keeps its last archived entries. These writes, which change nothing, take their place.
+   */
+  private void passArchiveProof() {
+    for (int i = 0; i <= BackupService.PROOF_ENTRIES; i++) {
+      cluster.call("TIMELINE", "UNPIN", "heartwood-erase");
+    }
+  }
+
+  /** Asks until the node is done. One that has restarted begins again by itself. */
+  private void erase(Member member, long index, Map<String, String> left) {
+    List<byte[]> request = Words.of("RAFT", "ERASE", index);
+    if (isForced) {
+      request.add(Words.word("FORCE"));
+    }
+    String shown = "";
+    try (RedisClient client = clientOf(member)) {
+      for (long answered = System.nanoTime(); ; LockSupport.parkNanos(POLL.toNanos())) {
+        String trouble;
+        try {
+          Reply reply = client.call(request);
+          trouble = Words.error(reply);
+          if (trouble == null) {
+            String step = Words.text(reply);
+            if (step.equals(Erasure.DONE)) {
+              return;
+            } else if (!step.equals(shown)) {
+              out.println(member.node() + ": " + STEPS.getOrDefault(step, step));
+              out.flush();
+            }
+            shown = step;
+            answered = System.nanoTime();
+            continue;
+          } else if (!ServerError.of(trouble).isTemporary()) {
+            left.put(member.node(), trouble.replaceFirst("^ERR ", ""));
+            return;
+          }
+        } catch (IOException e) {
+          trouble = "it does not answer: " + FileFault.describe(e);
+        }
+        if (System.nanoTime() - answered > PATIENCE.toNanos()) {
+          left.put(member.node(), trouble);
+          return;
+        }
+      }
+    }
+  }
+
+  /** A leader would hold up all writes while it rewrites its log. A single voter must stay. */
+  private void moveLeadershipFrom(Member member) {
+    if (members.stream().filter(Member::isVoter).count() == 1) {
+      return;
+    }
+    long began = System.nanoTime();
+    while (member.node().equals(leader()) && System.nanoTime() - began < TIMEOUT.toNanos()) {
+      cluster.call("RAFT", "TRANSFER");
+      LockSupport.parkNanos(5 * POLL.toNanos());
+    }
+  }
+
+  private @Nullable String leader() {
+    return Words.list(memberList()).stream()
+        .filter(member -> Words.number(Words.field(member, "leader")) == 1)
+        .map(member -> Words.text(Words.field(member, "node")))
+        .findAny()
+        .orElse(null);
+  }
+
+  private Reply memberList() {
+    return RewindCommand.require(cluster.call("RAFT", "MEMBERS"), "RAFT MEMBERS");
+  }
+
+  private RedisClient clientOf(Member member) {
+    return new RedisClient(
+        cluster.options().at(member.host(), member.redirectPort()).withTimeout(TIMEOUT));
+  }
+
+  private static long indexIn(Reply applied) {
+    return Words.number(Words.list(applied).get(1));
+  }
+}

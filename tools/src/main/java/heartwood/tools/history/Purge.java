@@ -1,0 +1,150 @@
+package heartwood.tools.history;
+
+import static java.util.Objects.requireNonNull;
+
+import heartwood.rdb.KeyText;
+import heartwood.resp.Reply;
+import heartwood.tools.client.RetryingClient;
+import heartwood.tools.client.Words;
+import heartwood.tools.console.Failure;
+import heartwood.tools.console.Progress;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the keys of {@code heartwood erase}, and purges them page by page. A page may be sent
+ * twice. Immutable.
+ *
+ * @param pattern null if only the named keys count
+ */
+record Purge(List<Integer> databases, List<byte[]> named, byte @Nullable [] pattern) {
+  private static final int PAGE_SIZE = 1000;
+  private static final int MAX_SHOWN = 10;
+
+  /** How many keys there are, and how many of them exist. Confined to one thread. */
+  static final class Count {
+    long keyCount;
+    long existingCount;
+    private final List<String> shown = new ArrayList<>();
+    private final List<String> shownExisting = new ArrayList<>();
+
+    private void add(int database, byte[] key, boolean exists) {
+      String name = KeyText.quote(key) + (database == 0 ? "" : " in database " + database);
+      if (keyCount++ < MAX_SHOWN) {
+        shown.add(name);
+      }
+      if (exists && existingCount++ < MAX_SHOWN) {
+        shownExisting.add(name);
+      }
+    }
+
+    String examples() {
+      return listOf(shown, keyCount);
+    }
+
+    String existing() {
+      return Tally.keys(existingCount) + listOf(shownExisting, existingCount);
+    }
+
+    private static String listOf(List<String> names, long count) {
+      return count == 0
+          ? "."
+          : ": " + String.join(", ", names) + (count > names.size() ? ", and more" : "");
+    }
+  }
+
+  static void requireSupport(RetryingClient cluster) {
+    String error = Words.error(cluster.call("TIMELINE", "KEYS", "", "COUNT", 1));
+    if (error != null && error.startsWith("ERR ")) {
+      throw Failure.failed("this needs cluster version 7: finish the upgrade of all nodes first");
+    }
+  }
+
+  Count preview(RetryingClient cluster) {
+    return pass(cluster, false);
+  }
+
+  Count run(RetryingClient cluster) {
+    return pass(cluster, true);
+  }
+
+  private Count pass(RetryingClient cluster, boolean purges) {
+    Count count = new Count();
+    try (Progress progress =
+        Progress.beginKeys(purges ? "purging" : "searching", Progress.UNKNOWN)) {
+      for (int database : databases) {
+        List<byte[]> keys = named;
+        String cursor = pattern == null ? null : "0";
+        while (true) {
+          take(cluster, database, keys, purges, count);
+          progress.add(keys.size());
+          if (cursor == null) {
+            break;
+          }
+          Reply reply =
+              cluster.callIn(
+                  database,
+                  "TIMELINE",
+                  "KEYS",
+                  requireNonNull(pattern),
+                  "CURSOR",
+                  cursor,
+                  "COUNT",
+                  PAGE_SIZE);
+          List<Reply> page = Words.list(RewindCommand.require(reply, "TIMELINE KEYS"));
+          keys = Words.list(page.get(1)).stream().map(Words::bytes).toList();
+          cursor = Words.text(page.get(0)).equals("0") ? null : Words.text(page.get(0));
+        }
+      }
+    }
+    return count;
+  }
+
+  private static void take(
+      RetryingClient cluster, int database, List<byte[]> keys, boolean purges, Count count) {
+    if (purges) {
+      List<Reply> replies =
+          cluster.callAll(
+              database, keys.stream().map(key -> Words.of("TIMELINE", "PURGE", key)).toList());
+      for (int i = 0; i < keys.size(); i++) {
+        if (hasTooManyVersions(replies.get(i))) {
+          purgeInParts(cluster, database, keys.get(i));
+        }
+      }
+    }
+    List<Reply> found =
+        cluster.callAll(database, keys.stream().map(key -> Words.of("EXISTS", key)).toList());
+    for (int i = 0; i < keys.size(); i++) {
+      long exists = Words.number(RewindCommand.require(found.get(i), "EXISTS"));
+      count.add(database, keys.get(i), exists > 0);
+    }
+  }
+
+  /** Purges the oldest versions first, and halves the step whenever that is too much. */
+  private static void purgeInParts(RetryingClient cluster, int database, byte[] key) {
+    Reply info = RewindCommand.require(cluster.call("TIMELINE", "INFO"), "TIMELINE INFO");
+    long done = Words.number(Words.field(info, "horizon-revision"));
+    long last = Words.number(Words.field(info, "last-revision"));
+    for (long step = (last - done) / 2; done < last && step > 0; ) {
+      long next = Math.min(last, done + step);
+      Reply reply = cluster.callIn(database, "TIMELINE", "PURGE", key, "BEFORE", "@" + next);
+      boolean isGone = String.valueOf(Words.error(reply)).startsWith("COMPACTED");
+      if (isGone || !hasTooManyVersions(reply)) {
+        done = next;
+      } else {
+        step /= 2;
+      }
+    }
+    RewindCommand.require(cluster.callIn(database, "TIMELINE", "PURGE", key), "TIMELINE PURGE");
+  }
+
+  /** Fails on any other error. */
+  private static boolean hasTooManyVersions(Reply reply) {
+    boolean isTooMany = String.valueOf(Words.error(reply)).startsWith("ERR more than");
+    if (!isTooMany) {
+      RewindCommand.require(reply, "TIMELINE PURGE");
+    }
+    return isTooMany;
+  }
+}
