@@ -24,7 +24,7 @@ const PASSING = /^(BUSY|CLUSTERDOWN|LOADING|MASTERDOWN|OOM|TRYAGAIN|UNCERTAIN) /
 /**
  * @typedef {(string | number)[]} Words
  * @typedef {{reply?: any, error?: string}} Result
- * @typedef {{address?: string, database?: number, timeoutSeconds?: number, login?: {user?: string, password?: string}}} Options
+ * @typedef {{address?: string, database?: number, timeoutSeconds?: number, isEdit?: boolean, login?: {user?: string, password?: string}}} Options
  */
 
 /** The number of the database that the tab has selected. */
@@ -61,7 +61,7 @@ export async function send(commands, options = {}) {
   const fields = Object.entries({ ...login, database, timeout: timeoutSeconds, reply: 'exact' })
     .filter(([, value]) => value).map(([name, value]) => `${name}=${encoded(value)}`);
   const form = [...commands.map(formOf), ...fields].join('&');
-  const answer = await request('v1/commands', form, timeoutSeconds + 10, options.address);
+  const answer = await request(options.isEdit && form.length > BATCH_BYTES ? 'v1/edit' : 'v1/commands', form, timeoutSeconds + 10, options.address);
   const error = answer.error ?? answer.results[0].error;
   if (!options.login && login.password && !login.user && answer.error?.startsWith('ERR ')) {
     keepLogin('', ''); // The password was removed. The commands have not run.
@@ -82,7 +82,7 @@ export async function send(commands, options = {}) {
 /** @param {Words} words */
 const formOf = words => [...words.map(word => `word=${encoded(word)}`), `length=${words.length}`].join('&');
 
-export const encoded = word => String(word).replace(/[^\w:.*@-]/g, byte => `%${hexOf(byte)}`);
+const encoded = word => String(word).replace(/[^\w:.*@-]/g, byte => `%${hexOf(byte)}`);
 
 /**
  * Runs commands that are safe to repeat, which no script is, and returns a result for each. They may take several

@@ -72,8 +72,8 @@ export async function request(path, form, timeoutSeconds, address = addresses[0]
     leave(address);
     throw new NoAnswer(`The node answered ${response.status}.`);
   }
-  throw new Error(response.status === 413 ? 'Not sent: a request has at most 8 KB. Use heartwood cli.'
-    : text.trim() || `The node answered ${response.status}.`);
+  const tooLarge = path === 'v1/edit' ? 'Not sent: the edit is too large, or the node is taking another large one.' : 'Not sent: a request has at most 8 KB. Use heartwood cli.';
+  throw new Error(response.status === 413 ? tooLarge : text.trim() || `The node answered ${response.status}.`);
 }
 
 /**

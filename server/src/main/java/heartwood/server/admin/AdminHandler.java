@@ -21,6 +21,7 @@ import io.netty.handler.codec.http.FullHttpResponse;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpMethod;
+import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponse;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpUtil;
@@ -181,7 +182,8 @@ final class AdminHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
       return allowance();
     } else if (request.method().equals(HttpMethod.POST) && request.uri().equals(COMMAND)) {
       return runCommands(context, request, false);
-    } else if (request.method().equals(HttpMethod.POST) && request.uri().equals(COMMANDS)) {
+    } else if (request.method().equals(HttpMethod.POST)
+        && (request.uri().equals(COMMANDS) || request.uri().equals(EditBodies.PATH))) {
       return runCommands(context, request, true);
     } else if (request.method().equals(HttpMethod.POST) && request.uri().equals(FAULT)) {
       return causeFault(context, request);
@@ -189,7 +191,7 @@ final class AdminHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
         && !request.method().equals(HttpMethod.HEAD)) {
       return text(
           HttpResponseStatus.METHOD_NOT_ALLOWED,
-          "Only GET is supported, and POST for /v1/command, /v1/commands and /v1/fault.\n");
+          "Only GET is supported, and POST for /v1/command, /v1/commands, /v1/edit and /v1/fault.\n");
     } else {
       return route(context, request);
     }
@@ -231,6 +233,15 @@ final class AdminHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
       case "/metrics" -> ok(MetricsText.TYPE, metrics.text());
       default -> text(HttpResponseStatus.NOT_FOUND, "Not found.\n");
     };
+  }
+
+  /** Whether the headers of a request pass the rules for commands. */
+  boolean mayRunCommands(ChannelHandlerContext context, HttpRequest head) {
+    HttpHeaders headers = head.headers();
+    return head.decoderResult().isSuccess()
+        && rules.isForThisNode(headers)
+        && rules.isFromThisCluster(headers)
+        && refusal(context, headers) == null;
   }
 
   /** Why a request may not see the status; null if it has the token, or a user that may. */

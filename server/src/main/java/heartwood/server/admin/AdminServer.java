@@ -30,6 +30,7 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import java.net.InetSocketAddress;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -144,6 +145,7 @@ public final class AdminServer implements AutoCloseable {
   private ServerBootstrap bootstrap(EventLoopGroup group, EventStream events) {
     EventRelay relay = new EventRelay(sockets, tls, new HostResolver(blockingThreads));
     ChannelGroup connections = new DefaultChannelGroup(group.next());
+    Semaphore largeBodies = new Semaphore(1);
     return new ServerBootstrap()
         .group(group)
         .handler(OpenFiles.ADMIN_PORT)
@@ -160,29 +162,31 @@ public final class AdminServer implements AutoCloseable {
                 }
                 connections.add(accepted);
                 tls.accept(accepted, TlsPort.ADMIN);
+                AdminHandler handler =
+                    new AdminHandler(
+                        rules,
+                        users,
+                        reporter,
+                        events,
+                        relay,
+                        metrics,
+                        (wanted, reservation) ->
+                            proxy.call(
+                                group,
+                                wanted.commands(),
+                                wanted.clientName(),
+                                wanted.setupCount(),
+                                wanted.timeoutSeconds(),
+                                reservation),
+                        proxy.newHeapReservation(),
+                        new FaultRequests(faults, blockingThreads));
                 accepted
                     .pipeline()
                     .addLast(new HttpServerCodec())
+                    .addLast(new EditBodies(handler, largeBodies))
                     .addLast(new HttpObjectAggregator(MAX_BODY_BYTES))
                     .addLast(new RequestDeadline())
-                    .addLast(
-                        new AdminHandler(
-                            rules,
-                            users,
-                            reporter,
-                            events,
-                            relay,
-                            metrics,
-                            (wanted, reservation) ->
-                                proxy.call(
-                                    group,
-                                    wanted.commands(),
-                                    wanted.clientName(),
-                                    wanted.setupCount(),
-                                    wanted.timeoutSeconds(),
-                                    reservation),
-                            proxy.newHeapReservation(),
-                            new FaultRequests(faults, blockingThreads)));
+                    .addLast(handler);
               }
             });
   }

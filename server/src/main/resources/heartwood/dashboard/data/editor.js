@@ -1,54 +1,26 @@
-// Edits the open key. A write runs only if the key still has the revision that is shown, and can be undone.
+// Edits the open key, and adds keys. A change runs only if the key still has the revision that is shown, unless the user insists.
 
 import { bytesOf, isText, quoted, textOf, wordsOf } from '../bytes.js';
-import { call, callAll, encoded, replyOf, send } from '../commands.js';
+import { call } from '../commands.js';
 import { NoAnswer, ReplyLost } from '../nodes.js';
-import { say } from '../svg.js';
+import { html, say } from '../svg.js';
+import { ELEMENTS, KeyChanged, creatableTypes, targetOf, write } from './edits.js';
 import { button, byId } from './elements.js';
 import { keyCommand } from './rewind.js';
-import { DOCUMENT } from './types.js';
+import { TYPES } from './types.js';
 
-/** A request has at most 8 KB. */
-const MAX_BYTES = 7000;
+const MAX_BYTES = 1024 * 1024;
+const TOO_LARGE = 'The editor takes at most 1 MB. Use heartwood cli.';
 
 /** How many of a key's newest versions are searched for its deletion. */
 const SEARCHED_VERSIONS = 1000;
 
-/** For each type, the commands that set and remove an element. */
-const ELEMENTS = {
-  hash: { set: (key, { name }, value) => [['HSETEX', key, 'KEEPTTL', 'FIELDS', 1, name, value]], remove: (key, { name }) => [['HDEL', key, name]] },
-  set: { remove: (key, { name }) => [['SREM', key, name]] },
-  zset: { set: (key, { name }, score) => [['ZADD', key, score, name]], remove: (key, { name }) => [['ZREM', key, name]] },
-  list: {
-    set: (key, { name }, value) => [['LSET', key, name, value]],
-    // No command removes an element by its index.
-    remove: (key, { name }, mark = crypto.getRandomValues(new Uint32Array(4)).join()) => [['LSET', key, name, mark], ['LREM', key, 1, mark]]
-  },
-  stream: { remove: (key, { name }) => [['XDEL', key, name]] },
-  [DOCUMENT]: { set: (key, { part }, json) => [['JSON.SET', key, part.path, json]], remove: (key, { part }) => [['JSON.DEL', key, part.path]] }
-};
-
 /**
  * @typedef {import('../commands.js').Words} Words
- * @typedef {{database: number, key: string, revision: number, rights: Set<string>}} Target
- * @typedef {{title: string, bytes?: string, set?: (bytes: string) => Words[], remove?: Words[], hint?: string}} Edit
+ * @typedef {import('./edits.js').Target} Target
+ * @typedef {{title: string, bytes?: string, set?: (bytes: string) => Words[], remove?: Words[], hint?: string, isByIndex?: boolean,
+ *   addsTo?: string, target: Target | null}} Edit `addsTo` is the type that gets an element. A new key has no target
  */
-
-/**
- * The revision of a key, and the user's rights on it. Read this before the value, so that it is never the newer one.
- *
- * @returns {Promise<Target | null>} null if the key is absent, or the user may not write conditionally
- */
-export async function targetOf(database, key) {
-  const needed = [['TIMELINE', 'WATCH', 'now', key], ['MULTI'], ['EXEC']];
-  const cell = { name: '0', part: { path: '$' } };
-  const writes = [['SET', key, ''], ['DEL', key], ['EXPIRE', key, 1],
-    ...Object.values(ELEMENTS).flatMap(commands => Object.values(commands).flatMap(commandsOf => commandsOf(key, cell, '0')))];
-  const [revisions, ...checks] = await callAll([['TIMELINE', 'REVISION', key], ...[...needed, ...writes].map(words => ['ACL', 'CHECK', ...words])], { database });
-  const rights = new Set([...needed, ...writes].filter((_, i) => checks[i].reply === 'OK').map(([name]) => name));
-  const revision = revisions.reply?.[0];
-  return revision && needed.every(([name]) => rights.has(name)) ? { database, key, revision, rights } : null;
-}
 
 export class Editor {
   #onWritten;
@@ -56,26 +28,45 @@ export class Editor {
   /** @type {Target | null} */
   #target = null;
   #value = null;
+  #database = 0;
+  #newKeyLoad = null;
 
-  /** @type {Edit & {target: Target}} what the dialog shows */
+  /** @type {Edit} what the dialog shows */
   #edit = null;
+
+  /** The button that was refused, and whose next click writes anyway; or null. */
+  #insisting = null;
+
+  /** The warning that the user has seen. A new key gets its warning only once it has a name. */
+  #warning = '';
 
   /** The last write: its target, and its revision, which is 0 if it deleted the key. */
   #written = null;
 
+  /** @param {(key?: string) => void} onWritten gets the name of a new key */
   constructor(onWritten) {
     this.#onWritten = onWritten;
     const onClick = (id, action) => byId(id).addEventListener('click', action);
-    onClick('edit-value', () => this.#open(key => ({ title: 'Value', bytes: this.#value.head, set: bytes => [['SET', key, bytes, 'KEEPTTL']] })));
+    onClick('edit-value', () => this.#openString());
     onClick('edit-expiry', () => this.#open(key => ({
       title: 'TTL', hint: 'Seconds from now. Leave it empty for no TTL.', set: seconds => expiryCommands(key, seconds.trim()),
       bytes: this.#value.expiry < 0 ? '' : String(Math.ceil((this.#value.expiry - this.#value.moment.millis) / 1000))
     })));
     onClick('delete-key', () => this.#open(key => ({ title: 'Delete all', remove: [['DEL', key]] })));
-    onClick('edit-save', () => this.#run('Changed', () => this.#edit.set(typedBytes(byId('edit-escapes').checked))));
-    onClick('edit-remove', () => this.#run('Deleted from', () => this.#edit.remove));
+    onClick('add-element', () => this.#open(() => ({ title: 'New element', addsTo: this.#value.type })));
+    onClick('add-key', () => this.#open(() => ({ title: 'New key', addsTo: byId('edit-type').value }), null));
+    byId('edit-type').addEventListener('change', () => showFields(this.#edit.addsTo = byId('edit-type').value));
+    onClick('edit-save', () => this.#run('edit-save', () => this.#save()));
+    onClick('edit-remove', () => this.#run('edit-remove', () => this.#change('Deleted from', this.#edit.remove, 'edit-remove')));
     onClick('edit-cancel', () => byId('edit').close());
     onClick('edit-undo', () => this.#undo());
+    byId('edit-fields').addEventListener('keydown', event => {
+      const isOneLine = !byId('edit-text').value.includes('\n');
+      if (event.key === 'Enter' && !event.shiftKey && !event.isComposing && (isOneLine || event.ctrlKey || event.metaKey)) {
+        event.preventDefault();
+        byId('edit-save').click();
+      }
+    });
     onClick('edit-escapes', () => {
       const hasEscapes = byId('edit-escapes').checked;
       try {
@@ -89,53 +80,140 @@ export class Editor {
 
   /** Offers the edits of a value (value.js). Without a target, it offers none. */
   offer(target, value) {
-    this.#target = target;
+    this.#target = target?.revision ? target : null;
     this.#value = value;
-    byId('edit-value').hidden = !target?.rights.has('SET') || value.type !== 'string' || encoded(value.head).length > MAX_BYTES;
-    byId('edit-expiry').hidden = !target?.rights.has('EXPIRE');
-    byId('delete-key').hidden = !target?.rights.has('DEL');
+    const may = (...names) => names.every(name => this.#target?.rights.has(name));
+    byId('edit-value').hidden = !may('SET') || value.type !== 'string';
+    byId('edit-value').disabled = value?.size > MAX_BYTES;
+    say(byId('edit-limit'), !byId('edit-value').hidden && byId('edit-value').disabled ? TOO_LARGE : '');
+    byId('edit-expiry').hidden = !may('EXPIRE');
+    byId('delete-key').hidden = !may('DEL');
+    byId('add-element').hidden = !this.#target || value.type === 'string' || !may(ELEMENTS[value.type]?.add('', '', '')[0][0]);
+  }
+
+  /** Offers a new key of each type that the user may write. A past moment has none. */
+  async offerNewKey(database, isNow) {
+    this.#database = database;
+    const load = this.#newKeyLoad = {};
+    const types = isNow ? await creatableTypes(database).catch(() => []) : [];
+    if (load === this.#newKeyLoad && !byId('edit').open) {
+      byId('edit-type').replaceChildren(...types.map(type => html('option', { value: type }, TYPES[type].name)));
+      byId('add-key').hidden = types.length === 0;
+    }
   }
 
   /** The button that edits an element (rows.js), if the user may change it. */
   buttonOf(cell) {
-    const commands = this.#target && ELEMENTS[this.#value.type];
-    if (!commands || (this.#value.type === 'stream' && !cell.fields)) {
+    const type = this.#value?.type;
+    const commands = this.#target && type !== 'string' && ELEMENTS[type];
+    if (!commands || (type === 'stream' && !cell.fields)) {
       return '';
     }
-    const { key, rights } = this.#target;
-    const allowed = all => (all?.every(([name]) => rights.has(name)) ? all : undefined);
-    const bytes = cell.part ? cell.part.text : cell.value;
-    const set = typeof bytes === 'string' && encoded(bytes).length <= MAX_BYTES && allowed(commands.set?.(key, cell, '')) ? typed => commands.set(key, cell, typed) : undefined;
-    const edit = { title: quoted(cell.name), bytes, set, remove: allowed(commands.remove(key, cell)) };
     const target = this.#target;
-    return edit.set || edit.remove ? button({ class: 'edit', 'aria-label': `Edit ${edit.title}` }, () => this.#open(() => edit, target)) : '';
+    const { key, rights } = target;
+    const allowed = all => (all?.every(([name]) => rights.has(name)) ? all : undefined);
+    const bytes = type === 'set' ? cell.name : cell.part ? cell.part.text : cell.value;
+    const maySet = typeof bytes === 'string' && allowed(commands.set?.(key, cell, `${bytes}0`));
+    const edit = {
+      title: quoted(cell.name), bytes, isByIndex: type === 'list' || cell.part?.path.includes('['), remove: allowed(commands.remove(key, cell)),
+      set: maySet && bytes.length <= MAX_BYTES ? typed => commands.set(key, cell, typed) : undefined,
+      hint: maySet && bytes.length > MAX_BYTES ? TOO_LARGE : ''
+    };
+    return maySet || edit.remove ? button({ class: 'edit', 'aria-label': `Edit ${edit.title}` }, () => this.#open(() => edit, target)) : '';
+  }
+
+  async #openString() {
+    const [target, value] = [this.#target, this.#value];
+    try {
+      const bytes = value.head.length < value.size ? await value.call('GET') ?? '' : value.head;
+      this.#open(key => ({ title: 'Value', bytes, set: typed => [['SET', key, typed, 'KEEPTTL']] }), target);
+    } catch (error) {
+      report(error.message, false);
+    }
   }
 
   /** @param {(key: string) => Edit} editOf */
   #open(editOf, target = this.#target) {
-    const edit = this.#edit = { ...editOf(target.key), target };
-    say(byId('edit-title'), `${edit.title} of ${quoted(target.key)}`);
-    say(byId('edit-hint'), `${edit.hint ?? ''} Nothing is written if the key has changed since revision @${target.revision}.`);
+    const edit = this.#edit = { ...editOf(target?.key), target };
+    const hasText = Boolean(edit.set || edit.addsTo);
+    this.#insist(null);
+    say(byId('edit-title'), target ? `${edit.title} of ${quoted(target.key)}` : edit.title);
+    say(byId('edit-hint'), [edit.hint, hasText && 'Enter saves one line; Shift+Enter begins another.',
+      !edit.addsTo && `Nothing is written if the key has changed since revision @${target.revision}.`].filter(Boolean).join(' '));
+    say(byId('edit-warning'), this.#warning = target?.noUndo ?? '');
     say(byId('edit-error'), '');
     showBytes(edit.set ? edit.bytes : '', false);
-    byId('edit-fields').hidden = byId('edit-save').hidden = !edit.set;
+    showFields(edit.addsTo);
+    byId('edit-key').value = byId('edit-name').value = '';
+    byId('edit-new').hidden = target !== null;
+    byId('edit-fields').hidden = byId('edit-save').hidden = !hasText;
     byId('edit-remove').hidden = !edit.remove;
     byId('edit').showModal();
   }
 
-  async #run(verb, commandsOf) {
-    const { target } = this.#edit;
+  #insist(id) {
+    this.#insisting = id;
+    say(byId('edit-save'), id === 'edit-save' ? 'Save anyway' : 'Save');
+    say(byId('edit-remove'), id === 'edit-remove' ? 'Delete anyway' : 'Delete');
+  }
+
+  /** @param {() => Promise<string | void>} action resolves to the name of a new key */
+  async #run(id, action) {
+    let newKey;
     byId('edit-save').disabled = byId('edit-remove').disabled = true;
     try {
-      const revision = await write(target, commandsOf());
-      this.#written = { target, revision };
+      newKey = await action();
       byId('edit').close();
-      report(`${revision === 0 ? 'Deleted' : verb} ${quoted(target.key)}.`, revision !== target.revision);
     } catch (error) {
-      say(byId('edit-error'), error.message + (error instanceof NoAnswer || error instanceof ReplyLost ? ' The write may have run.' : ''));
+      // After another write, an index may stand for another element.
+      const mayInsist = error instanceof KeyChanged && !this.#edit.isByIndex;
+      this.#insist(mayInsist ? id : null);
+      say(byId('edit-error'), error.message + (error instanceof NoAnswer || error instanceof ReplyLost ? ' The write may have run.'
+        : error instanceof KeyChanged ? ` Cancel, and look at its new value${mayInsist ? ', or go on anyway' : ''}.` : ''));
     }
     byId('edit-save').disabled = byId('edit-remove').disabled = false;
-    this.#onWritten();
+    this.#onWritten(newKey);
+  }
+
+  async #save() {
+    const bytes = typedBytes(byId('edit-escapes').checked);
+    if (bytes.length > MAX_BYTES) {
+      throw new Error(`Not written. ${TOO_LARGE}`);
+    }
+    return this.#edit.addsTo ? this.#add(bytes) : this.#change('Changed', this.#edit.set(bytes), 'edit-save');
+  }
+
+  async #change(verb, commands, id) {
+    const { target } = this.#edit;
+    this.#onDone(verb, target, await write(target, commands, this.#insisting !== id));
+  }
+
+  async #add(bytes) {
+    const isNewKey = this.#edit.target === null;
+    const target = this.#edit.target ?? await this.#newTarget(typedName('edit-key'));
+    const result = await write(target, ELEMENTS[this.#edit.addsTo].add(target.key, typedName('edit-name'), bytes), false);
+    if (!result.reply) {
+      throw new Error(`Not written: it exists already${this.#edit.addsTo.includes('JSON') ? ', or its parent does not' : ''}.`);
+    }
+    this.#onDone(isNewKey ? 'Added' : 'Added to', target, result);
+    return isNewKey ? target.key : undefined;
+  }
+
+  async #newTarget(key) {
+    const target = key === '' ? null : await targetOf(this.#database, key);
+    if (!target || target.revision !== 0) {
+      throw new Error(`Not written: ${key === '' ? 'the key needs a name' : target ? 'the key exists already' : 'you may not write this key'}.`);
+    }
+    if (target.noUndo !== this.#warning && target.noUndo !== '') {
+      say(byId('edit-warning'), this.#warning = target.noUndo);
+      throw new Error('Not written yet. Save again to go on.');
+    }
+    return target;
+  }
+
+  #onDone(verb, target, { before, after }) {
+    this.#written = { target: { ...target, revision: before }, revision: after };
+    report(`${after === 0 ? 'Deleted' : verb} ${quoted(target.key)}.`, after !== before && target.noUndo === '');
   }
 
   async #undo() {
@@ -151,20 +229,6 @@ export class Editor {
     }
     this.#onWritten();
   }
-}
-
-/** Returns the key's new revision. */
-async function write({ database, key, revision }, commands) {
-  const results = await send([['TIMELINE', 'WATCH', `@${revision}`, key], ['MULTI'], ...commands, ['TIMELINE', 'REVISION', key], ['EXEC']], { database });
-  const replies = replyOf(results.at(-1));
-  if (replies === null) {
-    throw new Error('Not written: the key has changed since it was shown. Cancel, and look at its new value.');
-  }
-  const failure = replies.find(reply => String(reply).startsWith('(error) '));
-  if (failure) {
-    throw new Error(failure.replace('(error)', 'Not written:'));
-  }
-  return replies.at(-1)[0];
 }
 
 /** The first revision of a key after the one that was shown. */
@@ -188,6 +252,24 @@ function showBytes(bytes, wantsEscapes) {
   const hasEscapes = wantsEscapes || !isText(bytes) || bytes.includes('\r');
   byId('edit-escapes').checked = hasEscapes;
   byId('edit-text').value = hasEscapes ? quoted(bytes).replace(/^[^"].*/s, '"$&"') : textOf(bytes);
+}
+
+/** Labels the inputs for a new element of a type. An edit has no type, and only the text area. */
+function showFields(type) {
+  const [name, value] = ELEMENTS[type]?.fields ?? [];
+  byId('edit-name').hidden = !name;
+  byId('edit-name').placeholder = byId('edit-name').ariaLabel = name ?? '';
+  byId('edit-text').placeholder = value ?? '';
+}
+
+/** A name in double quotes has escapes. */
+function typedName(id) {
+  const text = byId(id).value;
+  const words = text.startsWith('"') ? wordsOf(text) : [bytesOf(text)];
+  if (words?.length !== 1) {
+    throw new Error('Not written: a name that begins with a double quote must end with one.');
+  }
+  return words[0];
 }
 
 function typedBytes(hasEscapes) {

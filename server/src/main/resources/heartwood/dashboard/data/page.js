@@ -1,7 +1,7 @@
 // The data browser. This file holds what the user has chosen, and has each pane show it.
 //
 //   moments.js   two moments ─┬─ tree.js      the keys or the changes, found by scan.js or query.js; results.js has the table
-//                             ├─ value.js     a value: types.js, strings.js and documents.js read it, rows.js compares, cells.js draws, editor.js writes
+//                             ├─ value.js     a value: types.js, strings.js and documents.js read it, rows.js compares, cells.js draws, editor.js and edits.js write
 //                             ├─ versions.js  the history of the key; revision.js draws what one write changed
 //                             └─ restore.js   the preview and the run of rewind.js, with writers.js, conflicts.js and groups.js
 
@@ -44,7 +44,10 @@ const query = new QueryForm(() => {
   openKey = null;
   drawAll();
 }, choose);
-const value = new ValuePane(refresh);
+const value = new ValuePane(newKey => {
+  openKey = newKey ?? openKey;
+  refresh();
+});
 const versions = new Versions(moments);
 const commandBar = new CommandBar(byId('command'), refresh);
 const flushNotice = new FlushNotice();
@@ -71,6 +74,7 @@ function refresh() {
 function drawAll() {
   commandBar.drawLabel();
   drawDatabases();
+  value.offerNewKey(selectedDatabase(), moments.first.word === null);
   drawTree();
   drawKey();
 }

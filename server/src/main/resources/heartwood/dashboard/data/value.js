@@ -6,7 +6,8 @@ import { html, say, set } from '../svg.js';
 import { count, duration } from '../words.js';
 import { makeRow } from './cells.js';
 import { documentRows, readPart } from './documents.js';
-import { Editor, targetOf } from './editor.js';
+import { Editor } from './editor.js';
+import { targetOf } from './edits.js';
 import { byId, counted, timeOf } from './elements.js';
 import { at, nameOf } from './moments.js';
 import { NOTHING, aligned, joinedByName, unrelated } from './rows.js';
@@ -76,6 +77,10 @@ export class ValuePane {
         set(byId('value'), { 'aria-busy': false });
       }
     }
+  }
+
+  offerNewKey(database, isNow) {
+    this.#editor.offerNewKey(database, isNow);
   }
 
   #clear(text) {

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -866,7 +867,126 @@ class DataBrowserTest {
     browser.awaitText("#edit-error", "NOPERM");
     load("key=user");
     page.awaitTexts("#rows td", "free");
-    page.awaitCount("#rows .edit, :is(#edit-value, #edit-expiry, #delete-key):not([hidden])", 0);
+    page.awaitCount(
+        "#rows .edit, :is(#edit-value, #edit-expiry, #delete-key, #add-element, #add-key):not([hidden])",
+        0);
+  }
+
+  @Test
+  void aMegabyteIsEditedAndALargerValueSaysWhyNot() {
+    String large = "\u6f22".repeat(349_000);
+    client.set("k", large);
+    client.set("larger", large + large);
+    load("key=k");
+    page.click("#edit-value");
+    page.awaitCount("#edit[open]", 1);
+    browser.evaluate("document.querySelector('#edit-text').value += '!'");
+    page.click("#edit-save");
+    browser.awaitText("#edited", "Changed");
+    assertThat(client.get("k").equals(large + "!")).isTrue();
+
+    load("key=larger");
+    browser.awaitText("#edit-limit", "at most 1 MB");
+    page.awaitCount("#edit-value:disabled", 1);
+  }
+
+  @Test
+  void enterSavesOneLine() {
+    run("SET counter 1");
+    load("key=counter");
+    page.click("#edit-value");
+    browser.enter("#edit-text", "42");
+
+    browser.awaitText("#edited", "Changed");
+    assertThat(client.incr("counter")).isEqualTo(43);
+  }
+
+  @Test
+  void aBusyKeyIsDeletedAfterASecondQuestionAndComesBackWithItsLastValue() {
+    run("HSET user visits 1");
+    load("key=user");
+    page.click("#delete-key");
+    run("HSET user visits 2");
+    page.click("#edit-remove");
+    browser.awaitText("#edit-remove", "Delete anyway");
+    run("HSET user visits 3");
+    assertThat(client.exists("user")).isTrue();
+
+    page.click("#edit-remove:enabled");
+    browser.awaitText("#edited", "Deleted");
+    undoEdit();
+
+    assertThat(client.hget("user", "visits")).isEqualTo("3");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"scratch:1, +@all, history-exclude-pattern", "kept, -rewind, lack the right"})
+  void aChangeThatCannotBeUndoneWarnsFirstAndOffersNoUndo(String key, String rule, String warning) {
+    run("ACL SETUSER clerk reset on >pw ~* +@all " + rule);
+    run("CONFIG SET history-exclude-pattern scratch:*", "SET " + key + " v", "SET other 1");
+    try {
+      load("key=" + key);
+      browser.enter("#line", "AUTH clerk pw");
+      page.awaitTexts("#reply", "OK");
+      load("key=" + key);
+      page.click("#delete-key");
+      browser.awaitText("#edit-warning", warning);
+      page.click("#edit-remove");
+      browser.awaitText("#edited", "Deleted");
+      page.awaitCount("#edit-undo[hidden]", 1);
+    } finally {
+      run("CONFIG SET history-exclude-pattern ");
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "hash, a, b, HLEN k",
+    "set, , , SCARD k",
+    "zset, a, b, ZCARD k",
+    "list, , , LLEN k",
+    "stream, a, b, XLEN k"
+  })
+  void aKeyAndThenAnElementAreAdded(
+      String type, @Nullable String first, @Nullable String second, String size) {
+    load("");
+    page.click("#add-key");
+    page.choose("#edit-type", type);
+    browser.write("#edit-key", "k");
+    add(first, "1");
+    browser.awaitText("#edited", "Added k");
+    page.click("#add-element");
+    add(second, "2");
+    browser.awaitText("#edited", "Added to k");
+    assertThat(reply(size)).isEqualTo(2L);
+
+    undoEdit();
+    assertThat(reply(size)).isEqualTo(1L);
+  }
+
+  @Test
+  void aNewKeyReplacesNoneAndAMemberIsRenamed() {
+    run("SADD k old", "EXPIRE k 9000");
+    load("key=k");
+    page.click("#add-key");
+    browser.write("#edit-key", "k");
+    save("value");
+    browser.awaitText("#edit-error", "exists already");
+    page.click("#edit-cancel");
+
+    load("key=k");
+    page.click("#rows .edit");
+    save("new");
+    browser.awaitText("#edited", "Changed");
+    assertThat(client.smembers("k")).containsExactly("new");
+    assertThat(client.ttl("k")).isPositive();
+  }
+
+  private void add(@Nullable String name, String text) {
+    if (name != null) {
+      browser.write("#edit-name", name);
+    }
+    save(text);
   }
 
   private void save(String text) {

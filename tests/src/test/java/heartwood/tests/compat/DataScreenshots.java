@@ -71,6 +71,10 @@ class DataScreenshots {
       browser.awaitText("#result-rows", "ada");
       saveAll(browser, "query");
       page.load(port, "key=cart:3");
+      page.click("#add-key");
+      page.choose("#edit-type", "hash");
+      saveAll(browser, "new-key");
+      page.click("#edit-cancel");
       page.click("#rows .edit");
       saveAll(browser, "edit");
       page.click("#edit-remove");

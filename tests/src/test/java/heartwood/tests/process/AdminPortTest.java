@@ -325,6 +325,26 @@ class AdminPortTest {
   }
 
   @Test
+  void onlyAnEditWithTheTokenMayHaveALargeBody() throws Exception {
+    start("--admin-token", TOKEN);
+    String form = "word=STRLEN&word=" + "x".repeat(9000);
+    String[] login = {"Authorization", "Bearer " + TOKEN};
+
+    assertThat(request("/v1/edit").post(form).statusCode()).isEqualTo(413);
+    assertThat(request("/v1/commands").headers(login).post(form).statusCode()).isEqualTo(413);
+    assertThat(
+            request("/v1/edit")
+                .headers(login)
+                .headers("Origin", "http://other.example")
+                .post(form)
+                .statusCode())
+        .isEqualTo(413);
+    for (int i = 0; i < 3; i++) {
+      assertThat(request("/v1/edit").headers(login).post(form).statusCode()).isNotIn(401, 413);
+    }
+  }
+
+  @Test
   void rootPageIsServed() throws Exception {
     start();
 
