@@ -15,7 +15,7 @@ def soak(rig: Rig) -> None:
 def undo_oracle(rig: Rig) -> None:
     rig.option("--seeds", 2000, "for each of the seven types")
     options = rig.parse(runs_heartwood=False)
-    maven("server/engine", "-Dtest=UndoOracleTest,BadDeployTest", "-Dsurefire.failIfNoSpecifiedTests=false",
+    maven("server/engine", "-Dtest=UndoOracleTest,FinishedUndoTest,BadDeployTest", "-Dsurefire.failIfNoSpecifiedTests=false",
           "-Djunit.jupiter.execution.timeout.mode=disabled", f"-Doracle.seeds={options.seeds}", "test")
 
 

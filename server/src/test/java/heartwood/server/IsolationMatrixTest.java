@@ -176,7 +176,9 @@ class IsolationMatrixTest {
             .filter(each -> each.isOnlyForAdmins() || each.has(CommandTrait.READS_ALL_KEYS))
             .filter(each -> !each.isIn(AclCategory.HISTORY) && !each.isWrite())
             .filter(each -> !(each.action() instanceof CommandAction.ChangeMembers))
-            .filter(each -> !each.name().equals("raft|defrag")) // It would outlast this test.
+            .filter(
+                each ->
+                    !each.name().matches("raft\\|(defrag|erase)")) // They would outlast this test.
             .toList();
     assertThat(named).extracting(CommandSpec::name).contains("export", "sync", "import|read");
 

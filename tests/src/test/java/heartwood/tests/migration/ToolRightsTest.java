@@ -70,6 +70,7 @@ class ToolRightsTest extends MigrationRig {
     "backup, --to FILE, saved @",
     "archive, --once --to FILE, saved",
     "defrag, --cluster, freed",
+    "erase, --all --match k --yes, in no node",
     "status, --json, ''"
   })
   void subcommandNeedsExactlyItsRules(String name, String options, String result)

@@ -1,4 +1,7 @@
-/** The subcommands that work on history: {@code heartwood rewind} and {@code heartwood changes}. */
+/**
+ * The subcommands that work on history: {@code heartwood rewind}, {@code changes} and {@code
+ * erase}.
+ */
 @NullMarked
 package heartwood.tools.history;
 

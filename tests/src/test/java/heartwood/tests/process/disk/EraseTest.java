@@ -115,6 +115,29 @@ class EraseTest {
     }
   }
 
+  @Test
+  void aRunningArchiveGetsNoGap(@TempDir Path archive) {
+    try (LocalCluster cluster = LocalCluster.of(1)) {
+      cluster.awaitVersion();
+      String[] once = {"archive", "--once", "--to", "" + archive};
+      assertThat(run(cluster, once)).isZero();
+      cluster.call(1, "SET", "k", MARKER);
+      cluster.call(1, "DEL", "k");
+
+      CompletableFuture<Integer> exitCode =
+          CompletableFuture.supplyAsync(() -> run(cluster, "erase", "k", "--yes"));
+      Await.until("the log's turn", BOUND, () -> output.toString().contains("rewriting the log"));
+      cluster.awaitTicks(1, 100);
+      assertThat(exitCode).isNotDone();
+      assertThat(run(cluster, once)).isZero();
+
+      assertThat(exitCode.join()).as(output.toString()).isZero();
+      assertThat(filesWithMarker(cluster.directory(1))).isEmpty();
+      assertThat(run(cluster, once)).isZero();
+      assertThat(output.toString()).doesNotContain("gap");
+    }
+  }
+
   private int run(LocalCluster cluster, String... words) {
     PrintWriter writer = new PrintWriter(output, true);
     String[] arguments =

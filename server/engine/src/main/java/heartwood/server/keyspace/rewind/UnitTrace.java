@@ -180,7 +180,13 @@ final class UnitTrace {
       }
       return false;
     }
-    if (past.writes.writesAll(newer, older)) {
+    // An undo that restored the whole key has not touched the units that were right.
+    boolean isRestore =
+        past.rules.checksSequences()
+            && listsAll
+            && !isSameObject
+            && past.undos.scopeOf(written) != null;
+    if (past.writes.writesAll(newer, older) && !isRestore) {
       if (!listsAll) {
         throw new NotMergeableException(); // The window cannot name all units that this writes.
       }

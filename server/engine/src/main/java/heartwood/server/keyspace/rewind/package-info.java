@@ -1,21 +1,61 @@
 /**
- * Restores old values of keys. It names no type. Confined to the thread of the keyspace.
+ * Gives keys their old values back. It names no type. Confined to the thread of the keyspace.
+ *
+ * <p>A <i>restore</i> copies the values of a moment: see {@code RestoreJob} and {@code
+ * ValueRestorer}. An <i>undo</i> takes back only the bad writes, those of an interval and perhaps
+ * of one author. Its goal is the data that the good writes alone would have left. Where history
+ * cannot prove that value, the undo changes nothing and reports a <i>conflict</i>.
+ *
+ * <h2>An example</h2>
+ *
+ * <pre>
+ *   revision  writer  command                          plan   city   visits
+ *   10        good    HSET u plan gold city Rome …     gold   Rome   7
+ *   11        bad     HSET u plan none city none       none   none   7
+ *   12        bad     HINCRBY u visits 50              none   none   57
+ *   13        good    HSET u city Oslo                 none   Oslo   57
+ *   14        good    HINCRBY u visits 1               none   Oslo   58
+ *   15        REWIND u TO @10 UNTIL @14 CLIENT bad
+ *             ONCONFLICT SUBTRACT                      gold   Oslo   8
+ * </pre>
+ *
+ * <ol>
+ *   <li>{@code UndoJob} has a {@code KeyUndo} for each key. Its {@code WholeTrace} reads the key's
+ *       versions, newest first. Without a good write after the first bad one, the whole key would
+ *       go back to revision 10.
+ *   <li>Here there are two, so each field is judged alone. Such a part is a <i>unit</i>. {@code
+ *       UnitTrace} finds the bad writes of each unit, and what followed them: its {@code WriteRun}.
+ *   <li>{@code Verdict} decides. Only the bad client wrote {@code plan}, so it is restored. A good
+ *       write replaced {@code city}, so it stays, as a conflict. The good write to {@code visits}
+ *       only added, so {@code Increments} subtracts the 50.
+ *   <li>{@code UnitMerge} builds the result in slices, and switches the key in one revision. {@code
+ *       TreeMerge} does that for JSON, and {@code StringMerge} for strings.
+ * </ol>
+ *
+ * <h2>Earlier undos</h2>
+ *
+ * Each undo leaves an {@code UndoRecord}, also if it changes nothing. {@code EarlierUndos} applies
+ * these rules to a later one:
  *
  * <ul>
- *   <li>{@code ValueRestorer} writes old values again. {@code RestoreJob} does that in slices, and
- *       {@code ExactRewind} for a restore.
- *   <li>{@code UndoJob} undoes an {@code UndoScope}, with a {@code KeyUndo} for each key. Begin
- *       there, and with the rules in {@code docs/undo-rules.md}.
- *   <li>{@code WholeTrace}, {@code UnitTrace} and {@code TreeTrace} find the {@code WriteRun}s.
- *       {@code RecordedWrites} tells them what each write did; {@code LegacyRules} does for old
- *       entries. {@code UndoRules} names what differs between cluster versions.
- *   <li>{@code Verdict} judges each unit, {@code Doubts} the rest of a key, and {@code MoveCheck}
- *       what was moved into it. {@code UnitMerge}, {@code TreeMerge} and {@code StringMerge} build
- *       the result.
- *   <li>{@code EarlierUndos} tells undos from good writes, and {@code Increments} finds what to
- *       subtract.
- *   <li>{@code ConflictPage}, {@code UndoSums} and {@code UndoneWrites} report what stays damaged.
+ *   <li>If the earlier undo took back the same writes or more, what it restored is right.
+ *   <li>If it took back only some of them, its own write counts as a bad one. The unit then goes
+ *       back further.
+ *   <li>If it took back other writes, its write proves nothing about this undo. And a value that
+ *       one of those writes left is never restored: that would bring their damage back.
  * </ul>
+ *
+ * The last rule matters where the earlier undo wrote nothing. Take a bad {@code DECRBY 5} and a bad
+ * {@code INCRBY 5}. An undo of both leaves the counter alone. A later undo of only the second must
+ * not subtract 5, so it reports a conflict.
+ *
+ * <h2>The rest</h2>
+ *
+ * {@code RecordedWrites} says whether a write replaced a value or built on it; {@code LegacyRules}
+ * does so for old entries. {@code Doubts} and {@code MoveCheck} find what can be wrong in a key
+ * although each unit is right. {@code ConflictPage}, {@code UndoSums} and {@code UndoneWrites}
+ * report conflicts. {@code UndoRules} names what differs between cluster versions. All rules, for
+ * users, are in {@code docs/undo-rules.md}.
  */
 @NullMarked
 package heartwood.server.keyspace.rewind;

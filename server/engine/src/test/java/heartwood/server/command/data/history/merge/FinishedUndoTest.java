@@ -6,6 +6,7 @@ import heartwood.testsupport.Sizes;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -231,7 +232,9 @@ class FinishedUndoTest {
     "JSON.SET k $ {}; JSON.SET k .n 0, JSON.NUMINCRBY k .n #, JSON.GET k .n"
   })
   void eachIncrementIsSubtractedExactlyOnce(String create, String add, String get) {
-    for (int seed = 1; seed <= Sizes.of("oracle.seeds", 20, 100); seed++) {
+    IntStream seeds = IntStream.rangeClosed(1, Sizes.of("oracle.seeds", 20, 100));
+    // In seed 883, an undo restores the whole key, with a field that nobody has written.
+    for (int seed : IntStream.concat(seeds, IntStream.of(883)).toArray()) {
       SplittableRandom random = new SplittableRandom(seed);
       IncidentServer node = new IncidentServer();
       long to = node.write("good", create.replace("LONG", "x".repeat(300)));

@@ -71,14 +71,21 @@ final class MergeRun {
     requireListedConflicts(preview, true);
     boolean hasKeptMove = keepsMove();
 
-    undoUnderTraffic();
+    Object results = undoUnderTraffic();
     hasKeptMove |= keepsMove();
     Object lastPreview = whole.rewind(command() + " DRYRUN", ONE_SLICE, () -> {});
     assertThat(whole.rewind(command(), ONE_SLICE, () -> {})).isEqualTo(lastPreview);
     // A job decides early whether a move stays.
     if (replacementCount < 3 && !hasKeptMove) {
-      KEYS.forEach(
-          key -> assertThat(sliced.read(key).units()).as(key).isEqualTo(whole.read(key).units()));
+      // RESTORE drops later writes only in damaged keys. A job may find a key undamaged early.
+      KEYS.stream()
+          .filter(
+              key ->
+                  !(options.contains("RESTORE")
+                      && results.toString().contains('"' + key + "\", \"unchanged")))
+          .forEach(
+              key ->
+                  assertThat(sliced.read(key).units()).as(key).isEqualTo(whole.read(key).units()));
     }
     if (!options.contains("RESTORE")) {
       requireListedConflicts(lastPreview, false);

@@ -24,6 +24,11 @@ class SlicedMergeTest {
     TYPES.forEach(type -> check(type, 1, QUICK_SEEDS));
   }
 
+  @Test
+  void aKeyThatRestoreFindsUndamagedKeepsItsLaterWrites() {
+    check("set", 56, 1);
+  }
+
   /** These seeds also have large values. */
   @Tag("long")
   @Test
