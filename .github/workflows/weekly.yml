@@ -18,7 +18,7 @@ jobs:
         checks:
           - power-loss full-disk shared-faults
           - damage
-          - uploads large-replies runaway rollout
+          - uploads large-replies runaway rollout moved-peers lossy-links
           - lettuce diff-copy differential redisson
           - undo-oracle search-model search-fuzz
           - frameworks applications init-sentinel search-clients

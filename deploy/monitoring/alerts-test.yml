@@ -190,6 +190,18 @@ tests:
           - { labels: '{alertname="HeartwoodApplyQueue", severity="warning"}', value: 1 }
           - { labels: '{alertname="HeartwoodClockOff", severity="warning"}', value: 1 }
 
+  - name: a link between two voters stays broken
+    interval: 1m
+    input_series:
+      - { series: 'up{job="heartwood", instance="a1"}', values: 1x5 }
+      - { series: 'heartwood_raft_broken_links{instance="a1"}', values: 2x5 }
+      - { series: 'heartwood_raft_broken_links{instance="a2"}', values: 0 0 0 1 }
+    promql_expr_test:
+      - eval_time: 3m
+        expr: count by (alertname, severity, cluster) (ALERTS{alertstate="firing"})
+        exp_samples:
+          - { labels: '{alertname="HeartwoodLinkBroken", severity="warning"}', value: 1 }
+
   - name: an unfit node whose log output has stalled
     interval: 1m
     input_series:

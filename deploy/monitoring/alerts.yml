@@ -57,12 +57,19 @@ groups:
         annotations:
           summary: "The disk of {{ $labels.instance }} has not done a write for {{ $value }} s."
           action: "Look at the disk; the node leads no more until it works."
+      - alert: HeartwoodLinkBroken
+        expr: heartwood_raft_broken_links > 0
+        for: 2m
+        labels: { severity: warning }
+        annotations:
+          summary: "A voter does not hear another one that runs, says {{ $labels.instance }}."
+          action: "Run heartwood status for the link, and check the network. Stop no node meanwhile."
       - alert: HeartwoodNodeUnfit
         expr: heartwood_raft_unfit == 1
         for: 2m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.instance }} limps or lacks data, so it is neither ready nor spare."
+          summary: "{{ $labels.instance }} limps, or lacks data or a link, so it is neither ready nor spare."
           action: "Run heartwood status for the cause. Stop no other node meanwhile."
       - alert: HeartwoodLogOutputStalled
         expr: heartwood_log_output_wait_seconds > 3

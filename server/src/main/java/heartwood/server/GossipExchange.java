@@ -34,13 +34,15 @@ record GossipExchange(
         core.backups.status(),
         clusterState.ownProgress(),
         core.watchdog.vitals(),
-        core.leaderPriority());
+        core.leaderPriority(),
+        core.watchdog.links().heardPeers());
   }
 
   void receive(NodeId from, PeerGossip gossip) {
     core.engine.logClock().heardLogTime(gossip.logMillis());
     core.engine.onGossip(from, gossip.clockMillis(), gossip.clusterVersion(), gossip.budgetBytes());
     core.priority.heard(from, gossip.leaderPriority());
+    core.watchdog.links().heard(from, gossip.hears());
     sentinel.heard(from, gossip);
     users.heard(from, gossip.users());
     core.backups.heard(gossip.backups());

@@ -309,6 +309,7 @@ final class NodeCore {
     }
     data.noteServing();
     await(threads.raft(), engine::beginLeaderWait);
+    await(threads.raft(), () -> engine.expectVersion(true));
     disk.start();
     awaitVersionIfAlone();
     network.listen(self, config.current());
@@ -369,6 +370,7 @@ final class NodeCore {
     contacts.refresh(transport.links()::isConnected);
     transfer.giveWay(disk.space.isLow());
     watchdog.tick();
+    engine.expectVersion(watchdog.isBehind());
     priority.tick();
   }
 

@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,6 +14,9 @@ import org.jspecify.annotations.Nullable;
  * Confined to the core.
  */
 final class Followers {
+  /** A successor gets this many entries well within the time of a transfer. */
+  private static final int MAX_SUCCESSOR_LAG = 1000;
+
   /** How long a leader keeps telling removed members that they were removed. */
   private static final int GOODBYE_TICKS = 200;
 
@@ -136,18 +140,27 @@ final class Followers {
 
   /**
    * The voter with the longest log, among those that answered recently if there are any. Never a
-   * limping one, which would decline to lead.
+   * limping one, which would decline to lead. A voter with all links is preferred, unless it is far
+   * behind.
    */
   @Nullable NodeId furthestVoter() {
-    NodeId furthest = furthestVoter(2 * state.options().heartbeatTicks());
-    return furthest == null ? furthestVoter(Integer.MAX_VALUE) : furthest;
+    int recentTicks = 2 * state.options().heartbeatTicks();
+    NodeId furthest = furthestVoter(recentTicks, peer -> true);
+    if (furthest == null) {
+      return furthestVoter(Integer.MAX_VALUE, peer -> true);
+    }
+    NodeId linked = furthestVoter(recentTicks, peer -> !state.isPoorlyLinked(peer));
+    return linked != null && matchIndexOf(furthest) - matchIndexOf(linked) <= MAX_SUCCESSOR_LAG
+        ? linked
+        : furthest;
   }
 
-  private @Nullable NodeId furthestVoter(int heardWithinTicks) {
+  private @Nullable NodeId furthestVoter(int heardWithinTicks, Predicate<NodeId> isWanted) {
     NodeId furthest = null;
     for (Map.Entry<NodeId, Progress> each : progressByPeer.entrySet()) {
       NodeId peer = each.getKey();
       if (state.configuration().isVoter(peer)
+          && isWanted.test(peer)
           && !state.isLimping(peer)
           && each.getValue().isHeardWithin(heardWithinTicks)
           && (furthest == null || matchIndexOf(peer) > matchIndexOf(furthest))) {

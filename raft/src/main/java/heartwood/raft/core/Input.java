@@ -143,6 +143,9 @@ public sealed interface Input {
   /** These members are slow or stuck, and should lead only if no other can. */
   record Limping(Set<NodeId> members) implements Input {}
 
+  /** These voters lack a link with a voter that this node has, so other successors are better. */
+  record PoorlyLinked(Set<NodeId> voters) implements Input {}
+
   /**
    * A client is waiting for all followers to catch up, so the leader must not hold entries back.
    */

@@ -184,6 +184,8 @@ public final class RaftCore {
       state.disk().setLow(low.isLow());
     } else if (input instanceof Input.Limping limping) {
       state.setLimping(limping.members());
+    } else if (input instanceof Input.PoorlyLinked poor) {
+      state.setPoorlyLinked(poor.voters());
     } else {
       throw new AssertionError(input);
     }
@@ -628,6 +630,11 @@ public final class RaftCore {
   /** See {@link Input.Limping}. */
   public boolean isLimping(NodeId member) {
     return state.isLimping(member);
+  }
+
+  /** See {@link Input.PoorlyLinked}. */
+  public boolean isPoorlyLinked(NodeId voter) {
+    return state.isPoorlyLinked(voter);
   }
 
   /** The leader of the current term, if known. */

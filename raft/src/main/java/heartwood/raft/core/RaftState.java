@@ -65,6 +65,9 @@ final class RaftState {
   /** Volatile: see {@link Input.Limping}. */
   private Set<NodeId> limping = Set.of();
 
+  /** Volatile: see {@link Input.PoorlyLinked}. */
+  private Set<NodeId> poorlyLinked = Set.of();
+
   private final Suspicion suspicion = new Suspicion();
 
   RaftState(
@@ -118,6 +121,14 @@ final class RaftState {
 
   boolean isLimping(NodeId member) {
     return limping.contains(member);
+  }
+
+  void setPoorlyLinked(Set<NodeId> voters) {
+    poorlyLinked = voters;
+  }
+
+  boolean isPoorlyLinked(NodeId voter) {
+    return poorlyLinked.contains(voter);
   }
 
   Suspicion suspicion() {

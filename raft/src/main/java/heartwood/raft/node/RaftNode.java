@@ -460,6 +460,11 @@ public final class RaftNode {
     step(new Input.Limping(members));
   }
 
+  /** Sets the voters that lack a link which this node has. Transfers prefer other successors. */
+  public void setPoorlyLinked(Set<NodeId> voters) {
+    step(new Input.PoorlyLinked(voters));
+  }
+
   /**
    * The age of the running write to the log, less the time that its size explains; or 0. A vote
    * counts as 0: nodes write theirs one after another, so each would look slower than the others.

@@ -125,8 +125,12 @@ final class Metrics {
     Problem problem = raft.vitals().problem();
     text.gauge(
         "raft_unfit",
-        "1 if the node limps or lacks data, so that it is neither ready nor spare",
+        "1 if the node limps, or lacks data or its first links, so that it is neither ready nor spare",
         problem == Problem.NONE ? 0 : 1);
+    text.gauge(
+        "raft_broken_links",
+        "The directions between live voters in which one does not hear the other",
+        raft.brokenLinks().size());
     text.gauge(
         "raft_work_wait_seconds",
         "The age of the oldest unfinished log write, apply or late checkpoint slice",

@@ -24,6 +24,7 @@ import heartwood.server.dispatch.client.Outcome;
 import heartwood.server.dispatch.client.PendingBytes;
 import heartwood.server.leadership.LeadershipView;
 import heartwood.server.replication.CommandBatch;
+import heartwood.server.replication.CurrentState;
 import heartwood.server.replication.apply.AppliedView;
 import org.jspecify.annotations.Nullable;
 
@@ -144,10 +145,9 @@ public final class Admission {
   private Outcome refuseAfterMulti(DispatchedClient client, Request request) {
     boolean isExec = isWord(request, "exec");
     boolean isDiscard = isWord(request, "discard");
-    Outcome outcome =
-        isDiscard
-            ? localReplies.ok(client)
-            : localReplies.error(client, isExec ? TransactionPath.ABORTED : MULTI_REFUSED);
+    String lasting = isExec ? TransactionPath.ABORTED : MULTI_REFUSED;
+    String error = client.refusedMulti().isTemporary() ? CurrentState.LOADING : lasting;
+    Outcome outcome = isDiscard ? localReplies.ok(client) : localReplies.error(client, error);
     if (outcome == Outcome.TAKEN && (isExec || isDiscard)) {
       client.refusedMulti().end();
     }
@@ -225,16 +225,20 @@ public final class Admission {
 
   /**
    * Refuses a command that some nodes may not support. A follower may learn of an upgrade before
-   * the leader does, so a forwarded command is given back, and the follower sends it again.
+   * the leader does, so a forwarded command is given back, and the follower sends it again. A node
+   * that does not know the version yet gives an error that clients retry.
    */
   private Outcome refuseForVersion(DispatchedClient client, CommandSpec spec, Request request) {
     if (client.isForwarded()) {
       return localReplies.giveBack(client, spec);
     }
     client.transaction().spoil();
-    Outcome outcome = localReplies.reject(client, spec, ErrorReplies.needsVersion(spec));
+    boolean isTemporary = spec.facts().clusterVersion() <= applied.expectedVersion();
+    Outcome outcome =
+        localReplies.reject(
+            client, spec, isTemporary ? CurrentState.LOADING : ErrorReplies.needsVersion(spec));
     if (outcome == Outcome.TAKEN && isWord(request, "multi")) {
-      client.refusedMulti().begin(client.nowNanos());
+      client.refusedMulti().begin(client.nowNanos(), isTemporary);
     }
     return outcome;
   }

@@ -232,6 +232,11 @@ public final class CommandEngine {
 
   // ---- Periodic work ----
 
+  /** See {@link ClusterUpgrade#expectVersion}. Raft loop. */
+  public void expectVersion(boolean isBehind) {
+    upgrade.expectVersion(isBehind);
+  }
+
   /** Must be called once a tick, after the Raft node's tick. */
   public void tick() {
     routes.reads().tick();

@@ -13,7 +13,10 @@ public enum Problem {
   BEHIND("lacks the leader's data", "Stop no other node until it has caught up."),
   LOST_STATE("has lost its state", "Stop no other node until it has a snapshot."),
   DAMAGED_LOG("has a damaged or suspect log", "Stop no other node until it is repaired."),
-  UNREADABLE("cannot read its files", "Its log has the error. Check its disk and its directory.");
+  UNREADABLE("cannot read its files", "Its log has the error. Check its disk and its directory."),
+  UNLINKED(
+      "has had no link with a voter since its start",
+      "Stop no other node. The warning LinkBroken names the link.");
 
   private final String predicate;
   private final String advice;

@@ -5,6 +5,7 @@ import heartwood.raft.message.Member;
 import heartwood.raft.message.NodeId;
 import heartwood.raft.node.NodeStatus;
 import heartwood.raft.node.RaftNode;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -28,6 +29,7 @@ public final class Watchdog {
   private static final int FRESH_MILLIS = 1300;
 
   private static final int SILENT_SAMPLES = 50;
+  private static final int UNHEARD_SAMPLES = 30;
   private static final int BEHIND_SAMPLES = 50;
   private static final int STANDSTILL_SAMPLES = 30;
   private static final int TRANSFER_SAMPLES = 10;
@@ -44,6 +46,7 @@ public final class Watchdog {
   private final Runnable gossip;
   private final LimpDetector detector;
   private final CatchUp catchUp;
+  private final VoterLinks links;
   private final Map<NodeId, Report> reports = new ConcurrentHashMap<>();
 
   private volatile long ticks;
@@ -79,8 +82,13 @@ public final class Watchdog {
     self = node.core().self();
     detector = new LimpDetector(work, (long) sampleTicks * tickMillis);
     catchUp = new CatchUp(BEHIND_SAMPLES * sampleTicks);
+    links = new VoterLinks(node, (long) UNHEARD_SAMPLES * sampleTicks, gossip);
     sampled = detector.vitals();
     announced = sampled;
+  }
+
+  public VoterLinks links() {
+    return links;
   }
 
   public void heard(NodeId peer, Vitals vitals) {
@@ -95,6 +103,7 @@ public final class Watchdog {
   /** Must be called once a tick, after the Raft node's tick. */
   public void tick() {
     long tick = ticks;
+    links.tick();
     catchUp.tick(work.appliedIndex(), leaderIndex());
     isBehind = catchUp.isBehind() || node.isReceivingSnapshot();
     if (tick % sampleTicks == 0) {
@@ -120,7 +129,9 @@ public final class Watchdog {
   private void sample() {
     Map<NodeId, Vitals> peers = reportingVoters();
     arePeersSlow = !peers.isEmpty() && peers.values().stream().noneMatch(Vitals::isPrompt);
-    peers.values().removeIf(peer -> peer.problem() != Problem.NONE);
+    peers
+        .values()
+        .removeIf(peer -> peer.problem() != Problem.NONE && peer.problem() != Problem.UNLINKED);
     Problem before = sampled.problem();
     detector.sample(
         millisSinceSample(),
@@ -139,7 +150,12 @@ public final class Watchdog {
     reportLimpingToRaft();
     if (problem.isLimping() && node.isLeader()) {
       peers.values().removeIf(peer -> !peer.isPrompt());
-      maybeTransfer(List.copyOf(peers.keySet()));
+      maybeTransfer(
+          peers.keySet().stream()
+              .sorted(Comparator.comparing(node.core()::isPoorlyLinked))
+              .toList());
+    } else {
+      transferCount = 0;
     }
   }
 
@@ -166,7 +182,10 @@ public final class Watchdog {
     }
   }
 
-  /** A successor may decline without a reply, so each attempt goes to the next one. */
+  /**
+   * A successor may decline without a reply, so each attempt goes to the next one. The first
+   * attempts go to those with all links.
+   */
   private void maybeTransfer(List<NodeId> successors) {
     if (successors.isEmpty() || ticks < nextTransferTick || node.core().isTransferring()) {
       return;
@@ -204,7 +223,15 @@ public final class Watchdog {
     boolean lacksData =
         (isBehind && status.role() != Role.LEADER)
             || status.commitIndex() - work.appliedIndex() > MAX_UNAPPLIED;
-    return lacksData ? Problem.BEHIND : Problem.NONE;
+    if (lacksData) {
+      return Problem.BEHIND;
+    }
+    return links.isAwaitingLinks() ? Problem.UNLINKED : Problem.NONE;
+  }
+
+  /** Whether this node may lack a part of the leader's state. */
+  public boolean isBehind() {
+    return isBehind || node.status().isStateLost();
   }
 
   /** Whether another voter has just reported that it has no problem. */

@@ -14,7 +14,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Transfers leadership to a voter with a higher {@code leader-priority}, once that voter has been
- * fit for a while. Elections ignore priorities. Confined to the raft loop.
+ * fit for a while, and has had links with every voter that this node has. Elections ignore
+ * priorities. Confined to the raft loop.
  *
  * <p>Each turn of a peer doubles the wait before its next one, until it has led for long. So a peer
  * that flaps, or fails whenever it leads, is soon left alone. Followers count the turns too,
@@ -132,6 +133,7 @@ public final class LeaderPriority {
         && core.isConfigurationSettled()
         && core.configuration().isVoter(peer.id)
         && core.matchIndex(peer.id) >= earlierCommitIndex
+        && !core.isPoorlyLinked(peer.id)
         && isFit.test(peer.id);
   }
 

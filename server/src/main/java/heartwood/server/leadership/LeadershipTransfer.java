@@ -47,10 +47,15 @@ public final class LeadershipTransfer {
     }
     List<NodeId> others = new ArrayList<>(node.core().configuration().voters());
     others.remove(self);
-    NodeId successor = successors.tick(others, node.core()::matchIndex);
+    NodeId successor = successors.tick(others, this::rank);
     if (successor != null) {
       node.transferLeadership(successor);
     }
+  }
+
+  /** A voter that lacks a link is asked last. */
+  private long rank(NodeId voter) {
+    return node.core().isPoorlyLinked(voter) ? -1 : node.core().matchIndex(voter);
   }
 
   /**

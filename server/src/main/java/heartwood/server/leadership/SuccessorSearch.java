@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A node that has no disk space either ignores the request without a reply, and each request
  * stops all proposals for an election timeout. So each node gets only one request, beginning with
- * the node that has most of the log. If no node takes over, the next round of requests begins only
- * after a long time.
+ * the node of the highest rank. If no node takes over, the next round of requests begins only after
+ * a long time.
  */
 final class SuccessorSearch {
   /** The time between two requests. It is long enough for a node to take over. */
@@ -39,29 +39,28 @@ final class SuccessorSearch {
    * Must be called once a tick while this node leads without disk space.
    *
    * @param others the voters that could lead
-   * @param matchIndex the last index that a node is known to have
+   * @param rank higher for a better successor, such as one that has more of the log
    * @return the node that should take over now, or null for none
    */
-  @Nullable NodeId tick(Collection<NodeId> others, ToLongFunction<NodeId> matchIndex) {
+  @Nullable NodeId tick(Collection<NodeId> others, ToLongFunction<NodeId> rank) {
     if (waitTicks > 0) {
       waitTicks--;
       return null;
     }
-    NodeId furthest = null;
+    NodeId best = null;
     for (NodeId each : others) {
-      boolean isFurther =
-          furthest == null || matchIndex.applyAsLong(each) > matchIndex.applyAsLong(furthest);
-      if (!asked.contains(each) && isFurther) {
-        furthest = each;
+      boolean isBetter = best == null || rank.applyAsLong(each) > rank.applyAsLong(best);
+      if (!asked.contains(each) && isBetter) {
+        best = each;
       }
     }
-    if (furthest == null) {
+    if (best == null) {
       asked.clear();
       waitTicks = AGAIN_TICKS;
     } else {
-      asked.add(furthest);
+      asked.add(best);
       waitTicks = NEXT_TICKS;
     }
-    return furthest;
+    return best;
   }
 }

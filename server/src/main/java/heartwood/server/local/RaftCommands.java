@@ -101,7 +101,7 @@ final class RaftCommands {
     RaftStatus raft = cluster.raft();
     Topology topology = cluster.topology();
     ClusterMember self = topology.member(topology.self());
-    reply.map(16);
+    reply.map(17);
     field(reply, "node", self == null ? "" : "n" + self.number());
     field(reply, "role", raft.role());
     field(reply, "vote", self == null ? "none" : self.vote().word());
@@ -118,6 +118,7 @@ final class RaftCommands {
     field(reply, "lease-reads", raft.reads().leased());
     field(reply, "follower-reads", raft.reads().atFollower());
     field(reply, "stale-reads-refused", raft.reads().refusedStale());
+    field(reply, "importing", cluster.isImporting() ? 1 : 0);
   }
 
   private void members(Connection connection, ReplySink reply) {

@@ -37,6 +37,7 @@ import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.util.concurrent.GlobalEventExecutor;
+import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.List;
@@ -189,7 +190,7 @@ final class PeerServer {
         onHello(ctx, frame);
         return;
       }
-      if (!isCurrent(ctx, known, frame)) {
+      if (!isCurrent(ctx, known, frame) || frame.kind() == PeerFrames.KEEPALIVE) {
         return;
       }
       ForwardServer forwarding = forwards;
@@ -310,6 +311,9 @@ final class PeerServer {
         return;
       }
       hello = said;
+      if (ctx.channel().remoteAddress() instanceof InetSocketAddress source) {
+        network.addresses().onHello(said.sender(), source.getAddress());
+      }
       epoch = ++lastEpoch;
       newestEpoch.put(key(said), epoch);
       if (said.purpose() == PeerFrames.Purpose.FORWARD) {

@@ -58,6 +58,7 @@ public final class Restore implements AutoCloseable {
    * @param omissions what the history lacks of that moment, in lines for the user
    * @param skipped the entries that were left out, likewise
    * @param stampMillis the log time of the restored state
+   * @param isImporting whether an import had begun and not ended
    */
   public record Result(
       Timeline.Point moment,
@@ -67,7 +68,8 @@ public final class Restore implements AutoCloseable {
       boolean isPinned,
       List<String> omissions,
       List<String> skipped,
-      long stampMillis) {}
+      long stampMillis,
+      boolean isImporting) {}
 
   private final ServerConfig config;
   private final RestoredCluster cluster;
@@ -204,12 +206,18 @@ public final class Restore implements AutoCloseable {
         isPinned,
         settled.omissions(),
         restored.skipReport(),
-        stampMillis);
+        stampMillis,
+        load(restored.store()).importMode().isOn());
+  }
+
+  private static Keyspace load(VersionedStore store) {
+    Keyspace keyspace = new Keyspace(DataTypes.ALL);
+    keyspace.load(store);
+    return keyspace;
   }
 
   private static long keyCount(VersionedStore store, long millis) {
-    Keyspace keyspace = new Keyspace(DataTypes.ALL);
-    keyspace.load(store);
+    Keyspace keyspace = load(store);
     keyspace.begin(store.read(), new CommandContext(millis, 0, store.applied().revision()));
     long keys = 0;
     for (int database = 0; database < keyspace.databases().count(); database++) {

@@ -21,6 +21,9 @@ public interface ClusterView {
   /** Describes the health of the cluster in a readable sentence. */
   String explain();
 
+  /** Whether an import has begun and not ended. */
+  boolean isImporting();
+
   /** The state of Raft on this node. */
   RaftStatus raft();
 }

@@ -1,6 +1,8 @@
 package heartwood.server.report;
 
 import heartwood.server.health.Vitals;
+import heartwood.server.health.VoterLinks;
+import java.util.List;
 
 /**
  * The state of Raft on this node at one moment, for the Raft section of INFO. Immutable.
@@ -51,6 +53,7 @@ public record RaftStatus(
     long recoveryPointMillis,
     long replicationLagMillis,
     Vitals vitals,
+    List<VoterLinks.Link> brokenLinks,
     Reads reads) {
   /**
    * How this node has confirmed reads since the start.

@@ -327,7 +327,12 @@ public final class ClusterState implements ClusterView {
         + (vote(self.id(), diagnosis.status().configuration()) == Vote.LEARNER
             ? standbyNote(diagnosis)
             : "")
-        + (keyspace.statistics().isImporting() ? IMPORT_NOTE : "");
+        + (isImporting() ? IMPORT_NOTE : "");
+  }
+
+  @Override
+  public boolean isImporting() {
+    return keyspace.statistics().isImporting();
   }
 
   private String limpingNote() {
@@ -395,6 +400,7 @@ public final class ClusterState implements ClusterView {
         recoveryMillis,
         Math.max(0, nowMillis - recoveryMillis),
         parts.watchdog().vitals(),
+        parts.watchdog().links().broken(),
         reads());
   }
 }

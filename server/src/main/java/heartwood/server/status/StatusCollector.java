@@ -364,6 +364,7 @@ public final class StatusCollector implements NodeReporter {
             "leader", false, leadership.present().isKnown() ? "" : "no leader is known"),
         new HealthCheck("state", false, stateFailure(raft)),
         new HealthCheck("progress", false, progressFailure(raft)),
+        new HealthCheck("links", false, linksFailure(raft)),
         new HealthCheck(
             "disk",
             false,
@@ -408,6 +409,11 @@ public final class StatusCollector implements NodeReporter {
     return isBehind || problem == Problem.DAMAGED_LOG || problem == Problem.UNREADABLE
         ? problem.describe(self)
         : "";
+  }
+
+  private String linksFailure(RaftStatus raft) {
+    Problem problem = raft.vitals().problem();
+    return problem == Problem.UNLINKED ? problem.describe(self) : "";
   }
 
   private String progressFailure(RaftStatus raft) {

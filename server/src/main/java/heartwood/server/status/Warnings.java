@@ -10,6 +10,7 @@ import static java.util.concurrent.TimeUnit.MINUTES;
 
 import heartwood.raft.node.SnapshotObstacle;
 import heartwood.server.health.Problem;
+import heartwood.server.health.VoterLinks;
 import heartwood.server.keyspace.settings.SharedLimit;
 import heartwood.server.replication.LogClock;
 import heartwood.server.report.LogOutput;
@@ -64,7 +65,9 @@ final class Warnings {
       LogOutput logOutput,
       long leaderWaitMillis,
       boolean hasRescuePassword,
-      boolean isFeedHidden) {
+      boolean isFeedHidden,
+      List<VoterLinks.Link> brokenLinks) {
+
     static Facts of(
         RaftStatus raft,
         NodeStatistics statistics,
@@ -93,7 +96,8 @@ final class Warnings {
           LogOutput.present(),
           leaderWaitMillis,
           hasRescuePassword,
-          isFeedHidden);
+          isFeedHidden,
+          raft.brokenLinks());
     }
   }
 
@@ -105,6 +109,7 @@ final class Warnings {
   /** How long a condition must hold that is normal for a moment. */
   private static final int LASTING_SECONDS = 60;
 
+  private static final int LINK_SECONDS = 5;
   private static final int HOUR_SECONDS = 3600;
 
   /** For each condition that holds, the value of {@link #second} at which it began. */
@@ -132,6 +137,7 @@ final class Warnings {
     checkFitness(report, facts.problem());
     checkLogOutput(report.node(), facts.logOutput());
     checkReplication(report, facts);
+    checkLinks(facts.brokenLinks());
     checkTimeouts(report, facts.leaderWaitMillis());
     checkCertificate(report, upkeep, facts);
     if (facts.hasRescuePassword()) {
@@ -274,6 +280,24 @@ final class Warnings {
         node,
         node + " cannot finish a snapshot: " + obstacle.reason() + ".",
         remedy);
+  }
+
+  /** While a voter starts or stops, some hear it a moment longer than others. */
+  private void checkLinks(List<VoterLinks.Link> broken) {
+    for (VoterLinks.Link link : broken) {
+      if (lasts(link.toString(), LINK_SECONDS)) {
+        warn(
+            "LinkBroken",
+            WARNING,
+            link.to().toString(),
+            link.to() + " does not hear " + link.from() + ", although both run.",
+            "Check the name, the route and the firewall from "
+                + link.from()
+                + " to the peer port of "
+                + link.to()
+                + ". Stop no other node meanwhile.");
+      }
+    }
   }
 
   /** The advice is above the threshold, so that it stays right while the round trips vary. */

@@ -245,6 +245,11 @@ public final class FakeNode
   public void requireEverywhere(Connection connection) {}
 
   @Override
+  public boolean isImporting() {
+    return false;
+  }
+
+  @Override
   public String explain() {
     return "n1 leads.";
   }
@@ -276,6 +281,7 @@ public final class FakeNode
         1_700_000_000_000L,
         250,
         new Vitals(Problem.NONE, true, 109, 0, 0),
+        List.of(),
         new RaftStatus.Reads("lease", 5, 90, 7, 1));
   }
 

@@ -2,8 +2,10 @@ package heartwood.server.status;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import heartwood.raft.message.NodeId;
 import heartwood.raft.node.SnapshotObstacle;
 import heartwood.server.health.Problem;
+import heartwood.server.health.VoterLinks;
 import heartwood.server.report.LogOutput;
 import heartwood.server.report.NodeReport;
 import heartwood.server.report.NodeReport.DiskForecast;
@@ -27,6 +29,7 @@ class WarningsTest {
   private static final class Node {
     final Warnings warnings = new Warnings();
     boolean isDiskLow;
+    List<VoterLinks.Link> brokenLinks = List.of();
     long headroomBytes = 100;
     @Nullable DiskForecast forecast = new DiskForecast(HOUR, 8 * HOUR);
     long backupMillis = NOW - 26 * HOUR;
@@ -113,7 +116,8 @@ class WarningsTest {
               logOutput,
               leaderWaitMillis,
               hasRescuePassword,
-              isFeedHidden);
+              isFeedHidden,
+              brokenLinks);
       for (int i = 0; i < seconds; i++) {
         warnings.check(report, facts);
       }
@@ -178,6 +182,9 @@ class WarningsTest {
                 new SnapshotObstacle(SnapshotObstacle.Kind.SENDING, "no space")));
     assertWarns("Damage CRITICAL n1", node -> node.repairs.observe("log", true));
     assertWarns("FollowerBehind WARNING n2", node -> node.peerBehind++);
+    assertWarns(
+        "LinkBroken WARNING n3",
+        node -> node.brokenLinks = List.of(new VoterLinks.Link(new NodeId(2), new NodeId(3))));
     assertWarns("ApplyQueue WARNING n1", node -> node.applyQueue++);
     assertWarns("ClockOff WARNING n1", node -> node.clockOffsetMillis = -MINUTE);
     assertWarns(

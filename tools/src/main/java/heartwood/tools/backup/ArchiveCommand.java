@@ -35,7 +35,12 @@ import picocli.CommandLine.Spec;
     })
 public final class ArchiveCommand implements Callable<Integer> {
   /** Each attempt lets a node copy its whole state. */
-  private static final long BASE_RETRY_NANOS = TimeUnit.MINUTES.toNanos(1);
+  private static final long TASK_RETRY_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+  /** Work beside the rounds of the log. */
+  private interface Work {
+    void run() throws IOException;
+  }
 
   @Spec private @Nullable CommandSpec spec;
 
@@ -77,6 +82,14 @@ public final class ArchiveCommand implements Callable<Integer> {
   @Option(names = "--once", description = "Bring the archive up to date, and exit.")
   private boolean isOnce;
 
+  @Option(
+      names = "--check-interval",
+      paramLabel = "DURATION",
+      converter = DurationText.class,
+      description =
+          "How often to list the archive, to find files that have disappeared. Default: 5m.")
+  private Duration checkInterval = Duration.ofMinutes(5);
+
   @Mixin private SourceOptions source = new SourceOptions();
   @Mixin private S3Options s3 = new S3Options();
 
@@ -99,8 +112,8 @@ public final class ArchiveCommand implements Callable<Integer> {
       archiver.saveLog(); // A failure of the first round is probably a wrong option.
       if (!isOnce) {
         follow(archiver, nodes);
-      } else if (archiver.isBaseDue()) {
-        archiver.saveBase();
+      } else if (archiver.isBaseDue() && !archiver.saveBase()) {
+        return ExitCode.FAILED;
       }
       return ExitCode.OK;
     } catch (Refusal e) {
@@ -110,16 +123,20 @@ public final class ArchiveCommand implements Callable<Integer> {
 
   /** Runs rounds until the process or the thread is interrupted, or logins keep failing. */
   private void follow(Archiver archiver, Nodes nodes) throws InterruptedException {
-    FutureTask<Boolean> base = null;
+    FutureTask<Boolean> task = null;
+    long checkedNanos = System.nanoTime();
     boolean isFailing = false;
     for (long began = System.nanoTime(); ; ) {
-      if (base != null && base.isDone()) {
-        if (!hasSucceeded(base)) {
+      if (task != null && task.isDone()) {
+        if (!hasSucceeded(task)) {
           archiver.close(); // The old connection would hide that new ones are rejected.
         }
-        base = null;
-      } else if (base == null && !isFailing && archiver.isBaseDue()) {
-        base = beginBase(archiver);
+        task = null;
+      } else if (task == null && !isFailing && archiver.isBaseDue()) {
+        task = begin("make a base backup", archiver::saveBase);
+      } else if (task == null && !isFailing && began - checkedNanos >= checkInterval.toNanos()) {
+        checkedNanos = began;
+        task = begin("list the archive", archiver::checkFiles);
       }
       TimeUnit.NANOSECONDS.sleep(began + interval.toNanos() - System.nanoTime());
       began = System.nanoTime();
@@ -160,29 +177,28 @@ public final class ArchiveCommand implements Callable<Integer> {
     }
   }
 
-  private FutureTask<Boolean> beginBase(Archiver archiver) {
+  private FutureTask<Boolean> begin(String what, Work work) {
     FutureTask<Boolean> task =
         new FutureTask<>(
             () -> {
               try {
-                archiver.saveBase();
+                work.run();
                 return true;
               } catch (IOException | UncheckedIOException | Failure e) {
-                print(
-                    "cannot make a base backup, will retry in a minute: " + FileFault.describe(e));
-                TimeUnit.NANOSECONDS.sleep(BASE_RETRY_NANOS);
+                print("cannot " + what + ", will retry: " + FileFault.describe(e));
+                TimeUnit.NANOSECONDS.sleep(TASK_RETRY_NANOS);
                 return false;
               }
             });
-    Daemons.start("base-backup", task);
+    Daemons.start("archive-task", task);
     return task;
   }
 
-  private static boolean hasSucceeded(FutureTask<Boolean> base) throws InterruptedException {
+  private static boolean hasSucceeded(FutureTask<Boolean> task) throws InterruptedException {
     try {
-      return base.get();
+      return task.get();
     } catch (ExecutionException e) {
-      throw new IllegalStateException("the base backup has failed", e);
+      throw new IllegalStateException("a task of the archiver has failed", e);
     }
   }
 

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Keeps an archive up to date. The log goes on during a long base backup. All its state is in the
  * archive, so another process can continue. Its times come from the cluster. Confined to one
- * thread, except {@link #saveBase}.
+ * thread, except {@link #saveBase} and {@link #checkFiles}.
  *
  * <p>Each round first proves that the cluster continues the archive: see {@link ArchiveEnd}. If it
  * does not, its history gets another folder.
@@ -54,13 +54,14 @@ final class Archiver implements AutoCloseable {
   private final Storage storage;
   private final Settings settings;
   private final Consumer<String> events;
+  private final ArchiveUpkeep upkeep;
   private @Nullable NodeSource node;
 
   // The lock of this object guards the other fields, and keeps the rounds of both threads apart.
 
   private @Nullable Folder folder;
 
-  /** Null while the folder is empty. */
+  /** Null while the folder is empty, or must be listed again. */
   private @Nullable ArchiveEnd end;
 
   /**
@@ -79,6 +80,7 @@ final class Archiver implements AutoCloseable {
     this.storage = storage;
     this.settings = settings;
     this.events = events;
+    upkeep = new ArchiveUpkeep(storage, settings.retention(), events);
   }
 
   /** Saves the entries since the last round. If the node has failed, tries another at once. */
@@ -122,7 +124,7 @@ final class Archiver implements AutoCloseable {
 
   /**
    * Null if the archive must be listed: at the start, when the cluster has left the history of its
-   * folder, and when the base that the log continues was deleted.
+   * folder, and when a file was deleted.
    */
   private @Nullable Continuity compareWithFolder(NodeSource source, Point present)
       throws IOException {
@@ -133,7 +135,7 @@ final class Archiver implements AutoCloseable {
     }
     Catalog.Chain chain = folder.catalog().lastChain();
     if (chain != null && !storage.exists(chain.base().name())) {
-      events.accept(storage.describe(chain.base().name()) + " has disappeared");
+      events.accept("warning: " + storage.describe(chain.base().name()) + " has disappeared");
       return null;
     }
     Continuity continuity = compare(end, source, present);
@@ -187,6 +189,7 @@ final class Archiver implements AutoCloseable {
     end = its;
     unprovedIndex = its == null || its.isProved() ? 0 : index;
     events.accept("archiving to " + storage.describe(chosen.name()) + " from entry " + (index + 1));
+    chosen.catalog().holes().forEach(hole -> events.accept("warning: the log has a hole " + hole));
   }
 
   private Continuity compare(ArchiveEnd archived, NodeSource source, Point present)
@@ -295,9 +298,29 @@ final class Archiver implements AutoCloseable {
   }
 
   /**
-   * Makes a base backup, and deletes the files that are too old. One call at a time, any thread.
+   * Looks whether the files of the folder still exist. If not, the next round begins from those
+   * that do. Call it after a round, on any thread, but not beside {@link #saveBase}.
    */
-  void saveBase() throws IOException {
+  void checkFiles() throws IOException {
+    Folder checked;
+    long checkedMillis;
+    synchronized (this) {
+      checked = Objects.requireNonNull(folder);
+      checkedMillis = nowMillis;
+    }
+    if (!upkeep.isComplete(checked.name(), checked.catalog(), checkedMillis)) {
+      synchronized (this) {
+        end = null;
+      }
+    }
+  }
+
+  /**
+   * Makes a base backup, and deletes the files that are too old. One call at a time, any thread.
+   *
+   * @return false if the backup is saved, but an old file is left
+   */
+  boolean saveBase() throws IOException {
     Folder target;
     ArchiveFile base;
     try (NodeSource source = nodes.connect(false)) {
@@ -313,18 +336,7 @@ final class Archiver implements AutoCloseable {
           "saved " + storage.describe(base.name()) + ": " + Progress.bytesText(base.bytes()));
       source.reportBackup();
     }
-    prune(target.catalog(), base.completeMillis() - settings.retention().toMillis());
-  }
-
-  private void prune(Catalog catalog, long beforeMillis) throws IOException {
-    List<ArchiveFile> unneeded = catalog.neededOnlyBefore(beforeMillis);
-    for (ArchiveFile file : unneeded) {
-      storage.delete(file.name());
-      catalog.remove(file);
-    }
-    if (!unneeded.isEmpty()) {
-      events.accept("deleted " + unneeded.size() + " old files");
-    }
+    return upkeep.prune(target.name(), target.catalog(), base.completeMillis());
   }
 
   private ArchiveFile save(

@@ -9,13 +9,13 @@ import heartwood.storage.Directories;
 import heartwood.tools.console.ExitCode;
 import heartwood.tools.console.Failure;
 import heartwood.tools.console.Progress;
-import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -53,6 +53,9 @@ public final class BackupCheck implements Callable<Integer> {
   private Path temporaryDirectory = Path.of(System.getProperty("java.io.tmpdir"));
 
   @Mixin private S3Options s3 = new S3Options();
+
+  /** What a sound source lacks all the same. */
+  private final Set<String> shortcomings = new LinkedHashSet<>();
 
   /** Whether the arguments of {@code heartwood verify} name a backup, and not a stopped node. */
   public static boolean takes(List<String> arguments) throws IOException {
@@ -96,7 +99,11 @@ public final class BackupCheck implements Callable<Integer> {
     } finally {
       Directories.delete(work);
     }
-    out().println("ok.");
+    out()
+        .println(
+            shortcomings.isEmpty()
+                ? "ok."
+                : "The files are sound, but " + String.join(", and ", shortcomings) + ".");
     return ExitCode.OK;
   }
 
@@ -140,6 +147,10 @@ public final class BackupCheck implements Callable<Integer> {
         faults.add(folder + ": " + e.getMessage());
       }
       catalog.ranges().forEach(range -> out().println("restorable: " + range));
+      for (String hole : catalog.holes()) {
+        out().println("hole: " + hole);
+        shortcomings.add("the log has a hole");
+      }
     }
     if (!faults.isEmpty()) {
       throw Failure.failed(String.join("\n", faults));
@@ -148,9 +159,10 @@ public final class BackupCheck implements Callable<Integer> {
 
   private static void readAll(Storage storage, List<ArchiveFile> files) throws IOException {
     long bytes = files.stream().mapToLong(ArchiveFile::bytes).sum();
-    try (Progress progress = Progress.begin("checking the files", bytes)) {
+    try (Progress progress = Progress.begin("checking the files", bytes);
+        FetchAhead ahead = new FetchAhead(storage, files)) {
       for (ArchiveFile file : files) {
-        try (InputStream in = new BufferedInputStream(storage.open(file.name()))) {
+        try (InputStream in = ahead.next()) {
           BackupReader reader = Restorer.reader(storage, file, in);
           for (BackupReader.Block block = reader.next(); block != null; block = reader.next()) {
             progress.add(block.payload().length);
@@ -161,6 +173,9 @@ public final class BackupCheck implements Callable<Integer> {
   }
 
   private void print(Restore.Result result) {
+    if (result.isImporting()) {
+      shortcomings.add("an import had not finished, so keys may be missing");
+    }
     out()
         .printf(
             "restored @%d (%s) as a test: %d keys, digests match%n",

@@ -54,6 +54,7 @@ public final class BackupCommand implements Callable<Integer> {
         Output output = isPiped ? OutputFile.standard() : storage.create("", mayReplace);
         NodeSource node = nodes.connect(mayBeStale)) {
       Manifest manifest = node.prepareBackup(mayBeStale);
+      node.warnOfImport(err());
       long bytes = node.save(manifest, output, throttle, entries -> {});
       Point end = manifest.end();
       (isPiped ? err() : Objects.requireNonNull(spec).commandLine().getOut())

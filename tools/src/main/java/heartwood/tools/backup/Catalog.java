@@ -135,6 +135,20 @@ final class Catalog {
     return ranges;
   }
 
+  /** Describes where entries are missing after a base, oldest first. */
+  synchronized List<String> holes() {
+    List<String> holes = new ArrayList<>();
+    List<Chain> ranges = ranges();
+    for (int i = 0; i < ranges.size(); i++) {
+      ArchiveFile from = ranges.get(i).end();
+      ArchiveFile to = i + 1 < ranges.size() ? ranges.get(i + 1).base() : last();
+      if (from.index() < to.index()) {
+        holes.add("from " + Chain.point(from) + " to " + Chain.point(to));
+      }
+    }
+    return holes;
+  }
+
   /** Whether the history goes on until a moment. Every history has an end. */
   boolean mayHave(Moment moment) {
     return moment instanceof Moment.Now || reaches(last(), moment);

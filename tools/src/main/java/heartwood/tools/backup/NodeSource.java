@@ -12,12 +12,14 @@ import heartwood.tools.client.Member;
 import heartwood.tools.client.RedisClient;
 import heartwood.tools.client.RejectedException;
 import heartwood.tools.client.RespConnection;
+import heartwood.tools.client.RunningImport;
 import heartwood.tools.client.ServerError;
 import heartwood.tools.client.Words;
 import heartwood.tools.console.Output;
 import heartwood.tools.console.Progress;
 import heartwood.tools.console.Waiting;
 import java.io.IOException;
+import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -92,6 +94,14 @@ final class NodeSource implements AutoCloseable {
 
   boolean isLeader() throws Refusal {
     return "leader".equals(text(Words.field(call("RAFT", "STATUS"), "role")));
+  }
+
+  void warnOfImport(PrintWriter err) throws Refusal {
+    try {
+      RunningImport.warn(client, err);
+    } catch (IOException e) {
+      throw refusal(Refusal.UNREACHABLE, FileFault.describe(e));
+    }
   }
 
   List<Member> members() throws Refusal {

@@ -191,6 +191,11 @@ public final class RestoreCommand implements Callable<Integer> {
           "The backup begins after this moment, so its keys were rewound. Users, settings, scripts and ONCE tokens"
               + " have no history, and stay as in the backup. Function libraries that were deleted in between stay deleted.");
     }
+    if (result.isImporting()) {
+      out.println(
+          "An import had not finished, so this may be only a part of the keys. The node refuses writes until"
+              + " you finish the import, or run heartwood import --abort.");
+    }
     if (result.expiredKeys() > 0) {
       out.printf(
           "%d of them have expired since, and the node will delete them.%n", result.expiredKeys());

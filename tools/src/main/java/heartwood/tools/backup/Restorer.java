@@ -162,12 +162,22 @@ final class Restorer {
    * @throws Seam if its files are of two histories
    */
   void requireContinuous(Catalog.Chain chain) throws IOException {
-    for (ArchiveFile segment : chain.segments()) {
-      if (!isProved(segment)) {
-        restore(chain, new Moment.Now(), restore -> restore);
-        return;
+    if (!areProved(chain.segments())) {
+      restore(chain, new Moment.Now(), restore -> restore);
+    }
+  }
+
+  private boolean areProved(List<ArchiveFile> segments) throws IOException {
+    try (FetchAhead ahead = new FetchAhead(storage, segments)) {
+      for (ArchiveFile segment : segments) {
+        try (InputStream in = ahead.next()) {
+          if (reader(storage, segment, in).manifest().afterDigest().isEmpty()) {
+            return false;
+          }
+        }
       }
     }
+    return true;
   }
 
   private boolean mayRepeat(Catalog catalog, Catalog.Chain chain, Moment.Revision revision)
@@ -320,14 +330,15 @@ final class Restorer {
       RestoredState state = restore.open(until, skippedIndexes);
       long logBytes =
           Files.size(restore.scratchFile()) + segments.stream().mapToLong(ArchiveFile::bytes).sum();
-      try (Progress progress = Progress.begin("replaying the log", logBytes)) {
+      try (Progress progress = Progress.begin("replaying the log", logBytes);
+          FetchAhead ahead = new FetchAhead(storage, segments)) {
         try (InputStream in =
             new BufferedInputStream(Files.newInputStream(restore.scratchFile()))) {
           replay(new BackupReader(base.name(), in), state, progress);
           requireDigest(base, state);
         }
         for (ArchiveFile segment : segments) {
-          try (InputStream in = new BufferedInputStream(storage.open(segment.name()))) {
+          try (InputStream in = ahead.next()) {
             replayNext(segment, reader(storage, segment, in), state, progress);
           }
         }

@@ -17,6 +17,7 @@ import software.amazon.awssdk.awscore.exception.AwsServiceException;
  * @param region the region that the request was signed for
  */
 record S3Fault(Exception cause, String region) {
+  private static final int UNAUTHORIZED = 401;
   private static final int FORBIDDEN = 403;
   private static final int NOT_IMPLEMENTED = 501;
 
@@ -57,8 +58,13 @@ record S3Fault(Exception cause, String region) {
 
   boolean isRejection() {
     return cause instanceof AwsServiceException answer
-        ? answer.statusCode() == FORBIDDEN || code().matches("(Expired|Invalid)Token")
+        ? isDenial(answer) || code().matches("(Expired|Invalid)Token")
         : lacksCredentials() || causes().anyMatch(CertificateException.class::isInstance);
+  }
+
+  /** Cloudflare R2 answers 401 to a revoked key. */
+  private static boolean isDenial(AwsServiceException answer) {
+    return answer.statusCode() == UNAUTHORIZED || answer.statusCode() == FORBIDDEN;
   }
 
   /** Whether the answer may mean that the service does not know a header. */
@@ -99,9 +105,7 @@ record S3Fault(Exception cause, String region) {
       return "the bucket is in region " + right + ", not " + region + ": give --s3-region " + right;
     }
     String fallback =
-        answer.statusCode() == FORBIDDEN
-            ? "access denied: check the keys and their rights"
-            : "the request failed";
+        isDenial(answer) ? "access denied: check the keys and their rights" : "the request failed";
     return Objects.requireNonNullElse(answer.awsErrorDetails().errorMessage(), fallback);
   }
 

@@ -22,6 +22,7 @@ import software.amazon.awssdk.services.s3.model.S3Exception;
 
 /** Objects in a bucket of Amazon S3, or of a compatible service. Thread-safe. */
 final class S3Storage implements Storage {
+  private static final int BAD_REQUEST = 400;
   static final int NOT_FOUND = 404;
 
   private final S3Client client;
@@ -69,10 +70,20 @@ final class S3Storage implements Storage {
     try {
       return client.headObject(request -> request.bucket(bucket).key(key(name)));
     } catch (S3Exception e) {
-      if (e.statusCode() != NOT_FOUND) {
-        throw e;
+      if (e.statusCode() == NOT_FOUND) {
+        return null;
       }
-      return null;
+      throw e.statusCode() >= BAD_REQUEST && e.statusCode() < NOT_FOUND ? explained(name, e) : e;
+    }
+  }
+
+  /** The answer to a HEAD has no body, and so no error code. That to a GET has. */
+  private S3Exception explained(String name, S3Exception refusal) {
+    try {
+      client.getObject(get -> get.bucket(bucket).key(key(name)).range("bytes=0-0")).abort();
+      return refusal;
+    } catch (S3Exception e) {
+      return e.statusCode() == refusal.statusCode() ? e : refusal;
     }
   }
 
@@ -145,7 +156,20 @@ final class S3Storage implements Storage {
 
   @Override
   public void delete(String name) throws IOException {
-    call(name, () -> client.deleteObject(request -> request.bucket(bucket).key(key(name))));
+    call(name, () -> deleteOnce(name));
+  }
+
+  /** Returns false if the object was gone already. Google Cloud Storage answers 404 then. */
+  private boolean deleteOnce(String name) {
+    try {
+      client.deleteObject(request -> request.bucket(bucket).key(key(name)));
+      return true;
+    } catch (S3Exception e) {
+      if (e.statusCode() != NOT_FOUND) {
+        throw e;
+      }
+      return false;
+    }
   }
 
   @Override

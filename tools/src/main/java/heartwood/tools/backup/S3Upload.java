@@ -144,7 +144,9 @@ final class S3Upload implements Output {
       boolean mayExist =
           e.statusCode() == PRECONDITION_FAILED || e.statusCode() == S3Storage.NOT_FOUND;
       HeadObjectResponse object = mayExist ? storage.head(name) : null;
-      boolean isOurs = object != null && mark.equals(object.metadata().get(MARK));
+      boolean isOurs =
+          object != null
+              && object.sdkHttpResponse().matchingHeaders("x-amz-meta-" + MARK).contains(mark);
       if (!isOurs && e.statusCode() != PRECONDITION_FAILED) {
         throw e;
       }

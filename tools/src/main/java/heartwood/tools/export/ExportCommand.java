@@ -10,6 +10,7 @@ import heartwood.tools.client.MomentOption;
 import heartwood.tools.client.RawLines;
 import heartwood.tools.client.RedisClient;
 import heartwood.tools.client.RespConnection;
+import heartwood.tools.client.RunningImport;
 import heartwood.tools.client.ServerError;
 import heartwood.tools.client.TargetOptions;
 import heartwood.tools.client.ToolRights;
@@ -105,6 +106,7 @@ public final class ExportCommand implements Callable<Integer> {
     try (Output output =
             isStandard ? OutputFile.standard() : OutputFile.create(Path.of(target), mayReplace);
         RedisClient client = connectToFirst()) {
+      RunningImport.warn(client, requireNonNull(spec).commandLine().getErr());
       RespConnection connection = client.connection();
       connection.send(request());
       BufferedInputStream in = new BufferedInputStream(connection.rawInput());

@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -79,7 +80,15 @@ final class FakeS3 implements AutoCloseable {
 
   volatile boolean refusesConditions;
   volatile boolean ignoresRanges;
-  volatile boolean rejectsKeys;
+
+  /** The status and the code with which all requests are refused; 0 if they are not. */
+  volatile int rejectionStatus;
+
+  volatile String rejectionCode = "";
+
+  /** The keys that cannot be deleted. */
+  final Set<String> locked = ConcurrentHashMap.newKeySet();
+
   private final Map<String, String> uploadMarks = new ConcurrentHashMap<>();
   private int failures;
 
@@ -105,6 +114,7 @@ final class FakeS3 implements AutoCloseable {
               isSts ? 403 : 404,
               isSts ? STS_ERROR.getBytes(UTF_8) : error("NoSuchBucket"));
         });
+
     server.start();
   }
 
@@ -142,6 +152,7 @@ final class FakeS3 implements AutoCloseable {
     if (exchange.getRequestMethod().equals("PUT") && stalls.getAndDecrement() > 0) {
       return;
     }
+
     String key = exchange.getRequestURI().getPath().replaceFirst("^/bucket/?", "");
     Map<String, String> query = new HashMap<>();
     for (String pair :
@@ -157,14 +168,19 @@ final class FakeS3 implements AutoCloseable {
       return;
     }
     exchange.getResponseHeaders().set("ETag", "\"" + md5(object == null ? body : object) + "\"");
-    exchange.getResponseHeaders().set(MARK, uploadMarks.getOrDefault(key, ""));
+    // As older MinIO spells it. On JDK 17, putAll keeps the case of a name.
+    exchange
+        .getResponseHeaders()
+        .putAll(Map.of("X-Amz-Meta-Heartwood-Upload", List.of(uploadMarks.getOrDefault(key, ""))));
     switch (exchange.getRequestMethod()) {
       case "HEAD" -> send(exchange, object == null ? missingStatus.get() : 200, new byte[0]);
       case "GET" -> {
         if (key.isEmpty()) {
           send(exchange, 200, page(query));
+        } else if (object == null) {
+          send(exchange, missingStatus.get(), error("NoSuchKey"));
         } else {
-          download(exchange, Objects.requireNonNull(object));
+          download(exchange, object);
         }
       }
       case "PUT" -> send(exchange, put(exchange, key, isPart, body), new byte[0]);
@@ -181,8 +197,13 @@ final class FakeS3 implements AutoCloseable {
         }
       }
       default -> {
-        (isPart ? uploads : objects).remove(key);
-        send(exchange, 204, new byte[0]);
+        if (locked.contains(key)) {
+          send(exchange, 403, error("AccessDenied"));
+        } else if ((isPart ? uploads : objects).remove(key) == null && !isPart) {
+          send(exchange, 404, error("NoSuchKey")); // As Google does.
+        } else {
+          send(exchange, 204, new byte[0]);
+        }
       }
     }
   }
@@ -207,8 +228,8 @@ final class FakeS3 implements AutoCloseable {
       send(exchange, 301, new byte[0]);
     } else if (throttles.getAndDecrement() > 0) {
       send(exchange, 400, error("ThrottlingException"));
-    } else if (rejectsKeys) {
-      send(exchange, 403, error("InvalidAccessKeyId"));
+    } else if (rejectionStatus != 0) {
+      send(exchange, rejectionStatus, error(rejectionCode));
     } else if (failures++ < failuresPerRequest) {
       send(exchange, 503, error("SlowDown"));
     } else {

@@ -111,7 +111,8 @@ class S3CommandsTest {
       new Thread(archiver).start();
       TestNode.await("a base backup", () -> node.info("backup_last_time") > 0);
 
-      s3.rejectsKeys = true;
+      s3.rejectionCode = "InvalidAccessKeyId";
+      s3.rejectionStatus = 403;
       node.run("SET a 1");
 
       assertThat(archiver.get().requireExit(ExitCode.FAILED))

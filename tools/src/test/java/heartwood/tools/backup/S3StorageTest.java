@@ -1,6 +1,7 @@
 package heartwood.tools.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import heartwood.tools.client.RejectedException;
@@ -14,6 +15,8 @@ import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class S3StorageTest {
   private static final int PART_BYTES = 1000;
@@ -132,12 +135,22 @@ class S3StorageTest {
     assertThat(s3.objects.get("large")).isEqualTo(bytes);
   }
 
-  @Test
-  void rejectedKeysAreNotRetried() {
-    s3.rejectsKeys = true;
+  @ParameterizedTest
+  @CsvSource({"403, InvalidAccessKeyId", "400, ExpiredToken", "401, Unauthorized"})
+  void rejectedKeysAreNotRetriedAndKeepTheirReasonAfterAHead(int status, String code) {
+    s3.rejectionStatus = status;
+    s3.rejectionCode = code;
 
     assertThatThrownBy(storage::list).isInstanceOf(RejectedException.class);
+    assertThatThrownBy(() -> storage.exists("a"))
+        .isInstanceOf(RejectedException.class)
+        .hasMessageContaining(code);
     assertThat(notices).isEmpty();
+  }
+
+  @Test
+  void missingObjectCountsAsDeleted() {
+    assertThatCode(() -> storage.delete("never-written")).doesNotThrowAnyException();
   }
 
   @Test

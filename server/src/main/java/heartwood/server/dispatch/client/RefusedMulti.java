@@ -17,14 +17,20 @@ public final class RefusedMulti {
   private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private boolean isOpen;
+  private boolean isTemporary;
 
   /** When the client last sent something, by its event loop's clock. */
   private long sentNanos;
 
-  /** MULTI itself was refused. */
-  public void begin(long nowNanos) {
+  /** MULTI itself was refused, perhaps with an error that clients retry. */
+  public void begin(long nowNanos, boolean isRefusalTemporary) {
+    isTemporary = isRefusalTemporary;
     isOpen = true;
     sentNanos = nowNanos;
+  }
+
+  public boolean isTemporary() {
+    return isTemporary;
   }
 
   public boolean isOpen() {

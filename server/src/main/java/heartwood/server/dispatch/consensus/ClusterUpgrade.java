@@ -74,6 +74,25 @@ public final class ClusterUpgrade {
     return Math.max(applied.clusterVersion(), proposed);
   }
 
+  /**
+   * Works out {@link AppliedView#expectedVersion}. A node that is behind does not know the
+   * cluster's version, which can be any that no member has declined.
+   */
+  public void expectVersion(boolean isBehind) {
+    int accepted = maxVersion.getAsInt();
+    boolean isAnySilent = false;
+    for (Member member : node.core().configuration().members()) {
+      Told last = told.get(member.id());
+      if (last != null) {
+        accepted = Math.min(accepted, last.version());
+      }
+      isAnySilent |=
+          !member.id().equals(self)
+              && (last == null || monotonicNanos.getAsLong() - last.atNanos() >= FRESH_NANOS);
+    }
+    applied.setExpectedVersion(isBehind || !isAnySilent ? accepted : 0);
+  }
+
   /** Raises the version or changes the budget if that is due. To be called once a tick. */
   public void tick() {
     if (writes.hasFailedToRaise()) {

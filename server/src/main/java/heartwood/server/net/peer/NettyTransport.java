@@ -76,6 +76,12 @@ public final class NettyTransport implements Transport {
       pubSub.open();
     }
 
+    void retryNow() {
+      entries.retryNow();
+      control.retryNow();
+      pubSub.retryNow();
+    }
+
     boolean isReady() {
       return entries.isReady() && control.isReady();
     }
@@ -136,6 +142,9 @@ public final class NettyTransport implements Transport {
       connect(sender);
     }
     Peer peer = peers.get(sender.id());
+    if (peer != null) {
+      peer.retryNow();
+    }
     if (!isMember && peer != null) {
       retireLater(peer);
     }

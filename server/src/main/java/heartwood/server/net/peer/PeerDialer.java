@@ -22,13 +22,16 @@ import org.jspecify.annotations.Nullable;
  * Opens the connections of one link: it resolves the name, connects, and runs the TLS handshake.
  * Confined to the link's event loop.
  *
+ * @param failures how many attempts of the link have failed in a row
  * @param onTlsFailure gets the reason why a handshake failed
- * @param onRefused runs when nothing listens at the peer's address, or a firewall says so
+ * @param onRefused runs when nothing listens at the resolver's address of the peer, or a firewall
+ *     says so
  */
 record PeerDialer(
     PeerNetwork network,
     EventLoop loop,
     Member peer,
+    int failures,
     RenewableLink link,
     Consumer<String> onTlsFailure,
     Runnable onRefused) {
@@ -44,17 +47,19 @@ record PeerDialer(
         .resolver()
         .resolve(peer.host())
         .whenCompleteAsync(
-            (address, failure) -> {
+            (resolved, failure) -> {
+              InetAddress address = network.addresses().choose(peer, resolved, failures);
               if (address == null) { // The resolver has logged the failure.
                 then.accept(null);
               } else {
-                connect(address, then);
+                // Behind NAT, the address from which a live peer connects refuses too.
+                connect(address, address.equals(resolved) ? onRefused : () -> {}, then);
               }
             },
             loop);
   }
 
-  private void connect(InetAddress address, Consumer<@Nullable Channel> then) {
+  private void connect(InetAddress address, Runnable onRefusal, Consumer<@Nullable Channel> then) {
     ChannelFuture connected =
         new Bootstrap()
             .group(loop)
@@ -78,7 +83,7 @@ record PeerDialer(
             then.accept(null);
             if (done.cause() instanceof ConnectException
                 && !(done.cause() instanceof ConnectTimeoutException)) {
-              onRefused.run();
+              onRefusal.run();
             }
           }
         });

@@ -32,6 +32,7 @@ import java.util.List;
  *   PROBE    a probe or its answer, see {@code ProbeFormat} the only frame of a connection of its own
  *   SUBSCRIBERS see {@code SubscriberSync}                 on a control connection, from protocol 7 on
  *   COMPRESSED a MESSAGE or FRAGMENT                      see {@link CompressedFrames}; from protocol 4 on
+ *   KEEPALIVE  no body                                    from who connects, on a quiet connection; from protocol 8 on
  * </pre>
  */
 public final class PeerFrames {
@@ -48,6 +49,7 @@ public final class PeerFrames {
   public static final byte PROBE = 11;
   public static final byte SUBSCRIBERS = 14;
   static final byte COMPRESSED = 15;
+  public static final byte KEEPALIVE = 16;
 
   /** The cluster in the header of a probe, whose sender belongs to none yet. */
   public static final long NO_CLUSTER = 0;
@@ -63,6 +65,9 @@ public final class PeerFrames {
 
   /** Peers with an older protocol close the connection when they get a report of subscribers. */
   static final int SUBSCRIBERS_PROTOCOL = 7;
+
+  /** Peers with an older protocol close the connection when they get a keepalive frame. */
+  static final int KEEPALIVE_PROTOCOL = 8;
 
   private static final int FRAGMENT_HEAD_BYTES = 2;
 

@@ -55,6 +55,8 @@ import org.jspecify.annotations.Nullable;
  *                     release holds no clock jumps
  *   type 40 VITALS    see {@link Vitals}; missing if the sender's release has no watchdog
  *   type 41 PRIORITY  number(2)  the sender's leader-priority; missing: 0
+ *   type 42 HEARS     node(4)...  the peers whose gossip reaches the sender; missing if its release
+ *                     does not say it
  * </pre>
  *
  * @param clockMillis the sender's wall clock
@@ -69,6 +71,7 @@ import org.jspecify.annotations.Nullable;
  * @param replicaPort 0 if there is none
  * @param progress null if the sender does not lead, or does not report it
  * @param vitals null if the sender's release has no watchdog
+ * @param hears null if the sender's release does not say whom it hears
  */
 public record PeerGossip(
     long clockMillis,
@@ -84,7 +87,8 @@ public record PeerGossip(
     BackupStatus backups,
     @Nullable ReplicationProgress progress,
     @Nullable Vitals vitals,
-    int leaderPriority) {
+    int leaderPriority,
+    @Nullable Set<NodeId> hears) {
   private static final short CLOCK = 1;
   private static final short PASSWORD = 2;
   private static final short VERSION = 3;
@@ -101,6 +105,7 @@ public record PeerGossip(
   private static final short LOG_TIME = 30;
   private static final short VITALS = 40;
   private static final short PRIORITY = 41;
+  private static final short HEARS = 42;
   private static final int HEAD_BYTES = 4;
   private static final int CHANGE_BYTES = 20;
   private static final int HASH_BYTES = 32;
@@ -120,6 +125,7 @@ public record PeerGossip(
                 + CHANGE_BYTES
                 + HASH_BYTES
                 + (vitals == null ? 0 : HEAD_BYTES + Vitals.BYTES)
+                + (hears == null ? 0 : HEAD_BYTES + Integer.BYTES * hears.size())
                 + (logMillis == 0 ? 0 : HEAD_BYTES + Long.BYTES)
                 + (backups.equals(BackupStatus.NONE) ? 0 : HEAD_BYTES + BACKUP_BYTES)
                 + (failed == null ? 0 : HEAD_BYTES + failedBytes)
@@ -139,6 +145,10 @@ public record PeerGossip(
     }
     if (leaderPriority != 0) {
       body.putShort(PRIORITY).putShort((short) Short.BYTES).putShort((short) leaderPriority);
+    }
+    if (hears != null) {
+      body.putShort(HEARS).putShort((short) (Integer.BYTES * hears.size()));
+      hears.forEach(node -> body.putInt(node.number()));
     }
     if (budgetBytes != 0) {
       body.putShort(BUDGET).putShort((short) Long.BYTES).putLong(budgetBytes);
@@ -196,6 +206,7 @@ public record PeerGossip(
     FailedMembers failed = null;
     ReplicationProgress progress = null;
     Vitals vitals = null;
+    Set<NodeId> hears = null;
     int sentinelPort = 0;
     int replicaPort = 0;
     int leaderPriority = 0;
@@ -218,7 +229,9 @@ public record PeerGossip(
         } else if (type == VERSION) {
           clusterVersion = Short.toUnsignedInt(value.getShort());
         } else if (type == FAILED) {
-          failed = decodeFailed(value);
+          failed = new FailedMembers(value.getLong(), decodeNodes(value));
+        } else if (type == HEARS) {
+          hears = decodeNodes(value);
         } else if (type == PROGRESS) {
           progress = decodeProgress(value);
         } else if (type == VITALS) {
@@ -259,16 +272,16 @@ public record PeerGossip(
         backups,
         progress,
         vitals,
-        leaderPriority);
+        leaderPriority,
+        hears);
   }
 
-  private static FailedMembers decodeFailed(ByteBuffer value) {
-    long term = value.getLong();
+  private static Set<NodeId> decodeNodes(ByteBuffer value) {
     Set<NodeId> nodes = new TreeSet<>();
     while (value.hasRemaining()) {
       nodes.add(new NodeId(value.getInt()));
     }
-    return new FailedMembers(term, nodes);
+    return nodes;
   }
 
   private static ReplicationProgress decodeProgress(ByteBuffer value) {

@@ -10,8 +10,10 @@ import heartwood.server.net.tls.TlsFailures;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.EventLoop;
+import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -68,6 +70,15 @@ public abstract class PeerLink {
   private int closedHandshakes;
   private int retryMillis = FIRST_RETRY_MILLIS;
 
+  /** The attempts that have failed since the last welcome. */
+  private int failures;
+
+  /** The next attempt, while the link waits for it. */
+  private @Nullable Future<?> retry;
+
+  /** Whether nothing was flushed since the last look of {@link #keepAlive}. */
+  private boolean isQuiet;
+
   public PeerLink(PeerNetwork network, EventLoop loop, Member peer, PeerFrames.Purpose purpose) {
     this.network = network;
     this.loop = loop;
@@ -83,14 +94,23 @@ public abstract class PeerLink {
     return isReady;
   }
 
+  /** Makes the next attempt now, because the peer has shown that it runs. */
+  void retryNow() {
+    if (retry != null && retry.cancel(false)) {
+      open();
+    }
+  }
+
   public void open() {
+    retry = null;
     if (!isClosed) {
       dialer().dial(this::adopt);
     }
   }
 
   private PeerDialer dialer() {
-    return new PeerDialer(network, loop, peer, this::renew, this::onTlsFailure, this::onRefused);
+    return new PeerDialer(
+        network, loop, peer, failures, this::renew, this::onTlsFailure, this::onRefused);
   }
 
   /** Makes a new connection the link's own, and says hello. Null if there is none to be had. */
@@ -121,6 +141,7 @@ public abstract class PeerLink {
 
   private void onLost() {
     isQuickRetry = isReady && purpose == PeerFrames.Purpose.CONTROL;
+    failures = isReady ? 0 : failures + 1;
     isReady = false;
     endRenewal();
     onBroken();
@@ -225,7 +246,23 @@ public abstract class PeerLink {
     tryPost(PeerFrames.NEWS, PeerFrames.NEWS_PROTOCOL, gossip.encode());
   }
 
+  /** Sends a frame whenever a connection has been quiet: see {@link PeerNetwork#watch}. */
+  private void keepAlive(Channel connection) {
+    if (connection != ready()) {
+      return;
+    }
+    if (isQuiet && connection.isWritable()) {
+      connection.writeAndFlush(
+          PeerFrames.frame(
+              connection.alloc(), network.identity(), PeerFrames.KEEPALIVE, ByteBuffer.allocate(0)),
+          connection.voidPromise());
+    }
+    isQuiet = true;
+    loop.schedule(() -> keepAlive(connection), network.keepaliveMillis(), TimeUnit.MILLISECONDS);
+  }
+
   void flush() {
+    isQuiet = false;
     Channel open = channel;
     if (open != null) {
       open.flush();
@@ -297,7 +334,7 @@ public abstract class PeerLink {
       loop.schedule(this::open, QUICK_RETRY_MILLIS, TimeUnit.MILLISECONDS);
       return;
     }
-    loop.schedule(this::open, retryMillis, TimeUnit.MILLISECONDS);
+    retry = loop.schedule(this::open, retryMillis, TimeUnit.MILLISECONDS);
     retryMillis = Math.min(retryMillis * 2, MAX_RETRY_MILLIS);
   }
 
@@ -374,7 +411,15 @@ public abstract class PeerLink {
       peerProtocol = protocol;
       hasComplained = false;
       closedHandshakes = 0;
+      failures = 0;
       retryMillis = FIRST_RETRY_MILLIS;
+      if (ctx.channel().remoteAddress() instanceof InetSocketAddress address) {
+        network.addresses().onWelcome(peer.id(), address.getAddress());
+      }
+      if (protocol >= PeerFrames.KEEPALIVE_PROTOCOL) {
+        isQuiet = false;
+        keepAlive(ctx.channel());
+      }
       logger.debug("peer connected peer={} purpose={}", peer.id(), purpose);
       endRenewal();
       onReady();

@@ -34,10 +34,12 @@ public record PeerNetwork(
     Executor joiner,
     Executor binder,
     HostResolver resolver,
+    PeerAddresses addresses,
     NodeTls tls,
     @Nullable PeerFaults faults) {
   private static final int SILENT_ELECTION_TIMEOUTS = 3;
   private static final int MIN_SILENCE_MILLIS = 1000;
+  private static final int KEEPALIVES_PER_SILENCE = 5;
   private static final int RESOLVER_THREADS = 16;
 
   /** While the disk is stalled, further connections of new peers are closed. They will retry. */
@@ -65,6 +67,7 @@ public record PeerNetwork(
             InetAddress::getByName,
             Sockets.idleThreads(
                 identity.nodeId() + "-resolver", RESOLVER_THREADS, 1, Integer.MAX_VALUE)),
+        new PeerAddresses(),
         tls,
         faults);
   }
@@ -75,6 +78,11 @@ public record PeerNetwork(
    */
   public static int silenceMillis(int electionTimeoutMillis) {
     return Math.max(MIN_SILENCE_MILLIS, SILENT_ELECTION_TIMEOUTS * electionTimeoutMillis);
+  }
+
+  /** How often a quiet link sends a frame. TCP then has time to repeat a lost one. */
+  int keepaliveMillis() {
+    return silenceMillis / KEEPALIVES_PER_SILENCE;
   }
 
   /** How long to wait for an answer of a peer that may have failed: one election timeout. */
@@ -98,6 +106,9 @@ public record PeerNetwork(
    * Lets TCP notice a peer that disappeared without closing the connection. Otherwise the side that
    * writes notices after some fifteen minutes, and the side that only reads never does. Must be
    * called before handlers are added.
+   *
+   * <p>With a user timeout, Linux closes a connection when one keepalive probe is lost. So {@link
+   * PeerLink} leaves no connection quiet for long enough to be probed.
    */
   public void watch(Channel connection) {
     if (faults != null) {

@@ -24,6 +24,7 @@ public final class AppliedView {
   private volatile long incarnation = UNBORN;
   private volatile RevisionGaps gaps = RevisionGaps.NONE;
   private volatile int clusterVersion;
+  private volatile int expectedVersion;
   private volatile long budgetBytes = RevisionMeter.DEFAULT_BUDGET_BYTES;
   private volatile SharedLimit.Values sharedLimits = SharedLimit.Values.DEFAULT;
   private volatile List<Integer> subscriberNodes = List.of();
@@ -49,6 +50,16 @@ public final class AppliedView {
   /** The version by which entries are applied: see {@link ClusterVersion}. */
   public int clusterVersion() {
     return clusterVersion;
+  }
+
+  /** The version that this node may find or reach in a moment, without an upgrade of any node. */
+  public int expectedVersion() {
+    return expectedVersion;
+  }
+
+  /** Raft loop. */
+  public void setExpectedVersion(int version) {
+    expectedVersion = version;
   }
 
   public boolean has(Feature feature) {

@@ -37,7 +37,8 @@ class PeerGossipTest {
           BackupStatus.NONE,
           null,
           null,
-          0);
+          0,
+          null);
 
   @Test
   void gossipIsDecodedAsItWasEncoded() {
@@ -56,7 +57,8 @@ class PeerGossipTest {
             BackupStatus.NONE,
             null,
             null,
-            0);
+            0,
+            Set.of(new NodeId(2), new NodeId(5)));
     PeerGossip neverChanged =
         new PeerGossip(
             8,
@@ -72,7 +74,8 @@ class PeerGossipTest {
             BackupStatus.NONE,
             null,
             null,
-            0);
+            0,
+            null);
 
     assertThat(PeerGossip.decode(NEWS.encode())).isEqualTo(NEWS);
     assertThat(PeerGossip.decode(withoutPassword.encode())).isEqualTo(withoutPassword);
@@ -96,7 +99,8 @@ class PeerGossipTest {
             BackupStatus.NONE,
             null,
             null,
-            0);
+            0,
+            null);
     PeerGossip twoFailed =
         new PeerGossip(
             7,
@@ -120,7 +124,8 @@ class PeerGossipTest {
                     new NodeId(70_000),
                     new Position(0, 1L << 33))),
             new Vitals(Problem.STATE, true, 1L << 37, 800, 150),
-            1000);
+            1000,
+            null);
 
     assertThat(PeerGossip.decode(allWell.encode())).isEqualTo(allWell);
     assertThat(PeerGossip.decode(twoFailed.encode())).isEqualTo(twoFailed);
@@ -155,7 +160,8 @@ class PeerGossipTest {
                 BackupStatus.NONE,
                 null,
                 null,
-                0)
+                0,
+                null)
             .encode()
             .remaining();
     int withoutSentinel = withoutPassword - 6;

@@ -1,0 +1,101 @@
+package heartwood.tests.process.disk;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import heartwood.resp.Reply;
+import heartwood.storage.Directories;
+import heartwood.tests.process.ClusterRig;
+import heartwood.tests.process.RawConnection;
+import heartwood.tests.rig.SteadyFlags;
+import heartwood.testsupport.Await;
+import heartwood.testsupport.TestLog;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** A node without a state answers every command as a healthy one does, or asks for a retry. */
+@Tag("slow")
+@Tag("long")
+class NodeWithoutStateTest {
+  private static final String TEMPORARY = "(LOADING|CLUSTERDOWN|TRYAGAIN) .*";
+
+  /** These end the node, or begin long work or a stream. */
+  private static final String LEFT_OUT = "shutdown|monitor|p?sync|export|raft\\|(defrag|copy)";
+
+  @Test
+  void eachCommandGetsItsReplyOrAnErrorThatClientsRetry() throws IOException {
+    TestLog.current().allowErrors("damaged state moved aside");
+    try (ClusterRig rig = ClusterRig.start(3, SteadyFlags.with("--snapshot-max-rate", "1"))) {
+      rig.awaitVersion();
+      int lost = rig.follower();
+      int healthy = 6 - lost - rig.awaitLeader();
+      List<List<String>> requests = requests(rig, healthy);
+      call(rig, healthy, List.of("SETRANGE", "filler", "20000000", "x"));
+      rig.kill(lost);
+      Directories.delete(rig.dataDirectory(lost).resolve("state"));
+      rig.restart(lost);
+      rig.awaitAllAnswering();
+
+      compare(rig, lost, healthy, requests);
+      assertThat(rig.info(lost, "raft")).containsEntry("raft_state_lost", "1");
+
+      int joining = rig.startJoining();
+      rig.awaitAllAnswering();
+      Await.until(
+          "the new node answers",
+          Duration.ofMinutes(2),
+          () -> !rig.info(joining, "raft").isEmpty());
+      for (int node : List.of(lost, joining)) {
+        try (RawConnection client = rig.connectProxy(node)) {
+          for (String request : List.of("MULTI", "RPUSH jobs 1", "EXEC", "RPUSH jobs 1")) {
+            assertThat(RawConnection.errorOf(client.call(request.split(" ", -1))))
+                .startsWith("LOADING ");
+          }
+        }
+      }
+    }
+  }
+
+  private static void compare(ClusterRig rig, int node, int healthy, List<List<String>> requests)
+      throws IOException {
+    assertThat(requests).hasSizeGreaterThan(400);
+    for (List<String> request : requests) {
+      String error = RawConnection.errorOf(call(rig, node, request));
+      if (error != null && !error.matches(TEMPORARY)) {
+        assertThat(error)
+            .as("%s", request)
+            .isEqualTo(RawConnection.errorOf(call(rig, healthy, request)));
+      }
+    }
+  }
+
+  /** Each command and subcommand of the table, with as many arguments as it needs. */
+  private static List<List<String>> requests(ClusterRig rig, int node) throws IOException {
+    List<List<String>> requests = new ArrayList<>();
+    for (Reply each : elements(call(rig, node, List.of("COMMAND", "LIST")))) {
+      String name = ((Reply.BulkString) each).value().utf8();
+      Reply info = elements(call(rig, node, List.of("COMMAND", "INFO", name))).get(0);
+      int arity = (int) Math.abs(((Reply.IntegerReply) elements(info).get(1)).value());
+      List<String> words = new ArrayList<>(List.of(name.split("\\|", -1)));
+      words.addAll(Collections.nCopies(arity - words.size(), "x"));
+      if (!name.matches(LEFT_OUT) && !name.startsWith("flush")) {
+        requests.add(words);
+      }
+    }
+    return requests;
+  }
+
+  private static List<Reply> elements(Reply reply) {
+    return ((Reply.Array) reply).elements();
+  }
+
+  private static Reply call(ClusterRig rig, int node, List<String> request) throws IOException {
+    try (RawConnection client = rig.connectProxy(node)) {
+      return client.call(request.toArray(String[]::new));
+    }
+  }
+}

@@ -1,0 +1,85 @@
+package heartwood.tools.backup;
+
+import heartwood.storage.FileFault;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.function.Consumer;
+
+/**
+ * Finds the files that have disappeared from a folder of an archive, and deletes those that are too
+ * old. It lists the folder each time, because people and lifecycle rules delete files too.
+ *
+ * @param retention how far back every moment must stay restorable
+ * @param events receives a line for each event
+ */
+record ArchiveUpkeep(Storage storage, Duration retention, Consumer<String> events) {
+  /**
+   * Warns of the files that a kept moment needs and that are gone.
+   *
+   * @param known what the archiver has saved or seen there
+   * @return whether all known files exist
+   */
+  boolean isComplete(String folder, Catalog known, long nowMillis) throws IOException {
+    List<ArchiveFile> expected = known.files(); // A file that is saved later may not be listed.
+    Catalog listed = list(folder);
+    HashSet<String> names = new HashSet<>();
+    listed.files().forEach(file -> names.add(file.name()));
+    List<ArchiveFile> missing = new ArrayList<>(expected);
+    missing.removeIf(file -> names.contains(file.name()));
+    if (missing.isEmpty()) {
+      return true;
+    }
+    // Another archiver may have deleted old files, for a base of its own.
+    missing.forEach(listed::add);
+    missing.removeAll(new HashSet<>(listed.neededOnlyBefore(nowMillis - retention.toMillis())));
+    if (!missing.isEmpty()) {
+      events.accept(
+          "warning: "
+              + storage.describe(missing.get(0).name())
+              + (missing.size() == 1 ? " has" : " and " + (missing.size() - 1) + " more files have")
+              + " disappeared");
+    }
+    return false;
+  }
+
+  /**
+   * Deletes the files that no kept moment needs. A file that cannot be deleted holds up no other.
+   *
+   * @param known loses the files too
+   * @return whether all were deleted
+   */
+  boolean prune(String folder, Catalog known, long nowMillis) {
+    int deleted = 0;
+    List<String> failures = new ArrayList<>();
+    try {
+      for (ArchiveFile file : list(folder).neededOnlyBefore(nowMillis - retention.toMillis())) {
+        try {
+          storage.delete(file.name());
+          known.remove(file);
+          deleted++;
+        } catch (IOException e) {
+          failures.add(FileFault.describe(e));
+        }
+      }
+    } catch (IOException e) {
+      failures.add(FileFault.describe(e));
+    }
+    if (deleted > 0) {
+      events.accept("deleted " + deleted + " old files");
+    }
+    if (!failures.isEmpty()) {
+      events.accept(
+          "warning: cannot delete old files, will retry after the next base backup: "
+              + failures.get(0)
+              + (failures.size() == 1 ? "" : ", and " + (failures.size() - 1) + " more"));
+    }
+    return failures.isEmpty();
+  }
+
+  private Catalog list(String folder) throws IOException {
+    return Catalog.of(storage).getOrDefault(folder, new Catalog());
+  }
+}

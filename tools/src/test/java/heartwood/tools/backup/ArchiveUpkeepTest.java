@@ -1,0 +1,188 @@
+package heartwood.tools.backup;
+
+import static heartwood.tools.backup.ToolRun.succeeding;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import heartwood.storage.Directories;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Files disappear from an archive while its archiver runs. */
+@Tag("slow")
+class ArchiveUpkeepTest {
+  private final List<String> events = new ArrayList<>();
+  private final Path directory;
+
+  ArchiveUpkeepTest(@TempDir Path directory) {
+    this.directory = directory;
+  }
+
+  @Test
+  @Tag("long")
+  void lossOfAnyFileIsReportedAndLaterWritesCanBeRestored() throws Exception {
+    try (TestNode node = new TestNode(directory.resolve("node"))) {
+      for (int lost = 0, count = 1; lost < count; lost++) {
+        Path archive = directory.resolve("archive" + lost);
+        try (Archiver archiver = archiver(node, new FolderStorage(archive))) {
+          node.run("FLUSHALL");
+          saveTwoBases(node, archiver);
+          count = files(archive, "").size();
+          Path file = files(archive, "").get(lost);
+          Files.delete(file);
+          events.clear();
+
+          archiver.checkFiles();
+          node.run("SET later 1");
+          archiver.saveLog();
+          if (archiver.isBaseDue()) {
+            archiver.saveBase();
+          }
+
+          assertThat(events).contains("warning: " + file + " has disappeared");
+          assertThat(succeeding("verify", archive))
+              .as("%s", file)
+              .contains("2 keys, digests match");
+        }
+      }
+    }
+  }
+
+  @Test
+  void verifyNamesAHoleBetweenTwoBases() throws Exception {
+    Path archive = directory.resolve("archive");
+    try (TestNode node = new TestNode(directory.resolve("node"));
+        Archiver archiver = archiver(node, new FolderStorage(archive))) {
+      saveTwoBases(node, archiver);
+      Files.delete(files(archive, "log-").get(2));
+      archiver.checkFiles();
+      archiver.saveLog();
+      assertThat(archiver.isBaseDue()).isFalse();
+    }
+
+    assertThat(events).anyMatch(event -> event.startsWith("warning: the log has a hole from @"));
+    assertThat(succeeding("verify", archive))
+        .contains("hole: from @", "but the log has a hole.")
+        .doesNotContain("ok.");
+  }
+
+  @Test
+  void pruningDoesNotCountOnABaseThatWasMovedAway() throws IOException {
+    try (FakeS3 s3 = new FakeS3();
+        Storage storage = storage(s3)) {
+      Catalog known = fill(s3);
+      s3.objects.remove(base(4).name());
+
+      assertThat(upkeep(storage).prune("", known, 9000)).isTrue();
+
+      assertThat(s3.objects).containsKeys(base(2).name(), segment(3).name(), segment(4).name());
+      assertThat(s3.objects).doesNotContainKey(segment(1).name());
+    }
+  }
+
+  @Test
+  void fileThatCannotBeDeletedHoldsUpNoOther() throws IOException {
+    try (FakeS3 s3 = new FakeS3();
+        Storage storage = storage(s3)) {
+      Catalog known = fill(s3);
+      s3.locked.add(segment(1).name());
+
+      assertThat(upkeep(storage).prune("", known, 9000)).isFalse();
+
+      assertThat(s3.objects).containsKey(segment(1).name()).doesNotContainKey(segment(4).name());
+      assertThat(events).last().asString().contains("cannot delete old files", "AccessDenied");
+    }
+  }
+
+  @Test
+  void oldFilesThatAnotherArchiverDeletedRaiseNoWarning() throws IOException {
+    try (FakeS3 s3 = new FakeS3();
+        Storage storage = storage(s3)) {
+      Catalog known = fill(s3);
+      s3.objects.remove(base(2).name());
+
+      assertThat(upkeep(storage).isComplete("", known, 9000)).isFalse();
+
+      assertThat(events).isEmpty();
+    }
+  }
+
+  @Test
+  void copiesOfAnUnfinishedImportSaySo() throws Exception {
+    Path backup = directory.resolve("part.backup");
+    try (TestNode node = new TestNode(directory.resolve("node"))) {
+      node.run("IMPORT BEGIN start");
+
+      assertThat(ToolRun.allOutput("backup", "--to", backup, "-p", node.port()))
+          .contains("an import into the cluster has not finished");
+      assertThat(
+              ToolRun.allOutput("export", "--to", directory.resolve("part.rdb"), "-p", node.port()))
+          .contains("an import into the cluster has not finished");
+    }
+
+    assertThat(succeeding("verify", backup)).contains("but an import had not finished");
+    assertThat(succeeding("restore", backup, "--dir", directory.resolve("restored")))
+        .contains("An import had not finished", "heartwood import --abort");
+  }
+
+  private static void saveTwoBases(TestNode node, Archiver archiver) throws IOException {
+    for (int base = 0; base < 2; base++) {
+      archiver.saveLog();
+      archiver.saveBase();
+      for (int segment = 0; segment < 3; segment++) {
+        node.run("INCR count");
+        archiver.saveLog();
+      }
+    }
+  }
+
+  private Archiver archiver(TestNode node, Storage storage) {
+    return new Archiver(
+        new Nodes(List.of(node.options()), TestNode.BOUND),
+        storage,
+        new Archiver.Settings(Duration.ofDays(1), Duration.ofDays(7), 0),
+        events::add);
+  }
+
+  private static List<Path> files(Path archive, String prefix) {
+    return Directories.list(Directories.list(archive).get(0)).stream()
+        .filter(file -> String.valueOf(file.getFileName()).startsWith(prefix))
+        .sorted()
+        .toList();
+  }
+
+  private ArchiveUpkeep upkeep(Storage storage) {
+    return new ArchiveUpkeep(storage, Duration.ofSeconds(4), events::add);
+  }
+
+  private static Storage storage(FakeS3 s3) {
+    S3Retries retries =
+        new S3Retries(Duration.ZERO, Duration.ofMillis(1), TestNode.BOUND, text -> {});
+    return s3.storage("bucket", "", retries, new S3PartSizes());
+  }
+
+  /** Entry N has the time of N seconds, and a segment of its own. */
+  private static Catalog fill(FakeS3 s3) {
+    Catalog catalog = new Catalog();
+    List.of(base(2), base(4), base(8)).forEach(catalog::add);
+    for (int index = 1; index <= 9; index++) {
+      catalog.add(segment(index));
+    }
+    catalog.files().forEach(file -> s3.objects.put(file.name(), new byte[0]));
+    return catalog;
+  }
+
+  private static ArchiveFile base(long index) {
+    return new ArchiveFile("", true, index, index, index, 1000 * index, 0);
+  }
+
+  private static ArchiveFile segment(long index) {
+    return new ArchiveFile("", false, index - 1, index, index, 1000 * index, 0);
+  }
+}
