@@ -154,7 +154,7 @@ final class LogCompaction {
       return "a node that gets a snapshot still needs its log";
     }
     forget(index);
-    return "its log is not compacted yet";
+    return RaftNode.COMPACTING;
   }
 
   private void compact(long index) {

@@ -31,6 +31,9 @@ import org.slf4j.LoggerFactory;
  * collaborator. Collaborators report back through {@link #step}. {@link #fail} stops everything.
  */
 public final class RaftNode {
+  /** The obstacle to {@link #dropLog} that ends by itself. */
+  public static final String COMPACTING = "its log is not compacted yet";
+
   private static final Logger logger = LoggerFactory.getLogger(RaftNode.class);
 
   /**

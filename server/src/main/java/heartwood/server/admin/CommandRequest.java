@@ -40,6 +40,7 @@ record CommandRequest(
     int timeoutSeconds) {
   private static final int DEFAULT_TIMEOUT_SECONDS = 20;
   private static final int MAX_TIMEOUT_SECONDS = 600;
+  private static final int MAX_EDIT_FIELDS = 1000;
   private static final Pattern NUMBER = Pattern.compile("[1-9][0-9]{0,5}");
 
   /** JavaScript's Number.MAX_SAFE_INTEGER. */
@@ -54,6 +55,10 @@ record CommandRequest(
     // ISO 8859-1 maps each byte to one character. The decoder is made for URIs, where # ends all.
     String body = request.content().toString(ISO_8859_1);
     String form = SEPARATOR.matcher(body).replaceAll("&").replace(";", "%3B").replace("#", "%23");
+    if (request.uri().equals(EditBodies.PATH)
+        && form.chars().filter(each -> each == '&').count() >= MAX_EDIT_FIELDS) {
+      return null;
+    }
     Map<String, List<String>> fields;
     try {
       // The field limit exceeds the form's length, so no word of the command is dropped.

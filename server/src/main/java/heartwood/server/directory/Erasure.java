@@ -48,6 +48,7 @@ public final class Erasure {
   // Guarded by the monitor.
   private boolean isRunning;
   private @Nullable String failure;
+  private @Nullable Run lastRun;
   private long erasedIndex;
 
   /** A snapshot of another node may have the bytes again. */
@@ -74,13 +75,16 @@ public final class Erasure {
    * Begins the work, unless it is running or done. Returns the present step, or {@link #DONE}.
    *
    * @param isForced whether to delete entries that the archive or a peer still needs
-   * @throws CommandException once, if the last attempt has failed
+   * @throws CommandException once, if the last attempt for the same request has failed
    */
   @SuppressWarnings("ReferenceEquality") // A snapshot replaces the object.
   public synchronized String advance(long index, boolean isForced) {
-    if (failure != null) {
-      String reason = failure;
-      failure = null;
+    String reason = failure;
+    failure = null;
+    if (reason != null
+        && lastRun != null
+        && lastRun.index == index
+        && lastRun.isForced == isForced) {
       throw new CommandException("ERR " + reason);
     } else if (isRunning) {
       return step;
@@ -89,7 +93,8 @@ public final class Erasure {
     }
     VersionedStore store = keyspace.store();
     step = "sweep";
-    isRunning = defrag.tryBegin(new Run(store, index, isForced));
+    lastRun = new Run(store, index, isForced);
+    isRunning = defrag.tryBegin(lastRun);
     return isRunning ? step : "defrag";
   }
 
@@ -168,7 +173,9 @@ public final class Erasure {
       await(
           () -> {
             String present = obstacle.get();
-            if (present != null && System.nanoTime() - began > PATIENCE_NANOS) {
+            if (present != null
+                && !present.equals(RaftNode.COMPACTING)
+                && System.nanoTime() - began > PATIENCE_NANOS) {
               throw new StorageException(present);
             }
             return present == null;

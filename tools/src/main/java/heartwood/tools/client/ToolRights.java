@@ -37,6 +37,7 @@ public final class ToolRights {
           "TIMELINE INFO",
           "TIMELINE UNPIN name",
           "EXISTS key",
+          "HISTORY key",
           "RAFT MEMBERS",
           "RAFT APPLIED",
           "RAFT TRANSFER",

@@ -3,6 +3,8 @@ package heartwood.tools.console;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.ByteArrayOutputStream;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -15,11 +17,20 @@ public final class Escapes {
   /** What the JVM puts in place of bytes that it cannot decode. */
   private static final char REPLACEMENT = '\uFFFD';
 
+  /** The locale's encoding, in which the JVM has read the arguments. */
+  private static final Charset ARGUMENTS = encodingOfArguments();
+
   @Option(
       names = "--escaped",
       description =
           "Keys and patterns have escapes: \\xac for any byte, and \\\\, \\\", \\n, \\r and \\t.")
   private boolean isOn;
+
+  /** With ASCII, other characters cannot come from a command line. */
+  private static Charset encodingOfArguments() {
+    Charset charset = Charset.forName(System.getProperty("sun.jnu.encoding", UTF_8.name()));
+    return charset.equals(StandardCharsets.US_ASCII) ? UTF_8 : charset;
+  }
 
   /** The number of the first argument that the JVM has changed, from 1; or 0. */
   public static int firstUndecoded(String[] arguments) {
@@ -49,14 +60,14 @@ public final class Escapes {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     int from = 0;
     for (Matcher escape = ESCAPE.matcher(argument); isOn && escape.find(); from = escape.end()) {
-      bytes.writeBytes(argument.substring(from, escape.start()).getBytes(UTF_8));
+      bytes.writeBytes(argument.substring(from, escape.start()).getBytes(ARGUMENTS));
       int value = valueOf(escape.group(1), argument);
       if (isPattern && "*?[]^-\\".indexOf(value) >= 0) {
         bytes.write('\\');
       }
       bytes.write(value);
     }
-    bytes.writeBytes(argument.substring(from).getBytes(UTF_8));
+    bytes.writeBytes(argument.substring(from).getBytes(ARGUMENTS));
     return bytes.toByteArray();
   }
 

@@ -128,11 +128,23 @@ public final class EraseCommand implements Callable<Integer> {
     out.println(
         (nodeCount == 1 ? "The node then rewrites its" : "Each node in turn then rewrites its")
             + " log and state, and deletes the files that a repair or a recovery has put aside.");
+    warnOfUnknown(found, out);
     silent.forEach(node -> out.println("WARNING: " + node + " does not answer."));
     if (isForced) {
       out.println("WARNING: --force deletes log entries that the archive or a node may need.");
     }
     out.flush();
+  }
+
+  private void warnOfUnknown(Purge.Count found, PrintWriter out) {
+    if (!found.unknown.isEmpty()) {
+      out.println(
+          "WARNING: "
+              + (isAll ? "no database has a" : "database " + databases().get(0) + " has no")
+              + " history of "
+              + String.join(", ", found.unknown)
+              + ". Check the name and the database, unless it was purged before.");
+    }
   }
 
   private static boolean confirm(PrintWriter out) throws IOException {
@@ -142,7 +154,7 @@ public final class EraseCommand implements Callable<Integer> {
     return answer != null && answer.strip().matches("(?i)y(es)?");
   }
 
-  private static void report(Purge.Count purged, Map<String, String> left, PrintWriter out) {
+  private void report(Purge.Count purged, Map<String, String> left, PrintWriter out) {
     List<String> places = new ArrayList<>();
     if (purged.existingCount > 0) {
       places.add("the current values of " + purged.existing());
@@ -151,6 +163,7 @@ public final class EraseCommand implements Callable<Integer> {
         List.of(
             "copies under other keys, such as those of COPY, and the target of a RENAME",
             "the names of the keys",
+            "large collections that history-max-versions-per-key has cut off, until the retention has passed",
             "the stored replies of ONCE, until once-retention has passed",
             "earlier backups, the archive, and the disks of nodes that were removed",
             "RDB files and AOFs, such as dump.rdb in a node's directory",
@@ -160,9 +173,10 @@ public final class EraseCommand implements Callable<Integer> {
     out.println("This did not reach:");
     places.forEach(place -> out.println("  - " + place));
     left.forEach((node, reason) -> out.println("  - the files of " + node + ": " + reason));
+    warnOfUnknown(purged, out);
     out.println(
         left.isEmpty()
-            ? "The old values are in no node's log or state."
+            ? "Apart from these, the old values are in no node's log or state."
             : "The erasure is incomplete. Remove the cause, and run the same command again.");
     out.flush();
   }

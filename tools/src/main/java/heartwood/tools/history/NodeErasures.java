@@ -13,7 +13,6 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -80,13 +79,10 @@ final class NodeErasures {
     reached.removeIf(member -> left.containsKey(member.node()));
     String leader = leader();
     reached.sort(Comparator.comparing(member -> member.node().equals(leader)));
+    passArchiveProof();
     for (Member member : reached) {
-      // The more of its log a node deletes, the less it must copy.
-      reached.forEach(this::tryRefresh);
-      long index = Collections.min(reached.stream().map(applied::get).toList());
-      passArchiveProof();
       moveLeadershipFrom(member);
-      erase(member, index, left);
+      erase(member, purged, left);
       if (!left.containsKey(member.node())) {
         out.println(member.node() + ": log and state are rewritten");
         out.flush();
@@ -152,6 +148,7 @@ final class NodeErasures {
             if (step.equals(Erasure.DONE)) {
               return;
             } else if (!step.equals(shown)) {
+              moveLeadershipFrom(member); // It may have been elected since.
               out.println(member.node() + ": " + STEPS.getOrDefault(step, step));
               out.flush();
             }

@@ -9,7 +9,10 @@ import heartwood.tools.client.Words;
 import heartwood.tools.console.Failure;
 import heartwood.tools.console.Progress;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,6 +29,10 @@ record Purge(List<Integer> databases, List<byte[]> named, byte @Nullable [] patt
   static final class Count {
     long keyCount;
     long existingCount;
+
+    /** The named keys that have neither a value nor a history in any of the databases. */
+    final Set<String> unknown = new LinkedHashSet<>();
+
     private final List<String> shown = new ArrayList<>();
     private final List<String> shownExisting = new ArrayList<>();
 
@@ -71,13 +78,18 @@ record Purge(List<Integer> databases, List<byte[]> named, byte @Nullable [] patt
 
   private Count pass(RetryingClient cluster, boolean purges) {
     Count count = new Count();
+    named.forEach(key -> count.unknown.add(KeyText.quote(key)));
     try (Progress progress =
         Progress.beginKeys(purges ? "purging" : "searching", Progress.UNKNOWN)) {
       for (int database : databases) {
-        List<byte[]> keys = named;
+        List<byte[]> keys = known(cluster, database);
+        keys.forEach(key -> count.unknown.remove(KeyText.quote(key)));
+        if (purges) {
+          purge(cluster, database, named); // History may not show all that is stored.
+        }
         String cursor = pattern == null ? null : "0";
         while (true) {
-          take(cluster, database, keys, purges, count);
+          count(cluster, database, keys, count);
           progress.add(keys.size());
           if (cursor == null) {
             break;
@@ -95,24 +107,39 @@ record Purge(List<Integer> databases, List<byte[]> named, byte @Nullable [] patt
           List<Reply> page = Words.list(RewindCommand.require(reply, "TIMELINE KEYS"));
           keys = Words.list(page.get(1)).stream().map(Words::bytes).toList();
           cursor = Words.text(page.get(0)).equals("0") ? null : Words.text(page.get(0));
+          if (purges) {
+            purge(cluster, database, keys);
+          }
         }
       }
     }
     return count;
   }
 
-  private static void take(
-      RetryingClient cluster, int database, List<byte[]> keys, boolean purges, Count count) {
-    if (purges) {
-      List<Reply> replies =
-          cluster.callAll(
-              database, keys.stream().map(key -> Words.of("TIMELINE", "PURGE", key)).toList());
-      for (int i = 0; i < keys.size(); i++) {
-        if (hasTooManyVersions(replies.get(i))) {
-          purgeInParts(cluster, database, keys.get(i));
-        }
+  /** The named keys that have a version in a database, or whose history cannot be listed. */
+  private List<byte[]> known(RetryingClient cluster, int database) {
+    List<Reply> versions =
+        cluster.callAll(
+            database,
+            named.stream().map(key -> Words.of("HISTORY", key, "COUNT", 1, "NOVALUES")).toList());
+    return IntStream.range(0, named.size())
+        .filter(i -> Words.error(versions.get(i)) != null || !Words.list(versions.get(i)).isEmpty())
+        .mapToObj(named::get)
+        .toList();
+  }
+
+  private static void purge(RetryingClient cluster, int database, List<byte[]> keys) {
+    List<Reply> replies =
+        cluster.callAll(
+            database, keys.stream().map(key -> Words.of("TIMELINE", "PURGE", key)).toList());
+    for (int i = 0; i < keys.size(); i++) {
+      if (hasTooManyVersions(replies.get(i))) {
+        purgeInParts(cluster, database, keys.get(i));
       }
     }
+  }
+
+  private static void count(RetryingClient cluster, int database, List<byte[]> keys, Count count) {
     List<Reply> found =
         cluster.callAll(database, keys.stream().map(key -> Words.of("EXISTS", key)).toList());
     for (int i = 0; i < keys.size(); i++) {

@@ -77,7 +77,7 @@ final class FirstImport {
     } else if (Files.exists(log)) {
       for (Path file : volume.files()) {
         logger.warn(
-            "file of Redis is not imported, because the node has data of its own; see heartwood import file=\"{}\"",
+            "file of Redis is not imported, because the node has data of its own, so use heartwood import file=\"{}\"",
             file);
       }
     } else {

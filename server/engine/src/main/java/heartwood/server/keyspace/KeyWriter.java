@@ -311,9 +311,11 @@ public final class KeyWriter {
       saveTimesAndCounts(txn, entry, row != null);
     }
     Exclusion exclusion = keyspace.history().exclusionOf(entry);
+    boolean isFormerKept = exclusion == null || entry.storedVersion < exclusion.fromRevision();
     if (entry.storedObjectId != entry.objectId()) {
       if (entry.storedObjectId != KeyEntry.NO_OBJECT && !entry.storedIsPacked) {
-        queueDead(txn, entry, exclusion);
+        // A purge finds a waiting object by the last version that held it.
+        isFormerKept |= queueDead(txn, entry, exclusion) && keyspace.has(Feature.PURGED_REMAINS);
         onGarbage();
         footprints.drop(entry.storedObjectId);
         if (entry.storedObjectId >= keyspace.state().nextObjectId().kept()
@@ -323,7 +325,6 @@ public final class KeyWriter {
       }
       entry.storedObjectId = entry.objectId();
     }
-    boolean isFormerKept = exclusion == null || entry.storedVersion < exclusion.fromRevision();
     recorder.onSave(entry.rawKey, row != null, txn);
     if (row != null) {
       txn.put(entry.rawKey, row, isFormerKept);
@@ -377,8 +378,10 @@ public final class KeyWriter {
   /**
    * Queues a dead object. If no read of the past can see it, it is swept without waiting for the
    * horizon.
+   *
+   * @return whether it waits for the horizon
    */
-  private static void queueDead(WriteTxn txn, KeyEntry entry, @Nullable Exclusion exclusion) {
+  private static boolean queueDead(WriteTxn txn, KeyEntry entry, @Nullable Exclusion exclusion) {
     boolean isForgotten =
         exclusion != null
             && !entry.storedIsMoved
@@ -388,6 +391,7 @@ public final class KeyWriter {
     } else {
       GarbageQueue.add(txn, KeyLayout.DEAD_OBJECT, entry.storedObjectId);
     }
+    return !isForgotten;
   }
 
   private void saveTimesAndCounts(WriteTxn txn, KeyEntry entry, boolean exists) {

@@ -106,11 +106,14 @@ class EraseTest {
 
       assertThat(run(cluster, "erase", "--escaped", "k\\xc3\\xbc", "--yes", "--force"))
           .isEqualTo(ExitCode.FAILED);
-      assertThat(output.toString()).contains("the files of n3", "The erasure is incomplete");
+      assertThat(output.toString())
+          .contains("the files of n3", "The erasure is incomplete")
+          .doesNotContain("has no history");
       assertThat(filesWithMarker(cluster.directory(1))).isEmpty();
 
       cluster.start(3);
-      assertThat(run(cluster, "erase", "k\u00fc", "--yes")).as(output.toString()).isZero();
+      assertThat(run(cluster, "erase", "k\u00fc", "typo", "--yes")).as(output.toString()).isZero();
+      assertThat(output.toString()).containsPattern("database 0 has no history of .*\"typo\"");
       NODES.forEach(node -> assertThat(filesWithMarker(cluster.directory(node))).isEmpty());
     }
   }

@@ -13,6 +13,7 @@ import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** After a purge, no row has a removed element, and all that remains reads as before. */
 @NullMarked
@@ -36,6 +37,26 @@ class PurgedRemainsTest extends SteppedServer {
 
     assertThat(isOnDisk(RemovedMarkers.MARKER)).isFalse();
     assertThat(call("DUMP " + example.key())).isEqualTo(value);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void collectionThatWasDeletedWhileItsNameWasExcludedIsRemoved(boolean isMoved) {
+    String first = isMoved ? "draft" : "s:1";
+    for (int i = 0; i < 600; i++) {
+      run("HSET " + first + " field" + i + " " + RemovedMarkers.MARKER);
+    }
+    run("TIMELINE SET history-exclude-pattern s:*");
+    run(isMoved ? "RENAME draft s:1" : "HSET s:1 other 1");
+    long excluded = Long.parseLong(call("TIMELINE REVISION s:1").replaceAll("\\D", ""));
+    run("SET unrelated 1", "DEL s:1");
+    assertThat(at(excluded, "HLEN s:1")).endsWith("see history-exclude-pattern");
+
+    run("TIMELINE PURGE s:1");
+    server.sweepRows = 10_000;
+    quiet();
+
+    assertThat(isOnDisk(RemovedMarkers.MARKER)).isFalse();
   }
 
   @Test
