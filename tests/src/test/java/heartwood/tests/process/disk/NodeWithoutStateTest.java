@@ -21,10 +21,12 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 @Tag("long")
 class NodeWithoutStateTest {
+  private static final Duration BOUND = Duration.ofMinutes(2);
   private static final String TEMPORARY = "(LOADING|CLUSTERDOWN|TRYAGAIN) .*";
 
-  /** These end the node, or begin long work or a stream. */
-  private static final String LEFT_OUT = "shutdown|monitor|p?sync|export|raft\\|(defrag|copy)";
+  /** These end the node, move leadership, or begin long work or a stream. */
+  private static final String LEFT_OUT =
+      "shutdown|failover|monitor|p?sync|export|flush.*|raft\\|(defrag|copy|transfer)";
 
   @Test
   void eachCommandGetsItsReplyOrAnErrorThatClientsRetry() throws IOException {
@@ -34,10 +36,17 @@ class NodeWithoutStateTest {
       int lost = rig.follower();
       int healthy = 6 - lost - rig.awaitLeader();
       List<List<String>> requests = requests(rig, healthy);
-      call(rig, healthy, List.of("SETRANGE", "filler", "20000000", "x"));
+      call(rig, healthy, List.of("SET", "filler", "x".repeat(8 << 20)));
+      long filled = rig.appliedIndex(rig.awaitLeader());
+      Await.until(
+          "the leader's snapshot is too large to arrive",
+          BOUND,
+          () ->
+              Long.parseLong(rig.info(rig.awaitLeader(), "raft").get("raft_snapshot_index"))
+                  >= filled);
       rig.kill(lost);
       Directories.delete(rig.dataDirectory(lost).resolve("state"));
-      rig.restart(lost);
+      rig.restartWith(lost, "--leader-wait-ms", "0");
       rig.awaitAllAnswering();
 
       compare(rig, lost, healthy, requests);
@@ -45,10 +54,7 @@ class NodeWithoutStateTest {
 
       int joining = rig.startJoining();
       rig.awaitAllAnswering();
-      Await.until(
-          "the new node answers",
-          Duration.ofMinutes(2),
-          () -> !rig.info(joining, "raft").isEmpty());
+      Await.until("the new node answers", BOUND, () -> !rig.info(joining, "raft").isEmpty());
       for (int node : List.of(lost, joining)) {
         try (RawConnection client = rig.connectProxy(node)) {
           for (String request : List.of("MULTI", "RPUSH jobs 1", "EXEC", "RPUSH jobs 1")) {
@@ -82,7 +88,7 @@ class NodeWithoutStateTest {
       int arity = (int) Math.abs(((Reply.IntegerReply) elements(info).get(1)).value());
       List<String> words = new ArrayList<>(List.of(name.split("\\|", -1)));
       words.addAll(Collections.nCopies(arity - words.size(), "x"));
-      if (!name.matches(LEFT_OUT) && !name.startsWith("flush")) {
+      if (!name.matches(LEFT_OUT)) {
         requests.add(words);
       }
     }

@@ -128,7 +128,8 @@ public final class EarlierUndos {
     for (UndoRecord undo : covering()) {
       if (undo.first() > takeBack.untilRevision() || undo.revision() <= start) {
         continue;
-      } else if (undo.scope().isOnlyRewound()) {
+      }
+      if (undo.scope().isOnlyRewound()) {
         start = Math.min(start, undo.scope().toRevision());
       } else if (isPartOf(whole, undo.scope())) {
         hasPart = true;

@@ -37,12 +37,14 @@ record UndoRecord(long revision, UndoScope scope, long first, int database, int[
       int database = keyspace.databases().selected();
       int[] hashes = namedKeys.stream().mapToInt(Arrays::hashCode).sorted().toArray();
       UndoRecord last = lastAt(keyspace, keyspace.lastRevision());
-      boolean goesOn =
+      long first =
           last != null
-              && last.database == database
-              && last.scope.toBuffer().equals(scope.toBuffer())
-              && Arrays.equals(last.keyHashes, hashes);
-      out.rest(scope.toBuffer()).number(goesOn ? last.first : revision).count(database);
+                  && last.database == database
+                  && last.scope.toBuffer().equals(scope.toBuffer())
+                  && Arrays.equals(last.keyHashes, hashes)
+              ? last.first
+              : revision;
+      out.rest(scope.toBuffer()).number(first).count(database);
       Arrays.stream(hashes).forEach(out::count);
     } else {
       out.rest(scope.with(List.of()).toBuffer());
