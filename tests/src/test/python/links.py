@@ -135,7 +135,7 @@ def moved_peers(rig: Rig) -> None:
     options, pods = start_pods(rig, "moved-peers")
     if not pods:
         return
-    pods.sort(key=lambda pod: pod.raft("role") == "leader")
+    pods.sort(key=lambda pod: bool(pod.raft("role") == "leader"))
     require_wait_for_broken_link(pods[0], pods[1], pods[2])
     writer = Writer(pods[1])
     for pod, other in zip(pods, [pods[1], pods[0], pods[0]]):
@@ -161,6 +161,7 @@ def require_wait_for_broken_link(restarted: Pod, deaf: Pod, leader: Pod) -> None
     deaf.drop(f"ip saddr {restarted.address} tcp dport {PEER_PORT}")
     warning = f"{deaf.name} does not hear {restarted.name}"
     leader.rig.until(warning, lambda: warning in leader.get("/v1/status")[1], 0.5)
+    assert '"mayFail":0' in leader.get("/v1/status")[1], "the status says that a node may fail"
     assert all(pod.get("/readyz")[0] == 200 for pod in (restarted, deaf, leader)), "a broken link took a node out of service"
     restarted.process.stop()
     restarted.start()

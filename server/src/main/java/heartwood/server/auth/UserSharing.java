@@ -141,6 +141,12 @@ public final class UserSharing implements UserSpread {
   }
 
   @Override
+  public boolean lacksAllUsers() {
+    boolean mayHaveLostThem = reports.isEmpty() && state.store().applied().isLost();
+    return revision() == 0 && (latestRevision > 0 || mayHaveLostThem);
+  }
+
+  @Override
   public boolean isConfirmed(long revision) {
     long now = System.nanoTime();
     for (NodeId member : members.get()) {

@@ -26,6 +26,7 @@ import heartwood.server.pubsub.ChannelKind;
 import heartwood.server.replication.apply.AppliedView;
 import heartwood.server.version.Feature;
 import java.nio.ByteBuffer;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -34,6 +35,8 @@ public final class AccessCheck {
   /** The shortest time for which a command waits until the node has current users. */
   private static final long MIN_WAIT_MILLIS = 2000;
 
+  private static final Set<String> STATUS_COMMANDS =
+      Set.of("raft|status", "raft|explain", "raft|members");
   private static final Arguments MONITOR = Arguments.of("monitor");
 
   private final Logins logins;
@@ -86,7 +89,9 @@ public final class AccessCheck {
     }
     Standing standing = logins.spread().standing();
     boolean isAboutNode = spec.action() instanceof OnConnection && !isLogin;
-    if (standing == Standing.UNINITIALIZED || (standing == Standing.BEHIND && !isAboutNode)) {
+    if (standing == Standing.UNINITIALIZED
+        || (standing == Standing.BEHIND && !isAboutNode)
+        || isOpenOnlyForLackOfUsers(spec)) {
       long waitMillis = Math.max(MIN_WAIT_MILLIS, leaderWait.maxMillis());
       if (client.userState().waitNanos(leaderWait.nowNanos())
           < TimeUnit.MILLISECONDS.toNanos(waitMillis)) {
@@ -100,6 +105,19 @@ public final class AccessCheck {
     client.userState().endWait();
     logins.review(state);
     return null;
+  }
+
+  /**
+   * Without users, the default user needs no password. Such a login may ask about the node, but
+   * must not control it, or see other clients and their messages.
+   */
+  private boolean isOpenOnlyForLackOfUsers(CommandSpec spec) {
+    return (spec.has(CommandFlag.ADMIN)
+            || spec.has(CommandFlag.PUBSUB)
+            || spec.has(CommandTrait.READS_ALL_KEYS))
+        && !STATUS_COMMANDS.contains(spec.name())
+        && logins.spread().lacksAllUsers()
+        && logins.isOpen();
   }
 
   private boolean canInitialize() {

@@ -24,7 +24,6 @@ import heartwood.server.dispatch.client.Outcome;
 import heartwood.server.dispatch.client.PendingBytes;
 import heartwood.server.leadership.LeadershipView;
 import heartwood.server.replication.CommandBatch;
-import heartwood.server.replication.CurrentState;
 import heartwood.server.replication.apply.AppliedView;
 import org.jspecify.annotations.Nullable;
 
@@ -129,7 +128,9 @@ public final class Admission {
     if (denied != null) {
       return denied;
     }
-    if (commands == table && spec.facts().clusterVersion() > applied.clusterVersion()) {
+    if (commands == table
+        && spec.facts().clusterVersion() > applied.clusterVersion()
+        && !isHarmless(client, spec)) {
       return refuseForVersion(client, spec, request);
     }
     boolean isLocal =
@@ -145,9 +146,10 @@ public final class Admission {
   private Outcome refuseAfterMulti(DispatchedClient client, Request request) {
     boolean isExec = isWord(request, "exec");
     boolean isDiscard = isWord(request, "discard");
-    String lasting = isExec ? TransactionPath.ABORTED : MULTI_REFUSED;
-    String error = client.refusedMulti().isTemporary() ? CurrentState.LOADING : lasting;
-    Outcome outcome = isDiscard ? localReplies.ok(client) : localReplies.error(client, error);
+    Outcome outcome =
+        isDiscard
+            ? localReplies.ok(client)
+            : localReplies.error(client, isExec ? TransactionPath.ABORTED : MULTI_REFUSED);
     if (outcome == Outcome.TAKEN && (isExec || isDiscard)) {
       client.refusedMulti().end();
     }
@@ -223,22 +225,36 @@ public final class Admission {
     return null;
   }
 
+  /** Whether this node does not know the cluster's version yet, which may have the command. */
+  private boolean isExpected(CommandSpec spec) {
+    return spec.facts().clusterVersion() <= applied.expectedVersion();
+  }
+
+  /** As in a Redis that is loading, a transaction may begin and be discarded. */
+  private boolean isHarmless(DispatchedClient client, CommandSpec spec) {
+    return spec.action() instanceof InTransaction action
+        && (action.step() == Step.MULTI || action.step() == Step.DISCARD)
+        && (isExpected(spec) || client.transaction().isOpen());
+  }
+
   /**
    * Refuses a command that some nodes may not support. A follower may learn of an upgrade before
-   * the leader does, so a forwarded command is given back, and the follower sends it again. A node
-   * that does not know the version yet gives an error that clients retry.
+   * the leader does, so a forwarded command is given back, and the follower sends it again.
    */
   private Outcome refuseForVersion(DispatchedClient client, CommandSpec spec, Request request) {
     if (client.isForwarded()) {
       return localReplies.giveBack(client, spec);
     }
-    client.transaction().spoil();
-    boolean isTemporary = spec.facts().clusterVersion() <= applied.expectedVersion();
+    if (isExpected(spec)) {
+      return transactions.refuseWhileLoading(client, spec);
+    }
+    String error = ErrorReplies.needsVersion(spec);
     Outcome outcome =
-        localReplies.reject(
-            client, spec, isTemporary ? CurrentState.LOADING : ErrorReplies.needsVersion(spec));
+        client.transaction().isOpen()
+            ? transactions.refuse(client, spec, error)
+            : localReplies.reject(client, spec, error);
     if (outcome == Outcome.TAKEN && isWord(request, "multi")) {
-      client.refusedMulti().begin(client.nowNanos(), isTemporary);
+      client.refusedMulti().begin(client.nowNanos());
     }
     return outcome;
   }

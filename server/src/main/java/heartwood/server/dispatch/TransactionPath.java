@@ -23,6 +23,7 @@ import heartwood.server.keyspace.limit.KeptMemory;
 import heartwood.server.leadership.Leadership;
 import heartwood.server.leadership.LeadershipView;
 import heartwood.server.replication.CommandBatch;
+import heartwood.server.replication.CurrentState;
 import heartwood.server.replication.apply.AppliedView;
 import org.jspecify.annotations.Nullable;
 
@@ -187,6 +188,13 @@ final class TransactionPath {
     }
     String reason = refusal.startsWith("ERR ") ? refusal.substring(4) : refusal;
     return refuseWhole(client, spec, "EXECABORT Transaction discarded because of: " + reason);
+  }
+
+  /** EXEC gets the plain error too, because clients do not retry EXECABORT. */
+  Outcome refuseWhileLoading(DispatchedClient client, CommandSpec spec) {
+    return spec.action() instanceof InTransaction action && action.step() == Step.EXEC
+        ? refuseWhole(client, spec, CurrentState.LOADING)
+        : refuse(client, spec, CurrentState.LOADING);
   }
 
   private Outcome refuseWhole(DispatchedClient client, CommandSpec exec, String error) {

@@ -73,7 +73,7 @@ public final class VoterLinks {
     ticks++;
     hasChanged |= reports.values().removeIf(report -> ticks - report.tick() > silentTicks);
     Set<NodeId> present = node.core().configuration().voters();
-    if (hasChanged || !present.equals(voters)) {
+    if (hasChanged || !present.equals(voters) || ticks == 2 * silentTicks + 1) {
       hasChanged = false;
       voters = present;
       broken = findBroken();
@@ -125,11 +125,15 @@ public final class VoterLinks {
     return !broken.contains(new Link(one, other)) && !broken.contains(new Link(other, one));
   }
 
-  /** A minority may know too little about who is live. */
+  /**
+   * A minority may know too little about who is live. And at first, a peer may still report that it
+   * hears the last process of this node.
+   */
   private void noteOwnLinks() {
     boolean isLinked = voters.stream().allMatch(voter -> areLinked(self, voter));
     wasLinked |=
         isLinked
+            && ticks > 2 * silentTicks
             && voters.contains(self)
             && Quorum.agrees(node.core().configuration(), this::isHeard);
     isAwaitingLinks = !wasLinked && !isLinked;

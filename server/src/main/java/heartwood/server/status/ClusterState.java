@@ -296,12 +296,13 @@ public final class ClusterState implements ClusterView {
   Diagnosis diagnosis() {
     NodeStatus status = node.status();
     return Diagnosis.of(
-        status,
-        self.id(),
-        leadership.present(),
-        this::answers,
-        stalledMillis(status),
-        parts.watchdog().problems());
+            status,
+            self.id(),
+            leadership.present(),
+            this::answers,
+            stalledMillis(status),
+            parts.watchdog().problems())
+        .with(parts.watchdog().links().broken());
   }
 
   private long lastHeardMillis(NodeId member) {

@@ -4,7 +4,9 @@ import heartwood.raft.core.Quorum;
 import heartwood.raft.message.NodeId;
 import heartwood.raft.node.NodeStatus;
 import heartwood.server.health.Problem;
+import heartwood.server.health.VoterLinks;
 import heartwood.server.leadership.Leadership;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
@@ -18,6 +20,7 @@ import java.util.function.Predicate;
  * @param silent the voters that do not answer this node
  * @param diskStalledMillis how long this node's disk has been stalled, or 0
  * @param problems the members that are not fit
+ * @param brokenLinks between live voters
  */
 record Diagnosis(
     NodeStatus status,
@@ -26,7 +29,9 @@ record Diagnosis(
     Set<NodeId> voters,
     Set<NodeId> silent,
     long diskStalledMillis,
-    Map<NodeId, Problem> problems) {
+    Map<NodeId, Problem> problems,
+    List<VoterLinks.Link> brokenLinks) {
+
   /** This node's own place in the cluster. */
   enum Standing {
     SUSPECT,
@@ -47,7 +52,13 @@ record Diagnosis(
     voters.addAll(status.configuration().outgoing());
     Set<NodeId> silent = new TreeSet<>(voters);
     silent.removeIf(voter -> voter.equals(self) || answers.test(voter));
-    return new Diagnosis(status, self, leadership, voters, silent, diskStalledMillis, problems);
+    return new Diagnosis(
+        status, self, leadership, voters, silent, diskStalledMillis, problems, List.of());
+  }
+
+  Diagnosis with(List<VoterLinks.Link> broken) {
+    return new Diagnosis(
+        status, self, leadership, voters, silent, diskStalledMillis, problems, broken);
   }
 
   /** Damage comes first, because a damaged node may have lost its list of members. */
@@ -84,8 +95,14 @@ record Diagnosis(
     return !silent.contains(voter) && !problems.containsKey(voter);
   }
 
-  /** How many more voters may fail. Negative if the fit ones are no majority. */
+  /**
+   * How many more voters may fail. Negative if the fit ones are no majority. Two voters without a
+   * link may not be able to elect a leader.
+   */
   int spareCount() {
-    return Quorum.spareCount(status.configuration(), this::isFit);
+    int spare = Quorum.spareCount(status.configuration(), this::isFit);
+    boolean isAnyBroken =
+        brokenLinks.stream().anyMatch(link -> isFit(link.from()) && isFit(link.to()));
+    return isAnyBroken && spare > 0 ? spare - 1 : spare;
   }
 }

@@ -5,6 +5,7 @@ import heartwood.raft.message.Member;
 import heartwood.raft.message.NodeId;
 import heartwood.raft.node.NodeStatus;
 import heartwood.server.health.Problem;
+import heartwood.server.health.VoterLinks;
 import heartwood.server.report.NodeReport.Health;
 import heartwood.server.report.NodeReport.Health.State;
 import java.util.ArrayList;
@@ -101,6 +102,16 @@ final class HealthSummary {
     }
     if (!unfit.isEmpty()) {
       return unfit(unfit, leader.id(), mayFail);
+    }
+    if (!diagnosis.brokenLinks().isEmpty()) {
+      VoterLinks.Link link = diagnosis.brokenLinks().get(0);
+      String what = link.to() + " does not hear " + link.from();
+      return new Health(
+          State.ATTENTION,
+          "Working, but " + what + ". " + leads + ".",
+          what + ", so they may be unable to elect a new leader.",
+          "Check the network between them. Stop no node meanwhile.",
+          mayFail);
     }
     String agree = voters.size() == 1 ? "" : ", and all " + count(voters.size()) + " nodes agree";
     String spare =

@@ -132,7 +132,7 @@ export class Editor {
     }
   }
 
-  /** @param {(key: string) => Edit} editOf */
+  /** @param {(key: string) => Omit<Edit, 'target'>} editOf */
   #open(editOf, target = this.#target) {
     const edit = this.#edit = { ...editOf(target?.key), target };
     const hasText = Boolean(edit.set || edit.addsTo);
@@ -162,7 +162,7 @@ export class Editor {
     let newKey;
     byId('edit-save').disabled = byId('edit-remove').disabled = true;
     try {
-      newKey = await action();
+      newKey = await action() || undefined;
       byId('edit').close();
     } catch (error) {
       // After another write, an index may stand for another element.

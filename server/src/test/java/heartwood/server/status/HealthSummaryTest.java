@@ -8,6 +8,7 @@ import heartwood.raft.message.Member;
 import heartwood.raft.message.NodeId;
 import heartwood.raft.node.NodeStatus;
 import heartwood.server.health.Problem;
+import heartwood.server.health.VoterLinks;
 import heartwood.server.leadership.Leadership;
 import heartwood.server.report.NodeReport.Health;
 import heartwood.server.report.NodeReport.Health.State;
@@ -44,6 +45,18 @@ class HealthSummaryTest {
     problems.put(new NodeId(2), Problem.JOURNAL);
     assertThat(health(3, 1, Role.LEADER, Set.of(), 0).title())
         .startsWith("Writes may wait: n2 is slow");
+  }
+
+  private List<VoterLinks.Link> brokenLinks = List.of();
+
+  @Test
+  void brokenLinkBetweenFollowersLeavesNoNodeToSpare() {
+    brokenLinks = List.of(new VoterLinks.Link(new NodeId(2), new NodeId(3)));
+
+    Health health = health(3, 1, Role.LEADER, Set.of(), 0);
+
+    assertThat(health.title()).isEqualTo("Working, but n3 does not hear n2. n1 leads.");
+    assertThat(health.mayFail()).isZero();
   }
 
   @Test
@@ -128,12 +141,13 @@ class HealthSummaryTest {
             false);
     return new HealthSummary(
             Diagnosis.of(
-                status,
-                SELF,
-                new Leadership(leader == 1, 7, leading, leading, 0),
-                node -> !silent.contains(node.number()),
-                stalledMillis,
-                problems))
+                    status,
+                    SELF,
+                    new Leadership(leader == 1, 7, leading, leading, 0),
+                    node -> !silent.contains(node.number()),
+                    stalledMillis,
+                    problems)
+                .with(brokenLinks))
         .health();
   }
 

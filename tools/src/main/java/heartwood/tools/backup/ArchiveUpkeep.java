@@ -1,11 +1,16 @@
 package heartwood.tools.backup;
 
+import heartwood.server.threads.Daemons;
 import heartwood.storage.FileFault;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.function.Consumer;
 
 /**
@@ -16,6 +21,9 @@ import java.util.function.Consumer;
  * @param events receives a line for each event
  */
 record ArchiveUpkeep(Storage storage, Duration retention, Consumer<String> events) {
+  /** A day has 17,280 segments, and each deletion costs a round trip. */
+  private static final int PARALLEL_DELETES = 16;
+
   /**
    * Warns of the files that a kept moment needs and that are gone.
    *
@@ -47,25 +55,33 @@ record ArchiveUpkeep(Storage storage, Duration retention, Consumer<String> event
 
   /**
    * Deletes the files that no kept moment needs. A file that cannot be deleted holds up no other.
+   * If a whole batch fails, the storage is at fault, and the rest waits.
    *
    * @param known loses the files too
    * @return whether all were deleted
    */
   boolean prune(String folder, Catalog known, long nowMillis) {
     int deleted = 0;
-    List<String> failures = new ArrayList<>();
+    List<String> failures = Collections.synchronizedList(new ArrayList<>());
+    ExecutorService threads =
+        Executors.newFixedThreadPool(PARALLEL_DELETES, Daemons.named("prune"));
     try {
-      for (ArchiveFile file : list(folder).neededOnlyBefore(nowMillis - retention.toMillis())) {
-        try {
-          storage.delete(file.name());
-          known.remove(file);
-          deleted++;
-        } catch (IOException e) {
-          failures.add(FileFault.describe(e));
-        }
+      List<ArchiveFile> unneeded = list(folder).neededOnlyBefore(nowMillis - retention.toMillis());
+      for (int from = 0, count = 1; from < unneeded.size() && count > 0; from += PARALLEL_DELETES) {
+        List<CompletableFuture<Boolean>> batch =
+            unneeded.subList(from, Math.min(unneeded.size(), from + PARALLEL_DELETES)).stream()
+                .map(
+                    file ->
+                        CompletableFuture.supplyAsync(
+                            () -> tryDelete(file, known, failures), threads))
+                .toList();
+        count = (int) batch.stream().filter(CompletableFuture::join).count();
+        deleted += count;
       }
     } catch (IOException e) {
       failures.add(FileFault.describe(e));
+    } finally {
+      threads.shutdown();
     }
     if (deleted > 0) {
       events.accept("deleted " + deleted + " old files");
@@ -77,6 +93,17 @@ record ArchiveUpkeep(Storage storage, Duration retention, Consumer<String> event
               + (failures.size() == 1 ? "" : ", and " + (failures.size() - 1) + " more"));
     }
     return failures.isEmpty();
+  }
+
+  private boolean tryDelete(ArchiveFile file, Catalog known, List<String> failures) {
+    try {
+      storage.delete(file.name());
+      known.remove(file);
+      return true;
+    } catch (IOException e) {
+      failures.add(FileFault.describe(e));
+      return false;
+    }
   }
 
   private Catalog list(String folder) throws IOException {

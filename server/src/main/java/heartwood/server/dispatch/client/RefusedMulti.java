@@ -17,20 +17,14 @@ public final class RefusedMulti {
   private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private boolean isOpen;
-  private boolean isTemporary;
 
   /** When the client last sent something, by its event loop's clock. */
   private long sentNanos;
 
-  /** MULTI itself was refused, perhaps with an error that clients retry. */
-  public void begin(long nowNanos, boolean isRefusalTemporary) {
-    isTemporary = isRefusalTemporary;
+  /** MULTI itself was refused. */
+  public void begin(long nowNanos) {
     isOpen = true;
     sentNanos = nowNanos;
-  }
-
-  public boolean isTemporary() {
-    return isTemporary;
   }
 
   public boolean isOpen() {

@@ -13,7 +13,7 @@ class RefusedMultiTest {
   /** A pool hands the connection on, though no EXEC has come. */
   @Test
   void clientMayContinueWithoutATransactionAfterARefusedMulti() {
-    multi.begin(0, false);
+    multi.begin(0);
 
     multi.onSent(SECOND, true);
 
@@ -22,7 +22,7 @@ class RefusedMultiTest {
 
   @Test
   void slowlyArrivingTransactionIsRefusedUntilItsEnd() {
-    multi.begin(0, false);
+    multi.begin(0);
 
     for (int part = 1; part <= 10; part++) {
       multi.onSent(part * SECOND / 2, true);
@@ -32,7 +32,7 @@ class RefusedMultiTest {
 
   @Test
   void serverSideDelayDoesNotCountAsAClientPause() {
-    multi.begin(0, false);
+    multi.begin(0);
 
     multi.onSent(5 * SECOND, false);
 

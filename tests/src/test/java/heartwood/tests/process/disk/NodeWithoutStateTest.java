@@ -53,17 +53,55 @@ class NodeWithoutStateTest {
       assertThat(rig.info(lost, "raft")).containsEntry("raft_state_lost", "1");
 
       int joining = rig.startJoining();
-      rig.awaitAllAnswering();
       Await.until("the new node answers", BOUND, () -> !rig.info(joining, "raft").isEmpty());
+      rig.kill(joining);
+      rig.restartWith(joining, "--leader-wait-ms", "0");
+      Await.until("it answers again", BOUND, () -> !rig.info(joining, "raft").isEmpty());
       for (int node : List.of(lost, joining)) {
         try (RawConnection client = rig.connectProxy(node)) {
-          for (String request : List.of("MULTI", "RPUSH jobs 1", "EXEC", "RPUSH jobs 1")) {
+          client.call("MULTI");
+          for (String request : List.of("RPUSH jobs 1", "EXEC", "RPUSH jobs 1", "GET filler")) {
             assertThat(RawConnection.errorOf(client.call(request.split(" ", -1))))
-                .startsWith("LOADING ");
+                .matches(TEMPORARY);
           }
+          assertThat(client.call("PING")).isEqualTo(new Reply.SimpleString("PONG"));
         }
       }
+      rig.retire(joining);
+
+      call(rig, healthy, List.of("ACL", "SETUSER", "default", "resetpass", ">secret"));
+      rig.kill(lost);
+      rig.restartWith(lost, "--leader-wait-ms", "0");
+      requireNoEntry(rig, lost);
     }
+  }
+
+  /** The first request comes as soon as the port is open. */
+  private static void requireNoEntry(ClusterRig rig, int node) {
+    Await.until(
+        "the node opens its port",
+        BOUND,
+        () -> {
+          try {
+            for (String request :
+                List.of(
+                    "SET key value",
+                    "GET filler",
+                    "CONFIG SET maxclients 99",
+                    "CLIENT LIST",
+                    "SUBSCRIBE news",
+                    "MONITOR",
+                    "SHUTDOWN",
+                    "DBSIZE")) {
+              assertThat(RawConnection.errorOf(call(rig, node, List.of(request.split(" ", -1)))))
+                  .as(request)
+                  .matches(TEMPORARY + "|NOAUTH .*");
+            }
+            return true;
+          } catch (IOException notOpenYet) {
+            return false;
+          }
+        });
   }
 
   private static void compare(ClusterRig rig, int node, int healthy, List<List<String>> requests)

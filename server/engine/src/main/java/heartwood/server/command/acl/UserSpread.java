@@ -37,6 +37,11 @@ public interface UserSpread {
     return false;
   }
 
+  /** Whether this node has no users at all, although its cluster has or may have some. */
+  default boolean lacksAllUsers() {
+    return false;
+  }
+
   /** The prepared rules of the users in this node's configuration. */
   default Map<String, List<String>> configuredUsers() {
     return Map.of();
