@@ -382,10 +382,10 @@
       </properties>
     </profile>
     <profile>
-      <!-- What CI runs: mvn verify -Plong -->
+      <!-- What CI runs: mvn verify -Plong. The tag "weekly" is left to tests/check weekly-tests. -->
       <id>long</id>
       <properties>
-        <excludedGroups>nothing</excludedGroups>
+        <excludedGroups>weekly</excludedGroups>
         <test.long>true</test.long>
         <errorprone>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -Xep:MissingSummary:OFF -Xep:EscapedEntity:OFF -Xep:ArrayRecordComponent:OFF -Xep:FutureReturnValueIgnored:OFF</errorprone>
       </properties>

@@ -27,7 +27,7 @@ jobs:
           - soak
           - steady
           - new-seeds seeded-tests
-          - mutants
+          - mutants weekly-tests
     container:
       image: debian:bookworm
       options: --init --privileged --shm-size 2g

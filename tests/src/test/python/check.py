@@ -45,6 +45,7 @@ GROUPS = {
         "redisson": ("java_clients", "Redisson's Bloom filter and bit set"),
         "differential": ("java_clients", "random commands, whose replies must equal those of redis-server"),
         "soak": ("java_programs", "the soak tests: heavy commands, ONCE, merges and imports at full size"),
+        "weekly-tests": ("java_programs", "the tests with the tag weekly, which are too long for the CI of each commit"),
         "steady": ("steady", "an hour of mixed load with full history: memory, files and p99 must level off"),
         "hot-undo": ("hot_undo", "a preview and a rewind beside a hot key must not delay other clients"),
         "cleanup": ("cleanup", "destroying a group with a million pending entries, and large trims, must not delay other clients"),

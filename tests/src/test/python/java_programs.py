@@ -12,6 +12,11 @@ def soak(rig: Rig) -> None:
     maven("tests", "-Psoak", *options.rest, "test")
 
 
+def weekly_tests(rig: Rig) -> None:
+    options = rig.parse("properties for Maven", runs_heartwood=False)
+    maven("tests", "-Plong", "-Dgroups=weekly", "-DexcludedGroups=nothing", *options.rest, "test")
+
+
 def undo_oracle(rig: Rig) -> None:
     rig.option("--seeds", 2000, "for each of the seven types")
     options = rig.parse(runs_heartwood=False)

@@ -80,6 +80,8 @@ final class LimpingSimulation implements SeededRun {
             requireProblems(Map.of());
           }
           client.end();
+          // The simulation ends with faults of its own, which must not meet the last write.
+          simulation.runFor(4 * syncMicros);
           require(successor.process.raft().isLeader(), "the successor leads");
           require(successor.process.raft().core().currentTerm() == term + 1, "the leader stays");
         });

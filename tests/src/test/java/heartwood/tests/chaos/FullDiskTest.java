@@ -24,6 +24,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 /** Processes whose disks are full. Needs the right to mount small ones. */
 @Tag("slow")
 @Tag("long")
+@Tag("weekly")
 @Order(1)
 @Execution(ExecutionMode.CONCURRENT)
 class FullDiskTest {

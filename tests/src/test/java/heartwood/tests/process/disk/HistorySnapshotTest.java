@@ -34,6 +34,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
  */
 @Tag("slow")
 @Tag("long")
+@Tag("weekly")
 @Order(1)
 @Execution(ExecutionMode.CONCURRENT)
 class HistorySnapshotTest {

@@ -18,6 +18,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * each.
  */
 @Tag("long")
+@Tag("weekly")
 @Tag("slow")
 class ReplayMutationTest {
   @ParameterizedTest
