@@ -76,7 +76,7 @@ class ToolRightsTest extends MigrationRig {
   void subcommandNeedsExactlyItsRules(String name, String options, String result)
       throws IOException {
     heartwood.run("SET k good", "SELECT 6", "SET k good", "TIMELINE PIN before now");
-    heartwood.run("SET k damaged", "SELECT 0", "SET k damaged");
+    heartwood.run("SET k damaged", "SELECT 0", "SET k damaged", "RAFT ARCHIVED 0");
     String line =
         "-p " + heartwood.port + " " + options.replace("FILE", "" + directory.resolve("out"));
 

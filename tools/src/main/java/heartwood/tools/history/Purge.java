@@ -9,6 +9,7 @@ import heartwood.tools.client.Words;
 import heartwood.tools.console.Failure;
 import heartwood.tools.console.Progress;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -25,6 +26,9 @@ record Purge(List<Integer> databases, List<byte[]> named, byte @Nullable [] patt
   private static final int PAGE_SIZE = 1000;
   private static final int MAX_SHOWN = 10;
 
+  /** A name is listed again for each flush. Beyond so many keys, the count may be too high. */
+  private static final int MAX_REMEMBERED = 100_000;
+
   /** How many keys there are, and how many of them exist. Confined to one thread. */
   static final class Count {
     long keyCount;
@@ -33,11 +37,15 @@ record Purge(List<Integer> databases, List<byte[]> named, byte @Nullable [] patt
     /** The named keys that have neither a value nor a history in any of the databases. */
     final Set<String> unknown = new LinkedHashSet<>();
 
+    private final Set<String> counted = new HashSet<>();
     private final List<String> shown = new ArrayList<>();
     private final List<String> shownExisting = new ArrayList<>();
 
     private void add(int database, byte[] key, boolean exists) {
       String name = KeyText.quote(key) + (database == 0 ? "" : " in database " + database);
+      if (counted.size() < MAX_REMEMBERED ? !counted.add(name) : counted.contains(name)) {
+        return;
+      }
       if (keyCount++ < MAX_SHOWN) {
         shown.add(name);
       }
