@@ -43,7 +43,8 @@ record Purge(List<Integer> databases, List<byte[]> named, byte @Nullable [] patt
 
     private void add(int database, byte[] key, boolean exists) {
       String name = KeyText.quote(key) + (database == 0 ? "" : " in database " + database);
-      if (counted.size() < MAX_REMEMBERED ? !counted.add(name) : counted.contains(name)) {
+      String whole = database + KeyText.quoteWhole(key);
+      if (counted.size() < MAX_REMEMBERED ? !counted.add(whole) : counted.contains(whole)) {
         return;
       }
       if (keyCount++ < MAX_SHOWN) {
@@ -86,12 +87,12 @@ record Purge(List<Integer> databases, List<byte[]> named, byte @Nullable [] patt
 
   private Count pass(RetryingClient cluster, boolean purges) {
     Count count = new Count();
-    named.forEach(key -> count.unknown.add(KeyText.quote(key)));
+    named.forEach(key -> count.unknown.add(KeyText.quoteWhole(key)));
     try (Progress progress =
         Progress.beginKeys(purges ? "purging" : "searching", Progress.UNKNOWN)) {
       for (int database : databases) {
         List<byte[]> keys = known(cluster, database);
-        keys.forEach(key -> count.unknown.remove(KeyText.quote(key)));
+        keys.forEach(key -> count.unknown.remove(KeyText.quoteWhole(key)));
         if (purges) {
           purge(cluster, database, named); // History may not show all that is stored.
         }
