@@ -126,6 +126,7 @@ public final class FakeNode
         table, new TrackingTable(() -> 0, () -> 0, new KeptMemory(MAX_LISTENER_BYTES)), this);
     BackupCommands.register(table, new FakeBackups());
     DefragCommand.register(table, () -> true);
+    DefragCommand.registerErase(table, (index, isForced) -> "done");
     ConfirmTimeCommand.register(table, () -> true);
     NodeCommands.register(table, ports);
     PubSubCommands.registerSubscribing(sentinelTable, new SubscriberRegistry());

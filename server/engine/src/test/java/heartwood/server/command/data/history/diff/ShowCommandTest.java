@@ -164,8 +164,16 @@ class ShowCommandTest extends DiffRig {
   }
 
   @Test
-  void sweepDoesNotShowAFieldThatExpiredBeforeAPurge() {
+  void purgeDoesNotShowTheExpiredFieldThatItRemoves() {
     run("HSET k secret 1 a 1", "HPEXPIRE k 1 FIELDS 1 secret", "TIMELINE PURGE k");
+
+    assertThat(feed(server.revision).toString()).doesNotContain("secret");
+    assertThat(changes(run("HSET k a 2"))).hasSize(1);
+  }
+
+  @Test
+  void sweepDoesNotShowAFieldThatExpiredBeforeAPurge() {
+    run("HSET k secret 1 a 1", "HPEXPIRE k 1 FIELDS 1 secret", "TIMELINE PURGE k BEFORE now");
 
     server.sweepExpired(10);
 

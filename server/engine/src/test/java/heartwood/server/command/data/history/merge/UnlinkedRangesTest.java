@@ -38,6 +38,9 @@ class UnlinkedRangesTest {
 
   private final List<String> script = new ArrayList<>();
 
+  /** Version 6 has other rules for an undo across an earlier one, so none begins before this. */
+  private long rewoundRevision;
+
   static LongStream seeds() {
     return LongStream.rangeClosed(1, Sizes.of("unlink.seeds", 4, 30));
   }
@@ -194,7 +197,9 @@ class UnlinkedRangesTest {
     }
   }
 
-  private void undo(long to, long until, String options) {
+  private void undo(long wantedTo, long wantedUntil, String options) {
+    long to = Math.max(wantedTo, rewoundRevision);
+    long until = Math.min(deleting.server.revision, to + wantedUntil - wantedTo);
     same("TIMELINE CONFLICTS k0 @" + to + " @" + until + " " + options + " COUNT 1000");
     rewind("REWIND k0 k1 TO @" + to + " UNTIL @" + until + " " + options);
   }
@@ -202,7 +207,8 @@ class UnlinkedRangesTest {
   private void rewind(String line) {
     script.add("@" + (deleting.server.revision + 1) + " " + line);
     same(line, node -> node.rewind(line, Integer.MAX_VALUE, () -> {}));
-    moments.add(deleting.server.revision);
+    rewoundRevision = deleting.server.revision;
+    moments.add(rewoundRevision);
   }
 
   private static List<Object> changesOf(MergeServer node, long revision) {
