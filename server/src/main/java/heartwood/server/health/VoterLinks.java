@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * #isAwaitingLinks}.
  *
  * <p>A voter is live if this node, or a peer that it hears, hears the voter. Only a link from a
- * live voter can be broken, so a voter that is down for everyone holds nobody back.
+ * live voter can be broken, so no node waits for a voter that is down.
  */
 public final class VoterLinks {
   /** One direction between two voters. */

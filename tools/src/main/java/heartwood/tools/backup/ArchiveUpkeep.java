@@ -67,17 +67,12 @@ record ArchiveUpkeep(Storage storage, Duration retention, Consumer<String> event
         Executors.newFixedThreadPool(PARALLEL_DELETES, Daemons.named("prune"));
     try {
       List<ArchiveFile> unneeded = list(folder).neededOnlyBefore(nowMillis - retention.toMillis());
-      for (int from = 0, count = 1; from < unneeded.size() && count > 0; from += PARALLEL_DELETES) {
-        List<CompletableFuture<Boolean>> batch =
-            unneeded.subList(from, Math.min(unneeded.size(), from + PARALLEL_DELETES)).stream()
-                .map(
-                    file ->
-                        CompletableFuture.supplyAsync(
-                            () -> tryDelete(file, known, failures), threads))
-                .toList();
-        count = (int) batch.stream().filter(CompletableFuture::join).count();
-        deleted += count;
-      }
+      // A batch has no order, so the bases get batches of their own.
+      deleted +=
+          delete(unneeded.stream().filter(ArchiveFile::isBase).toList(), known, failures, threads);
+      deleted +=
+          delete(
+              unneeded.stream().filter(file -> !file.isBase()).toList(), known, failures, threads);
     } catch (IOException e) {
       failures.add(FileFault.describe(e));
     } finally {
@@ -93,6 +88,24 @@ record ArchiveUpkeep(Storage storage, Duration retention, Consumer<String> event
               + (failures.size() == 1 ? "" : ", and " + (failures.size() - 1) + " more"));
     }
     return failures.isEmpty();
+  }
+
+  /** Returns how many files it has deleted. Stops when a whole batch fails. */
+  private int delete(
+      List<ArchiveFile> files, Catalog known, List<String> failures, ExecutorService threads) {
+    int deleted = 0;
+    for (int from = 0, count = 1; from < files.size() && count > 0; from += PARALLEL_DELETES) {
+      List<CompletableFuture<Boolean>> batch =
+          files.subList(from, Math.min(files.size(), from + PARALLEL_DELETES)).stream()
+              .map(
+                  file ->
+                      CompletableFuture.supplyAsync(
+                          () -> tryDelete(file, known, failures), threads))
+              .toList();
+      count = (int) batch.stream().filter(CompletableFuture::join).count();
+      deleted += count;
+    }
+    return deleted;
   }
 
   private boolean tryDelete(ArchiveFile file, Catalog known, List<String> failures) {

@@ -130,7 +130,7 @@ final class RedisUsers {
       rules = new ArrayList<>(UserLines.parse(List.of(line), table).values().iterator().next());
     } catch (RuleException e) {
       if (hint != null) {
-        // Redis would not start with this line, so the file was damaged on its way here.
+        // Redis refuses to start with this line, so an editor or a copy has changed the file.
         throw Failure.failed("the user " + name + " has an invalid rule; " + hint);
       }
       notes.add("The user " + name + " is left out. " + e.reason() + ".");

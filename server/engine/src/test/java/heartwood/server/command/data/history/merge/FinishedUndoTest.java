@@ -233,7 +233,7 @@ class FinishedUndoTest {
   })
   void eachIncrementIsSubtractedExactlyOnce(String create, String add, String get) {
     IntStream seeds = IntStream.rangeClosed(1, Sizes.of("oracle.seeds", 20, 100));
-    // In seed 883, an undo restores the whole key, with a field that nobody has written.
+    // In seed 883, an undo restores a whole key, including a field that no write changed.
     for (int seed : IntStream.concat(seeds, IntStream.of(883)).toArray()) {
       SplittableRandom random = new SplittableRandom(seed);
       IncidentServer node = new IncidentServer();
