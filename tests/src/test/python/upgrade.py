@@ -3,15 +3,18 @@ import collections
 import hashlib
 import os
 import re
+import subprocess
 import threading
 import time
 from pathlib import Path
 
 import redis
 
-from rig import ROOT, Rig, run
+from rig import BOUND_SECONDS, ROOT, Rig, run
 from rig.builds import BUILD_HELP, LAST_RELEASE, launcher_of
 from rig.servers import Member, await_equal_digests, make_leader, three_members
+
+OLD_STOP_SECONDS = 45
 
 # For each type: the command that makes a key, the one that changes it, and the one that reads it.
 TYPES = {
@@ -113,6 +116,7 @@ class Cluster:
         self.rig = rig
         self.old, self.new = ([*SHORT_LIVED, *launcher, 'server'] for launcher in (old, rig.heartwood))
         self.nodes = three_members(rig, '--requirepass', PASSWORD, '--log-max-bytes', '1mb', *STEADY_FLAGS)
+        self.upgraded: set[Member] = set()
         self.loads: dict[Member, Load] = {}
         self.outcomes: list[str] = []
         for node in self.nodes:
@@ -123,9 +127,22 @@ class Cluster:
             node.await_version()
         self.old_version = self.nodes[0].info('raft_cluster_version')
 
+    def stop(self, node: Member) -> None:
+        """Kills a node of the old release that hangs at its stop, as docs/upgrading.md says."""
+        is_old = node not in self.upgraded
+        node.process.terminate()
+        try:
+            node.process.finish(OLD_STOP_SECONDS if is_old else BOUND_SECONDS)
+        except subprocess.TimeoutExpired:
+            if not is_old:
+                raise
+            print(f'{node.name} of the old release did not stop, and is killed')
+            node.process.kill()
+
     def replace(self, node: Member, program: list[str], *flags: object) -> None:
-        node.process.stop()
+        self.stop(node)
         node.start(*flags, program=program)
+        self.upgraded = self.upgraded - {node} if program == self.old else self.upgraded | {node}
         node.await_reply()
         committed = max(each.info('raft_applied_index') for each in self.nodes)
         self.rig.until(f'{node.name} has caught up', lambda: node.info('raft_applied_index') >= committed)
@@ -166,7 +183,7 @@ class Cluster:
         for node in upgraded:
             self.replace(node, self.new, '--cluster-version-max', self.old_version)
         held = third.info('raft_last_log_index')
-        third.process.stop()
+        self.stop(third)
 
         def is_log_gone() -> bool:
             upgraded[0].call('SET', 'filler', os.urandom(1_000_000))

@@ -2,6 +2,7 @@ package heartwood.server;
 
 import heartwood.raft.message.Member;
 import heartwood.server.config.Directives;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
@@ -67,6 +68,11 @@ public record NodeControl(ServerNode node) {
   /** The log's time at this node, in milliseconds since 1970. */
   public long logMillis() {
     return node.core().engine.logClock().millis();
+  }
+
+  /** The thread that writes the log. A task that blocks it acts like a slow disk. */
+  public ExecutorService logThread() {
+    return node.core().threads.log();
   }
 
   /** Stops the node without a leadership transfer, because the other nodes stop too. */

@@ -32,6 +32,7 @@ import heartwood.server.threads.Relay;
 import heartwood.server.trace.SpanSink;
 import heartwood.storage.DiskFault;
 import heartwood.storage.FileFault;
+import heartwood.storage.version.VersionedStore;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.util.List;
@@ -474,11 +475,7 @@ public final class ServerNode implements AutoCloseable {
     observability.admin.close();
     core.stop();
     if (!hasFailed) {
-      try {
-        core.engine.state().store().checkpoint(); // So the next start has nothing to replay.
-      } catch (RuntimeException e) {
-        logger.warn("final checkpoint failed, the next start will replay the log", e);
-      }
+      maybeWriteFinalCheckpoint();
     }
     data.close();
     FailedEntry entry = core.engine.state().failedEntry();
@@ -496,6 +493,21 @@ public final class ServerNode implements AutoCloseable {
           whyFailed);
     } else {
       logger.info("node stopped node={}", data.identity().nodeId());
+    }
+  }
+
+  /** With this checkpoint, the next start has nothing to replay. */
+  private void maybeWriteFinalCheckpoint() {
+    VersionedStore store = core.engine.state().store();
+    // A node may apply committed entries before they are in its own log. A checkpoint would wait
+    // for them forever, because the log thread has stopped.
+    if (store.applied().index() > data.log().lastIndex()) {
+      return;
+    }
+    try {
+      store.checkpoint();
+    } catch (RuntimeException e) {
+      logger.warn("final checkpoint failed, the next start will replay the log", e);
     }
   }
 }

@@ -260,9 +260,13 @@ public final class LocalCluster implements AutoCloseable {
                 .allMatch(node -> latest.equals(info(node, "raft").get("raft_cluster_version"))));
   }
 
+  public NodeControl control(int node) {
+    return new NodeControl(Objects.requireNonNull(nodes.get(node)));
+  }
+
   /** Waits for this many Raft ticks of a node. A pause of the machine counts as one. */
   public void awaitTicks(int node, int count) {
-    NodeControl control = new NodeControl(Objects.requireNonNull(nodes.get(node)));
+    NodeControl control = control(node);
     long last = control.tickCount() + count;
     Await.until(count + " ticks of node " + node, BOUND, () -> control.tickCount() >= last);
   }
