@@ -39,6 +39,7 @@ class BudgetTest {
   @Tag("slow")
   @ParameterizedTest
   @MethodSource("hogs")
+  @Tag("long")
   void everyRunawayScriptStopsAtTheSamePoint(String hog) {
     Meter first = runOut(hog, Meter.ofHeldBytes(STEPS, BYTES));
     Meter second = runOut(hog, Meter.ofHeldBytes(STEPS, BYTES));

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 import org.json.JSONArray;
 import org.json.JSONObject;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -20,6 +21,7 @@ class AlertRulesTest {
   private static final Path OPS = DocPages.root().resolve("deploy/monitoring");
 
   @Test
+  @Tag("long")
   void alertsFireInTheirTestCases() throws Exception {
     requireSuccess("test", "rules", OPS.resolve("alerts-test.yml").toString());
   }

@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Test;
 
 /** Histories as long as a run of minutes makes them are judged in seconds. */
 @Tag("slow")
+@Tag("long")
 class LongHistoryTest {
   private static final int OPERATIONS = 120_000;
   private static final int CLIENTS = 12;

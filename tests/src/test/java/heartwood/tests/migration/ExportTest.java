@@ -37,6 +37,7 @@ class ExportTest extends MigrationRig {
   }
 
   @Test
+  @Tag("long")
   void redisLoadsAnExportWithEveryTypeAndItsOrder() throws IOException {
     heartwood.writeEveryType();
     heartwood.writeLargeKeys();
@@ -49,6 +50,7 @@ class ExportTest extends MigrationRig {
   }
 
   @Test
+  @Tag("long")
   void anExportOfThePastHasTheDataOfThatMoment() throws IOException {
     heartwood.writeEveryType();
     Map<String, String> then = heartwood.contents();

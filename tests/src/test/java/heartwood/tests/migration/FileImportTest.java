@@ -38,6 +38,7 @@ class FileImportTest extends MigrationRig {
   }
 
   @Test
+  @Tag("long")
   void anRdbFileArrivesWithEveryTypeAndItsOrder() throws IOException {
     try (Redis redis = new Redis(directory)) {
       redis.client.writeEveryType();
@@ -69,6 +70,7 @@ class FileImportTest extends MigrationRig {
   }
 
   @Test
+  @Tag("long")
   void aGroupMayHaveMorePendingEntriesThanTheToolKeepsInMemory() throws IOException {
     int count = 33_000;
     Path file =

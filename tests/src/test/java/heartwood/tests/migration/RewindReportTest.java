@@ -77,6 +77,7 @@ class RewindReportTest extends MigrationRig {
   }
 
   @Test
+  @Tag("long")
   void largestLossesAreNamedAndTheFileHasAll() throws IOException {
     heartwood.run("SADD few a b", "RPUSH many a b c d e", "HSET ledger cents 900 currency EUR");
     IntStream.range(0, 10).forEach(i -> heartwood.run("SET id:" + i + " 7"));

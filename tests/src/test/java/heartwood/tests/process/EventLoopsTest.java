@@ -19,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Nodes run under {@link BlockingGuard}, which makes a blocking call on an event loop an error. */
 @Tag("slow")
+@Tag("long")
 class EventLoopsTest {
   private static final List<String> COMMANDS =
       List.of(

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
  * reads left must not leave with it: it was proposed twice, once while it grew.
  */
 @Tag("slow")
+@Tag("long")
 class MixedTrafficTest {
   private static final Duration REPLY = Duration.ofMinutes(1);
   private static final int CLIENTS = 8;

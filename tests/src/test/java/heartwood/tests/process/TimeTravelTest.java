@@ -102,6 +102,7 @@ class TimeTravelTest {
   }
 
   @Test
+  @Tag("long")
   void remainingNodesServeHistoryAfterTheLeaderIsLost() throws IOException {
     String[] flags = SteadyFlags.with("--leader-wait-ms", "100");
     try (ClusterRig cluster = ClusterRig.start(3, flags)) {

@@ -10,6 +10,7 @@ import heartwood.server.recovery.ReplayCommands;
 import heartwood.server.replication.CommandHeader;
 import heartwood.server.replication.EntryFormat;
 import heartwood.server.version.ClusterVersion;
+import heartwood.testsupport.Sizes;
 import java.io.IOException;
 import java.util.HashSet;
 import java.util.Optional;
@@ -33,8 +34,13 @@ class OldEntriesTest {
     return IntStream.rangeClosed(0, ClusterVersion.LATEST);
   }
 
+  /** The versions of a rolling upgrade to this release; with {@code -Plong}, all versions. */
+  static IntStream replayedVersions() {
+    return versions().skip(Sizes.of("replay.firstVersion", ClusterVersion.LATEST - 1, 0));
+  }
+
   @ParameterizedTest
-  @MethodSource("versions")
+  @MethodSource("replayedVersions")
   void entriesReplayToTheRecordedRepliesAndDigests(int version) throws Exception {
     Replayer.requireSameResults("version", version);
   }

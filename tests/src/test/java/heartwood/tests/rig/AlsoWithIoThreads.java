@@ -8,9 +8,9 @@ import org.junit.jupiter.api.ClassTemplate;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
- * Runs a class twice: with the default event loops, and with {@code io-threads 2} on all nodes of
- * its {@link RunningCluster}. On a small machine the raft loop serves all clients by default, which
- * would leave the hand-over between loops untested.
+ * Runs a class twice under {@code -Plong}: with the default event loops, and with {@code io-threads
+ * 2} on all nodes of its {@link RunningCluster}. On a small machine the raft loop serves all
+ * clients by default, which would leave the hand-over between loops untested.
  */
 @Target(ElementType.TYPE)
 @Retention(RetentionPolicy.RUNTIME)

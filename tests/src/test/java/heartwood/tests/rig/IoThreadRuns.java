@@ -1,6 +1,7 @@
 package heartwood.tests.rig;
 
 import heartwood.tests.process.ClusterLayout;
+import heartwood.testsupport.Sizes;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.extension.ClassTemplateInvocationContext;
 import org.junit.jupiter.api.extension.ClassTemplateInvocationContextProvider;
@@ -11,10 +12,13 @@ import org.junit.jupiter.api.extension.ExtensionContext.Namespace;
 public final class IoThreadRuns implements ClassTemplateInvocationContextProvider {
   private static final Namespace NAMESPACE = Namespace.create(IoThreadRuns.class);
 
-  /** The io-threads of each run; 0: not set. There is one run if a property sets it for all. */
+  /**
+   * The io-threads of each run; 0: not set. The second run is for {@code -Plong}, unless a property
+   * sets io-threads for all nodes.
+   */
   public static Stream<Integer> counts() {
     return System.getProperty(ClusterLayout.IO_THREADS_PROPERTY) == null
-        ? Stream.of(0, 2)
+        ? Stream.of(0, 2).limit(Sizes.of("io-threads.runs", 1, 2))
         : Stream.of(0);
   }
 

@@ -6,6 +6,7 @@ import heartwood.simulation.SimNode;
 import heartwood.simulation.Simulation;
 import java.util.HashSet;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** {@link FirstValueChecker} looks at each state after each entry. */
@@ -36,6 +37,7 @@ class FirstValuesSimulationTest {
   }
 
   @Test
+  @Tag("long")
   void valuesOutlastRandomFaults() {
     for (long seed = 1; seed <= SEEDS / 3; seed++) {
       Simulation simulation = new Simulation(seed, SimulationMode.NODE);

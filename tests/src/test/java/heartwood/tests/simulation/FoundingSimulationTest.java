@@ -21,6 +21,7 @@ class FoundingSimulationTest {
   }
 
   @Test
+  @Tag("long")
   void invariantsHoldWithCrashesAndWipedDisksAtEveryStep() {
     Coverage coverage = new Coverage();
     for (long seed = 1; seed <= SEEDS; seed++) {

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -48,6 +49,7 @@ class RoundTripsTest {
           new Work("WATCH z:k|GET z:k|MULTI;SET z:k 1;EXEC", 1, Connections.OWN, 3.8, 5.5));
 
   @Test
+  @Tag("long")
   void eachKindOfWorkStaysWithinItsRoundTrips() {
     assertSoftly(
         softly ->
@@ -69,6 +71,7 @@ class RoundTripsTest {
   }
 
   @Test
+  @Tag("long")
   void followerThatServesItsOwnReadsNeedsOneRoundTrip() {
     Zones.run(
         3,

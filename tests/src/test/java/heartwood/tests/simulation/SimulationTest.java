@@ -16,11 +16,11 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("slow")
 @Order(1)
 public class SimulationTest {
-  /** The seeds of the node mode that every build runs. */
-  public static final int USUAL_NODE_SEEDS = 12;
+  /** The seeds of the node mode that must find each planted bug. CI runs more than these. */
+  public static final int MUTANT_NODE_SEEDS = 12;
 
-  private static final int CORE_SEEDS = Integer.getInteger("core.seeds", 100);
-  private static final int NODE_SEEDS = Sizes.of("node.seeds", USUAL_NODE_SEEDS, 30);
+  private static final int CORE_SEEDS = Sizes.of("core.seeds", 40, 100);
+  private static final int NODE_SEEDS = Sizes.of("node.seeds", 4, 30);
   private static final int MAX_SEEDS_FOR_COVERAGE = 300;
   private static final long STEPS = 20_000;
 
@@ -60,7 +60,7 @@ public class SimulationTest {
   @ParameterizedTest
   @EnumSource
   void sameSeedProducesTheSameTrace(SimulationMode mode) {
-    for (long seed = 1; seed <= 2; seed++) {
+    for (long seed = 1; seed <= Sizes.of("trace.seeds", 1, 2); seed++) {
       Simulation.Result once = new Simulation(seed, mode).run(STEPS);
       Simulation.Result again = new Simulation(seed, mode).run(STEPS);
 
@@ -71,7 +71,7 @@ public class SimulationTest {
   @ParameterizedTest
   @EnumSource
   void differentSeedsProduceDifferentTraces(SimulationMode mode) {
-    assertThat(new Simulation(1, mode).run(STEPS).traceHash())
-        .isNotEqualTo(new Simulation(2, mode).run(STEPS).traceHash());
+    assertThat(new Simulation(1, mode).run(STEPS / 10).traceHash())
+        .isNotEqualTo(new Simulation(2, mode).run(STEPS / 10).traceHash());
   }
 }

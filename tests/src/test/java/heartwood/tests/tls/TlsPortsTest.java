@@ -153,6 +153,7 @@ class TlsPortsTest {
   }
 
   @Test
+  @Tag("long")
   void changesThatWouldLockTheNodeOutAreRefused() {
     TlsCalls node =
         new TlsCalls(start("--tls-clients", "require", "--tls-peers", "allow").port(), tls);
@@ -187,6 +188,7 @@ class TlsPortsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"TLSv1.2", "TLSv1.3"})
+  @Tag("long")
   void removingACaDisconnectsOnlyItsClients(String protocol) throws IOException {
     Certificates old = new Certificates(directory.resolve("old"));
     Path more = Files.createDirectory(directory.resolve("more"));

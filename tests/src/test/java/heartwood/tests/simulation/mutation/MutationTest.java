@@ -80,7 +80,7 @@ class MutationTest {
     "a written key wakes no client, missed wake-up",
   })
   void seedsOfEveryBuildFindTheMutant(String name, String reason) {
-    MutantRun run = new MutantRun(ROOT, SimulationTest.USUAL_NODE_SEEDS, SECONDS);
+    MutantRun run = new MutantRun(ROOT, SimulationTest.MUTANT_NODE_SEEDS, SECONDS);
 
     MutantRun.Verdict verdict = run.judge(named(name), reason);
 

@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -73,6 +74,7 @@ class EveryWriteBudgetTest extends SteppedServer {
 
   @ParameterizedTest
   @MethodSource("writesOfScripts")
+  @Tag("long")
   void aScriptStaysWithinTheBudgetOrChangesNothing(CommandSpec spec) {
     Example example = prepare(spec);
     String script =
