@@ -67,7 +67,7 @@ class SecuredClusterPageTest {
   void stepsLeadFromRedisToASecuredClusterWhoseArchiveRestores() throws Exception {
     Installed.requireLoopback("127.0.0.11", "127.0.0.12", "127.0.0.13");
     Installed.require("redis-cli");
-    String steps = DocPages.section("secured-cluster.md", "## The steps");
+    String steps = DocPages.section("secured-cluster.md", "## From a running Redis");
     List<String> commands =
         DocPages.codeBlocks(steps, "sh").stream().flatMap(String::lines).toList();
     assertThat(commands.stream().map(line -> line.split(" ", 3)[1]).distinct())

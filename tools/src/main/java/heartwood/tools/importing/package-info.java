@@ -11,6 +11,10 @@
  * <p>{@code ReplicatedForms} translates the commands of a source. {@code SourceCheck} tries them
  * beforehand in a {@code DryRun}, and {@code Comparison} checks the result.
  *
+ * <p>The tool's memory does not grow with the data: it holds one element, document, command or page
+ * at a time. It acknowledges a write to its source once the cluster has committed it, so WAIT there
+ * counts it as a replica. A transaction of up to 4 MB is applied as a whole.
+ *
  * <p>The cluster stores the {@code Position} with each batch, so an import resumes exactly where it
  * stopped. The main thread does all the work, except that a {@code ReplicationLink} receives its
  * source's bytes into a {@code Spool}. Begin with {@code ImportCommand}.

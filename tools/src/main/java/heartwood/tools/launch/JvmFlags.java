@@ -20,8 +20,10 @@ import java.util.regex.Pattern;
 
 /**
  * Chooses the JVM flags for a command line of {@code heartwood}. The launcher runs this class
- * first, and then starts the command with the flags that it prints. docs/install.md has the reasons
- * for the collector and for the limits of inlining. Immutable.
+ * first, and then starts the command with the flags that it prints. Immutable.
+ *
+ * <p>Nodes use G1: the serial collector is a little faster, but its full collections pause for too
+ * long. A small initial heap keeps an idle node small, but causes more collections under load.
  */
 public final class JvmFlags {
   /** Passes the flags for nodes, without their size, to commands that start nodes. */
@@ -31,6 +33,7 @@ public final class JvmFlags {
   private static final String OPENS =
       "--add-opens=java.base/java.nio=ALL-UNNAMED --add-opens=java.base/sun.nio.ch=ALL-UNNAMED";
 
+  /** Reduces the JIT's work after a start. Stricter limits slow down warm code. */
   private static final String LESS_INLINING = "-XX:FreqInlineSize=150 -XX:InlineSmallCode=1000";
 
   /** G1 would mark only when garbage has filled the heap, and then grow it again. */
