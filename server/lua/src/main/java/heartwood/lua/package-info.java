@@ -1,6 +1,7 @@
 /**
  * Lua 5.1 as Redis offers it to scripts, made for servers that run each script on every node. A
- * script's behavior depends only on its text, its input and its budget.
+ * script's behavior depends only on its text, its input and its budget. Neither LuaJ nor native Lua
+ * guarantees equal counts of steps and memory, or the same order of a table's keys.
  *
  * <pre>{@code
  * Sandbox sandbox = new Sandbox(host -> host.add("double", call -> call.number(1) * 2)); // once

@@ -15,6 +15,10 @@
  * to the Raft log: a message that a node misses is lost there, as in Redis. Each node knows only
  * its own subscribers. To count them, the leader asks all nodes, with each message and for PUBSUB.
  *
+ * <p>Matching of patterns cannot move to a reader thread, because messages must keep their order.
+ * So it is limited in steps. A message waits for the replies to its subscriber's earlier commands,
+ * except for a blocked one.
+ *
  * <p>This package knows neither Netty nor Raft. Begin with {@link
  * heartwood.server.pubsub.MessageExchange}, then read {@link
  * heartwood.server.pubsub.SubscriberRegistry}.

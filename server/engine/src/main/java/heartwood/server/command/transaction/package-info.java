@@ -8,6 +8,11 @@
  * <p>WATCH asks for the revision that wrote each key last. The transaction carries these revisions,
  * and {@link heartwood.server.command.transaction.TransactionCommands} compares them before
  * anything runs. Expiry, FLUSHALL, SWAPDB and a change of the leader need no rules of their own.
+ *
+ * <p>EXEC also replies null if it cannot prove that an absent key has stayed absent: after a purge,
+ * or once the horizon has passed the WATCH. For a key with little or no history, a swap, a changed
+ * history setting or many new keys of that kind can have the same effect. The probability is 0.4 %
+ * after 16,000 such keys, and 37 % after 65,000.
  */
 @NullMarked
 package heartwood.server.command.transaction;

@@ -10,6 +10,8 @@
  *           └─ StaleKeys ── KeyReader ─────── the keys, as the command sees them
  * </pre>
  *
+ * <p>An index has no history, so that it keeps no purged value.
+ *
  * <p>All nodes run a search that is part of a write. So plans, orders and costs depend only on the
  * state. Nothing here writes, or checks rights.
  */
