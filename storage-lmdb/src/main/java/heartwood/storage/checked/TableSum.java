@@ -13,6 +13,9 @@ import org.jspecify.annotations.Nullable;
  * The number of a table's rows and the sum of their hashes, from the first row up to some key. A
  * walk moves that key forward. Writes to the rows that it has passed correct both figures, so the
  * walk may read many commits. Confined to one thread at a time.
+ *
+ * <p>An overwrite or a delete subtracts the stored row. So a row that was lost or stale leaves the
+ * sum wrong, even after its key is written again.
  */
 final class TableSum {
   /** Sees each row before it is added, and must verify its checksum. */

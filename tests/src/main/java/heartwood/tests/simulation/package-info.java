@@ -11,8 +11,7 @@
  *          SharedHistory checks the clients that send on a timer, across keys.       More depth.
  * </pre>
  *
- * <p>Not simulated: sockets and their decoders, links that forward commands, LMDB and its files,
- * most commands about the connection.
+ * <p>Not simulated: real sockets and links, LMDB and its files, most commands about the connection.
  *
  * <p>{@link heartwood.tests.simulation.SimulateCommand} is the command line. {@code
  * heartwood.tests.simulation.mutation} checks that the simulation notices mistakes.

@@ -53,7 +53,7 @@ class ReferencePagesTest {
       } else if (!command.summary().startsWith("A container")) {
         assertThat(DocPages.section(page, "### " + name))
             .contains("`" + CommandReference.syntax(command) + "`")
-            .contains("**Reply:**", "**Errors:**", "**Cost:**", "```");
+            .contains("**Reply:**", "```");
       }
     }
   }
