@@ -6,6 +6,11 @@
  * space. {@link heartwood.server.directory.StateScrub} reads old data again to find damage. {@link
  * heartwood.server.directory.RunningMark} shows whether the last process crashed.
  *
+ * <p>No check finds a changed row with the same 32-bit checksum, another program's change to {@code
+ * lock.mdb}, or a changed digit in {@code BACKUP}. A scrub that checkpoints interrupt can miss a
+ * used page on the free list; {@code heartwood verify} finds it. A node that has lost {@code
+ * log/data.mdb} cannot recognize a peer that returns empty under its old id, but the others can.
+ *
  * <p>Begin with {@code NodeData}, which lists the files.
  */
 @NullMarked
