@@ -69,7 +69,7 @@ public final class PasswordFile {
         // A damaged file must not open the node to clients without a password.
         throw new UnusableDirectoryException(
             file()
-                + " is damaged or unreadable. If that lasts, remove it and its copy, and the node starts with the requirepass of its configuration until the other nodes tell it the cluster's");
+                + " is damaged or unreadable. If that lasts, first make sure that the configuration has a requirepass, or the node may start WITHOUT A PASSWORD. Then remove the file and its copy. The node uses that requirepass until the other nodes send the password of the cluster");
       }
       return null;
     }
