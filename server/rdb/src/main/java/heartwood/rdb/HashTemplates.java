@@ -19,7 +19,8 @@ import java.util.Map;
  *   own names  0 │ listpack,   or   1 │ count │ names
  * </pre>
  *
- * The fields of such a hash do not expire.
+ * The fields of such a hash do not expire. The names of all templates stay in memory while a file
+ * is read.
  */
 final class HashTemplates {
   private static final int PACKED_NAMES = 0;

@@ -16,6 +16,9 @@ import heartwood.storage.StorageException;
  *     more(varint)     added to the match length, if its four bits are 15
  *     distance(varint) how far back the match begins, in the base followed by the value
  * </pre>
+ *
+ * <p>LZ4 over whole blocks would be simpler. But each read would decompress a whole block, and a
+ * block that shrinks by less than half would still take a page.
  */
 final class Delta {
   /** Longer values and bases are not used. This bounds the work and memory of one read. */

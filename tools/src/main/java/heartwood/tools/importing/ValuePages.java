@@ -16,6 +16,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Reads one value from a running server with ordinary commands, a page at a time. So a large key
  * neither blocks the server nor fills this tool's memory. Confined to one thread.
+ *
+ * <p>The size of a page follows the elements before it. So a page of elements that are suddenly far
+ * larger needs more memory.
  */
 final class ValuePages {
   static final String JSON_TYPE = "ReJSON-RL";
