@@ -31,7 +31,6 @@ import org.jspecify.annotations.Nullable;
  * for a {@link TreeType} the number of conflicts on earlier pages.
  */
 public final class ConflictPage {
-
   private static final int WINDOW_UNITS = 1024;
 
   /** A page ends after so many windows, even without a conflict. */
@@ -330,7 +329,6 @@ public final class ConflictPage {
   private void addUnit(UnitType type, byte[] id, WriteRun run) {
     Slice slice = Slice.unlimited();
     Unit before = past.unitsAt(run.before(), type).get(id, slice);
-
     Unit now = past.unitsAt(top, type).get(id, slice);
     Verdict verdict = Verdict.ofUnit(past, type, id, run, before, now, slice);
     Unit repaired =

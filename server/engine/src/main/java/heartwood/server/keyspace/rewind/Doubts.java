@@ -6,6 +6,7 @@ import heartwood.server.keyspace.author.WriteMark;
 import heartwood.server.keyspace.collection.MemberType;
 import heartwood.server.keyspace.collection.UnitType;
 import heartwood.server.keyspace.history.HistoryEvent;
+import heartwood.server.keyspace.rewind.EarlierUndos.Relation;
 import java.nio.ByteBuffer;
 
 /**
@@ -45,7 +46,6 @@ final class Doubts {
     isFound = StateWriter.flagIn(in);
     isReplaced = StateWriter.flagIn(in);
     isRead = StateWriter.flagIn(in);
-
     hasExpiry = StateWriter.flagIn(in);
     isEmptied = StateWriter.flagIn(in);
     mayRunEmpty = StateWriter.flagIn(in);
@@ -68,18 +68,23 @@ final class Doubts {
 
   /** Takes a write of someone else, or a sweep of expired fields. */
   void onOtherEvent(UndoneKey past, HistoryEvent newer, HistoryEvent older, boolean isWrite) {
+    // An undo of other writes proves nothing about this damage, and nor do the writes that it took.
+    boolean counts =
+        !past.undos.haveTaken(newer.revision())
+            && !(past.rules.checksSequences()
+                && past.undos.relationOf(newer.revision()) == Relation.OTHER);
     if (isWrite) {
       if (past.recorded.isLaterMerge(newer.revision())) {
         return;
       }
       WriteMark mark = past.recorded.markOf(newer.revision());
-      isReplaced |= mark.replacesKey();
+      isReplaced |= counts && mark.replacesKey();
       isRead |= mark.readsKey() && !past.recorded.setsValue(newer.revision());
     }
     hasExpiry |= newer.expiry() != KeyEntry.NO_EXPIRY || older.expiry() != KeyEntry.NO_EXPIRY;
     isEmptied |= newer.type() == null;
     long growth = newer.size() - older.size();
-    growth = growth > 0 && past.undos.haveTaken(newer.revision()) ? 0 : growth;
+    growth = counts ? growth : Math.min(0, growth);
     nextAddition = growth > 0 ? newer.revision() : nextAddition;
     neededSize = Math.max(1, neededSize);
     neededSize = growth >= neededSize ? 0 : neededSize + Math.max(0, -growth);

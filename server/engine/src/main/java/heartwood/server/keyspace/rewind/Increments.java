@@ -51,6 +51,9 @@ final class Increments {
   /** Whether there is damage that none of the other undos took back. */
   private boolean hasOwnDamage;
 
+  /** Whether damage so far has replaced the value. Only known if there are other undos. */
+  private boolean hasOverwrite;
+
   /** The revisions of the undos so far, the newest first, and whether the sum includes each. */
   private final Map<Long, Boolean> undos = new LinkedHashMap<>();
 
@@ -60,7 +63,9 @@ final class Increments {
     hasOtherWrite = StateWriter.flagIn(in);
     isMixed = StateWriter.flagIn(in);
     hasUndo = StateWriter.flagIn(in);
-    hasOwnDamage = StateWriter.flagIn(in);
+    int flags = in.get();
+    hasOwnDamage = (flags & 1) != 0;
+    hasOverwrite = (flags & 2) != 0;
     sum = StateWriter.flagIn(in) ? in.getLong() : null;
     for (int count = in.get(); count > 0; count--) {
       undos.put(in.getLong(), StateWriter.flagIn(in));
@@ -68,18 +73,13 @@ final class Increments {
   }
 
   void encode(StateWriter out) {
-    out.flag(hasOtherWrite).flag(isMixed).flag(hasUndo).flag(hasOwnDamage).flag(sum != null);
+    out.flag(hasOtherWrite).flag(isMixed).flag(hasUndo);
+    out.flags((hasOwnDamage ? 1 : 0) | (hasOverwrite ? 2 : 0)).flag(sum != null);
     if (sum != null) {
       out.number(sum);
     }
     out.flags(undos.size());
     undos.forEach((revision, isInSum) -> out.number(revision).flag(isInSum));
-  }
-
-  Increments copy() {
-    StateWriter out = new StateWriter();
-    encode(out);
-    return new Increments(out.toBuffer());
   }
 
   static @Nullable Long parse(byte[] bytes) {
@@ -100,6 +100,8 @@ final class Increments {
   }
 
   void onGoodWrite(UndoneKey past, long revision) {
+    // The undo that took this write did not subtract it, because the damage had replaced it.
+    isMixed |= hasOverwrite && past.undos.haveTaken(revision);
     if (hasOtherWrite) {
       return;
     }
@@ -131,13 +133,16 @@ final class Increments {
         hasOtherWrite
             || (past.undos.haveTaken(revision)
                 && undos.keySet().stream().noneMatch(undo -> past.undos.hasUndone(undo, revision)));
-    hasUndo |= past.undos.scopeOf(revision) != null;
+    boolean isUndo = past.undos.scopeOf(revision) != null;
+    hasUndo |= isUndo;
+    hasOverwrite |=
+        !isUndo && past.undos.haveOthers() && !past.recorded.markOf(revision).isIncrement();
     if (sum == null || !needsSum(past)) {
       sum = null;
     } else if (countsInSum(past, revision)) {
       hasOwnDamage = true;
       sum = shift(sum, numbers.at(revision - 1), numbers.at(revision));
-      if (past.undos.scopeOf(revision) != null) {
+      if (isUndo) {
         undos.put(revision, true);
         isMixed |= undos.size() >= MAX_UNDOS;
       }
@@ -153,8 +158,8 @@ final class Increments {
     return counts;
   }
 
-  /** Takes a write that is newer than all that it has seen, and may be no increment. */
-  void onOtherLaterWrite() {
+  /** Takes a write that rules out a subtraction. */
+  void onOtherWrite() {
     isMixed = true;
   }
 

@@ -77,7 +77,9 @@ final class StringMerge implements Merge {
     verdict = Verdict.byHistory(run, revision -> hasValueAt(revision, before));
     Long excess = verdict == Verdict.CONFLICT ? run.excess(past, string::numberAt) : null;
     Long repaired = Increments.shift(string.numberAt(past.keyspace.lastRevision()), excess, 0L);
-    if (excess != null && repaired != null && !(before == null && run.mayBeAbsent(repaired))) {
+    if (excess != null
+        && repaired != null
+        && !run.mayBeAbsent(repaired, at -> past.at(at).entry().exists())) {
       hasSubtracted = excess != 0;
       verdict = hasSubtracted ? Verdict.RESTORED : Verdict.STAYS;
       result = repaired.toString().getBytes(StandardCharsets.US_ASCII);

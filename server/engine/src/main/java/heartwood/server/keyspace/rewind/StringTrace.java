@@ -61,7 +61,7 @@ final class StringTrace {
   void onLaterEvent(HistoryEvent newer, HistoryEvent older) {
     isOneUnit = isOneUnit || ties(newer, older, false);
     if (!isOneUnit && !past.recorded.writesOnlyExpiry(newer.revision())) {
-      value.onLaterWrite(past, newer.revision());
+      value.onLaterWrite(() -> past.recorded.markOf(newer.revision()).isIncrement());
     }
   }
 

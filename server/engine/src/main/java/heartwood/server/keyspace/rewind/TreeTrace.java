@@ -182,7 +182,7 @@ final class TreeTrace {
   private void onWrite(
       WriteRun run, long written, LongPredicate amends, Increments.Numbers numbers) {
     if (isCatchingUp) {
-      run.onLaterWrite(past, written);
+      run.onLaterWrite(() -> past.recorded.markOf(written).isIncrement());
     } else {
       run.onWrite(written, past, amends, numbers);
     }

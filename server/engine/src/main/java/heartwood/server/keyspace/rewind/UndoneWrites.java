@@ -129,7 +129,6 @@ public final class UndoneWrites {
     KeyChange change = new KeyChange(keyspace, revision, past.key, rawKey);
     if (change.mayScanLong()) {
       // Nodes differ here, so this may only move a read to another thread.
-
       keyspace.budget().requireShort(Integer.MAX_VALUE);
     }
     return change.unknown() == null && change.diff(page);

@@ -190,7 +190,7 @@ final class UnitTrace {
       if (!listsAll) {
         throw new NotMergeableException(); // The window cannot name all units that this writes.
       }
-      others.onWrite(written, past, past::amendsDeletedUnit);
+      others.onWrite(written, past, past::amendsDeletedUnit, Increments.Numbers.NONE);
       runs.forEach(
           (id, run) ->
               run.onWrite(written, past, past::amendsDeletedUnit, past.numbersOf(type, id, slice)));

@@ -1,5 +1,7 @@
 package heartwood.server.keyspace.rewind;
 
+import static heartwood.server.keyspace.rewind.Increments.Numbers.NONE;
+
 import heartwood.server.keyspace.ExpirySweep;
 import heartwood.server.keyspace.KeyEntry;
 import heartwood.server.keyspace.KeyType;
@@ -160,8 +162,8 @@ final class WholeTrace {
     }
     if (moves != null && moves.mustStay()) {
       past.keepsMoves = true;
-      key.onLaterWrite();
-      expiry.onLaterWrite();
+      key.onLaterWrite(() -> false);
+      expiry.onLaterWrite(() -> false);
     }
     return true;
   }
@@ -205,15 +207,15 @@ final class WholeTrace {
     }
     if (isWrite) {
       hasEarlierRun = hasEarlierRun || (key.isComplete() && past.isByAuthor(written));
-      key.onWrite(written, past, each -> past.writes.amendsKey(each, newer.type() == null));
+      key.onWrite(written, past, each -> past.writes.amendsKey(each, newer.type() == null), NONE);
       if (past.writes.writesExpiry(newer, older)) {
-        expiry.onWrite(written, past, past.writes::amendsExpiry);
+        expiry.onWrite(written, past, past.writes::amendsExpiry, NONE);
         expirations.onExpiryWrite(past.isByAuthor(written));
       }
     }
     if (isWrite && key.before() == revision && past.mergesAcrossDamage()) {
-      past.revivedUntilMillis =
-          expirations.revivedUntilMillis(); // What came before the damage does not matter.
+      // What came before the damage does not matter.
+      past.revivedUntilMillis = expirations.revivedUntilMillis();
     }
     if (!past.isThereAt(older, written)) {
       expirations.onValue(older, past.keyspace.stampOf(written));
@@ -298,7 +300,7 @@ final class WholeTrace {
 
   private void takeLaterWrite(HistoryEvent newer, HistoryEvent older) {
     if (past.writes.writesExpiry(newer, older)) {
-      expiry.onLaterWrite();
+      expiry.onLaterWrite(() -> false);
     }
     if (rules.findsDoubts()) {
       doubts.onLaterWrite(past.recorded.markOf(newer.revision()));

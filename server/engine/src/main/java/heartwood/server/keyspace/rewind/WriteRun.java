@@ -1,8 +1,11 @@
 package heartwood.server.keyspace.rewind;
 
+import static java.util.Objects.requireNonNull;
+
 import heartwood.server.keyspace.rewind.EarlierUndos.Relation;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongPredicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -22,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class WriteRun {
   private static final long NONE = -1;
+  private static final long UNKNOWN = -2;
 
   /** Flags in the last byte that all runs store. Under {@link LegacyRules} nothing follows it. */
   private static final int IS_AMENDED = 1;
@@ -32,6 +36,7 @@ final class WriteRun {
   private static final int IS_UNDONE = 16;
   private static final int HAS_OTHER_UNDO = 32;
   private static final int IS_IN_DOUBT = 64;
+  private static final int HAS_KEPT_WRITE = 128;
 
   /** The revisions at which the unit has its values before and after the damage. */
   private long before = NONE;
@@ -49,6 +54,9 @@ final class WriteRun {
 
   /** The newest write after the run that replaced the unit's value. */
   private long replacedAt = NONE;
+
+  /** The newest write of a client that no undo takes. Unknown behind an undo that is too old. */
+  private long keptAt = NONE;
 
   /** Whether a client has sent a new value since the damage. */
   private boolean isOverwritten;
@@ -90,14 +98,21 @@ final class WriteRun {
       onBadWrite(revision, past, numbers);
       return;
     }
+    boolean isTaken = past.undos.haveTaken(revision);
     if (increments != null) {
       increments.onGoodWrite(past, revision);
     }
     Relation relation = past.undos.relationOf(revision);
     hasOtherUndo |= relation == Relation.OTHER;
-    isInDoubt |=
-        past.rules.checksSequences()
-            && (revision < after ? past.undos.haveTaken(revision) : relation == Relation.OTHER);
+    if (past.rules.checksSequences()) {
+      isInDoubt |= isTaken || (revision > after && relation == Relation.OTHER);
+      UndoScope undo = past.undos.scopeOf(revision);
+      boolean isUnread =
+          undo != null && (relation == Relation.NO_UNDO || undo.toRevision() < past.start);
+      if (keptAt == NONE && (isUnread || (undo == null && !isTaken))) {
+        keptAt = isUnread ? UNKNOWN : revision;
+      }
+    }
     if (revision > after) {
       onWriteAfterRun(revision, past, amends, relation);
     } else if (!past.scope.hasAuthor()) {
@@ -107,17 +122,12 @@ final class WriteRun {
         isWrittenLater = true;
         isComplete = !needsOlderWrites(past);
       }
-    } else if (revision < after && (hasOtherUndo || amends.test(revision))) {
+    } else if (revision < after && (hasOtherUndo || isTaken || amends.test(revision))) {
       amendedAt = isAmended || !past.rules.needsProof() ? amendedAt : revision;
       isAmended = true;
     } else {
       isComplete = true;
     }
-  }
-
-  /** The same, for a unit that is no number. */
-  void onWrite(long revision, UndoneKey past, LongPredicate amends) {
-    onWrite(revision, past, amends, Increments.Numbers.NONE);
   }
 
   private void onBadWrite(long revision, UndoneKey past, Increments.Numbers numbers) {
@@ -126,7 +136,6 @@ final class WriteRun {
     }
     if (past.scope.hasAuthor()) {
       onDamage(revision);
-
     } else {
       after = Math.max(after, revision);
     }
@@ -142,7 +151,10 @@ final class WriteRun {
     }
     if (past.rules.findsCauses() && !hasOtherUndo) {
       isUndone |= relation == Relation.COMPLETE && !amends.test(revision);
-      isOverwritten = isOverwritten || replacedAt == revision || past.recorded.setsValue(revision);
+      isOverwritten =
+          isOverwritten
+              || replacedAt == revision
+              || (!isInDoubt && past.recorded.setsValue(revision));
     }
   }
 
@@ -161,28 +173,25 @@ final class WriteRun {
   }
 
   /** Takes a write that is newer than all that it has seen, and than the damage. */
-  void onLaterWrite() {
+  void onLaterWrite(BooleanSupplier isIncrement) {
     isWrittenLater = true;
-    if (increments != null) {
-      increments.onOtherLaterWrite();
+    if (increments != null && !isIncrement.getAsBoolean()) {
+      increments.onOtherWrite();
     }
   }
 
-  /** The same, for a write that may be an increment. */
-  void onLaterWrite(UndoneKey past, long revision) {
-    isWrittenLater = true;
-    if (increments != null && !past.recorded.markOf(revision).isIncrement()) {
-      increments.onOtherLaterWrite();
-    }
-  }
-
+  /** Notes that an earlier undo may have taken writes that this run does not see. */
   void onDoubt() {
     isInDoubt = true;
+    requireNonNull(increments).onOtherWrite();
   }
 
-  /** Whether a counter that the damage created may have no increment left, and should be absent. */
-  boolean mayBeAbsent(@Nullable Long repaired) {
-    return isInDoubt && Long.valueOf(0).equals(repaired);
+  /** Whether a counter may owe its existence to undone writes alone, and should be absent. */
+  boolean mayBeAbsent(@Nullable Long repaired, LongPredicate existsAt) {
+    long proof = keptAt == NONE ? Math.min(before, oldestWrite - 1) : keptAt;
+    return isInDoubt
+        && Long.valueOf(0).equals(repaired)
+        && (proof == UNKNOWN || !existsAt.test(proof));
   }
 
   boolean isUndone() {
@@ -282,7 +291,11 @@ final class WriteRun {
             | (isOverwritten ? IS_OVERWRITTEN : 0)
             | (isUndone ? IS_UNDONE : 0)
             | (hasOtherUndo ? HAS_OTHER_UNDO : 0)
-            | (isInDoubt ? IS_IN_DOUBT : 0));
+            | (isInDoubt ? IS_IN_DOUBT : 0)
+            | (keptAt != NONE ? HAS_KEPT_WRITE : 0));
+    if (keptAt != NONE) {
+      out.number(keptAt);
+    }
     if (hasMore) {
       out.number(amendedAt).number(replacedAt);
     }
@@ -299,6 +312,7 @@ final class WriteRun {
     run.isWrittenLater = StateWriter.flagIn(in);
     run.isComplete = StateWriter.flagIn(in);
     int flags = in.get();
+    run.keptAt = (flags & HAS_KEPT_WRITE) == 0 ? NONE : in.getLong();
     run.isAmended = (flags & IS_AMENDED) != 0;
     if ((flags & HAS_MORE) != 0) {
       run.amendedAt = in.getLong();
@@ -308,7 +322,6 @@ final class WriteRun {
     run.isUndone = (flags & IS_UNDONE) != 0;
     run.hasOtherUndo = (flags & HAS_OTHER_UNDO) != 0;
     run.isInDoubt = (flags & IS_IN_DOUBT) != 0;
-
     run.increments = (flags & HAS_INCREMENTS) == 0 ? null : new Increments(in);
     return run;
   }

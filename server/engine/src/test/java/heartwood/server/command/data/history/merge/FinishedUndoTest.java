@@ -113,6 +113,78 @@ class FinishedUndoTest {
     assertThat(undo(early, until, options)).isEmpty();
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"ONCONFLICT SUBTRACT", "ONCONFLICT KEEP", BAD})
+  void aWriteThatWasUndoneWithoutAChangeSettlesNoConflict(String options) {
+    long to = server.write("good", "SET other 1");
+    long until = server.write("bad", "DECR k");
+    server.write("worse", "DEL k");
+    undo(until, server.write("worse", "DECR k"), "CLIENT worse");
+
+    assertThat(undo(to, until, options)).containsKey("k").doesNotContainValue("overwritten");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "SET other 1, INCRBY k #, true",
+    "SET k 0, INCRBY k #, false",
+    "HSET k other 1, HINCRBY k n #, true",
+    "HSET k n 0, HINCRBY k n #, false",
+    "SET other 1, ZINCRBY k # n, true"
+  })
+  void aCounterThatOnlyUndoneWritesCreatedIsNamed(String good, String add, boolean isNamed) {
+    long to = server.write("good", good);
+    long first = server.write("worse", add.replace("#", "-1"));
+    long until = server.write("bad", add.replace("#", "1"));
+    assertThat(undo(to, first, "ONCONFLICT SUBTRACT")).isEmpty();
+
+    assertThat(undo(to, until, SUBTRACT)).hasSize(isNamed ? 1 : 0);
+  }
+
+  @Test
+  void anIncrementThatWasUndoneBeforeTheIntervalDoesNotKeepACounterAlive() {
+    long early = server.write("good", "HSET k other 1");
+    undo(early, server.write("third", "HINCRBY k n 7"), "CLIENT third");
+    long to = server.write("worse", "HINCRBY k n 1");
+    long until = server.write("bad", "HINCRBY k n 1");
+    assertThat(undo(early, until, "CLIENT worse ONCONFLICT SUBTRACT")).isEmpty();
+
+    assertThat(undo(to, until, SUBTRACT)).containsKey("k");
+  }
+
+  @Test
+  void undoneIncrementsThatCancelDoNotKeepACounterAlive() {
+    long to = server.write("good", "SET other 1");
+    server.write("bad", "INCR k");
+    server.write("worse", "INCR k");
+    long until = server.write("worse", "DECR k");
+    undo(to, until, "CLIENT worse");
+
+    assertThat(undo(to, until, SUBTRACT)).containsKey("k");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"INCRBY k #", "HINCRBY k n #", "ZINCRBY k # n"})
+  void subtractingADeletionBringsNoUndoneIncrementBack(String add) {
+    long to = server.write("good", "SET other 1");
+    server.write("worse", add.replace("#", "50"));
+    long until = server.write("bad", "DEL k");
+    assertThat(undo(to, until, "CLIENT worse")).isEmpty();
+    server.write("good", add.replace("#", "1"));
+
+    assertThat(undo(to, until, SUBTRACT)).containsKey("k");
+  }
+
+  @Test
+  void anUndoThatRestoredAWholeStreamDoesNotEndItsDoubts() {
+    long to = server.write("good", "SET other 1");
+    server.write("bad", "XADD k 1-1 f 1");
+    long until = server.write("worse", "XADD k 2-1 f 2");
+    undo(to, until, "CLIENT worse");
+
+    assertThat(undo(to, until, SUBTRACT)).isEqualTo(Map.of("k", "doubt"));
+  }
+
   @Test
   void anUndoOfOtherKeysOrOtherFieldsIsNoReasonForDoubt() {
     long early = server.write("good", "SET k right; HSET h a right b right");
