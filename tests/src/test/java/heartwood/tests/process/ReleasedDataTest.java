@@ -66,7 +66,8 @@ class ReleasedDataTest {
     "format-6, 1800000300000",
     "format-7, 1800000300000",
     "format-8, 1800000300000",
-    "format-9, 1800000300000"
+    "format-9, 1800000300000",
+    "format-10, 1800000300000"
   })
   void everyFormatOpensWhole(String format, long startMillis) throws Exception {
     unpack(format);
@@ -74,7 +75,12 @@ class ReleasedDataTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"format-7, 1800000300000", "format-8, 1800000300000", "format-9, 1800000300000"})
+  @CsvSource({
+    "format-7, 1800000300000",
+    "format-8, 1800000300000",
+    "format-9, 1800000300000",
+    "format-10, 1800000300000"
+  })
   void everyBackupOpensWhole(String format, long startMillis) throws Exception {
     run("restore", backupOf(format), "--dir", directory.toString());
     requireAnswers(format, startMillis);

@@ -42,7 +42,8 @@
  *   <li>If it took back only some of them, its own write counts as a bad one. The unit then goes
  *       back further.
  *   <li>If it took back other writes, its write proves nothing about this undo. And a value that
- *       one of those writes left is never restored: that would bring their damage back.
+ *       one of those writes left is never restored: that would bring their damage back. Nor does
+ *       one of those writes settle a conflict, or prove that a counter exists.
  * </ul>
  *
  * The last rule matters where the earlier undo wrote nothing. Take a bad {@code DECRBY 5} and a bad
