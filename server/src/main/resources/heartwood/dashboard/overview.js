@@ -3,7 +3,7 @@
 
 import { addressOf, originOf } from './addresses.js';
 import { byId, counted, dateOf, timeOf } from './data/elements.js';
-import { html, say, set, termClass } from './svg.js';
+import { advise, html, say, set, termClass } from './svg.js';
 import { count, duration, entries, list, size } from './words.js';
 
 /** @typedef {{text: string, note?: string, isAlarm?: boolean}} Figure */
@@ -185,6 +185,7 @@ function drawWarnings(warnings) {
   warnings.forEach(({ name, severity, text, remedy }, position) => {
     const line = lines.children[position] ?? lines.appendChild(html('li', {}, html('b'), ' ', html('strong'), ' ', html('span')));
     set(line, { class: severity, 'data-name': name });
-    [SEVERITIES[severity] ?? severity, text, remedy].forEach((part, place) => say(line.children[place], part));
+    [SEVERITIES[severity] ?? severity, text].forEach((part, place) => say(line.children[place], part));
+    advise(line.lastElementChild, remedy);
   });
 }

@@ -1,6 +1,6 @@
 // The cluster's health: a sentence, its cause, what to do, and the main figures.
 
-import { html, say, set } from './svg.js';
+import { advise, html, say, set } from './svg.js';
 import { count, duration, size, tenths } from './words.js';
 
 const NONE = ['–'];
@@ -49,7 +49,7 @@ export class State {
     const { health, teller } = picture;
     say(this.#title, health.title);
     say(this.#cause, health.cause);
-    say(this.#advice, health.advice);
+    advise(this.#advice, health.advice);
     const name = clusterName || 'Heartwood';
     document.title = `${name}: ${health.title.split('.')[0].toLowerCase()}${clusterName ? ' · Heartwood' : ''}`;
     for (const figure of this.#figures) {

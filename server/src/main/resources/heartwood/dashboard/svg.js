@@ -36,5 +36,15 @@ export function say(element, text) {
   }
 }
 
+// A subcommand with its flags, a command, or a setting. Nodes send their advice as plain text.
+const CODE = /\b(heartwood [a-z]+(?: --[a-z-]+(?: \w+(?:\.\w+)*)?)*|INFO [a-z]+|[A-Z]{4,}(?: [A-Z]{3,})+(?: \d+)?|[a-z]+(?:-[a-z]+)+)\b/;
+
+/** Like say, but sets the commands and settings in the text as code. */
+export function advise(element, text) {
+  if (element.textContent !== text) {
+    element.replaceChildren(...text.split(CODE).map((part, place) => place % 2 ? html('code', { class: 'whole' }, part) : part));
+  }
+}
+
 /** The class that gives an element the two colours of a term. */
 export const termClass = term => `t${term % 6}`;

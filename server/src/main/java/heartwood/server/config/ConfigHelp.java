@@ -26,7 +26,7 @@ public final class ConfigHelp {
 
   /** All directives as a Markdown table. */
   public static String markdown() {
-    StringBuilder text = new StringBuilder("| Directive | Value | Default | Change | |\n");
+    StringBuilder text = new StringBuilder("| Directive | Value | Default | Change | Meaning |\n");
     text.append("|---|---|---|---|---|\n");
     for (Directive<?> directive : Directives.all()) {
       text.append("| `").append(directive.name()).append("` | ");

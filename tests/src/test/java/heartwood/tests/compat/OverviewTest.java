@@ -104,6 +104,10 @@ class OverviewTest {
   @Test
   void firstScreenShowsTheNodesAndTheAgeOfTheLastBackup() {
     browser.awaitText("#warnings", "This cluster has had no backup. Run heartwood archive");
+    assertThat(
+            browser.evaluate(
+                "[...document.querySelectorAll('[data-name=NoBackup] code')].map(code => code.textContent)"))
+        .isEqualTo("heartwood archive --to archive,heartwood backup --to monday.backup");
     browser.awaitText("#safeguards", "Last backupnever");
     for (int node = 1; node <= 3; node++) {
       awaitMatch(

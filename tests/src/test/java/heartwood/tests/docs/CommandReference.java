@@ -38,11 +38,27 @@ final class CommandReference {
     return (name(command) + " " + SyntaxText.of(command.arguments())).strip();
   }
 
+  /** Whether heartwood-commands.md has a section for the command. */
+  static boolean hasFullEntry(CommandDescription command) {
+    return isOurs(command)
+        && !command.ownName().equals("help")
+        && !command.summary().startsWith("A container");
+  }
+
+  /** Redis has JSON and search as modules. */
+  static boolean isOurs(CommandDescription command) {
+    return command.isOwn() && !command.name().matches("(json|ft)\\..*");
+  }
+
   private static void appendRow(CommandDescription command, StringBuilder text) {
     String call = syntax(command);
     text.append("| `").append(call.replace("|", "\\|")).append("` | ").append(command.summary());
     if (command.deprecatedSince() != null) {
       text.append(" Deprecated: use ").append(command.replacedBy()).append('.');
+    }
+    if (hasFullEntry(command)) {
+      String anchor = name(command).toLowerCase(Locale.ROOT).replace(' ', '-');
+      text.append(" [Details](heartwood-commands.md#").append(anchor).append(')');
     }
     text.append(" |\n");
   }

@@ -36,13 +36,18 @@ class ReferencePagesTest {
   }
 
   @Test
+  void everyArgumentHasALabelAndAMeaning() {
+    assertThat(SubcommandReference.markdown().lines())
+        .noneMatch(line -> line.matches("\\| `(.*<\\w+>` .*|.*` \\| (Required\\.)? \\|)"));
+  }
+
+  @Test
   void eachCommandOfOurOwnHasAFullEntry() throws IOException {
     String page = "heartwood-commands.md";
     List<CommandDescription> own =
         CommandTable.GROUPS.stream()
-            .filter(group -> !group.matches("json|search")) // Redis has these as modules.
             .flatMap(group -> CommandFile.read(group).stream())
-            .filter(CommandDescription::isOwn)
+            .filter(CommandReference::isOurs)
             .toList();
 
     assertThat(own).isNotEmpty();
@@ -50,7 +55,7 @@ class ReferencePagesTest {
       String name = CommandReference.name(command);
       if (command.ownName().equals("help")) {
         assertThat(DocPages.read(page)).contains("`" + name + "`");
-      } else if (!command.summary().startsWith("A container")) {
+      } else if (CommandReference.hasFullEntry(command)) {
         assertThat(DocPages.section(page, "### " + name))
             .contains("`" + CommandReference.syntax(command) + "`")
             .contains("**Reply:**", "**Errors:**", "**Cost:**", "```");

@@ -3,15 +3,18 @@ package heartwood.tests.docs;
 import static java.util.stream.Collectors.joining;
 
 import heartwood.tools.Main;
+import heartwood.tools.backup.BackupCheck;
+import heartwood.tools.node.ServerCommand;
+import heartwood.tools.node.VerifyCommand;
 import java.lang.reflect.Field;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.ArgSpec;
@@ -37,16 +40,18 @@ final class SubcommandReference {
           "S3");
 
   private final StringBuilder page = new StringBuilder();
-  private final Map<String, Set<String>> rowsByTopic = new TreeMap<>();
+  private final Map<String, Set<String>> rowsByTopic = new LinkedHashMap<>();
 
   private SubcommandReference() {}
 
   static String markdown() {
     SubcommandReference reference = new SubcommandReference();
     reference.addSubcommands(Main.commandLine(List.of()));
+    // The site's search lists the rows of a flag in the page's order, so the shared ones are first.
+    StringBuilder shared = new StringBuilder("\n## Shared options\n");
     reference.rowsByTopic.forEach(
-        (topic, rows) -> reference.page.append("\n### Options for " + topic + "\n" + table(rows)));
-    return reference.page.toString();
+        (topic, rows) -> shared.append("\n### Options for " + topic + "\n" + table(rows)));
+    return shared + "\n## Subcommands\n" + reference.page;
   }
 
   private void addSubcommands(CommandLine parent) {
@@ -61,20 +66,27 @@ final class SubcommandReference {
   private void add(CommandSpec command) {
     Set<String> rows = new LinkedHashSet<>();
     Set<String> links = new LinkedHashSet<>();
-    for (ArgSpec argument : command.args()) {
+    if (command.userObject() instanceof ServerCommand) {
+      links.add("[every directive](configuration.md#directives)");
+    }
+    // verify passes the arguments for a backup on to a parser of their own.
+    boolean isVerify = command.userObject() instanceof VerifyCommand;
+    for (ArgSpec argument :
+        (isVerify ? CommandSpec.forAnnotatedObject(new BackupCheck()) : command).args()) {
       String topic = topicOf(argument);
       if (topic != null) {
         rowsByTopic.computeIfAbsent(topic, unused -> new LinkedHashSet<>()).add(row(argument));
         links.add("[" + topic + "](#options-for-" + topic.toLowerCase(Locale.ROOT) + ")");
       } else if (isShown(argument)) {
-        rows.add(row(argument));
+        rows.add(isVerify ? row(argument).replace("Required. ", "") : row(argument));
       }
     }
     page.append("\n### ").append(command.qualifiedName()).append("\n\n");
     page.append(text(command.usageMessage().description()));
     page.append(links.isEmpty() ? "" : " Further options: " + String.join(", ", links) + ".");
     page.append('\n').append(table(rows));
-    String footer = keepLines(command.usageMessage().footer());
+    String synopsis = keepLines(command.usageMessage().customSynopsis()).replaceAll("(?m)^ +", "");
+    String footer = keepLines(synopsis, String.join("\n", command.usageMessage().footer()).strip());
     page.append(footer.isEmpty() ? "" : "\n```text\n" + footer + "```\n");
   }
 
@@ -104,11 +116,11 @@ final class SubcommandReference {
   }
 
   private static String text(String[] lines) {
-    return String.join(" ", lines).strip().replaceAll("[*<]", "\\\\$0");
+    return String.join(" ", lines).strip().replaceAll("[*<\\\\]", "\\\\$0");
   }
 
   /** A footer has examples and aligned columns, so it keeps its lines. */
-  private static String keepLines(String[] lines) {
+  private static String keepLines(String... lines) {
     return String.join("\n", lines)
         .strip()
         .lines()

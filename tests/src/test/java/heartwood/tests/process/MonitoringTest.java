@@ -85,7 +85,7 @@ class MonitoringTest {
 
   @Test
   void theDocumentationListsEveryMetric() throws IOException {
-    StringBuilder table = new StringBuilder("| metric | |\n|---|---|\n");
+    StringBuilder table = new StringBuilder("| metric | meaning |\n|---|---|\n");
     families.forEach(
         (name, help) -> table.append("| `" + name + "` | " + help.replace("|", "\\|") + " |\n"));
 

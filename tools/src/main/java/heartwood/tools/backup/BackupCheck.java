@@ -49,7 +49,8 @@ public final class BackupCheck implements Callable<Integer> {
   @Option(
       names = "--temp-dir",
       paramLabel = "DIR",
-      description = "Where to restore. It needs space for the data. Default: ${DEFAULT-VALUE}.")
+      description =
+          "Where to restore SOURCE for the check. It needs space for the data. Default: the system's temporary directory.")
   private Path temporaryDirectory = Path.of(System.getProperty("java.io.tmpdir"));
 
   @Mixin private S3Options s3 = new S3Options();

@@ -61,7 +61,10 @@ public final class BenchCommand implements Callable<Integer> {
 
   @Mixin private TargetOptions connect = new TargetOptions();
 
-  @Option(names = "--nodes", paramLabel = "N", description = "Nodes of each new cluster: 3.")
+  @Option(
+      names = "--nodes",
+      paramLabel = "N",
+      description = "Nodes of each new cluster. Default: 3.")
   private int nodes = 3;
 
   @Option(
@@ -98,11 +101,16 @@ public final class BenchCommand implements Callable<Integer> {
       description = "A setting for CONFIG SET on each new Heartwood, as in history-retention=5m.")
   private Map<String, String> config = new LinkedHashMap<>();
 
-  @Option(names = "--loads", split = ",", description = "The workloads. Default: set,get.")
+  @Option(
+      names = "--loads",
+      paramLabel = "LOAD",
+      split = ",",
+      description = "The loads, separated by commas. Default: set,get.")
   private List<String> loads = List.of("set", "get");
 
   @Option(
       names = {"-c", "--clients"},
+      paramLabel = "N",
       split = ",",
       description = "Number of clients; 50x16: each pipelines 16 requests. Default: 50.")
   private List<String> clients = List.of("50");
@@ -111,14 +119,15 @@ public final class BenchCommand implements Callable<Integer> {
       names = {"-d", "--size"},
       paramLabel = "BYTES",
       split = ",",
-      description = "The size of values, or several sizes: 100.")
+      description = "The size of values, or several sizes. Default: 100.")
   private List<Integer> sizes = List.of(100);
 
   @Option(
       names = {"-r", "--keys"},
       paramLabel = "N",
       split = ",",
-      description = "How many different keys, or several numbers: 100000; fewer for large values.")
+      description =
+          "How many different keys, or several numbers. Default: 100000, or fewer for large values.")
   private List<Long> keyCounts = List.of();
 
   @Option(names = "--zipf", description = "Choose keys by a Zipf distribution: a few are hot.")
@@ -128,7 +137,8 @@ public final class BenchCommand implements Callable<Integer> {
       names = "--ttl",
       paramLabel = "TIME",
       converter = DurationText.class,
-      description = "How long a new session lives, in whole seconds: 2s. Warm up for as long.")
+      description =
+          "How long a new session lives, in whole seconds. Warm up for as long. Default: 2s.")
   private Duration ttl = Duration.ofSeconds(2);
 
   @Option(
@@ -141,17 +151,17 @@ public final class BenchCommand implements Callable<Integer> {
       names = "--for",
       paramLabel = "TIME",
       converter = DurationText.class,
-      description = "How long each measurement takes: 3s.")
+      description = "How long each measurement takes. Default: 3s.")
   private Duration duration = Duration.ofSeconds(3);
 
   @Option(
       names = "--warm-up",
       paramLabel = "TIME",
       converter = DurationText.class,
-      description = "Warm-up time before each measurement: 2s.")
+      description = "Warm-up time before each measurement. Default: 2s.")
   private Duration warmUp = Duration.ofSeconds(2);
 
-  @Option(names = "--rounds", paramLabel = "N", description = "Number of rounds: 3.")
+  @Option(names = "--rounds", paramLabel = "N", description = "Number of rounds. Default: 3.")
   private int rounds = 3;
 
   @Option(

@@ -50,7 +50,10 @@ public final class CertsCommand implements Callable<Integer> {
 
   @Spec private @Nullable CommandSpec spec;
 
-  @Option(names = "--out", paramLabel = "DIR", description = "Where the files go.")
+  @Option(
+      names = "--out",
+      paramLabel = "DIR",
+      description = "The directory for the certificates and keys.")
   private @Nullable Path outDirectory;
 
   @Option(
@@ -73,7 +76,8 @@ public final class CertsCommand implements Callable<Integer> {
   @Option(
       names = "--days",
       paramLabel = "N",
-      description = "How long they are valid: 365, or until the CA expires.")
+      description =
+          "How many days the certificates are valid. Default: 365, or until the CA expires.")
   private int days = 365;
 
   @Option(names = "--renew", description = "Renew all certificates in --cluster-dir.")

@@ -32,11 +32,15 @@ import picocli.CommandLine.Spec;
       "",
       "Ports of node N with base port B: B+N for clients that follow redirects,",
       "B+100+N for other clients, B+200+N for peers, B+300+N for the dashboard,",
-      "B+400+N for clients that ask a Redis Sentinel."
+      "B+400+N for clients that ask a Redis Sentinel.",
+      "",
+      "Example: heartwood cluster start --dir cluster",
+      "Example: heartwood cluster kill --dir cluster 2"
     })
 public final class ClusterCommand implements Runnable {
   private static final int DEFAULT_NODES = 3;
   private static final int DEFAULT_BASE_PORT = 7000;
+  private static final String NODE = "The node's number, such as 2 for n2.";
 
   @Spec private @Nullable CommandSpec spec;
 
@@ -163,7 +167,10 @@ public final class ClusterCommand implements Runnable {
     return files;
   }
 
-  @Command(name = "stop", description = "Stops all nodes.", mixinStandardHelpOptions = true)
+  @Command(
+      name = "stop",
+      description = "Stops all nodes. Their data stays for the next heartwood cluster start.",
+      mixinStandardHelpOptions = true)
   int stop(@Mixin Place place) {
     System.out.println(stoppedText(place.cluster().stop()));
     return ExitCode.OK;
@@ -187,8 +194,12 @@ public final class ClusterCommand implements Runnable {
     return StatusCommand.show(place.files(), isJson);
   }
 
-  @Command(name = "kill", description = "Kills a node (kill -9).", mixinStandardHelpOptions = true)
-  int kill(@Mixin Place place, @Parameters(paramLabel = "N") int node) {
+  @Command(
+      name = "kill",
+      description =
+          "Kills a node with SIGKILL, as in a crash. heartwood cluster restart starts it again.",
+      mixinStandardHelpOptions = true)
+  int kill(@Mixin Place place, @Parameters(paramLabel = "N", description = NODE) int node) {
     place.cluster().kill(node);
     return said(node, "was killed");
   }
@@ -197,7 +208,7 @@ public final class ClusterCommand implements Runnable {
       name = "restart",
       description = "Restarts a node, and returns when it has found the leader.",
       mixinStandardHelpOptions = true)
-  int restart(@Mixin Place place, @Parameters(paramLabel = "N") int node) {
+  int restart(@Mixin Place place, @Parameters(paramLabel = "N", description = NODE) int node) {
     place.cluster().restart(node);
     return said(node, "is running again");
   }
@@ -206,13 +217,16 @@ public final class ClusterCommand implements Runnable {
       name = "pause",
       description = "Pauses a node with SIGSTOP. It keeps its memory and its connections.",
       mixinStandardHelpOptions = true)
-  int pause(@Mixin Place place, @Parameters(paramLabel = "N") int node) {
+  int pause(@Mixin Place place, @Parameters(paramLabel = "N", description = NODE) int node) {
     place.cluster().pause(node);
     return said(node, "is paused");
   }
 
-  @Command(name = "resume", description = "Resumes a paused node.", mixinStandardHelpOptions = true)
-  int resume(@Mixin Place place, @Parameters(paramLabel = "N") int node) {
+  @Command(
+      name = "resume",
+      description = "Resumes a node after heartwood cluster pause.",
+      mixinStandardHelpOptions = true)
+  int resume(@Mixin Place place, @Parameters(paramLabel = "N", description = NODE) int node) {
     place.cluster().resume(node);
     return said(node, "was resumed");
   }
@@ -230,7 +244,7 @@ public final class ClusterCommand implements Runnable {
       description =
           "Removes a node from the cluster and stops it. Its files are kept in another directory.",
       mixinStandardHelpOptions = true)
-  int remove(@Mixin Place place, @Parameters(paramLabel = "N") int node) {
+  int remove(@Mixin Place place, @Parameters(paramLabel = "N", description = NODE) int node) {
     place.cluster().remove(node);
     return said(node, "was removed from the cluster and stopped");
   }

@@ -60,7 +60,7 @@ public final class EraseCommand implements Callable<Integer> {
   @Option(names = "--dry-run", description = "Show the preview, and change nothing.")
   private boolean isDryRun;
 
-  @Option(names = "--yes", description = "Do not ask.")
+  @Option(names = "--yes", description = "Do not ask for confirmation.")
   private boolean isConfirmed;
 
   @Option(

@@ -54,7 +54,7 @@ final class RewindRun {
     @Option(names = "--dry-run", description = "Show the preview, and change no key.")
     private boolean isDryRun;
 
-    @Option(names = "--yes", description = "Do not ask.")
+    @Option(names = "--yes", description = "Do not ask for confirmation.")
     private boolean isConfirmed;
 
     @Option(names = "--list", description = "Print every key with its database and result.")

@@ -17,9 +17,27 @@ import picocli.CommandLine.Command;
  */
 @Command(
     name = "redis-server",
-    description = "Runs one node in place of a Redis: with its flags, its files and its data.",
+    description = RedisServerCommand.SUMMARY,
+    footer = RedisServerCommand.HELP,
     customSynopsis = "heartwood redis-server [CONFIG] [--directive value …]…")
 public final class RedisServerCommand extends ServerCommand {
+  static final String SUMMARY =
+      "Runs one node in place of a Redis, with Redis' flags, redis.conf and data.";
+  static final String HELP =
+      """
+
+      The node has Redis' defaults: port 6379 on all addresses, the working directory as dir,
+      and cluster-enabled no. Its first start imports the RDB file or append-only file that
+      Redis would load.
+
+        --skip-unsupported   Import without the data that Heartwood cannot hold, and log what that is.
+
+      Without a password, the node refuses other machines, unless HEARTWOOD_PROTECTED_MODE=no is set.
+      heartwood server --help lists all directives.
+
+      Example: heartwood redis-server redis.conf --appendonly yes
+      """;
+
   private @Nullable RedisCommandLine redis;
 
   public RedisServerCommand(List<String> arguments) {
@@ -39,17 +57,7 @@ public final class RedisServerCommand extends ServerCommand {
 
   @Override
   void printHelp() {
-    System.out.print(
-        """
-        Usage: heartwood redis-server [CONFIG] [--directive value …]…
-        Runs one node in place of a Redis. It takes Redis' flags and redis.conf, and has Redis' defaults:
-        port 6379 on all addresses, the working directory as dir, and cluster-enabled no.
-        Its first start imports the RDB file or append-only file that Redis would load.
-
-          --skip-unsupported   Import without the data that Heartwood cannot hold, and log what that is.
-
-        Without a password, it refuses other machines, unless HEARTWOOD_PROTECTED_MODE=no is set.
-        heartwood server --help lists all directives.
-        """);
+    System.out.println("Usage: heartwood redis-server [CONFIG] [--directive value …]…");
+    System.out.print(SUMMARY + "\n" + HELP);
   }
 }

@@ -33,9 +33,25 @@ import picocli.CommandLine.Parameters;
 /** {@code heartwood server}: runs one node until a signal or a failure ends it. */
 @Command(
     name = "server",
-    description = "Runs one node.",
+    description = ServerCommand.SUMMARY,
+    footer = ServerCommand.HELP,
     customSynopsis = "heartwood server [CONFIG] [--directive value …]…")
 public sealed class ServerCommand implements Callable<Integer> permits RedisServerCommand {
+  static final String SUMMARY =
+      "Runs one node in the foreground, until Ctrl-C or SIGTERM stops it.";
+  static final String HELP =
+      """
+
+      Without arguments, the node listens on 127.0.0.1:6379 and keeps its data in ./data.
+      Without cluster-peers or cluster-members, the node is a cluster of its own.
+
+      CONFIG is a file in the syntax of redis.conf. Each directive is also a variable, such as
+      HEARTWOOD_PORT, and a flag, such as --port. A variable overrides the file, and a flag both.
+
+      Example: heartwood server --port 6380 --dir data
+      Example: heartwood server node.conf
+      """;
+
   private static final Logger logger = LoggerFactory.getLogger(ServerCommand.class);
   private static final long MAX_FAILED_STOP_MILLIS = 30_000;
 
@@ -214,13 +230,7 @@ public sealed class ServerCommand implements Callable<Integer> permits RedisServ
 
   void printHelp() {
     System.out.println("Usage: heartwood server [CONFIG] [--directive value …]…");
-    System.out.println(
-        "Runs one node. Takes a configuration file in the syntax of redis.conf, and flags, which");
-    System.out.println(
-        "override the file. A variable such as HEARTWOOD_PROXY_PORT stands between the two.");
-    System.out.println(
-        "Without cluster-peers or cluster-members the node is a cluster of its own.");
-    System.out.println();
+    System.out.println(SUMMARY + "\n" + HELP);
     System.out.print(ConfigHelp.flags());
   }
 }

@@ -29,8 +29,12 @@ import picocli.CommandLine.Spec;
     },
     footer = {
       "",
-      "Exits with 1 if something is damaged or missing. Like every start of the node, it cleans up"
-          + " temporary files."
+      "For a stopped node, give its CONFIG file, or its data directory with --dir.",
+      "The check then deletes the node's temporary files, as every start does.",
+      "Exits with 1 if something is damaged or missing.",
+      "",
+      "Example: heartwood verify --dir data",
+      "Example: heartwood verify monday.backup"
     })
 public final class VerifyCommand implements Callable<Integer> {
   @Spec private @Nullable CommandSpec spec;
