@@ -19,20 +19,21 @@ entries: list[dict[str, Any]] = []
 def on_page_content(content: str, page: Any, **_: Any) -> str:
     """Collects the page's entries, and gives their rows an anchor."""
     is_reference = page.parent is not None and page.parent.title == "Reference"
-    is_generated = False
+    # Whether the rows are the main list of their kind. All but that of errors are generated.
+    is_main_list = page.file.name == "errors"
     section, section_id = page.title, ""
     taken = set(re.findall(r' id="([^"]*)"', content))
 
     def add(anchor: str, names: list[str], title: str, text: str, is_row: bool) -> None:
-        # Several pages may have a name. Its own heading is best, then its generated row, then the index's order.
-        kind = 3 if not is_reference else 0 if not is_row else 1 if is_generated else 2
+        # Several pages may have a name. Its own heading is best, then its row in a main list, then the index's order.
+        kind = 3 if not is_reference else 0 if not is_row else 1 if is_main_list else 2
         entries.append({"location": f"{page.url}#{anchor}", "names": names, "title": title, "text": text[:200],
                         "isRow": is_row, "isReference": is_reference, "rank": (kind, page.parent.children.index(page) if is_reference else 0)})
 
     def visit(part: re.Match[str]) -> str:
-        nonlocal is_generated, section, section_id
+        nonlocal is_main_list, section, section_id
         if part["mark"]:
-            is_generated = part["mark"] == "generated"
+            is_main_list = part["mark"] == "generated"
         elif part["heading"]:
             section, section_id = plain(part["heading"]), part["id"]
             names = names_in(part["heading"]) or ([section] if is_reference and NAME.fullmatch(section) else [])

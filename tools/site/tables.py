@@ -38,5 +38,5 @@ def mean_letters(cells: list[str]) -> float:
 
 def breakable(cell: str) -> str:
     """Keeps a short name on one line, and lets a long word such as A:B:C or a|b|c wrap."""
-    cell = re.sub(r"<code>(?=[^<]{1,30}</code>)", '<code class="whole">', cell)
+    cell = re.sub(r"<code>(?=[^<]{1,24}</code>)", '<code class="whole">', cell)
     return re.sub(r'<code class="whole">.*?</code>|<[^>]*>|([:|@])(?=\w)', lambda part: part[0] + ("<wbr>" if part[1] else ""), cell)

@@ -22,10 +22,11 @@ function textIndex(docs) {
   });
 }
 
-/** The sections with the query's words. No character is an operator. */
+/** The sections with the query's words. Having several of them counts extra. No character is an operator. */
 function byText(index, docs, query) {
   const words = lunr.tokenizer(query.replaceAll('*', ' ')).map(word => lunr.trimmer(word).toString()).filter(Boolean);
-  return words.length === 0 ? [] : index.query(all => all.term(words)).map(({ ref }) => docs[ref]);
+  const weight = ({ score, matchData }) => score * Object.keys(matchData.metadata).length;
+  return words.length === 0 ? [] : index.query(all => all.term(words)).sort((a, b) => weight(b) - weight(a)).map(({ ref }) => docs[ref]);
 }
 
 /** The entries with these names, in the same case first. The name of a row may go on with arguments. */
