@@ -5,6 +5,7 @@ An entry is a table row or a heading that begins with code. theme/search/worker.
 import html
 import json
 import re
+from operator import itemgetter
 from pathlib import Path
 from typing import Any
 
@@ -73,5 +74,5 @@ def shortened(title: str) -> str:
 def on_post_build(config: Any) -> None:
     path = Path(config["site_dir"]) / "search/search_index.json"
     index = json.loads(path.read_text(encoding="utf-8"))
-    index["entries"] = sorted(entries, key=lambda entry: entry["rank"])
+    index["entries"] = sorted(entries, key=itemgetter("rank"))
     path.write_text(json.dumps(index), encoding="utf-8")
