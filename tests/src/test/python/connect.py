@@ -40,7 +40,7 @@ def connect(rig: Rig) -> None:
                 .replace("./heartwood", " ".join(rig.heartwood)))
 
     rig.callback(lambda: folder.exists() and run(*rig.heartwood, "cluster", "stop", "--dir", folder))
-    setup = relocated("A cluster with TLS and a user") + 'echo "$ADMIN_PASSWORD $APP_PASSWORD"'
+    setup = relocated("Connect with failover, TLS and a user") + 'echo "$ADMIN_PASSWORD $APP_PASSWORD"'
     admin_password, environment["APP_PASSWORD"] = run("sh", "-ec", setup, cwd=ROOT).split()[-2:]
     nodes = [Server(rig, base + 101 + position) for position in range(3)]
     for node in nodes:

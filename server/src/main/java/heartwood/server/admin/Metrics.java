@@ -125,7 +125,7 @@ final class Metrics {
     Problem problem = raft.vitals().problem();
     text.gauge(
         "raft_unfit",
-        "1 if the node limps, or lacks data or its first links, so that it is neither ready nor spare",
+        "1 if the node is slow or stuck, or lacks data or its first links, so that it is neither ready nor spare",
         problem == Problem.NONE ? 0 : 1);
     text.gauge(
         "raft_broken_links",
