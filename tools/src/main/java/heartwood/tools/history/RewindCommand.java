@@ -150,8 +150,9 @@ public final class RewindCommand implements Callable<Integer> {
   private long resolve(RetryingClient cluster, String option, String moment) {
     List<Reply> found = Words.list(require(cluster.call("TIMELINE", "RESOLVE", moment), option));
     long revision = Words.number(found.get(0));
-    String time = Words.text(found.get(2));
-    out().format(Locale.ROOT, "%-7s is revision @%d, written at %s%n", option, revision, time);
+    String when =
+        revision == 0 ? "before the first write" : "written at " + Words.text(found.get(2));
+    out().format(Locale.ROOT, "%-7s is revision @%d, %s%n", option, revision, when);
     out().flush();
     return revision;
   }
