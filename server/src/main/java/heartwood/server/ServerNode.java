@@ -474,7 +474,7 @@ public final class ServerNode implements AutoCloseable {
     password.close();
     observability.admin.close();
     core.stop();
-    if (!hasFailed) {
+    if (!hasFailed && core.threads.apply().hasEndedInOrder()) {
       maybeWriteFinalCheckpoint();
     }
     data.close();

@@ -49,6 +49,10 @@ import org.jspecify.annotations.Nullable;
  * is opened, or refused if it belongs to another node ({@link DataOpening}).
  */
 public final class NodeData {
+  /** The logs that a recovery keeps, and the copies that an interrupted one leaves behind. */
+  private static final String RECOVERY_LOGS =
+      "log-before-recovery(-\\d+)?|log\\.(salvaged|recovered).*";
+
   private final Path directory;
   private final NodeIdentity identity;
   private final LmdbLogStore log;
@@ -297,7 +301,7 @@ public final class NodeData {
     }
     LogCopy.discard(directory.resolve("log"));
     Directories.list(directory).stream()
-        .filter(child -> String.valueOf(child.getFileName()).matches("log-before-recovery(-\\d+)?"))
+        .filter(child -> String.valueOf(child.getFileName()).matches(RECOVERY_LOGS))
         .forEach(Directories::delete);
     Directories.sync(directory);
     return files.discardStatesAside();
@@ -309,7 +313,10 @@ public final class NodeData {
   }
 
   public void close() {
-    MeteredMark.update(directory, files.store());
+    VersionedStore last = files.store();
+    if (last.durable().index() == last.applied().index()) { // Otherwise old entries may replay.
+      MeteredMark.update(directory, last);
+    }
     files.close();
     log.close();
     if (isInDoubt) {

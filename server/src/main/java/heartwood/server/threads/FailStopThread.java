@@ -28,6 +28,11 @@ final class FailStopThread extends SerialThread {
   }
 
   @Override
+  public boolean hasEndedInOrder() {
+    return super.hasEndedInOrder() && !hasFailed;
+  }
+
+  @Override
   void run(Runnable task) {
     if (hasFailed) {
       if (task instanceof Future<?> awaited) {

@@ -135,6 +135,7 @@ public record NodeThreads(
   private static void awaitEnd(ExecutorService executor) {
     if (!Daemons.awaitEnd(executor, STOP_SECONDS)) {
       executor.shutdownNow();
+      Daemons.awaitEnd(executor, STOP_SECONDS); // The caller closes the files that its task uses.
     }
   }
 }

@@ -118,6 +118,11 @@ public class SerialThread extends ThreadPoolExecutor implements StandInExecutor 
     return hasStandIn;
   }
 
+  /** Whether the thread has ended, and no task can have left its data inconsistent. */
+  public boolean hasEndedInOrder() {
+    return isTerminated();
+  }
+
   /** The CPU time of this thread. Where that is unknown, it seems to run all the time. */
   public final long cpuNanos() {
     long id = threadId;

@@ -1,5 +1,7 @@
 package heartwood.server.threads;
 
+import java.util.concurrent.Semaphore;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -41,6 +43,20 @@ class FailStopThreadTest {
     thread.shutdown();
     assertThat(thread.awaitTermination(60, TimeUnit.SECONDS)).isTrue();
     assertThat(done).containsExactly("before");
+    assertThat(thread.hasEndedInOrder()).isFalse();
+  }
+
+  @Test
+  void threadHasNotEndedWhileItsLastTaskRuns() throws Exception {
+    Semaphore finish = new Semaphore(0);
+    thread.execute(finish::acquireUninterruptibly);
+    thread.shutdown();
+    assertThat(thread.hasEndedInOrder()).isFalse();
+
+    finish.release();
+
+    assertThat(thread.awaitTermination(60, TimeUnit.SECONDS)).isTrue();
+    assertThat(thread.hasEndedInOrder()).isTrue();
   }
 
   @Test

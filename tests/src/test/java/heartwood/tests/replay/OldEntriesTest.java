@@ -46,7 +46,7 @@ class OldEntriesTest {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {4, 5})
+  @ValueSource(ints = {4, 5, 6})
   void undosReplayByTheRulesOfTheirRelease(int version) throws Exception {
     Replayer.requireSameResults("undos", version);
   }

@@ -404,6 +404,9 @@ public final class ReplicatedKeyspace implements StateMachine {
   }
 
   private boolean mustWait(long waitedNanos) {
+    if (Thread.currentThread().isInterrupted()) {
+      throw new StorageException("the node stops before it has applied all entries");
+    }
     VersionedStore store = state.store();
     return store.isFull() || store.writeDelayNanos() > waitedNanos;
   }

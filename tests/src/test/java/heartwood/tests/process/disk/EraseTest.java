@@ -53,8 +53,10 @@ class EraseTest {
           .forEach(command -> cluster.call(1, command.toArray(String[]::new)));
       Await.until(
           "the marker expires", BOUND, () -> cluster.integer(1, "HLEN", "person:hexpire") == 1);
-      Path aside = Files.createDirectory(cluster.directory(2).resolve("log-before-recovery"));
-      Files.writeString(aside.resolve("data.mdb"), MARKER);
+      for (String name : List.of("log-before-recovery", "log.salvaged", "log.salvaged-aside.new")) {
+        Path aside = Files.createDirectory(cluster.directory(2).resolve(name));
+        Files.writeString(aside.resolve("data.mdb"), MARKER);
+      }
       Path archive = temp.resolve("archive");
       NODES.forEach(node -> assertThat(filesWithMarker(cluster.directory(node))).isNotEmpty());
 

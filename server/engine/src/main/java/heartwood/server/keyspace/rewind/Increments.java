@@ -142,7 +142,9 @@ final class Increments {
     } else if (countsInSum(past, revision)) {
       hasOwnDamage = true;
       sum = shift(sum, numbers.at(revision - 1), numbers.at(revision));
-      if (isUndo) {
+      // Not isUndo: this second lookup may be charged to the slice, and old entries must end their
+      // slices where their release did.
+      if (past.undos.scopeOf(revision) != null) {
         undos.put(revision, true);
         isMixed |= undos.size() >= MAX_UNDOS;
       }
