@@ -41,7 +41,8 @@ function byName(entries, query) {
   const directive = query.startsWith('HEARTWOOD_') ? query.slice(10).replaceAll('_', '-').toLowerCase() : query.replace(/^--/, '');
   const found = named(entries, [`heartwood ${query}`, query, directive]);
   if (/^[a-z]+$/.test(query)) {
-    return found.filter(({ isReference }) => isReference).slice(0, 1); // It may be an ordinary word.
+    // It may be an ordinary word, so it gets one entry. A command's heading beats a field of that name.
+    return found.filter(({ isReference }) => isReference).sort((a, b) => Number(a.isRow) - Number(b.isRow)).slice(0, 1);
   }
   if (found.length === 0 && /^(heartwood|-\S+|[A-Z.]{2,}) /.test(query)) {
     return byName(entries, query.slice(0, query.lastIndexOf(' '))); // a pasted command or error
