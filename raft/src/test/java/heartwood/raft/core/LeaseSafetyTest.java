@@ -2,6 +2,7 @@ package heartwood.raft.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import heartwood.testsupport.Sizes;
 import java.util.Objects;
 import java.util.TreeMap;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -16,7 +17,7 @@ class LeaseSafetyTest {
   /** The time units in a tick, give or take one. */
   private static final int TICK_UNITS = 10;
 
-  private static final int RUNS = 20;
+  private static final int RUNS = Sizes.of("lease.runs", 5, 20);
   private static final int UNITS = 6_000;
 
   /** The same formula as in {@code LeaderLease.lengthNanos}. */

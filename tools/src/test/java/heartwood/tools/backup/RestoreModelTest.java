@@ -1,5 +1,6 @@
 package heartwood.tools.backup;
 
+import heartwood.testsupport.Sizes;
 import java.nio.file.Path;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
@@ -12,7 +13,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class RestoreModelTest {
   static LongStream seeds() {
     return LongStream.iterate(Long.getLong("restore.firstSeed", 1), seed -> seed + 1)
-        .limit(Long.getLong("restore.seeds", 4));
+        .limit(Sizes.of("restore.seeds", 2, 4));
   }
 
   @ParameterizedTest(name = "seed {0}")
