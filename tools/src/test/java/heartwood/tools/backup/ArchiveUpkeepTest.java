@@ -13,9 +13,11 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /** Files disappear from an archive while its archiver runs. */
 @Tag("slow")
+@Isolated("replaces System.out, which makes picocli drop the writers of other tests")
 class ArchiveUpkeepTest {
   private final List<String> events = new ArrayList<>();
   private final Path directory;
