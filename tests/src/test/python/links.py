@@ -158,6 +158,8 @@ def moved_peers(rig: Rig) -> None:
 
 def require_wait_for_broken_link(restarted: Pod, deaf: Pod, leader: Pod) -> None:
     """A firewall rule drops the connections from one follower to the other."""
+    # A node counts a link that breaks in its first six seconds as one that it never had.
+    leader.rig.until("the first links count", lambda: all(pod.client().info()["uptime_in_seconds"] > 8 for pod in (restarted, deaf)), 0.5)
     deaf.drop(f"ip saddr {restarted.address} tcp dport {PEER_PORT}")
     warning = f"{deaf.name} does not hear {restarted.name}"
     leader.rig.until(warning, lambda: warning in leader.get("/v1/status")[1], 0.5)
