@@ -58,7 +58,7 @@ class ReferencePagesTest {
       } else if (CommandReference.hasFullEntry(command)) {
         assertThat(DocPages.section(page, "### " + name))
             .contains("`" + CommandReference.syntax(command) + "`")
-            .contains("**Reply:**", "```");
+            .contains("**Reply:**", "**Errors:**", "**Cost:**", "```");
       }
     }
   }
