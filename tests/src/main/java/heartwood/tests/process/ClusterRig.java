@@ -379,6 +379,17 @@ public final class ClusterRig implements AutoCloseable {
     return process(node).log();
   }
 
+  /** Waits for text in the log of a running node. A line is written after its event is visible. */
+  public void awaitLog(int node, String text) {
+    Await.until(
+        () -> text + " in\n" + log(node),
+        START,
+        () -> {
+          requireRunning(process(node));
+          return log(node).contains(text);
+        });
+  }
+
   /** Facts that explain a failure: the state of Raft and the last lines of each log. */
   public String describe() {
     return nodes.stream()

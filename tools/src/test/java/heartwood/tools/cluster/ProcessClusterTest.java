@@ -76,9 +76,13 @@ class ProcessClusterTest {
       warm.start();
 
       assertThat(client.call("DBSIZE")).isEqualTo(new Reply.IntegerReply(0));
+      // A node answers clients before this line is in its log.
+      String ready = "ready to accept connections node=n1";
+      Await.until(
+          ready, PATIENCE, () -> NodeProcess.lastLines(single.node(1), 100).contains(ready));
       assertThat(single.node(1).log())
           .content()
-          .containsSubsequence("warm-up has finished", "ready to accept connections node=n1")
+          .containsSubsequence("warm-up has finished", ready)
           .doesNotContain("node=n2", "ERROR");
     } finally {
       warm.stop();

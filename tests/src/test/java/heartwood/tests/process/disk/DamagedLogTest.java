@@ -76,8 +76,7 @@ class DamagedLogTest {
     rig.restart(2);
     rig.restartWith(3, "--leader-wait-ms", "1000");
     rig.awaitAllAnswering();
-    Await.until(
-        "the repair is logged", Duration.ofMinutes(2), () -> rig.log(2).contains("repair started"));
+    rig.awaitLog(2, "repair started");
     assertThat(rig.info(2, "raft")).containsEntry("raft_log_suspect", "1");
     try (RawConnection client = rig.connectProxy(3)) {
       assertThat(client.call("GET", "only-on-two-nodes")).isInstanceOf(Reply.SimpleError.class);

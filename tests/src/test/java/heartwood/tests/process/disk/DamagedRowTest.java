@@ -112,7 +112,8 @@ class DamagedRowTest {
         client.call("SET", "key:7", "other", "NX");
       }
       requireRepair(rig, victim);
-      assertThat(rig.log(victim)).contains("state differs from another", "repair started");
+      rig.awaitLog(victim, "state differs from another");
+      rig.awaitLog(victim, "repair started");
     }
   }
 
@@ -235,7 +236,7 @@ class DamagedRowTest {
 
     rig.restart(victim);
     rig.requireEqualDigests();
-    assertThat(rig.log(victim)).contains("fetching a snapshot damage=\"the row under key ");
+    rig.awaitLog(victim, "fetching a snapshot damage=\"the row under key ");
     assertThat(rig.dataDirectory(victim).resolve("state/DAMAGED")).doesNotExist();
     try (RawConnection client = rig.connect(victim)) {
       client.call("READONLY");

@@ -39,7 +39,7 @@ class TruncatedFileTest {
       rig.restart(victim);
 
       rig.requireEqualDigests();
-      assertThat(rig.log(victim)).contains("the file was cut short");
+      rig.awaitLog(victim, "the file was cut short");
       assertThat(rig.unexpectedExit(victim)).isNull();
     }
   }

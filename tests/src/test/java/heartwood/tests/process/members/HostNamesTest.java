@@ -8,10 +8,8 @@ import heartwood.tests.process.ClusterRig;
 import heartwood.tests.process.RawConnection;
 import heartwood.tests.rig.HostsFile;
 import heartwood.tests.rig.SteadyFlags;
-import heartwood.testsupport.Await;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -23,8 +21,6 @@ import org.junit.jupiter.api.io.TempDir;
 @EnabledOnOs(value = OS.LINUX, disabledReason = "needs a second loopback address")
 @Tag("long")
 class HostNamesTest {
-  private static final Duration BOUND = Duration.ofMinutes(2);
-
   @Test
   void clusterFollowsAnAddressChangeAndSurvivesAResolverFailure(@TempDir Path directory)
       throws Exception {
@@ -52,27 +48,16 @@ class HostNamesTest {
     rig.kill(3);
     hosts.write("127.0.0.1 n1.test n2.test");
     rig.restart(3);
-    awaitLine(
-        rig, 3, "waiting for this node's own name host=n3.test reason=\"it does not resolve\"");
-    awaitLine(rig, 1, "peer name does not resolve host=n3.test");
+    rig.awaitLog(3, "waiting for this node's own name host=n3.test reason=\"it does not resolve\"");
+    rig.awaitLog(1, "peer name does not resolve host=n3.test");
 
     hosts.write("127.0.0.1 n1.test n2.test", "127.0.0.2 n3.test");
 
     rig.awaitAllAnswering();
-    awaitLine(rig, 1, "peer name resolved host=n3.test address=127.0.0.2");
-    awaitLine(rig, 2, "peer name resolved host=n3.test address=127.0.0.2");
+    rig.awaitLog(1, "peer name resolved host=n3.test address=127.0.0.2");
+    rig.awaitLog(2, "peer name resolved host=n3.test address=127.0.0.2");
     requireWrites(rig, 3);
     rig.requireEqualDigests();
-  }
-
-  private static void awaitLine(ClusterRig rig, int node, String text) {
-    Await.until(
-        () -> text + " in\n" + rig.log(node),
-        BOUND,
-        () -> {
-          rig.requireHealthy();
-          return rig.log(node).contains(text);
-        });
   }
 
   private static void requireWrites(ClusterRig rig, int node) throws IOException {
