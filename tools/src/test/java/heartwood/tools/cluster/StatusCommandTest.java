@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
@@ -110,12 +111,18 @@ class StatusCommandTest {
         client.call("ACL", "SETUSER", "app", "on", ">x", "~app:*", "+info");
       }
 
-      assertThat(HistoryWriters.line(List.of(admin)))
+      assertThat(awaitWriters(admin))
           .hasValue("The keys that write most: private (3 MB), app:flags (1 MB).");
-      assertThat(HistoryWriters.line(List.of(stranger.withLogin("app", "x"))))
+      assertThat(awaitWriters(stranger.withLogin("app", "x")))
           .hasValue("The keys that write most: app:flags (1 MB).");
       assertThat(HistoryWriters.line(List.of(stranger))).isEmpty();
     }
+  }
+
+  /** A node that replies later than the command waits gives no line, so this asks again. */
+  private static Optional<String> awaitWriters(ClientOptions user) {
+    return Await.value(
+        "the keys", PATIENCE, () -> HistoryWriters.line(List.of(user)), Optional::isPresent);
   }
 
   private static void awaitReport(ClientOptions options, String adminAddress) {

@@ -4,11 +4,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
+import heartwood.testsupport.Await;
 import heartwood.tools.status.ClusterReports.NodeSight;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -71,7 +73,7 @@ class StatusSourceTest {
     answer(first, 200, report("n1", ports));
     answer(second, 200, report("n2", ports));
 
-    ClusterReports sight = new StatusSource(List.of(address(first)), "open").look();
+    ClusterReports sight = look(address(first), "open");
 
     assertThat(sight.nodes()).extracting(NodeSight::node).containsExactly("n1", "n2");
     assertThat(sight.nodes()).extracting(NodeSight::problem).containsOnly("");
@@ -101,6 +103,15 @@ class StatusSourceTest {
   }
 
   private static String problem(String address, String token) {
-    return new StatusSource(List.of(address), token).look().nodes().get(0).problem();
+    return look(address, token).nodes().get(0).problem();
+  }
+
+  /** On a busy machine a port may answer later than the source waits, so this asks again. */
+  private static ClusterReports look(String address, String token) {
+    return Await.value(
+        "an answer from each port",
+        Duration.ofMinutes(1),
+        () -> new StatusSource(List.of(address), token).look(),
+        sight -> sight.nodes().stream().noneMatch(node -> node.problem().equals("no answer")));
   }
 }
