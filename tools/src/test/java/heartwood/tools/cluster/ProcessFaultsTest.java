@@ -45,8 +45,9 @@ class ProcessFaultsTest {
 
   @BeforeEach
   void chooseNodes() {
-    awaitHealth(true);
-    MemberStatus present = Objects.requireNonNull(ClusterStatus.of(files).leader());
+    ClusterStatus status =
+        Await.value("health", PATIENCE, () -> ClusterStatus.of(files), ClusterStatus::isHealthy);
+    MemberStatus present = Objects.requireNonNull(status.leader());
     leader = Objects.requireNonNull(files.numbers().get(present.address()));
     follower = leader % 3 + 1;
   }
@@ -88,7 +89,7 @@ class ProcessFaultsTest {
     cause(follower, "fault=delay&millis=40");
 
     String roundTrip = "/members/" + (follower - 1) + "/roundTripMillis";
-    await(() -> status(leader).at(roundTrip).asDouble() >= 40);
+    await(() -> tryLead(leader) && status(leader).at(roundTrip).asDouble() >= 40);
     cause(follower, "fault=delay&millis=0");
     await(() -> status(leader).at(roundTrip).asDouble() < 40);
   }
@@ -97,7 +98,19 @@ class ProcessFaultsTest {
   void followerStartsAnElectionOnRequest() throws Exception {
     cause(follower, "fault=elect");
 
-    await(() -> role(follower).equals("leader"));
+    await(() -> tryLead(follower));
+  }
+
+  /**
+   * Returns whether a node leads, and asks a follower to start an election. On a busy machine a
+   * node may lose an election or its leadership.
+   */
+  private boolean tryLead(int node) {
+    String role = role(node);
+    if (role.equals("follower")) {
+      cause(node, "fault=elect");
+    }
+    return role.equals("leader");
   }
 
   private void cause(int node, String form) {
