@@ -95,13 +95,13 @@ class ProcessClusterTest {
     assertThat(call("SET", "key", "one")).isEqualTo(new Reply.SimpleString("OK"));
     int leaving = Objects.requireNonNull(files.numbers().get(leader.address()));
 
-    cluster.remove(leaving);
+    MemberChanges.remove(files, leaving);
     ClusterFiles two = ClusterFiles.open(files.directory());
     assertThat(two.nodes()).extracting(NodeFiles::number).hasSize(2).doesNotContain(leaving);
-    assertThat(new ProcessCluster(two).add()).isEqualTo(4);
+    assertThat(MemberChanges.add(two)).isEqualTo(4);
 
     ClusterFiles three = ClusterFiles.open(files.directory());
-    assertThat(new Membership(three).isVoter(4)).isTrue();
+    Await.until("node 4 is a voter", PATIENCE, () -> new Membership(three).isVoter(4));
     assertThat(new Membership(three).isVoter(leaving)).isFalse();
     assertThat(three.nodes()).extracting(NodeFiles::number).hasSize(3).contains(4);
     Failure failure = failureOf(() -> new ProcessCluster(three).remove(leaving));
@@ -117,8 +117,10 @@ class ProcessClusterTest {
     int late = leaving % 3 + 1;
     cluster.kill(late);
 
-    CompletableFuture<Void> removal = CompletableFuture.runAsync(() -> cluster.remove(leaving));
-    cluster.restart(late);
+    CompletableFuture<Void> removal =
+        CompletableFuture.runAsync(() -> MemberChanges.remove(files, leaving));
+    // Not restart, which keeps reading the files that the removal moves away.
+    NodeProcess.start(files, files.node(late), false);
     removal.join();
 
     ClusterFiles two = ClusterFiles.open(files.directory());

@@ -92,8 +92,8 @@ class RecoverCommandTest {
         .contains("is a revision of another cluster");
     String newIncarnation = incarnation(alone, 2);
 
-    assertThat(new ProcessCluster(alone).add()).isEqualTo(4);
-    assertThat(new ProcessCluster(ClusterFiles.open(directory)).add()).isEqualTo(5);
+    assertThat(MemberChanges.add(alone)).isEqualTo(4);
+    assertThat(MemberChanges.add(ClusterFiles.open(directory))).isEqualTo(5);
     ClusterFiles three = ClusterFiles.open(directory);
     new ProcessCluster(three).kill(2);
     requireAllKeys(three, 5);
@@ -127,8 +127,8 @@ class RecoverCommandTest {
     assertThat(recover(dir, "--node=2", "--yes", "--skip-entry=" + index, "--reset-time"))
         .isEqualTo(ExitCode.OK);
     new ProcessCluster(ClusterFiles.open(directory)).start();
-    new ProcessCluster(ClusterFiles.open(directory)).add();
-    new ProcessCluster(ClusterFiles.open(directory)).add();
+    MemberChanges.add(ClusterFiles.open(directory));
+    MemberChanges.add(ClusterFiles.open(directory));
 
     ClusterFiles three = ClusterFiles.open(directory);
     new ProcessCluster(three).kill(2);
@@ -272,7 +272,7 @@ class RecoverCommandTest {
     long deadline = System.nanoTime() + PATIENCE.toNanos();
     Reply reply = callOnce(cluster, node, words);
     while (reply instanceof Reply.SimpleError error
-        && error.message().matches("(CLUSTERDOWN|UNCERTAIN) .*")
+        && error.message().matches("(CLUSTERDOWN|UNCERTAIN|UNBLOCKED) .*")
         && System.nanoTime() < deadline) {
       reply = callOnce(cluster, node, words);
     }
