@@ -33,6 +33,7 @@ final class FlakyProxy implements AutoCloseable {
   private long bytesSinceCut;
   private Duration nextOutage = Duration.ZERO;
   private long outageEndNanos = System.nanoTime();
+  private boolean isRefusalDue;
 
   FlakyProxy(int targetPort) throws IOException {
     this.targetPort = targetPort;
@@ -43,7 +44,7 @@ final class FlakyProxy implements AutoCloseable {
     return "http://127.0.0.1:" + listener.getLocalPort();
   }
 
-  /** The next cut begins an outage. */
+  /** The next cut begins an outage. It lasts at least until it has refused one connection. */
   synchronized void planOutage(Duration length) {
     nextOutage = length;
     cutCount.set(0);
@@ -59,7 +60,7 @@ final class FlakyProxy implements AutoCloseable {
 
   private Void serve(Socket client) throws IOException {
     try (client) {
-      if (isDown()) {
+      if (refusesConnection()) {
         refusalCount.incrementAndGet();
         client.getInputStream().read();
         client.getOutputStream().write(UNAVAILABLE.getBytes(ISO_8859_1));
@@ -92,8 +93,14 @@ final class FlakyProxy implements AutoCloseable {
     }
   }
 
+  private synchronized boolean refusesConnection() {
+    boolean refuses = isDown();
+    isRefusalDue = false;
+    return refuses;
+  }
+
   private synchronized boolean isDown() {
-    return System.nanoTime() - outageEndNanos < 0;
+    return isRefusalDue || System.nanoTime() - outageEndNanos < 0;
   }
 
   private synchronized boolean cutsAfter(int byteCount) {
@@ -104,6 +111,7 @@ final class FlakyProxy implements AutoCloseable {
     bytesSinceCut = 0;
     cutCount.incrementAndGet();
     outageEndNanos = System.nanoTime() + nextOutage.toNanos();
+    isRefusalDue |= !nextOutage.isZero();
     nextOutage = Duration.ZERO;
     return true;
   }
