@@ -23,12 +23,6 @@ final class Membership {
     this.files = files;
   }
 
-  void requireLeader() {
-    if (ClusterStatus.of(files).requireLogin().leader() == null) {
-      throw Failure.unhealthy("there is no leader, so the members cannot be changed now.");
-    }
-  }
-
   /** The error of the last attempt. */
   String lastError() {
     return lastError;

@@ -172,8 +172,7 @@ final class ProcessCluster {
   /** Adds a node. Returns its number once it is a voter. */
   int add() {
     ToolRights.ADD.require(files.clients());
-    Membership before = new Membership(files);
-    before.requireLeader();
+    requireLeader();
     NodeFiles node = files.createJoining();
     ClusterFiles grown = files.reopened();
     NodeProcess.start(grown, node, false);
@@ -200,14 +199,29 @@ final class ProcessCluster {
   void remove(int number) {
     ToolRights.REMOVE.require(files.clients());
     NodeFiles node = files.node(number);
-    Membership membership = new Membership(files);
-    membership.requireLeader();
+    requireLeader();
+ Membership membership = new Membership(files);
     await(
         List.of(),
         () -> "node " + number + " could not be removed yet: " + membership.lastError(),
         () -> membership.tryChange(number, false, "RAFT", "REMOVE", String.valueOf(number)));
     NodeProcess.of(node).ifPresent(process -> stop(node, process));
     files.retire(node);
+  }
+
+  /** Waits for an election to end. Fails at once if the whole cluster is stopped. */
+  private void requireLeader() {
+    String complaint = "there is no leader, so the members cannot be changed";
+    await(
+        List.of(),
+        () -> complaint,
+        () -> {
+          boolean hasLeader = ClusterStatus.of(files).requireLogin().leader() != null;
+          if (!hasLeader && files.nodes().stream().allMatch(node -> NodeProcess.of(node).isEmpty())) {
+            throw Failure.unhealthy(complaint + " now.");
+          }
+          return hasLeader;
+        });
   }
 
   private MemberStatus awaitLeader(List<NodeFiles> started) {

@@ -95,10 +95,10 @@ class ProcessClusterTest {
     assertThat(call("SET", "key", "one")).isEqualTo(new Reply.SimpleString("OK"));
     int leaving = Objects.requireNonNull(files.numbers().get(leader.address()));
 
-    MemberChanges.remove(files, leaving);
+    cluster.remove(leaving);
     ClusterFiles two = ClusterFiles.open(files.directory());
     assertThat(two.nodes()).extracting(NodeFiles::number).hasSize(2).doesNotContain(leaving);
-    assertThat(MemberChanges.add(two)).isEqualTo(4);
+    assertThat(new ProcessCluster(two).add()).isEqualTo(4);
 
     ClusterFiles three = ClusterFiles.open(files.directory());
     Await.until("node 4 is a voter", PATIENCE, () -> new Membership(three).isVoter(4));
@@ -107,6 +107,18 @@ class ProcessClusterTest {
     Failure failure = failureOf(() -> new ProcessCluster(three).remove(leaving));
     assertThat(failure).hasMessageContaining("there is no node " + leaving);
     assertThat(new ProcessCluster(three).stop()).isEqualTo(3);
+  }
+
+  @Test
+  void addWaitsForAnElectionButNotForAStoppedCluster() {
+    cluster.start();
+    cluster.stop();
+    assertThat(failureOf(cluster::add))
+        .hasMessage("there is no leader, so the members cannot be changed now.");
+
+    files.nodes().forEach(node -> NodeProcess.start(files, node, false));
+
+    assertThat(cluster.add()).isEqualTo(4);
   }
 
   /** There is a majority without the leader as soon as the third node is back. */
@@ -118,7 +130,7 @@ class ProcessClusterTest {
     cluster.kill(late);
 
     CompletableFuture<Void> removal =
-        CompletableFuture.runAsync(() -> MemberChanges.remove(files, leaving));
+        CompletableFuture.runAsync(() -> cluster.remove(leaving));
     // Not restart, which keeps reading the files that the removal moves away.
     NodeProcess.start(files, files.node(late), false);
     removal.join();

@@ -92,8 +92,8 @@ class RecoverCommandTest {
         .contains("is a revision of another cluster");
     String newIncarnation = incarnation(alone, 2);
 
-    assertThat(MemberChanges.add(alone)).isEqualTo(4);
-    assertThat(MemberChanges.add(ClusterFiles.open(directory))).isEqualTo(5);
+    assertThat(new ProcessCluster(alone).add()).isEqualTo(4);
+    assertThat(new ProcessCluster(ClusterFiles.open(directory)).add()).isEqualTo(5);
     ClusterFiles three = ClusterFiles.open(directory);
     new ProcessCluster(three).kill(2);
     requireAllKeys(three, 5);
@@ -127,8 +127,8 @@ class RecoverCommandTest {
     assertThat(recover(dir, "--node=2", "--yes", "--skip-entry=" + index, "--reset-time"))
         .isEqualTo(ExitCode.OK);
     new ProcessCluster(ClusterFiles.open(directory)).start();
-    MemberChanges.add(ClusterFiles.open(directory));
-    MemberChanges.add(ClusterFiles.open(directory));
+    new ProcessCluster(ClusterFiles.open(directory)).add();
+    new ProcessCluster(ClusterFiles.open(directory)).add();
 
     ClusterFiles three = ClusterFiles.open(directory);
     new ProcessCluster(three).kill(2);
