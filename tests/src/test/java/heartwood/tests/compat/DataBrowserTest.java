@@ -843,6 +843,9 @@ class DataBrowserTest {
     browser.awaitText("#edit-error", "above 0");
     save("9000");
     browser.awaitText("#sides", "TTL 2");
+    // The redraw after the refused TTL may show the new one, but still with the old revision.
+    String shown = "Number(document.querySelector('#first-revision').textContent.slice(1))";
+    browser.await(shown + " >= " + lastRevisionOf("k"));
 
     page.click("#delete-key");
     page.click("#edit-remove");
