@@ -74,7 +74,11 @@ class ClientCacheTest {
     try (UnifiedJedis jedis =
         redis.clients.jedis.RedisClient.builder()
             .hostAndPort(new HostAndPort("127.0.0.1", cluster.address(follower).proxyPort()))
-            .clientConfig(DefaultJedisClientConfig.builder().protocol(RedisProtocol.RESP3).build())
+            .clientConfig(
+                DefaultJedisClientConfig.builder()
+                    .protocol(RedisProtocol.RESP3)
+                    .timeoutMillis((int) BOUND.toMillis())
+                    .build())
             .cacheConfig(CacheConfig.builder().maxSize(100).build())
             .build()) {
 

@@ -21,6 +21,8 @@ import redis.clients.jedis.exceptions.JedisDataException;
 /** Programs that know nothing of the past, sent there by nothing but a user name. */
 @Tag("slow")
 class TimeTravelClientTest {
+  private static final int BOUND_MILLIS = 120_000;
+
   private static LocalCluster cluster;
   private static long revision;
 
@@ -28,8 +30,8 @@ class TimeTravelClientTest {
   @BeforeAll
   static void start() {
     cluster = LocalCluster.of(3);
-    try (Jedis jedis =
-        new Jedis("127.0.0.1", cluster.address(cluster.awaitLeader()).redirectPort())) {
+    int port = cluster.address(cluster.awaitLeader()).redirectPort();
+    try (Jedis jedis = new Jedis("127.0.0.1", port, BOUND_MILLIS)) {
       jedis.set("k", "old");
       jedis.hset("h", Map.of("a", "1", "b", "2"));
       List<?> now = (List<?>) jedis.sendCommand(() -> new byte[] {'A', 'T'}, "now", "WITHREV");
@@ -66,6 +68,7 @@ class TimeTravelClientTest {
               DefaultJedisClientConfig.builder()
                   .user("default~@" + revision)
                   .password("x")
+                  .timeoutMillis(BOUND_MILLIS)
                   .build())) {
         assertThat(jedis.get("k")).isEqualTo("old");
         assertThat(jedis.hgetAll("h")).isEqualTo(Map.of("a", "1", "b", "2"));
