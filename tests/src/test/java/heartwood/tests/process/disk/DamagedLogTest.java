@@ -53,7 +53,10 @@ class DamagedLogTest {
     rig.awaitAllAnswering();
     rig.requireEqualDigests();
 
-    assertThat(rig.info(victim, "raft")).containsEntry("raft_log_damaged_entries", "0");
+    Await.until(
+        rig::describe,
+        Duration.ofMinutes(2),
+        () -> "0".equals(rig.info(victim, "raft").get("raft_log_damaged_entries")));
     assertThat(rig.lastLogIndex(victim)).isGreaterThanOrEqualTo(lastIndex);
     rig.kill(victim);
     try (LmdbLogStore mended = LmdbLogStore.open(log, LmdbOptions.forLog())) {

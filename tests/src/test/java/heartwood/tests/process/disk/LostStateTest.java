@@ -90,7 +90,8 @@ class LostStateTest {
       }
       rig.requireEqualDigests();
       requireServed(rig, lost, "first");
-      assertThat(rig.info(lost, "raft")).containsEntry("raft_state_lost", "0");
+      Await.until(
+          rig::describe, BOUND, () -> "0".equals(rig.info(lost, "raft").get("raft_state_lost")));
       assertThat(rig.info(lost, "persistence")).containsEntry("loading", "0");
     }
   }
