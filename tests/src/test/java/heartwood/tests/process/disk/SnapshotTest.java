@@ -80,6 +80,7 @@ class SnapshotTest {
     outgrowLog(follower, LARGE_STATE);
     try (WriterCrew crew = WriterCrew.start(rig, ledger, WRITERS, 2)) {
       rig.restart(follower);
+      rig.awaitLog(follower, "pulling snapshot"); // The kill would lose a queued line.
       Await.until("a piece of a snapshot", BOUND, () -> incomingBytes(follower) > 0);
       rig.kill(follower);
       assertThat(incomingBytes(follower))
