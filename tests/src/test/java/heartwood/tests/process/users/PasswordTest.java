@@ -46,9 +46,12 @@ class PasswordTest {
   void offlineNodeIsReportedAndGetsThePasswordWhenItReturns() throws IOException {
     cluster.stop(3);
     try (RawConnection operator = cluster.connect(1)) {
-      String error = RawConnection.errorOf(operator.call("CONFIG", "SET", "requirepass", "secret"));
-
-      assertThat(error).contains("not confirmed by n3:");
+      // On a busy machine, the error may also name a running node that confirms too late.
+      Await.value(
+          "an error that names only n3",
+          BOUND,
+          () -> String.valueOf(RawConnection.errorOf(setPassword(operator))),
+          error -> error.contains("not confirmed by n3:"));
     }
     requirePassword(2, "secret");
 
@@ -60,16 +63,15 @@ class PasswordTest {
 
   /** A busy machine may need a second attempt: nodes are given two seconds to confirm. */
   private static void awaitConfirmation(RawConnection operator) {
-    Await.until(
-        "all nodes confirm the password",
-        BOUND,
-        () -> {
-          try {
-            return operator.call("CONFIG", "SET", "requirepass", "secret").equals(OK);
-          } catch (IOException e) {
-            throw new UncheckedIOException(e);
-          }
-        });
+    Await.until("all nodes confirm the password", BOUND, () -> setPassword(operator).equals(OK));
+  }
+
+  private static Reply setPassword(RawConnection operator) {
+    try {
+      return operator.call("CONFIG", "SET", "requirepass", "secret");
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   private void requirePassword(int node, String password) throws IOException {
