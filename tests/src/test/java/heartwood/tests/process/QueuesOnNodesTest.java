@@ -8,6 +8,7 @@ import heartwood.tests.rig.Replied;
 import heartwood.tests.rig.RunningCluster;
 import heartwood.testsupport.Await;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -104,7 +105,7 @@ class QueuesOnNodesTest {
       reader.flush();
       awaitBlocked(rig, first, 2);
 
-      boss.call("RAFT", "TRANSFER", "n" + second);
+      transfer(rig, boss, second);
       awaitBlocked(rig, second, 2);
       rig.kill(second);
       awaitBlocked(rig, rig.awaitLeader(), 2);
@@ -115,6 +116,21 @@ class QueuesOnNodesTest {
       assertThat(Replied.number(worker.receive())).isEqualTo(1);
       assertThat(Replied.elements(reader.receive())).hasSize(1);
     }
+  }
+
+  /** Asks again, because a leader abandons a transfer to a node that is slow or not connected. */
+  private static void transfer(ClusterRig rig, RawConnection client, int node) {
+    Await.until(
+        "n" + node + " leads",
+        BOUND,
+        () -> {
+          try {
+            client.call("RAFT", "TRANSFER", "n" + node);
+          } catch (IOException e) {
+            throw new UncheckedIOException(e);
+          }
+          return rig.leader() == node;
+        });
   }
 
   private static void awaitBlocked(ClusterRig rig, int node, int count) {
