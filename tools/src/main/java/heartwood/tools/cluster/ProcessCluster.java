@@ -200,7 +200,7 @@ final class ProcessCluster {
     ToolRights.REMOVE.require(files.clients());
     NodeFiles node = files.node(number);
     requireLeader();
- Membership membership = new Membership(files);
+    Membership membership = new Membership(files);
     await(
         List.of(),
         () -> "node " + number + " could not be removed yet: " + membership.lastError(),
@@ -217,7 +217,8 @@ final class ProcessCluster {
         () -> complaint,
         () -> {
           boolean hasLeader = ClusterStatus.of(files).requireLogin().leader() != null;
-          if (!hasLeader && files.nodes().stream().allMatch(node -> NodeProcess.of(node).isEmpty())) {
+          if (!hasLeader
+              && files.nodes().stream().allMatch(node -> NodeProcess.of(node).isEmpty())) {
             throw Failure.unhealthy(complaint + " now.");
           }
           return hasLeader;

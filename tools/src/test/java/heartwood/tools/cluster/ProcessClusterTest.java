@@ -129,8 +129,7 @@ class ProcessClusterTest {
     int late = leaving % 3 + 1;
     cluster.kill(late);
 
-    CompletableFuture<Void> removal =
-        CompletableFuture.runAsync(() -> cluster.remove(leaving));
+    CompletableFuture<Void> removal = CompletableFuture.runAsync(() -> cluster.remove(leaving));
     // Not restart, which keeps reading the files that the removal moves away.
     NodeProcess.start(files, files.node(late), false);
     removal.join();
