@@ -255,7 +255,7 @@ public final class Incident {
           default ->
               random.nextInt(4) == 0
                   ? pick(
-                      on("member", pick("JSON.ARRAPPEND K $.l 1", "JSON.ARRPOP K $.l"), "$.l"),
+                      on("member", pick("JSON.ARRAPPEND K $.l 1", "JSON.ARRPOP K $.l"), "$.l", "$"),
                       whole(pick("JSON.DEL K $.o", "JSON.SET K $.o {}")))
                   : on(
                       "member",

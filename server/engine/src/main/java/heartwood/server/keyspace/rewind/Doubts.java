@@ -103,6 +103,11 @@ final class Doubts {
     isFound |= !isReplaced && isRead;
   }
 
+  /** Notes that a trace of units may miss some of the older writes. */
+  void onUnreadWrites() {
+    isFound |= !isReplaced;
+  }
+
   /** Takes a write that is newer than all that it has seen. */
   void onLaterWrite(WriteMark mark) {
     isFound |= mark.readsKey();

@@ -86,6 +86,11 @@ public enum UndoRules {
     return compareTo(VERSION_6) >= 0;
   }
 
+  /** Whether a trace knows each time that a key got a value back, and not only the last. */
+  boolean seesReturningValues() {
+    return this == VERSION_7;
+  }
+
   /** Whether it considers earlier undos that did not write a unit, and expiries of emptied keys. */
   boolean checksSequences() {
     return this == VERSION_7;

@@ -13,6 +13,9 @@ import heartwood.server.keyspace.limit.Slice;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Objects;
+import java.util.TreeSet;
 import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
@@ -47,6 +50,9 @@ final class UndoneKey {
 
   /** The last revision that wrote all units, or 0. */
   long lastReplacement;
+
+  /** Earlier such revisions that gave the key an object with rows, which it may have had before. */
+  final NavigableSet<Long> earlierReplacements = new TreeSet<>();
 
   /** Whether what the damage has moved into the key must stay. */
   boolean keepsMoves;
@@ -84,6 +90,13 @@ final class UndoneKey {
   /** The writes up to this revision need not be read. Without an author, values say enough. */
   long floor() {
     return scope.hasAuthor() ? start : scope.untilRevision();
+  }
+
+  /** The last known replacement up to a revision, or 0. */
+  long replacementUpTo(long revision) {
+    return lastReplacement <= revision
+        ? lastReplacement
+        : Objects.requireNonNullElse(earlierReplacements.floor(revision), 0L);
   }
 
   /** Whether a revision after the {@link #floor} is part of the damage. */

@@ -172,7 +172,7 @@ final class UnitTrace {
     if (hasRows(newer)
         && hasRows(older)
         && isSameObject
-        && written != past.lastReplacement
+        && written != past.replacementUpTo(written)
         && !isForeign(newer, type)) {
       long first = firstOfStretch(past, newer.objectId(), written - 1);
       if (takeRows(past, type, newer.objectId(), first, written, slice)) {
@@ -233,14 +233,14 @@ final class UnitTrace {
     return event.type() != null && event.type() != type;
   }
 
-  private static boolean hasRows(HistoryEvent event) {
+  static boolean hasRows(HistoryEvent event) {
     return event.objectId() != KeyEntry.NO_OBJECT && event.packed() == null;
   }
 
   /** The first revision, not below the floor, since which the key has an object with rows. */
   private long firstOfStretch(UndoneKey past, long objectId, long inside) {
     // RENAME can take an object away and bring it back.
-    long low = past.lastReplacement <= inside ? Math.max(floor, past.lastReplacement) : floor;
+    long low = Math.max(floor, past.replacementUpTo(inside));
     long high = inside;
     for (long tried = low; low < high; tried = low + (high - low) / 2) {
       KeyEntry entry = past.at(tried, 0).entry();

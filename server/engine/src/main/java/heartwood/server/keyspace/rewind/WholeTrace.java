@@ -24,6 +24,9 @@ final class WholeTrace {
   /** Of a key that is one unit, so many writes after the damage are searched for its old value. */
   private static final int MAX_LATER_EVENTS = 1000;
 
+  /** Each slice stores the key's earlier replacements. With more, the key is in doubt. */
+  private static final int MAX_REPLACEMENTS = 64;
+
   private static final long FOUND = -1;
 
   /** The last revision that it reads. */
@@ -98,6 +101,9 @@ final class WholeTrace {
     }
     doubts = rules.storesFindings() ? new Doubts(in) : new Doubts();
     expirations = rules.storesFindings() ? new Expirations(in) : new Expirations();
+    for (int count = rules.seesReturningValues() ? in.get() : 0; count > 0; count--) {
+      past.earlierReplacements.add(in.getLong());
+    }
     moves = known != null && checksMoves() ? new MoveCheck(past, known, in) : null;
   }
 
@@ -117,6 +123,10 @@ final class WholeTrace {
               .flag(past.keepsMoves)
               .number(past.revivedUntilMillis));
       expirations.encode(out);
+    }
+    if (rules.seesReturningValues()) {
+      out.flags(past.earlierReplacements.size());
+      past.earlierReplacements.forEach(out::number);
     }
     if (moves != null) {
       moves.encode(out);
@@ -156,6 +166,9 @@ final class WholeTrace {
     }
     if (key.isWrittenLater() && !past.scope.hasAuthor()) {
       doubts.onDamage(past, key.before(), past.scope.untilRevision());
+      if (rules.checksSequences() && key.after() > past.scope.untilRevision()) {
+        doubts.onDamage(past, key.before(), key.after()); // A partial undo brought it back.
+      }
     }
     if (moves != null && !moves.advance(slice)) {
       return false;
@@ -256,6 +269,16 @@ final class WholeTrace {
     long written = newer.revision();
     if (isWrite && written > past.lastReplacement && past.writes.writesAll(newer, older)) {
       past.lastReplacement = written;
+    } else if (isWrite
+        && rules.seesReturningValues()
+        && UnitTrace.hasRows(newer)
+        && past.replacementUpTo(written) != written
+        && past.writes.writesAll(newer, older)) {
+      if (past.earlierReplacements.size() < MAX_REPLACEMENTS) {
+        past.earlierReplacements.add(written);
+      } else {
+        doubts.onUnreadWrites();
+      }
     }
     boolean isDamage = isWrite && past.isByAuthor(written);
     if (isDamage && rules.knowsEarlierUndos() && !past.isIn(past.scope, written)) {

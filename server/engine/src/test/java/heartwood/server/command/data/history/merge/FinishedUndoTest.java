@@ -86,6 +86,17 @@ class FinishedUndoTest {
     assertThat(undo(early, until, BAD)).isEqualTo(Map.of("k", "doubt"));
   }
 
+  @Test
+  void aStreamThatOnlyANarrowUndoBroughtBackIsInDoubt() {
+    long early = server.write("good", "SET other 1");
+    long late = server.write("bad", "XADD k 1-1 f 1");
+    long until = server.write("bad", "DEL k");
+    undo(late, until, "ONCONFLICT MERGE");
+    server.write("good", "EXPIRE k 900");
+
+    assertThat(undo(early, until, "ONCONFLICT MERGE")).containsKey("k");
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"RPUSH k #", "HSET k # 1", "INCRBY k #"})
   void aWidenedUndoSeesWhatTheNarrowOneBroughtBack(String write) {
