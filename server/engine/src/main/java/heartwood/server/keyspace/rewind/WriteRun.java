@@ -150,7 +150,11 @@ final class WriteRun {
       replacedAt = revision;
     }
     if (past.rules.findsCauses() && !hasOtherUndo) {
-      isUndone |= relation == Relation.COMPLETE && !amends.test(revision);
+      // An undo may have been taken back without a write to this unit.
+      isUndone |=
+          relation == Relation.COMPLETE
+              && !amends.test(revision)
+              && !(past.rules.checksSequences() && past.undos.haveTaken(revision));
       isOverwritten =
           isOverwritten
               || replacedAt == revision

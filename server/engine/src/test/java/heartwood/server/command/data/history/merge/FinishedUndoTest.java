@@ -87,6 +87,19 @@ class FinishedUndoTest {
   }
 
   @Test
+  void undosThatWereTakenBackWithoutAWriteSettleNothing() {
+    long early = server.write("good", "SET other 1");
+    long late = server.write("bad", "HSET k a 2");
+    long until = server.write("bad", "PEXPIRE k 10");
+    server.data.stampMillis += 100;
+    undo(late, until, "ONCONFLICT MERGE");
+    undo(early, until, "ONCONFLICT MERGE");
+    undo(until, server.data.revision, "ONLYREWOUND ONCONFLICT MERGE");
+
+    assertThat(undo(late, until, "ONCONFLICT MERGE")).containsKey("k");
+  }
+
+  @Test
   void aStreamThatOnlyANarrowUndoBroughtBackIsInDoubt() {
     long early = server.write("good", "SET other 1");
     long late = server.write("bad", "XADD k 1-1 f 1");
