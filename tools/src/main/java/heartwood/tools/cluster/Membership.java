@@ -60,11 +60,6 @@ final class Membership {
     return true;
   }
 
-  /** Whether a node is a voter. */
-  boolean isVoter(int number) {
-    return isVoter(number, members());
-  }
-
   /**
    * Whether a node is a voter, and a majority knows it. Only then may another node die: otherwise
    * the others could still need the votes of the previous voters.
@@ -84,7 +79,7 @@ final class Membership {
   }
 
   /** Empty if the leader does not answer. */
-  private List<Member> members() {
+  List<Member> members() {
     return call("RAFT", "MEMBERS") instanceof Reply.Array reply ? Member.allOf(reply) : List.of();
   }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.resp.Reply;
 import heartwood.testsupport.Await;
+import heartwood.tools.client.Member;
 import heartwood.tools.client.RedisClient;
 import heartwood.tools.console.Failure;
 import java.io.IOException;
@@ -11,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
@@ -101,8 +103,7 @@ class ProcessClusterTest {
     assertThat(new ProcessCluster(two).add()).isEqualTo(4);
 
     ClusterFiles three = ClusterFiles.open(files.directory());
-    Await.until("node 4 is a voter", PATIENCE, () -> new Membership(three).isVoter(4));
-    assertThat(new Membership(three).isVoter(leaving)).isFalse();
+    assertThat(votersOf(three)).hasSize(3).contains("n4").doesNotContain("n" + leaving);
     assertThat(three.nodes()).extracting(NodeFiles::number).hasSize(3).contains(4);
     Failure failure = failureOf(() -> new ProcessCluster(three).remove(leaving));
     assertThat(failure).hasMessageContaining("there is no node " + leaving);
@@ -135,7 +136,7 @@ class ProcessClusterTest {
     removal.join();
 
     ClusterFiles two = ClusterFiles.open(files.directory());
-    assertThat(new Membership(two).isVoter(leaving)).isFalse();
+    assertThat(votersOf(two)).doesNotContain("n" + leaving);
     assertThat(new ProcessCluster(two).stop()).isEqualTo(2);
   }
 
@@ -156,6 +157,15 @@ class ProcessClusterTest {
   private void awaitHealth() {
     Await.until(
         () -> ClusterStatus.of(files).table(), PATIENCE, () -> ClusterStatus.of(files).isHealthy());
+  }
+
+  /** The voters in the leader's first answer. */
+  static List<String> votersOf(ClusterFiles files) {
+    Membership membership = new Membership(files);
+    return Await.value("the members", PATIENCE, membership::members, all -> !all.isEmpty()).stream()
+        .filter(Member::isVoter)
+        .map(Member::node)
+        .toList();
   }
 
   private static Failure failureOf(Runnable action) {

@@ -98,7 +98,7 @@ class RecoverCommandTest {
     new ProcessCluster(three).kill(2);
     requireAllKeys(three, 5);
     assertThat(incarnation(three, 5)).isEqualTo(newIncarnation);
-    assertThat(new Membership(three).isVoter(1)).isFalse();
+    assertThat(ProcessClusterTest.votersOf(three)).doesNotContain("n1");
     new ProcessCluster(three).stop();
   }
 

@@ -56,6 +56,7 @@ class HostNamesTest {
     rig.awaitAllAnswering();
     rig.awaitLog(1, "peer name resolved host=n3.test address=127.0.0.2");
     rig.awaitLog(2, "peer name resolved host=n3.test address=127.0.0.2");
+    rig.requireHealthy();
     requireWrites(rig, 3);
     rig.requireEqualDigests();
   }
