@@ -34,7 +34,7 @@ final class MessageInbox {
     FULL
   }
 
-  private record Waiting(Place place, Message message) {}
+  private record Waiting(Place place, Message message, long number) {}
 
   MessageInbox(SubscriberRegistry registry) {
     this.registry = registry;
@@ -58,7 +58,7 @@ final class MessageInbox {
     }
     last = place;
     waitingBytes.addAndGet(message.bytes());
-    waiting.add(new Waiting(place, message));
+    waiting.add(new Waiting(place, message, registry.nextMessageNumber()));
     return Receipt.QUEUED;
   }
 
@@ -70,9 +70,9 @@ final class MessageInbox {
 
   void deliver() {
     while (!waiting.isEmpty() && waiting.element().place().revision() <= reachedRevision) {
-      Message next = waiting.remove().message();
-      waitingBytes.addAndGet(-next.bytes());
-      registry.deliver(next);
+      Waiting next = waiting.remove();
+      waitingBytes.addAndGet(-next.message().bytes());
+      registry.deliver(next.message(), next.number());
     }
   }
 }

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -44,7 +45,9 @@ public final class SubscriberRegistry implements Subscribers {
 
   /** The subscribers of one name. Invariant: not empty while it is in the map. */
   private static final class Audience {
-    final Set<Subscriptions> clients = ConcurrentHashMap.newKeySet();
+    /** Each client, with the number of the last message that was queued before it subscribed. */
+    final Map<Subscriptions, Long> clients = new ConcurrentHashMap<>();
+
     final @Nullable GlobPattern pattern;
 
     Audience(ChannelKind kind, byte[] name) {
@@ -58,6 +61,7 @@ public final class SubscriberRegistry implements Subscribers {
   /** The approximate memory of all subscriptions. */
   private final KeptMemory memory;
 
+  private final AtomicLong lastMessageNumber = new AtomicLong();
   private volatile BiConsumer<ChannelKind, ByteBuffer> onChange = (kind, name) -> {};
 
   public SubscriberRegistry() {
@@ -115,7 +119,7 @@ public final class SubscriberRegistry implements Subscribers {
               key,
               (same, present) -> {
                 Audience audience = present == null ? new Audience(kind, name) : present;
-                audience.clients.add(client);
+                audience.clients.put(client, lastMessageNumber.get());
                 return audience;
               });
       onChange.accept(kind, key);
@@ -146,20 +150,30 @@ public final class SubscriberRegistry implements Subscribers {
     }
   }
 
+  /** Numbers a message that is queued now, so that later subscribers do not get it. */
+  long nextMessageNumber() {
+    return lastMessageNumber.incrementAndGet();
+  }
+
   /** Gives a message to all clients of this node that want it. */
   public void deliver(Message message) {
+    deliver(message, Long.MAX_VALUE);
+  }
+
+  /** Gives a queued message to the clients that subscribed before it got its number. */
+  void deliver(Message message, long number) {
     ByteBuffer channel = ByteBuffer.wrap(message.channel());
     ChannelKind kind = kindOf(message);
     Audience audience = of(kind).get(channel);
     if (audience != null) {
-      push(audience, new Push.Delivery(kind, channel, message));
+      push(audience, new Push.Delivery(kind, channel, message), number);
     }
     if (!message.isSharded()) {
       forEachMatch(
           message.channel(),
           (name, listening) ->
-              push(listening, new Push.Delivery(ChannelKind.PATTERN, name, message)),
-          undecided -> undecided.clients.forEach(Subscriptions::onMessagesLost));
+              push(listening, new Push.Delivery(ChannelKind.PATTERN, name, message), number),
+          undecided -> undecided.clients.keySet().forEach(Subscriptions::onMessagesLost));
     }
   }
 
@@ -213,15 +227,20 @@ public final class SubscriberRegistry implements Subscribers {
         return;
       }
     }
-    audience.clients.forEach(Subscriptions::onMessagesLost);
+    audience.clients.keySet().forEach(Subscriptions::onMessagesLost);
   }
 
   private static ChannelKind kindOf(Message message) {
     return message.isSharded() ? ChannelKind.SHARD : ChannelKind.CHANNEL;
   }
 
-  private static void push(Audience audience, Push push) {
-    audience.clients.forEach(client -> client.push(push));
+  private static void push(Audience audience, Push push, long number) {
+    audience.clients.forEach(
+        (client, lastBefore) -> {
+          if (number > lastBefore) {
+            client.push(push);
+          }
+        });
   }
 
   @Override
