@@ -7,6 +7,7 @@ import heartwood.tests.rig.RunningCluster;
 import heartwood.testsupport.Await;
 import heartwood.testsupport.Seeds;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -81,7 +82,7 @@ class PipelineTest {
   }
 
   @Test
-  void leadershipTransfersCauseNoErrors() throws InterruptedException, IOException {
+  void leadershipTransfersCauseNoErrors() throws InterruptedException {
     ClusterRig rig = cluster.rig();
     int leader = rig.awaitLeader();
     List<PipelineClient> proxied = new ArrayList<>();
@@ -98,12 +99,7 @@ class PipelineTest {
 
     for (int transfer = 0; transfer < TRANSFERS; transfer++) {
       awaitReplies(clients, 300);
-      int from = rig.awaitLeader();
-      long term = rig.term(from);
-      try (RawConnection connection = rig.connect(from)) {
-        connection.call("RAFT", "TRANSFER");
-      }
-      rig.awaitLeaderAfter(term);
+      transfer(rig);
     }
     awaitReplies(clients, 300);
 
@@ -114,6 +110,22 @@ class PipelineTest {
     requireNoFailure();
     assertThat(proxied).as("seed " + SEED).allMatch(client -> client.errorWords().isEmpty());
     assertThat(redirected.errorWords()).as(redirected + ", seed " + SEED).isSubsetOf("MOVED");
+  }
+
+  /** Asks again, because a leader abandons a transfer to a node that is slow. */
+  private static void transfer(ClusterRig rig) {
+    long term = rig.term(rig.awaitLeader());
+    Await.until(
+        "a leader of a later term",
+        PROGRESS,
+        () -> {
+          try (RawConnection connection = rig.connect(rig.awaitLeader())) {
+            connection.call("RAFT", "TRANSFER");
+          } catch (IOException e) {
+            throw new UncheckedIOException(e);
+          }
+          return rig.term(rig.awaitLeader()) > term;
+        });
   }
 
   private List<Thread> start(List<PipelineClient> clients) {

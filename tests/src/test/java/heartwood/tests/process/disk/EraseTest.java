@@ -10,6 +10,7 @@ import heartwood.testsupport.Await;
 import heartwood.testsupport.commands.RemovedMarkers;
 import heartwood.tools.Main;
 import heartwood.tools.console.ExitCode;
+import java.io.File;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -152,16 +153,19 @@ class EraseTest {
   }
 
   private static List<Path> filesWithMarker(Path directory) {
-    try (Stream<Path> files = Files.walk(directory)) {
-      // Closing a lock's file would release the lock of a node in this process.
-      return files
-          .filter(
-              file -> Files.isRegularFile(file) && !file.toString().matches(".*(LOCK|lock.mdb)"))
-          .filter(EraseTest::hasMarker)
-          .toList();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    assertThat(directory).isDirectory();
+    // Closing a lock's file would release the lock of a node in this process.
+    return below(directory.toFile())
+        .map(File::toPath)
+        .filter(file -> Files.isRegularFile(file) && !file.toString().matches(".*(LOCK|lock.mdb)"))
+        .filter(EraseTest::hasMarker)
+        .toList();
+  }
+
+  /** {@link Files#walk} would fail if a running node deleted a file meanwhile. */
+  private static Stream<File> below(File top) {
+    File[] children = top.listFiles();
+    return children == null ? Stream.of(top) : Stream.of(children).flatMap(EraseTest::below);
   }
 
   private static boolean hasMarker(Path file) {
