@@ -10,7 +10,6 @@ import heartwood.testsupport.Await;
 import heartwood.testsupport.commands.RemovedMarkers;
 import heartwood.tools.Main;
 import heartwood.tools.console.ExitCode;
-import java.io.File;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -155,17 +154,24 @@ class EraseTest {
   private static List<Path> filesWithMarker(Path directory) {
     assertThat(directory).isDirectory();
     // Closing a lock's file would release the lock of a node in this process.
-    return below(directory.toFile())
-        .map(File::toPath)
+    return below(directory)
         .filter(file -> Files.isRegularFile(file) && !file.toString().matches(".*(LOCK|lock.mdb)"))
         .filter(EraseTest::hasMarker)
         .toList();
   }
 
   /** {@link Files#walk} would fail if a running node deleted a file meanwhile. */
-  private static Stream<File> below(File top) {
-    File[] children = top.listFiles();
-    return children == null ? Stream.of(top) : Stream.of(children).flatMap(EraseTest::below);
+  private static Stream<Path> below(Path top) {
+    if (!Files.isDirectory(top)) {
+      return Stream.of(top);
+    }
+    try (Stream<Path> children = Files.list(top)) {
+      return children.flatMap(EraseTest::below).toList().stream();
+    } catch (NoSuchFileException e) {
+      return Stream.empty();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   private static boolean hasMarker(Path file) {
