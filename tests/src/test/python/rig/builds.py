@@ -8,7 +8,7 @@ from pathlib import Path
 
 from rig import ROOT, Failed, Skipped, require, run
 
-LAST_RELEASE = "48bccfa8"  # 0.5.0
+LAST_RELEASE = "cd3cf22c"  # 0.6.0
 BUILD_HELP = "a commit, or the path of a heartwood command"
 JAVA = os.path.join(os.environ["JAVA_HOME"], "bin/java") if os.environ.get("JAVA_HOME") else "java"
 
