@@ -56,6 +56,8 @@ class ClientMemoryTest {
         "ACL SETUSER default -@all; XREAD BLOCK 0 STREAMS LONG 0",
         "WATCH MANY; UNWATCH",
         "MULTI; GET LONG; DISCARD",
+        "WATCH MANY; MULTI; GET LONG; NOSUCH; GET LONG",
+        "MULTI; GET LONG; GET; GET LONG",
         "MGET MANY"
       })
   void idleConnectionKeepsNothingOfItsRequest(String commands) {
@@ -88,13 +90,32 @@ class ClientMemoryTest {
   // ---- Transactions ----
 
   @Test
-  void watchedKeysAndQueuedCommandsCountWithTheirObjects() {
+  void watchedKeysAndQueuedCommandsTakeLittleMoreThanTheirBytes() {
     rig.ask(rig.client(), "WATCH " + MANY);
     long ofKeys = queued.usedBytes();
     rig.ask(rig.client(), ("MULTI" + ";GET k".repeat(1000)).split(";", -1));
 
-    assertThat(ofKeys).isGreaterThan(180L * MANY_COUNT);
-    assertThat(queued.usedBytes() - ofKeys).isGreaterThan(150L * 1000);
+    assertThat(ofKeys).isBetween(25L * MANY_COUNT, 35L * MANY_COUNT);
+    assertThat(queued.usedBytes() - ofKeys).isBetween(15L * 1000, 20L * 1000);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0, {k}0, *-1", "0, {k}299, *-1", "1, {k}299, *-1", "1, {k}0, *0", "0, {k}300, *0"})
+  void keysThatAreWatchedAgainCountOnceAndKeepTheirFirstCondition(
+      int database, String written, String reply) {
+    ScriptedClient client = rig.proxiedClient();
+    IntStream.range(0, 300).forEach(i -> rig.ask(client, "WATCH {k}" + i + " {k}" + i / 2));
+    client.state().database(1);
+    rig.ask(client, "WATCH {k}299");
+    client.state().database(0);
+    ScriptedClient writer = rig.proxiedClient();
+    writer.state().database(database);
+
+    rig.ask(writer, "SET " + written + " v");
+    rig.ask(client, "WATCH " + keys(300));
+
+    assertThat(client.state().watchedCount()).isEqualTo(301);
+    assertThat(rig.ask(client, "MULTI", "EXEC")).isEqualTo(reply);
   }
 
   @Test
@@ -103,7 +124,7 @@ class ClientMemoryTest {
     ScriptedClient client = rig.client();
     String full = "-" + ErrorReplies.TRANSACTIONS_FULL;
 
-    assertThat(rig.ask(client, "WATCH " + keys(100))).isEqualTo(full);
+    assertThat(rig.ask(client, "WATCH " + keys(200))).isEqualTo(full);
     assertThat(rig.ask(client, "MULTI", "SET k " + LONG)).isEqualTo(full);
     assertThat(rig.ask(client, "EXEC")).startsWith("-EXECABORT");
     assertThat(rig.ask(client, "WATCH k", "MULTI", "INCR k", "EXEC")).isEqualTo("*1 :1");
@@ -205,11 +226,11 @@ class ClientMemoryTest {
   }
 
   @Test
-  void largeHoldersLeaveAQuarterToOthers() {
+  void largeHoldersLeaveAnEighthToOthers() {
     KeptMemory share = new KeptMemory(8 << 20);
 
-    assertThat(new KeptMemory.Part().tryResize(7 << 20, share)).isFalse();
-    assertThat(new KeptMemory.Part().tryResize(6 << 20, share)).isTrue();
+    assertThat(new KeptMemory.Part().tryResize((7 << 20) + 1, share)).isFalse();
+    assertThat(new KeptMemory.Part().tryResize(7 << 20, share)).isTrue();
     assertThat(new KeptMemory.Part().tryResize(1 << 20, share)).isTrue();
   }
 

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import heartwood.server.command.Arguments;
 import heartwood.server.command.HistoryRead;
 import heartwood.server.command.Moment;
-import heartwood.server.command.transaction.QueuedCommand;
+import heartwood.server.command.transaction.CommandQueue;
 import heartwood.server.command.transaction.TransactionCommands;
 import heartwood.server.command.transaction.TransactionRequest;
 import heartwood.server.replication.read.Readers;
@@ -103,12 +103,14 @@ class ColdPagesTest {
 
   @Test
   void aTransactionAnnouncesTheKeysOfItsCommands() {
-    List<QueuedCommand> queued = List.of(queued("SET", "a", "5"), queued("GET", "b"));
+    CommandQueue queued = new CommandQueue();
+    queue(queued, "SET", "a", "5");
+    queue(queued, "GET", "b");
     CommandBatch batch = new CommandBatch();
     batch.addWrite(
         replica.client("c"),
         TransactionCommands.of(Replica.DATA).run(),
-        TransactionRequest.of(List.of(), queued));
+        TransactionRequest.of(ByteBuffer.allocate(0), queued));
     turnCold();
 
     replica.lead(Replica.entry(1000, batch));
@@ -116,9 +118,9 @@ class ColdPagesTest {
     assertThat(hinted).hasSize(2).isSubsetOf(lookedUp);
   }
 
-  private static QueuedCommand queued(String... words) {
+  private static void queue(CommandQueue queued, String... words) {
     Arguments command = Arguments.of(words);
-    return new QueuedCommand(requireNonNull(Replica.DATA.lookup(command)), command);
+    queued.add(requireNonNull(Replica.DATA.lookup(command)), command);
   }
 
   @Test

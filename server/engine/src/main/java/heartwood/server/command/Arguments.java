@@ -113,6 +113,22 @@ public final class Arguments implements Request {
     return of(bytes);
   }
 
+  /** Arguments of the first {@code count} lengths. The caller fills them in {@link #array()}. */
+  public static Arguments allocate(int[] lengths, int count) {
+    int size = varintBytes(count);
+    for (int i = 0; i < count; i++) {
+      size += varintBytes(lengths[i]) + lengths[i];
+    }
+    byte[] target = new byte[size];
+    int position = Varint.put(target, 0, count);
+    for (int i = 0; i < count; i++) {
+      position = Varint.put(target, position, lengths[i]);
+    }
+    Arguments result = new Arguments();
+    result.decode(target, 0);
+    return result;
+  }
+
   /** A copy of one argument of a request. */
   public static byte[] bytesOf(Request request, int argument) {
     byte[] bytes = new byte[request.length(argument)];

@@ -43,12 +43,13 @@ public final class ErrorReplies {
       "OOM command not allowed when waiting commands use an eighth of this node's memory";
 
   public static final String TRANSACTIONS_FULL =
-      "OOM command not allowed when queued commands and watched keys would exceed their eighth of"
+      "OOM command not allowed when queued commands and watched keys would exceed their quarter of"
           + " this node's memory"
           + KeptMemory.OR_ALL;
 
   public static final String BLOCKED_FULL =
-      "OOM command not allowed when blocked clients would exceed their eighth of this node's memory"
+      "OOM command not allowed when blocked clients would exceed their quarter of this node's"
+          + " memory"
           + KeptMemory.OR_ALL;
 
   public static final String NO_REPLY_MEMORY =

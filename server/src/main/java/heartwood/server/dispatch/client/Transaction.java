@@ -5,17 +5,13 @@ import heartwood.resp.Request;
 import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandSpec;
 import heartwood.server.command.RedisText;
+import heartwood.server.command.transaction.CommandQueue;
 import heartwood.server.command.transaction.QueuedCommand;
 import heartwood.server.command.transaction.TransactionRequest;
 import heartwood.server.command.transaction.WatchedKey;
-import heartwood.server.keyspace.history.KeyWatch;
 import heartwood.server.keyspace.limit.KeptMemory;
 import heartwood.server.replication.CommandBatch;
-import java.nio.ByteBuffer;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -24,16 +20,6 @@ import org.jspecify.annotations.Nullable;
  * client's event loop.
  */
 public final class Transaction {
-  /** Comparable, so that keys with equal hashes do not slow the map down. */
-  private record WatchedName(int database, ByteBuffer key) implements Comparable<WatchedName> {
-    @Override
-    public int compareTo(WatchedName other) {
-      return database == other.database ? key.compareTo(other.key) : database - other.database;
-    }
-  }
-
-  /** The heap that the objects of a queued command or a watched key take, without its bytes. */
-  private static final int ITEM_BYTES = 200;
 
   private static final int NO_SLOT = -1;
 
@@ -54,17 +40,11 @@ public final class Transaction {
   private boolean isExecBegun;
 
   // Both are replaced instead of cleared, which would keep their grown arrays.
-  private List<QueuedCommand> commands = new ArrayList<>();
-  private Map<WatchedName, WatchedKey> watched = new LinkedHashMap<>();
+  private CommandQueue commands = new CommandQueue();
+  private WatchedKeys watched = new WatchedKeys();
 
   /** The size of the commands in a log entry. */
   private long commandBytes;
-
-  /** The size of the watched keys in a log entry. */
-  private long watchedBytes;
-
-  /** The arguments of all commands. Each has an offset on the heap. */
-  private long argumentCount;
 
   private final KeptMemory.Part memory = new KeptMemory.Part();
   private int slot = NO_SLOT;
@@ -88,9 +68,15 @@ public final class Transaction {
     return isSpoiled;
   }
 
-  /** Marks the open transaction, if any, as failed because a command was refused. */
+  /**
+   * Marks the open transaction, if any, as failed because a command was refused. It can never run,
+   * so other clients get its memory at once.
+   */
   public void spoil() {
-    isSpoiled = isOpen;
+    if (isOpen) {
+      isSpoiled = true;
+      clear();
+    }
   }
 
   /**
@@ -99,20 +85,20 @@ public final class Transaction {
    * @param commandSlot the slot of the command's keys, or a negative number if it has none
    */
   public boolean tryAdd(CommandSpec spec, Request command, int commandSlot, KeptMemory share) {
-    long bytes = CommandBatch.commandBytes(command);
-    long moreBytes = ITEM_BYTES + bytes + (long) Integer.BYTES * command.count();
-    if (!memory.tryResize(heapBytes() + moreBytes, share)) {
+    if (isSpoiled) {
+      return true;
+    }
+    if (!memory.tryResize(commands.heapBytesWith(command) + watched.heapBytes(), share)) {
       return false;
     }
-    commands.add(new QueuedCommand(spec, command));
-    commandBytes += bytes;
-    argumentCount += command.count();
+    commands.add(spec, command);
+    commandBytes += CommandBatch.commandBytes(command);
     hasSeveralSlots |= commandSlot >= 0 && slot >= 0 && commandSlot != slot;
     slot = commandSlot >= 0 ? commandSlot : slot;
     return true;
   }
 
-  public List<QueuedCommand> commands() {
+  public CommandQueue commands() {
     return commands;
   }
 
@@ -123,13 +109,7 @@ public final class Transaction {
 
   /** The size of the transaction in a log entry. */
   public long bytes() {
-    return commandBytes + watchedBytes;
-  }
-
-  private long heapBytes() {
-    return bytes()
-        + (long) ITEM_BYTES * (commands.size() + watched.size())
-        + Integer.BYTES * argumentCount;
+    return commandBytes + watched.bytes();
   }
 
   /**
@@ -139,31 +119,19 @@ public final class Transaction {
    */
   public boolean tryWatch(int database, Request request, EncodedReply result, KeptMemory share) {
     long mostBytes =
-        Arguments.encodedBytes(request)
-            + (long) (ITEM_BYTES + WatchedKey.HEAD_BYTES) * request.count();
-    if (!memory.tryResize(heapBytes() + mostBytes, share)) {
+        Arguments.encodedBytes(request) + (long) WatchedKey.HEAD_BYTES * request.count();
+    if (!memory.tryResize(
+        commands.heapBytes() + watched.heapBytesWith(request.count(), mostBytes), share)) {
       return false;
     }
+    watched.reserve(request.count(), mostBytes);
     List<EncodedReply> marks = result.elements();
     int first = request.count() - marks.size();
     for (int i = first; i < request.count(); i++) {
-      watch(
+      watched.add(
           new WatchedKey(database, Arguments.bytesOf(request, i), marks.get(i - first).integer()));
     }
-    memory.shrink(heapBytes());
     return true;
-  }
-
-  /** Watches a key. If it is watched already, both conditions must hold. */
-  private void watch(WatchedKey key) {
-    WatchedName name = new WatchedName(key.database(), ByteBuffer.wrap(key.key()));
-    WatchedKey earlier = watched.putIfAbsent(name, key);
-    if (earlier == null) {
-      watchedBytes += key.key().length + WatchedKey.HEAD_BYTES;
-    } else {
-      long mark = KeyWatch.combine(earlier.mark(), key.mark());
-      watched.put(name, new WatchedKey(key.database(), earlier.key(), mark));
-    }
   }
 
   /** The running TIMELINE WATCH has all its keys. */
@@ -182,18 +150,19 @@ public final class Transaction {
   }
 
   public boolean hasWatched() {
-    return !watched.isEmpty();
+    return watched.count() > 0;
   }
 
   public int watchedCount() {
-    return watched.size();
+    return watched.count();
   }
 
   public void unwatch() {
     hasFailedWatch = false;
-    watched = new LinkedHashMap<>();
-    watchedBytes = 0;
-    memory.shrink(heapBytes());
+    if (hasWatched()) {
+      watched = new WatchedKeys();
+    }
+    memory.shrink(commands.heapBytes());
   }
 
   /** Returns false if EXEC was dispatched before. */
@@ -207,7 +176,7 @@ public final class Transaction {
   public Arguments request() {
     Arguments made = request;
     if (made == null) {
-      made = TransactionRequest.of(watched.values(), commands);
+      made = TransactionRequest.of(watched.encoded(), commands);
       request = made;
     }
     return made;
@@ -226,14 +195,17 @@ public final class Transaction {
     isOpen = false;
     isSpoiled = false;
     isExecBegun = false;
-    commands = new ArrayList<>();
-    commandBytes = 0;
-    argumentCount = 0;
-    unwatch();
+    clear();
     slot = NO_SLOT;
     hasSeveralSlots = false;
     request = null;
     result = null;
+  }
+
+  private void clear() {
+    commands = new CommandQueue();
+    commandBytes = 0;
+    unwatch();
   }
 
   /**

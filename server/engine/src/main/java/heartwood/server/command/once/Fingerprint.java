@@ -4,9 +4,9 @@ import heartwood.resp.Request;
 import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandSpec;
 import heartwood.server.command.script.Sha1;
+import heartwood.server.command.transaction.CommandQueue;
 import heartwood.server.command.transaction.QueuedCommand;
 import heartwood.storage.Hash64;
-import java.util.List;
 
 /**
  * The hash by which ONCE recognizes the repeat of a command. It is stored, and compared between
@@ -33,7 +33,7 @@ public final class Fingerprint {
   }
 
   /** Ignores watched keys: a client that reconnects watches them again, at other revisions. */
-  public static long ofTransaction(List<QueuedCommand> commands, int database) {
+  public static long ofTransaction(CommandQueue commands, int database) {
     long hash = Hash64.mix(commands.size(), database);
     for (QueuedCommand command : commands) {
       hash = Hash64.mix(hash, of(command.spec(), command.arguments(), database));

@@ -1,26 +1,27 @@
 package heartwood.server.command.transaction;
 
-import heartwood.resp.Request;
 import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandAction;
 import heartwood.server.command.CommandSpec;
+import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A command between MULTI and EXEC. A command about the connection runs on the client's node when
- * EXEC arrives, and its reply is stored here. Confined to the client's event loop.
+ * A view of one command in a {@link CommandQueue}. A command about the connection runs on the
+ * client's node when EXEC arrives, and its reply is stored in the queue. Confined to the client's
+ * event loop.
  */
 public final class QueuedCommand {
+  private final CommandQueue queue;
   private final CommandSpec spec;
-  private final Arguments arguments;
-  private final int bytes;
-  private int database;
-  private byte @Nullable [] reply;
+  private final int position;
+  private final int offset;
 
-  public QueuedCommand(CommandSpec spec, Request request) {
+  QueuedCommand(CommandQueue queue, CommandSpec spec, int position, int offset) {
+    this.queue = queue;
     this.spec = spec;
-    this.arguments = Arguments.copyOf(request);
-    this.bytes = arguments.array().length;
+    this.position = position;
+    this.offset = offset;
   }
 
   public CommandSpec spec() {
@@ -28,12 +29,14 @@ public final class QueuedCommand {
   }
 
   public Arguments arguments() {
+    Arguments arguments = new Arguments();
+    arguments.decode(queue.buffer().array(), offset + CommandQueue.ARGUMENTS);
     return arguments;
   }
 
   /** The size of its arguments in a transaction. */
   int bytes() {
-    return bytes;
+    return queue.buffer().getInt(offset + CommandQueue.LENGTH);
   }
 
   /** Whether it belongs to the keyspace, and not to the connection. */
@@ -43,24 +46,28 @@ public final class QueuedCommand {
 
   /** Whether it goes to the keyspace, because the client's node has not refused it. */
   public boolean isSent() {
-    return isOnKeyspace() && reply == null;
+    return isOnKeyspace() && reply() == null;
   }
 
-  int database() {
-    return database;
+  /** Writes the command in the format of {@link TransactionRequest}. */
+  void encode(ByteBuffer target) {
+    target
+        .putShort((short) spec.id())
+        .putShort(queue.buffer().getShort(offset + CommandQueue.DATABASE));
+    target.put(queue.buffer().array(), offset + CommandQueue.ARGUMENTS, bytes());
   }
 
   /** Sets the database in which it will run. */
   public void database(int selected) {
-    database = selected;
+    queue.buffer().putShort(offset + CommandQueue.DATABASE, (short) selected);
   }
 
   /** The reply that the client's node has made; null if there is none yet. */
   public byte @Nullable [] reply() {
-    return reply;
+    return queue.reply(position);
   }
 
   public void reply(byte[] made) {
-    reply = made;
+    queue.reply(position, made);
   }
 }

@@ -50,11 +50,10 @@ public record TransactionCommands(
 
   private static void run(
       CommandTable table, Arguments request, Keyspace keyspace, ReplySink reply) {
-    for (WatchedKey watched : TransactionRequest.watched(request)) {
-      if (!new KeyWatch(keyspace, watched.database(), watched.key()).holds(watched.mark())) {
-        reply.nullArray();
-        return;
-      }
+    if (!TransactionRequest.allWatched(
+        request, each -> new KeyWatch(keyspace, each.database(), each.key()).holds(each.mark()))) {
+      reply.nullArray();
+      return;
     }
     reply.array(request.count() - TransactionRequest.FIRST_COMMAND);
     for (int i = TransactionRequest.FIRST_COMMAND; i < request.count(); i++) {

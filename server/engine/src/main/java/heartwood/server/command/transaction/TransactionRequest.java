@@ -3,9 +3,7 @@ package heartwood.server.command.transaction;
 import heartwood.server.command.Arguments;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
-import java.util.Collection;
-import java.util.List;
+import java.util.function.Predicate;
 
 /**
  * The arguments of a transaction in the log. Big endian. Stateless.
@@ -21,51 +19,46 @@ public final class TransactionRequest {
   static final int FIRST_COMMAND = 2;
   static final int COMMAND_HEAD_BYTES = 4;
 
+  private static final byte[] NAME = "exec".getBytes(StandardCharsets.US_ASCII);
+
   private TransactionRequest() {}
 
-  /** Makes the request from the commands on the keyspace. The others run on the client's node. */
-  public static Arguments of(Collection<WatchedKey> watched, List<QueuedCommand> commands) {
-    List<byte[]> arguments = new ArrayList<>();
-    arguments.add("exec".getBytes(StandardCharsets.US_ASCII));
-    arguments.add(encode(watched));
+  /**
+   * Makes the request from the commands on the keyspace. The others run on the client's node.
+   *
+   * @param watched the encoded keys
+   */
+  public static Arguments of(ByteBuffer watched, CommandQueue commands) {
+    int[] lengths = new int[FIRST_COMMAND + commands.size()];
+    lengths[0] = NAME.length;
+    lengths[WATCHED] = watched.remaining();
+    int count = FIRST_COMMAND;
     for (QueuedCommand command : commands) {
       if (command.isSent()) {
-        arguments.add(encode(command));
+        lengths[count++] = COMMAND_HEAD_BYTES + command.bytes();
       }
     }
-    return Arguments.of(arguments.toArray(new byte[0][]));
-  }
-
-  private static byte[] encode(Collection<WatchedKey> watched) {
-    int bytes = 0;
-    for (WatchedKey each : watched) {
-      bytes += WatchedKey.HEAD_BYTES + each.key().length;
+    Arguments request = Arguments.allocate(lengths, count);
+    ByteBuffer target = ByteBuffer.wrap(request.array()).position(request.offset(0));
+    target.put(NAME).put(watched);
+    for (QueuedCommand command : commands) {
+      if (command.isSent()) {
+        command.encode(target);
+      }
     }
-    ByteBuffer target = ByteBuffer.allocate(bytes);
-    for (WatchedKey each : watched) {
-      target.putShort((short) each.database()).putLong(each.mark());
-      target.putInt(each.key().length).put(each.key());
-    }
-    return target.array();
+    return request;
   }
 
-  private static byte[] encode(QueuedCommand command) {
-    ByteBuffer target = ByteBuffer.allocate(COMMAND_HEAD_BYTES + command.bytes());
-    target.putShort((short) command.spec().id()).putShort((short) command.database());
-    Arguments.encode(command.arguments(), target.array(), COMMAND_HEAD_BYTES);
-    return target.array();
-  }
-
-  static List<WatchedKey> watched(Arguments request) {
+  /** Whether a condition holds for all watched keys. */
+  static boolean allWatched(Arguments request, Predicate<WatchedKey> condition) {
     ByteBuffer source = request.slice(WATCHED);
-    List<WatchedKey> watched = new ArrayList<>();
-    while (source.hasRemaining()) {
-      int database = Short.toUnsignedInt(source.getShort());
-      long mark = source.getLong();
-      byte[] key = new byte[source.getInt()];
-      source.get(key);
-      watched.add(new WatchedKey(database, key, mark));
+    for (int offset = 0; offset < source.limit(); ) {
+      WatchedKey key = WatchedKey.decode(source, offset);
+      if (!condition.test(key)) {
+        return false;
+      }
+      offset += key.encodedBytes();
     }
-    return watched;
+    return true;
   }
 }

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * commands of others. The shares of a node have a common limit too, because a command that uses its
  * whole budget must still fit beside them. Thread-safe.
  *
- * <p>A few large holders must not shut out ordinary clients either. So they leave a quarter of the
+ * <p>A few large holders must not shut out ordinary clients either. So they leave an eighth of the
  * share free, and a very small holder is never refused: {@code maxclients} bounds those.
  */
 public final class KeptMemory {
@@ -64,7 +64,7 @@ public final class KeptMemory {
 
   private boolean tryChange(long fromBytes, long toBytes) {
     add(toBytes - fromBytes); // First, so that two threads cannot both take the last room.
-    long spareBytes = toBytes > LARGE_BYTES ? limitBytes / 4 : 0;
+    long spareBytes = toBytes > LARGE_BYTES ? limitBytes / 8 : 0;
     boolean fits = toBytes <= Math.max(SMALL_BYTES, fromBytes) || fits(spareBytes);
     if (!fits) {
       add(fromBytes - toBytes);

@@ -45,11 +45,11 @@ public final class MemoryBounds {
    */
   public static final long MAX_KEPT_BYTES = Runtime.getRuntime().maxMemory() / SHARE * 5;
 
-  /** The limit for the queued commands and watched keys of all clients: an eighth of the heap. */
-  public static final long MAX_TRANSACTIONS_BYTES = MAX_BACKLOG_BYTES;
+  /** The limit for the queued commands and watched keys of all clients: a quarter of the heap. */
+  public static final long MAX_TRANSACTIONS_BYTES = 2 * MAX_BACKLOG_BYTES;
 
-  /** The limit for the requests of all blocked clients: an eighth of the heap. */
-  public static final long MAX_BLOCKED_BYTES = MAX_BACKLOG_BYTES;
+  /** The limit for the requests of all blocked clients: a quarter of the heap. */
+  public static final long MAX_BLOCKED_BYTES = 2 * MAX_BACKLOG_BYTES;
 
   /**
    * Reads wait while clients have not received this much of their replies: an eighth of the heap.

@@ -8,11 +8,12 @@ import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandLine;
 import heartwood.server.command.DataServer;
 import heartwood.server.command.TreeSink;
-import heartwood.server.command.transaction.QueuedCommand;
+import heartwood.server.command.transaction.CommandQueue;
 import heartwood.server.command.transaction.TransactionCommands;
 import heartwood.server.command.transaction.TransactionRequest;
 import heartwood.server.keyspace.limit.HeapTooSmallException;
 import heartwood.storage.version.VersionedStore;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -194,15 +195,15 @@ class CommandBudgetTest extends SteppedServer {
   }
 
   private String exec(List<String> commands) {
-    List<QueuedCommand> queued = new ArrayList<>();
+    CommandQueue queued = new CommandQueue();
     for (String line : commands) {
       Arguments args = Arguments.of(CommandLine.parse(line));
-      queued.add(new QueuedCommand(requireNonNull(DataServer.TABLE.lookup(args)), args));
+      queued.add(requireNonNull(DataServer.TABLE.lookup(args)), args);
     }
     TreeSink sink = new TreeSink();
     server.executor.write(
         TransactionCommands.of(DataServer.TABLE).run().keyspaceCommand(),
-        TransactionRequest.of(List.of(), queued),
+        TransactionRequest.of(ByteBuffer.allocate(0), queued),
         0,
         store.write(++server.revision),
         server.context(),

@@ -9,7 +9,7 @@ import heartwood.server.command.CommandSpec;
 import heartwood.server.command.DataServer;
 import heartwood.server.command.TreeSink;
 import heartwood.server.command.spec.CommandFlag;
-import heartwood.server.command.transaction.QueuedCommand;
+import heartwood.server.command.transaction.CommandQueue;
 import heartwood.server.command.transaction.TransactionCommands;
 import heartwood.server.command.transaction.TransactionRequest;
 import heartwood.storage.WriteTxn;
@@ -17,6 +17,7 @@ import heartwood.storage.version.VersionedStore;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -61,13 +62,13 @@ class EveryWriteBudgetTest extends SteppedServer {
   @MethodSource("writes")
   void aTransactionStaysWithinTheBudgetOrChangesNothing(CommandSpec spec) {
     Example example = prepare(spec);
-    List<QueuedCommand> queued = new ArrayList<>();
+    CommandQueue queued = new CommandQueue();
     for (int i = 0; i < REPEATS; i++) {
-      queued.add(new QueuedCommand(spec, Arguments.of(words(example.command(), i))));
+      queued.add(spec, Arguments.of(words(example.command(), i)));
     }
 
     CommandSpec exec = TransactionCommands.of(DataServer.TABLE).run();
-    boolean isCommitted = runAndCheck(exec, TransactionRequest.of(List.of(), queued));
+    boolean isCommitted = runAndCheck(exec, TransactionRequest.of(ByteBuffer.allocate(0), queued));
 
     assertThat(isCommitted).isEqualTo(example.fitsBudget());
   }

@@ -8,7 +8,6 @@ import heartwood.server.command.DataServer;
 import heartwood.server.command.TreeSink;
 import heartwood.server.command.UnknownCommandException;
 import java.nio.ByteBuffer;
-import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
@@ -21,12 +20,10 @@ class TransactionCommandsTest {
   @Test
   void unknownCommandInALoggedTransactionStopsTheNode() {
     CommandSpec set = Objects.requireNonNull(DataServer.TABLE.named("set"));
-    Arguments request =
-        TransactionRequest.of(
-            List.of(),
-            List.of(
-                new QueuedCommand(set, Arguments.of("SET", "a", "1")),
-                new QueuedCommand(set, Arguments.of("SET", "b", "1"))));
+    CommandQueue queued = new CommandQueue();
+    queued.add(set, Arguments.of("SET", "a", "1"));
+    queued.add(set, Arguments.of("SET", "b", "1"));
+    Arguments request = TransactionRequest.of(ByteBuffer.allocate(0), queued);
     ByteBuffer.wrap(request.array()).putShort(request.offset(3), (short) UNKNOWN_ID);
 
     assertThatThrownBy(

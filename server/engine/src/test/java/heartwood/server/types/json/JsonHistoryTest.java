@@ -10,12 +10,13 @@ import heartwood.server.command.DataServer;
 import heartwood.server.command.SlicedRewind;
 import heartwood.server.command.TreeSink;
 import heartwood.server.command.data.SteppedServer;
-import heartwood.server.command.transaction.QueuedCommand;
+import heartwood.server.command.transaction.CommandQueue;
 import heartwood.server.command.transaction.TransactionCommands;
 import heartwood.server.command.transaction.TransactionRequest;
 import heartwood.server.keyspace.author.Author;
 import heartwood.server.keyspace.job.JobLimits;
 import heartwood.storage.version.VersionedStore;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -161,10 +162,12 @@ class JsonHistoryTest extends SteppedServer {
             .formatted(server.revision, server.revision + 1);
     IntStream.range(0, 25).forEach(i -> write("JSON.SET k $ [`" + i + "x".repeat(60_000) + "`]"));
     Arguments args = Arguments.of(CommandLine.parse(line));
-    var queued = new QueuedCommand(requireNonNull(DataServer.TABLE.lookup(args)), args);
+    CommandQueue queued = new CommandQueue();
+    queued.add(requireNonNull(DataServer.TABLE.lookup(args)), args);
     CommandSpec exec = TransactionCommands.of(DataServer.TABLE).run();
 
-    assertThat(step(exec, TransactionRequest.of(List.of(), List.of(queued)))).contains("budget");
+    assertThat(step(exec, TransactionRequest.of(ByteBuffer.allocate(0), queued)))
+        .contains("budget");
     assertThat(call(line)).contains("member");
   }
 

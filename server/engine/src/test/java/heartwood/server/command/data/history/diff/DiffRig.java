@@ -15,10 +15,11 @@ import heartwood.server.command.feed.CursorAge;
 import heartwood.server.command.feed.Effort;
 import heartwood.server.command.feed.FeedRead;
 import heartwood.server.command.feed.FeedRequest;
-import heartwood.server.command.transaction.QueuedCommand;
+import heartwood.server.command.transaction.CommandQueue;
 import heartwood.server.command.transaction.TransactionCommands;
 import heartwood.server.command.transaction.TransactionRequest;
 import heartwood.server.keyspace.history.ChangeId;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -105,17 +106,17 @@ abstract class DiffRig extends SteppedServer {
 
   /** Runs the valid ones of some commands in one revision. */
   final void transaction(List<byte[][]> commands) {
-    List<QueuedCommand> queued = new ArrayList<>();
+    CommandQueue queued = new CommandQueue();
     for (byte[][] command : commands) {
       Arguments args = Arguments.of(command);
       CommandSpec spec = DataServer.TABLE.lookup(args);
       if (spec != null && spec.isWrite() && spec.accepts(args.count())) {
-        queued.add(new QueuedCommand(spec, args));
+        queued.add(spec, args);
       }
     }
     write(
         TransactionCommands.of(DataServer.TABLE).run().id(),
-        TransactionRequest.of(List.of(), queued));
+        TransactionRequest.of(ByteBuffer.allocate(0), queued));
   }
 
   final String write(int commandId, Arguments args) {

@@ -11,7 +11,7 @@ import heartwood.server.command.CommandSpec;
 import heartwood.server.command.DataServer;
 import heartwood.server.command.SlicedRewind;
 import heartwood.server.command.TreeSink;
-import heartwood.server.command.transaction.QueuedCommand;
+import heartwood.server.command.transaction.CommandQueue;
 import heartwood.server.command.transaction.TransactionCommands;
 import heartwood.server.command.transaction.TransactionRequest;
 import heartwood.server.keyspace.Keyspace;
@@ -22,6 +22,7 @@ import heartwood.storage.version.VersionedStore;
 import heartwood.testsupport.commands.Incident;
 import heartwood.testsupport.commands.Incident.Command;
 import heartwood.testsupport.commands.Incident.Write;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -84,14 +85,14 @@ final class IncidentServer {
     } else if (write.commands().size() == 1) {
       call(write.commands().get(0).line());
     } else {
-      List<QueuedCommand> queued = new ArrayList<>();
+      CommandQueue queued = new CommandQueue();
       for (Command each : write.commands()) {
         Arguments args = Arguments.of(CommandLine.parse(each.line()));
-        queued.add(new QueuedCommand(requireNonNull(DataServer.TABLE.lookup(args)), args));
+        queued.add(requireNonNull(DataServer.TABLE.lookup(args)), args);
       }
       log(
           TransactionCommands.of(DataServer.TABLE).run().id(),
-          TransactionRequest.of(List.of(), queued));
+          TransactionRequest.of(ByteBuffer.allocate(0), queued));
     }
     data.endEntry();
   }
