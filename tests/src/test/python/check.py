@@ -18,6 +18,7 @@ from rig import Failed, Rig, Skipped
 GROUPS = {
     "Checks": {
         "upgrade": ("upgrade", "a rolling upgrade from the last release under load, and the way back"),
+        "largest": ("largest", "the largest transactions, scripts and waits of earlier releases still run"),
         "power-loss": ("power_loss", "nodes and tools lose all that they have not synced; needs root"),
         "damage": ("damage", "seeded faults in the files of one node, which the cluster must repair"),
         "full-disk": ("full_disk", "snapshots and a backup under load, on disks that are three quarters full; needs root"),
