@@ -25,7 +25,8 @@ class FirstValuesTest {
   private static final String VALUES =
       "--history-retention 7d --history-max-bytes 3gb --history-max-versions-per-key 9"
           + " --history-exclude-pattern session:* --max-data-bytes 8gb --once-retention 1h"
-          + " --once-max-tokens 77 --search-default-dialect 2 --stream-node-max-entries 50";
+          + " --once-max-tokens 77 --search-default-dialect 2 --stream-node-max-entries 50"
+          + " --script-max-steps 3000000000";
 
   private final Path directory;
 
@@ -39,7 +40,9 @@ class FirstValuesTest {
       assertThat(send(node, "SET session:1 a", "SET session:1 b", "HISTORY session:1"))
           .doesNotContain(" a ");
       assertThat(
-              send(node, "CONFIG GET history-* once-* max-data-bytes search-d* stream-node-max-e*"))
+              send(
+                  node,
+                  "CONFIG GET history-* once-* max-data-bytes sc* search-d* stream-node-max-e*"))
           .contains(
               "history-retention 168h",
               "history-max-bytes 3221225472",
@@ -48,6 +51,7 @@ class FirstValuesTest {
               "max-data-bytes 8589934592",
               "once-retention 1h",
               "once-max-tokens 77",
+              "script-max-steps 3000000000",
               "search-default-dialect 2",
               "stream-node-max-entries 50");
     }

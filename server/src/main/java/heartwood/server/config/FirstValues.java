@@ -35,6 +35,7 @@ public final class FirstValues {
         "Size of the data above which writes that add data are refused; 0: no limit.");
     define(SharedSetting.ONCE_RETENTION, "TIME", "How long a token of ONCE is valid.");
     define(SharedSetting.ONCE_MAX_TOKENS, "N", "Maximum number of stored tokens of ONCE.");
+    define(SharedSetting.SCRIPT_MAX_STEPS, "N", "Maximum steps of a script or function.");
     define(SharedSetting.SEARCH_DEFAULT_DIALECT, "N", "Dialect of a search that names none.");
     define(
         SharedSetting.STREAM_NODE_MAX_ENTRIES,

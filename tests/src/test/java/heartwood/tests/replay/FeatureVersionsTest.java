@@ -49,7 +49,7 @@ class FeatureVersionsTest {
           """);
 
   /** The features of the next version. A new feature goes here. */
-  private static final String UNRELEASED = "";
+  private static final String UNRELEASED = "SCRIPT_STEP_SETTING";
 
   @Test
   void everyFeatureHasItsPinnedVersion() {

@@ -43,6 +43,8 @@ public enum InternalCommand {
   DROP_SLICE(2021, "ft.dropindex", Feature.SEARCH, WRITE),
   SET_DIALECT(
       2022, "config|set", Feature.SEARCH_OPTIONS, Set.of(TAKES_EFFECT_LOCALLY), WRITE, ADMIN),
+  SET_SCRIPT_STEPS(
+      2023, "config|set", Feature.SCRIPT_STEP_SETTING, Set.of(TAKES_EFFECT_LOCALLY), WRITE, ADMIN),
 
   // Without DENYOOM, so that a full disk does not prevent a revocation.
   SET_USER(

@@ -251,6 +251,9 @@ public enum Feature {
   /** Commands and library functions whose time exceeded their steps count more steps. */
   CHARGED_COMPUTING(7),
 
+  /** The steps of a script are limited by a setting, and overcharged work counts fewer steps. */
+  SCRIPT_STEP_SETTING(8),
+
   /**
    * Destroying a group and trimming many entries unlink a range, which sweeps delete later. MEMORY
    * USAGE counts pending entries.

@@ -93,12 +93,23 @@ final class TableLibrary {
     int position = (int) call.integer(2);
     end = Math.max(end, position);
     call.meter().steps((end - (long) position) / 8);
-    call.meter().compute((end - (long) position) * table.stepsPerMove());
+    boolean mayCopy = position >= 1 && mayCopy(call, table);
+    call.meter().compute(mayCopy ? 0 : (end - (long) position) * table.stepsPerMove());
     for (int i = end; i > position; i--) {
+      if (mayCopy && i <= table.arraySize()) { // An earlier move may have resized the table.
+        table.copyInArray(position, position + 1, i - position);
+        break;
+      }
+      call.meter().compute(mayCopy ? table.stepsPerMove() : 0);
       set(call, table, i, table.get(i - 1));
     }
     set(call, table, position, call.get(3));
     return Values.NONE;
+  }
+
+  /** Whether the items of the array part move in one copy. Old logs charge memory for each move. */
+  private static boolean mayCopy(Arguments call, LuaTable table) {
+    return call.meter().hasLowerCharges() && !table.isReadOnly();
   }
 
   private static void set(Arguments call, LuaTable table, int key, @Nullable Object value) {
@@ -126,6 +137,11 @@ final class TableLibrary {
     }
     Object removed = table.get(position);
     call.meter().steps((length - position) / 8);
+    int lastInArray = Math.min(length, table.arraySize());
+    if (position < lastInArray && mayCopy(call, table)) {
+      table.copyInArray(position + 1, position, lastInArray - position);
+      position = lastInArray;
+    }
     call.meter().compute((long) (length - position) * table.stepsPerMove());
     for (int i = position; i < length; i++) {
       set(call, table, i, table.get(i + 1));

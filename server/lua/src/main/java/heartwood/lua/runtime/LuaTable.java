@@ -220,6 +220,16 @@ public final class LuaTable extends Numbered {
     return hashSet(LuaString.of(key), value);
   }
 
+  /** The highest key of the array part. */
+  public int arraySize() {
+    return array.length;
+  }
+
+  /** Copies the values of consecutive keys to other keys. All must lie in the array part. */
+  public void copyInArray(int fromKey, int toKey, int count) {
+    System.arraycopy(array, fromKey - 1, array, toKey - 1, count);
+  }
+
   private int hashSet(Object key, @Nullable Object value) {
     int slot = find(key);
     if (slot >= 0) {

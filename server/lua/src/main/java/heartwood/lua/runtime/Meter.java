@@ -17,6 +17,10 @@ import org.jspecify.annotations.Nullable;
  *       of earlier releases need this count, so its charges must never change.
  * </ul>
  *
+ * <p>A host may give Lua's <em>own</em> steps a lower limit than all steps. Those are the
+ * instructions and the basic charges of the libraries: all but {@link #compute} and {@link
+ * #hostSteps}.
+ *
  * <p>The counts depend on the script and its input alone, so every node stops at the same place.
  * Changing any cost changes where scripts stop, so it requires a new version of the log's commands.
  */
@@ -65,6 +69,11 @@ public final class Meter {
   /** The steps left in the budget in addition to {@link #stepsLeft}. */
   private long reserve;
 
+  private long ownStepLimit = Long.MAX_VALUE;
+
+  /** The used steps that do not count towards {@link #ownStepLimit}. */
+  private long otherSteps;
+
   private long stepsPerLook;
   private Runnable watch = () -> {};
   private NumberText numberText = NumberText.EXACT;
@@ -75,6 +84,7 @@ public final class Meter {
   private long hostBytes;
 
   private boolean chargesComputing;
+  private boolean hasLowerCharges;
 
   /** The limit, less {@link #hostBytes} and {@link #bytesUsed}. */
   private long bytesLeft;
@@ -127,12 +137,21 @@ public final class Meter {
     this.watch = watch;
   }
 
+  /** Limits Lua's own steps. The limit is checked whenever the {@link #watch} is due. */
+  public void limitOwnSteps(long limit) {
+    ownStepLimit = limit;
+  }
+
   public long stepsUsed() {
     return stepLimit - stepsLeft - reserve;
   }
 
   public boolean hasStepsLeft() {
-    return stepsLeft + reserve > 0;
+    return stepsLeft + reserve > 0 && hasOwnStepsLeft();
+  }
+
+  public boolean hasOwnStepsLeft() {
+    return stepsUsed() - otherSteps <= ownStepLimit;
   }
 
   /** The bytes charged so far. After a measurement: its result, plus what was charged since. */
@@ -148,15 +167,30 @@ public final class Meter {
     }
   }
 
+  /** Charges for work that the host does for the script. */
+  public void hostSteps(long count) {
+    otherSteps += count;
+    steps(count);
+  }
+
   /** Turns on the charges of {@link #compute}, which logs of earlier releases do not have. */
   public void chargeComputing() {
     chargesComputing = true;
   }
 
+  /** Lowers the charges that were too high in the first release with {@link #compute}. */
+  public void lowerCharges() {
+    hasLowerCharges = true;
+  }
+
+  public boolean hasLowerCharges() {
+    return hasLowerCharges;
+  }
+
   /** Charges for work that takes much longer than the other charges of its function say. */
   public void compute(long count) {
     if (chargesComputing) {
-      steps(count < 0 ? Long.MAX_VALUE / 2 : count); // An overflow must not give steps back.
+      hostSteps(count < 0 ? Long.MAX_VALUE / 2 : count); // An overflow must not give steps back.
     }
   }
 
@@ -360,9 +394,10 @@ public final class Meter {
     long taken = Math.min(reserve, stepsPerLook - stepsLeft);
     reserve -= taken;
     stepsLeft += taken;
-    if (stepsLeft < 0) {
-      stepsLeft = 0;
-      throw new BudgetExceededException("script used up its budget of " + stepLimit + " steps");
+    if (stepsLeft < 0 || !hasOwnStepsLeft()) {
+      stepsLeft = Math.max(0, stepsLeft);
+      long limit = hasOwnStepsLeft() ? stepLimit : ownStepLimit;
+      throw new BudgetExceededException("script used up its budget of " + limit + " steps");
     }
     watch.run();
   }

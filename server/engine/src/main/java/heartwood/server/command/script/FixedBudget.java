@@ -13,7 +13,7 @@ final class FixedBudget implements ScriptBudget {
   private static final int STEPS_A_CALL = 50;
   private static final int BYTES_A_VALUE = 16;
 
-  private final Meter meter = new Meter(MAX_STEPS, MAX_BYTES);
+  private final Meter meter = new Meter(FIXED_STEPS, MAX_BYTES);
   private final Keyspace keyspace;
   private long paidBytes;
 

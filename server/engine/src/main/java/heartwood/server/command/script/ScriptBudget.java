@@ -14,8 +14,8 @@ import heartwood.server.version.Feature;
  * change of any cost or limit needs a new version of the cluster.
  */
 sealed interface ScriptBudget extends AutoCloseable permits FixedBudget, SharedBudget {
-  /** The step limit of a script. */
-  long MAX_STEPS = 500_000_000;
+  /** The step limit of a script below cluster version 8, which made it a setting. */
+  long FIXED_STEPS = 500_000_000;
 
   /** The budget that the cluster's version prescribes. */
   static ScriptBudget open(Keyspace keyspace) {
@@ -53,7 +53,11 @@ sealed interface ScriptBudget extends AutoCloseable permits FixedBudget, SharedB
 
   /** The exception that discards the revision. */
   default RuntimeException failure(BudgetExceededException cause) {
-    return new DiscardException("ERR " + cause.getMessage() + ", nothing was written");
+    return new DiscardException(errorOf(cause));
+  }
+
+  static String errorOf(BudgetExceededException cause) {
+    return "ERR " + cause.getMessage() + ", nothing was written";
   }
 
   @Override

@@ -262,7 +262,7 @@ final class ScriptRun {
         reportReads(spec, args);
       }
       CommandCall.inner(spec, args, database, Place.LUA, keyspace, reply);
-      meter.steps(STEPS_A_ROW * (keyspace.budget().visitedRows() - rowsBefore));
+      meter.hostSteps(STEPS_A_ROW * (keyspace.budget().visitedRows() - rowsBefore));
     } else if (spec != null) {
       keyspace.calls().onCall(spec.id(), args, database);
       callOwn(args, true, reply);
@@ -270,7 +270,7 @@ final class ScriptRun {
     } else {
       callOwn(args, false, reply);
     }
-    meter.steps(keyspace.has(Feature.CHARGED_DECIMALS) ? args.parsingSteps() : 0);
+    meter.hostSteps(keyspace.has(Feature.CHARGED_DECIMALS) ? args.parsingSteps() : 0);
     budget.afterCall();
     return reply;
   }

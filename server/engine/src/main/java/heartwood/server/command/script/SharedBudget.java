@@ -2,8 +2,11 @@ package heartwood.server.command.script;
 
 import heartwood.lua.runtime.BudgetExceededException;
 import heartwood.lua.runtime.Meter;
+import heartwood.server.command.DiscardException;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.RevisionMeter;
+import heartwood.server.keyspace.settings.SharedLimit;
+import heartwood.server.version.Feature;
 
 /**
  * The budget of a script from cluster version 3 on: the script's reachable values share the command
@@ -27,6 +30,9 @@ final class SharedBudget implements ScriptBudget, RevisionMeter.ScriptMemory {
   /** Two reads can run beside the apply thread. Together they get one budget. */
   private static final int READS_A_BUDGET = 2;
 
+  /** By default, this leaves Lua's own steps the limit that all steps had before the setting. */
+  private static final int OWN_STEPS_DIVISOR = 4;
+
   private final Keyspace keyspace;
   private final RevisionMeter revision;
   private final Meter meter;
@@ -40,7 +46,14 @@ final class SharedBudget implements ScriptBudget, RevisionMeter.ScriptMemory {
     this.keyspace = keyspace;
     revision = keyspace.meter();
     long limitBytes = revision.limitBytes() / (keyspace.isWriting() ? 1 : READS_A_BUDGET);
-    meter = Meter.ofHeldBytes(MAX_STEPS, limitBytes);
+    if (keyspace.has(Feature.SCRIPT_STEP_SETTING)) {
+      long maxSteps = SharedLimit.SCRIPT_STEPS.read(keyspace.present().latest());
+      meter = Meter.ofHeldBytes(maxSteps, limitBytes);
+      meter.limitOwnSteps(maxSteps / OWN_STEPS_DIVISOR);
+      meter.lowerCharges();
+    } else {
+      meter = Meter.ofHeldBytes(FIXED_STEPS, limitBytes);
+    }
     paidBytes = keyspace.writer().writtenBytes();
     paidWrites = keyspace.writer().writeCount();
     meter.setHostBytes(revision.heldBytes());
@@ -59,7 +72,7 @@ final class SharedBudget implements ScriptBudget, RevisionMeter.ScriptMemory {
 
   @Override
   public void beforeCall(int argumentCount) {
-    meter.steps(STEPS_A_CALL + (long) STEPS_AN_ARGUMENT * argumentCount);
+    meter.hostSteps(STEPS_A_CALL + (long) STEPS_AN_ARGUMENT * argumentCount);
   }
 
   /** Never refuses: a reply that does not fit discards the revision. */
@@ -75,7 +88,7 @@ final class SharedBudget implements ScriptBudget, RevisionMeter.ScriptMemory {
   @Override
   public void afterCall() {
     long bytes = keyspace.writer().writtenBytes();
-    meter.steps((bytes - paidBytes) / WRITTEN_BYTES_A_STEP);
+    meter.hostSteps((bytes - paidBytes) / WRITTEN_BYTES_A_STEP);
     meter.compute(STEPS_A_WRITE * (keyspace.writer().writeCount() - paidWrites));
     paidWrites = keyspace.writer().writeCount();
     paidBytes = bytes;
@@ -118,6 +131,10 @@ final class SharedBudget implements ScriptBudget, RevisionMeter.ScriptMemory {
 
   @Override
   public RuntimeException failure(BudgetExceededException cause) {
+    if (keyspace.has(Feature.SCRIPT_STEP_SETTING) && !meter.hasStepsLeft()) {
+      String share = meter.hasOwnStepsLeft() ? "" : "Lua itself may use a quarter of ";
+      return new DiscardException(ScriptBudget.errorOf(cause) + " (" + share + "script-max-steps)");
+    }
     boolean isEntryFull = keyspace.isWriting() && revision.limitBytes() < revision.budgetBytes();
     return isEntryFull && meter.hasStepsLeft()
         ? revision.failure(revision.budgetBytes())

@@ -8,7 +8,6 @@ import heartwood.server.command.Moment;
 import heartwood.server.command.Numbers;
 import heartwood.server.keyspace.KeyEventFlags;
 import heartwood.server.keyspace.settings.HistorySettings;
-import heartwood.server.keyspace.settings.SharedLimit;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
@@ -95,13 +94,10 @@ public final class SettingText {
     return Numbers.requireAtLeast(args, 3, 0, invalid);
   }
 
-  static long dialect(Arguments args) {
+  static long between(Arguments args, long min, long max) {
     String invalid =
-        failure(
-            args.text(2),
-            "argument must be between 1 and " + SharedLimit.MAX_DIALECT + " inclusive");
-    return Numbers.requireRange(
-        Numbers.requireLong(args, 3, invalid), 1, SharedLimit.MAX_DIALECT, invalid);
+        failure(args.text(2), "argument must be between " + min + " and " + max + " inclusive");
+    return Numbers.requireRange(Numbers.requireLong(args, 3, invalid), min, max, invalid);
   }
 
   static long blockSize(Arguments args) {

@@ -33,6 +33,7 @@ public enum SharedSetting {
   ONCE_MAX_TOKENS(InternalCommand.SET_LIMIT, SharedLimit.ONCE_MAX_TOKENS),
   MAX_DATA_BYTES(InternalCommand.SET_LIMIT, SharedLimit.MAX_DATA_BYTES),
   SEARCH_DEFAULT_DIALECT(InternalCommand.SET_DIALECT, SharedLimit.SEARCH_DIALECT),
+  SCRIPT_MAX_STEPS(InternalCommand.SET_SCRIPT_STEPS, SharedLimit.SCRIPT_STEPS),
 
   /** Its directive holds until the first CONFIG SET, and then follows the shared value. */
   NOTIFY_KEYSPACE_EVENTS(InternalCommand.SET_KEY_EVENTS, null);
@@ -169,7 +170,9 @@ public enum SharedSetting {
     return switch (limit) {
       case STREAM_BLOCK_SIZE -> SettingText.blockSize(args);
       case ONCE_RETENTION -> SettingText.onceRetention(args.text(3));
-      case SEARCH_DIALECT -> SettingText.dialect(args);
+      case SEARCH_DIALECT -> SettingText.between(args, 1, SharedLimit.MAX_DIALECT);
+      case SCRIPT_STEPS ->
+          SettingText.between(args, SharedLimit.MIN_SCRIPT_STEPS, SharedLimit.MAX_SCRIPT_STEPS);
       case ONCE_MAX_TOKENS -> SettingText.count(args);
       case MAX_DATA_BYTES -> SettingText.bytes(args.text(3));
     };

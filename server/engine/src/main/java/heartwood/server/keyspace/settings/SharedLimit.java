@@ -30,9 +30,18 @@ public enum SharedLimit {
   /** The size of the state above which a leader refuses to add data; 0 for no limit. */
   MAX_DATA_BYTES(SettingRow.LIMITS, 0, Feature.SHARED_LIMITS),
   /** The dialect of a search that names none. */
-  SEARCH_DIALECT(SettingRow.LIMITS, 1, Feature.SEARCH_OPTIONS);
+  SEARCH_DIALECT(SettingRow.LIMITS, 1, Feature.SEARCH_OPTIONS),
+
+  /** The most steps of one script. A change of the default needs a cluster version. */
+  SCRIPT_STEPS(SettingRow.LIMITS, 2_000_000_000, Feature.SCRIPT_STEP_SETTING);
 
   public static final int MAX_DIALECT = 4;
+
+  /** Ordinary scripts keep working if someone mistakes the unit for milliseconds. */
+  public static final long MIN_SCRIPT_STEPS = 1_000_000;
+
+  /** Nothing can cancel a logged script, so an endless one must end within minutes. */
+  public static final long MAX_SCRIPT_STEPS = 10_000_000_000L;
 
   private static final byte FORMAT = 1;
   private static final List<SharedLimit> ALL = List.of(values());
