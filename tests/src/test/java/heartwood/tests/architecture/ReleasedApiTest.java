@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
  * the signatures of all releases: each class, and indented below it the lines of {@link
  * Signatures}.
  *
- * <p>A new public class or member is internal until it is listed there. {@code -Dapi.record=REGEX}
+ * <p>Each release adds all that is public by then. {@code -Dapi.record=REGEX}
  * adds each signature whose text {@code class: signature} matches as a whole. It never removes a
  * line.
  */
