@@ -365,10 +365,13 @@ public final class RaftNode {
    * reads to its leader; 0 if it is unknown. Any thread.
    */
   public long distanceNanos() {
-    return roundTrips.distanceNanos(); }
+    return roundTrips.distanceNanos();
+  }
 
-/** Whether saving a round trip is worth some CPU time. Any thread. */
-public boolean isDistant() { return distanceNanos() >= Pacer.DISTANT_NANOS; }
+  /** Whether saving a round trip is worth some CPU time. Any thread. */
+  public boolean isDistant() {
+    return distanceNanos() >= Pacer.DISTANT_NANOS;
+  }
 
   /** The last round trip to a peer; -1 if none was measured in this role. Any thread. */
   public long roundTripNanos(NodeId peer) {

@@ -49,7 +49,7 @@ final class AclLog implements Users.DenialListener {
     long now = clock.millis();
     String client =
         caller instanceof Connection connection
-            ? ClientLine.of(connection, now)
+            ? ClientLine.toKeep(connection, now)
             : ClientLine.ofForwarded(caller);
     newestFirst.addFirst(counted(event, client, now));
     while (newestFirst.size() > config.get(Directives.ACLLOG_MAX_LEN)) {

@@ -21,10 +21,6 @@ import org.jspecify.annotations.Nullable;
 
 /** CLIENT: lists, changes and closes connections. */
 final class ClientCommands {
-  private static final int MAX_NAME_BYTES = 4096;
-
-  /** A library's name and version are only shown, so longer ones are truncated. */
-  private static final int MAX_INFO_BYTES = 512;
 
   private final ClientRegistry clients;
   private final Clock clock;
@@ -49,8 +45,8 @@ final class ClientCommands {
     table.connection("client|id", (args, connection, reply) -> reply.integer(connection.id()));
     table.connection("client|capa", (args, connection, reply) -> reply.ok());
     table.connection("client|getname", ClientCommands::getName);
-    table.connection("client|setname", ClientCommands::setName);
-    table.connection("client|setinfo", ClientCommands::setInfo);
+    table.connection("client|setname", this::setName);
+    table.connection("client|setinfo", this::setInfo);
     table.connection("client|info", this::info);
     table.connection("client|list", this::list);
     table.connection("client|kill", this::kill);
@@ -110,10 +106,11 @@ final class ClientCommands {
   }
 
   /** CLIENT SETNAME connection-name: an empty name removes the name. */
-  private static void setName(Arguments args, Connection connection, ReplySink reply) {
+  private void setName(Arguments args, Connection connection, ReplySink reply) {
     String name = args.text(2);
     String refusal = refusalOfName(name);
     if (refusal == null) {
+      LongNames.requireSpace(clients, connection.name(), name);
       connection.state().name(name);
       reply.ok();
     } else {
@@ -123,28 +120,28 @@ final class ClientCommands {
 
   /** The error if a connection cannot have this name, otherwise null. */
   static @Nullable String refusalOfName(String name) {
-    if (!RedisText.isName(name)) {
-      return "ERR Client names cannot contain spaces, newlines or special characters.";
-    }
-    return name.length() > MAX_NAME_BYTES
-        ? "ERR Client names can have at most " + MAX_NAME_BYTES + " bytes."
-        : null;
+    return RedisText.isName(name)
+        ? null
+        : "ERR Client names cannot contain spaces, newlines or special characters.";
   }
 
   /** CLIENT SETINFO LIB-NAME libname | LIB-VER libver. */
-  private static void setInfo(Arguments args, Connection connection, ReplySink reply) {
+  private void setInfo(Arguments args, Connection connection, ReplySink reply) {
     String value = args.text(3);
     Consumer<String> attribute;
+    String former;
     if (args.is(2, "lib-name")) {
       attribute = connection.state()::libraryName;
+      former = connection.state().libraryName();
     } else if (args.is(2, "lib-ver")) {
       attribute = connection.state()::libraryVersion;
+      former = connection.state().libraryVersion();
     } else {
       reply.error("ERR Unrecognized option '" + args.text(2) + "'");
       return;
     }
     if (RedisText.isName(value)) {
-      attribute.accept(value.substring(0, Math.min(value.length(), MAX_INFO_BYTES)));
+      attribute.accept(LongNames.fitInfo(clients, former, value));
       reply.ok();
     } else {
       String option = args.is(2, "lib-name") ? "lib-name" : "lib-ver";

@@ -7,12 +7,25 @@ import heartwood.server.command.Connection;
 import heartwood.server.command.Moment;
 import heartwood.server.pubsub.ChannelKind;
 import heartwood.server.tracking.TrackingOptions;
+import java.util.function.UnaryOperator;
 
 /** Writes a connection's line of CLIENT LIST: {@code name=value} pairs, which tools parse. */
 final class ClientLine {
   private ClientLine() {}
 
   static String of(Connection client, long nowMillis) {
+    return of(client, nowMillis, text -> text);
+  }
+
+  /** A line that outlives its client, so long names are truncated. */
+  static String toKeep(Connection client, long nowMillis) {
+    return of(
+        client,
+        nowMillis,
+        text -> text.substring(0, Math.min(text.length(), LongNames.SHORT_NAME_BYTES)));
+  }
+
+  private static String of(Connection client, long nowMillis, UnaryOperator<String> shown) {
     ClientState state = client.state();
     CommandSpec command = client.lastCommand();
     StringBuilder line = new StringBuilder(256);
@@ -20,7 +33,7 @@ final class ClientLine {
     put(line, "addr", client.address());
     put(line, "laddr", client.localAddress());
     put(line, "fd", -1); // Netty does not show the file descriptor.
-    put(line, "name", state.name());
+    put(line, "name", shown.apply(state.name()));
     put(line, "age", seconds(nowMillis - client.createdMillis()));
     put(line, "idle", seconds(nowMillis - client.lastRequestMillis()));
     put(line, "flags", flags(client));
@@ -43,8 +56,8 @@ final class ClientLine {
     put(line, "user", client.user());
     put(line, "redir", state.tracking().redirect());
     put(line, "resp", state.version().number());
-    put(line, "lib-name", state.libraryName());
-    put(line, "lib-ver", state.libraryVersion());
+    put(line, "lib-name", shown.apply(state.libraryName()));
+    put(line, "lib-ver", shown.apply(state.libraryVersion()));
     put(line, "tot-net-in", state.totals().readBytes());
     put(line, "tot-net-out", state.totals().writtenBytes());
     put(line, "tot-cmds", state.totals().commandCount());

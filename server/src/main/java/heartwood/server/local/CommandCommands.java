@@ -17,12 +17,16 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * COMMAND: describes the commands to clients, which use it to find keys and to suggest arguments.
  */
 final class CommandCommands {
+  /** Only a request that repeats names can ask for more. The event loop writes each reply. */
+  private static final int MAX_DESCRIPTIONS = 10_000;
+
   private final CommandTable table;
 
   CommandCommands(CommandTable table) {
@@ -55,7 +59,7 @@ final class CommandCommands {
       all(args, connection, reply);
       return;
     }
-    RedisText.requireFewNames(args.count() - 2, "command names");
+    requireFewDescriptions(args);
     reply.array(args.count() - 2);
     for (int i = 2; i < args.count(); i++) {
       CommandSpec command = named(args, i);
@@ -69,7 +73,7 @@ final class CommandCommands {
 
   /** COMMAND DOCS [command-name ...]: leaves out unknown names. */
   private void docs(Arguments args, Connection connection, ReplySink reply) {
-    RedisText.requireFewNames(args.count() - 2, "command names");
+    requireFewDescriptions(args);
     List<CommandSpec> commands = new ArrayList<>();
     if (args.count() == 2) {
       commands.addAll(table.commands());
@@ -82,6 +86,14 @@ final class CommandCommands {
     }
     reply.map(commands.size());
     commands.forEach(command -> CommandDocs.write(command, reply));
+  }
+
+  private void requireFewDescriptions(Arguments args) {
+    long count = IntStream.range(2, args.count()).filter(i -> named(args, i) != null).count();
+    if (count > MAX_DESCRIPTIONS) {
+      throw new CommandException(
+          "ERR command names: " + count + " (expected: <= " + MAX_DESCRIPTIONS + ")");
+    }
   }
 
   private @Nullable CommandSpec named(Arguments args, int argument) {

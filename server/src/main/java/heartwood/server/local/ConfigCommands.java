@@ -19,6 +19,7 @@ import heartwood.server.config.InertSettings;
 import heartwood.server.config.LiveConfig;
 import heartwood.server.config.ServerConfig;
 import heartwood.server.config.TlsDirectives;
+import heartwood.server.keyspace.limit.MemoryBounds;
 import heartwood.server.keyspace.name.GlobPattern;
 import heartwood.server.report.NodeStatistics;
 import heartwood.server.threads.Daemons;
@@ -26,12 +27,14 @@ import heartwood.server.users.PasswordHash;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -39,7 +42,10 @@ import java.util.stream.Stream;
 /** CONFIG: reads and changes this node's configuration. */
 final class ConfigCommands {
 
-  private static final int MAX_VALUE_BYTES = 1 << 20;
+  private static final int SHORT_VALUE_BYTES = 1 << 20;
+
+  /** The length of each longer value that was set. Together they may be as long as one request. */
+  private final Map<String, Integer> longValues = new ConcurrentHashMap<>();
 
   private final LiveConfig config;
   private final NodeStatistics statistics;
@@ -150,10 +156,7 @@ final class ConfigCommands {
         return;
       }
       String mainName = directive == null ? name : directive.name();
-      if (args.length(i + 1) > MAX_VALUE_BYTES) {
-        reply.error(failure(mainName, "argument can have at most " + MAX_VALUE_BYTES + " bytes"));
-        return;
-      }
+
       String value = args.text(i + 1);
       if (!Arrays.equals(value.getBytes(StandardCharsets.UTF_8), args.bytes(i + 1))) {
         if (directive != Directives.REQUIREPASS) {
@@ -167,6 +170,14 @@ final class ConfigCommands {
         return;
       }
     }
+    Map<String, Integer> lengths = new HashMap<>(longValues);
+    values.forEach((name, value) -> lengths.put(name, value.length()));
+    lengths.values().removeIf(length -> length <= SHORT_VALUE_BYTES);
+    if (lengths.values().stream().mapToLong(length -> length).sum()
+        > MemoryBounds.MAX_COMMAND_BYTES) {
+      reply.error(failure(args.text(2), "long values would exceed 1/16 of this node's memory"));
+      return;
+    }
     boolean hasPassword = values.containsKey(Directives.REQUIREPASS.name());
     try {
       if (!password.isAwaited(connection)) { // If it is awaited, this is a retry.
@@ -174,6 +185,7 @@ final class ConfigCommands {
           confirmLogin(connection);
         }
         change(connection, values);
+        values.keySet().forEach(name -> longValues.compute(name, (same, old) -> lengths.get(name)));
       }
       if (hasPassword) {
         password.requireEverywhere(connection);

@@ -32,12 +32,14 @@ final class ConnectionCommands {
 
   private final BooleanSupplier leads;
   private final Logins logins;
+  private final ClientRegistry clients;
 
   ConnectionCommands(NodeServices node) {
-    this(node.logins(), () -> node.cluster().topology().leads());
+    this(node.logins(), node.clients(), () -> node.cluster().topology().leads());
   }
 
-  ConnectionCommands(Logins logins, BooleanSupplier leads) {
+  ConnectionCommands(Logins logins, ClientRegistry clients, BooleanSupplier leads) {
+    this.clients = clients;
     this.logins = logins;
     this.leads = leads;
   }
@@ -236,6 +238,9 @@ final class ConnectionCommands {
     if (refusal != null) {
       reply.error(refusal);
       return;
+    }
+    if (greeting.name() != null) {
+      LongNames.requireSpace(clients, state.name(), greeting.name());
     }
     if (greeting.auth() > 0) {
       enter(attempt(args, greeting.auth() + 1, connection), args, connection);

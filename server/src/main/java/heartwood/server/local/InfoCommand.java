@@ -4,7 +4,6 @@ import heartwood.resp.ReplySink;
 import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandTable;
 import heartwood.server.command.Connection;
-import heartwood.server.command.RedisText;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -75,13 +74,18 @@ final class InfoCommand {
 
   /** INFO [section ...]: leaves out unknown sections. */
   private void info(Arguments args, Connection connection, ReplySink reply) {
-    RedisText.requireFewNames(args.count() - 1, "sections");
+    Set<String> known = new HashSet<>(EVERYTHING);
+    known.add("default");
+    sections.forEach(section -> known.add(section.name().toLowerCase(Locale.ROOT)));
     Set<String> wanted = new HashSet<>();
     for (int i = 1; i < args.count(); i++) {
-      wanted.add(args.text(i).toLowerCase(Locale.ROOT));
+      String name = args.text(i).toLowerCase(Locale.ROOT);
+      if (known.contains(name)) {
+        wanted.add(name);
+      }
     }
     boolean wantsAll = wanted.stream().anyMatch(EVERYTHING::contains);
-    boolean wantsDefault = wanted.isEmpty() || wanted.contains("default");
+    boolean wantsDefault = args.count() == 1 || wanted.contains("default");
     List<String> texts = new ArrayList<>();
     for (NamedSection section : sections) {
       boolean isNamed = wanted.contains(section.name().toLowerCase(Locale.ROOT));

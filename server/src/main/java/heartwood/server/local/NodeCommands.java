@@ -1,12 +1,14 @@
 package heartwood.server.local;
 
 import heartwood.server.command.CommandTable;
+import heartwood.server.command.Connection;
 import heartwood.server.command.WaitCommand;
 import heartwood.server.command.acl.Logins;
 import heartwood.server.config.LiveConfig;
 import heartwood.server.report.SentinelView;
 import java.time.Clock;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 
 /** Registers the commands about connections, the node and the cluster. */
 public final class NodeCommands {
@@ -32,7 +34,17 @@ public final class NodeCommands {
   /** Registers PING, AUTH, ACL and the like, for a simulated node, which has no reports. */
   public static void registerLogins(
       CommandTable table, Logins logins, LiveConfig config, Clock clock, BooleanSupplier leads) {
-    new ConnectionCommands(logins, leads).register(table);
+    ClientRegistry unlisted =
+        new ClientRegistry() {
+          @Override
+          public int count() {
+            return 0;
+          }
+
+          @Override
+          public void forEach(Consumer<Connection> consumer) {}
+        };
+    new ConnectionCommands(logins, unlisted, leads).register(table);
     new AclCommands(table, logins, config, clock).register();
   }
 

@@ -25,8 +25,9 @@ import org.jspecify.annotations.Nullable;
 
 /** CLIENT TRACKING, CACHING, TRACKINGINFO and GETREDIR. The client's own node runs them. */
 public final class TrackingCommands {
-  /** The event loop sorts and registers all prefixes of a client in one go. */
-  private static final int MAX_PREFIXES = 10_000;
+  private static final String FULL =
+      "OOM command not allowed when tracked prefixes use a sixteenth of this node's memory"
+          + KeptMemory.OR_ALL;
 
   private static final String SWITCH =
       " mode%s before disabling tracking for this client, and then re-enabling it with a different"
@@ -64,9 +65,7 @@ public final class TrackingCommands {
     if (args.is(2, "on")) {
       TrackingOptions options = wish.options(client.options());
       if (!trackingTable.hasRoom(client, options)) {
-        throw new CommandException(
-            "OOM command not allowed when tracked prefixes use a sixteenth of this node's memory"
-                + KeptMemory.OR_ALL);
+        throw new CommandException(FULL);
       }
       trackingTable.start(client, options);
     } else if (args.is(2, "off")) {
@@ -92,6 +91,9 @@ public final class TrackingCommands {
         if (args.is(i, "redirect") && hasMore) {
           redirectTo(Numbers.requireLong(args, ++i));
         } else if (args.is(i, "prefix") && hasMore) {
+          if (prefixes.size() == TrackingTable.MAX_PREFIXES) {
+            throw new CommandException(FULL);
+          }
           prefixes.add(ByteBuffer.wrap(args.bytes(++i)));
         } else if (args.is(i, "bcast")) {
           isBroadcast = true;
@@ -150,9 +152,7 @@ public final class TrackingCommands {
      * keys match.
      */
     private List<ByteBuffer> allPrefixes(List<ByteBuffer> former) {
-      require(
-          former.size() + prefixes.size() <= MAX_PREFIXES,
-          "a client can track at most " + MAX_PREFIXES + " prefixes");
+
       List<ByteBuffer> all = new ArrayList<>(former);
       all.addAll(prefixes);
       ByteBuffer everything = ByteBuffer.allocate(0);

@@ -47,10 +47,6 @@ class ClientMemoryTest {
   @ParameterizedTest
   @ValueSource(
       strings = {
-        "CLIENT SETNAME LONG",
-        "HELLO 2 SETNAME LONG",
-        "CLIENT SETINFO LIB-NAME LONG",
-        "CLIENT SETINFO LIB-VER LONG",
         "XREAD STREAMS LONG 0",
         "RPUSH {k}0 v; BLPOP MANY 0",
         "ACL SETUSER default -@all; XREAD BLOCK 0 STREAMS LONG 0",
@@ -76,15 +72,6 @@ class ClientMemoryTest {
     rig.ask(client, "GET " + LONG);
 
     assertThat(payloadBytesOf(client)).isLessThan(5000);
-  }
-
-  @Test
-  void nameAboveTheCapIsRefused() {
-    ScriptedClient client = rig.client();
-
-    assertThat(rig.ask(client, "CLIENT SETNAME " + "n".repeat(4096))).isEqualTo("+OK");
-    assertThat(rig.ask(client, "HELLO 2 SETNAME " + "n".repeat(4097)))
-        .isEqualTo("-ERR Client names can have at most 4096 bytes.");
   }
 
   // ---- Transactions ----

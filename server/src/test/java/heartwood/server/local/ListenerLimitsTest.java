@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.server.command.PortKind;
 import heartwood.server.config.ConfigException;
+import heartwood.server.keyspace.limit.MemoryBounds;
 import org.junit.jupiter.api.Test;
 
 /** Subscriptions and tracked prefixes are named by clients, so their memory is limited. */
@@ -36,9 +37,37 @@ class ListenerLimitsTest {
   }
 
   @Test
-  void longValueOfASettingIsRefused() {
+  void longValuesOfSettingsShareALimit() {
+    String half = "1".repeat(MemoryBounds.MAX_COMMAND_BYTES / 2 + 1);
+
+    assertThat(node.send(first, "CONFIG", "SET", "requirepass", half, "logfile", half))
+        .contains("long values would exceed");
     assertThat(node.send(first, "CONFIG SET requirepass " + "p".repeat((1 << 20) + 1)))
-        .contains("at most 1048576 bytes");
+        .startsWith("+OK");
+  }
+
+  @Test
+  void longNamesShareALimit() {
+    String half = "n".repeat((int) LongNames.MAX_BYTES / 2);
+    node.send(first, "CLIENT", "SETNAME", half);
+    node.send(first, "CLIENT", "SETINFO", "LIB-VER", half);
+
+    assertThat(node.send(first, "CLIENT", "SETNAME", half)).startsWith("+OK");
+    assertThat(node.send(second, "CLIENT SETNAME " + "n".repeat(4096))).startsWith("+OK");
+    assertThat(node.send(second, "CLIENT SETNAME " + "n".repeat(4097))).startsWith("-OOM");
+    assertThat(node.send(second, "HELLO 2 SETNAME " + "n".repeat(4097))).startsWith("-OOM");
+    node.send(second, "CLIENT SETINFO LIB-NAME " + "n".repeat(513));
+    assertThat(second.state().libraryName()).hasSize(512);
+    assertThat(ClientLine.toKeep(first, 0).length()).isLessThan(10_000);
+
+    node.send(first, "RESET");
+    assertThat(node.send(second, "CLIENT", "SETNAME", half)).startsWith("+OK");
+  }
+
+  @Test
+  void manySectionsAndPatternsAreServed() {
+    assertThat(node.send(first, "INFO" + " nosuch".repeat(5000) + " server")).contains("# Server");
+    assertThat(node.send(first, "CONFIG GET" + " *maxcli*".repeat(100))).contains("maxclients");
   }
 
   @Test

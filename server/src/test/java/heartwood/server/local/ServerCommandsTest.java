@@ -32,11 +32,12 @@ class ServerCommandsTest {
   }
 
   @Test
-  void commandDescribesAtMostAThousandNames() {
-    assertThat(node.send(client, "COMMAND INFO" + " get".repeat(1000))).startsWith("*1000");
+  void commandDescribesAtMostTenThousandNames() {
+    assertThat(node.send(client, "COMMAND INFO" + " get".repeat(10_000) + " nosuch"))
+        .startsWith("*10001");
     for (String subcommand : List.of("INFO", "DOCS")) {
-      assertThat(node.send(client, "COMMAND " + subcommand + " get".repeat(1001)))
-          .startsWith("-ERR command names: 1001 (expected: <= 1000)");
+      assertThat(node.send(client, "COMMAND " + subcommand + " get".repeat(10_001)))
+          .startsWith("-ERR command names: 10001 (expected: <= 10000)");
     }
   }
 

@@ -29,9 +29,8 @@ import org.junit.jupiter.api.io.TempDir;
  * the signatures of all releases: each class, and indented below it the lines of {@link
  * Signatures}.
  *
- * <p>Each release adds all that is public by then. {@code -Dapi.record=REGEX}
- * adds each signature whose text {@code class: signature} matches as a whole. It never removes a
- * line.
+ * <p>Each release adds all that is public by then. {@code -Dapi.record=REGEX} adds each signature
+ * whose text {@code class: signature} matches as a whole. It never removes a line.
  */
 public class ReleasedApiTest {
   private static final Path BASELINE =

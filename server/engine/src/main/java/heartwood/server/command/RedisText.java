@@ -8,11 +8,8 @@ public final class RedisText {
   private static final long KILO = 1024;
   private static final int MAX_PATTERN_BYTES = 16 * 1024;
 
-  /** The part after a star is tried at each position of a name. */
+  /** A class after a star is read whole at each position of a name. */
   private static final int MAX_STARRED_BYTES = 512;
-
-  /** About twice the table of commands. */
-  private static final int MAX_NAMES = 1_000;
 
   private RedisText() {}
 
@@ -29,7 +26,7 @@ public final class RedisText {
     long starredBytes = 0;
     for (int i = from; i < args.count(); i++) {
       bytes += args.length(i) + 1L;
-      if (bytes <= MAX_PATTERN_BYTES && args.text(i).contains("*")) {
+      if (bytes <= MAX_PATTERN_BYTES && hasClassAfterStar(args.text(i))) {
         starredBytes += args.length(i);
       }
     }
@@ -39,7 +36,7 @@ public final class RedisText {
     }
     if (starredBytes > MAX_STARRED_BYTES) {
       throw new CommandException(
-          "ERR patterns with *: "
+          "ERR patterns with [ after *: "
               + starredBytes
               + " bytes (expected: <= "
               + MAX_STARRED_BYTES
@@ -47,12 +44,8 @@ public final class RedisText {
     }
   }
 
-  /** Refuses a request about the node that would keep its event loop busy with names. */
-  public static void requireFewNames(int count, String what) {
-    if (count > MAX_NAMES) {
-      throw new CommandException(
-          "ERR " + what + ": " + count + " (expected: <= " + MAX_NAMES + ")");
-    }
+  private static boolean hasClassAfterStar(String pattern) {
+    return pattern.contains("*") && pattern.indexOf('*') < pattern.lastIndexOf('[');
   }
 
   /** Bytes in a readable form: 1.50M. */

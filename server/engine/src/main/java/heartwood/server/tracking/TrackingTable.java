@@ -49,6 +49,9 @@ public final class TrackingTable implements KeyspaceChanges.Listener {
   /** The approximate memory overhead of a client's prefix. */
   private static final int PREFIX_BYTES = 320;
 
+  /** More prefixes never fit into their memory limit. */
+  public static final long MAX_PREFIXES = MAX_BYTES / PREFIX_BYTES;
+
   private final LongSupplier maxKeys;
   private final LongSupplier clockNanos;
 

@@ -115,10 +115,15 @@ public final class ForwardFormat {
   }
 
   static void writeCaller(ByteBuf frame, long clientId, String address, String name) {
-    String shortName = name.substring(0, Math.min(name.length(), MAX_NAME_LENGTH));
-    byte[] text = (shortName + " " + address).getBytes(StandardCharsets.UTF_8);
+
+    byte[] text = (shortName(name) + " " + address).getBytes(StandardCharsets.UTF_8);
     frame.writeInt(COMMAND_HEAD_BYTES - 4 + text.length).writeLong(clientId).writeByte(CALLER);
     frame.writeBytes(text);
+  }
+
+  /** The part of a client's name that the leader gets. */
+  static String shortName(String name) {
+    return name.substring(0, Math.min(name.length(), MAX_NAME_LENGTH));
   }
 
   /** Writes a record that has flags but no command. */

@@ -483,7 +483,7 @@ public final class Forwarder implements Forwarding {
 
     /** Sends a client's address and name, unless the leader has them. */
     private void maybeIntroduce(long id, Caller client) {
-      String name = client.name();
+      String name = ForwardFormat.shortName(client.name());
       if (!name.equals(introduced.put(id, name))) {
         ForwardFormat.writeCaller(frame, id, client.address(), name);
       }

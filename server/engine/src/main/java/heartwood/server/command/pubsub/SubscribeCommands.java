@@ -5,7 +5,6 @@ import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandTable;
 import heartwood.server.command.Connection;
 import heartwood.server.keyspace.limit.KeptMemory;
-import heartwood.server.keyspace.name.GlobPattern;
 import heartwood.server.pubsub.ChannelKind;
 import heartwood.server.pubsub.SubscriberRegistry;
 import heartwood.server.pubsub.Subscriptions;
@@ -39,11 +38,7 @@ final class SubscribeCommands {
   private void add(ChannelKind kind, Arguments args, Connection connection, ReplySink reply) {
     Subscriptions client = connection.state().subscriptions();
     List<byte[]> names = IntStream.range(1, args.count()).mapToObj(args::bytes).toList();
-    if (kind == ChannelKind.PATTERN
-        && names.stream().anyMatch(name -> name.length > GlobPattern.MAX_FAST_BYTES)) {
-      reply.error("ERR a pattern may have at most " + GlobPattern.MAX_FAST_BYTES + " bytes");
-      return;
-    }
+
     if (!registry.hasRoom(client, kind, names)) {
       reply.error(
           "OOM command not allowed when subscriptions use a quarter of this node's memory"

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class GlobPattern {
   /** A longer pattern takes no shortcuts, because their table has 32 bytes for each of its own. */
-  public static final int MAX_FAST_BYTES = 64 << 10;
+  private static final int MAX_FAST_BYTES = 64 << 10;
 
   private static final int LETTERS = 256;
 
