@@ -177,7 +177,7 @@ public final class AccessCheck {
     logins.review(state);
     User user = logins.users().table().numbered(client.userNumber());
     if (user == null || !mayGoOn(client, user, logins.users())) {
-      if (client.isBlocked() || receivesAllKeys(client)) {
+      if (client.isBlocked() || client.receivesAllKeys) {
         client.connection().close();
       } else {
         client.connection().closeAfterReply();
@@ -190,7 +190,7 @@ public final class AccessCheck {
     if (!state.isAuthenticated()) {
       return !state.subscriptions().isAny()
           && !state.isMonitoring()
-          && !receivesAllKeys(client)
+          && !client.receivesAllKeys
           && !state.tracking().isOn()
           && !client.isBlocked();
     }
@@ -198,7 +198,7 @@ public final class AccessCheck {
       return true;
     }
     if (!user.mayReadAnyKey()
-        && (receivesAllKeys(client) || (state.tracking().isOn() && !user.isOn()))) {
+        && (client.receivesAllKeys || (state.tracking().isOn() && !user.isOn()))) {
       return false;
     }
     Arguments blocking = client.blocked().request();
@@ -215,13 +215,5 @@ public final class AccessCheck {
       }
     }
     return true;
-  }
-
-  /** Whether the client's last command has begun an export or MONITOR. */
-  private static boolean receivesAllKeys(DispatchedClient client) {
-    CommandSpec last = client.connection().lastCommand();
-    return last != null
-        && last.has(CommandTrait.STARTS_PUSHES)
-        && last.has(CommandTrait.READS_ALL_KEYS);
   }
 }

@@ -1,10 +1,8 @@
 package heartwood.server.dispatch;
 
 import heartwood.resp.Request;
-import heartwood.server.command.BlockedRetry;
 import heartwood.server.command.ClientPause;
 import heartwood.server.command.ClientState;
-import heartwood.server.command.CommandAction.AskNodes;
 import heartwood.server.command.CommandAction.InTransaction;
 import heartwood.server.command.CommandAction.InTransaction.Step;
 import heartwood.server.command.CommandAction.OnConnection;
@@ -13,10 +11,10 @@ import heartwood.server.command.CommandAction.ReadPast;
 import heartwood.server.command.CommandSpec;
 import heartwood.server.command.CommandTable;
 import heartwood.server.command.MomentCheck;
-import heartwood.server.command.acl.UserWrites;
 import heartwood.server.command.spec.AsciiWords;
 import heartwood.server.command.spec.CommandFlag;
 import heartwood.server.command.spec.CommandTrait;
+import heartwood.server.command.transaction.QueuedCommand;
 import heartwood.server.dispatch.ScriptExemptions.Verdict;
 import heartwood.server.dispatch.client.DispatchedClient;
 import heartwood.server.dispatch.client.ErrorReplies;
@@ -115,6 +113,7 @@ public final class Admission {
       return localReplies.error(
           client, state.isAuthenticated() ? commands.unknown(request) : ErrorReplies.NO_AUTH);
     }
+    client.onCalled(spec);
     Outcome early = access.awaitUsers(client, spec, request);
     if (early != null) {
       return early;
@@ -179,19 +178,21 @@ public final class Admission {
         || (client.isForwarded() && !leadership.present().isSelf())) {
       return false;
     }
-    boolean isExec = spec.action() instanceof InTransaction action && action.step() == Step.EXEC;
-    return mode == ClientPause.Mode.ALL
-        || (mayWrite(spec) && exemptions.fromPause(client, spec, request) != Verdict.EXEMPT)
-        || (isExec
-            && client.transaction().commands().stream().anyMatch(each -> mayWrite(each.spec())));
-  }
-
-  /** A follower's fence changes no data, and a change of users is no write for its client. */
-  private boolean mayWrite(CommandSpec spec) {
-    if (UserWrites.is(spec) || spec == BlockedRetry.of(table)) {
-      return false;
+    if (mode == ClientPause.Mode.ALL) {
+      return true;
     }
-    return spec.isWrite() || (spec.action() instanceof AskNodes asking && !asking.isRepeatable());
+    PausedWrites writes = new PausedWrites();
+    if (spec.action() instanceof InTransaction action && action.step() == Step.EXEC) {
+      for (QueuedCommand each : client.transaction().commands()) {
+        writes.add(each.spec(), each.arguments());
+        if (writes.isAny()) {
+          break; // A held EXEC comes here at each tick.
+        }
+      }
+    } else {
+      writes.add(spec, request);
+    }
+    return writes.isAny() || exemptions.fromPause(client, writes.scripts()) != Verdict.EXEMPT;
   }
 
   /** The node that has forwarded a command has checked which port it came from. */

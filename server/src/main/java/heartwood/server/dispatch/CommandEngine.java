@@ -3,6 +3,7 @@ package heartwood.server.dispatch;
 import heartwood.raft.core.RaftCore;
 import heartwood.raft.core.Role;
 import heartwood.raft.message.Configuration;
+import heartwood.raft.message.ConfigurationCodec;
 import heartwood.raft.message.Member;
 import heartwood.raft.message.NodeId;
 import heartwood.raft.node.NodeClock;
@@ -44,6 +45,7 @@ import heartwood.server.report.CommandObserver;
 import heartwood.server.report.NodeStatistics.Blocking;
 import heartwood.server.threads.Relay;
 import heartwood.server.tracking.TrackingTable;
+import heartwood.storage.Applied;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -417,27 +419,44 @@ public final class CommandEngine {
     return local.counters();
   }
 
+  /** The followers in the smallest majority. At least so many have each answered write. */
+  int majorityFollowers() {
+    Applied applied = state.store().applied();
+    return applied.index() <= 0
+        ? 0
+        : ConfigurationCodec.decode(applied.configuration()).voters().size() / 2;
+  }
+
   /** The number of clients that are blocked on this leader. */
   public int waitingCount() {
     return routes.waits().count() + routes.blocked().count();
   }
 
-  /** Counts the clients that wait on this leader, and this node's own that wait on another. */
+  /**
+   * Counts the clients that wait on this leader, and this node's own that wait on another or are
+   * paused.
+   */
   public Blocking blocking(ClientRegistry own) {
     int[] count = {waitingCount() + state.feeds().blockedCount()};
     Set<WaitedKey> keys = new HashSet<>();
+    Set<WaitedKey> groupKeys = new HashSet<>();
+    Set<WaitedKey> groupKeysHere = routes.blocked().groupKeys();
     Set<WaitedKey> keysHere = routes.blocked().keys();
     own.forEach(
         connection -> {
-          List<WaitedKey> forwarded =
-              connection instanceof DispatchedClient client ? client.blocked().forwardedKeys : null;
-          if (forwarded != null) {
-            count[0]++;
-            keys.addAll(forwarded);
+          if (connection instanceof DispatchedClient client) {
+            List<WaitedKey> forwarded = client.blocked().forwardedKeys;
+            count[0] += forwarded != null || connection.isPaused() ? 1 : 0;
+            if (forwarded != null) {
+              keys.addAll(forwarded);
+              groupKeys.addAll(client.blocked().isForGroup() ? forwarded : List.of());
+            }
           }
         });
     keys.removeIf(keysHere::contains);
-    return new Blocking(count[0], keysHere.size() + keys.size());
+    groupKeys.removeIf(groupKeysHere::contains);
+    return new Blocking(
+        count[0], keysHere.size() + keys.size(), groupKeysHere.size() + groupKeys.size());
   }
 
   /** How many reads after READONLY were refused because the state was too old. */

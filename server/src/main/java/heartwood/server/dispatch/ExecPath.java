@@ -1,15 +1,18 @@
 package heartwood.server.dispatch;
 
 import heartwood.resp.EncodedReply;
+import heartwood.resp.RespVersion;
 import heartwood.server.command.Arguments;
 import heartwood.server.command.ClientState;
 import heartwood.server.command.CommandAction.AskNodes;
+import heartwood.server.command.CommandAction.AwaitNodes;
 import heartwood.server.command.CommandAction.InTransaction;
 import heartwood.server.command.CommandSpec;
 import heartwood.server.command.CommandTable;
 import heartwood.server.command.Login;
 import heartwood.server.command.OnceRequest;
 import heartwood.server.command.RedisText;
+import heartwood.server.command.spec.CommandFlag;
 import heartwood.server.command.spec.CommandTrait;
 import heartwood.server.command.transaction.QueuedCommand;
 import heartwood.server.command.transaction.TransactionCommands;
@@ -17,6 +20,7 @@ import heartwood.server.dispatch.client.DispatchedClient;
 import heartwood.server.dispatch.client.Outcome;
 import heartwood.server.dispatch.client.Transaction;
 import heartwood.server.keyspace.OnceToken;
+import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,7 +30,8 @@ import org.jspecify.annotations.Nullable;
  * no effect if a watched key has changed, or if the transaction was not executed. Only a
  * transaction that has such commands waits here for the replies of the others.
  *
- * <p>Later commands depend on SELECT and AUTH. So these two are tried beforehand, and then undone.
+ * <p>Later commands depend on SELECT, AUTH and HELLO. So these are tried beforehand, and then
+ * undone.
  */
 final class ExecPath {
   private static final EncodedReply NO_REPLIES = new EncodedReply(RedisText.ascii("*0\r\n"), 0, 4);
@@ -39,13 +44,16 @@ final class ExecPath {
   private final LocalCommands local;
   private final TrackingPath tracking;
   private final TransactionPath.Route route;
+  private final IntSupplier majorityFollowers;
 
   ExecPath(
       CommandTable table,
       LocalReplies localReplies,
       LocalCommands local,
       TrackingPath tracking,
+      IntSupplier majorityFollowers,
       TransactionPath.Route route) {
+    this.majorityFollowers = majorityFollowers;
     this.internal = TransactionCommands.of(table);
     this.localReplies = localReplies;
     this.local = local;
@@ -79,9 +87,13 @@ final class ExecPath {
     ClientState state = client.state();
     Login login = state.login();
     int database = state.database();
+    RespVersion version = state.version();
+    String name = state.name();
+    client.mayUnsubscribeInExec = false;
     for (QueuedCommand command : transaction.commands()) {
       CommandSpec spec = command.spec();
       command.database(state.database());
+      client.mayUnsubscribeInExec |= !command.isOnKeyspace() && spec.has(CommandFlag.PUBSUB);
       boolean mayRun = true;
       if (isDependedOn(spec)) {
         mayRun = local.tryOut(client, spec, command.arguments());
@@ -94,6 +106,8 @@ final class ExecPath {
     }
     state.logIn(login);
     state.database(database);
+    state.version(version);
+    state.name(name);
   }
 
   private static boolean isDependedOn(CommandSpec spec) {
@@ -180,6 +194,13 @@ final class ExecPath {
       if (command.spec().action() instanceof InTransaction) {
         localReplies.begin(client).ok(); // UNWATCH: EXEC forgets the keys anyway.
         localReplies.ran(client, command.spec(), command.arguments(), 0);
+      } else if (command.spec().action() instanceof AwaitNodes wait) {
+        if (local.mayRunQueued(client, command.arguments())) {
+          wait.command()
+              .replyAtOnce(
+                  command.arguments(), majorityFollowers.getAsInt(), localReplies.begin(client));
+          localReplies.ran(client, command.spec(), command.arguments(), 0);
+        }
       } else if (isDependedOn(command.spec())) {
         local.tryRun(client, command.spec(), command.arguments()); // The plan has allowed it.
       } else if (!local.tryRunQueued(client, command.spec(), command.arguments())) {

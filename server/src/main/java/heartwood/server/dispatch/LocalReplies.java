@@ -97,6 +97,16 @@ public final class LocalReplies {
     return ok(client);
   }
 
+  /** The same with an error. The command counts as failed, and MONITOR shows it. */
+  Outcome fail(DispatchedClient client, CommandSpec spec, Request request, String message) {
+    begin(client).error(message);
+    ran(client, spec, Arguments.from(request), 0);
+    if (!client.isSilent()) {
+      sendBegun(client);
+    }
+    return Outcome.TAKEN;
+  }
+
   /** Replies that the command was queued for EXEC. */
   Outcome queued(DispatchedClient client) {
     return simple(client, "QUEUED");

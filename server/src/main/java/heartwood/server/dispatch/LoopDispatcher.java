@@ -150,7 +150,8 @@ public final class LoopDispatcher implements Dispatcher {
     local =
         new LocalCommands(
             logins.users(), slots, localReplies, historyReads, engine.counters().internalErrors);
-    ExecPath exec = new ExecPath(table, localReplies, local, tracking, this::route);
+    ExecPath exec =
+        new ExecPath(table, localReplies, local, tracking, engine::majorityFollowers, this::route);
     transactions =
         new TransactionPath(
             table,
@@ -245,6 +246,8 @@ public final class LoopDispatcher implements Dispatcher {
       return takeOnce(client, request);
     }
     client.onCommand(spec);
+    client.receivesAllKeys =
+        spec.has(CommandTrait.STARTS_PUSHES) && spec.has(CommandTrait.READS_ALL_KEYS);
     if (!client.ticket().isValidIn(client.inFlight().term())) {
       // The client's node may already have concluded from its log that the command never runs.
       return localReplies.giveBack(client, spec);

@@ -1,15 +1,16 @@
 package heartwood.server.dispatch;
 
 import heartwood.resp.Request;
-import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandSpec;
 import heartwood.server.command.OnceRequest;
 import heartwood.server.command.script.ScriptFlags;
 import heartwood.server.command.spec.CommandTrait;
 import heartwood.server.dispatch.client.DispatchedClient;
 import heartwood.server.dispatch.client.ScriptLookup;
+import heartwood.server.dispatch.client.ScriptLookup.Call;
+import heartwood.server.keyspace.KeyLayout;
 import heartwood.server.replication.apply.ReplicatedKeyspace;
-import java.util.Arrays;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Predicate;
@@ -40,8 +41,8 @@ public final class ScriptExemptions {
     this.apply = apply;
   }
 
-  Verdict fromPause(DispatchedClient client, CommandSpec spec, Request request) {
-    return verdict(client, spec, request, ScriptFlags::isReadOnly);
+  Verdict fromPause(DispatchedClient client, List<Call> calls) {
+    return calls.isEmpty() ? Verdict.EXEMPT : verdict(client, calls, ScriptFlags::isReadOnly);
   }
 
   /** Above {@code max-data-bytes}, a script may store nothing: not even its text or its reply. */
@@ -64,24 +65,33 @@ public final class ScriptExemptions {
     if (!spec.has(CommandTrait.RUNS_SCRIPT)) {
       return Verdict.NOT_EXEMPT;
     }
-    byte[] subject = Arguments.bytesOf(request, 1);
+    return verdict(client, List.of(Call.of(spec, request)), exempts);
+  }
+
+  private Verdict verdict(
+      DispatchedClient client, List<Call> calls, Predicate<ScriptFlags> exempts) {
     ScriptLookup lookup = client.scriptLookup;
-    if (lookup == null || lookup.spec() != spec || !Arrays.equals(lookup.subject(), subject)) {
-      lookup = new ScriptLookup(spec, subject, new CompletableFuture<>());
+    if (lookup == null || !lookup.calls().equals(calls)) {
+      lookup = new ScriptLookup(calls, new CompletableFuture<>());
       client.scriptLookup = lookup;
       begin(client, lookup);
     }
-    ScriptFlags flags = lookup.flags().getNow(null);
+    List<ScriptFlags> flags = lookup.flags().getNow(null);
     if (flags == null) {
       return Verdict.PENDING;
     }
-    return exempts.test(flags) ? Verdict.EXEMPT : Verdict.NOT_EXEMPT;
+    return flags.stream().allMatch(exempts) ? Verdict.EXEMPT : Verdict.NOT_EXEMPT;
   }
 
   private void begin(DispatchedClient client, ScriptLookup lookup) {
     apply.execute(
         () -> {
-          ScriptFlags found = state.scriptFlags(lookup.spec(), lookup.subject());
+          List<ScriptFlags> found =
+              lookup.calls().stream()
+                  .distinct()
+                  .map(call -> state.scriptFlags(call.spec(), KeyLayout.bytes(call.subject())))
+                  .distinct()
+                  .toList();
           client.loop().execute(() -> lookup.flags().complete(found));
         });
   }

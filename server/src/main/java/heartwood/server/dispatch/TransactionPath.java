@@ -14,6 +14,7 @@ import heartwood.server.command.InternalCommand;
 import heartwood.server.command.Moment;
 import heartwood.server.command.OnceRequest;
 import heartwood.server.command.spec.CommandFlag;
+import heartwood.server.command.spec.CommandTrait;
 import heartwood.server.command.transaction.TransactionCommands;
 import heartwood.server.dispatch.client.DispatchedClient;
 import heartwood.server.dispatch.client.ErrorReplies;
@@ -146,28 +147,28 @@ final class TransactionPath {
     return switch (step) {
       case MULTI -> {
         if (transaction.isOpen()) {
-          yield localReplies.reject(client, spec, "ERR MULTI calls can not be nested");
+          yield localReplies.fail(client, spec, request, "ERR MULTI calls can not be nested");
         }
         transaction.begin();
         yield localReplies.ok(client, spec, request);
       }
       case EXEC -> {
         if (!transaction.isSpoiled()) {
-          yield localReplies.reject(client, spec, "ERR EXEC without MULTI");
+          yield localReplies.fail(client, spec, request, "ERR EXEC without MULTI");
         }
         transaction.end();
-        yield localReplies.reject(client, spec, ABORTED);
+        yield localReplies.fail(client, spec, request, ABORTED);
       }
       case DISCARD -> {
         if (!transaction.isOpen()) {
-          yield localReplies.reject(client, spec, "ERR DISCARD without MULTI");
+          yield localReplies.fail(client, spec, request, "ERR DISCARD without MULTI");
         }
         transaction.end();
         yield localReplies.ok(client, spec, request);
       }
       case WATCH, WATCH_SINCE ->
           transaction.isOpen()
-              ? localReplies.reject(client, spec, "ERR WATCH inside MULTI is not allowed")
+              ? localReplies.fail(client, spec, request, "ERR WATCH inside MULTI is not allowed")
               : watch(client, spec, step == Step.WATCH_SINCE, request);
       case UNWATCH -> {
         if (transaction.isOpen()) {
@@ -299,7 +300,8 @@ final class TransactionPath {
     boolean isPlain =
         action instanceof CommandAction.OnKeyspace
             || action instanceof InTransaction
-            || spec.name().equals("auth") // It fails at EXEC if it names a moment.
+            || action instanceof CommandAction.AwaitNodes
+            || spec.has(CommandTrait.LOGS_IN) // It fails at EXEC if it names a moment.
             || (action instanceof CommandAction.OnConnection about && about.moment() == null);
     return isPlain && !spec.has(CommandFlag.NO_MULTI);
   }

@@ -90,8 +90,8 @@ public final class AclFile {
     String name = config.get(Directives.ACLFILE);
     if (name.isEmpty()) {
       throw new CommandException(
-          "ERR This instance is not configured to use an ACL file. ACL SETUSER needs none: the"
-              + " cluster stores its users");
+          "ERR This Redis instance is not configured to use an ACL file. ACL SETUSER needs none:"
+              + " the cluster stores its users");
     }
     return Path.of(name);
   }

@@ -96,7 +96,7 @@ final class ClientLine {
     flags.append(state.isMonitoring() ? "O" : "");
     flags.append(client.isSubscriber() ? "P" : "");
     flags.append(state.queuedCount() >= 0 ? "x" : "");
-    flags.append(client.isBlocked() ? "b" : "");
+    flags.append(client.isBlocked() || client.isPaused() ? "b" : "");
     TrackingOptions tracking = state.tracking().options();
     if (tracking != null) {
       flags.append("t");

@@ -21,7 +21,9 @@ import heartwood.server.config.ServerConfig;
 import heartwood.server.config.TlsDirectives;
 import heartwood.server.keyspace.limit.MemoryBounds;
 import heartwood.server.keyspace.name.GlobPattern;
+import heartwood.server.report.ClusterView;
 import heartwood.server.report.NodeStatistics;
+import heartwood.server.report.Topology;
 import heartwood.server.threads.Daemons;
 import heartwood.server.users.PasswordHash;
 import java.nio.charset.StandardCharsets;
@@ -48,6 +50,7 @@ final class ConfigCommands {
   private final Map<String, Integer> longValues = new ConcurrentHashMap<>();
 
   private final LiveConfig config;
+  private final ClusterView cluster;
   private final NodeStatistics statistics;
   private final SharedPassword password;
   private final Logins logins;
@@ -56,6 +59,7 @@ final class ConfigCommands {
 
   ConfigCommands(NodeServices node) {
     this.config = node.config();
+    this.cluster = node.cluster();
     this.statistics = node.statistics();
     this.password = node.password();
     this.logins = node.logins();
@@ -95,7 +99,9 @@ final class ConfigCommands {
                     each != SharedSetting.NOTIFY_KEYSPACE_EVENTS && isAsked.test(each.setting()))
             .toList();
     List<String> inert = InertSettings.names().stream().filter(isAsked).toList();
-    reply.map(shownNames.size() + shared.size() + inert.size());
+    List<String> ofRole = Stream.of("replicaof", "slaveof").filter(isAsked).toList();
+    reply.map(shownNames.size() + shared.size() + inert.size() + ofRole.size());
+    ofRole.forEach(name -> field(reply, name, masterOf(connection)));
     for (String name : inert) {
       field(reply, name, config.inert().get(name));
     }
@@ -109,6 +115,14 @@ final class ConfigCommands {
       reply.bulk(each.setting());
       reply.bulk(each.text(statistics.history().settings(), statistics.sharedLimits()));
     }
+  }
+
+  /** The host and port that ROLE names; empty where the port presents a master. */
+  private String masterOf(Connection connection) {
+    Topology topology = cluster.topology(connection);
+    return connection.portKind().isMaster(topology.leads())
+        ? ""
+        : topology.owner().host() + " " + topology.owner().port(connection.portKind());
   }
 
   /** The cluster's value counts for such a directive, and not that of this node's file. */

@@ -45,6 +45,7 @@ final class InfoCommand {
     StatisticsSections statistics =
         new StatisticsSections(
             node.statistics(),
+            node.clients(),
             node.exports(),
             node.logins().users(),
             () -> node.cluster().raft().logBytes());

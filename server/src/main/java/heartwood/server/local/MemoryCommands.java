@@ -11,7 +11,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.atomic.AtomicLong;
 
 /** The subcommands of MEMORY that describe the process. MEMORY USAGE is a command on keys. */
 final class MemoryCommands {
@@ -45,7 +44,7 @@ final class MemoryCommands {
     fields.put("total.allocated", memory.used());
     fields.put("replication.backlog", 0);
     fields.put("clients.slaves", 0);
-    fields.put("clients.normal", clientBytes());
+    fields.put("clients.normal", node.clients().bufferBytes());
     fields.put("aof.buffer", 0);
     fields.put("overhead.total", Math.max(0, memory.used() - memory.overlay()));
     fields.put("keys.count", keys);
@@ -74,17 +73,10 @@ final class MemoryCommands {
     return whole == 0 ? 0 : (double) part / whole;
   }
 
-  /** The requests and replies in the buffers of this node's clients. */
-  private long clientBytes() {
-    AtomicLong bytes = new AtomicLong();
-    node.clients().forEach(client -> bytes.addAndGet(client.queryBytes() + client.replyBytes()));
-    return bytes.get();
-  }
-
   /** MEMORY DOCTOR: a few lines for people. Used heap says little, since it includes garbage. */
   private void doctor(Arguments args, Connection connection, ReplySink reply) {
     Memory memory = node.statistics().memory();
-    long clientBytes = clientBytes();
+    long clientBytes = node.clients().bufferBytes();
     long stateBytes = node.statistics().storage().stateBytes();
     long waits = node.statistics().history().checkpointWaits();
     List<String> findings = new ArrayList<>();

@@ -54,6 +54,7 @@ final class NodeSections {
     lines.put("server_time_usec", now.getEpochSecond() * 1_000_000 + now.getNano() / 1000);
     lines.put("uptime_in_seconds", uptimeSeconds);
     lines.put("uptime_in_days", uptimeSeconds / SECONDS_PER_DAY);
+    lines.put("executable", Path.of(property("java.home"), "bin", "java"));
     lines.put("config_file", file == null ? "" : file);
     lines.put("io_threads_active", true);
     Sizing sizing = Sizing.of(node.config().current());
@@ -93,9 +94,11 @@ final class NodeSections {
     Blocking blocking = node.statistics().blocking();
     lines.put("blocked_clients", blocking.clients());
     lines.put("total_blocking_keys", blocking.keys());
+    lines.put("total_blocking_keys_on_nokey", blocking.groupKeys());
     lines.put("tracking_clients", listeners.tracking());
     lines.put("pubsub_clients", listeners.subscribers());
     lines.put("watching_clients", listeners.watching());
+    lines.put("total_watched_keys", node.clients().sum(client -> client.state().watchedCount()));
     lines.put("client_recent_max_input_buffer", highest(Connection::queryBytes));
     lines.put("client_recent_max_output_buffer", highest(Connection::replyBytes));
     ClientPause pause = node.controls().pause(); // The two fields are Valkey's.

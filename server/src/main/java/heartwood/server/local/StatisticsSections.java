@@ -43,6 +43,7 @@ final class StatisticsSections {
       List.of(
           "mem_not_counted_for_evict",
           "mem_clients_slaves",
+          "mem_replication_backlog",
           "mem_overhead_db_hashtable_rehashing",
           "active_defrag_running",
           "lazyfree_pending_objects",
@@ -50,7 +51,13 @@ final class StatisticsSections {
 
   private static final List<String> NO_FORKS =
       List.of(
+          "current_cow_peak",
+          "current_cow_size",
+          "current_cow_size_age",
           "rdb_last_cow_size",
+          "aof_rewrites",
+          "aof_rewrites_consecutive_failures",
+          "aof_base_size",
           "aof_last_cow_size",
           "aof_pending_rewrite",
           "aof_pending_bio_fsync",
@@ -67,18 +74,27 @@ final class StatisticsSections {
           "active_defrag_misses",
           "active_defrag_key_hits",
           "active_defrag_key_misses",
+          "total_active_defrag_time",
+          "current_active_defrag_time",
+          "unexpected_error_replies",
           "migrate_cached_sockets",
           "slave_expires_tracked_keys",
           "dump_payload_sanitizations");
 
   private final NodeStatistics statistics;
+  private final ClientRegistry clients;
   private final Exports exports;
   private final Users users;
   private final LongSupplier logBytes;
 
   StatisticsSections(
-      NodeStatistics statistics, Exports exports, Users users, LongSupplier logBytes) {
+      NodeStatistics statistics,
+      ClientRegistry clients,
+      Exports exports,
+      Users users,
+      LongSupplier logBytes) {
     this.users = users;
+    this.clients = clients;
     this.exports = exports;
     this.statistics = statistics;
     this.logBytes = logBytes;
@@ -90,17 +106,29 @@ final class StatisticsSections {
     lines.putBytes("used_memory_rss", memory.resident());
     lines.putBytes("used_memory_peak", memory.peak());
     lines.put("used_memory_peak_perc", percent(memory.used(), memory.peak()));
+    // As in MEMORY STATS, the overlay stands for the dataset.
+    lines.put("used_memory_overhead", Math.max(0, memory.used() - memory.overlay()));
+    lines.put("used_memory_startup", statistics.startupBytes());
+    lines.put("used_memory_dataset", memory.overlay());
+    lines.put("used_memory_dataset_perc", percent(memory.overlay(), memory.used()));
     lines.put("used_memory_overlay", memory.overlay());
     lines.put("used_memory_heap_max", memory.heapMax());
     lines.putBytes("total_system_memory", memory.systemTotal());
     lines.putBytes("used_memory_lua", 0);
     lines.putBytes("used_memory_scripts", 0);
     lines.put("number_of_cached_scripts", statistics.cachedScripts());
+    lines.put("number_of_functions", statistics.functions().functions());
+    lines.put("number_of_libraries", statistics.functions().libraries());
+    // No Lua state outlives its call.
+    lines.put("used_memory_vm_eval", 0);
+    lines.put("used_memory_vm_functions", 0);
+    lines.putBytes("used_memory_vm_total", 0);
     lines.putBytes("maxmemory", 0);
     lines.put("maxmemory_policy", "noeviction");
     lines.put("mem_fragmentation_ratio", RedisText.fixed(ratio(memory.resident(), memory.used())));
     lines.put("mem_allocator", "jvm");
     lines.put("mem_fragmentation_bytes", Math.max(0, memory.resident() - memory.used()));
+    lines.put("mem_clients_normal", clients.bufferBytes());
     NO_MEMORY.forEach(name -> lines.put(name, 0));
   }
 
@@ -136,6 +164,7 @@ final class StatisticsSections {
     lines.put("aof_last_bgrewrite_status", "ok");
     lines.put("aof_last_write_status", "ok");
     lines.put("aof_current_size", logBytes.getAsLong());
+    lines.put("current_fork_perc", "0.00");
     NO_FORKS.forEach(name -> lines.put(name, 0));
     scrub(lines, storage.stateBytes());
     defrag(lines);
@@ -321,7 +350,9 @@ final class StatisticsSections {
                 + ",expires="
                 + database.expires()
                 + ",avg_ttl="
-                + database.averageTtlMillis());
+                + database.averageTtlMillis()
+                + ",subexpiry="
+                + database.withExpiringFields());
       }
     }
   }

@@ -1,6 +1,7 @@
 package heartwood.server.recovery;
 
 import heartwood.server.command.CommandTable;
+import heartwood.server.command.WaitCommand;
 import heartwood.server.command.pubsub.PubSubCommands;
 import heartwood.server.pubsub.SubscriberRegistry;
 import heartwood.server.types.DataCommands;
@@ -18,6 +19,7 @@ public final class ReplayCommands {
     CommandTable table = new CommandTable();
     DataCommands.register(table);
     PubSubCommands.register(table, new SubscriberRegistry());
+    WaitCommand.register(table); // Scripts may call these.
     table.describedNames().stream()
         .sorted(Comparator.reverseOrder()) // A subcommand first, because it adds its container.
         .forEachOrdered(

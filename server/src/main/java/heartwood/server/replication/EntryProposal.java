@@ -1,6 +1,7 @@
 package heartwood.server.replication;
 
 import heartwood.raft.node.Proposal;
+import heartwood.server.command.BlockedRetry;
 import heartwood.server.version.Feature;
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
@@ -36,8 +37,12 @@ public final class EntryProposal implements Proposal {
    * Clients in blocking commands that the entry tries to serve.
    *
    * @param afterWrites how many of the batches' writes precede these retries
+   * @param keyIndexes for each client, the key for which it is retried: see {@link
+   *     BlockedRetry#request}
    */
-  public record Tries(int afterWrites, List<ScheduledRetry> clients) {}
+  public record Tries(int afterWrites, List<ScheduledRetry> clients, List<Integer> keyIndexes) {
+    private static final Tries NONE = new Tries(0, List.of(), List.of());
+  }
 
   /** A larger entry is left to the apply thread. */
   private static final int MAX_QUICK_BYTES = 16 << 10;
@@ -109,7 +114,7 @@ public final class EntryProposal implements Proposal {
     payload =
         tries.isEmpty()
             ? payloadOf(batches, Math.toIntExact(bytes + names.length))
-            : payloadOf(batches, tries, names.length);
+            : payloadOf(batches, tries, names.length, version);
     System.arraycopy(names, 0, payload, payload.length - names.length, names.length);
     int allFlags = names.length == 0 ? flags : flags | EntryFormat.NAMES;
     EntryFormat.seal(payload, allFlags, version, stampMillis, seed, count);
@@ -192,17 +197,18 @@ public final class EntryProposal implements Proposal {
   }
 
   /** Joins the writes of all batches, and inserts the commands of blocked clients between them. */
-  private static byte[] payloadOf(List<CommandBatch> batches, List<Tries> tries, int nameBytes) {
+  private static byte[] payloadOf(
+      List<CommandBatch> batches, List<Tries> tries, int nameBytes, int version) {
     ByteArrayOutputStream joined = new ByteArrayOutputStream();
     joined.write(new byte[EntryFormat.HEADER_BYTES], 0, EntryFormat.HEADER_BYTES);
     int writeCount = 0;
-    put(tries, writeCount, joined);
+    put(after(tries, writeCount), version, joined);
     for (CommandBatch batch : batches) {
       for (int i = 0; i < batch.count(); i++) {
         if (batch.isWrite(i)) {
           int offset = batch.sideOffset(i);
           joined.write(batch.writeBytes(), offset, batch.writeEnd(i) - offset);
-          put(tries, ++writeCount, joined);
+          put(after(tries, ++writeCount), version, joined);
         }
       }
     }
@@ -210,25 +216,27 @@ public final class EntryProposal implements Proposal {
     return joined.toByteArray();
   }
 
-  private static void put(List<Tries> tries, int writeCount, ByteArrayOutputStream target) {
-    for (ScheduledRetry each : after(tries, writeCount)) {
-      byte[] command = each.logCommand();
+  private static void put(Tries tries, int version, ByteArrayOutputStream target) {
+    for (int i = 0; i < tries.clients().size(); i++) {
+      int keyIndex =
+          Feature.KEYED_RETRIES.isIn(version) ? tries.keyIndexes().get(i) : BlockedRetry.ANY_KEY;
+      byte[] command = tries.clients().get(i).logCommand(keyIndex);
       target.write(command, 0, command.length);
     }
   }
 
-  private static List<ScheduledRetry> after(List<Tries> tries, int writeCount) {
+  private static Tries after(List<Tries> tries, int writeCount) {
     for (Tries each : tries) {
       if (each.afterWrites() == writeCount) {
-        return each.clients();
+        return each;
       }
     }
-    return List.of();
+    return Tries.NONE;
   }
 
   /** The blocked clients to retry after this many writes. */
   public List<ScheduledRetry> triesAfter(int writeCount) {
-    return tries.isEmpty() ? List.of() : after(tries, writeCount);
+    return tries.isEmpty() ? List.of() : after(tries, writeCount).clients();
   }
 
   /** All blocked clients that the entry tries, each once. */

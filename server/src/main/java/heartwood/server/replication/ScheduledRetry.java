@@ -10,8 +10,10 @@ public interface ScheduledRetry {
 
   /**
    * The log command, with its header, that retries the blocked command. Called on the raft loop.
+   *
+   * @param keyIndex see {@code BlockedRetry#request}
    */
-  byte[] logCommand();
+  byte[] logCommand(int keyIndex);
 
   /**
    * The entry was applied. Apply thread.

@@ -2,6 +2,7 @@ package heartwood.server.report;
 
 import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandSpec;
+import heartwood.server.command.InternalCommand;
 import heartwood.server.command.spec.CommandFlag;
 import heartwood.server.command.spec.CommandTrait;
 import java.time.Clock;
@@ -73,7 +74,12 @@ public final class Monitors {
     StringBuilder line = new StringBuilder(128).append(now.getEpochSecond()).append('.');
     line.append(Integer.toString(1_000_000 + now.getNano() / 1000), 1, 7);
     line.append(" [").append(database).append(' ').append(source).append(']');
-    appendArguments(spec, spec.carried() == null ? args : Arguments.of(spec.name()), line);
+    // Of the internal commands, only those for WATCH have their client's arguments.
+    boolean isAsSent =
+        spec.carried() == null
+            || spec.id() == InternalCommand.WATCH_VERSIONS.id()
+            || spec.id() == InternalCommand.WATCH_VERSIONS_SINCE.id();
+    appendArguments(spec, isAsSent ? args : Arguments.of(spec.name()), line);
     String text = line.toString();
     long share = MAX_UNREAD_BYTES / Math.max(1, monitors.size());
     monitors.forEach(monitor -> monitor.show(text, share));

@@ -1,6 +1,7 @@
 package heartwood.server.report;
 
 import heartwood.server.keyspace.event.BusiestKeys;
+import heartwood.server.keyspace.script.FunctionLibraries;
 import heartwood.server.keyspace.settings.HistorySettings;
 import heartwood.server.keyspace.settings.SharedLimit;
 import java.util.List;
@@ -67,6 +68,11 @@ public interface NodeStatistics {
 
   /** How many scripts the cluster knows. */
   long cachedScripts();
+
+  FunctionLibraries.Counts functions();
+
+  /** The memory that was in use when the node had opened its data. */
+  long startupBytes();
 
   Listeners listeners();
 
@@ -264,7 +270,8 @@ public interface NodeStatistics {
   record Cpu(double userSeconds, double systemSeconds) {}
 
   /** The counts of a database's keys. */
-  record DatabaseStatistics(int database, long keys, long expires, long averageTtlMillis) {}
+  record DatabaseStatistics(
+      int database, long keys, long expires, long averageTtlMillis, long withExpiringFields) {}
 
   /**
    * The statistics of one command.
@@ -285,6 +292,11 @@ public interface NodeStatistics {
       double[] percentileMicros,
       Map<Long, Long> callsUpToMicros) {}
 
-  /** The blocked clients, including forwarded ones, and the distinct keys that they wait for. */
-  record Blocking(int clients, int keys) {}
+  /**
+   * The blocked clients, including forwarded and paused ones, and the distinct keys that they wait
+   * for.
+   *
+   * @param groupKeys the keys of XREADGROUP, whose deletion ends a wait
+   */
+  record Blocking(int clients, int keys, int groupKeys) {}
 }

@@ -3,6 +3,7 @@ package heartwood.server.status;
 import heartwood.raft.node.RaftNode;
 import heartwood.server.command.ClientState;
 import heartwood.server.dispatch.CommandEngine;
+import heartwood.server.keyspace.script.FunctionLibraries;
 import heartwood.server.keyspace.settings.SharedLimit;
 import heartwood.server.keyspace.statistics.KeyspaceCounters;
 import heartwood.server.net.NodeNetwork;
@@ -60,6 +61,7 @@ public final class NodeCounters implements NodeStatistics {
   private final Supplier<Defrag> defrag;
   private final Supplier<BackupStatus> backups;
   private final boolean startedWithoutState;
+  private final long startupBytes = usedBytes();
   private final AtomicLong peakBytes = new AtomicLong();
 
   private volatile Rates rates = new Rates(0, 0, 0);
@@ -193,7 +195,7 @@ public final class NodeCounters implements NodeStatistics {
   @Override
   public Memory memory() {
     Runtime runtime = Runtime.getRuntime();
-    long used = runtime.totalMemory() - runtime.freeMemory() + directBytes();
+    long used = usedBytes();
     long peak = peakBytes.accumulateAndGet(used, Math::max);
     return new Memory(
         used,
@@ -202,6 +204,11 @@ public final class NodeCounters implements NodeStatistics {
         runtime.maxMemory(),
         state.store().overlayBytes(),
         totalBytes());
+  }
+
+  private static long usedBytes() {
+    Runtime runtime = Runtime.getRuntime();
+    return runtime.totalMemory() - runtime.freeMemory() + directBytes();
   }
 
   private static long directBytes() {
@@ -340,9 +347,8 @@ public final class NodeCounters implements NodeStatistics {
                     size.database(),
                     size.keys(),
                     size.expiring(),
-                    size.expiring() == 0
-                        ? 0
-                        : state.statistics().averageTtlMillis(size.database())))
+                    size.expiring() == 0 ? 0 : state.statistics().averageTtlMillis(size.database()),
+                    size.withExpiringFields()))
         .toList();
   }
 
@@ -374,6 +380,16 @@ public final class NodeCounters implements NodeStatistics {
   @Override
   public long cachedScripts() {
     return state.statistics().scriptCount();
+  }
+
+  @Override
+  public FunctionLibraries.Counts functions() {
+    return state.statistics().functions();
+  }
+
+  @Override
+  public long startupBytes() {
+    return startupBytes;
   }
 
   @Override

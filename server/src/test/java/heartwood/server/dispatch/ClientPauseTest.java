@@ -5,8 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import heartwood.server.command.ClientPause;
 import heartwood.server.command.ClientPause.Mode;
 import heartwood.server.dispatch.client.ErrorReplies;
+import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Which commands CLIENT PAUSE holds, and when they go on. */
 class ClientPauseTest {
@@ -106,5 +109,35 @@ class ClientPauseTest {
     assertThat(timed.mode()).isEqualTo(Mode.WRITE);
     millis.addAndGet(10);
     assertThat(timed.mode()).isEqualTo(Mode.NONE);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "SCRIPT LOAD return, false",
+    "SCRIPT FLUSH, false",
+    "MULTI;FCALL reads 0;GET k;FCALL reads 0;EXEC, false",
+    "MULTI;SCRIPT LOAD return;EXEC, false",
+    "MULTI;FCALL reads 0;FCALL writes 0;EXEC, true",
+    "MULTI;FCALL reads 0;SET k v;EXEC, true",
+    "MULTI;PUBLISH c m;EXEC, true",
+    "FUNCTION FLUSH, true"
+  })
+  void writePauseHoldsWhatRedisHolds(String line, boolean isHeld) {
+    String library =
+        """
+        #!lua name=all
+        redis.register_function('writes', function() end)
+        redis.register_function{function_name='reads', callback=function() end, flags={'no-writes'}}
+        """;
+    rig.client().sendWords("FUNCTION", "LOAD", library);
+    String[] commands = line.split(";", -1);
+    ScriptedClient client = rig.client().send(Arrays.copyOf(commands, commands.length - 1));
+    look();
+
+    pause.begin(Mode.WRITE, HOUR_MILLIS);
+    client.send(commands[commands.length - 1]);
+    look();
+
+    assertThat(client.heard).hasSize(commands.length - (isHeld ? 1 : 0));
   }
 }

@@ -45,6 +45,25 @@ class StreamQueueTest {
     assertThat(worker.heard).singleElement().asString().contains("1-0");
   }
 
+  @Test
+  void searchForIdleEntriesContinuesAfterTheUpgradeToVersion8() {
+    DispatchRig old = new DispatchRig().lead().upgradeTo(7);
+    old.ask(
+        old.client(),
+        "EVAL for\ti=1,2100\tdo\tredis.call('XADD','s',i,'f','v')end 0",
+        "XGROUP CREATE s g 0",
+        "XREADGROUP GROUP g ann STREAMS s >",
+        "XTRIM s MAXLEN 1");
+    ScriptedClient bob = old.client().send("XREADGROUP GROUP g bob BLOCK 0 CLAIM 0 STREAMS s >");
+    old.settle();
+    assertThat(bob.heard).isEmpty();
+
+    old.upgrade().elapse(1000);
+    old.tick();
+
+    assertThat(bob.heard).singleElement().asString().contains("2100-0");
+  }
+
   private void deliverOneToAnn() {
     send(other, "XADD s 1 f v", "XGROUP CREATE s g 0", "XREADGROUP GROUP g ann STREAMS s >");
   }

@@ -136,21 +136,36 @@ class WakeUpTest {
     assertThat(worker.heard).singleElement().asString().contains("1-0", "job");
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "CLAIM 1000, XTRIM k MAXLEN 1",
+    "COUNT 4500, XTRIM k MAXLEN 1",
+    "COUNT 4500, XAUTOCLAIM k g live 0 0 COUNT 4499 JUSTID"
+  })
+  void blockedClaimFindsAnIdleEntryBehindManyOthers(String option, String hiding) {
+    deliverMany(option);
+    send(writer, hiding);
+
+    ScriptedClient worker = send(rig.proxiedClient(), CLAIM);
+
+    assertThat(worker.heard).singleElement().asString().contains("4500-0");
+  }
+
   @Test
-  void claimPassesDeletedEntriesInBatches() {
+  void claimGoesOnWaitingAfterOnlyDeletedEntries() {
+    deliverMany("CLAIM 1000");
+    send(writer, "XTRIM k MAXLEN 0");
+
+    ScriptedClient worker = send(rig.proxiedClient(), CLAIM);
+    send(writer, "XADD k 5000 f job");
+
+    assertThat(worker.heard).singleElement().asString().contains("5000-0");
+  }
+
+  private void deliverMany(String option) {
     send(writer, "EVAL for\ti=1,4500\tdo\tredis.call('XADD','k',i,'f','job')end 0");
-    send(writer, "XGROUP CREATE k g 0;XREADGROUP GROUP g dead CLAIM 1000 STREAMS k >");
-    send(writer, "XTRIM k MAXLEN 1");
+    send(writer, "XGROUP CREATE k g 0;XREADGROUP GROUP g dead " + option + " STREAMS k >");
     rig.clockMillis += 1000;
-
-    ScriptedClient worker = send(rig.proxiedClient(), CLAIM + ";" + CLAIM + ";" + CLAIM);
-
-    assertThat(worker.heard)
-        .hasSize(3)
-        .startsWith("*-1", "*-1")
-        .last()
-        .asString()
-        .contains("4500-0");
   }
 
   @Test

@@ -24,6 +24,7 @@ public final class ConnectionFamilies {
       new ConnectionCommands(ports).register(table);
       new ClientCommands(ports).register(table);
       new AclCommands(table, ports).register();
+      new ConfigCommands(ports).register(table);
       WaitCommand.register(table);
       return ports.config();
     } catch (ConfigException e) {

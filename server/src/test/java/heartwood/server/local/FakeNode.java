@@ -25,6 +25,7 @@ import heartwood.server.health.Problem;
 import heartwood.server.health.Vitals;
 import heartwood.server.keyspace.event.BusiestKeys;
 import heartwood.server.keyspace.limit.KeptMemory;
+import heartwood.server.keyspace.script.FunctionLibraries;
 import heartwood.server.keyspace.settings.HistorySettings;
 import heartwood.server.keyspace.settings.SharedLimit;
 import heartwood.server.pubsub.SubscriberRegistry;
@@ -426,7 +427,17 @@ public final class FakeNode
 
   @Override
   public Blocking blocking() {
-    return new Blocking(1, 2);
+    return new Blocking(1, 2, 0);
+  }
+
+  @Override
+  public FunctionLibraries.Counts functions() {
+    return FunctionLibraries.Counts.NONE;
+  }
+
+  @Override
+  public long startupBytes() {
+    return 0;
   }
 
   @Override

@@ -115,8 +115,8 @@ class OperatorCommandsTest {
 
   @Test
   void memoryStatsCountTheKeysOfAllDatabases() {
-    node.databases.add(new NodeStatistics.DatabaseStatistics(0, 3, 0, 0));
-    node.databases.add(new NodeStatistics.DatabaseStatistics(5, 4, 0, 0));
+    node.databases.add(new NodeStatistics.DatabaseStatistics(0, 3, 0, 0, 0));
+    node.databases.add(new NodeStatistics.DatabaseStatistics(5, 4, 0, 0, 0));
 
     assertThat(send("MEMORY STATS"))
         .contains("keys.count :7 ", "total.allocated :" + node.memory().used() + " ");

@@ -75,6 +75,15 @@ class ServerCommandsTest {
   }
 
   @Test
+  void settingReplicaofAgreesWithTheRole() {
+    node.topology = FakeNode.topology(FakeNode.FIRST, FakeNode.THIRD);
+
+    assertThat(node.send(proxy, "CONFIG GET replicaof"))
+        .isEqualTo("*2\r\n$9\r\nreplicaof\r\n$0\r\n\r\n");
+    assertThat(node.send(client, "CONFIG GET slaveo?")).endsWith("\n127.0.0.3 7003\r\n");
+  }
+
+  @Test
   void roleWithoutALeaderIsNotConnected() {
     node.topology = withoutLeader();
 
@@ -190,8 +199,8 @@ class ServerCommandsTest {
 
   @Test
   void infoReportsServerStatisticsAndRaft() {
-    node.databases.add(new DatabaseStatistics(0, 12, 3, 4500));
-    node.databases.add(new DatabaseStatistics(1, 0, 0, 0));
+    node.databases.add(new DatabaseStatistics(0, 12, 3, 4500, 2));
+    node.databases.add(new DatabaseStatistics(1, 0, 0, 0, 0));
 
     assertThat(node.send(client, "INFO server"))
         .contains("redis_version:7.4.0\r\nheartwood_version:0.1.0\r\n")
@@ -220,7 +229,7 @@ class ServerCommandsTest {
         .contains("history_top_key0:db=2,key=queue:mail,written_bytes=65536\r\n")
         .contains("history_revision:321\r\nhistory_horizon_revision:12\r\n");
     assertThat(node.send(client, "INFO keyspace"))
-        .isEqualTo("$48\r\n# Keyspace\r\ndb0:keys=12,expires=3,avg_ttl=4500\r\n\r\n");
+        .isEqualTo("$60\r\n# Keyspace\r\ndb0:keys=12,expires=3,avg_ttl=4500,subexpiry=2\r\n\r\n");
     assertThat(node.send(client, "INFO errorstats")).contains("errorstat_ERR:count=4\r\n");
     assertThat(node.send(client, "INFO persistence"))
         .contains("loading:0\r\n")

@@ -2,6 +2,7 @@ package heartwood.server.recovery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import heartwood.server.command.CommandAction.AwaitNodes;
 import heartwood.server.command.CommandAction.OnKeyspace;
 import heartwood.server.command.CommandSpec;
 import heartwood.server.command.CommandTable;
@@ -26,6 +27,7 @@ class ReplayCommandsTest {
   }
 
   private static String line(CommandSpec command) {
-    return command.id() + " " + command.name() + " " + (command.action() instanceof OnKeyspace);
+    boolean runs = command.action() instanceof OnKeyspace || command.action() instanceof AwaitNodes;
+    return command.id() + " " + command.name() + " " + runs;
   }
 }

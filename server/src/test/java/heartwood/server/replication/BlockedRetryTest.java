@@ -43,12 +43,13 @@ class BlockedRetryTest {
     }
 
     @Override
-    public byte[] logCommand() {
+    public byte[] logCommand(int keyIndex) {
       Arguments args = new Arguments();
       args.decode(
           batch.writeBytes(),
           CommandHeader.argumentsOffset(batch.writeBytes(), batch.sideOffset(0)));
-      Arguments request = BlockedRetry.request(1 + number, number, batch.spec(0), args, 0, false);
+      Arguments request =
+          BlockedRetry.request(1 + number, number, batch.spec(0), args, 0, false, keyIndex);
       int bytes = CommandHeader.MIN_BYTES + (int) Arguments.encodedBytes(request);
       byte[] command = new byte[bytes];
       CommandBatch.encode(BlockedRetry.of(DataServer.TABLE), 0, 0, request, command, 0);
@@ -79,7 +80,9 @@ class BlockedRetryTest {
     EntryProposal entry =
         new EntryProposal(
             List.of(leader.batch("c LPUSH q a", "c GET none", "c LPUSH q b", "c LLEN q")),
-            List.of(new Tries(1, List.of(first)), new Tries(2, List.of(first, second, third))),
+            List.of(
+                new Tries(1, List.of(first), List.of(0)),
+                new Tries(2, List.of(first, second, third), List.of(0, 0, 0))),
             0,
             1,
             1000,
@@ -101,7 +104,10 @@ class BlockedRetryTest {
     WatchedCommand first = watchPop();
     WatchedCommand second = watchPop();
     Tries both =
-        new Tries(1, List.of(new Waiting(0, "w1 BLPOP q 0"), new Waiting(1, "w2 BLPOP q 0")));
+        new Tries(
+            1,
+            List.of(new Waiting(0, "w1 BLPOP q 0"), new Waiting(1, "w2 BLPOP q 0")),
+            List.of(0, 0));
 
     follower.follow(
         new EntryProposal(

@@ -23,12 +23,14 @@ class KeyspaceSizesTest {
     replica.write(NOON, "a SET k 1", "a SET l 1 EX 10", "b SET m 1");
 
     assertThat(replica.state.statistics().sizes())
-        .isEqualTo(List.of(new KeyspaceSizes(0, 2, 1), new KeyspaceSizes(3, 1, 0)));
+        .isEqualTo(List.of(new KeyspaceSizes(0, 2, 1, 0), new KeyspaceSizes(3, 1, 0, 0)));
 
     replica.write(NOON, "b FLUSHDB");
-    assertThat(replica.state.statistics().sizes()).isEqualTo(List.of(new KeyspaceSizes(0, 2, 1)));
+    assertThat(replica.state.statistics().sizes())
+        .isEqualTo(List.of(new KeyspaceSizes(0, 2, 1, 0)));
     replica.write(NOON, "a SWAPDB 0 5");
-    assertThat(replica.state.statistics().sizes()).isEqualTo(List.of(new KeyspaceSizes(5, 2, 1)));
+    assertThat(replica.state.statistics().sizes())
+        .isEqualTo(List.of(new KeyspaceSizes(5, 2, 1, 0)));
   }
 
   @Test

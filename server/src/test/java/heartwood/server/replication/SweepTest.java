@@ -41,7 +41,7 @@ class SweepTest {
 
     assertThat(replica.state.sweeper().wantsSweep()).isFalse();
     assertThat(follower.state.digest()).isEqualTo(replica.state.digest());
-    assertThat(follower.state.statistics().sizes()).containsExactly(new KeyspaceSizes(0, 1, 0));
+    assertThat(follower.state.statistics().sizes()).containsExactly(new KeyspaceSizes(0, 1, 0, 0));
   }
 
   @Test
@@ -65,7 +65,7 @@ class SweepTest {
 
     assertThat(replica.state.sweeper().wantsSweep()).isFalse();
     assertThat(follower.state.digest()).isEqualTo(replica.state.digest());
-    assertThat(follower.state.statistics().sizes()).containsExactly(new KeyspaceSizes(0, 1, 0));
+    assertThat(follower.state.statistics().sizes()).containsExactly(new KeyspaceSizes(0, 1, 0, 0));
     assertThat(replica.counters.expiredKeys.sum()).isZero();
     assertThat(replica.counters.expiredFields.sum()).isEqualTo(3);
   }

@@ -7,9 +7,11 @@ import heartwood.tests.process.FreePorts;
 import heartwood.tests.process.RawConnection;
 import heartwood.tests.rig.Dialogue;
 import heartwood.tests.rig.LocalCluster;
+import heartwood.testsupport.Await;
 import heartwood.testsupport.RedisProcess;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -121,8 +123,44 @@ class DialogueTest {
         client.call("MULTI");
         client.call("PUBLISH", own, "m");
         assertReplyComesFirst(client, "EXEC");
+        client.call("MULTI");
+        client.call("PING");
+        client.call("PUBLISH", own, "m");
+        assertReplyComesFirst(client, "EXEC");
       }
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2, 3})
+  void leadersWritePauseLetsReadingScriptsPassAndCountsHeldClients(int node) throws IOException {
+    int leader = cluster.awaitLeader();
+    try (RawConnection client = resp3(node)) {
+      cluster.call(leader, "CLIENT", "PAUSE", "600000", "WRITE");
+      try {
+        client.call("MULTI");
+        client.call("EVAL", "#!lua flags=no-writes\nreturn 5", "0");
+        client.call("WAIT", "2", "0");
+        assertThat(client.call("EXEC"))
+            .isEqualTo(
+                new Reply.Array(List.of(new Reply.IntegerReply(5), new Reply.IntegerReply(1))));
+        awaitBlocked(node, "0");
+        client.send("DEL", "paused");
+        client.flush();
+        awaitBlocked(node, "1");
+      } finally {
+        cluster.call(leader, "CLIENT", "UNPAUSE");
+      }
+      client.receive();
+      awaitBlocked(node, "0");
+    }
+  }
+
+  private static void awaitBlocked(int node, String count) {
+    Await.until(
+        count + " clients are blocked",
+        Duration.ofMinutes(2),
+        () -> count.equals(cluster.info(node, "clients").get("blocked_clients")));
   }
 
   private static void assertReplyComesFirst(RawConnection client, String... command)

@@ -55,8 +55,45 @@ class StatisticsTest {
       Await.until(
           () -> "avg_ttl: " + cluster.info(1, "keyspace"),
           BOUND,
-          () -> cluster.info(1, "keyspace").getOrDefault("db0", "").matches(".*,avg_ttl=\\d{5,6}"));
+          () ->
+              cluster
+                  .info(1, "keyspace")
+                  .getOrDefault("db0", "")
+                  .matches(".*,avg_ttl=\\d{5,6},.*"));
     }
+  }
+
+  @Test
+  void infoCountsFunctionsExpiringFieldsAndTheKeysOfClients() throws IOException {
+    cluster.awaitVersion();
+    try (RawConnection connection = cluster.connect(1)) {
+      connection.call("HSETEX", "h", "EX", "9000", "FIELDS", "2", "a", "1", "b", "2");
+      connection.call(
+          "FUNCTION",
+          "LOAD",
+          "#!lua name=l\nfor i=1,2 do redis.register_function('f'..i, function() end) end");
+      connection.call("WATCH", "a", "b", "c");
+      connection.call("XGROUP", "CREATE", "s", "g", "$", "MKSTREAM");
+      connection.send("XREADGROUP", "GROUP", "g", "c", "BLOCK", "0", "STREAMS", "s", ">");
+      connection.flush();
+      awaitKeysOfGroups("1");
+
+      assertThat(cluster.info(1, "default"))
+          .containsEntry("db0", "keys=2,expires=0,avg_ttl=0,subexpiry=1")
+          .containsEntry("number_of_libraries", "1")
+          .containsEntry("number_of_functions", "2")
+          .containsEntry("total_watched_keys", "3");
+    }
+    awaitKeysOfGroups("0");
+    cluster.call(1, "FUNCTION", "FLUSH");
+    assertThat(cluster.info(1, "memory")).containsEntry("number_of_functions", "0");
+  }
+
+  private void awaitKeysOfGroups(String count) {
+    Await.until(
+        "groups wait for " + count + " keys",
+        BOUND,
+        () -> count.equals(cluster.info(1, "clients").get("total_blocking_keys_on_nokey")));
   }
 
   private static String keyspace(RawConnection connection) throws IOException {

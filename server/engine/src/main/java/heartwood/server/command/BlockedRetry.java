@@ -3,6 +3,7 @@ package heartwood.server.command;
 import static java.util.Objects.requireNonNull;
 
 import heartwood.resp.ReplySink;
+import heartwood.server.command.BlockingRequest.Readiness;
 import heartwood.server.command.CommandAction.Write;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.WrongTypeException;
@@ -20,6 +21,7 @@ import java.util.BitSet;
  * <pre>
  *   argument 0   "blocked"
  *   argument 1   ticket(8) client(4) first(1) id(2) database(2) arguments       big endian
+ *   argument 2   key index(4); optional
  * </pre>
  *
  * {@code client} is the client's number within the entry. {@code first} is 1 if the client has just
@@ -29,6 +31,9 @@ import java.util.BitSet;
  * event loop follows it.
  */
 public final class BlockedRetry {
+  /** In place of a key index. */
+  public static final int ANY_KEY = -1;
+
   private static final int HEAD_BYTES = 17;
   private static final byte[] NAME = "blocked".getBytes(StandardCharsets.US_ASCII);
 
@@ -58,9 +63,20 @@ public final class BlockedRetry {
     return spec.id() == InternalCommand.BLOCKED_RETRY.id();
   }
 
-  /** Builds the request that retries a command. */
+  /**
+   * Builds the request that retries a command.
+   *
+   * @param keyIndex the command runs only if this one of its keys has elements, or {@link
+   *     #ANY_KEY}. At its other keys, older clients may not have had their turn yet
+   */
   public static Arguments request(
-      long ticket, int client, CommandSpec spec, Arguments args, int database, boolean isFirst) {
+      long ticket,
+      int client,
+      CommandSpec spec,
+      Arguments args,
+      int database,
+      boolean isFirst,
+      int keyIndex) {
     byte[] target = new byte[HEAD_BYTES + (int) Arguments.encodedBytes(args)];
     ByteBuffer.wrap(target)
         .putLong(ticket)
@@ -69,7 +85,9 @@ public final class BlockedRetry {
         .putShort((short) spec.id())
         .putShort((short) database);
     Arguments.encode(args, target, HEAD_BYTES);
-    return Arguments.of(NAME, target);
+    return keyIndex == ANY_KEY
+        ? Arguments.of(NAME, target)
+        : Arguments.of(NAME, target, ByteBuffer.allocate(Integer.BYTES).putInt(keyIndex).array());
   }
 
   /**
@@ -111,11 +129,24 @@ public final class BlockedRetry {
     int database = Short.toUnsignedInt(head.getShort());
     Arguments args = new Arguments();
     args.decode(request.array(), request.offset(1) + HEAD_BYTES);
-    isDone = !served.get(client) && isReady(spec, args, database, keyspace, isFirst);
+    int keyIndex = request.count() > 2 ? request.slice(2).getInt() : ANY_KEY;
+    Readiness found =
+        served.get(client)
+            ? Readiness.EMPTY
+            : readiness(spec, args, database, keyspace, isFirst, keyIndex);
+    isDone = found != Readiness.EMPTY;
     if (isDone) {
-      served.set(client);
-      CommandCall.inner(spec, args, database, keyspace, reply);
-    } else if (isFirst && !served.get(client)) {
+      served.set(client); // If the search fails, its error is the client's reply.
+      if (found == Readiness.READY || !keyspace.rights().allows(args)) {
+        CommandCall.inner(spec, args, database, keyspace, reply);
+        return;
+      }
+      keyspace.writer().recorder().beginWrite(spec.id(), WriteKind.READS_KEY);
+      requestOf(spec, args).supply().continueSearch(args, keyspace);
+      served.clear(client);
+      isDone = false;
+    }
+    if (isFirst && !served.get(client)) {
       maybeRecordArrival(spec, args, keyspace);
     }
   }
@@ -136,11 +167,24 @@ public final class BlockedRetry {
   /** Whether a blocking command would do something now, or reply with an error. */
   public static boolean isReady(
       CommandSpec spec, Arguments args, int database, Keyspace keyspace, boolean isFirst) {
+    return readiness(spec, args, database, keyspace, isFirst, ANY_KEY) == Readiness.READY;
+  }
+
+  private static Readiness readiness(
+      CommandSpec spec,
+      Arguments args,
+      int database,
+      Keyspace keyspace,
+      boolean isFirst,
+      int keyIndex) {
     keyspace.databases().select(database);
     try {
-      return requestOf(spec, args).isReady(args, keyspace, isFirst);
+      BlockingRequest asked = requestOf(spec, args);
+      return keyIndex == ANY_KEY
+          ? asked.readiness(args, keyspace, isFirst)
+          : Readiness.of(asked.supply().count(args, keyIndex, keyspace, isFirst));
     } catch (CommandException | WrongTypeException | ForbiddenKeyException e) {
-      return true;
+      return Readiness.READY;
     }
   }
 

@@ -44,9 +44,27 @@ public record BlockingRequest(
   /** From {@link KeySupply}: this request gets a reply at once, though the key has no element. */
   public static final long REPLIES = -1;
 
+  /** From {@link KeySupply}: a bounded search has ended early, so the key may have elements. */
+  public static final long UNKNOWN = -2;
+
   private static final BigDecimal MILLIS = BigDecimal.valueOf(TimeUnit.SECONDS.toMillis(1));
   private static final BigDecimal MAX_MILLIS = BigDecimal.valueOf(Long.MAX_VALUE / 1_000_000);
   private static final int MAX_TEXT_BYTES = 64;
+
+  /** Whether a command would reply now. */
+  public enum Readiness {
+    EMPTY,
+    /** See {@link KeySupply#continueSearch}. */
+    UNKNOWN,
+    READY;
+
+    static Readiness of(long count) {
+      if (count == BlockingRequest.UNKNOWN) {
+        return UNKNOWN;
+      }
+      return count == 0 ? EMPTY : READY;
+    }
+  }
 
   /** Reads the arguments of one blocking command. */
   @FunctionalInterface
@@ -59,18 +77,22 @@ public record BlockingRequest(
     @Nullable BlockingRequest read(Arguments args);
   }
 
-  /** Checks what one key holds for a command. It only reads. */
+  /** Checks what one key holds for a command. */
   @FunctionalInterface
   public interface KeySupply {
     /**
-     * Returns about how many elements the key has, 0 for none, or {@link #REPLIES}. It may throw
-     * the command's error. If time alone can change the result, the keyspace's clock learns when.
+     * Returns about how many elements the key has, 0 for none, {@link #REPLIES} or {@link
+     * #UNKNOWN}. It only reads, and may throw the command's error. If time alone can change the
+     * result, the keyspace's clock learns when.
      *
      * @param keyIndex 0 for the first key
      * @param isFirst whether the client has just sent the command: then it also gets the error
      *     about a key of another type. A client that is already blocked keeps waiting instead
      */
     long count(Arguments args, int keyIndex, Keyspace keyspace, boolean isFirst);
+
+    /** Writes to a key whose count is {@link #UNKNOWN}, so that its next count gets further. */
+    default void continueSearch(Arguments args, Keyspace keyspace) {}
   }
 
   /** Resolves arguments that refer to the current state, such as "from now on". It only reads. */
@@ -156,12 +178,13 @@ public record BlockingRequest(
   }
 
   /** Whether the command would reply now. It may throw the command's error. */
-  public boolean isReady(Arguments args, Keyspace keyspace, boolean isFirst) {
-    boolean isReady = false;
+  Readiness readiness(Arguments args, Keyspace keyspace, boolean isFirst) {
+    Readiness best = Readiness.EMPTY;
     // In a retry, the rows that this reads count as steps. So it cannot stop any earlier.
-    for (int i = 0; i < keyCount && (!isReady || takesFromAllKeys()); i++) {
-      isReady |= supply.count(args, i, keyspace, isFirst) != 0;
+    for (int i = 0; i < keyCount && (best != Readiness.READY || takesFromAllKeys()); i++) {
+      Readiness found = Readiness.of(supply.count(args, i, keyspace, isFirst));
+      best = found.compareTo(best) > 0 ? found : best;
     }
-    return isReady;
+    return best;
   }
 }

@@ -83,6 +83,11 @@ public interface Connection extends Caller {
   /** Ends MULTI, WATCH, subscriptions and similar modes. RESET calls it. */
   void leaveModes();
 
+  /** Whether CLIENT PAUSE holds a command of the connection, here or at the leader. Any thread. */
+  default boolean isPaused() {
+    return false;
+  }
+
   /** Whether the connection is blocked in a command such as BLPOP. Any thread. */
   default boolean isBlocked() {
     return false;

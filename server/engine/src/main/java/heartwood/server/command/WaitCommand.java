@@ -76,6 +76,22 @@ public enum WaitCommand {
     table.register("waitaof", new AwaitNodes(WAITAOF));
   }
 
+  /**
+   * Replies inside a transaction or script, where the command cannot wait.
+   *
+   * @param followerCount how many followers are known to have the client's earlier writes
+   */
+  public void replyAtOnce(Arguments args, int followerCount, ReplySink reply) {
+    try {
+      wanted(args);
+      timeoutMillis(args);
+    } catch (CommandException e) {
+      reply.error(e.reply());
+      return;
+    }
+    reply(new Acknowledgements(1, followerCount), reply);
+  }
+
   /** What to wait for; throws {@link CommandException}. */
   public abstract Acknowledgements wanted(Arguments args);
 

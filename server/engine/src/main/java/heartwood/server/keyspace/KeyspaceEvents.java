@@ -70,6 +70,20 @@ public final class KeyspaceEvents {
     }
   }
 
+  /**
+   * Records that a command has given a key a whole new value.
+   *
+   * @param former the type of its last value; null if it had none
+   */
+  public void ofReplaced(KeyEntry entry, @Nullable KeyType former) {
+    if (former != null && entry.exists()) {
+      ofKey(NotificationClass.OVERWRITTEN, "overwritten", entry);
+      if (former != entry.type()) {
+        ofKey(NotificationClass.TYPE_CHANGED, "type_changed", entry);
+      }
+    }
+  }
+
   private boolean isWanted(NotificationClass kind) {
     return listener != null && wanted.contains(kind);
   }

@@ -276,7 +276,17 @@ public enum Feature {
   UNDO_SEQUENCES(7),
 
   /** A purge also clears what the rows of the current value keep of removed elements. */
-  PURGED_REMAINS(7);
+  PURGED_REMAINS(7),
+  /** The retry of a blocked client can name a key, and then runs only if that key has elements. */
+  KEYED_RETRIES(8),
+  /** A blocked XREADGROUP with CLAIM goes on searching after a batch of pending entries. */
+  CONTINUED_CLAIMS(8),
+  /** Scripts may call WAIT and WAITAOF. */
+  WAIT_IN_SCRIPTS(8),
+  /** A script that raises a table without {@code err} fails with Redis' text. */
+  UNKNOWN_SCRIPT_ERRORS(8),
+  /** {@code notify-keyspace-events} takes the letters a, o and c. */
+  REDIS_8_EVENT_CLASSES(8);
 
   private final int since;
 

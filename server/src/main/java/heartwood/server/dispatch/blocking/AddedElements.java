@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Works out from a command's arguments which keys may gain elements that blocked clients wait for.
@@ -71,9 +72,9 @@ final class AddedElements {
         && SCORE.matcher(args.text(2)).matches();
   }
 
-  /** Whether a blocking command may take what another command adds. */
-  static boolean mayTake(CommandSpec blocking, CommandSpec adding) {
+  /** The group of the blocking commands that may take what a command adds; null for all groups. */
+  static @Nullable String takers(CommandSpec adding) {
     String added = adding.has(CommandTrait.ADDS_SCORES) ? "sorted-set" : adding.facts().group();
-    return !GROUPS_WITH_CLIENTS.contains(added) || blocking.facts().group().equals(added);
+    return GROUPS_WITH_CLIENTS.contains(added) ? added : null;
   }
 }

@@ -39,9 +39,10 @@ final class BlockedClient extends Waiter implements ScheduledRetry {
   }
 
   @Override
-  public byte[] logCommand() {
+  public byte[] logCommand(int keyIndex) {
     Arguments request =
-        BlockedRetry.request(ticket.number(), number, spec(), args(), database(), isFirst);
+        BlockedRetry.request(
+            ticket.number(), number, spec(), args(), database(), isFirst, keyIndex);
     int user = batch().user(0);
     int bytes = CommandHeader.bytes(user) + (int) Arguments.encodedBytes(request);
     byte[] command = new byte[bytes];

@@ -125,6 +125,11 @@ public final class BlockedClients implements WritePath.Retries {
     return queues.keys();
   }
 
+  /** The same for the clients in XREADGROUP. */
+  public Set<WaitedKey> groupKeys() {
+    return queues.groupKeys();
+  }
+
   /**
    * Adds a blocked client.
    *

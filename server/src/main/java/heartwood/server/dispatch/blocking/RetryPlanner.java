@@ -3,8 +3,10 @@ package heartwood.server.dispatch.blocking;
 import static java.util.Objects.requireNonNull;
 
 import heartwood.server.command.Arguments;
+import heartwood.server.command.BlockedRetry;
 import heartwood.server.command.CarriedCommands;
 import heartwood.server.command.CommandSpec;
+import heartwood.server.command.spec.CommandTrait;
 import heartwood.server.dispatch.blocking.WaitQueue.Place;
 import heartwood.server.dispatch.blocking.Waiter.State;
 import heartwood.server.dispatch.client.WaitedKey;
@@ -13,9 +15,14 @@ import heartwood.server.replication.CommandHeader;
 import heartwood.server.replication.EntryProposal.Tries;
 import heartwood.server.replication.ScheduledRetry;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Chooses the waiting clients whose commands an entry retries, and the positions of the retries.
@@ -24,6 +31,9 @@ import java.util.Set;
  * <p>It only sees what the commands are, and not what they will find. So it may choose a client
  * that finds no element and keeps waiting. It may also leave out a client that could be served:
  * {@link KeySignals} wakes that one after the entry.
+ *
+ * <p>The order is Redis'. After each write, its keys have their turns in the order in which they
+ * first gained elements. The destination of a BLMOVE joins the end of that line.
  */
 final class RetryPlanner {
   /**
@@ -31,6 +41,22 @@ final class RetryPlanner {
    * fit are served by the next entry.
    */
   static final int MAX_TRY_BYTES = 64 << 10;
+
+  /** How often after one write a client's retries give its destination a turn. This ends cycles. */
+  private static final int MAX_MOVES = 2;
+
+  /**
+   * The elements that a key may have gained.
+   *
+   * @param takers see {@link AddedElements#takers}
+   * @param isSure whether they are certain to be there, unless the key has another type
+   */
+  private record Gain(@Nullable String takers, long count, boolean isSure) {
+    Gain plus(Gain more) {
+      return new Gain(
+          Objects.equals(takers, more.takers) ? takers : null, count + more.count, false);
+    }
+  }
 
   private final WaitQueues waitQueues;
   private final AddedElements added = new AddedElements();
@@ -40,6 +66,16 @@ final class RetryPlanner {
 
   /** The clients to retry after the latest write. */
   private List<ScheduledRetry> woken = new ArrayList<>();
+
+  private List<Integer> keyIndexes = new ArrayList<>();
+
+  /** The keys that wait for their turn after the latest write. */
+  private final Map<WaitedKey, Gain> ready = new LinkedHashMap<>();
+
+  /** The sum of the counts in {@link #ready}. */
+  private long readyCount;
+
+  private final Map<BlockedClient, Integer> moveCounts = new HashMap<>();
 
   private int writeCount;
   private int tryBytes;
@@ -66,8 +102,7 @@ final class RetryPlanner {
     if (!tryMakeRoom(client)) {
       return false;
     }
-    add(client);
-    wakeBehind(client);
+    add(client, BlockedRetry.ANY_KEY);
     return true;
   }
 
@@ -85,8 +120,16 @@ final class RetryPlanner {
   }
 
   private void endWrite() {
+    while (!ready.isEmpty()) {
+      WaitedKey key = ready.keySet().iterator().next();
+      Gain gain = requireNonNull(ready.remove(key));
+      readyCount -= gain.count();
+      wake(key, gain);
+    }
     if (!woken.isEmpty()) {
-      tries.add(new Tries(writeCount, woken));
+      tries.add(new Tries(writeCount, woken, keyIndexes));
+      moveCounts.clear();
+      keyIndexes = new ArrayList<>();
       woken = new ArrayList<>();
     }
   }
@@ -107,7 +150,7 @@ final class RetryPlanner {
     }
     boolean isSure = !mayBeRepeat && AddedElements.isSure(spec, arguments);
     for (WaitedKey key : added.keys(spec, arguments, database)) {
-      wake(key, spec, AddedElements.most(spec, arguments), isSure);
+      onGain(key, spec, AddedElements.most(spec, arguments), isSure);
     }
   }
 
@@ -117,65 +160,72 @@ final class RetryPlanner {
       carried.forEach(arguments, this::onCarried);
     }
     for (WaitedKey key : added.keys(spec, arguments, database)) {
-      wake(key, spec, arguments.count(), false); // A later command may take it again.
+      int count =
+          spec.has(CommandTrait.PUSHES) ? AddedElements.most(spec, arguments) : arguments.count();
+      onGain(key, spec, count, false); // A later command may take it again.
     }
   }
 
-  /**
-   * Adds clients that wait for a key.
-   *
-   * @param adding the command that adds elements
-   * @param count how many it adds
-   * @param isSure whether they are certain to be added, unless the key has another type
-   */
-  private void wake(WaitedKey key, CommandSpec adding, int count, boolean isSure) {
-    if (drained.contains(key)) {
-      return;
+  private void onGain(WaitedKey key, CommandSpec adding, int count, boolean isSure) {
+    if (!drained.contains(key) && !waitQueues.of(key).isEmpty()) {
+      ready.merge(key, new Gain(AddedElements.takers(adding), count, isSure), Gain::plus);
+      readyCount += count;
     }
+  }
+
+  /** Adds clients that wait for a key. */
+  private void wake(WaitedKey key, Gain gain) {
     boolean hasClients = false;
     for (WaitQueue queue : waitQueues.of(key)) {
       if (requireNonNull(queue.first()).waiter instanceof BlockedReader reader) {
         reader.serveOnGuess();
       } else if (!isFull) {
-        hasClients |= wake(queue, adding, count, isSure);
+        hasClients |= wake(queue, gain);
       }
     }
-    if (!hasClients && !waitQueues.of(key).isEmpty()) {
+    if (!hasClients) {
       drained.add(key);
     }
   }
 
   /** Returns false if no client of the queue could be added, whatever the command adds. */
-  private boolean wake(WaitQueue queue, CommandSpec adding, int count, boolean isSure) {
-    Place place = requireNonNull(queue.first());
-    if (!AddedElements.mayTake(place.waiter.spec(), adding)) {
+  private boolean wake(WaitQueue queue, Gain gain) {
+    if (gain.count() == 0
+        || (gain.takers() != null && !gain.takers().equals(queue.rivals.type()))) {
       return true;
     }
-    List<BlockedClient> chosen = new ArrayList<>();
-    boolean isEachServed = isSure;
-    for (int rest = count; place != null && rest > 0; place = place.next()) {
+    boolean hasClients = false;
+    boolean isServed = gain.isSure();
+    long takerCount = 0;
+    // These may take from one of their earlier keys, or put the element back.
+    long doubtfulCount = 0;
+    for (Place place = queue.first();
+        place != null && takerCount - Math.min(doubtfulCount, readyCount) < gain.count();
+        place = place.next()) {
       BlockedClient client = (BlockedClient) place.waiter;
       boolean isOpen = open.contains(client);
-      if (isOpen || (client.state() != State.RUNNING && !client.client().isGone())) {
-        chosen.add(client);
-        isEachServed &= !isOpen;
-        rest -= isOpen ? 0 : 1; // A client in the open set may have been served already.
+      if (!isOpen && (client.state() == State.RUNNING || client.client().isGone())) {
+        continue;
       }
-    }
-    for (BlockedClient client : chosen) {
       if (!tryMakeRoom(client)) {
         break;
       }
-      boolean isNew = client.state() != State.RUNNING;
-      add(client);
-      if (isEachServed) {
+      hasClients = true;
+      // A first retry counts as a check of all keys.
+      add(
+          client,
+          client.isFirst || client.places.size() == 1 ? BlockedRetry.ANY_KEY : place.keyIndex);
+      isServed &= !isOpen && takerCount < gain.count();
+      if (isServed) {
         open.remove(client);
       }
-      if (isNew) {
-        wakeBehind(client);
+      isServed &= !client.spec().has(CommandTrait.TAKES_SEVERAL);
+      if (!isOpen) { // A client in the open set may have been served already.
+        takerCount++;
+        doubtfulCount += place.keyIndex > 0 || ready.containsKey(queue.key) ? 1 : 0;
       }
     }
-    return !chosen.isEmpty() || count == 0;
+    return hasClients;
   }
 
   private boolean tryMakeRoom(BlockedClient client) {
@@ -183,20 +233,19 @@ final class RetryPlanner {
     return !isFull;
   }
 
-  private void add(BlockedClient client) {
+  private void add(BlockedClient client, int keyIndex) {
     if (client.state() != State.RUNNING) {
       client.become(State.RUNNING);
       client.number = clientCount++;
       open.add(client);
     }
     woken.add(client);
+    keyIndexes.add(keyIndex);
     tryBytes += client.tryBytes();
-  }
-
-  /** Adds the clients that wait for a key to which {@code mover} may move an element. */
-  private void wakeBehind(BlockedClient mover) {
-    added
-        .keys(mover.spec(), mover.args(), mover.database())
-        .forEach(key -> wake(key, mover.spec(), 1, false));
+    if (client.places.size() == 1 && moveCounts.merge(client, 1, Integer::sum) <= MAX_MOVES) {
+      for (WaitedKey destination : added.keys(client.spec(), client.args(), client.database())) {
+        onGain(destination, client.spec(), 1, false);
+      }
+    }
   }
 }

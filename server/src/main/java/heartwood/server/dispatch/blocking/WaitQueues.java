@@ -16,6 +16,7 @@ import java.util.concurrent.ConcurrentHashMap;
 /** The queues of all keys that clients wait for. Confined to the raft loop, except for keys. */
 final class WaitQueues {
   private final Map<WaitedKey, TreeMap<Rivals, WaitQueue>> byKey = new ConcurrentHashMap<>();
+  private final Set<WaitedKey> groupKeys = ConcurrentHashMap.newKeySet();
   private long readerPlaceCount;
 
   /** Gives a new client a place at the end of the queue of each of its keys. */
@@ -31,6 +32,9 @@ final class WaitQueues {
               .computeIfAbsent(key, absent -> new TreeMap<>())
               .computeIfAbsent(rivals, absent -> new WaitQueue(key, absent));
       waiter.places.add(queue.add(waiter, i));
+      if (asked.group() != null) {
+        groupKeys.add(key);
+      }
     }
   }
 
@@ -42,6 +46,10 @@ final class WaitQueues {
       TreeMap<Rivals, WaitQueue> queues = queue.first() == null ? byKey.get(queue.key) : null;
       if (queues != null && queues.remove(queue.rivals, queue) && queues.isEmpty()) {
         byKey.remove(queue.key);
+      }
+      // The queues of groups come last.
+      if (queues != null && (queues.isEmpty() || queues.lastKey().group() == null)) {
+        groupKeys.remove(queue.key);
       }
     }
   }
@@ -65,5 +73,10 @@ final class WaitQueues {
   /** A view of the keys that clients wait for, which any thread may read. */
   Set<WaitedKey> keys() {
     return Collections.unmodifiableSet(byKey.keySet());
+  }
+
+  /** The same for the keys that consumer groups wait for. */
+  Set<WaitedKey> groupKeys() {
+    return Collections.unmodifiableSet(groupKeys);
   }
 }

@@ -30,6 +30,8 @@ public final class BlockedState {
   /** The keys of a wait that is forwarded to the leader; null for any other state. */
   public volatile @Nullable List<WaitedKey> forwardedKeys;
 
+  private volatile boolean isForGroup;
+
   private long lastNumber;
 
   /** The request of a wait for elements; null for any other state. */
@@ -72,6 +74,7 @@ public final class BlockedState {
       return false;
     }
     request = arguments;
+    isForGroup = asked.group() != null;
     beginNanos = nowNanos;
     timeoutMillis = asked.timeoutMillis();
     ending = null;
@@ -82,6 +85,11 @@ public final class BlockedState {
   /** The request of a wait for elements, or null. It is checked again when the users change. */
   public @Nullable Arguments request() {
     return request;
+  }
+
+  /** Whether the latest wait for elements is that of a consumer group. */
+  public boolean isForGroup() {
+    return isForGroup;
   }
 
   void releaseMemory() {

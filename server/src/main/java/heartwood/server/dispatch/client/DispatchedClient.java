@@ -34,6 +34,12 @@ public abstract class DispatchedClient implements Client {
   /** The flags of the script that the held command calls; null if they were not needed. */
   public @Nullable ScriptLookup scriptLookup;
 
+  /** Whether the last admitted command has begun an export or MONITOR. */
+  public boolean receivesAllKeys;
+
+  /** Whether the transaction of the latest EXEC changes the client's subscriptions. */
+  public boolean mayUnsubscribeInExec;
+
   private volatile boolean hasGivenUp;
 
   /** Whether the leader has dropped a command, so that no later one may run. Raft loop only. */
@@ -118,6 +124,9 @@ public abstract class DispatchedClient implements Client {
   public @Nullable CommandSpec called(CommandTable table, Request request) {
     return table.lookup(request);
   }
+
+  /** The client has sent this command, which may still be refused. */
+  public void onCalled(CommandSpec spec) {}
 
   /** The client is about to run this command. */
   public void onCommand(CommandSpec spec) {}

@@ -56,7 +56,7 @@ public final class HeldPushes {
 
   /** Takes a published message. */
   public void take(int bytes, Runnable sending) {
-    if (messages.isEmpty() && client.unansweredCount() == 0) {
+    if (messages.isEmpty() && client.unansweredCount() == 0 && !awaitsExec()) {
       sending.run();
       return;
     }
@@ -77,9 +77,19 @@ public final class HeldPushes {
     }
     // A blocked command may wait for ever, so messages pass it.
     while (!messages.isEmpty()
-        && (client.isBlocked() || messages.isFull() || messages.isFirstDue())) {
+        && (client.isBlocked() || messages.isFull() || (messages.isFirstDue() && !awaitsExec()))) {
       messages.sendFirst();
     }
+  }
+
+  /**
+   * Whether messages wait for an EXEC that still has commands to run on this node. They do not wait
+   * for one that may unsubscribe, because that would drop them.
+   */
+  private boolean awaitsExec() {
+    return client.transaction().isOpen()
+        && client.hasBegunCommand()
+        && !client.mayUnsubscribeInExec;
   }
 
   /** Pushes of one kind. */

@@ -1,14 +1,33 @@
 package heartwood.server.dispatch.client;
 
+import heartwood.resp.Request;
+import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandSpec;
 import heartwood.server.command.script.ScriptFlags;
+import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A lookup of the flags of the script that a held command calls.
+ * A lookup of the flags of the scripts that a held command calls.
  *
- * @param subject the script's text or hash, or the function's name
- * @param flags completed on the client's event loop
+ * @param flags the distinct flags; completed on the client's event loop
  */
-public record ScriptLookup(
-    CommandSpec spec, byte[] subject, CompletableFuture<ScriptFlags> flags) {}
+public record ScriptLookup(List<Call> calls, CompletableFuture<List<ScriptFlags>> flags) {
+  /**
+   * One call of a script.
+   *
+   * @param subject wraps the script's text or hash, or the function's name
+   */
+  public record Call(CommandSpec spec, ByteBuffer subject) implements Comparable<Call> {
+    public static Call of(CommandSpec spec, Request request) {
+      return new Call(spec, ByteBuffer.wrap(Arguments.bytesOf(request, 1)));
+    }
+
+    /** With an order, colliding subjects slow no hash table. */
+    @Override
+    public int compareTo(Call other) {
+      return spec == other.spec ? subject.compareTo(other.subject) : spec.id() - other.spec.id();
+    }
+  }
+}

@@ -64,7 +64,10 @@ final class RequestReader implements ClientSocket.Listener {
   private boolean isInputOver;
 
   /** CLIENT PAUSE holds the client's oldest forwarded command. */
-  private boolean isPausedAtLeader;
+  private volatile boolean isPausedAtLeader;
+
+  /** CLIENT PAUSE has held the request at the head of the buffer. */
+  private volatile boolean isPausedHere;
 
   /** When the client last sent something or got a reply, by {@link LoopContext#tickCount}. */
   private long lastTrafficTick;
@@ -152,7 +155,9 @@ final class RequestReader implements ClientSocket.Listener {
 
   /** A command was answered. */
   void onDelivered() {
-    isPausedAtLeader = false;
+    if (isPausedAtLeader) { // Writing a volatile field costs more than reading it.
+      isPausedAtLeader = false;
+    }
     lastTrafficTick = context.tickCount();
     if (isInputOver && !isDecoding) {
       maybeFinish();
@@ -179,6 +184,7 @@ final class RequestReader implements ClientSocket.Listener {
 
   /** CLIENT PAUSE holds the request at the head of the buffer. */
   void onPaused() {
+    isPausedHere = true;
     if (isInputOver) {
       client.closeAfterReply();
     }
@@ -189,6 +195,11 @@ final class RequestReader implements ClientSocket.Listener {
     if (isInputOver) {
       flushAndClose();
     }
+  }
+
+  /** Any thread. */
+  boolean isPaused() {
+    return isPausedHere || isPausedAtLeader;
   }
 
   private void flushAndClose() {
@@ -280,6 +291,9 @@ final class RequestReader implements ClientSocket.Listener {
           in.readerIndex(mark);
           hold = outcome;
         } else {
+          if (isPausedHere) {
+            isPausedHere = false;
+          }
           pace.onTaken();
           memory.endReservation();
           client.state().totals().onCommand();

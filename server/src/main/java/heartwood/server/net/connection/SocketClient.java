@@ -129,6 +129,11 @@ final class SocketClient extends LoopClient implements Connection {
   }
 
   @Override
+  public boolean isPaused() {
+    return reader.isPaused();
+  }
+
+  @Override
   public void onPausedAtLeader() {
     reader.onPausedAtLeader();
   }
@@ -289,8 +294,12 @@ final class SocketClient extends LoopClient implements Connection {
   }
 
   @Override
-  public void onCommand(CommandSpec spec) {
+  public void onCalled(CommandSpec spec) {
     lastCommand = spec;
+  }
+
+  @Override
+  public void onCommand(CommandSpec spec) {
     deadlines.hasLoggedIn(); // The command may be RESET.
     hasUsedCluster |= !(spec.action() instanceof CommandAction.OnConnection);
     if (portKind == PortKind.SENTINEL && server.turnsAway(spec)) {

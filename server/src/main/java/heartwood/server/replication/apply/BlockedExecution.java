@@ -82,6 +82,9 @@ public final class BlockedExecution {
           } catch (CommandException | WrongTypeException e) {
             count = isFirst ? BlockingRequest.REPLIES : Long.MAX_VALUE;
           }
+          if (count == BlockingRequest.UNKNOWN) {
+            count = 1; // The retry of one client continues the search.
+          }
           long rowCount = 1 + keyspace.budget().visitedRows();
           return new Supply(count, now, keyspace.clock().soonestExpiryMet(), rowCount);
         });

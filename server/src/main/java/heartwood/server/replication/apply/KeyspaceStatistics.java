@@ -2,6 +2,7 @@ package heartwood.server.replication.apply;
 
 import heartwood.server.keyspace.GarbageSize;
 import heartwood.server.keyspace.Keyspace;
+import heartwood.server.keyspace.script.FunctionLibraries;
 import heartwood.server.keyspace.script.ScriptBodies;
 import heartwood.server.keyspace.statistics.KeyspaceSizes;
 import heartwood.server.keyspace.statistics.TtlSampler;
@@ -16,6 +17,9 @@ import java.util.function.LongSupplier;
 
 /** Figures about the keyspace, for INFO. The apply thread updates them, and any thread may read. */
 public final class KeyspaceStatistics {
+  /** More functions are counted only by {@link #sample}, or loading many would be quadratic. */
+  private static final int FEW_FUNCTIONS = 1000;
+
   private final CurrentState state;
   private final LongSupplier clockMillis;
   private final TtlSampler ttlSampler = new TtlSampler();
@@ -23,6 +27,7 @@ public final class KeyspaceStatistics {
   private volatile Map<Integer, Long> averageTtls = Map.of();
   private final LongAdder writeCount = new LongAdder();
   private volatile long scriptCount;
+  private volatile FunctionLibraries.Counts functions = FunctionLibraries.Counts.NONE;
   private volatile int authorCount;
   private volatile boolean isImporting;
   private volatile HorizonPoint horizon = HorizonPoint.BEGINNING;
@@ -52,6 +57,10 @@ public final class KeyspaceStatistics {
     return scriptCount;
   }
 
+  public FunctionLibraries.Counts functions() {
+    return functions;
+  }
+
   /** The number of authors that history referred to after the last entry. */
   public int authorCount() {
     return authorCount;
@@ -76,6 +85,15 @@ public final class KeyspaceStatistics {
     scriptCount = new ScriptBodies(state.keyspace()).count();
     authorCount = state.isInitialized() ? state.keyspace().authors().size() : 0;
     sizes = state.isInitialized() ? KeyspaceSizes.of(state.reading(), sizes) : List.of();
+    if (functions.functions() <= FEW_FUNCTIONS) {
+      maybeCountFunctions();
+    }
+  }
+
+  private void maybeCountFunctions() {
+    if (state.isInitialized() && state.keyspace().changes().takeLibraryChange()) {
+      functions = new FunctionLibraries(state.reading()).count();
+    }
   }
 
   /** Updates {@link #averageTtlMillis} and {@link #horizon}. Called regularly. */
@@ -85,6 +103,7 @@ public final class KeyspaceStatistics {
     if (!state.isInitialized()) {
       return;
     }
+    maybeCountFunctions();
     Keyspace keyspace = state.reading();
     long nowMillis = Math.max(state.stampMillis(), clockMillis.getAsLong());
     Map<Integer, Long> averages = new HashMap<>();

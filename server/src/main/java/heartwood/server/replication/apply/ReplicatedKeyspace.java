@@ -177,6 +177,7 @@ public final class ReplicatedKeyspace implements StateMachine {
     applied.set(stored.revision(), stored.stamp());
     reads.onLoaded();
     forwardOutcomes.onSnapshot(stored.term());
+    state.keyspace().changes().onLibraryChange();
     statistics.countKeys();
     statistics.sampleHistory();
   }

@@ -127,8 +127,8 @@ final class NodeMutants {
         node(
             "serves a waiting client twice",
             ENGINE + "command/BlockedRetry.java",
-            "isDone = !served.get(client) && isReady(",
-            "isDone = isReady("),
+            "served.set(client);",
+            ""),
         node(
             "a short timeout hides an element",
             BLOCKING + "Waiter.java",

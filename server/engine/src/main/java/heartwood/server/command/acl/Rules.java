@@ -121,6 +121,7 @@ public final class Rules {
     }
     return switch (word) {
       case "alldbs" -> Stream.empty();
+      case "%r", "%w", "%rw", "%wr" -> Stream.of(rule + "~");
       // The category has these two there, but not in Redis 7.0 and here.
       case "-@blocking" -> Stream.of(rule, "-wait", "-waitaof");
       default -> Stream.of(rule);

@@ -15,6 +15,7 @@ import heartwood.lua.runtime.NumberText;
 import heartwood.resp.ReplySink;
 import heartwood.resp.RespVersion;
 import heartwood.server.command.Arguments;
+import heartwood.server.command.CommandAction.AwaitNodes;
 import heartwood.server.command.CommandAction.OnKeyspace;
 import heartwood.server.command.CommandCall;
 import heartwood.server.command.CommandException;
@@ -206,6 +207,9 @@ final class ScriptRun {
         && fields.get(RedisLibrary.ERR) instanceof LuaString text) {
       return meter.text(text);
     }
+    if (value instanceof LuaTable && keyspace.has(Feature.UNKNOWN_SCRIPT_ERRORS)) {
+      return "ERR unknown error";
+    }
     if (value instanceof LuaString text) {
       return "ERR " + meter.text(text);
     }
@@ -265,7 +269,11 @@ final class ScriptRun {
       meter.hostSteps(STEPS_A_ROW * (keyspace.budget().visitedRows() - rowsBefore));
     } else if (spec != null) {
       keyspace.calls().onCall(spec.id(), args, database);
-      callOwn(args, true, reply);
+      if (spec.action() instanceof AwaitNodes wait) {
+        wait.command().replyAtOnce(args, 0, reply); // A script sees no followers, as in its INFO.
+      } else {
+        callOwn(args, true, reply);
+      }
       keyspace.calls().onReturn(reply.errorAt(0));
     } else {
       callOwn(args, false, reply);
@@ -288,7 +296,10 @@ final class ScriptRun {
    * Whether scripts may not call a command. Scripts neither read nor change the past, because the
    * readable history may differ while a revision is being written.
    */
-  private static boolean isForbidden(CommandSpec spec) {
+  private boolean isForbidden(CommandSpec spec) {
+    if (spec.action() instanceof AwaitNodes) {
+      return !keyspace.has(Feature.WAIT_IN_SCRIPTS);
+    }
     return spec.has(CommandFlag.NOSCRIPT) || spec.isIn(AclCategory.HISTORY);
   }
 

@@ -7,6 +7,7 @@ import heartwood.server.command.CommandException;
 import heartwood.server.command.Moment;
 import heartwood.server.command.Numbers;
 import heartwood.server.keyspace.KeyEventFlags;
+import heartwood.server.keyspace.event.NotificationClass;
 import heartwood.server.keyspace.settings.HistorySettings;
 import java.util.Arrays;
 import java.util.List;
@@ -111,9 +112,11 @@ public final class SettingText {
     return size;
   }
 
-  static KeyEventFlags keyEvents(Arguments args) {
+  static KeyEventFlags keyEvents(Arguments args, boolean hasRedis8Classes) {
     KeyEventFlags flags = KeyEventFlags.parse(args.text(3));
-    if (flags == null) {
+    if (flags == null
+        || (!hasRedis8Classes
+            && flags.classes().stream().anyMatch(NotificationClass::isOfRedis8))) {
       throw new CommandException(failure(args.text(2), KeyEventFlags.INVALID));
     }
     return flags;

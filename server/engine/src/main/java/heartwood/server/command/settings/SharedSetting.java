@@ -13,6 +13,7 @@ import heartwood.server.command.spec.AsciiWords;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.settings.HistorySettings;
 import heartwood.server.keyspace.settings.SharedLimit;
+import heartwood.server.version.Feature;
 import java.util.Arrays;
 import java.util.Locale;
 import java.util.Objects;
@@ -144,7 +145,7 @@ public enum SharedSetting {
       } else if (setting.limit != null) {
         setLimit(setting.limit, args, keyspace);
       } else {
-        SettingText.keyEvents(args).write(keyspace);
+        SettingText.keyEvents(args, keyspace.has(Feature.REDIS_8_EVENT_CLASSES)).write(keyspace);
       }
       reply.ok();
     };

@@ -25,6 +25,9 @@ public enum CommandTrait {
   SLICED,
   /** A dangerous write that is too frequent for the audit log. */
   NOT_AUDITED,
+  /** A logged command that is no write in Redis, so CLIENT PAUSE WRITE does not hold it. */
+  NOT_PAUSED,
+
   /** A read that moves a cursor, so a follower must not send it again after a lost reply. */
   NOT_REPEATABLE,
   /** Runs a script, which may read and write each of its keys. */
@@ -59,6 +62,9 @@ public enum CommandTrait {
   ADDS_ENTRIES,
   /** Adds only to a value that has elements, on which no client is blocked. */
   EXTENDS_ONLY,
+
+  /** A blocking pop that may take more than one element. */
+  TAKES_SEVERAL,
 
   /** May change the connection's user. */
   LOGS_IN,

@@ -51,6 +51,7 @@ public final class KeyspaceChanges {
   private @Nullable WriteListener writes;
   private long bytes;
   private boolean areAll;
+  private boolean hasLibraryChange;
   private long author = NO_AUTHOR;
   private long reader = NO_AUTHOR;
   private boolean isOfSnapshot;
@@ -120,6 +121,17 @@ public final class KeyspaceChanges {
       present.onReplaced(database);
     }
     invalidateAll();
+  }
+
+  public void onLibraryChange() {
+    hasLibraryChange = true;
+  }
+
+  /** Whether the function libraries may have changed since the last call. */
+  public boolean takeLibraryChange() {
+    boolean had = hasLibraryChange;
+    hasLibraryChange = false;
+    return had;
   }
 
   private void invalidateAll() {

@@ -44,6 +44,11 @@ public final class FunctionLibraries {
   /** A library with the functions that its code registers. The arrays must not be changed. */
   public record Library(String name, byte[] code, List<Definition> functions) {}
 
+  /** The numbers of libraries and of their functions. */
+  public record Counts(long libraries, long functions) {
+    public static final Counts NONE = new Counts(0, 0);
+  }
+
   private final Keyspace keyspace;
 
   public FunctionLibraries(Keyspace keyspace) {
@@ -95,8 +100,25 @@ public final class FunctionLibraries {
     return names(KeyLayout.FUNCTION_NAME).size();
   }
 
+  /** Visits every library and function. It charges nothing, so commands must not call it. */
+  public Counts count() {
+    return new Counts(rowCount(KeyLayout.FUNCTION_LIBRARY), rowCount(KeyLayout.FUNCTION_NAME));
+  }
+
+  private long rowCount(byte kind) {
+    byte[] from = {KeyLayout.SCRIPT, kind};
+    long count = 0;
+    try (Cursor cursor = rows().scan(from, KeyLayout.after(from))) {
+      while (cursor.next()) {
+        count++;
+      }
+    }
+    return count;
+  }
+
   /** Stores a library. Neither its name nor those of its functions may be in use. */
   public void add(Library library) {
+    keyspace.changes().onLibraryChange();
     byte[] name = library.name().getBytes(UTF_8);
     byte[] owner = ByteBuffer.allocate(1 + name.length).put(FORMAT).put(name).array();
     long size = 1L + 2 * Integer.BYTES + library.code().length;
@@ -127,6 +149,7 @@ public final class FunctionLibraries {
   public boolean remove(String name) {
     Library library = find(name);
     if (library != null) {
+      keyspace.changes().onLibraryChange();
       library.functions().forEach(function -> keyspace.writer().deleteRow(functionKey(function)));
       keyspace.writer().deleteRow(key(KeyLayout.FUNCTION_LIBRARY, name));
     }

@@ -6,10 +6,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The number of keys in a database, and the number of those that expire. Expired keys count until
- * they are swept, as in Redis. Immutable.
+ * The number of keys in a database, and the numbers of those that expire and that have expiring
+ * fields. Expired keys count until they are swept, as in Redis. Immutable.
  */
-public record KeyspaceSizes(int database, long keys, long expiring) {
+public record KeyspaceSizes(int database, long keys, long expiring, long withExpiringFields) {
 
   /**
    * The sizes of all databases that have keys, in the order of their numbers.
@@ -33,7 +33,10 @@ public record KeyspaceSizes(int database, long keys, long expiring) {
   }
 
   private boolean is(int otherDatabase, NamespaceCounts counts) {
-    return database == otherDatabase && keys == counts.keys() && expiring == counts.expiring();
+    return database == otherDatabase
+        && keys == counts.keys()
+        && expiring == counts.expiring()
+        && withExpiringFields == counts.elementsExpiring();
   }
 
   private static List<KeyspaceSizes> count(Keyspace keyspace) {
@@ -41,7 +44,9 @@ public record KeyspaceSizes(int database, long keys, long expiring) {
     for (int database = 0; database < keyspace.databases().count(); database++) {
       NamespaceCounts counts = keyspace.databases().counts(database);
       if (counts.keys() > 0) {
-        sizes.add(new KeyspaceSizes(database, counts.keys(), counts.expiring()));
+        sizes.add(
+            new KeyspaceSizes(
+                database, counts.keys(), counts.expiring(), counts.elementsExpiring()));
       }
     }
     return List.copyOf(sizes);

@@ -232,6 +232,7 @@ public final class HashExpiryCommands {
         return;
       }
     }
+    boolean existed = hash.exists();
     for (int i = options.firstField(); i < args.count(); i += 2) {
       if (options.hasExpiry() && options.expiry() <= keyspace.clock().expiredUntilMillis()) {
         hash.remove(args.bytes(i));
@@ -242,6 +243,11 @@ public final class HashExpiryCommands {
       }
     }
     if (options.hasExpiry() && options.expiry() <= keyspace.clock().expiredUntilMillis()) {
+      // Redis stores the fields, and then deletes them.
+      if (!existed) {
+        keyspace.events().ofKey(NotificationClass.NEW, "new", hash.entry());
+      }
+      keyspace.events().ofKey(NotificationClass.HASH, "hset", hash.entry());
       HashCommands.deletedFields(keyspace, hash);
     } else {
       keyspace.events().ofKey(NotificationClass.HASH, "hset", hash.entry());

@@ -7,6 +7,7 @@ import heartwood.server.command.CommandTable;
 import heartwood.server.command.ReplyParts;
 import heartwood.server.command.data.common.FoundBytes;
 import heartwood.server.keyspace.KeyEntry;
+import heartwood.server.keyspace.KeyType;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.event.NotificationClass;
 import heartwood.server.types.list.ListEnd;
@@ -76,8 +77,10 @@ public final class SortCommands {
     List<ByteBuffer> values = values(request, elements, keyspace);
     KeyEntry entry = keyspace.find(key);
     if (!values.isEmpty()) {
+      KeyType former = entry.type();
       ListValue list = ListValue.over(keyspace, entry);
       list.push(ListEnd.RIGHT, values);
+      keyspace.events().ofReplaced(entry, former);
       keyspace.events().ofKey(NotificationClass.LIST, "sortstore", entry);
     } else if (entry.exists()) {
       keyspace.writer().remove(entry);

@@ -9,6 +9,7 @@ import heartwood.server.command.Numbers;
 import heartwood.server.command.data.common.FoundKeys;
 import heartwood.server.keyspace.EarlyRefusal;
 import heartwood.server.keyspace.KeyEntry;
+import heartwood.server.keyspace.KeyType;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.event.NotificationClass;
 import heartwood.server.version.Feature;
@@ -75,6 +76,7 @@ public final class SetAlgebraCommands {
     keyspace.budget().willVisit(combination.rows(sets, keyspace));
     KeyEntry entry = keyspace.find(args.bytes(1));
     boolean existed = entry.exists();
+    KeyType former = entry.type();
     SetValue destination = SetValue.over(keyspace, entry);
     combination.visit(
         sets,
@@ -84,6 +86,7 @@ public final class SetAlgebraCommands {
           return true;
         });
     if (destination.exists()) {
+      keyspace.events().ofReplaced(entry, former);
       keyspace.events().ofKey(NotificationClass.SET, name, entry);
     } else if (existed) {
       keyspace.writer().remove(entry);

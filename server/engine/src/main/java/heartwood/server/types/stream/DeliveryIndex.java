@@ -2,6 +2,7 @@ package heartwood.server.types.stream;
 
 import static java.util.Objects.requireNonNull;
 
+import heartwood.server.command.BlockingRequest;
 import heartwood.server.keyspace.KeyLayout;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.Varint;
@@ -129,10 +130,11 @@ final class DeliveryIndex {
   }
 
   /**
-   * Whether {@link #forEachIdle} would find an entry, or a whole batch of deleted ones. If not, the
-   * keyspace's clock learns when the next entry becomes idle. Only reads.
+   * 1 if {@link #forEachIdle} would find an entry, and {@link BlockingRequest#UNKNOWN} if its batch
+   * may end before one. Otherwise 0, and the keyspace's clock learns when the next entry becomes
+   * idle. Only reads.
    */
-  boolean hasIdle(long minIdleMillis, long nowMillis) {
+  long idleSupply(long minIdleMillis, long nowMillis) {
     boolean[] isFound = {false};
     int[] deletedCount = {0};
     Predicate<PendingEntry> isIdle =
@@ -151,10 +153,27 @@ final class DeliveryIndex {
           isFound[0] = stream.contains(each.id()) || endsScan(++deletedCount[0]);
           return !isFound[0];
         });
-    if (!isFound[0]) {
-      scanMissing(each -> isFound[0] |= isIdle.test(each) && stream.contains(each.id()));
+    boolean mayContinue = keyspace.has(Feature.CONTINUED_CLAIMS);
+    if (isFound[0] && !mayContinue) {
+      return 1;
     }
-    return isFound[0];
+    // The command indexes this batch first, so its deleted entries may precede the found one.
+    StreamId unseen =
+        scanMissing(
+            each -> {
+              if (isIdle.test(each)) {
+                boolean exists = stream.contains(each.id());
+                isFound[0] |= exists;
+                deletedCount[0] += exists ? 0 : 1;
+              }
+            });
+    if (isFound[0]) {
+      return mayContinue && endsScan(deletedCount[0]) ? BlockingRequest.UNKNOWN : 1;
+    }
+    if (unseen != null && !mayContinue) {
+      keyspace.clock().dependOn(nowMillis); // An upgrade changes the answer without a write.
+    }
+    return unseen != null && mayContinue ? BlockingRequest.UNKNOWN : 0;
   }
 
   /** Whether a scan ends after so many deleted entries. The next command continues after them. */

@@ -556,9 +556,9 @@ public final class StreamGroup {
     return deliveries.isOn();
   }
 
-  /** Whether {@link #forEachIdle} would find an entry at the given time. Only reads. */
-  public boolean hasIdle(long minIdleMillis, long nowMillis) {
-    return deliveries.hasIdle(minIdleMillis, nowMillis);
+  /** See {@link DeliveryIndex#idleSupply}. */
+  long idleSupply(long minIdleMillis, long nowMillis) {
+    return deliveries.idleSupply(minIdleMillis, nowMillis);
   }
 
   /**

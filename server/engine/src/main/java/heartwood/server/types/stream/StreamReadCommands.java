@@ -8,12 +8,10 @@ import heartwood.server.command.Arguments;
 import heartwood.server.command.BlockingRequest;
 import heartwood.server.command.CommandAction.Read;
 import heartwood.server.command.CommandTable;
-import heartwood.server.command.Errors;
 import heartwood.server.command.data.common.FoundBytes;
 import heartwood.server.command.feed.FeedName;
 import heartwood.server.keyspace.KeyEntry;
 import heartwood.server.keyspace.Keyspace;
-import heartwood.server.version.Feature;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -64,28 +62,7 @@ final class StreamReadCommands {
 
   private static @Nullable BlockingRequest ofXreadgroup(Arguments args) {
     StreamRequest request = StreamRequest.parse(args, true);
-    return request.waiting(
-        args,
-        (present, index, keyspace, isFirst) -> supplyOfGroup(request, present, index, keyspace),
-        null);
-  }
-
-  /** About how many entries a stream has for an XREADGROUP. Throws if the group is gone. */
-  private static long supplyOfGroup(
-      StreamRequest request, Arguments args, int index, Keyspace keyspace) {
-    if (request.claims() && !keyspace.has(Feature.REDIS_8_OPTIONS)) {
-      throw Errors.syntax();
-    }
-    StreamGroup group = request.requireGroup(args, index, keyspace);
-    if (!request.isForNew(args, index)) {
-      request.requirePendingAfter(args, index);
-      return BlockingRequest.REPLIES;
-    }
-    if (group.stream().hasAfter(group.lastDelivered())) {
-      return Math.max(1, Math.min(group.lag(), group.stream().size()));
-    }
-    long nowMillis = keyspace.context().clockMillis();
-    return request.claims() && group.hasIdle(request.minIdleMillis(), nowMillis) ? 1 : 0;
+    return request.waiting(args, new GroupSupply(request), null);
   }
 
   /**

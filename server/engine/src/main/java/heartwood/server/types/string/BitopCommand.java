@@ -6,6 +6,7 @@ import heartwood.server.command.CommandException;
 import heartwood.server.command.CommandTable;
 import heartwood.server.command.Errors;
 import heartwood.server.keyspace.KeyEntry;
+import heartwood.server.keyspace.KeyType;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.event.NotificationClass;
 import java.util.ArrayList;
@@ -55,8 +56,10 @@ final class BitopCommand {
     }
     KeyEntry destination = keyspace.find(args.bytes(2));
     if (length > 0) {
+      KeyType former = destination.type();
       destination.setExpiry(KeyEntry.NO_EXPIRY);
       store(operation, sources, length, StringValue.over(keyspace, destination));
+      keyspace.events().ofReplaced(destination, former);
       keyspace.events().ofKey(NotificationClass.STRING, "set", destination);
     } else if (destination.exists()) {
       keyspace.writer().remove(destination);

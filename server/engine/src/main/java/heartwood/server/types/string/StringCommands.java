@@ -8,6 +8,7 @@ import heartwood.server.command.Errors;
 import heartwood.server.command.Numbers;
 import heartwood.server.command.ReplyParts;
 import heartwood.server.keyspace.KeyEntry;
+import heartwood.server.keyspace.KeyType;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.event.NotificationClass;
 import heartwood.server.version.Feature;
@@ -282,7 +283,9 @@ public final class StringCommands {
 
   /** Stores a string, replacing a value of any type. */
   private static void write(Keyspace keyspace, KeyEntry entry, Arguments args, int value) {
+    KeyType former = entry.type();
     StringValue.over(keyspace, entry).set(args.array(), args.offset(value), args.length(value));
+    keyspace.events().ofReplaced(entry, former);
     keyspace.events().ofKey(NotificationClass.STRING, "set", entry);
   }
 

@@ -8,6 +8,7 @@ import heartwood.server.command.data.common.SharedNotifications;
 import heartwood.server.keyspace.EarlyRefusal;
 import heartwood.server.keyspace.KeyEntry;
 import heartwood.server.keyspace.KeyLayout;
+import heartwood.server.keyspace.KeyType;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.event.NotificationClass;
 import heartwood.server.types.zset.RangeRequest.Kind;
@@ -85,8 +86,10 @@ public final class SortedSetRangeCommands {
                     FoundMembers.ROW_BYTES
                         + Math.min(each.member().length, KeyLayout.MAX_WHOLE_BYTES))
             .sum());
+    KeyType former = entry.type();
     SortedSetValue set = SortedSetValue.over(keyspace, entry);
     set.create(members);
+    keyspace.events().ofReplaced(entry, former);
     keyspace.events().ofKey(NotificationClass.SORTED_SET, command, entry);
     return set.size();
   }

@@ -1,13 +1,16 @@
 package heartwood.server.command.data;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.server.command.CommandLine;
 import heartwood.server.command.DataServer;
 import heartwood.server.command.RealRedis;
 import heartwood.server.command.Replies;
+import heartwood.server.keyspace.KeyEventFlags;
 import heartwood.server.keyspace.event.KeyspaceEvent;
 import heartwood.server.keyspace.event.NotificationClass;
+import heartwood.testsupport.RealServer;
 import heartwood.testsupport.commands.RandomBits;
 import heartwood.testsupport.commands.RandomCommands;
 import heartwood.testsupport.commands.RandomConditionalWrites;
@@ -23,9 +26,9 @@ import heartwood.testsupport.commands.RandomStreamCommands;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
@@ -36,7 +39,11 @@ class KeyspaceNotificationsTest {
 
   KeyspaceNotificationsTest() {
     server.keyspace.events().listener(committed -> committed.forEach(this::add));
-    server.keyspace.events().want(EnumSet.allOf(NotificationClass.class));
+    server.keyspace.events().want(classesOf("AEn"));
+  }
+
+  private static Set<NotificationClass> classesOf(String letters) {
+    return requireNonNull(KeyEventFlags.parse(letters)).classes();
   }
 
   private void add(KeyspaceEvent event) {
@@ -111,6 +118,36 @@ class KeyspaceNotificationsTest {
           assertThat(ours)
               .as("-Dseed=%d, command %d: %s", seed, i, Replies.shown(command))
               .isEqualTo(theirs);
+        }
+      }
+    }
+  }
+
+  @Test
+  void replacingAValueNotifiesAsInRedis8() {
+    String commands =
+        """
+        SET k 2;SET k 2 NX;SET k 2 KEEPTTL;SETEX k 99 2;GETSET k 2;MSET k 1 k 2;INCR k;APPEND k x
+        RENAME a k;RENAME k k;COPY a k REPLACE;COPY s k REPLACE;MOVE k 1;BITOP NOT k a;PFMERGE k
+        SUNIONSTORE k s;SINTERSTORE k s;SDIFFSTORE k none;ZUNIONSTORE k 1 s;ZRANGESTORE k z 0 -1
+        SORT s STORE k;GEORADIUS z 1 1 1 km STORE k;RESTORE k 0 PAYLOAD REPLACE
+        HSETEX k PXAT 1 FIELDS 1 f 5;HSETEX k PXAT 1 FIELDS 1 other 5""";
+    server.keyspace.events().want(classesOf("AEnoc"));
+    eventsOf("SET a 1");
+    String payload = server.call(CommandLine.parse("DUMP a")).toString();
+    try (RealRedis redis =
+        RealRedis.start(RealServer.REDIS_8_8, "--notify-keyspace-events", "AEnoc")) {
+      redis.send("HELLO", "3");
+      redis.messagesOf(CommandLine.parse("PSUBSCRIBE *"));
+      for (String before : List.of("DEL k", "SET k 1", "HSET k f 1", "SADD k 1", "ZADD k 1 m")) {
+        for (String last : commands.split("[;\n]", -1)) {
+          for (String line :
+              List.of("FLUSHALL", "SET a 1", "SADD s 1", "GEOADD z 1 1 m", before, last)) {
+            byte[][] command = CommandLine.parse(line.replace("PAYLOAD", payload));
+            assertThat(eventsOf(command))
+                .as("%s; %s", before, line)
+                .isEqualTo(redis.messagesOf(command));
+          }
         }
       }
     }

@@ -204,15 +204,15 @@ class FieldExpiryTest {
     call("HSET both f v");
     call("HPEXPIRE both 50 FIELDS 1 f");
     call("PEXPIRE both 100");
-    assertThat(sizes()).containsExactly(new KeyspaceSizes(0, 3, 2));
+    assertThat(sizes()).containsExactly(new KeyspaceSizes(0, 3, 2, 2));
 
     server.stampMillis += 50;
     assertThat(call("DBSIZE")).hasToString("1");
     server.sweepExpired(9);
-    assertThat(sizes()).containsExactly(new KeyspaceSizes(0, 1, 1));
+    assertThat(sizes()).containsExactly(new KeyspaceSizes(0, 1, 1, 0));
     server.reload();
 
-    assertThat(sizes()).containsExactly(new KeyspaceSizes(0, 1, 1));
+    assertThat(sizes()).containsExactly(new KeyspaceSizes(0, 1, 1, 0));
   }
 
   private List<KeyspaceSizes> sizes() {

@@ -11,6 +11,7 @@ import heartwood.server.command.Errors;
 import heartwood.server.command.data.DataType;
 import heartwood.server.command.data.PayloadCheck;
 import heartwood.server.keyspace.KeyEntry;
+import heartwood.server.keyspace.KeyType;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.event.NotificationClass;
 import heartwood.server.version.Feature;
@@ -44,6 +45,7 @@ public final class DumpCommands {
   private static void restore(Arguments args, Keyspace keyspace, ReplySink reply) {
     RestoreOptions options = RestoreOptions.parse(args);
     KeyEntry entry = keyspace.find(args.bytes(1));
+    KeyType former = entry.type();
     boolean existed = entry.exists();
     if (existed && !options.mayReplace()) {
       throw new CommandException(Errors.BUSY_KEY);
@@ -63,6 +65,7 @@ public final class DumpCommands {
       entry.setExpiry(expiry);
       keyspace.writer().save(entry);
       keyspace.events().ofKey(NotificationClass.GENERIC, "restore", entry);
+      keyspace.events().ofReplaced(entry, former);
     } else if (existed) {
       keyspace.events().ofKey(NotificationClass.GENERIC, "del", entry);
     }

@@ -86,9 +86,11 @@ public final class KeyCommands {
    * @param event the name of the keyspace event, without the suffix {@code _from} or {@code _to}
    */
   private static void move(Keyspace keyspace, KeyEntry from, KeyEntry to, String event) {
+    KeyType former = to.type();
     keyspace.writer().rename(from, to);
     keyspace.events().ofKey(NotificationClass.GENERIC, event + "_from", from);
     keyspace.events().ofKey(NotificationClass.GENERIC, event + "_to", to);
+    keyspace.events().ofReplaced(to, former);
   }
 
   private static KeyEntry requireKey(Keyspace keyspace, byte[] key) {
@@ -127,8 +129,10 @@ public final class KeyCommands {
           keyspace,
           () -> from.requireType().leastCopyBytes(keyspace, from),
           "copy the elements in parts, or raise command-budget");
+      KeyType former = to.type();
       keyspace.writer().copy(from, to);
       keyspace.events().ofKey(NotificationClass.GENERIC, "copy_to", to);
+      keyspace.events().ofReplaced(to, former);
     }
     reply.integer(mayCopy ? 1 : 0);
   }

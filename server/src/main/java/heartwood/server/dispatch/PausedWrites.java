@@ -1,0 +1,61 @@
+package heartwood.server.dispatch;
+
+import heartwood.resp.Request;
+import heartwood.server.command.Arguments;
+import heartwood.server.command.BlockedRetry;
+import heartwood.server.command.CarriedCommands;
+import heartwood.server.command.CommandAction.AskNodes;
+import heartwood.server.command.CommandSpec;
+import heartwood.server.command.acl.UserWrites;
+import heartwood.server.command.spec.CommandTrait;
+import heartwood.server.dispatch.client.ScriptLookup;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Finds what CLIENT PAUSE WRITE holds among the commands of one request. Confined to an event loop.
+ */
+final class PausedWrites {
+
+  private final List<ScriptLookup.Call> scripts = new ArrayList<>();
+  private boolean isAny;
+
+  /** Adds a command, or the commands inside one that a follower has forwarded. */
+  void add(CommandSpec spec, Request request) {
+    if (isAny || !mayWrite(spec)) {
+      return;
+    }
+    CarriedCommands carried = spec.carried();
+    if (carried != null && (spec.isOnlyCarrier() || spec.name().equals("exec"))) {
+      carried.forEach(Arguments.from(request), (inner, args, database) -> add(inner, args));
+    } else if (spec.has(CommandTrait.RUNS_SCRIPT)) {
+      scripts.add(ScriptLookup.Call.of(spec, request));
+    } else {
+      isAny = true;
+    }
+  }
+
+  /**
+   * A follower's fence changes no data, and a change of users or settings is no write for its
+   * client.
+   */
+  private static boolean mayWrite(CommandSpec spec) {
+    if (UserWrites.is(spec)
+        || BlockedRetry.is(spec)
+        || spec.has(CommandTrait.NOT_PAUSED)
+        || spec.name().equals("config|set")) {
+      return false;
+    }
+    return spec.isWrite() || (spec.action() instanceof AskNodes asking && !asking.isRepeatable());
+  }
+
+  /** Whether a command other than a script is held. */
+  boolean isAny() {
+    return isAny;
+  }
+
+  /** The scripts, which are held unless their flags forbid writes. */
+  List<ScriptLookup.Call> scripts() {
+    return scripts;
+  }
+}
