@@ -16,11 +16,18 @@ public record Mutant(
   /** The mode of the simulation. */
   public enum Mode {
     /** Consensus alone, with a few registers as its state. */
-    CORE,
+    CORE(2000),
     /** Whole nodes with commands, store and clients. */
-    NODE,
+    NODE(150),
     /** Empty nodes that found or join a cluster. */
-    FOUNDING;
+    FOUNDING(2000);
+
+    /** Each mutant must be found within so many seeds, on a machine of any speed. */
+    final int seeds;
+
+    Mode(int seeds) {
+      this.seeds = seeds;
+    }
 
     /** The name on the command line. */
     String word() {

@@ -5,7 +5,6 @@ import heartwood.tools.Main;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -50,7 +49,7 @@ public final class MutantRun {
   /**
    * @param root the root of the repository, for the sources
    * @param seeds the number of seeds after which a mutant has survived
-   * @param maxSeconds the time after which a mutant has survived
+   * @param maxSeconds the time after which one seed is taken to hang
    */
   public MutantRun(Path root, long seeds, long maxSeconds) {
     this.root = root;
@@ -100,7 +99,7 @@ public final class MutantRun {
             .start();
     boolean hasEnded;
     try {
-      hasEnded = process.waitFor(maxSeconds, TimeUnit.SECONDS);
+      hasEnded = awaitEnd(process, output);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       hasEnded = false;
@@ -123,17 +122,27 @@ public final class MutantRun {
     if (hasEnded && process.exitValue() != 0) {
       throw new IllegalStateException(mutant.name() + ": the simulation did not run:\n" + text);
     }
-    String reason = hasEnded ? seeds + " seeds passed" : "no seed failed in " + maxSeconds + " s";
+    String reason = hasEnded ? seeds + " seeds passed" : "a seed did not end in " + maxSeconds + " s";
     return new Verdict(mutant, false, 0, 0, millis, reason);
+  }
+
+  /** The simulation prints its progress between seeds. Returns false if it has stopped doing so. */
+  private boolean awaitEnd(Process process, Path output) throws IOException, InterruptedException {
+    long printedBytes = 0;
+    while (!process.waitFor(maxSeconds, TimeUnit.SECONDS)) {
+      if (Files.size(output) == printedBytes) {
+        return false;
+      }
+      printedBytes = Files.size(output);
+    }
+    return true;
   }
 
   private List<String> command(Mutant mutant, Path classes, long firstSeed) {
     List<String> words = new ArrayList<>();
     words.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    words.addAll(List.of("-XX:+UseSerialGC", "-Xmx1g", "-Xshare:auto"));
-    ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
-        .filter(flag -> flag.startsWith("-XX:TieredStopAtLevel"))
-        .forEach(words::add);
+    // Most mutants are found in seconds, before the optimizing compiler has paid for itself.
+    words.addAll(List.of("-XX:+UseSerialGC", "-Xmx1g", "-XX:TieredStopAtLevel=1"));
     words.add("-cp");
     words.add(classes + File.pathSeparator + System.getProperty("java.class.path"));
     words.add(Main.class.getName());

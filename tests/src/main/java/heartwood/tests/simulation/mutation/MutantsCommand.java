@@ -22,14 +22,11 @@ public final class MutantsCommand implements Callable<Integer> {
   @Option(names = "--root", description = "Root of the repository.", defaultValue = ".")
   private Path root = Path.of(".");
 
-  @Option(names = "--seeds", description = "Maximum seeds for each mutant.", defaultValue = "5000")
-  private long seeds = 5000;
+  @Option(names = "--seeds", description = "Maximum seeds for each mutant; default: by its mode.")
+  private @Nullable Long seeds;
 
-  @Option(
-      names = "--seconds",
-      description = "Maximum seconds for each mutant.",
-      defaultValue = "120")
-  private long seconds = 120;
+  @Option(names = "--seconds", description = "Maximum seconds for one seed.", defaultValue = "600")
+  private long seconds = 600;
 
   @Override
   public Integer call() {
@@ -38,9 +35,13 @@ public final class MutantsCommand implements Callable<Integer> {
         Catalogue.ALL.stream()
             .filter(mutant -> wanted == null || mutant.name().contains(wanted))
             .toList();
-    MutantRun run = new MutantRun(root, seeds, seconds);
+    if (mutants.isEmpty()) {
+      System.err.println("no mutant's name contains " + wanted);
+      return 2;
+    }
     int survivors = 0;
     for (Mutant mutant : mutants) {
+      MutantRun run = new MutantRun(root, seeds == null ? mutant.mode().seeds : seeds, seconds);
       MutantRun.Verdict verdict = run.judge(mutant);
       survivors += verdict.isCaught() ? 0 : 1;
       System.out.println(verdict.line());
