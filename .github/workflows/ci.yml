@@ -13,14 +13,15 @@ concurrency:
   cancel-in-progress: ${{ github.event_name == 'pull_request' }}
 
 jobs:
-  all:
-    name: .ci/run, JDK ${{ matrix.java }}
+  part:
+    name: .ci/run ${{ matrix.part }}, JDK ${{ matrix.java }}
     runs-on: ubuntu-24.04
     timeout-minutes: 90
     strategy:
       fail-fast: false
       matrix:
         java: [17, 25]
+        part: [lint, unit, cluster, faults, packages]
     # .ci/run installs Debian's packages, as root.
     container:
       image: debian:bookworm
@@ -50,13 +51,15 @@ jobs:
         with:
           micromamba-binary-path: /usr/local/bin/micromamba
           init-shell: none
-      - run: .ci/run
+      - run: .ci/run ${{ matrix.part }}
       - name: Keep the reports and the nodes' logs
         if: always()
         uses: actions/upload-artifact@v4
         with:
-          name: reports-debian-jdk-${{ matrix.java }}
+          name: reports-${{ matrix.part }}-jdk-${{ matrix.java }}
+          if-no-files-found: ignore
           path: |
+            target/check-logs
             **/target/surefire-reports
             **/target/node-logs
           retention-days: 7

@@ -11,26 +11,15 @@ permissions:
 jobs:
   check:
     runs-on: ubuntu-24.04
-    timeout-minutes: 300
+    timeout-minutes: 350
     strategy:
       fail-fast: false
       matrix:
-        checks:
-          - power-loss full-disk shared-faults
-          - damage
-          - uploads large-replies runaway rollout moved-peers lossy-links
-          - lettuce diff-copy differential redisson
-          - undo-oracle search-model search-fuzz
-          - frameworks applications init-sentinel search-clients
-          - connect shards drop-in release
-          - backup standby reconnects false-alarm hot-undo
-          - soak
-          - steady
-          - new-seeds seeded-tests
-          - mutants weekly-tests
+        check: [upgrade, seeds, mutants, disks, network, limits, clients, soak, cost, packages, reports]
     container:
       image: debian:bookworm
-      options: --init --privileged --shm-size 2g
+      # The control plane for the Helm chart listens on ::1.
+      options: --init --privileged --shm-size 2g --sysctl net.ipv6.conf.all.disable_ipv6=0
     env:
       LANG: C.UTF-8
     steps:
@@ -50,4 +39,16 @@ jobs:
         with:
           micromamba-binary-path: /usr/local/bin/micromamba
           init-shell: none
-      - run: .ci/run ${{ matrix.checks }}
+      - run: .ci/run check ${{ matrix.check }} 2>&1 | tee check.log
+        shell: bash # With pipefail.
+      - name: Keep the output and the nodes' logs
+        if: always()
+        uses: actions/upload-artifact@v4
+        with:
+          name: logs-${{ matrix.check }}
+          path: |
+            check.log
+            target/check-logs
+            **/target/surefire-reports
+            **/target/node-logs
+          retention-days: 30

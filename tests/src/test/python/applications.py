@@ -10,12 +10,12 @@ from collections.abc import Callable
 from pathlib import Path
 from typing import Any
 
-import redis
 from redis.sentinel import Sentinel
 
 from java_clients import redisson_command
-from rig import BOUND_SECONDS, HOST, Process, Rig, Skipped, peer, require, require_linux, run
-from rig.servers import Server, await_equal_digests, leader_of, start_server, three_members
+from rig import BOUND_SECONDS, HOST, Process, Rig, Skipped, peer, require, require_linux
+from rig.cluster import init_cluster, three_members
+from rig.servers import Server, retry, start_server
 
 Kill = Callable[[], None]
 NCHAN = Path("/usr/lib/nginx/modules/ngx_nchan_module.so")
@@ -36,21 +36,16 @@ def applications(rig: Rig) -> None:
     rig.option("--only", list(programs), "the programs", choices=programs)
     options = rig.parse()
     real = start_server(rig, "redis", "--save", "", program=[peer("redis", "redis-server")])
-    nodes = three_members(rig, "--leader-wait-ms", 30_000)  # An overloaded machine elects slowly.
-    for node in nodes:
-        node.start()
+    nodes = three_members(rig, "--leader-wait-ms", 30_000).start()  # An overloaded machine elects slowly.
     for name in options.only:
         expected = programs[name](rig, real, lambda: None)
-        for node in nodes:
-            node.await_reply()
-            node.await_version()
-        position = leader_of(nodes)
-        found = programs[name](rig, nodes[position - 1], nodes[position].process.kill)
+        leader = nodes.leader()
+        found = programs[name](rig, nodes.follower_of(leader), leader.process.kill)
         assert found == expected, f"{name}: {found}, but on Redis {expected}"
         print(f"{name}, as on Redis: {found}")
-        nodes[position].start()
-        nodes[position].await_reply()
-        await_equal_digests(nodes)
+        leader.start()
+        nodes.await_ready()
+        nodes.await_equal_digests()
 
 
 def seaweedfs(rig: Rig, store: Server, kill: Kill) -> str:
@@ -135,34 +130,22 @@ def init_sentinel(rig: Rig) -> None:
     """The client knows only what init has printed. Each node dies once, the master first."""
     rig.parse()
     require_linux()
-    hosts, folder = ["127.0.0.11", "127.0.0.12", "127.0.0.13"], rig.directory / "cluster"
-    printed = run(*rig.heartwood, "init", "--out", folder, "--port", rig.base_port() + 1, *hosts)
+    hosts = ["127.0.0.11", "127.0.0.12", "127.0.0.13"]
+    cluster, printed = init_cluster(rig, "cluster", rig.base_port() + 1, *hosts)
     [(addresses, name, ca, user, password_file)] = re.findall(
         r"Sentinels.*?:\s+(\S+).*name is (\w+).*clients need TLS and (\S+)\. .*the user (\w+) is in (\S+)\.\n", printed, re.DOTALL)
     login: dict[str, Any] = {"username": user, "password": Path(password_file).read_text(), "socket_timeout": 30,
                              "ssl": True, "ssl_ca_certs": ca, "ssl_check_hostname": True}
     sentinel = Sentinel([(host, int(port)) for host, port in re.findall(r"([^,]+):(\d+)", addresses)], sentinel_kwargs=login, **login)
     client = sentinel.master_for(name)
-
-    def start(host: str) -> Process:
-        return Process(rig, host, *rig.heartwood, "server", folder / host / "heartwood.conf")
-
-    def retry(what: str, call: Callable[[], object]) -> Any:
-        def attempt() -> object:
-            with contextlib.suppress(redis.RedisError):
-                return call()
-            return None
-
-        return rig.until(what, attempt, 0.5)
-
-    nodes = {host: start(host) for host in hosts}
+    nodes = dict(zip(hosts, cluster))
     for count in 1, 2, 3:
-        retry("three live nodes", lambda: len(sentinel.discover_slaves(name)) == 2 and client.set("ready", 1))
-        master = retry("a master", lambda: sentinel.discover_master(name))[0]
+        retry(rig, "three live nodes", lambda: len(sentinel.discover_slaves(name)) == 2 and client.set("ready", 1))
+        master = retry(rig, "a master", lambda: sentinel.discover_master(name))[0]
         dead = master if master in hosts else hosts[0]
         hosts.remove(dead)
-        nodes[dead].kill()
-        retry("a write", lambda: client.sadd("dead", dead) >= 0)
-        assert retry("a read", lambda: client.scard("dead")) == count
+        nodes[dead].process.kill()
+        retry(rig, "a write", lambda: client.sadd("dead", dead) >= 0)
+        assert retry(rig, "a read", lambda: client.scard("dead")) == count
         print(f"the client goes on without {dead}{', its master' if dead == master else ''}")
-        nodes[dead] = start(dead)
+        nodes[dead].start()

@@ -2,24 +2,21 @@
 
 latency   p99 of writes with and without a backup; the restored data equals the source's.
 disaster  archives to SeaweedFS, kills a node, loses all disks, and restores.
-replay    a restore of an archive with BullMQ jobs takes no longer than the jobs did.
+replay    a restore of an archive with BullMQ jobs equals its source; the target is the time that the jobs took.
 """
 import argparse
-import contextlib
 import hashlib
 import json
 import os
 import pathlib
 import re
-import shutil
 import socket
-import threading
 import time
 
-import redis
-
-from rig import BOUND_SECONDS, HOST, Process, Rig, bullmq_command, expect_speed, peer, require_linux, run, table_rows
-from rig.servers import Server, leader_of, start_cluster, start_server
+from rig import BOUND_SECONDS, HOST, Process, Rig, bullmq_command, peer, require_linux, run, table_rows
+from rig.cluster import start_cluster
+from rig.servers import Server, start_server
+from rig.writer import Writer
 
 # With these, the AWS SDK looks for no other settings.
 AWS = {
@@ -71,8 +68,8 @@ class Source:
     def __init__(self, rig: Rig, options: argparse.Namespace) -> None:
         self.rig, self.options = rig, options
         self.nodes = start_cluster(rig, "cluster", options.nodes)
-        position = leader_of(self.nodes)
-        self.leader, self.follower = self.nodes[position], self.nodes[position - 1]
+        self.leader = self.nodes.leader()
+        self.follower = self.nodes.follower_of(self.leader)
         for first in range(0, options.keys, 2000):
             self.leader.call("EVAL", FILL, 0, first, min(first + 2000, options.keys) - 1)
 
@@ -97,7 +94,7 @@ class Source:
     def p99_millis(self, bench: Process) -> float:
         bench.finish(self.options.seconds + BOUND_SECONDS)
         (cells,) = table_rows(bench.log.read_text())
-        bench.log.unlink()
+        self.rig.clear_logs(bench.name)
         print("  " + ", ".join(f"{name} {cells[name]}" for name in ("replies/s", "p50 ms", "p99 ms", "max ms")))
         return float(cells["p99 ms"])
 
@@ -132,7 +129,7 @@ def latency(rig: Rig, options: argparse.Namespace) -> None:
     restored = content_hash(source.restore("restored", file))
     print("source", expected, "restored", restored)
     assert restored == expected
-    expect_speed(sorted(ratios)[len(ratios) // 2] <= 2, "p99 has more than doubled")
+    rig.verdict.target(sorted(ratios)[len(ratios) // 2] <= 2, "p99 has more than doubled")
 
 
 def start_seaweed(rig: Rig) -> list[str]:
@@ -162,18 +159,7 @@ def disaster(rig: Rig, options: argparse.Namespace) -> None:
     s3 = start_seaweed(rig)
     source = Source(rig, options)
     client = source.leader.client()
-    acknowledged = []
-
-    def write_the_time() -> None:
-        with contextlib.suppress(redis.RedisError):
-            while True:
-                now = time.time()
-                client.set("clock", now)
-                acknowledged.append(now)
-                time.sleep(0.01)
-
-    writer = threading.Thread(target=write_the_time, daemon=True)
-    writer.start()
+    writer = Writer(rig, lambda _: client.set("clock", time.monotonic()), 0.01)
     Process(rig, "archive", *rig.heartwood, "archive", "--to", "s3://backups/shop", "-p", source.follower.port, *s3,
             is_watched=False, env=os.environ | AWS)
     rig.until("a base backup", lambda: client.info("persistence")["backup_last_time"] > 0)
@@ -185,13 +171,13 @@ def disaster(rig: Rig, options: argparse.Namespace) -> None:
     before_flush = content_hash(source.leader, revision)
     time.sleep(10)
     source.kill(source.leader)
-    writer.join()
+    writer.finish()
     source.kill(*set(source.nodes) - {source.leader, source.follower})
-    shutil.rmtree(rig.directory / "cluster")
+    (rig.directory / "cluster").rename(rig.directory / "lost")  # The rig still reads its logs.
 
     restored = content_hash(source.restore("before", "s3://backups/shop", "--at", f"@{revision}", *s3))
     print("source before FLUSHALL", before_flush, "restored", restored)
-    missing = acknowledged[-1] - float(source.restore("end", "s3://backups/shop", *s3).call("GET", "clock"))
+    missing = writer.acknowledged[-1].sent - float(source.restore("end", "s3://backups/shop", *s3).call("GET", "clock"))
     print(f"missing at the archive's end: {missing:.1f} s of writes")
     assert restored == before_flush
     assert missing <= 10, "the archive lacks more than 10 s"
@@ -212,12 +198,12 @@ def replay(rig: Rig, options: argparse.Namespace) -> None:
     seconds = time.monotonic() - began
     print(f"{jobs} jobs took {live:.1f} s. The restore and the node's start took {seconds:.1f} s: {jobs / seconds:.0f} jobs a second")
     assert content_hash(restored) == expected
-    expect_speed(seconds <= live, "the restore took longer than the jobs")
+    rig.verdict.target(seconds <= live, "the restore took longer than the jobs")
 
 
 def backup(rig: Rig) -> None:
     parts = {"latency": latency, "disaster": disaster, "replay": replay}
-    rig.option("part", "latency", "what to check", nargs="?", choices=parts)
+    rig.option("part", None, "what to check; default: all", nargs="?", choices=parts)
     rig.option("--nodes", 3, "1 if three would use up the CPU; not for disaster", choices=(1, 3))
     rig.option("--keys", 100_000, "of about 1 KB each")
     rig.option("--rate", 10_000, "writes per second")
@@ -227,4 +213,6 @@ def backup(rig: Rig) -> None:
     options = rig.parse()
     if options.part == "disaster" and options.nodes != 3:
         rig.parser.error("disaster needs three nodes")
-    parts[options.part](rig, options)
+    for name in [options.part] if options.part else [name for name in parts if name != "disaster" or options.nodes == 3]:
+        with rig.part(name) as part:
+            parts[name](part, options)

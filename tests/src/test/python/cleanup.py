@@ -4,12 +4,11 @@ The delay is the CPU time that the node uses while the other client waits for on
 The check then reads the old state from history, restores it with REWIND, and lets the sweeps delete the rows.
 """
 import os
-import threading
 import time
 from collections.abc import Callable
-from concurrent.futures import ThreadPoolExecutor
 
-from rig import Rig, expect_speed, require_linux
+from rig import Rig, require_linux
+from rig.costs import Bystander
 from rig.servers import Node, start_server
 
 MAX_WAIT_MS = 100
@@ -19,30 +18,14 @@ ADD = "for id = ARGV[1], ARGV[2] do redis.call('XADD', KEYS[1], id, 'job', id) e
 DELIVER = "return #redis.call('XREADGROUP', 'GROUP', 'g', ARGV[1], 'COUNT', ARGV[2], 'STREAMS', KEYS[1], '>')"
 
 
-def longest_wait_ms(node: Node, done: threading.Event, command: str) -> float:
-    longest = 0.0
-    with node.client() as client:
-        client.ping()
-        while not done.wait(0.005):
-            before = node.cpu_micros_without_jit()
-            client.execute_command(*command.split())
-            longest = max(longest, node.cpu_micros_without_jit() - before)
-    return longest / 1000
-
-
-def measure(node: Node, title: str, other_command: str, work: Callable[[], object]) -> float:
-    done = threading.Event()
-    with ThreadPoolExecutor(1) as pool:
-        wait = pool.submit(longest_wait_ms, node, done, other_command)
-        try:
-            before = node.cpu_micros_without_jit()
-            result = work()
-            used_ms = (node.cpu_micros_without_jit() - before) / 1000
-            time.sleep(0.5)
-        finally:
-            done.set()
-    print(f"{title}: {result}; {used_ms:.0f} ms of CPU time; another client waited {wait.result():.0f} ms of it at most")
-    return wait.result()
+def measure(node: Node, title: str, other_command: str, work: Callable[[], object]) -> None:
+    with (other := Bystander(node, other_command)):
+        before = node.cpu_micros_without_jit()
+        result = work()
+        used_ms = (node.cpu_micros_without_jit() - before) / 1000
+        time.sleep(0.5)
+    print(f"{title}: {result}; {used_ms:.0f} ms of CPU time; another client waited {other.longest_millis:.0f} ms of it at most")
+    node.rig.verdict.expect(other.longest_millis < MAX_WAIT_MS, f"{title}: another client waited too long")
 
 
 def state_of(node: Node, key: str, *moment: str) -> list[object]:
@@ -69,8 +52,8 @@ def cleanup(rig: Rig) -> None:
     rig.option("--trimmed", 400_000, "entries that each of two trims removes")
     options = rig.parse()
     require_linux()
-    os.environ["HEARTWOOD_OPTS"] = f"{os.environ.get('HEARTWOOD_OPTS', '')} -Xmx1g"
-    node = start_server(rig, "node")
+    flags = f"HEARTWOOD_OPTS={os.environ.get('HEARTWOOD_OPTS', '')} -Xmx1g"
+    node = start_server(rig, "node", program=["env", flags, *rig.heartwood, "server"])
     node.await_version()
     node.call("XGROUP", "CREATE", "jobs", "g", 0, "MKSTREAM")
     for first in range(1, options.pending + 1, BATCH):
@@ -81,19 +64,17 @@ def cleanup(rig: Rig) -> None:
     print(f"MEMORY USAGE: {node.call('MEMORY', 'USAGE', 'jobs') >> 20} MB")
 
     kept = options.pending - 2 * options.trimmed
-    waits = [measure(node, command, "SET other value", lambda: node.call(*command.split()))
-             for command in ("XGROUP DESTROY jobs g", f"XTRIM jobs MINID {options.trimmed + 1}", f"XTRIM jobs MAXLEN {kept}")]
+    for command in "XGROUP DESTROY jobs g", f"XTRIM jobs MINID {options.trimmed + 1}", f"XTRIM jobs MAXLEN {kept}":
+        measure(node, command, "SET other value", lambda: node.call(*command.split()))
     assert node.call("XLEN", "jobs") == kept and node.call("XINFO", "GROUPS", "jobs") == []
     assert state_of(node, "jobs", "AT", moment) == old, "history lacks the old state"
     node.call("REWIND", "jobs", "TO", moment, "AS", "restored")
     assert state_of(node, "restored") == old, "REWIND has not restored the old state"
 
     first_index = node.info("raft_applied_index")
-    waits.append(measure(node, "the sweeps", "GET other", lambda: await_sweeps(node)))
+    measure(node, "the sweeps", "GET other", lambda: await_sweeps(node))
     unlinked_rows = 2 * options.pending + 2 * options.trimmed
     assert node.info("raft_applied_index") - first_index >= unlinked_rows // (ROWS_A_SWEEP + 1), "too few sweeps have run"
     assert len(node.call("XRANGE", "jobs", "-", "+")) == kept and state_of(node, "restored") == old
     node.call("XDEL", "restored", options.trimmed + 2, options.pending - 1)  # The trim ends in a section with a gap.
-    waits.append(measure(node, "a trim after XDEL", "SET other value",
-                         lambda: node.call("XTRIM", "restored", "MINID", options.trimmed + 1)))
-    expect_speed(max(waits) < MAX_WAIT_MS, "another client waited too long")
+    measure(node, "a trim after XDEL", "SET other value", lambda: node.call("XTRIM", "restored", "MINID", options.trimmed + 1))

@@ -9,7 +9,8 @@ import time
 
 from rig import Rig, bullmq_command, require, require_linux, run
 from rig.builds import BUILD_HELP, launcher_of
-from rig.servers import Server, leader_of, start_cluster, start_server
+from rig.cluster import Cluster, start_cluster
+from rig.servers import Server, start_server
 
 # The number of nodes, the jobs or requests of a round, and the flags of redis-benchmark.
 LOADS = {"bullmq": (1, 20_000, ""), "zadd": (3, 100_000, "-t zadd"), "lpush": (3, 500_000, "-t lpush -P 16"),
@@ -34,8 +35,8 @@ def client_speed(rig: Rig) -> None:
     node_count, usual_count, flags = LOADS[options.load]
     count = options.count or usual_count
 
-    servers: dict[str, list[Server]] = {"redis": [
-        start_server(rig, "redis", "--save", "", "--appendonly", "yes", "--appendfsync", "always", program=["redis-server"])]}
+    servers: dict[str, Cluster[Server]] = {"redis": Cluster([
+        start_server(rig, "redis", "--save", "", "--appendonly", "yes", "--appendfsync", "always", program=["redis-server"])])}
     for name, launcher in [("heartwood", rig.heartwood), *((build, launcher_of(build)) for build in options.against)]:
         servers[name] = start_cluster(rig, f"cluster{len(servers)}", node_count, launcher=launcher)
     rates: dict[str, list[float]] = {name: [] for name in servers}
@@ -43,7 +44,7 @@ def client_speed(rig: Rig) -> None:
     for number in range(-options.warm_up_rounds, options.rounds):
         for name, nodes in servers.items():
             before = sum(node.cpu_micros() for node in nodes)
-            rate = per_second(nodes[0 if name == "redis" else leader_of(nodes)], count, flags)
+            rate = per_second(nodes[0] if name == "redis" else nodes.leader(), count, flags)
             print(f"round {number + 1}: {name} {rate:,.0f}/s", file=sys.stderr)
             if number >= 0:
                 readings[name].append(before)

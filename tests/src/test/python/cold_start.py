@@ -8,7 +8,7 @@ import time
 
 from rig import Rig, require, require_linux, run
 from rig.builds import BUILD_HELP, launcher_of
-from rig.servers import leader_of, start_cluster
+from rig.cluster import start_cluster
 
 COLUMNS = {"start in s": ".1f", "idle CPU % of a node": ".1f", "first SETs a second": ",.0f", "warm": ",.0f",
            "first ÷ warm": ".2f", "CPU µs each, first": ".0f", "CPU µs each, warm": ".0f"}
@@ -24,7 +24,7 @@ def measure(rig: Rig, name: str, launcher: list[str], sets: int, idle_seconds: i
 
     def load(count: int) -> tuple[float, float]:
         before = cpu_micros()
-        rate = nodes[leader_of(nodes)].benchmark(f"-t set -r 100000 -n {count}")["rps"]
+        rate = nodes.leader().benchmark(f"-t set -r 100000 -n {count}")["rps"]
         return rate, (cpu_micros() - before) / count
 
     start_micros = cpu_micros()

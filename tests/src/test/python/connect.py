@@ -15,8 +15,9 @@ from pathlib import Path
 import redis
 
 from rig import ROOT, Process, Rig, Skipped, peer, require, require_linux, run
+from rig.cluster import Cluster
 from rig.manual import blocks
-from rig.servers import Server, leader_of
+from rig.servers import Server
 
 PAGE = "connect.md"
 PROGRAMS = {"Java": ("java", "Visits.java"), "Python": ("python", "visits.py"), "Node.js": ("js", "visits.mjs"), "Go": ("go", "visits.go")}
@@ -42,7 +43,7 @@ def connect(rig: Rig) -> None:
     rig.callback(lambda: folder.exists() and run(*rig.heartwood, "cluster", "stop", "--dir", folder))
     setup = relocated("Connect with failover, TLS and a user") + 'echo "$ADMIN_PASSWORD $APP_PASSWORD"'
     admin_password, environment["APP_PASSWORD"] = run("sh", "-ec", setup, cwd=ROOT).split()[-2:]
-    nodes = [Server(rig, base + 101 + position) for position in range(3)]
+    nodes = Cluster(Server(rig, base + 101 + position) for position in range(3))
     for node in nodes:
         node.login = {"ssl": True, "ssl_ca_certs": folder / "tls/ca.crt", "username": "admin", "password": admin_password}
     assert not nodes[0].accepts("GET", "app:java", username=None, password=None), "a client needs no login"
@@ -74,7 +75,7 @@ def connect(rig: Rig) -> None:
         def master_leads() -> list[int] | None:
             with contextlib.suppress(redis.RedisError):  # A node without a leader closes its connections.
                 if address := sentinel.call("SENTINEL", "GET-MASTER-ADDR-BY-NAME", "mymaster"):
-                    master, leader = int(address[1]) - nodes[0].port, leader_of(nodes)
+                    master, leader = int(address[1]) - nodes[0].port, nodes.index(nodes.leader())
                     if master == leader:
                         return [master]
                     nodes[leader].call("RAFT", "TRANSFER", f"n{master + 1}")

@@ -12,8 +12,9 @@ from collections.abc import Callable, Iterator
 from concurrent.futures import ThreadPoolExecutor
 from typing import Optional
 
-from rig import BOUND_SECONDS, HOST, Failed, Rig, Skipped, expect_speed, require
-from rig.servers import Server, encode, leader_of, start_cluster, start_server
+from rig import BOUND_SECONDS, HOST, Failed, Rig, Skipped, require
+from rig.cluster import start_cluster
+from rig.servers import Server, encode, start_server
 
 MEGABYTE = 1 << 20
 RETRY_SECONDS = 5
@@ -62,7 +63,7 @@ def uploads(rig: Rig) -> None:
         node.await_reply("SET", "large", value)
         print(f"{count} clients stall after {sent} of {announced} bytes: the slowest small SET took {small:.2f} s, "
               f"one of 1 MB {time.monotonic() - began:.0f} s; {node.info('evicted_clients')} clients evicted so far")
-        expect_speed(small < RETRY_SECONDS, "a small SET waited for the uploads")
+        rig.verdict.expect_in_time(small < RETRY_SECONDS, "a small SET waited for the uploads")
         for client in clients:
             client.close()
     protected.sendall(b"NG\r\n")
@@ -155,7 +156,7 @@ def reconnects(rig: Rig) -> None:
     require("redis-server")
     allow_files(options.clients)
     nodes = start_cluster(rig, "cluster", 3, "--tls")
-    leader = nodes[leader_of(nodes)]
+    leader = nodes.leader()
     leader.call("CONFIG", "SET", "tls-clients", "allow", "maxclients", options.clients + 10)
     redis = start_server(rig, "redis", "--save", "", "--maxclients", options.clients + 10, program=["redis-server"])
     term = leader.info("raft_term")
@@ -169,7 +170,7 @@ def reconnects(rig: Rig) -> None:
     abandon_handshakes(leader, options.clients, tls)
     print(f"TLS: Heartwood {storm_seconds(leader, options.clients, tls):.1f} s")
     assert leader.info("raft_term") == term, "the TLS clients caused an election"
-    expect_speed(ours <= 3 * theirs, "Heartwood took more than three times as long as Redis")
+    rig.verdict.target(ours <= 3 * theirs, "Heartwood took more than three times as long as Redis")
 
 
 def hoarders(rig: Rig) -> None:

@@ -9,16 +9,12 @@ import argparse
 import contextlib
 import os
 import random
-import shutil
-import time
-from collections.abc import Callable
 from pathlib import Path
 from typing import Any
 
-import redis
-
 from rig import Failed, Rig, run
-from rig.servers import Member, Server, three_members
+from rig.cluster import three_members
+from rig.servers import Member, Server
 
 PAGE = 4096
 HEADER_BYTES = 16
@@ -76,8 +72,8 @@ def harm(path: Path, now: bytes, older: bytes, fault: str, chance: random.Random
     return f"{fault} at {at}"
 
 
-class Cluster:
-    """Three nodes, and what they must hold. The rig fails the check if an intact node exits."""
+class Trial:
+    """Three nodes, and what they must hold. The rig fails the check if an intact node exits, or logs an error."""
 
     def __init__(self, rig: Rig, seed: int) -> None:
         self.rig, self.chance, self.nodes = rig, random.Random(seed), three_members(rig, *FLAGS)
@@ -85,6 +81,9 @@ class Cluster:
         self.intact = [node for node in self.nodes if node is not self.bad]
         self.restarts = self.wrong_count = 0
         self.model: dict[str, bytes] = {}
+        self.nodes.supervisor = self.restart_bad_node
+        rig.allow_errors("", of=self.bad.name)  # Damage can surface in any of its threads.
+        rig.allow_errors("state differs from another node's")  # Both sides log that, before they know which is right.
         self.start(*self.nodes)
         self.intact[0].await_reply()
         self.intact[0].await_version()
@@ -97,23 +96,13 @@ class Cluster:
             node.start("--scrub-interval", 2 if node is self.bad else 20)
             node.process.is_watched = node is not self.bad
 
-    def until(self, what: str, condition: Callable[[], object]) -> None:
-        def supervised() -> object:
-            if self.bad.process in self.rig.processes and (code := self.bad.process.poll()) is not None:
-                assert code not in (0, USAGE_EXIT_CODE), f"systemd would not restart after exit code {code}"
-                self.restarts += 1
-                assert self.restarts <= MAX_RESTARTS, "the damaged node is in a crash loop"
-                self.bad.process.kill()
-                self.start(self.bad)
-            with contextlib.suppress(redis.RedisError):
-                return condition()
-            return False
-
-        self.rig.until(what, supervised, 0.1)
-
-    def wait(self, seconds: float) -> None:
-        end = time.monotonic() + seconds
-        self.until("the end of a pause", lambda: time.monotonic() > end)
+    def restart_bad_node(self) -> None:
+        if self.bad.process in self.rig.processes and (code := self.bad.process.poll()) is not None:
+            assert code not in (0, USAGE_EXIT_CODE), f"systemd would not restart after exit code {code}"
+            self.restarts += 1
+            assert self.restarts <= MAX_RESTARTS, "the damaged node is in a crash loop"
+            self.bad.process.kill()
+            self.start(self.bad)
 
     def write(self, node: Member, count: int) -> None:
         """Overwrites keys, in entries of 50. Large values fill the journal, so that entries move to LMDB."""
@@ -122,19 +111,8 @@ class Cluster:
             values = {key: self.chance.randbytes(self.chance.choices([20, 200, 20_000], [50, 50, 1])[0])
                       for key in keys[first:first + 50]}
             words = [word for pair in values.items() for word in pair]
-            self.until("an acknowledged write", lambda: node.call("MSET", *words))
+            self.nodes.until("an acknowledged write", lambda: node.call("MSET", *words))
             self.model |= values
-
-    def make_leader(self, wanted: Member) -> None:
-        def leads() -> bool:
-            for node in self.nodes:
-                if node.call("INFO", "raft")["raft_role"] == "leader":
-                    if node is wanted:
-                        return True
-                    node.call("RAFT", "TRANSFER", wanted.name)
-            return False
-
-        self.until(f"{wanted.name} leads", leads)
 
     def holds_all(self, node: Member) -> bool:
         """Reads the node's own state, now and at the first revision."""
@@ -153,12 +131,9 @@ class Cluster:
         return not lost
 
     def await_repair(self) -> None:
-        def are_equal() -> bool:
-            infos = [node.call("INFO", "raft") for node in self.nodes]
-            return len({(info["raft_applied_index"], info["raft_state_digest"]) for info in infos}) == 1
-
-        self.until("a write", lambda: self.intact[0].call("SET", "fence", 1))
-        self.until("three equal nodes that hold all writes", lambda: are_equal() and all(map(self.holds_all, self.nodes)))
+        self.nodes.until("a write", lambda: self.intact[0].call("SET", "fence", 1))
+        self.nodes.until("three equal nodes that hold all writes",
+                         lambda: self.nodes.has_equal_digests() and all(map(self.holds_all, self.nodes)))
 
     def damage(self, older: dict[Path, bytes], faults: list[str], pattern: str) -> str:
         now = {path: data for path, data in contents(self.bad.directory).items() if path.match(pattern)}
@@ -176,7 +151,7 @@ class Cluster:
         leads, is_behind = self.chance.random() < 0.5, self.chance.randrange(100) < options.behind
         self.restarts = 0
         older = contents(self.bad.directory)
-        self.make_leader(self.bad if leads else current)
+        self.nodes.make_leader(self.bad if leads else current)
         if is_behind:
             lagging.process.kill()
         self.write(current, self.chance.choice([200, 200, KEYS]))
@@ -184,7 +159,7 @@ class Cluster:
             self.bad.process.terminate()
             self.bad.process.wait(60)
         else:
-            self.wait(EXEMPT_SECONDS)
+            self.nodes.pause(EXEMPT_SECONDS)
         if mode != "running":
             self.bad.process.kill()
         print(f"{mode} {'leader' if leads else 'follower'}{', one behind' if is_behind else ''}: "
@@ -193,14 +168,14 @@ class Cluster:
             if not is_behind:
                 self.write(current, 200)
                 self.await_repair()
-            self.wait(EXEMPT_SECONDS)
+            self.nodes.pause(EXEMPT_SECONDS)
             self.bad.process.kill()  # Some damage shows only at a start.
         if is_behind:
             # Only the damaged node and the lagging one are left. They must not elect a leader that lacks writes.
             current.process.kill()
             self.start(self.bad, lagging)
-            self.until("both answer", lambda: self.bad.call("PING") and lagging.call("PING"))
-            self.wait(1)
+            self.nodes.until("both answer", lambda: self.bad.call("PING") and lagging.call("PING"))
+            self.nodes.pause(1)
             self.start(current)
         else:
             self.start(self.bad)
@@ -209,16 +184,13 @@ class Cluster:
     def finish(self) -> None:
         """The repaired node can lead, and all files are sound."""
         self.restarts = 0
-        self.wait(3)  # A scrub.
-        self.make_leader(self.bad)
+        self.nodes.pause(3)  # A scrub.
+        self.nodes.make_leader(self.bad)
         self.await_repair()
         for node in self.nodes:
             node.process.stop()
         for node in self.nodes:
             run(*self.rig.heartwood, "verify", "--dir", node.directory)
-        for node in self.nodes:
-            shutil.rmtree(node.directory)
-            node.process.log.unlink()
 
 
 def damage(rig: Rig) -> None:
@@ -231,8 +203,9 @@ def damage(rig: Rig) -> None:
     rig.option("--files", "*", "a pattern for the files to damage")
     options = rig.parse()
     for seed in range(options.seed, options.seed + options.clusters):
-        cluster = Cluster(rig, seed)
-        for number in range(1, options.rounds + 1):
-            print(f"seed {seed}, round {number}", end=": ")
-            cluster.round(options)
-        cluster.finish()
+        with rig.part(str(seed)) as part:
+            trial = Trial(part, seed)
+            for number in range(1, options.rounds + 1):
+                print(f"seed {seed}, round {number}", end=": ")
+                trial.round(options)
+            trial.finish()

@@ -3,14 +3,14 @@ import collections
 import json
 import random
 import statistics
-import time
 from collections.abc import Iterator, Sequence
 from typing import Any
 
 import redis
 
-from rig import Rig, expect_speed
-from rig.servers import Server, leader_of, start_server, three_members
+from rig import Rig, require_linux
+from rig.cluster import three_members
+from rig.servers import Server, start_server
 
 MAX_RATIO, BATCH = 2, 1000
 Change = dict[bytes, bytes]
@@ -45,12 +45,12 @@ def raw_client(server: Server) -> Any:
 def show_cost(rig: Rig) -> None:
     rig.option("--elements", 1_000_000, "in the large keys; the small ones have 1,000")
     large = rig.parse().elements
-    node = start_server(rig, "node")
+    require_linux()
+    node = start_server(rig, "node", "--busy-poll-us", 0)
     node.await_version()
     call = raw_client(node).execute_command
-    ratios = []
     for name, (fill, change) in LOADS.items():
-        revisions = []
+        revisions = collections.defaultdict(list)
         for key, size in (f"{name}:small", BATCH), (f"{name}:large", large):
             if name == "json":
                 call("JSON.SET", key, "$", "[]")
@@ -58,17 +58,17 @@ def show_cost(rig: Rig) -> None:
                 call("EVAL", f"local k = KEYS[1] for i = ARGV[1], ARGV[2] do redis.call({fill}) end", 1, key, first, first + BATCH - 1)
             for _ in range(100):
                 call(*change.format(key=key, n=random.randrange(size)).split())
-                revisions.append((key, call("HISTORY", key, "NOVALUES", "COUNT", 1)[0][0]))
+                revisions[key].append(call("HISTORY", key, "NOVALUES", "COUNT", 1)[0][0])
         micros = collections.defaultdict(list)
-        for key, revision in random.choices(revisions, k=4000):
-            began = time.perf_counter()
-            page = pairs(call("TIMELINE", "SHOW", f"@{revision}"))
-            micros[key].append((time.perf_counter() - began) * 1e6)
-            assert page[b"cursor"] == b"0" and 1 <= len(pairs(page[b"keys"][0])[b"changes"]) <= 2, page
+        for key in [*revisions] * 20:
+            before = node.cpu_micros_without_jit()
+            for revision in revisions[key]:
+                page = pairs(call("TIMELINE", "SHOW", f"@{revision}"))
+                assert page[b"cursor"] == b"0" and 1 <= len(pairs(page[b"keys"][0])[b"changes"]) <= 2, page
+            micros[key].append((node.cpu_micros_without_jit() - before) / len(revisions[key]))
         few, many = (statistics.median(micros[f"{name}:{size}"]) for size in ("small", "large"))
-        print(f"{name}: {few:.0f} us with {BATCH:,} elements, {many:.0f} us with {large:,}")
-        ratios.append(many / few)
-    expect_speed(max(ratios) <= MAX_RATIO, "TIMELINE SHOW costs more in a large key")
+        print(f"{name}: {few:.0f} us of CPU time with {BATCH:,} elements, {many:.0f} us with {large:,}")
+        rig.verdict.expect(many <= MAX_RATIO * few, f"TIMELINE SHOW costs more in a large {name}")
 
 
 def put(container: Any, place: Any, is_new: bool, value: Any) -> None:
@@ -186,16 +186,12 @@ def diff_copy(rig: Rig) -> None:
     rig.option("--writes", 10_000, "before each kill")
     rig.option("--seed", 1, "of the writes")
     options = rig.parse()
-    draws, members = random.Random(options.seed), three_members(rig)
-    for member in members:
-        member.start()
+    draws, members = random.Random(options.seed), three_members(rig).start()
     copy = Copy(members)
     for kill in range(options.kills):
-        for member in members:
-            member.await_reply()
-            member.await_version()
-        copy.position = leader_of(members)
-        leader = members[copy.position]
+        members.await_ready()
+        leader = members.leader()
+        copy.position = members.index(leader)
         writer = raw_client(leader)
         for _ in range(options.writes // 100):
             batch = writer.pipeline(transaction=draws.random() < 0.3)

@@ -22,8 +22,8 @@ from typing import Any, NamedTuple
 
 import redis
 
-from rig import BOUND_SECONDS, HOST, Process, Rig, expect_speed, network, peer, require, require_linux, run
-from rig.servers import Node
+from rig import BOUND_SECONDS, HOST, Process, Rig, network, peer, require, require_linux, run
+from rig.servers import Node, retry
 
 PASSWORD = "a+password"
 REDIS_USER = "999:999"
@@ -118,7 +118,7 @@ class Host:
                 "/bin/sh", "-c", 'cd "$0" && exec "$@"', self.image.config["WorkingDir"], *command]
 
     def start(self, volume: Path, form: Form, is_watched: bool = True) -> Process:
-        (self.rig.directory / f"{self.name}.log").unlink(missing_ok=True)
+        self.rig.clear_logs(self.name)
         command = self.inside(volume, form, *self.image.config["Entrypoint"], *shlex.split(form.command))
         return Process(self.rig, self.name, *command, is_watched=is_watched)
 
@@ -284,7 +284,7 @@ def check_access(rig: Rig, host: Host) -> None:
         print("ok: without a password and the variable, another address is refused")
         seconds = statistics.median(cpu_seconds(lambda: host.shell(volume, form, form.health_check)) for _ in range(5))
     print(f"a health check takes {seconds:.2f} s of CPU time")
-    expect_speed(seconds < MAX_HEALTH_CHECK_SECONDS, "a health check takes too much CPU time")
+    rig.verdict.target(seconds < MAX_HEALTH_CHECK_SECONDS, "a health check takes too much CPU time")
 
     form = Form("", "", shlex.join(host.image.config["Cmd"]), "", OPEN, None, own_user)
     with host.running(new_volume(rig, host, "default"), form):
@@ -317,18 +317,10 @@ def check_growth(rig: Rig, hosts: list[Host]) -> None:
     assert code == 0, output
     volumes = [volume.path, *(new_volume(rig, host, host.name) for host in hosts[1:])]
     processes = [host.start(path, form) for host, path in zip(hosts, volumes)]
-
-    def holds(condition: Callable[[], bool]) -> Callable[[], bool]:
-        def attempt() -> bool:
-            with contextlib.suppress(redis.RedisError):
-                return condition()
-            return False
-        return attempt
-
     first = hosts[0].clients(form)()
-    rig.until("three voters", holds(lambda: str(first.execute_command("RAFT", "MEMBERS")).count("voter") == 3), 0.5)
+    retry(rig, "three voters", lambda: str(first.execute_command("RAFT", "MEMBERS")).count("voter") == 3)
     processes[0].kill()
-    rig.until("the keys without the first node", holds(lambda: keys_of(hosts[2].clients(form)) == keys), 0.5)
+    retry(rig, "the keys without the first node", lambda: keys_of(hosts[2].clients(form)) == keys)
     assert hosts[1].clients(form)().incr("counter") == 8
     print("ok: the node has grown into a cluster, which outlives it")
 
@@ -343,7 +335,7 @@ def drop_in(rig: Rig) -> None:
     if not network.is_isolated():
         if not options.packages:
             run(*rig.heartwood, "dist", "--only", "image", "--out", rig.directory, is_shown=True)
-        network.run_isolated(rig, "drop-in", options.packages or rig.directory, "--parts", *options.parts)
+        network.run_isolated(rig, "drop-in", options.packages or rig.directory, *["--targets"] * options.targets, "--parts", *options.parts)
         return
     os.umask(0o022)
     network.create_network("10.77.0.1")

@@ -6,21 +6,23 @@ acknowledgements from the kill on. Afterwards all acknowledged keys are looked u
 import abc
 import base64
 import contextlib
+import functools
 import http.client
 import itertools
 import json
 import statistics
 import sys
-import threading
 import time
 from collections.abc import Callable, Iterator, Sequence
 from typing import Any
 
 import redis
 
-from rig import BOUND_SECONDS, HOST, Process, Rig, expect_speed, peer, require
+from rig import BOUND_SECONDS, HOST, Process, Rig, peer, require
 from rig.builds import BUILD_HELP, launcher_of
-from rig.servers import Node, Server, await_equal_digests, leader_of, three_members
+from rig.cluster import three_members
+from rig.servers import Node, Server
+from rig.writer import Writer
 
 NODES = range(3)
 TARGET_MILLIS = 100  # A third of the election timeout.
@@ -33,7 +35,9 @@ FAILURES = (redis.RedisError, http.client.HTTPException, OSError)
 Write = Callable[[str], object]
 
 
-class Cluster(abc.ABC):
+class Product(abc.ABC):
+    """One of the compared products, with its results."""
+
     def __init__(self, rig: Rig, name: str, kills: int) -> None:
         self.rig, self.name, self.kills = rig, name, kills
         self.processes = [self.start(node) for node in NODES]
@@ -66,24 +70,19 @@ def connect_to(server: Server) -> Iterator[Write]:
         client.connection_pool.disconnect()
 
 
-class Heartwood(Cluster):
+class Heartwood(Product):
     def __init__(self, rig: Rig, name: str, kills: int, launcher: Sequence[str], flags: Sequence[str]) -> None:
-        self.launcher, self.nodes = launcher, three_members(rig, *flags)
-        for node in self.nodes:
-            node.name += f"-{node.port}"  # Several builds share the folder.
-            node.directory = rig.directory / node.name
+        self.nodes = three_members(rig, *flags, program=[*launcher, "server"], prefix=f"{next(rig.ports)}-")
         super().__init__(rig, name, kills)
 
     def start(self, node: int) -> Process:
-        self.nodes[node].start(program=[*self.launcher, "server"])
+        self.nodes[node].start()
         return self.nodes[node].process
 
     def await_leader(self) -> int:
-        for node in self.nodes:
-            node.await_reply()
-            node.await_version()
-        await_equal_digests(self.nodes)
-        return leader_of(self.nodes)
+        self.nodes.await_ready()
+        self.nodes.await_equal_digests()
+        return self.nodes.index(self.nodes.leader())
 
     def connect(self, node: int) -> contextlib.AbstractContextManager[Write]:
         return connect_to(self.nodes[node])
@@ -92,7 +91,7 @@ class Heartwood(Cluster):
         return int(self.nodes[node].call("EXISTS", *keys))
 
 
-class Sentinel(Cluster):
+class Sentinel(Product):
     """The client of a node asks the Sentinel beside it for the master."""
 
     def __init__(self, rig: Rig, kills: int) -> None:
@@ -148,7 +147,7 @@ def post(connection: http.client.HTTPConnection, path: str, **body: object) -> A
     return json.load(response)
 
 
-class Etcd(Cluster):
+class Etcd(Product):
     def __init__(self, rig: Rig, kills: int, routes: Sequence[tuple[int, int]] = ()) -> None:
         """Behind a proxy, each node has a route: the peer port that it announces, and the one on which it listens."""
         routes = routes or [(port, port) for port in itertools.islice(rig.ports, len(NODES))]
@@ -188,53 +187,39 @@ class Etcd(Cluster):
         return len({row["key"] for row in found.get("kvs", [])} & set(map(encoded, keys)))
 
 
-class Client(threading.Thread):
-    def __init__(self, cluster: Cluster, node: int, prefix: str) -> None:
-        super().__init__(daemon=True)
-        self.cluster, self.node, self.prefix = cluster, node, prefix
-        self.keys: list[str] = []
-        self.times: list[float] = []  # When each key was acknowledged.
-        self.failed = 0
-        self.ended = threading.Event()
-        cluster.rig.callback(self.ended.set)
-        self.start()
+def start_writer(cluster: Product, node: int, prefix: str) -> Writer:
+    connection = cluster.rig.enter_context(contextlib.ExitStack())
+    connect = functools.cache(lambda: connection.enter_context(cluster.connect(node)))
 
-    def run(self) -> None:
-        while not self.ended.wait(RETRY_SECONDS):
-            try:
-                with self.cluster.connect(self.node) as write:
-                    while not self.ended.is_set():
-                        key = f"{self.prefix}:{len(self.keys)}"
-                        write(key)
-                        self.keys.append(key)
-                        self.times.append(time.monotonic())
-            except FAILURES:
-                self.failed += 1
+    def write(number: int) -> None:
+        try:
+            connect()(f"{prefix}:{number}")
+        except FAILURES:
+            connection.close()
+            connect.cache_clear()
+            time.sleep(RETRY_SECONDS)
+            raise
 
-    def await_writes(self, since: float) -> None:
-        """One acknowledgement would not do: it may come from the old leader."""
-        self.cluster.rig.until(f"writes to {self.cluster.name}", lambda: len(self.times) >= 5 and self.times[-5] > since)
+    return Writer(cluster.rig, write, failures=FAILURES)
 
 
-def kill_leader(cluster: Cluster, number: int) -> None:
+def kill_leader(cluster: Product, number: int) -> None:
     leader = cluster.await_leader()
-    clients = [Client(cluster, node, f"{number}:{node}") for node in NODES if node != leader]
-    loaded = time.monotonic() + LOAD_SECONDS
-    for client in clients:
-        client.await_writes(loaded)
+    writers = {node: start_writer(cluster, node, f"{number}:{node}") for node in NODES if node != leader}
+    time.sleep(LOAD_SECONDS)
+    for writer in writers.values():
+        writer.await_writes(5)
     killed = time.monotonic()
     cluster.processes[leader].kill()
-    dead = time.monotonic()
-    for client in clients:
-        client.await_writes(dead)
-        client.ended.set()
-    for client in clients:
-        client.join()
-        pause = max(end - start for start, end in zip(client.times, client.times[1:]) if end > killed)
-        cluster.pauses_millis.append(1000 * pause)
-        cluster.acknowledged += len(client.keys)
-        cluster.failed += client.failed
-        cluster.lost += len(client.keys) - cluster.count_stored(client.node, client.keys)
+    for writer in writers.values():
+        writer.await_writes(5)
+        writer.finish()
+    for node, writer in writers.items():
+        keys = [f"{number}:{node}:{write.number}" for write in writer.acknowledged]
+        cluster.pauses_millis.append(1000 * writer.longest_gap_seconds(killed))
+        cluster.acknowledged += len(keys)
+        cluster.failed += len(writer.errors)
+        cluster.lost += len(keys) - cluster.count_stored(node, keys)
     print(f"{cluster.name}:", *(f"{pause:.0f} ms" for pause in cluster.pauses_millis[-2:]), file=sys.stderr)
     cluster.processes[leader] = cluster.start(leader)
     cluster.await_leader()
@@ -250,7 +235,7 @@ def failover(rig: Rig) -> None:
         rig.parser.error("--kills must be at least 1")
     require(*["etcd"] if options.etcd_kills else [])
     builds = {"Heartwood": rig.heartwood} | {build: launcher_of(build) for build in options.against}
-    clusters: list[Cluster] = [Heartwood(rig, name, options.kills, builds[name], options.rest) for name in builds]
+    clusters: list[Product] = [Heartwood(rig, name, options.kills, builds[name], options.rest) for name in builds]
     clusters += [Etcd(rig, options.etcd_kills)] if options.etcd_kills else []
     clusters += [Sentinel(rig, options.sentinel_kills)] if options.sentinel_kills else []
     for cluster in clusters:
@@ -268,4 +253,4 @@ def failover(rig: Rig) -> None:
               f"| {cluster.failed:,} | {cluster.acknowledged:,} | {cluster.lost:,} |")
     assert clusters[0].lost == 0, "Heartwood has lost acknowledged writes"
     target = min(TARGET_MILLIS, medians["etcd"] / 10) if options.etcd_kills else TARGET_MILLIS
-    expect_speed(bool(options.rest) or medians["Heartwood"] <= target, f"the median pause is over {target:.0f} ms")
+    rig.verdict.target(bool(options.rest) or medians["Heartwood"] <= target, f"the median pause is over {target:.0f} ms")

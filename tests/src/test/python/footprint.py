@@ -7,7 +7,7 @@ import statistics
 import time
 from pathlib import Path
 
-from rig import Rig, expect_speed, require, require_linux
+from rig import Rig, require, require_linux
 from rig.builds import BUILD_HELP, launcher_of
 from rig.servers import Node, start_server
 
@@ -53,5 +53,5 @@ def footprint(rig: Rig) -> None:
     for name, node in nodes.items():
         print(f"| {name} | {sizes[name][0]} | {max(sizes[name])} | {sizes[name][-1]} | {anonymous_mb(node)}"
               f" | {statistics.median(rates[name]):,.0f} | {micros[name]:.1f} |")
-    expect_speed(sizes["heartwood"][-1] <= MAX_LOADED_MB, f"more than {MAX_LOADED_MB} MB after the load")
-    expect_speed(anonymous_mb(nodes["heartwood"]) <= MAX_RESTED_MB, f"more than {MAX_RESTED_MB} MB at rest")
+    rig.verdict.expect(sizes["heartwood"][-1] <= MAX_LOADED_MB, f"more than {MAX_LOADED_MB} MB after the load")
+    rig.verdict.expect(anonymous_mb(nodes["heartwood"]) <= MAX_RESTED_MB, f"more than {MAX_RESTED_MB} MB at rest")

@@ -10,7 +10,8 @@ from collections.abc import Iterable
 from pathlib import Path
 
 from rig import HOST, Process, Rig, Skipped, require
-from rig.servers import Member, leader_of, make_leader, three_members
+from rig.cluster import three_members
+from rig.servers import Member
 
 JOBS_AROUND_A_KILL = 5
 
@@ -43,12 +44,6 @@ def await_progress(rig: Rig, *names: str) -> None:
         rig.until(f"{name} makes progress", lambda: len(jobs(rig, name)) >= wanted)
 
 
-def await_ready(nodes: list[Member]) -> None:
-    for node in nodes:
-        node.await_reply("INCR", "ready")
-        node.await_version()
-
-
 def frameworks(rig: Rig) -> None:
     rig.option("--kills", 10, "of the leader")
     rig.option("--only", list(WORKERS), "the frameworks to run", nargs="*", choices=WORKERS)
@@ -58,19 +53,16 @@ def frameworks(rig: Rig) -> None:
         require("ruby", "sidekiq")
     if {"celery", "rq"} & set(options.only) and not all(map(importlib.util.find_spec, ["celery", "rq"])):
         raise Skipped(f"it needs celery and rq for {sys.executable}")
-    nodes = three_members(rig, *options.rest)
+    nodes = three_members(rig, *options.rest).start()
     home = nodes[0]  # The node of the frameworks. It is never killed.
-    for node in nodes:
-        node.start()
-    await_ready(nodes)
     for name in options.only:
         start(rig, name, "worker", WORKERS[name], home)
     producers = [start(rig, name, "producer", PRODUCERS[name], home) for name in options.only]
 
     for kill in range(1, options.kills + 1):
         await_progress(rig, *options.only)
-        leader = nodes[leader_of(nodes) or 1]
-        make_leader(nodes, leader)
+        leader = nodes[nodes.index(nodes.leader()) or 1]
+        nodes.make_leader(leader)
         caches = {node.name: start(rig, node.name, "cache", [options.cache_python, "own_writes.py", HOST, node.port], node)
                   for node in nodes if options.cache_python}
         await_progress(rig, *caches, *options.only)
@@ -81,7 +73,7 @@ def frameworks(rig: Rig) -> None:
         for cache in caches.values():
             cache.finish()
         leader.start()
-        await_ready(nodes)
+        nodes.await_ready("INCR", "ready")
         print(f"kill {kill}: node {leader.number}")
 
     for producer in producers:

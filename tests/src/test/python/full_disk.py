@@ -5,15 +5,13 @@ import contextlib
 import os
 import random
 import shutil
-import threading
 import time
 from collections.abc import Iterator
-from concurrent.futures import ThreadPoolExecutor
-
-import redis
 
 from rig import HOST, Rig, require_linux, run
-from rig.servers import Member, await_equal_digests, make_leader, three_members
+from rig.cluster import three_members
+from rig.servers import Member, attempt
+from rig.writer import Writer
 
 MB = 1 << 20
 VALUE_BYTES = 1000
@@ -32,12 +30,8 @@ def full_disk(rig: Rig) -> None:
         node.directory.mkdir()
         run("mount", "-t", "tmpfs", "-o", f"size={options.megabytes}m,mode=700", "tmpfs", node.directory)
         rig.callback(run, "umount", node.directory)
-        node.start()
-    for node in nodes:
-        node.await_reply()
-    leader, emptied, lagging = nodes
-    make_leader(nodes, leader)
-    leader.await_version()
+    leader, emptied, lagging = nodes.start()
+    nodes.make_leader(leader)
     leader.call("CONFIG", "SET", "history-max-bytes", 16 * MB)
     keys = fill(leader, 0, 90 * MB)
     if "slow" in options.cases:
@@ -49,7 +43,7 @@ def full_disk(rig: Rig) -> None:
         leader.call("CONFIG", "SET", "snapshot-max-rate", "100mb")
     if "full" in options.cases:
         keys = fill(leader, keys, options.megabytes * MB * 3 // 4)
-        await_equal_digests(nodes)
+        nodes.await_equal_digests()
         print("states:", ", ".join(f"{state_bytes(node) / MB / options.megabytes:.0%}" for node in nodes))
         with load(leader, keys, "an emptied follower"):
             empty(emptied)
@@ -62,7 +56,7 @@ def full_disk(rig: Rig) -> None:
         with load(leader, keys, "a backup"):
             run(*rig.heartwood, "backup", "-p", f"{HOST}:{leader.port}", "--to", backup)
         run(*rig.heartwood, "verify", backup, "--temp-dir", rig.directory, is_shown=True)
-    await_equal_digests(nodes)
+    nodes.await_equal_digests()
     for node in emptied, lagging:
         node.process.stop()
         run(*rig.heartwood, "verify", "--dir", node.directory)
@@ -89,26 +83,18 @@ def fill(leader: Member, keys: int, wanted_bytes: int) -> int:
 @contextlib.contextmanager
 def load(leader: Member, keys: int, what: str) -> Iterator[None]:
     """Overwrites random keys, which changes the most pages. No write may fail."""
-    done, began = threading.Event(), time.monotonic()
+    began, batch = time.monotonic(), leader.client().pipeline(transaction=False)
 
-    def write() -> int:
-        count = 0
-        with leader.client() as client:
-            while not done.wait(began + count / SETS_PER_SECOND - time.monotonic()):
-                batch = client.pipeline(transaction=False)
-                for _ in range(BATCH):
-                    batch.set(f"key:{random.randrange(keys):09}", os.urandom(VALUE_BYTES))
-                count += len(batch.execute())
-        return count
+    def write(number: int) -> None:
+        time.sleep(max(0.0, began + number * BATCH / SETS_PER_SECOND - time.monotonic()))
+        for _ in range(BATCH):
+            batch.set(f"key:{random.randrange(keys):09}", os.urandom(VALUE_BYTES))
+        batch.execute()
 
-    with ThreadPoolExecutor(1) as pool:
-        written = pool.submit(write)
-        try:
-            yield
-        finally:
-            done.set()
+    with Writer(leader.rig, write, failures=()) as writer:
+        yield
     seconds = time.monotonic() - began
-    print(f"{what}: {seconds:.0f} s at {written.result() / seconds:.0f} SETs a second;",
+    print(f"{what}: {seconds:.0f} s at {BATCH * len(writer.acknowledged) / seconds:.0f} SETs a second;",
           f"the leader has {shutil.disk_usage(leader.directory).free // MB} MB free", flush=True)
 
 
@@ -119,6 +105,7 @@ def empty(node: Member) -> None:
 
 def fall_behind(leader: Member, node: Member) -> None:
     """Ends when the node has given up its state and exited."""
+    node.rig.allow_errors("given up to make space", "node failed, stopping", of=node.name)
     node.process.stop()
     index = leader.info("raft_last_log_index")
     node.rig.until("a compacted log", lambda: leader.info("raft_first_log_index") > index + 1, 0.5)
@@ -133,9 +120,7 @@ def catch_up(leader: Member, node: Member) -> None:
     def has_caught_up() -> bool:
         index = leader.info("raft_applied_index")
         time.sleep(0.5)
-        with contextlib.suppress(redis.RedisError):
-            return bool(node.info("raft_applied_index") >= index)
-        return False
+        return bool(attempt(lambda: node.info("raft_applied_index") >= index))
 
     node.start()
     node.rig.until(f"{node.name} catches up", has_caught_up)

@@ -10,7 +10,7 @@ from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
 from typing import Any
 
-from rig import Failed, Rig
+from rig import Rig
 from rig.servers import Node, start_server
 
 MB = 1 << 20
@@ -106,7 +106,6 @@ def history_size(rig: Rig) -> None:
         node.call("CONFIG", "SET", "history-max-bytes", options.limit * MB)
     with ThreadPoolExecutor(len(nodes)) as pool:
         results = list(pool.map(lambda node: CASES[node.name](node, options), nodes))
-    for node, (text, _) in zip(nodes, results):
+    for node, (text, is_met) in zip(nodes, results):
         print(f"{node.name}: {text}")
-    if missed := [node.name for node, (_, is_met) in zip(nodes, results) if not is_met]:
-        raise Failed(f"missed their targets: {', '.join(missed)}")
+        rig.verdict.expect(is_met, f"{node.name}: {text}")

@@ -1,27 +1,17 @@
 """Beside a counter with a million later increments, a preview and a rewind must not delay another client."""
-import threading
 import time
-from concurrent.futures import ThreadPoolExecutor
 
-from rig import Rig, expect_speed, require, run
-from rig.servers import Node, start_server
+from rig import Rig, require, require_linux, run
+from rig.costs import Bystander
+from rig.servers import start_server
 
-MAX_WAIT_SECONDS = 0.1
-
-
-def longest_wait(node: Node, done: threading.Event) -> float:
-    longest = 0.0
-    with node.client() as client:
-        while not done.wait(0.002):
-            began = time.monotonic()
-            client.set("other", "value")
-            longest = max(longest, time.monotonic() - began)
-    return longest
+MAX_WAIT_MS = 100  # Of the node's CPU time.
 
 
 def hot_undo(rig: Rig) -> None:
     rig.option("--increments", 1_000_000, "of each of two counters, after the damage")
     options = rig.parse()
+    require_linux()
     require("redis-benchmark")
     node = start_server(rig, "node")
     node.await_version()
@@ -38,17 +28,13 @@ def hot_undo(rig: Rig) -> None:
     until = node.call("TIMELINE", "NOW")[0]
     increment(options.increments)
 
-    waits = []
     for flags in "--match price --dry-run", "--match price --yes", "--client bad --dry-run", "--client bad --yes":
-        done, began = threading.Event(), time.monotonic()
-        with ThreadPoolExecutor(1) as pool:
-            wait = pool.submit(longest_wait, node, done)
-            try:
-                report = run(*rig.heartwood, "rewind", "-p", node.port, "--to", f"@{to}", "--until", f"@{until}", *flags.split())
-            finally:
-                done.set()
-        waits.append(wait.result())
-        print(f"{flags}: {time.monotonic() - began:.1f} s; another client waited {waits[-1] * 1000:.0f} ms at most")
+        with (other := Bystander(node, "SET other value")):
+            report = run(*rig.heartwood, "rewind", "-p", node.port, "--to", f"@{to}", "--until", f"@{until}", *flags.split())
+        millis = 1000 * max(write.replied - write.sent for write in other.acknowledged)
+        text = f"{flags}: another client waited up to {millis:.0f} ms, and {other.longest_millis:.0f} ms of CPU time"
+        print(f"{text}, in {time.monotonic() - other.began:.1f} s")
+        rig.verdict.expect(other.longest_millis < MAX_WAIT_MS, text)
+        rig.verdict.target(millis < MAX_WAIT_MS, text)
     assert node.call("GET", "price") == b"10" and node.call("HGET", "totals", "sales") is None, report
     assert "added 1000" in report, report
-    expect_speed(max(waits) < MAX_WAIT_SECONDS, "another client waited too long")

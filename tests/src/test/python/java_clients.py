@@ -1,15 +1,15 @@
 """Starts a cluster for the checks in Java that need one."""
 from rig import ROOT, Rig, require, run
 from rig.builds import JAVA, java_with_tests_of
-from rig.servers import start_cluster
+from rig.cluster import start_cluster
+from rig.seeds import parse_with_seed
 
 
 def differential(rig: Rig) -> None:
     rig.option("--commands", 1_000_000, "how many to compare")
-    rig.option("--seed", 1, "of the first round")
     rig.option("--mistakes-every", 3, "one pass in so many has wrong arguments")
     rig.option("--redis", "redis-server", "the program to compare with")
-    options = rig.parse()
+    options = parse_with_seed(rig, runs_heartwood=True)
     require(options.redis)
     run(*java_with_tests_of("server/engine"), f"-Dredis.server={options.redis}", f"-Dmistakes.every={options.mistakes_every}",
         "heartwood.server.command.data.DifferentialRun", options.commands, options.seed,

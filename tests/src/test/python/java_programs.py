@@ -9,19 +9,16 @@ TYPES = ["hash", "list", "set", "sorted-set", "stream", "geo",
 
 def soak(rig: Rig) -> None:
     options = rig.parse("properties for Maven, such as -Dtest=MergeSoak", runs_heartwood=False)
-    maven("tests", "-Psoak", *options.rest, "test")
-
-
-def weekly_tests(rig: Rig) -> None:
-    options = rig.parse("properties for Maven", runs_heartwood=False)
-    maven("tests", "-Plong", "-Dgroups=weekly", "-DexcludedGroups=nothing", *options.rest, "test")
+    maven("tests", "-Psoak", "-Dtest.limit=2 h", *options.rest, "test")
 
 
 def undo_oracle(rig: Rig) -> None:
     rig.option("--seeds", 2000, "for each of the seven types")
+    rig.option("--seed", 1, "the first one")
     options = rig.parse(runs_heartwood=False)
     maven("server/engine", "-Dtest=UndoOracleTest,FinishedUndoTest,BadDeployTest", "-Dsurefire.failIfNoSpecifiedTests=false",
-          "-Djunit.jupiter.execution.timeout.mode=disabled", f"-Doracle.seeds={options.seeds}", "test")
+          "-Djunit.jupiter.execution.timeout.mode=disabled", f"-Doracle.seeds={options.seeds}",
+          f"-Doracle.firstSeed={options.seed}", "test")
 
 
 def mutants(rig: Rig) -> None:
@@ -57,6 +54,8 @@ def collections(rig: Rig) -> None:
     if "growth" in options.parts:
         run(*java, f"-Dredis.server={program}", "heartwood.server.command.data.CollectionBenchmark",
             rig.directory, *options.sizes, options.commands, *options.types, is_shown=True)
+        for failure in (rig.directory / "failures.txt").read_text().splitlines():
+            rig.verdict.expect(False, failure)
 
 
 def tracing_cost(rig: Rig) -> None:

@@ -13,8 +13,9 @@ import zlib
 from collections.abc import Callable, Sequence
 from concurrent.futures import ThreadPoolExecutor
 
-from rig import BOUND_SECONDS, HOST, Rig, expect_speed
-from rig.servers import Member, await_equal_digests, leader_of, three_members
+from rig import BOUND_SECONDS, HOST, Rig
+from rig.cluster import three_members
+from rig.servers import Member, encode
 
 COUNT, VALUE = 10_000, bytes(range(48, 123)) * 160
 REPLY_BYTES = COUNT * len(VALUE)
@@ -42,8 +43,7 @@ OTHER_CASES = ["together", "unread", "local", "http"]
 
 def send(node: Member, commands: Commands) -> socket.socket:
     connection = node.sockets(1)[0]
-    connection.sendall("".join(f"*{len(words)}\r\n" + "".join(f"${len(str(word))}\r\n{word}\r\n" for word in words)
-                               for words in [*commands, ["ECHO", "the end"]]).encode())
+    connection.sendall(b"".join(map(encode, [*commands, ["ECHO", "the end"]])))
     return connection
 
 
@@ -154,20 +154,17 @@ def large_replies(rig: Rig) -> None:
     admin_ports = {node: next(rig.ports) for node in nodes}
     for node in nodes:
         node.start("--admin-port", admin_ports[node], program=["env", f"HEARTWOOD_OPTS={flags}", *rig.heartwood, "server"])
-    for node in nodes:
-        node.await_reply()
-        node.await_version()
-    fill(nodes[leader_of(nodes)], options.cases)
+    nodes.await_ready()
+    fill(nodes.leader(), options.cases)
     others: dict[str, Callable[[Member], float]] = {
         "together": lambda node: check_together(node, options.clients),
         "unread": lambda node: check_unread(node, options.clients),
         "local": check_local,
         "http": lambda node: check_http(node, admin_ports[node]),
     }
-    slowest = 0.0
     for case in options.cases:
-        for offset, role in enumerate(["leader", "follower"]):
-            node = nodes[leader_of(nodes) - offset]
+        for role in "leader", "follower":
+            node = nodes.leader() if role == "leader" else nodes.follower_of(nodes.leader())
             print(f"{case} at the {role}:", end=" ")
             if case in CASES:
                 seconds = check_crowd(node, case, options.clients)
@@ -175,6 +172,5 @@ def large_replies(rig: Rig) -> None:
                 seconds = others[case](node)
                 rig.until("free memory", lambda: ask(node, CASES["mixed"]) != "error")
             print(f"small commands took up to {seconds:.1f} s")
-            slowest = max(slowest, seconds)
-            await_equal_digests(nodes)
-    expect_speed(slowest < MAX_SMALL_SECONDS, "small commands have waited too long")
+            rig.verdict.expect_in_time(seconds < MAX_SMALL_SECONDS, f"{case} at the {role}: small commands have waited too long")
+            nodes.await_equal_digests()

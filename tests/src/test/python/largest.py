@@ -161,14 +161,15 @@ SHAPES = {
 
 def attempt(rig: Rig, launcher: Sequence[str], memory: str, shape: Shape, size: int, limit_seconds: float) -> float | str:
     """Returns the seconds in which a new node has served the work, or else the reason why it has not."""
-    node = start_server(rig, "node", "--cluster-allow-cross-slot", "yes",
+    node = start_server(rig, "node" if launcher is rig.heartwood else "release", "--cluster-allow-cross-slot", "yes",
                         program=["env", f"HEARTWOOD_MEMORY={memory}", *launcher, "server"])
     node.await_version()
     try:
         with Trial(node, limit_seconds) as trial:
             shape.work(trial, size)
             trial.call(OK, "SET", "alive", 1)
-            return trial.seconds()
+            seconds = trial.seconds()
+        return seconds
     except (NotServed, OSError, redis.RedisError) as failure:
         return str(failure)
     finally:
@@ -201,6 +202,7 @@ def largest(rig: Rig) -> None:
     rig.option("--shapes", list(SHAPES), "the kinds of work", choices=SHAPES, metavar="SHAPE")
     rig.option("--memory", MEMORIES, "of the node", choices=MEMORIES)
     options = rig.parse()
+    rig.allow_errors("", of="release")  # The search goes beyond what a release can serve.
     require_linux()
     releases = {name: launcher_of(name) for name in options.releases}
     failures = []

@@ -7,29 +7,30 @@ import re
 import threading
 import time
 from pathlib import Path
-from typing import Any
 
 import redis
-from redis.backoff import NoBackoff
-from redis.retry import Retry
 
 from rig import Process, Rig, require, require_linux, run
+from rig.cluster import Cluster
 from rig.network import Machine, create_network, is_isolated, run_isolated
+from rig.servers import Server
+from rig.writer import Writer
 
 PROXY_PORT, REDIRECT_PORT, PEER_PORT, ADMIN_PORT = 6379, 6380, 6381, 6382
 WORKERS = 12
 MIN_READY_SECONDS = 5  # As in the Helm chart.
 
 
-class Pod:
+class Pod(Server):
     """A node with a name, an address that can change, and a resolver of its own."""
 
     process: Process
 
     def __init__(self, rig: Rig, number: int) -> None:
-        self.rig, self.number, self.name = rig, number, f"n{number}"
-        self.address = f"10.0.0.{number}"
-        self.machine = Machine(rig, self.address)
+        super().__init__(rig, PROXY_PORT)
+        self.number, self.name = number, f"n{number}"
+        self.host = f"10.0.0.{number}"
+        self.machine = Machine(rig, self.host)
         self.hosts = rig.directory / f"{self.name}.hosts"
         self.names = {f"n{each}": f"10.0.0.{each}" for each in (1, 2, 3)}
 
@@ -40,28 +41,22 @@ class Pod:
         draft.rename(self.hosts)
 
     def start(self) -> None:
-        self.resolve(self.name, self.address)
+        self.resolve(self.name, self.host)
         members = [f"{each}@n{each}.test:{REDIRECT_PORT}:{PROXY_PORT}:{PEER_PORT}:{ADMIN_PORT}" for each in (1, 2, 3)]
         self.process = Process(
             self.rig, self.name, *self.machine.prefix, *self.rig.heartwood, "server", "--dir", self.rig.directory / self.name,
-            "--bind", self.address, "--protected-mode", "no", "--peer-insecure", "yes", "--port", REDIRECT_PORT,
-            "--proxy-port", PROXY_PORT, "--admin-port", ADMIN_PORT, "--admin-bind", self.address, "--admin-token", "made-up-token-of-the-check",
+            "--bind", self.host, "--protected-mode", "no", "--peer-insecure", "yes", "--port", REDIRECT_PORT,
+            "--proxy-port", PROXY_PORT, "--admin-port", ADMIN_PORT, "--admin-bind", self.host, "--admin-token", "made-up-token-of-the-check",
             "--cluster-id", "check", "--node-id", self.number, "--cluster-bootstrap", "yes", "--cluster-members", *members,
             env=os.environ | {"HEARTWOOD_OPTS": f"-Xmx512m -Djdk.net.hosts.file={self.hosts}"})
 
     def move(self, address: str) -> None:
-        run(*self.machine.prefix, "ip", "address", "del", f"{self.address}/24", "dev", "eth0")
+        run(*self.machine.prefix, "ip", "address", "del", f"{self.host}/24", "dev", "eth0")
         run(*self.machine.prefix, "ip", "address", "add", f"{address}/24", "dev", "eth0")
-        self.address = address
-
-    def client(self) -> Any:
-        return redis.Redis(self.address, PROXY_PORT, retry=Retry(NoBackoff(), 0), socket_connect_timeout=5)
-
-    def raft(self, field: str) -> Any:
-        return self.client().info("raft")[f"raft_{field}"]
+        self.host = address
 
     def get(self, path: str) -> tuple[int, str]:
-        with contextlib.suppress(OSError), contextlib.closing(http.client.HTTPConnection(self.address, ADMIN_PORT, 5)) as admin:
+        with contextlib.suppress(OSError), contextlib.closing(http.client.HTTPConnection(self.host, ADMIN_PORT, 5)) as admin:
             admin.request("GET", path, headers={"Authorization": "Bearer made-up-token-of-the-check"})
             reply = admin.getresponse()
             return reply.status, reply.read().decode()
@@ -81,21 +76,21 @@ class Pod:
         return int(dict(zip(names.split(), values.split()))["ActiveOpens"])
 
 
-def start_pods(rig: Rig, check: str) -> tuple[argparse.Namespace, list[Pod]]:
+def start_pods(rig: Rig, check: str) -> tuple[argparse.Namespace, Cluster[Pod]]:
     """Outside the private network, runs the check inside, and returns no pods."""
     options = rig.parse()
     require_linux(as_root=True)
     require("unshare", "nsenter", "ip", "nft")
     if not is_isolated():
         run_isolated(rig, check, *rig.arguments)
-        return options, []
+        return options, Cluster()
     create_network("10.0.0.100")
-    pods = [Pod(rig, number) for number in (1, 2, 3)]
+    pods = Cluster(Pod(rig, number) for number in (1, 2, 3))
     for pod in pods:
         pod.start()
     for pod in pods:
         pod.await_ready()
-        rig.until("the last cluster version", lambda: pod.raft("cluster_version") == int(pod.client().config_get("cluster-version-max")["cluster-version-max"]))
+        pod.await_version()
     return options, pods
 
 
@@ -108,16 +103,16 @@ def lossy_links(rig: Rig) -> None:
 
     def work(pod: Pod) -> None:
         try:
-            errors.append(f"a job from an empty queue: {pod.client().blpop('jobs', 0)}")
+            errors.append(f"a job from an empty queue: {pod.client(socket_timeout=None).blpop('jobs', 0)}")
         except redis.RedisError as error:
             errors.append(f"{pod.name}: {error}")
 
     for number in range(WORKERS):
         threading.Thread(target=work, args=[pods[number % 3]], daemon=True).start()
-    leader = next(pod for pod in pods if pod.raft("role") == "leader")
+    leader = pods.leader()
     rig.until("the workers wait", lambda: sum(pod.client().info("clients")["blocked_clients"] for pod in pods) >= WORKERS)
     time.sleep(2)  # The followers' links for forwarding open meanwhile.
-    term = leader.raft("term")
+    term = leader.info("raft_term")
     closed = {}
     for percent in (1, 5):
         before = sum(pod.connects() for pod in pods)
@@ -126,8 +121,8 @@ def lossy_links(rig: Rig) -> None:
         time.sleep(options.seconds)
         closed[percent] = sum(pod.connects() for pod in pods) - before
         print(f"{percent} % loss for {options.seconds} s: {closed[percent]} new connections between nodes,"
-              f" {leader.raft('term') - term} elections, errors of workers: {errors}")
-    assert not errors and leader.raft("term") == term and closed[1] == 0
+              f" {leader.info('raft_term') - term} elections, errors of workers: {errors}")
+    assert not errors and leader.info("raft_term") == term and closed[1] == 0
 
 
 def moved_peers(rig: Rig) -> None:
@@ -135,32 +130,34 @@ def moved_peers(rig: Rig) -> None:
     options, pods = start_pods(rig, "moved-peers")
     if not pods:
         return
-    pods.sort(key=lambda pod: bool(pod.raft("role") == "leader"))
+    pods.sort(key=lambda pod: bool(pod.info("raft_role") == "leader"))
     require_wait_for_broken_link(pods[0], pods[1], pods[2])
-    writer = Writer(pods[1])
+    client = pods[1].client()
+    writer = Writer(rig, lambda _: client.incr("counter"), 0.02)
     for pod, other in zip(pods, [pods[1], pods[0], pods[0]]):
-        writer.turn_to(other)
+        with writer.paused:
+            client = other.client()
         pod.process.stop()
         pod.move(f"10.0.0.{10 + pod.number}")
         for each in pods:
-            timer = threading.Timer(options.lag, each.resolve, [pod.name, pod.address])
+            timer = threading.Timer(options.lag, each.resolve, [pod.name, pod.host])
             timer.start()
             rig.callback(timer.cancel)
         began = time.monotonic()
         pod.start()
         pod.await_ready()
-        print(f"{pod.name} was ready at {pod.address} after {time.monotonic() - began:.1f} s")
+        print(f"{pod.name} was ready at {pod.host} after {time.monotonic() - began:.1f} s")
         time.sleep(MIN_READY_SECONDS)
-    writer.turn_to(None)
-    print(f"{writer.successes} writes, at most {writer.gap_seconds:.2f} s apart, errors: {writer.errors}")
-    assert not writer.errors and int(pods[0].client().get("counter")) == writer.successes
+    writer.finish()
+    print(f"{len(writer.acknowledged)} writes, at most {writer.longest_gap_seconds():.2f} s apart, errors: {writer.errors}")
+    assert not writer.errors and int(pods[0].call("GET", "counter")) == len(writer.acknowledged)
 
 
 def require_wait_for_broken_link(restarted: Pod, deaf: Pod, leader: Pod) -> None:
     """A firewall rule drops the connections from one follower to the other."""
     # A node counts a link that breaks in its first six seconds as one that it never had.
     leader.rig.until("the first links count", lambda: all(pod.client().info()["uptime_in_seconds"] > 8 for pod in (restarted, deaf)), 0.5)
-    deaf.drop(f"ip saddr {restarted.address} tcp dport {PEER_PORT}")
+    deaf.drop(f"ip saddr {restarted.host} tcp dport {PEER_PORT}")
     warning = f"{deaf.name} does not hear {restarted.name}"
     leader.rig.until(warning, lambda: warning in leader.get("/v1/status")[1], 0.5)
     assert '"mayFail":0' in leader.get("/v1/status")[1], "the status says that a node may fail"
@@ -171,34 +168,3 @@ def require_wait_for_broken_link(restarted: Pod, deaf: Pod, leader: Pod) -> None
     deaf.drop()
     restarted.await_ready()
     print(f"the status said \"{warning}\", and the restarted {restarted.name} was unready until the link worked")
-
-
-class Writer(threading.Thread):
-    """Counts up at one node at a time, and never repeats a write."""
-
-    def __init__(self, pod: Pod) -> None:
-        super().__init__(daemon=True)
-        self.lock = threading.Lock()
-        self.client = pod.client()
-        self.successes, self.gap_seconds = 0, 0.0
-        self.errors: list[str] = []
-        self.start()
-
-    def turn_to(self, pod: "Pod | None") -> None:
-        with self.lock:
-            self.client = pod and pod.client()
-
-    def run(self) -> None:
-        last_success = time.monotonic()
-        while True:
-            with self.lock:
-                if not self.client:
-                    return
-                try:
-                    self.client.incr("counter")
-                    self.successes += 1
-                    self.gap_seconds = max(self.gap_seconds, time.monotonic() - last_success)
-                    last_success = time.monotonic()
-                except redis.RedisError as error:
-                    self.errors.append(str(error))
-            time.sleep(0.02)

@@ -41,10 +41,10 @@ def helm(rig: Rig) -> None:
 
 
 def embedded(rig: Rig) -> None:
-    rig.option("milliseconds", 2000, "the limit for the first reply in a cold JVM", nargs="?")
+    rig.option("milliseconds", 0, "the limit for the first reply in a cold JVM; with --targets, 2000", nargs="?")
     options = rig.parse(runs_heartwood=False)
     maven("server/embedded", "-q", "-Dmaven.test.skip=true", "package")
-    run(SCRIPTS / "embedded", options.milliseconds, is_shown=True)
+    run(SCRIPTS / "embedded", options.milliseconds or (2000 if options.targets else 120_000), is_shown=True)
 
 
 def memory(rig: Rig) -> None:

@@ -15,15 +15,14 @@ import re
 import shutil
 import signal
 import struct
-import threading
 import time
 from collections.abc import Callable, Iterator
 from typing import Any
 
-import redis
-
 from rig import HOST, Failed, Process, Rig, Skipped, require, require_linux, run
-from rig.servers import Member, await_equal_digests
+from rig.cluster import Cluster
+from rig.servers import Member
+from rig.writer import Writer
 
 CLONE_NEWNS = 0x20000
 EXT4_IOC_SHUTDOWN = 0x8004587D
@@ -68,8 +67,7 @@ class Machine:
 
     def clear(self) -> None:
         self.rig.kill_all()
-        for log in self.rig.directory.glob("*.log"):
-            log.unlink()
+        self.rig.clear_logs()
         for folder in self.root.glob("n[0-9]"):
             shutil.rmtree(folder)
 
@@ -135,23 +133,9 @@ class Writes:
             client.pipeline().rpush("numbers", number).mset(self.group(number)).execute()
             self.acknowledged.add(number)
 
-    @contextlib.contextmanager
-    def running(self, node: Member) -> Iterator[None]:
-        """Writes until the end of the block, which must cut the power."""
-        is_over = threading.Event()
-
-        def work() -> None:
-            while not is_over.wait(0.02):
-                with contextlib.suppress(redis.RedisError):
-                    self.write(node, 1)
-
-        thread = threading.Thread(target=work, daemon=True)
-        thread.start()
-        try:
-            yield
-        finally:
-            is_over.set()
-        thread.join()
+    def running(self, node: Member) -> Writer:
+        """Writes until the end of a with block, which must cut the power."""
+        return Writer(node.rig, lambda _: self.write(node, 1), 0.02)
 
     def require_in(self, node: Member) -> None:
         node.await_reply()
@@ -289,7 +273,7 @@ def snapshot(machine: Machine) -> Iterator[object]:
         learner.start()
         writes.require_in(leader)
         learner.await_reply()
-        await_equal_digests([leader, learner])
+        Cluster([leader, learner]).await_equal_digests()
         writes.require_in(learner)
         yield len(files) > 1 and " ".join(sorted(files))
 

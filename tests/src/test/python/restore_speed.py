@@ -11,7 +11,7 @@ from rig.builds import BUILD_HELP, LAST_RELEASE, launcher_of
 from rig.servers import start_server
 
 PAGE_OBJECTS = 1000
-MAX_RATIO = 0.2
+MAX_SHARE = 0.2  # Of the time that one request after another would take.
 
 
 def restore_speed(rig: Rig) -> None:
@@ -38,7 +38,7 @@ def restore_speed(rig: Rig) -> None:
         print(f"{name} build: {seconds[-1]:.1f} s")
     print(f"ratio: {seconds[1] / seconds[0]:.2f}")
     assert len(results) == 1, results
-    assert seconds[1] < MAX_RATIO * seconds[0]
+    rig.verdict.target(seconds[1] < MAX_SHARE * options.segments * options.delay / 1000, "the restore waits for its downloads")
 
 
 def serve(rig: Rig, folder: Path, delay_seconds: float) -> str:

@@ -8,8 +8,9 @@ import select
 import socket
 import time
 
-from rig import Rig, expect_speed
-from rig.servers import Member, await_equal_digests, leader_of, three_members
+from rig import Rig
+from rig.cluster import Cluster, three_members
+from rig.servers import Member
 
 SCRIPT = "while redis.call('GET',KEYS[1])~='done' do end"
 MAX_SCRIPTS = 2
@@ -46,10 +47,9 @@ def scripts_run(leader: Member) -> int:
     return int(leader.client().info("commandstats").get("cmdstat_eval", {"calls": 0})["calls"])
 
 
-def check_turns(nodes: list[Member], case: str, scripts: int) -> None:
-    position = leader_of(nodes)
-    leader = nodes[position]
-    node = nodes[position - 1] if case == "follower" else leader
+def check_turns(nodes: Cluster[Member], case: str, scripts: int) -> None:
+    leader = nodes.leader()
+    node = nodes.follower_of(leader) if case == "follower" else leader
     script, other = f"{SCRIPT} --{case}", node.client()
     if case != "new":
         other.set("flag", "done")
@@ -76,8 +76,8 @@ def check_turns(nodes: list[Member], case: str, scripts: int) -> None:
     assert max(*waits, left) <= MAX_SCRIPTS
 
 
-def check_restart(nodes: list[Member], scripts: int) -> None:
-    leader = nodes[leader_of(nodes)]
+def check_restart(nodes: Cluster[Member], scripts: int) -> None:
+    leader = nodes.leader()
     began = time.monotonic()
     with contextlib.closing(Crowd(leader, SCRIPT, scripts, 1)) as crowd:
         leader.rig.until("the end of a script", crowd.ended_scripts)
@@ -90,23 +90,18 @@ def check_restart(nodes: list[Member], scripts: int) -> None:
     seconds = time.monotonic() - began
     print(f"restart: a script took {script_seconds:.1f} s, and the first SET came {seconds:.1f} s after the start")
     # The nodes may replay the script that had ended, too.
-    expect_speed(seconds < RESTART_SECONDS + (MAX_SCRIPTS + 1) * script_seconds, "the scripts have outlasted the restart")
+    leader.rig.verdict.expect_in_time(seconds < RESTART_SECONDS + (MAX_SCRIPTS + 1) * script_seconds, "the scripts have outlasted the restart")
 
 
 def runaway(rig: Rig) -> None:
     rig.option("--scripts", 100, "endless scripts in each case")
     rig.option("--cases", CASES, "the cases to run", choices=CASES)
     options = rig.parse()
-    nodes = three_members(rig, "--replay-max-seconds", 1)  # Or the restart would replay the earlier cases.
-    for node in nodes:
-        node.start()
-    for node in nodes:
-        node.await_reply()
-        node.await_version()
+    nodes = three_members(rig, "--replay-max-seconds", 1).start()  # Or the restart would replay the earlier cases.
     nodes[0].call("ACL", "SETUSER", "hog", "on", "nopass", "~*", "+@all")
     for case in options.cases:
         if case == "restart":
             check_restart(nodes, options.scripts)
         else:
             check_turns(nodes, case, options.scripts)
-        await_equal_digests(nodes)
+        nodes.await_equal_digests()

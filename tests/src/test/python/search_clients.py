@@ -2,10 +2,10 @@
 import os
 from pathlib import Path
 
-from frameworks import await_ready
 from rig import ROOT, Process, Rig, peer, run
 from rig.builds import JAVA
-from rig.servers import Member, await_equal_digests, leader_of, make_leader, three_members
+from rig.cluster import Cluster, three_members
+from rig.servers import Member
 
 SOURCES = ROOT / "tests/src/test/search-clients"
 LIBRARIES = ["node-redis", "redis-py", "redis-om", "langchain", "langgraph", "spring-ai", "redis-om-spring"]
@@ -33,7 +33,7 @@ def command_of(rig: Rig, library: str) -> list[object]:
     return ["node", SOURCES / f"{library}.js"]
 
 
-def run_through_kills(rig: Rig, nodes: list[Member], kills: int) -> None:
+def run_through_kills(rig: Rig, nodes: Cluster[Member], kills: int) -> None:
     graph = Process(rig, "langgraph-run", *command_of(rig, "langgraph-run"), nodes[0].port, env=ENVIRONMENT)
 
     def steps() -> int:
@@ -44,13 +44,13 @@ def run_through_kills(rig: Rig, nodes: list[Member], kills: int) -> None:
         rig.until("the run makes progress", lambda: steps() >= wanted)
 
     for _ in range(kills):
-        leader = nodes[leader_of(nodes) or 1]
-        make_leader(nodes, leader)
+        leader = nodes[nodes.index(nodes.leader()) or 1]
+        nodes.make_leader(leader)
         await_progress()
         leader.process.kill()
         await_progress()
         leader.start()
-        await_ready(nodes)
+        nodes.await_ready("INCR", "ready")
     graph.finish()
     print(f"langgraph: {steps()} steps through {kills} kills, each with one checkpoint")
 
@@ -61,17 +61,14 @@ def search_clients(rig: Rig) -> None:
     options = rig.parse("more flags for the nodes")
     run("npm", "ci", "--silent", "--ignore-scripts", "--no-audit", "--no-fund", cwd=SOURCES)
     commands = {library: command_of(rig, library) for library in options.only}
-    nodes = three_members(rig, *options.rest)
-    for node in nodes:
-        node.start()
-    await_ready(nodes)
+    nodes = three_members(rig, *options.rest).start()
 
     for library, command in commands.items():
-        make_leader(nodes, nodes[1])
+        nodes.make_leader(nodes[1])
         Process(rig, library, *command, nodes[0].port, env=ENVIRONMENT).finish()
         for node in nodes:  # Some libraries hide an error, and scan the keys instead.
             searches = node.client().info("commandstats").get("cmdstat_ft.search", {})
             assert not searches.get("failed_calls") and not searches.get("rejected_calls"), f"{library}: {searches}"
         print(f"{library}: ok")
     run_through_kills(rig, nodes, options.kills)
-    await_equal_digests(nodes)
+    nodes.await_equal_digests()

@@ -9,6 +9,7 @@ import redis
 
 from rig import Failed, Rig, run
 from rig.builds import java_with_tests_of, maven
+from rig.seeds import parse_with_seed
 from rig.servers import start_server
 
 MIN_AGREEMENT = 0.99
@@ -92,9 +93,8 @@ def search_answers(rig: Rig) -> None:
 
 def search_fuzz(rig: Rig) -> None:
     rig.option("--seconds", 600, "how long it runs")
-    rig.option("--seed", 1, "chooses the queries")
     rig.option("--heap-mb", 96, "the heap of the engine and the fuzzer together")
-    options = rig.parse(runs_heartwood=False)
+    options = parse_with_seed(rig)
     run(*java_with_tests_of("server/engine"), f"-Xmx{options.heap_mb}m", "-XX:+ExitOnOutOfMemoryError",
         f"-Dfuzz.seconds={options.seconds}", f"-Dfuzz.seed={options.seed}", "heartwood.server.search.query.QueryFuzzTest",
         is_shown=True)
@@ -102,7 +102,6 @@ def search_fuzz(rig: Rig) -> None:
 
 def search_model(rig: Rig) -> None:
     rig.option("--seeds", 100, "how many histories")
-    rig.option("--seed", 1, "the first one")
-    options = rig.parse(runs_heartwood=False)
+    options = parse_with_seed(rig)
     maven("server", "-Dtest=SearchModelTest", "-Dsurefire.failIfNoSpecifiedTests=false",
           f"-Dsearch.seed={options.seed}", f"-Dsearch.seeds={options.seeds}", "test")

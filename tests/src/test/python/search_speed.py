@@ -1,8 +1,9 @@
-"""Measures the CPU time of indexed writes and of searches in one node, beside Kvrocks, and checks it against targets.
+"""Measures the CPU time of indexed writes and of searches in one node, beside the last release and Kvrocks.
 
 The documents are hashes with two tags and two numbers. The time is that of all threads except the JIT compiler. Writes
 are pipelined, and include the node's checkpoint. Searches are sent one at a time. Kvrocks counts only the matches on
 the page that it returns. It has neither history nor exact vector search, so it is left out of those rows.
+The parts after the searches run once, on this build. Growth is judged, and the fixed numbers are targets.
 
 The part "paragraphs" uses a node of its own, with texts of 80 words. It measures at --paragraphs and at ten times as many.
 """
@@ -14,7 +15,8 @@ from collections.abc import Callable, Iterable, Sequence
 from itertools import accumulate, islice
 from typing import Any
 
-from rig import Rig, expect_speed, peer, require_linux
+from rig import Rig, peer
+from rig.costs import Costs
 from rig.servers import Node, start_server
 
 Command = Sequence[object]
@@ -131,14 +133,15 @@ class Paragraphs:
 
 
 class Comparison:
-    def __init__(self, ours: Measured, theirs: Measured, documents: int) -> None:
-        self.ours, self.both, self.documents = ours, [ours, theirs], documents
-        self.misses: list[str] = []
+    def __init__(self, costs: Costs, nodes: list[Node]) -> None:
+        self.costs, self.documents = costs, costs.options.documents
+        self.servers = [Measured(node, node.name != 'peer') for node in nodes]
+        self.ours = self.servers[0]
 
-    def report(self, name: str, target: float, ours: float, theirs: float | None = None) -> None:
-        print(f'{name:48} Heartwood {ours:9.0f} us, target {target:9.0f} us' + (f', Kvrocks {theirs:7.0f} us' if theirs else ''))
-        if ours > target:
-            self.misses.append(name)
+    def report(self, name: str, limit: float, ours: float, theirs: float | None = None, is_judged: bool = False) -> None:
+        print(f'{name:48} Heartwood {ours:9.0f} us, target {limit:9.0f} us' + (f', Kvrocks {theirs:7.0f} us' if theirs else ''))
+        verdict = self.costs.rig.verdict
+        (verdict.expect if is_judged else verdict.target)(ours <= limit, f'{name}: {ours:.0f} us (expected: {limit:.0f})')
 
     def ten_matches(self) -> Command:
         return 'FT.SEARCH', 'idx', f'@team:{{t{random.randrange(self.documents // 10)}}}'
@@ -151,12 +154,13 @@ class Comparison:
         half = self.documents // 2
         loads = [('an insert', insert, 60), ('an update of an indexed field', update('price'), 40),
                  ('an update of another field', update('note'), 20)]
-        for server in self.both:
+        for server in self.servers:
             server.write(line(prefix, number) for _, line, _ in loads for number in range(half) for prefix in ('doc', 'raw'))
         for name, line, target in loads:
             costs = [[server.write(line(prefix, number) for number in range(half, self.documents)) for prefix in ('doc', 'raw')]
-                     for server in self.both]
-            self.report(f'the index adds to {name}', target, *(indexed - plain for indexed, plain in costs))
+                     for server in self.servers]
+            self.costs.add(name, [indexed for indexed, _ in costs])
+            self.report(f'the index adds to {name}', target, costs[0][0] - costs[0][1], costs[-1][0] - costs[-1][1])
 
     def searches(self) -> None:
         city, tenth = ('FT.SEARCH', 'idx', '@city:{c3}'), self.documents // 10
@@ -166,7 +170,9 @@ class Comparison:
             ('a tag, sorted', lambda: (*city, 'SORTBY', 'price'), tenth, 10, 25_000),
             ('a tag and a range', lambda: ('FT.SEARCH', 'idx', '@city:{c3} @age:[42 42]'), tenth // 100, 30, 6000)]
         for name, command, total, count, target in loads:
-            self.report(f'{name}, {total} matches', target, *(server.search(command, total, count) for server in self.both))
+            micros = [server.search(command, total, count) for server in self.servers]
+            self.costs.add(f'{name}, {total} matches', micros)
+            self.report(f'{name}, {total} matches', target, micros[0], micros[-1])
 
     def history(self) -> None:
         moment = f"@{self.ours.client.execute_command('AT', 'now', 'WITHREV')[0]}"
@@ -200,7 +206,7 @@ class Comparison:
         self.ours.write(insert('doc', number) for number in range(self.documents, 10 * self.documents))
         self.documents *= 10
         for name, query in queries.items():
-            self.report(f'{name}, 10 of {self.documents}', MAX_GROWTH * before[name], self.ours.search(query, 10, 500))
+            self.report(f'{name}, 10 of {self.documents}', MAX_GROWTH * before[name], self.ours.search(query, 10, 500), is_judged=True)
 
     def paragraphs(self, texts: Paragraphs) -> None:
         pages = []
@@ -208,25 +214,25 @@ class Comparison:
             texts.grow_to(count)
             texts.pages()  # Warms up.
             pages.append(texts.pages())
-            self.report(f'{texts.smaller // 2} matches, sorted (1.5 x unsorted)', 1.5 * texts.tag(), texts.tag('SORTBY', 'ts', 'DESC'))
+            self.report(f'{texts.smaller // 2} matches, sorted (1.5 x unsorted)', 1.5 * texts.tag(), texts.tag('SORTBY', 'ts', 'DESC'), is_judged=True)
             indexed = texts.increment('text:long')
-            self.report('HINCRBY beside 24 KB (2 x unindexed)', 2 * texts.increment('raw:long'), indexed)
+            self.report('HINCRBY beside 24 KB (2 x unindexed)', 2 * texts.increment('raw:long'), indexed, is_judged=True)
         for name, micros in pages[0].items():
-            self.report(f'{name} (2 x the smaller size)', MAX_GROWTH * micros, pages[1][name])
+            self.report(f'{name} (2 x the smaller size)', MAX_GROWTH * micros, pages[1][name], is_judged=True)
 
 
 def search_speed(rig: Rig) -> None:
     rig.option('--documents', 100_000, 'a multiple of 1,000; the part "growth" makes ten times as many')
     rig.option('--parts', ['searches', 'history', 'vectors', 'growth', 'paragraphs'], 'what to measure after the writes')
     rig.option('--paragraphs', 20_000, 'a multiple of 1,000')
-    options = rig.parse()
-    require_linux()
-    theirs = Measured(start_server(rig, 'kvrocks', program=[peer('kvrocks', 'kvrocks')]), False)
-    flags = '--checkpoint-idle-seconds', 1, '--busy-poll-us', 0
-    comparison = Comparison(Measured(start_server(rig, 'node', *flags), True), theirs, options.documents)
-    parts = [part for part in options.parts if part != 'paragraphs']
-    for part in ['writes', *parts] if parts else []:
-        getattr(comparison, part)()
+    costs, flags = Costs(rig), ('--checkpoint-idle-seconds', 1, '--busy-poll-us', 0)
+    options = costs.options
+    if parts := [part for part in options.parts if part != 'paragraphs']:
+        for number, nodes in enumerate(costs.rounds(*flags, peer=[peer('kvrocks', 'kvrocks')])):
+            comparison = Comparison(costs, nodes)
+            for part in 'writes', *(part for part in parts if part == 'searches' or number == 0):
+                getattr(comparison, part)()
+        costs.judge(peer='Kvrocks')
     if 'paragraphs' in options.parts:
-        comparison.paragraphs(Paragraphs(Measured(start_server(rig, 'texts', *flags), True), options.paragraphs))
-    expect_speed(not comparison.misses, f"above the target: {'; '.join(comparison.misses)}")
+        comparison = Comparison(costs, [start_server(rig, 'texts', *flags)])
+        comparison.paragraphs(Paragraphs(comparison.ours, options.paragraphs))

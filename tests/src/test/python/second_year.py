@@ -1,7 +1,6 @@
 """Operates init's cluster with the commands of the manual, while a client writes through HAProxy."""
 from __future__ import annotations
 
-import itertools
 import json
 import os
 import re
@@ -9,7 +8,6 @@ import shlex
 import shutil
 import signal
 import ssl
-import threading
 import time
 import urllib.error
 import urllib.parse
@@ -22,6 +20,7 @@ import redis
 from rig import ROOT, Rig, require, require_linux, run
 from rig.manual import Operator, blocks, commands
 from rig.network import create_network, is_isolated, run_isolated
+from rig.writer import Writer
 
 # The manual's addresses. They exist only in the private network.
 SHARED, FIRST, DEAD, LEARNER = "10.0.0.10", "10.0.0.1", "10.0.0.3", "10.0.0.21"
@@ -57,7 +56,7 @@ def second_year(rig: Rig) -> None:
         print(step)
         getattr(year, step.replace("-", "_"))()
         year.expect_all_well()
-        errors, year.errors = year.errors, []
+        errors, year.writer.errors = year.writer.errors, []
         assert not errors or step in STEPS_THAT_STOP_NODES, f"the client has noticed {step}: {errors[:5]}"
         print(f"  {time.monotonic() - began:.0f} s, {len(errors)} errors, none of {len(year.acknowledged)} writes lost")
 
@@ -78,8 +77,6 @@ class Year(Operator):
         self.ca = str(rig.directory / "ca.crt")
         self.app_password = "first"
         self.acknowledged: list[int] = []
-        self.errors: list[str] = []
-        self.writing = threading.Lock()
 
     def first_day(self) -> None:
         self.run(commands("secured-cluster.md", "On three machines")[0])
@@ -98,7 +95,7 @@ class Year(Operator):
         self.follow("monitoring.md", "Prometheus and Grafana")
         self.follow("proxies.md", "One address with HAProxy")
         self.await_log("haproxy", "Loading success", 0)
-        threading.Thread(target=self.write, daemon=True).start()
+        self.writer = Writer(self.rig, self.write, 0.1)
         assert "warnings" in json.loads(self.run(commands("monitoring.md", "Who may ask")[0]))
         self.follow("monitoring.md", "Hot keys")
 
@@ -125,7 +122,7 @@ class Year(Operator):
             self.reload_haproxy()
             self.daemons["archive"].kill()
             self.start_archive()
-            self.await_writes()
+            self.writer.await_writes(5)
         assert old not in self.secret("ca.crt"), "the old CA is still trusted"
 
     def rotation(self) -> None:
@@ -136,7 +133,7 @@ class Year(Operator):
             self.run(rotate.replace("admin-password", file))
             assert all(self.logins(user, old) + self.logins(user, self.secret(file))), f"{user} needs both passwords"
             if user == "app":
-                with self.writing:
+                with self.writer.paused:
                     self.app_password = self.secret(file)
             elif user == "archive":
                 self.daemons["archive"].kill()
@@ -193,7 +190,7 @@ class Year(Operator):
         with self.connect(SHARED, "billing", "first") as billing:
             billing.client_setname("billing-v2-a")
             billing.hset("price:1", "cents", 0)
-        self.await_writes()
+        self.writer.await_writes(5)
         # The cluster is not an hour old, and there is no terminal.
         output = self.run(commands("undo.md", "Undo one writer")[0].replace("-1h", "'#good'") + " --yes")
         assert self.call("HGET", "price:1", "cents") == "100", output
@@ -207,7 +204,7 @@ class Year(Operator):
         backup, verify, *_ = commands("backup.md", "Back up and restore")
         self.run(backup)
         self.run(verify)
-        with self.writing:  # Writes after the archive's last upload would be lost with the disks.
+        with self.writer.paused:  # Writes after the archive's last upload would be lost with the disks.
             self.await_archive()
             for name in "archive", *self.hosts():
                 self.daemons[name].kill()
@@ -227,7 +224,7 @@ class Year(Operator):
     def expect_all_well(self) -> None:
         self.await_ready(*self.hosts())
         began = time.time()
-        self.await_writes()
+        self.writer.await_writes(5)
         expected = set(self.acknowledged)
         for host in self.hosts():
             lost = expected - set(map(int, self.call("SMEMBERS", "numbers", host=host)))
@@ -240,19 +237,15 @@ class Year(Operator):
         status = self.run(commands("monitoring.md", "In the terminal")[0])
         assert not re.search("unknown|rescue|certificate", status), status
 
-    def write(self) -> None:
+    def write(self, turn: int) -> None:
         """Connects again and again, because an open connection survives a wrong password or certificate."""
-        numbers = itertools.count()
-        while True:
-            with self.writing, self.connect(SHARED, "app", self.app_password) as client:
-                try:
-                    for number in itertools.islice(numbers, WRITES_PER_CONNECTION):
-                        client.sadd("numbers", number)
-                        self.acknowledged.append(number)
-                except redis.RedisError as error:
-                    self.errors.append(repr(error))
-                client.connection_pool.disconnect()
-            time.sleep(0.1)
+        client = self.connect(SHARED, "app", self.app_password)
+        try:
+            for number in range(turn * WRITES_PER_CONNECTION, (turn + 1) * WRITES_PER_CONNECTION):
+                client.sadd("numbers", number)
+                self.acknowledged.append(number)
+        finally:
+            client.connection_pool.disconnect()
 
     def start_archive(self) -> None:
         self.run(commands("backup.md", "Restore any moment")[0])
@@ -282,10 +275,6 @@ class Year(Operator):
     def await_ready(self, *hosts: str) -> None:
         for host in hosts:
             self.rig.until(f"{host} is ready", lambda: self.get(f"https://{host}:{ADMIN_PORT}/readyz")[0] == 200, 0.5)
-
-    def await_writes(self) -> None:
-        count = len(self.acknowledged) + 5 * WRITES_PER_CONNECTION
-        self.rig.until("further writes", lambda: len(self.acknowledged) >= count)
 
     def await_archive(self) -> None:
         index = max(self.call("INFO", "raft", host=host)["raft_commit_index"] for host in self.hosts())

@@ -1,4 +1,4 @@
-"""Compares the CPU time of sessions in a steady state, in one node and in Kvrocks. The node may need as much.
+"""Compares the CPU time of sessions in a steady state, in one node and in Kvrocks. The target is to need no more.
 
 Each request adds a session with SET and EX. The rate is fixed, so after --ttl seconds as many expire as are added.
 Keys without an expiry make up the rest of --keys. The servers take turns, one wave of requests each, so that they share
@@ -12,11 +12,12 @@ import random
 import time
 from typing import NamedTuple
 
-from rig import Failed, Rig, expect_speed, peer, require_linux
+from rig import Failed, Rig, peer, require_linux
 from rig.builds import BUILD_HELP, launcher_of
+from rig.costs import CLIENTS, Waves
 from rig.servers import Node, start_server
 
-CLIENTS, PIPELINE, MSET_KEYS = 50, 16, 100
+PIPELINE, MSET_KEYS = 16, 100
 WAVE_REQUESTS = CLIENTS * PIPELINE
 OK = b"+OK\r\n"
 MAX_EXPIRY_DRIFT = 0.2
@@ -30,20 +31,9 @@ class Reading(NamedTuple):
 
 class Sessions:
     def __init__(self, name: str, node: Node) -> None:
-        self.name, self.node, self.clients, self.observer = name, node, node.sockets(CLIENTS), node.client()
+        self.name, self.node, self.observer = name, node, node.client()
         self.checkpoints = 0
         self.readings: list[Reading] = []
-
-    def wave(self, requests: list[bytes], replies_each: int) -> None:
-        for client, request in zip(self.clients, requests):
-            client.sendall(request)
-        expected = OK * replies_each
-        for client in self.clients:
-            replies = b""
-            while replies != expected:
-                part = client.recv(1024)
-                replies += part
-                assert part and expected.startswith(replies), (self.name, replies)
 
     def has_new_checkpoint(self) -> bool:
         before, self.checkpoints = self.checkpoints, self.observer.info("persistence")["rdb_saves"]
@@ -58,22 +48,20 @@ def key_and_value() -> bytes:
     return b"$24\r\nsession:%016x\r\n$100\r\n%s\r\n" % (random.getrandbits(64), base64.b64encode(random.randbytes(75)))
 
 
-def fill(servers: list[Sessions], keys: int) -> None:
+def fill(waves: Waves, keys: int) -> None:
     head = b"*%d\r\n$4\r\nMSET\r\n" % (1 + 2 * MSET_KEYS)
     for _ in range(keys // (CLIENTS * MSET_KEYS)):
         requests = [head + b"".join(key_and_value() for _ in range(MSET_KEYS)) for _ in range(CLIENTS)]
-        for server in servers:
-            server.wave(requests, 1)
+        waves.send(requests, 1, lambda reply: reply == OK)
 
 
-def add_sessions(kvrocks: Sessions, nodes: list[Sessions], rate: int, ttl: int, checkpoints: int, max_seconds: int) -> None:
+def add_sessions(waves: Waves, kvrocks: Sessions, nodes: list[Sessions], rate: int, ttl: int, checkpoints: int, max_seconds: int) -> None:
     """Kvrocks gets a reading whenever a node does."""
     request = b"*5\r\n$3\r\nSET\r\n%%s$2\r\nEX\r\n$%d\r\n%d\r\n" % (len(str(ttl)), ttl)
     began = time.monotonic()
     for wave in itertools.count(1):
         requests = [b"".join(request % key_and_value() for _ in range(PIPELINE)) for _ in range(CLIENTS)]
-        for server in random.sample([kvrocks, *nodes], 1 + len(nodes)):
-            server.wave(requests, PIPELINE)
+        waves.send(requests, PIPELINE, lambda replies: replies == OK * PIPELINE)
         added, seconds = wave * WAVE_REQUESTS, time.monotonic() - began
         for node in nodes if wave % 16 == 0 else []:
             if node.has_new_checkpoint() and seconds > ttl:
@@ -104,9 +92,10 @@ def sessions(rig: Rig) -> None:
     builds = [("heartwood", rig.heartwood), *((build, launcher_of(build)) for build in options.against)]
     nodes = [Sessions(name, start_server(rig, f"node{number}", program=[*launcher, "server"]))
              for number, (name, launcher) in enumerate(builds)]
-    fill([kvrocks, *nodes], options.keys - options.rate * options.ttl)
+    waves = Waves([server.node for server in (kvrocks, *nodes)])
+    fill(waves, options.keys - options.rate * options.ttl)
     print("the lasting keys are written")
-    add_sessions(kvrocks, nodes, options.rate, options.ttl, options.checkpoints, options.max_seconds)
+    add_sessions(waves, kvrocks, nodes, options.rate, options.ttl, options.checkpoints, options.max_seconds)
 
     theirs_at = {reading.added: reading.micros for reading in kvrocks.readings}
     print("| server | keys | added | expired | CPU µs a session | Kvrocks meanwhile | × Kvrocks |\n" + "|---" * 7 + "|")
@@ -119,5 +108,5 @@ def sessions(rig: Rig) -> None:
               f" | {theirs / added:.1f} | {ours / theirs:.2f} |")
         results.append((abs(expired / added - 1), ours / theirs))
     drift, ratio = results[0]
-    expect_speed(drift <= MAX_EXPIRY_DRIFT, "the state was not steady: try a lower --rate")
-    expect_speed(ratio <= 1, "Kvrocks needs less CPU time")
+    rig.verdict.target(drift <= MAX_EXPIRY_DRIFT, "the state was not steady: try a lower --rate")
+    rig.verdict.target(ratio <= 1, "Kvrocks needs less CPU time")

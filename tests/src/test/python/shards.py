@@ -9,50 +9,28 @@ import contextlib
 import re
 import secrets
 import shutil
-from collections.abc import Callable
 from typing import Any
 
 import redis
 
-from rig import BOUND_SECONDS, ROOT, Process, Rig, peer, require, require_linux, run
+from rig import ROOT, Process, Rig, peer, require, require_linux, run
+from rig.cluster import Cluster, InitNode, init_cluster
 from rig.manual import blocks, commands
-from rig.servers import Server
+from rig.servers import Server, retry
 
 PAGE, HEADING = "proxies.md", "Sharding over several clusters"
 UNKNOWN = ["MULTI", "SCAN 0", "BLPOP k 1", "XADD k * f v", "SUBSCRIBE c", "JSON.GET k", "FT.SEARCH i *", "ONCE 1-a INCR k",
            "HISTORY k", "HELLO 3", "CLIENT SETNAME a"]
 
 
-class Cluster:
-    """Three nodes from heartwood init, at the addresses NETWORK.1 to NETWORK.3."""
-
-    def __init__(self, rig: Rig, name: str, network: str, port: int) -> None:
-        self.rig, folder, hosts = rig, rig.directory / name, [f"{network}.{number}" for number in (1, 2, 3)]
-        run(*rig.heartwood, "init", "--out", folder, "--port", port, *hosts)
-        shutil.copy(folder / "ca.crt", rig.directory / f"{name}.crt")
-        self.nodes: dict[Process, Any] = {
-            Process(rig, host, *rig.heartwood, "server", folder / host / "heartwood.conf"):
-            redis.Redis(host, port, username="admin", password=(folder / "admin-password").read_text(), ssl=True,
-                        ssl_ca_certs=str(folder / "ca.crt"), socket_timeout=BOUND_SECONDS) for host in hosts}
-
-    def call(self, *command: object) -> Any:
-        """The command must be safe to repeat."""
-        return retry(self.rig, f"a reply to {command[0]}", lambda: next(iter(self.nodes.values())).execute_command(*command))
-
-    def kill_leader(self) -> None:
-        [leader, *_] = self.rig.until("a leader", lambda: [
-            node for node, client in self.nodes.items() if client.info("raft")["raft_role"] == "leader"])
-        leader.kill()
-        del self.nodes[leader]
+def start_shard(rig: Rig, name: str, network: str, port: int) -> Cluster[InitNode]:
+    nodes, _ = init_cluster(rig, name, port, *(f"{network}.{number}" for number in (1, 2, 3)))
+    shutil.copy(rig.directory / name / "ca.crt", rig.directory / f"{name}.crt")
+    return nodes
 
 
-def retry(rig: Rig, what: str, call: Callable[[], object]) -> Any:
-    def attempt() -> list[object] | None:
-        with contextlib.suppress(redis.RedisError):
-            return [call()]
-        return None
-
-    return rig.until(what, attempt, 0.2)[0]
+def call(shard: Cluster[InitNode], *command: object) -> Any:
+    return retry(shard[0].rig, f"a reply to {command[0]}", lambda: [shard[0].call(*command)])[0]
 
 
 def shards(rig: Rig) -> None:
@@ -67,11 +45,10 @@ def shards(rig: Rig) -> None:
         assert all(address.startswith("127.") for address in re.findall(r"\d+\.\d+\.\d+\.\d+", text)), text
         return text
 
-    a, b = Cluster(rig, "a", "127.1.0", first), Cluster(rig, "b", "127.1.1", first)
+    a, b = start_shard(rig, "a", "127.1.0", first), start_shard(rig, "b", "127.1.1", first)
     for cluster in a, b:
-        cluster.call(*relocated(*blocks(PAGE, HEADING, "text")).split())
-        for client in cluster.nodes.values():
-            retry(rig, "a node", client.dbsize)
+        call(cluster, *relocated(*blocks(PAGE, HEADING, "text")).split())
+        cluster.await_ready()
     for name in "shards.cfg", "shards.yml":
         (rig.directory / name).write_text(relocated((ROOT / "deploy/proxy" / name).read_text()))
     for line in commands(PAGE, HEADING):
@@ -81,7 +58,7 @@ def shards(rig: Rig) -> None:
 
     keys = [f"key:{number * 7919}" for number in range(200)]
     retry(rig, "both clusters through the proxy", lambda: proxy.call("MSET", *(word for key in keys for word in (key, 0))))
-    of_a, of_b = ([key for key in keys if cluster.call("EXISTS", key)] for cluster in (a, b))
+    of_a, of_b = ([key for key, value in zip(keys, call(cluster, "MGET", *keys)) if value] for cluster in (a, b))
     assert of_a and of_b and sorted(of_a + of_b) == sorted(keys), f"a has {of_a}, and b has {of_b}"
     assert proxy.call("MGET", *keys) == [b"0"] * len(keys)
     assert not proxy.accepts("GET", keys[0], password=None), "a client needs no password"
@@ -95,7 +72,7 @@ redis.from_url('redis://:{password}@127.0.0.1:{proxy.port}', protocol=2, lib_nam
     acknowledged, errors = [], []
     for number in range(1000):
         if number == 100:
-            a.kill_leader()
+            a.pop(a.index(a.leader())).process.kill()
         proxy.call("RPUSH", f"{{{of_b[0]}}}:log", number)
         try:
             proxy.call("RPUSH", f"{{{of_a[0]}}}:log", number)
@@ -103,25 +80,21 @@ redis.from_url('redis://:{password}@127.0.0.1:{proxy.port}', protocol=2, lib_nam
         except redis.RedisError as error:
             errors.append(str(error))
     retry(rig, "a write after the kill", lambda: proxy.call("SET", of_a[0], "again"))
-    stored = [int(number) for number in a.call("LRANGE", f"{{{of_a[0]}}}:log", 0, -1)]
+    stored = [int(number) for number in call(a, "LRANGE", f"{{{of_a[0]}}}:log", 0, -1)]
     assert stored == sorted(set(stored)) and set(acknowledged) <= set(stored), f"acknowledged: {acknowledged}; stored: {stored}"
-    assert b.call("LLEN", f"{{{of_b[0]}}}:log") == 1000
+    assert call(b, "LLEN", f"{{{of_b[0]}}}:log") == 1000
     print(f"through the kill, a has all {len(acknowledged)} acknowledged writes, and b had no error. Errors of a: {errors[:5]}")
 
 
-def try_limits(proxy: Server, a: Cluster, key_of_a: str, key_of_b: str) -> None:
+def try_limits(proxy: Server, a: Cluster[InitNode], key_of_a: str, key_of_b: str) -> None:
     proxy.call("EVAL", "return redis.call('SET', KEYS[2], 'misplaced')", 2, key_of_a, key_of_b)
-    assert (a.call("GETDEL", key_of_b), proxy.call("GET", key_of_b)) == (b"misplaced", b"0")
+    assert (call(a, "GETDEL", key_of_b), proxy.call("GET", key_of_b)) == (b"misplaced", b"0")
     for command in UNKNOWN:
         with contextlib.suppress(redis.ConnectionError):
             raise AssertionError(f"nutcracker has answered {command} with {proxy.call(*command.split())}")
 
 
-def reaches_leader(proxy: Server, cluster: Cluster, key: str) -> bool:
+def reaches_leader(proxy: Server, cluster: Cluster[InitNode], key: str) -> bool:
     """If nutcracker's connection ends at a follower, closes it. HAProxy gives the next one to another node."""
-    if not proxy.accepts("GET", key):
-        return False
-    for client in cluster.nodes.values():
-        if client.info("raft")["raft_role"] != "leader" and client.execute_command("CLIENT", "KILL", "USER", "default"):
-            return False
-    return True
+    return proxy.accepts("GET", key) and not any(
+        node.info("raft_role") != "leader" and node.call("CLIENT", "KILL", "USER", "default") for node in cluster)

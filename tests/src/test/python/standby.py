@@ -6,8 +6,9 @@ and compares the loss with the standby's status.
 import statistics
 import time
 
-from rig import Rig, expect_speed, require, run
-from rig.servers import DelayProxy, Member, leader_of, three_members
+from rig import Rig, require, run
+from rig.cluster import Cluster, three_members
+from rig.servers import DelayProxy, Member
 
 ROUND_TRIP_MILLIS = 160
 
@@ -25,7 +26,7 @@ def compare_speed(leader: Member, link: DelayProxy, rounds: int, requests: int) 
     return ratio
 
 
-def lose_region(rig: Rig, voters: list[Member], learner: Member, link: DelayProxy) -> None:
+def lose_region(rig: Rig, voters: Cluster[Member], learner: Member, link: DelayProxy) -> None:
     link.set_round_trip(ROUND_TRIP_MILLIS)
     writer = voters[0].client()
     acknowledged = []  # The time of each reply.
@@ -65,10 +66,9 @@ def standby(rig: Rig) -> None:
     link = DelayProxy(rig, {learner.peer_port: hidden_port})
     for node in *voters, learner:
         node.start("--election-timeout-ms", 1500)
-    for voter in voters:
-        voter.await_reply()
+    voters.await_ready()
     voters[0].call("RAFT", "ADD", learner.address, "LEARNER")
     learner.await_reply()
-    ratio = compare_speed(voters[leader_of(voters)], link, options.rounds, options.requests)
+    ratio = compare_speed(voters.leader(), link, options.rounds, options.requests)
     lose_region(rig, voters, learner, link)
-    expect_speed(ratio > 0.85, "the delay slows the writes down")
+    rig.verdict.target(ratio > 0.85, "the delay slows the writes down")

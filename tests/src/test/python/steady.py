@@ -1,4 +1,4 @@
-"""Runs the mixed load of heartwood bench at a fixed rate, with history at its limit. Memory, files and p99 must level off.
+"""Runs the mixed load of heartwood bench at a fixed rate, with history at its limit. Memory and files must level off.
 
 Each round of the load gives one sample, with the memory and the files of the node that has most. A curve is level if its
 median in the last quarter is not much above that in the third. So history and the log must fill in the first half.
@@ -10,11 +10,13 @@ import time
 from pathlib import Path
 from typing import NamedTuple
 
-from rig import BOUND_SECONDS, HOST, Process, Rig, expect_speed, require_linux
+from rig import BOUND_SECONDS, HOST, Process, Rig, require_linux
 from rig.chart import draw_panels
-from rig.servers import Server, await_equal_digests, leader_of, start_cluster
+from rig.cluster import start_cluster
+from rig.servers import Server
 
 ROUND = re.compile(r"round \d+ of \d+: .* ([\d,]+)/s, p99 ([\d.]+) ms(.*)\n")
+FULL_SECONDS = 3600
 MIN_SAMPLES = 8
 MIN_RATE_SHARE = 0.9
 
@@ -45,7 +47,7 @@ def is_level(curve: Curve) -> bool:
 
 
 def steady(rig: Rig) -> None:
-    rig.option("--seconds", 3600, "of load")
+    rig.option("--seconds", FULL_SECONDS, "of load")
     rig.option("--samples", 120, "each is a round of the load")
     rig.option("--rate", 3000, "requests a second")
     rig.option("--nodes", 1, "of the cluster")
@@ -63,7 +65,7 @@ def steady(rig: Rig) -> None:
     for node in nodes:
         node.call("CONFIG", "SET", "history-max-bytes", options.history)
         node.call("CONFIG", "SET", "log-max-bytes", options.log)
-    bench = Process(rig, "bench", *rig.heartwood, "bench", "--host", HOST, "--port", nodes[leader_of(nodes)].port,
+    bench = Process(rig, "bench", *rig.heartwood, "bench", "--host", HOST, "--port", nodes.leader().port,
                     "--loads", "mixed", "--clients", "50x16", "--keys", options.keys, "--rate", options.rate, "--ttl", "300s",
                     "--rounds", options.samples, "--warm-up", "0s", "--for", f"{1000 * options.seconds // options.samples}ms")
 
@@ -85,9 +87,15 @@ def steady(rig: Rig) -> None:
     print(f"the nodes used {cores:.2f} cores")
     if options.svg:
         options.svg.write_text(draw_panels({curve.title: curve.values for curve in curves}, options.seconds / 60))
-    rising = [curve.title for curve in curves if not is_level(curve)]
     bench.finish()
-    await_equal_digests(nodes)
-    expect_speed(horizons[len(horizons) // 2] > horizons[0], "history did not reach its limit in the first half")
-    expect_speed(statistics.mean(rates) >= MIN_RATE_SHARE * options.rate, "the cluster did not keep up with the rate")
-    expect_speed(not rising, f"still rising: {', '.join(rising)}")
+    nodes.await_equal_digests()
+    *sizes, latency = curves
+    rig.verdict.target(is_level(latency), "the p99 is still rising")
+    keeps_up = statistics.mean(rates) >= MIN_RATE_SHARE * options.rate
+    rig.verdict.target(keeps_up, "the cluster did not keep up with the rate")
+    problems = [f"still rising: {curve.title}" for curve in sizes if not is_level(curve)]
+    if horizons[len(horizons) // 2] <= horizons[0]:
+        problems.append("history did not reach its limit in the first half")
+    # A shorter or slower run may end before history and the log are full.
+    is_complete = keeps_up and options.seconds >= FULL_SECONDS
+    (rig.verdict.failures if is_complete or options.targets else rig.verdict.doubts).extend(problems)

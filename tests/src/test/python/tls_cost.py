@@ -8,7 +8,8 @@ import statistics
 import sys
 
 from rig import Rig, require
-from rig.servers import Server, leader_of, start_cluster, start_server
+from rig.cluster import start_cluster
+from rig.servers import Server, start_server
 
 # The flags of redis-benchmark, and the requests as a multiple of --count.
 LOADS = {"SET, 50 clients": ("-t set", 1), "GET, 50 clients": ("-t get", 2.5), "SET, 50 clients x 16": ("-t set -P 16", 5)}
@@ -37,7 +38,7 @@ def tls_cost(rig: Rig) -> None:
         for mode in ("prefer", "allow")[::-1 if number % 2 else 1]:
             set_peers(rig, nodes, mode)
             tls = ["--tls", "--cacert", files / "ca.crt"] if mode == "prefer" else []
-            for name, server in ("Heartwood", nodes[leader_of(nodes)]), ("Redis", redis[mode]):
+            for name, server in ("Heartwood", nodes.leader()), ("Redis", redis[mode]):
                 for label, (flags, factor) in LOADS.items():
                     rate = server.benchmark(f"{flags} -r 100000 -n {int(factor * options.count)}", *tls)["rps"]
                     results[f"{name}, {label}", mode].append(rate)

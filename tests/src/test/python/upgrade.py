@@ -4,7 +4,6 @@ import hashlib
 import os
 import re
 import subprocess
-import threading
 import time
 from pathlib import Path
 
@@ -12,7 +11,9 @@ import redis
 
 from rig import BOUND_SECONDS, ROOT, Rig, run
 from rig.builds import BUILD_HELP, LAST_RELEASE, launcher_of
-from rig.servers import Member, await_equal_digests, make_leader, three_members
+from rig.cluster import Cluster, three_members
+from rig.servers import Member
+from rig.writer import Writer
 
 OLD_STOP_SECONDS = 45
 
@@ -48,33 +49,6 @@ def inline_commands(conversation: Path) -> list[bytes]:
             for line in lines if not MAY_BLOCK.search(line)]
 
 
-class Load(threading.Thread):
-    """Counts on one connection. It is stopped before its node is."""
-
-    def __init__(self, node: Member, outcomes: list[str]) -> None:
-        super().__init__(daemon=True)
-        self.client = node.client(single_connection_client=True)
-        self.outcomes, self.is_over, self.written = outcomes, False, 0
-        self.start()
-        node.rig.callback(self.end)
-        # A login at a node that has just started is unconfirmed, and a new password would end it.
-        node.rig.until('the load runs', lambda: self.written > 10)
-
-    def run(self) -> None:
-        while not self.is_over:
-            try:
-                self.client.incr('counter')
-                self.outcomes.append('OK')
-                self.written += 1
-            except redis.RedisError as error:
-                self.outcomes.append(str(error))
-            time.sleep(0.005)
-
-    def end(self) -> None:
-        self.is_over = True
-        self.join()
-
-
 class Data:
     """Keys of every type, with two versions each."""
 
@@ -100,16 +74,16 @@ class Data:
             replies.update(repr(pipeline.execute()).encode())
         return replies.hexdigest()
 
-    def require_in(self, nodes: list[Member]) -> None:
-        await_equal_digests(nodes)
+    def require_in(self, nodes: Cluster[Member]) -> None:
+        nodes.await_equal_digests()
         for node in nodes:
-            make_leader(nodes, node)  # A follower would forward the reads.
+            nodes.make_leader(node)  # A follower would forward the reads.
             assert self.run_on_all_keys(node, READ) == list(self.hashes.values())[-1], f'the values at {node.name}'
             for moment, expected in self.hashes.items():
                 assert self.run_on_all_keys(node, READ, 'AT', moment) == expected, f'{moment} at {node.name}'
 
 
-class Cluster:
+class Rollout:
     """Three nodes that begin with the old release."""
 
     def __init__(self, rig: Rig, old: list[str]) -> None:
@@ -117,14 +91,12 @@ class Cluster:
         self.old, self.new = ([*SHORT_LIVED, *launcher, 'server'] for launcher in (old, rig.heartwood))
         self.nodes = three_members(rig, '--requirepass', PASSWORD, '--log-max-bytes', '1mb', *STEADY_FLAGS)
         self.upgraded: set[Member] = set()
-        self.loads: dict[Member, Load] = {}
-        self.outcomes: list[str] = []
+        self.loads: dict[Member, Writer] = {}
+        self.writers: list[Writer] = []  # Also those that have ended.
         for node in self.nodes:
             node.login = {'password': PASSWORD, 'client_name': node.name}
             node.start(program=self.old)
-        for node in self.nodes:
-            node.await_reply()
-            node.await_version()
+        self.nodes.await_ready()
         self.old_version = self.nodes[0].info('raft_cluster_version')
 
     def stop(self, node: Member) -> None:
@@ -147,6 +119,17 @@ class Cluster:
         committed = max(each.info('raft_applied_index') for each in self.nodes)
         self.rig.until(f'{node.name} has caught up', lambda: node.info('raft_applied_index') >= committed)
 
+    def start_load(self, node: Member) -> None:
+        """Counts on one connection. It must end before its node does."""
+        client = node.client(single_connection_client=True)
+        self.loads[node] = Writer(self.rig, lambda _: client.incr('counter'), 0.005)
+        self.writers.append(self.loads[node])
+        # A login at a node that has just started is unconfirmed, and a new password would end it.
+        self.loads[node].await_writes(10)
+
+    def count_writes(self) -> int:
+        return sum(len(writer.acknowledged) for writer in self.writers)
+
     def log_in_with(self, **options: object) -> None:
         for node in self.nodes:
             node.login.update(options)
@@ -166,11 +149,11 @@ class Cluster:
             count, first_revision = 0, leader.call('TIMELINE', 'NOW')[0]
             for path in sorted(CONVERSATIONS.rglob('*.script')):
                 lines = inline_commands(path)
-                make_leader(self.nodes, leader)
+                self.nodes.make_leader(leader)
                 with leader.sockets(1)[0] as connection:
                     connection.sendall(b'\r\n'.join([b'AUTH ' + PASSWORD.encode(), b'FLUSHALL', *lines, b'ECHO the-end', b'']))
                     assert b'the-end\r\n' in connection.makefile('rb'), path
-                await_equal_digests(self.nodes)
+                self.nodes.await_equal_digests()
                 count += len(lines)
             assert leader.call('TIMELINE', 'NOW')[0] - first_revision > count / 4 > 0, 'too few commands were logged'
             leader.call('FLUSHALL')
@@ -192,7 +175,7 @@ class Cluster:
         self.rig.until('n3 needs a snapshot', is_log_gone, 0)
         third.start(program=self.old)
         third.await_reply()
-        await_equal_digests(self.nodes)
+        self.nodes.await_equal_digests()
         self.replace(third, self.new)  # Now only the setting holds the version back.
         time.sleep(3)  # Members report their versions once a second.
         for node in self.nodes:
@@ -202,12 +185,13 @@ class Cluster:
 
     def upgrade_under_load(self) -> None:
         first, second, third = self.nodes
-        self.loads = {node: Load(node, self.outcomes) for node in self.nodes}
+        for node in self.nodes:
+            self.start_load(node)
         # The password changes once at a new node, and once at an old one.
         for node, changer in (first, first), (second, third), (third, None):
-            self.loads[node].end()
+            self.loads[node].finish()
             self.replace(node, self.new)
-            self.loads[node] = Load(node, self.outcomes)
+            self.start_load(node)
             if changer:
                 try:
                     changer.call('CONFIG', 'SET', 'requirepass', f'after-{node.name}')
@@ -242,8 +226,8 @@ class Cluster:
                 for name, value in zip(settings[::2], settings[1::2]):
                     node.flags += [f'--{name}', value]  # For its next start.
             await_zero('tls_outdated_links')
-            wanted = len(self.outcomes) + 100
-            self.rig.until('the load goes on', lambda: len(self.outcomes) > wanted)
+            wanted = self.count_writes() + 100
+            self.rig.until('the load goes on', lambda: self.count_writes() > wanted)
 
         first, second, both = (self.rig.directory / name for name in ('first', 'second', 'both.crt'))
         for ca in first, second:
@@ -258,8 +242,8 @@ class Cluster:
         set_all('tls-peers', 'require')
         self.log_in_with(ssl=True, ssl_ca_certs=both)
         for node in self.nodes:
-            self.loads[node].end()
-            self.loads[node] = Load(node, self.outcomes)
+            self.loads[node].finish()
+            self.start_load(node)
         set_all('tls-clients', 'require')
 
         set_all('tls-ca-cert-file', both)
@@ -270,11 +254,11 @@ class Cluster:
 
     def end_load(self) -> None:
         for load in self.loads.values():
-            load.end()
-        counts, counter = collections.Counter(self.outcomes), int(self.nodes[1].call('GET', 'counter'))
-        print(f'outcomes {dict(counts)}, counter {counter}')
-        assert set(counts) == {'OK'}, 'a command has failed on a running node'
-        assert counter == counts['OK'], 'a write was lost or repeated'
+            load.finish()
+        errors, counter = [error for each in self.writers for error in each.errors], int(self.nodes[1].call('GET', 'counter'))
+        print(f'{self.count_writes()} acknowledged writes, counter {counter}')
+        assert not errors, f'a command has failed on a running node: {collections.Counter(errors)}'
+        assert counter == self.count_writes(), 'a write was lost or repeated'
 
     def edit_password(self) -> None:
         self.nodes[0].process.stop()
@@ -286,15 +270,15 @@ def upgrade(rig: Rig) -> None:
     rig.option('--from', LAST_RELEASE, BUILD_HELP, dest='old')
     rig.option('--keys', 2000, 'of each type')
     options = rig.parse()
-    cluster = Cluster(rig, launcher_of(options.old))
-    cluster.apply_conversations()
-    types = [name for name in TYPES if name != 'json' or cluster.old_version >= JSON_AND_AUTHORS_VERSION]
-    data = Data(cluster.nodes[0], options.keys, types)
-    cluster.try_and_go_back()
-    data.require_in(cluster.nodes)
-    cluster.upgrade_under_load()
-    cluster.require_authors_and_users()
-    cluster.require_tls_and_change_ca()
-    cluster.end_load()
-    cluster.edit_password()
-    data.require_in(cluster.nodes)
+    rollout = Rollout(rig, launcher_of(options.old))
+    rollout.apply_conversations()
+    types = [name for name in TYPES if name != 'json' or rollout.old_version >= JSON_AND_AUTHORS_VERSION]
+    data = Data(rollout.nodes[0], options.keys, types)
+    rollout.try_and_go_back()
+    data.require_in(rollout.nodes)
+    rollout.upgrade_under_load()
+    rollout.require_authors_and_users()
+    rollout.require_tls_and_change_ca()
+    rollout.end_load()
+    rollout.edit_password()
+    data.require_in(rollout.nodes)

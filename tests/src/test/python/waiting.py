@@ -1,6 +1,7 @@
-"""What blocked clients cost one node in CPU time: while nothing happens, and for each job, beside Redis.
+"""What blocked clients cost one node in CPU time: while nothing happens, and for each job, beside the last release and Redis.
 
 A node without clients has a cost of its own, for its ticks. So each idle case is compared with that.
+A client that needs the safety net to wake up causes an ERROR line, which fails the case.
 """
 from __future__ import annotations
 
@@ -11,7 +12,8 @@ import statistics
 import time
 from collections.abc import Callable, Iterator
 
-from rig import BOUND_SECONDS, HOST, Rig, expect_speed, peer, require_linux
+from rig import BOUND_SECONDS, HOST, Rig, peer
+from rig.costs import Costs
 from rig.servers import Node, encode, start_server
 
 MAX_IDLE_PERCENT = 2
@@ -104,28 +106,27 @@ def xadd_millis(node: Node, group_count: int) -> float:
     return statistics.median(costs)
 
 
-def compare(title: str, measure: Callable[[Node, int], float], size: int, ours: Node, theirs: Node, rounds: int) -> bool:
-    cases = [(ours, size // 10), (ours, size), (theirs, size)]
-    rows = [[measure(node, count) for node, count in cases] for _ in range(2 * rounds)][rounds:]  # The first warm up.
-    small, large, redis = (statistics.median(row[column] for row in rows) for column in range(3))
-    print(f"| {title} | {small:.2f} | {large:.2f} | {large / small:.1f} | {redis:.2f} | {large / redis:.1f} |")
-    return large <= MAX_GROWTH * small and large <= MAX_REDIS_RATIO * redis
-
-
 def waiting(rig: Rig) -> None:
-    rig.option("--rounds", 5, "interleaved rounds for each cost of a job, after as many to warm up")
+    rig.option("--turns", 5, "of each node for each cost of a job, after as many to warm up")
     rig.option("--seconds", 5, "how long each idle case is measured")
-    options = rig.parse()
-    require_linux()
+    costs, flags = Costs(rig), ("--cluster-allow-cross-slot", "yes")
+    options = costs.options
     resource.setrlimit(resource.RLIMIT_NOFILE, (resource.getrlimit(resource.RLIMIT_NOFILE)[1],) * 2)
-    theirs = start_server(rig, "redis", "--save", "", program=[peer("redis", "redis-server")])
-    ours = start_server(rig, "heartwood", "--cluster-allow-cross-slot", "yes")
+    jobs: list[tuple[str, Callable[[Node, int], float], int]] = [
+        ("a job for a worker on {:,} queues", job_millis, COUNT), ("an XADD that wakes {:,} groups", xadd_millis, 2 * COUNT)]
+    for nodes in costs.rounds(*flags, peer=[peer("redis", "redis-server"), "--save", ""]):
+        for title, measure, size in jobs:
+            for count in size, size // 10:
+                turns = [[1000 * measure(node, count) for node in nodes] for _ in range(2 * options.turns)]
+                costs.add(title.format(count), [statistics.median(column) for column in zip(*turns[options.turns:])])
+    costs.judge(peer="Redis without a disk")
+    for title, _, size in jobs:
+        (large, *_, theirs), small = costs.medians(title.format(size)), costs.medians(title.format(size // 10))[0]
+        rig.verdict.expect(large <= MAX_GROWTH * small, f"{title.format(size)}: {large / small:.0f} times the cost of a tenth")
+        rig.verdict.target(large <= MAX_REDIS_RATIO * theirs, f"{title.format(size)}: {large / theirs:.1f} times Redis' cost")
+
+    ours = start_server(rig, "idle", *flags)
     ours.await_version()
-
-    print("| ms of CPU time | a tenth of the size | full size | growth | Redis without a disk | ratio |\n|---|---|---|---|---|---|")
-    verdicts = [compare("a job for a worker on 1,000 queues", job_millis, COUNT, ours, theirs, options.rounds),
-                compare("an XADD that wakes 2,000 groups", xadd_millis, 2 * COUNT, ours, theirs, options.rounds)]
-
     pipeline = ours.client().pipeline(transaction=False)
     for stream in STREAMS:  # Each has a pending entry, which is not idle for long enough.
         pipeline.xadd(stream, {"f": "v"}).xgroup_create(stream, "g", 0).xreadgroup("g", "other", {stream: ">"})
@@ -134,6 +135,4 @@ def waiting(rig: Rig) -> None:
     for title, commands in IDLE.items():
         without, waits = idle_percent(ours, [], options.seconds), idle_percent(ours, commands, options.seconds)
         print(f"| {title} | {without:.2f} | {waits:.2f} | {waits - without:.2f} |")
-        verdicts.append(waits - without < MAX_IDLE_PERCENT)
-    assert "not woken" not in ours.process.log.read_text(), "a client needed the safety net"
-    expect_speed(all(verdicts), "blocked clients cost too much")
+        rig.verdict.expect(waits - without < MAX_IDLE_PERCENT, f"{title}: idle clients cost too much")

@@ -11,9 +11,10 @@ from collections.abc import Iterable, Sequence
 
 from client_speed import per_second
 from failover import NODES, Etcd
-from rig import ROOT, Rig, bullmq_command, expect_speed, require, run
+from rig import ROOT, Rig, bullmq_command, require, run
 from rig.builds import BUILD_HELP, launcher_of
-from rig.servers import DelayProxy, leader_of, make_leader, three_members
+from rig.cluster import three_members
+from rig.servers import DelayProxy
 
 # The loads of zones.js, with their targets at the leader and at a follower.
 ROWS: dict[str, tuple[str, tuple[float, ...]]] = {
@@ -58,10 +59,8 @@ def measure_heartwood(rig: Rig, launcher: Sequence[str], options: argparse.Names
     for node in nodes:
         node.directory = rig.directory / f"data{node.port}"
         node.start("--cluster-port", routes[node.peer_port], program=[*launcher, "server"])
-    for node in nodes:
-        node.await_reply()
-        node.await_version()
-    make_leader(nodes, nodes[0])
+    nodes.await_ready()
+    nodes.make_leader(nodes[0])
     ports = [node.port for node in nodes[:2]]
     measure("resp", ports, 0, options.warm_up_ms, ROWS)
     if RATE_MILLIS in options.round_trip_ms:
@@ -69,14 +68,14 @@ def measure_heartwood(rig: Rig, launcher: Sequence[str], options: argparse.Names
 
     results = {}
     for millis in options.round_trip_ms:
-        make_leader(nodes, nodes[0])
+        nodes.make_leader(nodes[0])
         results[millis] = round_trips(proxy, "resp", ports, millis, options.load_ms)
         near, far = measure("resp", [nodes[0].port, probe_port], millis, 300, ["ping"])["ping"]
         print(f"a round trip of {millis} ms adds {far - near:.2f} ms to a PING", file=sys.stderr)
         if millis == RATE_MILLIS:
             results[millis] |= measure("resp", ports, millis, 2 * options.load_ms, ["ioredis"])
             results[millis]["bullmq"] = [per_second(node, options.jobs, "") for node in nodes[:2]]
-        assert leader_of(nodes) == 0, "the leader has changed, so the figures mean nothing"
+        assert nodes.leader() is nodes[0], "the leader has changed, so the figures mean nothing"
     rig.kill_all()
     return results
 
@@ -129,5 +128,5 @@ def zones(rig: Rig) -> None:
         results["etcd"] = measure_etcd(rig, options)
     for millis in options.round_trip_ms:
         print_table(millis, {name: each[millis] for name, each in results.items()})
-    missed = missed_targets(results["heartwood"])
-    expect_speed(not missed, "\n  ".join(["targets were missed:", *missed]))
+    for missed in missed_targets(results["heartwood"]):
+        rig.verdict.target(False, missed)

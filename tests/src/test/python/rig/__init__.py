@@ -1,6 +1,6 @@
-"""What all checks share: options, a temporary folder, ports, processes, waiting and cleanup.
+"""What all cases share: options, a temporary folder, ports, processes, waiting, the logs and cleanup.
 
-rig.builds builds releases and class paths, and rig.servers starts and measures servers. Only that needs redis-py.
+rig.builds builds releases and class paths. rig.servers, rig.cluster, rig.writer and rig.costs need redis-py.
 """
 from __future__ import annotations
 
@@ -20,10 +20,14 @@ from collections.abc import Callable, Iterator
 from pathlib import Path
 from typing import Any
 
+from rig.logs import errors_in, logs_in
+from rig.verdict import Verdict
+
 ROOT = Path(__file__).resolve().parents[5]
 HOST = "127.0.0.1"
 BOUND_SECONDS = 180
 SHOWN_LOG_LINES = 30
+KEPT_LOGS = ROOT / "target/check-logs"
 
 
 class Skipped(Exception):
@@ -32,15 +36,6 @@ class Skipped(Exception):
 
 class Failed(Exception):
     """A failure whose message says all, so it needs no stack trace."""
-
-
-class TooSlow(Failed):
-    """A measurement has missed its target. Logs would only hide its figures."""
-
-
-def expect_speed(is_reached: bool, otherwise: str) -> None:
-    if not is_reached:
-        raise TooSlow(otherwise)
 
 
 def require(*programs: str) -> None:
@@ -125,24 +120,56 @@ class Process(subprocess.Popen[bytes]):
 
 
 class Rig(contextlib.ExitStack):
-    """One run of a check. At its end, it kills the processes, runs the callbacks, and deletes the folder."""
+    """One run of a case. At its end, it kills the processes, runs the callbacks, reads the logs, and deletes the folder."""
 
     def __init__(self, name: str, summary: str, arguments: list[str]) -> None:
         super().__init__()
-        self.arguments = arguments
+        self.name, self.arguments, self.verdict = name, arguments, Verdict(name)
         self.parser = argparse.ArgumentParser(f"tests/check {name}", description=summary, allow_abbrev=False)
         self.directory = Path(self.enter_context(tempfile.TemporaryDirectory(prefix="heartwood-check-"))).resolve()
         self.heartwood = [str(ROOT / "heartwood")]
         self.processes: list[Process] = []
         self.ports = self._free_ports()
+        self.allowed_errors: list[tuple[str, str]] = []
+        self.push(self._read_logs)
 
     def __exit__(self, *failure: Any) -> bool:
         self.kill_all()
-        if isinstance(failure[1], Exception) and not isinstance(failure[1], (Skipped, TooSlow)):
-            for log in sorted([*self.directory.glob("*.log"), *self.directory.glob("*/*/*.log")]):
-                lines = log.read_text(errors="replace").splitlines()[-SHOWN_LOG_LINES:]
-                print(f"==> {log.relative_to(self.directory)} <==", *lines, sep="\n", file=sys.stderr)
         return super().__exit__(*failure)
+
+    def part(self, name: str) -> Rig:
+        """Has a folder and processes of its own, and adds to this verdict."""
+        part = Rig(f"{self.name}-{name}", "", [])
+        part.heartwood, part.verdict = self.heartwood, self.verdict
+        return part
+
+    def allow_errors(self, *texts: str, of: str = "*") -> None:
+        """Declares the ERROR lines that the case provokes, by a part of their text and the name of their process."""
+        self.allowed_errors += [(f"{of}.log", text) for text in texts]
+
+    def clear_logs(self, of: str = "*") -> None:
+        """A log must never be deleted unread."""
+        for log in self.directory.glob(f"{of}.log"):
+            assert not self._errors_in(log), f"{log.name} has errors"
+            log.unlink()
+
+    def _errors_in(self, log: Path) -> list[str]:
+        return [f"{log.relative_to(self.directory)}: {line}" for line in errors_in(log)
+                if not any(log.match(name) and text in line for name, text in self.allowed_errors)]
+
+    def _read_logs(self, _: object, failure: BaseException | None, __: object) -> None:
+        logs = logs_in(self.directory)
+        self.verdict.failures += [error for log in logs for error in self._errors_in(log)[:SHOWN_LOG_LINES]]
+        has_raised = isinstance(failure, Exception) and not isinstance(failure, Skipped)
+        for log in logs if has_raised else []:
+            lines = log.read_text(errors="replace").splitlines()[-SHOWN_LOG_LINES:]
+            print(f"==> {log.relative_to(self.directory)} <==", *lines, sep="\n", file=sys.stderr)
+        if logs and (has_raised or self.verdict.failures or os.environ.get("CI") == "true"):
+            kept = KEPT_LOGS / self.directory.name.replace("heartwood-check", self.name)
+            kept.mkdir(parents=True)
+            for log in logs:
+                shutil.copyfile(log, kept / "-".join(log.relative_to(self.directory).parts))
+            print(f"the logs are in {kept}", file=sys.stderr)
 
     def option(self, name: str, default: object, meaning: str, **more: Any) -> None:
         """Declares a switch, a count, a word or a list of words, by the type of the default."""
@@ -160,9 +187,11 @@ class Rig(contextlib.ExitStack):
         """With a description of the rest, the words after -- are in the option "rest"."""
         if runs_heartwood:
             self.option("--heartwood", None, "the command of another build than this checkout", type=shlex.split)
+        self.option("--targets", False, "also fail if a target of speed is missed; for an idle machine")
         end = self.arguments.index("--") if rest and "--" in self.arguments else len(self.arguments)
         self.parser.epilog = rest and f"After --: {rest}."
         options = self.parser.parse_args(self.arguments[:end], argparse.Namespace(rest=self.arguments[end + 1:]))
+        self.verdict.judges_targets = options.targets
         if runs_heartwood:
             self.heartwood = options.heartwood or self.heartwood
             if not shutil.which(self.heartwood[0]):
@@ -185,13 +214,13 @@ class Rig(contextlib.ExitStack):
         while True:
             yield from _ports_of(self.base_port())
 
-    def until(self, what: str, condition: Callable[[], object], pause_seconds: float = 0.05) -> Any:
+    def until(self, what: str, condition: Callable[[], object], pause_seconds: float = 0.05, seconds: float = BOUND_SECONDS) -> Any:
         """Returns the condition's first true value."""
-        deadline = time.monotonic() + BOUND_SECONDS
+        deadline = time.monotonic() + seconds
         while not (value := condition()):
             for process in self.processes:
                 assert not process.is_watched or process.poll() is None, f"{process.name} has exited; awaited: {what}"
-            assert time.monotonic() < deadline, f"timed out: {what}"
+            assert time.monotonic() < deadline, f"not within {seconds} s: {what}"
             time.sleep(pause_seconds)
         return value
 

@@ -1,11 +1,11 @@
-"""Starts nodes, clusters and other servers on loopback, sends them commands, and measures them."""
+"""Starts nodes and other servers on loopback, sends them commands, and measures them."""
 from __future__ import annotations
 
 import contextlib
 import csv
 import os
 import socket
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from pathlib import Path
 from typing import Any
 
@@ -21,16 +21,30 @@ def encode(words: Sequence[object]) -> bytes:
     return (f"*{len(words)}\r\n" + "".join(f"${len(str(word))}\r\n{word}\r\n" for word in words)).encode()
 
 
+def attempt(call: Callable[[], object]) -> object:
+    """Returns None if a server fails."""
+    with contextlib.suppress(redis.RedisError):
+        return call()
+    return None
+
+
+def retry(rig: Rig, what: str, call: Callable[[], object]) -> Any:
+    """Returns the call's first true value. The call must be safe to repeat."""
+    return rig.until(what, lambda: attempt(call), 0.2)
+
+
 class Server:
     """A port that speaks Redis' protocol."""
 
     def __init__(self, rig: Rig, port: int) -> None:
-        self.rig, self.port = rig, port
+        self.rig, self.host, self.port = rig, HOST, port
+        self.connections = rig.enter_context(contextlib.ExitStack())
         self.login: dict[str, Any] = {}  # The password and the TLS options of new clients.
 
     def client(self, **options: Any) -> redis.Redis[bytes]:
         """It never repeats a command, which would hide a failure."""
-        return redis.Redis(HOST, self.port, socket_timeout=BOUND_SECONDS, retry=Retry(NoBackoff(), 0), **self.login | options)
+        options = {"socket_timeout": BOUND_SECONDS, **self.login, **options}
+        return redis.Redis(self.host, self.port, retry=Retry(NoBackoff(), 0), **options)
 
     def call(self, *command: object, **options: Any) -> Any:
         client: Any = self.client(**options)
@@ -40,10 +54,7 @@ class Server:
             client.connection_pool.disconnect()
 
     def accepts(self, *command: object, **options: Any) -> bool:
-        with contextlib.suppress(redis.RedisError):
-            self.call(*command, **options)
-            return True
-        return False
+        return bool(attempt(lambda: [self.call(*command, **options)]))
 
     def await_reply(self, *command: object) -> None:
         """Without a command, waits until the server serves data."""
@@ -58,11 +69,11 @@ class Server:
         self.rig.until(f"cluster version {highest}", lambda: self.info("raft_cluster_version") == highest)
 
     def sockets(self, count: int) -> list[socket.socket]:
-        return [self.rig.enter_context(socket.create_connection((HOST, self.port), BOUND_SECONDS)) for _ in range(count)]
+        return [self.connections.enter_context(socket.create_connection((self.host, self.port), BOUND_SECONDS)) for _ in range(count)]
 
     def benchmark(self, flags: str, *more: object) -> dict[str, float]:
         """Runs redis-benchmark with values of 100 bytes. Returns its columns, such as rps and p99_latency_ms."""
-        output = run("redis-benchmark", "-h", HOST, "-p", self.port, "-d", 100, "--csv", *flags.split(), *more)
+        output = run("redis-benchmark", "-h", self.host, "-p", self.port, "-d", 100, "--csv", *flags.split(), *more)
         row = next(csv.DictReader(line for line in output.splitlines() if line.startswith('"')))
         return {name: float(value) for name, value in row.items() if name != "test"}
 
@@ -76,6 +87,7 @@ class Node(Server):
     """A process of Heartwood, Redis or Kvrocks. It keeps its ports and its directory between starts."""
 
     process: Process
+    program: Sequence[str] = ()
 
     def __init__(self, rig: Rig, name: str, *flags: object) -> None:
         super().__init__(rig, next(rig.ports))
@@ -84,8 +96,8 @@ class Node(Server):
 
     def start(self, *flags: object, program: Sequence[str] = ()) -> None:
         """Does not wait. The default program is heartwood server."""
-        self.process = Process(self.rig, self.name, *program or [*self.rig.heartwood, "server"],
-                               "--bind", HOST, "--dir", self.directory, *self.flags, *flags)
+        self.process = Process(self.rig, self.name, *program or self.program or [*self.rig.heartwood, "server"],
+                               "--bind", self.host, "--dir", self.directory, *self.flags, *flags)
 
     def cpu_micros_without_jit(self) -> float:
         """Leaves out the JIT compiler, whose work ends at some point. Linux only."""
@@ -100,8 +112,8 @@ class Node(Server):
 class Member(Node):
     """A node of a cluster. Its port is the proxy port."""
 
-    def __init__(self, rig: Rig, number: int) -> None:
-        super().__init__(rig, f"n{number}")
+    def __init__(self, rig: Rig, number: int, prefix: str = "") -> None:
+        super().__init__(rig, f"{prefix}n{number}")
         self.number, self.redirect_port, self.peer_port = number, next(rig.ports), next(rig.ports)
         self.address = f"{number}@{HOST}:{self.redirect_port}:{self.port}:{self.peer_port}:0"
         self.flags = ["--port", self.redirect_port, "--proxy-port", self.port]
@@ -127,57 +139,9 @@ class DelayProxy(Process):
         self.rig.until("the proxy's new delay", lambda: self.log.read_text().endswith(f"round trip {millis} ms\n"))
 
 
-def three_members(rig: Rig, *flags: object) -> list[Member]:
-    """Lays out a cluster whose nodes the check starts and stops."""
-    members = [Member(rig, number) for number in (1, 2, 3)]
-    for member in members:
-        member.enrol(members, "bootstrap", *flags)
-    return members
-
-
 def start_server(rig: Rig, name: str, *flags: object, program: Sequence[str] = ()) -> Node:
     node = Node(rig, name, *flags)
     node.directory.mkdir(mode=0o700, exist_ok=True)
     node.start(program=program)
     node.await_reply()
     return node
-
-
-def start_cluster(rig: Rig, name: str, count: int, *flags: str, launcher: Sequence[str] = ()) -> list[Server]:
-    """Runs heartwood cluster start, which divides the machine among the nodes. Returns their proxy ports."""
-    command, directory, base = [*(launcher or rig.heartwood), "cluster"], rig.directory / name, rig.base_port()
-    rig.callback(lambda: directory.exists() and run(*command, "stop", "--dir", directory))
-    run(*command, "start", "--dir", directory, "--base-port", base, "--nodes", count, *flags)
-    nodes = [Server(rig, base + 101 + position) for position in range(count)]
-    for node in nodes:
-        if "--tls" in flags:
-            node.login = {"ssl": True, "ssl_ca_certs": directory / "tls/ca.crt"}
-        node.await_version()
-    return nodes
-
-
-def leader_of(nodes: Sequence[Server]) -> int:
-    """Waits until exactly one node leads, and returns its position."""
-    def only_leader() -> list[int] | None:
-        found = [position for position, node in enumerate(nodes) if node.info("raft_role") == "leader"]
-        return found if len(found) == 1 else None
-
-    return int(nodes[0].rig.until("a leader", only_leader)[0])
-
-
-def make_leader(nodes: Sequence[Member], wanted: Member) -> None:
-    def leads() -> bool:
-        leader = nodes[leader_of(nodes)]
-        if leader is not wanted:
-            leader.accepts("RAFT", "TRANSFER", wanted.name)
-        return leader is wanted
-
-    wanted.rig.until(f"{wanted.name} leads", leads, 0.2)
-
-
-def await_equal_digests(nodes: Sequence[Server]) -> None:
-    def states() -> set[object]:
-        infos = [node.call("INFO", "raft") for node in nodes]
-        return {(info["raft_applied_index"], info["raft_state_digest"]) for info in infos}
-
-    nodes[0].rig.until("equal digests", lambda: len(states()) == 1)

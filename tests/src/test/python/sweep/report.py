@@ -15,7 +15,6 @@ PROGRESS_SECONDS = 15
 class Report:
     def __init__(self, part: str, target: Target, shown_rows: int) -> None:
         self.part, self.target, self.shown_rows = part, target, shown_rows
-        self.misses: list[str] = []
         self.lost: set[str] = set()  # Each further case of these commands might cost another node.
         self.cases, self.printed = 0, time.monotonic()
 
@@ -34,8 +33,8 @@ class Report:
             self.target.start()
 
     def miss(self, text: str) -> None:
-        self.misses.append(f"{self.part}: {text}")
-        print(f"MISSED {self.misses[-1]}")
+        self.target.rig.verdict.expect(False, f"{self.part}: {text}")
+        print(f"MISSED {self.part}: {text}")
 
     def table(self, head: str, rows: list[tuple[float, str, str]]) -> None:
         """Takes a figure, a command's name and a text for each row. Prints the worst row of the worst commands."""

@@ -122,7 +122,8 @@ public final class MutantRun {
     if (hasEnded && process.exitValue() != 0) {
       throw new IllegalStateException(mutant.name() + ": the simulation did not run:\n" + text);
     }
-    String reason = hasEnded ? seeds + " seeds passed" : "a seed did not end in " + maxSeconds + " s";
+    String reason =
+        hasEnded ? seeds + " seeds passed" : "a seed did not end in " + maxSeconds + " s";
     return new Verdict(mutant, false, 0, 0, millis, reason);
   }
 

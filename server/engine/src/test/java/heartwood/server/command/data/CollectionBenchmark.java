@@ -2,6 +2,7 @@ package heartwood.server.command.data;
 
 import heartwood.server.command.data.CollectionLoad.Case;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -11,7 +12,8 @@ import java.util.function.Predicate;
 
 /**
  * How the cost of every collection command grows with the size, beside a real redis-server. It
- * prints a Markdown table, and exits with 1 if a command fails its verdict.
+ * prints a Markdown table, and lists the commands that fail in DIR/failures.txt, which {@code
+ * tests/check collections} judges.
  *
  * <pre>
  *   CollectionBenchmark DIR SMALL LARGE REGEX GROUP ...
@@ -58,19 +60,21 @@ final class CollectionBenchmark {
             + "| command | documented | fresh | after churn | Redis, fresh | Redis, after churn"
             + " | growth | limit | verdict |%n|---|---|---|---|---|---|---|---|---|%n",
         smallSize, largeSize);
-    long failedCount = 0;
+    List<String> failures = new ArrayList<>();
     for (CollectionLoad load : CollectionLoad.values()) {
       List<Case> cases = load.cases(args[3]);
       if (groups.contains(load.group) && !cases.isEmpty()) {
         warmUp(dir, load, cases);
         try (CollectionSample small = new CollectionSample(dir, load, smallSize);
             CollectionSample large = new CollectionSample(dir, load, largeSize)) {
-          failedCount += new CollectionBenchmark(small, large).run(cases);
+          for (String failure : new CollectionBenchmark(small, large).run(cases)) {
+            failures.add(load.group + " " + failure);
+          }
         }
       }
     }
-    System.out.printf("%n%d commands failed their verdict.%n", failedCount);
-    System.exit(failedCount == 0 ? 0 : 1);
+    Files.write(dir.resolve("failures.txt"), failures);
+    System.exit(0);
   }
 
   /** Lets the JIT compile the commands, on a collection of their own. */
@@ -85,22 +89,24 @@ final class CollectionBenchmark {
     }
   }
 
-  /** Returns how many cases failed. */
-  private long run(List<Case> cases) {
+  /** Returns each failed command with its verdict. */
+  private List<String> run(List<Case> cases) {
     small.fill();
     large.fill();
     List<Times> fresh =
         cases.stream().map(each -> measure(each, times -> !grows(each, times))).toList();
     small.churn();
     large.churn();
-    long failedCount = 0;
+    List<String> failures = new ArrayList<>();
     for (int i = 0; i < cases.size(); i++) {
       Case of = cases.get(i);
       Times before = fresh.get(i);
       Times churned = measure(of, times -> verdict(of, before, times).equals("ok"));
-      failedCount += report(of, before, churned) ? 0 : 1;
+      if (!report(of, before, churned)) {
+        failures.add(of.command() + ": " + verdict(of, before, churned));
+      }
     }
-    return failedCount;
+    return failures;
   }
 
   private Times measure(Case of, Predicate<Times> passes) {

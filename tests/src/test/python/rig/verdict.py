@@ -1,0 +1,44 @@
+"""Collects what the measurements of a case have shown, so that one miss does not hide the next."""
+import fnmatch
+import os
+
+# For each case: a pattern for a failure that we know of, and its reason. Any other failure fails the case.
+KNOWN_FAILURES = {
+    "collections": {
+        "one-hash-tag RANDOMKEY: GROWS": "a fair draw measures every hash slot that has keys (docs/storage.md)",
+    },
+}
+MAX_TASKS_A_CORE = 2
+
+
+class Verdict:
+    def __init__(self, case: str) -> None:
+        self.known = KNOWN_FAILURES.get(case, {})
+        self.judges_targets = False
+        self.failures: list[str] = []
+        self.doubts: list[str] = []  # They make the case inconclusive.
+        self.notes: list[str] = []
+
+    def expect(self, holds: bool, otherwise: str) -> None:
+        """For counts, bytes and CPU time."""
+        if holds:
+            return
+        if reasons := [reason for pattern, reason in self.known.items() if fnmatch.fnmatchcase(otherwise, pattern)]:
+            self.notes.append(f"known failure: {otherwise}, because {reasons[0]}")
+        else:
+            self.failures.append(otherwise)
+
+    def expect_in_time(self, holds: bool, otherwise: str) -> None:
+        """For a stall of seconds, which uses no CPU time. An overloaded machine can cause one too."""
+        load = os.getloadavg()[0]
+        if not holds and not self.judges_targets and load > MAX_TASKS_A_CORE * (os.cpu_count() or 1):
+            self.doubts.append(f"{otherwise}, at a load average of {load:.0f}")
+        else:
+            self.expect(holds, otherwise)
+
+    def target(self, is_reached: bool, otherwise: str) -> None:
+        """For a rate, a latency or a comparison with another product. These depend on the machine."""
+        if self.judges_targets:
+            self.expect(is_reached, otherwise)
+        elif not is_reached:
+            self.notes.append(f"missed target: {otherwise}")
