@@ -2,7 +2,6 @@ package heartwood.tools.node;
 
 import heartwood.server.ServerNode;
 import heartwood.server.config.ConfigFile;
-import heartwood.server.config.Directives;
 import heartwood.server.config.ListenAddress;
 import heartwood.server.config.RedisCommandLine;
 import heartwood.server.config.ServerConfig;
@@ -179,7 +178,7 @@ final class FirstImport {
     ServerConfig config = redis.configForImport(staging, password);
     StringWriter report = new StringWriter();
     // An operator, or a script that waits for "ready", would take this node for the real one.
-    LogSettings.applyLevel(config.with(Directives.LOGLEVEL, "warning"));
+    LogSettings.onlyWarnings();
     try (ServerNode node = ServerNode.start(config, null)) {
       boolean mayBeTruncated = redis.isAppendOnly() && redis.loadsTruncated();
       new FileImport(source, mayBeTruncated, redis.skipsUnsupported())

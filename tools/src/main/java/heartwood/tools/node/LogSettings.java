@@ -9,6 +9,7 @@ import ch.qos.logback.core.encoder.Encoder;
 import ch.qos.logback.core.encoder.LayoutWrappingEncoder;
 import heartwood.server.config.Directives;
 import heartwood.server.config.ServerConfig;
+import heartwood.server.report.AuditLog;
 import heartwood.server.report.LogOutput;
 import heartwood.storage.FileFault;
 import heartwood.storage.PrivateFiles;
@@ -61,14 +62,25 @@ public final class LogSettings {
     return Files.isWritable(existing) ? null : blame + ": not writable";
   }
 
-  /** Applies the directive loglevel. All nodes of this process share one level. */
+  /**
+   * Applies the directive loglevel, which never hides the audit log. All nodes of this process
+   * share one level.
+   */
   static void applyLevel(ServerConfig config) {
     root().setLevel(level(config.get(Directives.LOGLEVEL)));
+    audit().setLevel(Level.INFO);
+  }
+
+  /** Logs only warnings until the next {@link #applyLevel}, for a node that serves no client. */
+  static void onlyWarnings() {
+    root().setLevel(Level.WARN);
+    audit().setLevel(null);
   }
 
   /** Logs nothing until the next {@link #applyLevel}. */
   public static void silence() {
     root().setLevel(Level.OFF);
+    audit().setLevel(null);
   }
 
   /** Translates a level of Redis. Redis has one more: its verbose and notice are both INFO here. */
@@ -137,5 +149,9 @@ public final class LogSettings {
 
   static Logger root() {
     return (Logger) LoggerFactory.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME);
+  }
+
+  private static Logger audit() {
+    return (Logger) LoggerFactory.getLogger(AuditLog.LOGGER_NAME);
   }
 }

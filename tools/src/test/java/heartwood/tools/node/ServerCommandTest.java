@@ -2,6 +2,8 @@ package heartwood.tools.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import heartwood.resp.Reply;
 import heartwood.server.ServerNode;
 import heartwood.server.config.ConfigReader;
@@ -13,6 +15,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -48,6 +51,31 @@ class ServerCommandTest {
       call(client, "CONFIG", "SET", "loglevel", "warning");
       assertThat(ofTheServer.isInfoEnabled()).isFalse();
     }
+  }
+
+  @Test
+  void auditLinesAppearAtEveryLevel(@TempDir Path directory) throws Exception {
+    List<String> flags =
+        List.of("--port", "0", "--loglevel", "warning", "--dir", directory.toString());
+    ListAppender<ILoggingEvent> lines = new ListAppender<>();
+    lines.list = new CopyOnWriteArrayList<>();
+    lines.start();
+    try (ServerNode node = ServerCommand.start(ConfigReader.read(flags), null);
+        RespConnection client =
+            RespConnection.open(ClientOptions.of("127.0.0.1", node.port()).withTimeout(BOUND))) {
+      LogSettings.root().addAppender(lines);
+      call(client, "FLUSHALL");
+      for (String level : List.of("debug", "verbose", "notice", "warning")) {
+        call(client, "CONFIG", "SET", "loglevel", level);
+        call(client, "FLUSHALL");
+      }
+    } finally {
+      LogSettings.root().detachAppender(lines);
+    }
+
+    assertThat(lines.list)
+        .filteredOn(line -> line.getFormattedMessage().startsWith("audit command=\"FLUSHALL"))
+        .hasSize(5);
   }
 
   private static Reply call(RespConnection client, String... words) throws Exception {
