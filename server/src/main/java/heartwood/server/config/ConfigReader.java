@@ -353,14 +353,17 @@ public final class ConfigReader {
     }
     boolean isOneWord = directive != null && !directive.type().takesSeveralWords();
     try {
-      apply(
-          new Place(null, 0, variable),
-          name,
-          isOneWord ? List.of(value) : ConfigWords.split(value));
+      apply(new Place(null, 0, variable), name, isOneWord ? List.of(value) : wordsOf(name, value));
     } catch (ConfigException e) {
       mistakes.add(variable + ": " + e.reason());
       wrong.add(name);
     }
+  }
+
+  /** In a variable, a text with spaces needs no quotes. */
+  private static List<String> wordsOf(String name, String value) throws ConfigException {
+    List<String> words = ConfigWords.split(value);
+    return words.size() != 1 && RedisValues.isText(name) ? List.of(value) : words;
   }
 
   private void maybeNameSelf(String hostName) {
@@ -398,7 +401,7 @@ public final class ConfigReader {
     String lower = name.toLowerCase(Locale.ROOT);
     Directive<?> directive = Directives.named(lower);
     if (RedisDirectives.knows(lower)) {
-      foreign.add(new Given(place, lower, words));
+      addForeign(new Given(place, lower, words));
     } else if (directive == null) {
       mistakes.add(place + ": unknown directive" + nearest(name));
     } else if (place.file() == null
@@ -414,6 +417,16 @@ public final class ConfigReader {
         mistakes.add(place + ": " + e.reason());
         wrong.add(lower);
       }
+    }
+  }
+
+  /** Every line is checked, even one that a later line replaces. */
+  private void addForeign(Given line) {
+    String mistake = RedisValues.mistakeIn(line);
+    if (mistake == null) {
+      foreign.add(line);
+    } else {
+      mistakes.add(mistake);
     }
   }
 

@@ -41,11 +41,6 @@ public final class RedisCommandLine {
     List<String> flags = new ArrayList<>(asFlags(arguments));
     skipsUnsupported = flags.removeIf(SKIP_UNSUPPORTED::equals);
     config = withRedisDefaults(ConfigReader.read(flags, environment, onRemark, this::take));
-    for (String name : List.of("appendonly", "aof-load-truncated")) {
-      if (!value(name).matches("(?i)yes|no")) {
-        throw new ConfigException(name + ": argument must be 'yes' or 'no'");
-      }
-    }
     if (!value("maxmemory-policy").equalsIgnoreCase("noeviction")
         && ValueType.memoryValue(value("maxmemory")) > 0) {
       onRemark.accept(
@@ -73,7 +68,11 @@ public final class RedisCommandLine {
       boolean needsValue =
           flag.matches("--[\\w-]+") && !flag.matches("(?i)--save|" + SKIP_UNSUPPORTED);
       if (needsValue && words.isEmpty() && at + 1 < arguments.size()) {
-        words.add(arguments.get(++at));
+        String value = arguments.get(++at);
+        if (value.startsWith("--") && RedisValues.hasFlag(value)) {
+          throw new ConfigException(flag + ": wrong number of arguments: its value is missing");
+        }
+        words.add(value);
       }
       Directive<?> directive = needsValue ? Directives.named(flag.substring(2)) : null;
       if (directive != null && directive.type().takesSeveralWords() && words.size() == 1) {

@@ -48,6 +48,10 @@ public final class RedisConfig {
     ServerConfig config = ServerConfig.defaults().with(Directives.CLUSTER_PEERS, peers);
     for (Given line : lines) {
       String name = line.name();
+      String mistake = RedisDirectives.knows(name) ? RedisValues.mistakeIn(line) : null;
+      if (mistake != null) {
+        throw new ConfigException(mistake);
+      }
       if (PORTABLE.contains(name)) {
         Directive<?> directive = Objects.requireNonNull(Directives.named(name));
         List<String> words = line.words();

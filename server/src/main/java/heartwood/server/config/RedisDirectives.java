@@ -1,7 +1,6 @@
 package heartwood.server.config;
 
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -11,34 +10,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Redis directives that this server does not have. Most of them are ignored, because they concern
  * Redis' internals, or require less than this server always does. A directive is refused if an
- * operator would rely on its effect, especially if it protects data. Covers Redis 7. Stateless.
+ * operator would rely on its effect, especially if it protects data. {@link RedisValues} lists them
+ * all. Stateless.
  */
 final class RedisDirectives {
-  /** Directives that a file may have with any value, apart from the {@link InertSettings}. */
-  private static final Set<String> IGNORED =
-      names(
-          """
-          acl-pubsub-default aof-disable-auto-gc appendfsync appendonly
-          bind-source-addr cluster-allow-pubsubshard-when-down cluster-allow-reads-when-down
-          cluster-announce-hostname cluster-announce-human-nodename
-          cluster-preferred-endpoint-type daemonize dbfilename enable-debug-command
-          enable-module-command enable-protected-configs io-threads-do-reads
-          latency-tracking locale-collate masterauth masteruser
-          max-new-tls-connections-per-cycle maxmemory-clients oom-score-adj oom-score-adj-values
-          repl-diskless-sync-period replica-announce-ip replica-announce-port replica-announced
-          replica-read-only save shutdown-on-sigint shutdown-on-sigterm shutdown-timeout
-          slave-announce-ip slave-announce-port slave-read-only socket-mark-id
-          syslog-enabled syslog-facility syslog-ident tls-ciphers
-          tls-ciphersuites tls-dh-params-file tls-prefer-server-ciphers
-          tls-session-cache-size tls-session-cache-timeout tls-session-caching
-          availability-zone commandlog-execution-slower-than commandlog-large-reply-max-len
-          commandlog-large-request-max-len commandlog-reply-larger-than
-          commandlog-request-larger-than commandlog-slow-execution-max-len
-          extended-redis-compatibility hash-seed hide-user-data-from-log log-timestamp-format mptcp
-          primaryauth primaryuser repl-mptcp slowlog-entry-max-argc slowlog-entry-max-string-len
-          stream-idmp-duration stream-idmp-maxsize
-          """);
-
   /**
    * Remarks for the operator about some of the ignored directives. There is no remark if the value
    * is {@code no}.
@@ -89,7 +64,7 @@ final class RedisDirectives {
 
   /** Whether a directive exists in Redis but not in this server. */
   static boolean knows(String name) {
-    return InertSettings.has(name) || IGNORED.contains(name) || REFUSED.containsKey(name);
+    return RedisValues.has(name);
   }
 
   /**
@@ -180,9 +155,5 @@ final class RedisDirectives {
 
   private static @Nullable String remark(String name, List<String> words) {
     return words.equals(List.of("no")) ? null : REMARKS.get(name);
-  }
-
-  private static Set<String> names(String text) {
-    return new HashSet<>(List.of(text.trim().split("\\s+")));
   }
 }
