@@ -87,7 +87,7 @@ public final class ArchiveCommand implements Callable<Integer> {
       paramLabel = "DURATION",
       converter = DurationText.class,
       description =
-          "How often to list the archive, to find files that have disappeared. Default: 5m.")
+          "How often to list the archive, to find files that have disappeared or changed their size. Default: 5m.")
   private Duration checkInterval = Duration.ofMinutes(5);
 
   @Mixin private SourceOptions source = new SourceOptions();
@@ -112,10 +112,10 @@ public final class ArchiveCommand implements Callable<Integer> {
       archiver.saveLog(); // A failure of the first round is probably a wrong option.
       if (!isOnce) {
         follow(archiver, nodes);
-      } else if (archiver.isBaseDue() && !archiver.saveBase()) {
-        return ExitCode.FAILED;
+        return ExitCode.OK;
       }
-      return ExitCode.OK;
+      archiver.checkFiles();
+      return archiver.isBaseDue() && !archiver.saveBase() ? ExitCode.FAILED : ExitCode.OK;
     } catch (Refusal e) {
       throw Nodes.failure(e, "");
     }
@@ -124,7 +124,7 @@ public final class ArchiveCommand implements Callable<Integer> {
   /** Runs rounds until the process or the thread is interrupted, or logins keep failing. */
   private void follow(Archiver archiver, Nodes nodes) throws InterruptedException {
     FutureTask<Boolean> task = null;
-    long checkedNanos = System.nanoTime();
+    long checkedNanos = System.nanoTime() - checkInterval.toNanos(); // The first check is due.
     boolean isFailing = false;
     for (long began = System.nanoTime(); ; ) {
       if (task != null && task.isDone()) {

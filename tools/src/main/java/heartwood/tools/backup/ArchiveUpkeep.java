@@ -14,18 +14,24 @@ import java.util.concurrent.Executors;
 import java.util.function.Consumer;
 
 /**
- * Finds the files that have disappeared from a folder of an archive, and deletes those that are too
- * old. It lists the folder each time, because people and lifecycle rules delete files too.
+ * Finds the files that have disappeared from a folder of an archive or are damaged, and deletes
+ * those that are too old. It lists the folder each time, because people and lifecycle rules delete
+ * files too.
  *
  * @param retention how far back every moment must stay restorable
  * @param events receives a line for each event
  */
-record ArchiveUpkeep(Storage storage, Duration retention, Consumer<String> events) {
-  /** A day has 17,280 segments, and each deletion costs a round trip. */
-  private static final int PARALLEL_DELETES = 16;
+record ArchiveUpkeep(
+    Storage storage, DamagedFiles damaged, Duration retention, Consumer<String> events) {
+  /** A day has 17,280 segments, and each check or deletion costs a round trip. */
+  private static final int BATCH_FILES = 16;
+
+  private interface FileAction {
+    void on(ArchiveFile file) throws IOException;
+  }
 
   /**
-   * Warns of the files that a kept moment needs and that are gone.
+   * Warns of damaged files, and of the files that a kept moment needs and that are gone.
    *
    * @param known what the archiver has saved or seen there
    * @return whether all known files exist
@@ -35,6 +41,8 @@ record ArchiveUpkeep(Storage storage, Duration retention, Consumer<String> event
     Catalog listed = list(folder);
     HashSet<String> names = new HashSet<>();
     listed.files().forEach(file -> names.add(file.name()));
+    damaged.keepOnly(names);
+    check(listed.newestFirst());
     List<ArchiveFile> missing = new ArrayList<>(expected);
     missing.removeIf(file -> names.contains(file.name()));
     if (missing.isEmpty()) {
@@ -42,7 +50,8 @@ record ArchiveUpkeep(Storage storage, Duration retention, Consumer<String> event
     }
     // Another archiver may have deleted old files, for a base of its own.
     missing.forEach(listed::add);
-    missing.removeAll(new HashSet<>(listed.neededOnlyBefore(nowMillis - retention.toMillis())));
+    missing.removeAll(
+        new HashSet<>(listed.neededOnlyBefore(nowMillis - retention.toMillis(), base -> true)));
     if (!missing.isEmpty()) {
       events.accept(
           "warning: "
@@ -51,6 +60,16 @@ record ArchiveUpkeep(Storage storage, Duration retention, Consumer<String> event
               + " disappeared");
     }
     return false;
+  }
+
+  /** Checks the files that are new to this process, or whose size has changed. */
+  private void check(List<ArchiveFile> listed) {
+    List<String> failures = Collections.synchronizedList(new ArrayList<>());
+    inBatches(
+        listed.stream().filter(file -> !damaged.isChecked(file)).toList(),
+        damaged::check,
+        failures);
+    warnOf("cannot check all files, will retry", failures);
   }
 
   /**
@@ -63,55 +82,62 @@ record ArchiveUpkeep(Storage storage, Duration retention, Consumer<String> event
   boolean prune(String folder, Catalog known, long nowMillis) {
     int deleted = 0;
     List<String> failures = Collections.synchronizedList(new ArrayList<>());
-    ExecutorService threads =
-        Executors.newFixedThreadPool(PARALLEL_DELETES, Daemons.named("prune"));
     try {
-      List<ArchiveFile> unneeded = list(folder).neededOnlyBefore(nowMillis - retention.toMillis());
+      Catalog listed = list(folder);
+      check(listed.newestFirst().stream().filter(ArchiveFile::isBase).toList());
+      List<ArchiveFile> unneeded =
+          listed.neededOnlyBefore(nowMillis - retention.toMillis(), damaged::isIntact);
+      FileAction delete =
+          file -> {
+            storage.delete(file.name());
+            known.remove(file);
+          };
       // A batch has no order, so the bases get batches of their own.
       deleted +=
-          delete(unneeded.stream().filter(ArchiveFile::isBase).toList(), known, failures, threads);
+          inBatches(unneeded.stream().filter(ArchiveFile::isBase).toList(), delete, failures);
       deleted +=
-          delete(
-              unneeded.stream().filter(file -> !file.isBase()).toList(), known, failures, threads);
+          inBatches(unneeded.stream().filter(file -> !file.isBase()).toList(), delete, failures);
     } catch (IOException e) {
       failures.add(FileFault.describe(e));
-    } finally {
-      threads.shutdown();
     }
     if (deleted > 0) {
       events.accept("deleted " + deleted + " old files");
     }
-    if (!failures.isEmpty()) {
-      events.accept(
-          "warning: cannot delete old files, will retry after the next base backup: "
-              + failures.get(0)
-              + (failures.size() == 1 ? "" : ", and " + (failures.size() - 1) + " more"));
-    }
+    warnOf("cannot delete old files, will retry after the next base backup", failures);
     return failures.isEmpty();
   }
 
-  /** Returns how many files it has deleted. Stops when a whole batch fails. */
-  private int delete(
-      List<ArchiveFile> files, Catalog known, List<String> failures, ExecutorService threads) {
-    int deleted = 0;
-    for (int from = 0, count = 1; from < files.size() && count > 0; from += PARALLEL_DELETES) {
-      List<CompletableFuture<Boolean>> batch =
-          files.subList(from, Math.min(files.size(), from + PARALLEL_DELETES)).stream()
-              .map(
-                  file ->
-                      CompletableFuture.supplyAsync(
-                          () -> tryDelete(file, known, failures), threads))
-              .toList();
-      count = (int) batch.stream().filter(CompletableFuture::join).count();
-      deleted += count;
+  private void warnOf(String what, List<String> failures) {
+    if (!failures.isEmpty()) {
+      String more = failures.size() == 1 ? "" : ", and " + (failures.size() - 1) + " more";
+      events.accept("warning: " + what + ": " + failures.get(0) + more);
     }
-    return deleted;
   }
 
-  private boolean tryDelete(ArchiveFile file, Catalog known, List<String> failures) {
+  /** Returns for how many files the action has succeeded. Stops when a whole batch fails. */
+  private static int inBatches(List<ArchiveFile> files, FileAction action, List<String> failures) {
+    int done = 0;
+    ExecutorService threads = Executors.newFixedThreadPool(BATCH_FILES, Daemons.named("upkeep"));
     try {
-      storage.delete(file.name());
-      known.remove(file);
+      for (int from = 0, count = 1; from < files.size() && count > 0; from += BATCH_FILES) {
+        List<CompletableFuture<Boolean>> batch =
+            files.subList(from, Math.min(files.size(), from + BATCH_FILES)).stream()
+                .map(
+                    file ->
+                        CompletableFuture.supplyAsync(() -> tryOn(file, action, failures), threads))
+                .toList();
+        count = (int) batch.stream().filter(CompletableFuture::join).count();
+        done += count;
+      }
+    } finally {
+      threads.shutdown();
+    }
+    return done;
+  }
+
+  private static boolean tryOn(ArchiveFile file, FileAction action, List<String> failures) {
+    try {
+      action.on(file);
       return true;
     } catch (IOException e) {
       failures.add(FileFault.describe(e));

@@ -54,6 +54,7 @@ final class Archiver implements AutoCloseable {
   private final Storage storage;
   private final Settings settings;
   private final Consumer<String> events;
+  private final DamagedFiles damaged;
   private final ArchiveUpkeep upkeep;
   private @Nullable NodeSource node;
 
@@ -80,7 +81,8 @@ final class Archiver implements AutoCloseable {
     this.storage = storage;
     this.settings = settings;
     this.events = events;
-    upkeep = new ArchiveUpkeep(storage, settings.retention(), events);
+    damaged = new DamagedFiles(storage, events);
+    upkeep = new ArchiveUpkeep(storage, damaged, settings.retention(), events);
   }
 
   /** Saves the entries since the last round. If the node has failed, tries another at once. */
@@ -288,18 +290,22 @@ final class Archiver implements AutoCloseable {
     return segment;
   }
 
-  /** Whether the newest base is old, or the log may not continue it. Call it after a round. */
+  /**
+   * Whether the newest base is old or damaged, or the log may not continue it. Call it after a
+   * round.
+   */
   synchronized boolean isBaseDue() {
     Catalog.Chain chain = Objects.requireNonNull(folder).catalog().lastChain();
     return chain == null
+        || damaged.spoils(chain.base())
         || chain.base().index() < unprovedIndex
         || (end != null && chain.end().index() < end.index())
         || nowMillis - chain.base().completeMillis() >= settings.baseInterval().toMillis();
   }
 
   /**
-   * Looks whether the files of the folder still exist. If not, the next round begins from those
-   * that do. Call it after a round, on any thread, but not beside {@link #saveBase}.
+   * Looks whether the files of the folder still exist, with their sizes. The next round begins from
+   * those that exist. Call it after a round, on any thread, but not beside {@link #saveBase}.
    */
   void checkFiles() throws IOException {
     Folder checked;
@@ -349,6 +355,7 @@ final class Archiver implements AutoCloseable {
     try (Output output = storage.create(ArchiveFile.of(target.name(), manifest, 0).name(), false)) {
       long bytes = source.save(manifest, output, throttle, onEntries);
       ArchiveFile file = ArchiveFile.of(target.name(), manifest, bytes);
+      damaged.onSaved(file);
       target.catalog().add(file);
       return file;
     }

@@ -48,6 +48,16 @@ final class BackupFormat {
     return (int) crc.getValue();
   }
 
+  /** Whether a block's header is that of END. Only a read of the whole file can check its link. */
+  static boolean looksLikeEnd(byte[] header) {
+    ByteBuffer fields = ByteBuffer.wrap(header);
+    // The pages of a state have many zeros, so a link of 0 is doubtful.
+    return header.length == BLOCK_HEADER_BYTES
+        && fields.get() == END
+        && fields.getLong() == 0
+        && fields.getInt() != 0;
+  }
+
   static int link(int previousLink, byte kind, int length, int checksum) {
     ByteBuffer bytes = ByteBuffer.allocate(BLOCK_HEADER_BYTES);
     return checksum(bytes.putInt(previousLink).put(kind).putInt(length).putInt(checksum).array());

@@ -233,11 +233,13 @@ final class Catalog {
   /**
    * The files that no moment from a time on needs, in the order in which to delete them. The bases
    * come first, so that an interruption leaves no base with a hole in its log.
+   *
+   * @param isUsable whether a base can replace the files before it
    */
-  synchronized List<ArchiveFile> neededOnlyBefore(long millis) {
+  synchronized List<ArchiveFile> neededOnlyBefore(long millis, Predicate<ArchiveFile> isUsable) {
     ArchiveFile kept = null;
     for (ArchiveFile base : bases) {
-      kept = base.completeMillis() <= millis ? base : kept;
+      kept = base.completeMillis() <= millis && isUsable.test(base) ? base : kept;
     }
     List<ArchiveFile> unneeded = new ArrayList<>();
     if (kept != null) {

@@ -5,6 +5,7 @@ import heartwood.tools.console.Output;
 import heartwood.tools.console.OutputFile;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.channels.Channels;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -47,6 +48,11 @@ record FolderStorage(Path root) implements Storage {
   @Override
   public InputStream open(String name) throws IOException {
     return Files.newInputStream(root.resolve(name));
+  }
+
+  @Override
+  public InputStream open(String name, long offset) throws IOException {
+    return Channels.newInputStream(Files.newByteChannel(root.resolve(name)).position(offset));
   }
 
   @Override

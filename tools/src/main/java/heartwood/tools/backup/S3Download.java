@@ -19,6 +19,7 @@ final class S3Download extends InputStream {
 
   private final S3Storage storage;
   private final String name;
+  private final long firstOffset;
   private @Nullable ResponseInputStream<GetObjectResponse> body;
   private long offset;
 
@@ -27,9 +28,11 @@ final class S3Download extends InputStream {
 
   private @Nullable String tag;
 
-  S3Download(S3Storage storage, String name) {
+  S3Download(S3Storage storage, String name, long firstOffset) {
     this.storage = storage;
     this.name = name;
+    this.firstOffset = firstOffset;
+    offset = firstOffset;
   }
 
   @Override
@@ -51,12 +54,14 @@ final class S3Download extends InputStream {
       ResponseInputStream<GetObjectResponse> in = body == null ? request() : body;
       int count = in.read(bytes, from, length);
       GetObjectResponse response = in.response();
-      if (offset == 0) {
-        sizeBytes = Objects.requireNonNullElse(response.contentLength(), UNKNOWN);
+      if (offset == firstOffset) {
+        Long bodyBytes = response.contentLength();
+        long omitted = response.contentRange() == null ? 0 : offset;
+        sizeBytes = bodyBytes == null ? UNKNOWN : omitted + bodyBytes;
         tag = response.eTag();
       }
       if (count < 0) {
-        if (offset != sizeBytes && (sizeBytes != UNKNOWN || offset == 0)) {
+        if (offset != sizeBytes && (sizeBytes != UNKNOWN || offset == firstOffset)) {
           throw new EOFException("the download broke off at offset " + offset);
         }
         return count;

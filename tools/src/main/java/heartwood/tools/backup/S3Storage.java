@@ -129,7 +129,12 @@ final class S3Storage implements Storage {
 
   @Override
   public InputStream open(String name) {
-    return new S3Download(this, name);
+    return open(name, 0);
+  }
+
+  @Override
+  public InputStream open(String name, long offset) {
+    return new S3Download(this, name, offset);
   }
 
   @Override

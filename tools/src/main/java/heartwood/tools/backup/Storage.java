@@ -18,6 +18,9 @@ interface Storage extends AutoCloseable {
 
   InputStream open(String name) throws IOException;
 
+  /** Opens a file at an offset before its end. */
+  InputStream open(String name, long offset) throws IOException;
+
   /**
    * @param mayReplace whether an existing file may be replaced; if not, it is a failure
    */

@@ -9,13 +9,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 
-/** Files disappear from an archive while its archiver runs. */
+/** Files of an archive disappear, or change their size. */
 @Tag("slow")
 @Isolated("replaces System.out, which makes picocli drop the writers of other tests")
 class ArchiveUpkeepTest {
@@ -53,6 +55,73 @@ class ArchiveUpkeepTest {
               .contains("2 keys, digests match");
         }
       }
+    }
+  }
+
+  @Test
+  void fileOfAnotherSizeIsReportedAndANewBaseFollows() throws Exception {
+    Path archive = directory.resolve("archive");
+    try (TestNode node = new TestNode(directory.resolve("node"))) {
+      for (int i = 0; i < 12; i++) {
+        boolean isRunning = i % 2 == 0;
+        node.run("INCR count");
+        try (Archiver archiver = archiver(node, new FolderStorage(archive))) {
+          archiver.saveLog();
+          archiver.saveBase();
+          node.run("INCR count");
+          archiver.saveLog();
+          archiver.checkFiles();
+          assertThat(archiver.isBaseDue()).as("older damage needs no further base").isFalse();
+          Path file = Collections.max(files(archive, i % 4 < 2 ? "base-" : "log-"));
+          byte[] bytes = Files.readAllBytes(file);
+          int[] sizes = {0, bytes.length - 1, bytes.length + 1};
+          Files.write(file, Arrays.copyOf(bytes, sizes[i / 4]));
+
+          if (isRunning) {
+            archiver.checkFiles();
+            assertThat(archiver.isBaseDue()).isTrue();
+            assertThat(events).last().asString().startsWith("warning: " + file);
+          } else {
+            assertThat(succeeding("archive", "--once", "--to", archive, "-p", node.port()))
+                .contains("warning: " + file, " saved ");
+          }
+        }
+      }
+    }
+
+    assertThat(succeeding("restore", archive, "--dir", directory.resolve("restored")))
+        .contains("1 key");
+  }
+
+  @Test
+  void pruningDoesNotCountOnABaseOfAnotherSize() throws IOException {
+    try (FakeS3 s3 = new FakeS3();
+        Storage storage = storage(s3)) {
+      Catalog known = fill(s3);
+      s3.objects.put(base(4).name(), new byte[1]);
+
+      upkeep(storage).prune("", known, 9000);
+
+      assertThat(s3.objects).containsKeys(base(2).name(), segment(3).name(), segment(4).name());
+    }
+  }
+
+  @Test
+  void largeObjectIsCheckedOnceByItsEndAndAnEmptyOneIsDamaged() throws IOException {
+    try (FakeS3 s3 = new FakeS3();
+        Storage storage = storage(s3)) {
+      byte[] large = new byte[100_013];
+      large[100_000] = BackupFormat.END;
+      large[100_012] = 1;
+      s3.objects.put(base(20).name(), large);
+      ArchiveUpkeep upkeep = upkeep(storage);
+
+      upkeep.isComplete("", new Catalog(), 0);
+      s3.objects.put(segment(21).name(), new byte[0]);
+      upkeep.isComplete("", new Catalog(), 0);
+
+      assertThat(s3.ranges).containsExactly("bytes=100000-");
+      assertThat(events).singleElement().asString().contains(segment(21).name(), "truncated");
     }
   }
 
@@ -160,7 +229,9 @@ class ArchiveUpkeepTest {
   }
 
   private ArchiveUpkeep upkeep(Storage storage) {
-    return new ArchiveUpkeep(storage, Duration.ofSeconds(4), events::add);
+    DamagedFiles damaged = new DamagedFiles(storage, events::add);
+    catalog().files().forEach(damaged::onSaved);
+    return new ArchiveUpkeep(storage, damaged, Duration.ofSeconds(4), events::add);
   }
 
   private static Storage storage(FakeS3 s3) {
@@ -169,14 +240,18 @@ class ArchiveUpkeepTest {
     return s3.storage("bucket", "", retries, new S3PartSizes());
   }
 
-  /** Entry N has the time of N seconds, and a segment of its own. */
   private static Catalog fill(FakeS3 s3) {
+    catalog().files().forEach(file -> s3.objects.put(file.name(), new byte[0]));
+    return catalog();
+  }
+
+  /** Entry N has the time of N seconds, and a segment of its own. */
+  private static Catalog catalog() {
     Catalog catalog = new Catalog();
     List.of(base(2), base(4), base(8)).forEach(catalog::add);
     for (int index = 1; index <= 9; index++) {
       catalog.add(segment(index));
     }
-    catalog.files().forEach(file -> s3.objects.put(file.name(), new byte[0]));
     return catalog;
   }
 

@@ -54,8 +54,8 @@ class CatalogTest {
   void pruningKeepsTheBaseThatTheOldestKeptMomentNeeds() {
     Catalog catalog = catalog(base(2), log(1, 3), base(4), log(3, 5), log(5, 7), base(8));
 
-    assertThat(catalog.neededOnlyBefore(1000)).isEmpty();
-    assertThat(catalog.neededOnlyBefore(7000)).containsExactly(base(2), log(1, 3));
+    assertThat(catalog.neededOnlyBefore(1000, base -> true)).isEmpty();
+    assertThat(catalog.neededOnlyBefore(7000, base -> true)).containsExactly(base(2), log(1, 3));
   }
 
   @Test
