@@ -3,14 +3,18 @@
 //   node bullmq.js work PORT COUNT     adds jobs, and a worker completes them
 //   node bullmq.js drain PORT COUNT    adds jobs, and drain() removes them
 //   node bullmq.js flow PORT COUNT     20 producers add jobs while a worker runs 50 at once
+//   node bullmq.js children PORT COUNT adds parents with a child, while another client sends distinct
+//                                      scripts: at least COUNT, and half of them after the input has ended
 //
 // Prints the queue's own counts. The exit code is 1 after any error or wrong count.
 'use strict';
 const assert = require('node:assert');
 const crypto = require('node:crypto');
-const { Queue, Worker } = require('bullmq');
+const { FlowProducer, Queue, Worker } = require('bullmq');
+const Redis = require('ioredis');
 
 const JOBS_PER_BULK = 1000;
+const SCRIPTS_PER_FLOW = 25;
 
 async function add(queue, count) {
   await queue.add('job', { number: 0 });
@@ -67,13 +71,39 @@ async function flow(queue, count, connection) {
   await worker.close();
 }
 
+async function children(queue, count, connection) {
+  const other = new Redis(connection);
+  const producer = new FlowProducer({ connection });
+  let scripts = 0;
+  let wanted = Infinity;
+  process.stdin.resume().on('end', () => { wanted = Math.max(count, scripts + count / 2); });
+  const sendScript = () => other.eval(`return redis.call('SET', 'scripts', ${++scripts})`, 0);
+  const run = async (job) => (job.name === 'child' ? job.data.number : Object.values(await job.getChildrenValues()));
+  const worker = new Worker(queue.name, run, { connection });
+  for (let number = 1; scripts < wanted; number++) {
+    const job = { queueName: queue.name, data: { number } };
+    const completed = new Promise((resolve, reject) => {
+      worker.removeAllListeners().on('error', reject).on('failed', (failed, error) => reject(error));
+      worker.on('completed', (done, result) => done.name === 'parent' && resolve(result));
+    });
+    const [added] = await Promise.all([
+      producer.add({ ...job, name: 'parent', children: [{ ...job, name: 'child' }] }),
+      ...Array.from({ length: SCRIPTS_PER_FLOW }, sendScript),
+    ]);
+    assert(await queue.getJob(added.children[0].job.id), `flow ${number} has no child`);
+    assert.deepEqual(await completed, [number]);
+    await other.set('flows', number);
+  }
+  await Promise.all([worker.close(), producer.close(), other.quit()]);
+}
+
 async function main(mode, port, count) {
-  const action = { work, drain, flow }[mode];
-  assert(action && port > 0 && count > 0, 'usage: node bullmq.js work|drain|flow PORT COUNT');
+  const action = { work, drain, flow, children }[mode];
+  assert(action && port > 0 && count > 0, 'usage: node bullmq.js work|drain|flow|children PORT COUNT');
   // No reconnecting: a server that dies must end the run.
   const connection = { host: '127.0.0.1', port, retryStrategy: () => null };
   const queue = new Queue(`${mode}-${process.pid}`, { connection });
-  if (action !== flow) {
+  if (action === work || action === drain) {
     await add(queue, count);
   }
   await action(queue, count, connection);

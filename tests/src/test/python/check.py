@@ -59,7 +59,7 @@ CHECKS = {
         "cleanup": ("cleanup", "destroying a group with a million pending entries, and large trims, must not delay other clients"),
     },
     "clients": {
-        "frameworks": ("frameworks", "Celery, RQ and Sidekiq while leaders are killed"),
+        "frameworks": ("frameworks", "Celery, RQ, Sidekiq and BullMQ while leaders are killed"),
         "applications": ("applications", "SeaweedFS, Nchan and Redisson's expiry listener beside Redis, while leaders are killed"),
         "init-sentinel": ("applications", "a Sentinel client of init's cluster, with TLS, while each node dies in turn"),
         "connect": ("connect", "the programs of docs/connect.md, while one leader is killed and another one hangs"),

@@ -1,6 +1,7 @@
 """Kills the leader of three nodes while Celery, RQ and Sidekiq run jobs through a follower.
 
 No worker may exit, no producer may get an error, and each job must run exactly once.
+BullMQ must complete its flows beside a client with 5,000 distinct scripts, and drain 400,000 jobs.
 """
 import collections
 import importlib.util
@@ -9,6 +10,7 @@ import sys
 from collections.abc import Iterable
 from pathlib import Path
 
+from bullmq_cases import CASES
 from rig import HOST, Process, Rig, Skipped, require
 from rig.cluster import three_members
 from rig.servers import Member
@@ -46,9 +48,15 @@ def await_progress(rig: Rig, *names: str) -> None:
 
 def frameworks(rig: Rig) -> None:
     rig.option("--kills", 10, "of the leader")
-    rig.option("--only", list(WORKERS), "the frameworks to run", nargs="*", choices=WORKERS)
+    rig.option("--only", [*WORKERS, *CASES], "the frameworks to run", nargs="*", choices=[*WORKERS, *CASES])
     rig.option("--cache-python", None, "a Python with redis-py 5.1 or newer: it also runs own_writes.py at every node")
     options = rig.parse("more flags for the nodes")
+    cases = [CASES[name] for name in options.only if name in CASES]
+    for case in cases:
+        case(rig, options)
+    options.only = [name for name in options.only if name in WORKERS]
+    if cases and not options.only:
+        return
     if "sidekiq" in options.only:
         require("ruby", "sidekiq")
     if {"celery", "rq"} & set(options.only) and not all(map(importlib.util.find_spec, ["celery", "rq"])):

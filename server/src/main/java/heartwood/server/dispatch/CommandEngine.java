@@ -232,6 +232,11 @@ public final class CommandEngine {
     threads.raftLoop().execute(() -> routes.reads().catchUp(action, giveUp));
   }
 
+  /** See {@link ReplicatedKeyspace#cacheWantedScripts}. Any thread. */
+  public void cacheWantedScripts() {
+    threads.apply().execute(state::cacheWantedScripts);
+  }
+
   // ---- Periodic work ----
 
   /** See {@link ClusterUpgrade#expectVersion}. Raft loop. */

@@ -177,6 +177,7 @@ final class HistoryReadPath {
     }
     enter(client, lane, asked.request());
     if (lane == Lane.LOG) {
+      ScriptPath.onEntered(client, asked.spec(), asked.request());
       client.inFlight().markData();
     }
     accumulator.batch(lane, client).addPastRead(client, asked, moment);

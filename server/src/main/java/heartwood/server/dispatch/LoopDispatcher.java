@@ -35,6 +35,8 @@ import heartwood.server.dispatch.client.RecentReplies;
 import heartwood.server.dispatch.client.ReplyBackpressure;
 import heartwood.server.dispatch.client.UnexecutedCommand;
 import heartwood.server.dispatch.consensus.RaftLoopRequest;
+import heartwood.server.keyspace.RecentScripts;
+import heartwood.server.keyspace.ScriptText;
 import heartwood.server.leadership.LeaderWait;
 import heartwood.server.leadership.Leadership;
 import heartwood.server.leadership.LeadershipView;
@@ -44,6 +46,7 @@ import heartwood.server.replication.apply.AppliedView;
 import heartwood.server.replication.apply.CommitListeners;
 import heartwood.server.report.CommandObserver;
 import heartwood.server.search.command.CursorCommand;
+import java.util.Collection;
 import java.util.List;
 
 /**
@@ -73,6 +76,8 @@ public final class LoopDispatcher implements Dispatcher {
   private final LocalReplies localReplies;
   private final HistoryReadPath historyReads;
   private final TrackingPath tracking;
+  private final ScriptPath scripts;
+  private final RecentScripts recentScripts;
   private final TransactionPath transactions;
   private final BlockingPath blocking;
   private final FeedPath feeds;
@@ -126,6 +131,8 @@ public final class LoopDispatcher implements Dispatcher {
             forwarding,
             pendingBytes);
     tracking = new TrackingPath(table, engine.trackingTable(), leadership);
+    recentScripts = engine.state().recentScripts();
+    scripts = new ScriptPath(table, recentScripts, applied);
     blocking =
         new BlockingPath(
             routes,
@@ -229,6 +236,11 @@ public final class LoopDispatcher implements Dispatcher {
   /** Any thread. */
   public Logins logins() {
     return logins;
+  }
+
+  /** Any thread. */
+  public RecentScripts recentScripts() {
+    return recentScripts;
   }
 
   /** The memory that every member can afford for one command. Any thread. */
@@ -437,15 +449,22 @@ public final class LoopDispatcher implements Dispatcher {
     if (sliced.takes(spec, request)) {
       return sliced.take(client, spec, request);
     }
-    if (couldOvertakeMessage(client, spec) || !enterPaced(client, Lane.LOG, spec, request)) {
+    Collection<ScriptText> texts = scripts.textsFor(client, spec, request);
+    if (texts == null
+        || couldOvertakeMessage(client, spec)
+        || !enterPaced(client, Lane.LOG, spec, request)) {
       return Outcome.AWAITS_REPLIES;
     }
     client.inFlight().markWrite();
+    boolean isSigned = tracking.mustSign(client, spec);
+    CommandSpec logged = isSigned ? tracking.carrierOf(spec) : spec;
+    Request write = isSigned ? tracking.sign(client, spec, request) : request;
     CommandBatch batch = accumulator.batch(Lane.LOG, client);
-    if (tracking.mustSign(client, spec)) {
-      batch.addWrite(client, tracking.carrierOf(spec), tracking.sign(client, spec, request));
+    if (texts.isEmpty()) {
+      batch.addWrite(client, logged, write);
     } else {
-      batch.addWrite(client, spec, request);
+      texts.forEach(script -> client.inFlight().charge(script.text().length));
+      batch.addWrite(client, scripts.carrier(), ScriptPath.wrap(client, logged, write, texts));
     }
     return Outcome.TAKEN;
   }
@@ -561,6 +580,9 @@ public final class LoopDispatcher implements Dispatcher {
     if (hasData) {
       client.inFlight().markData();
     }
+    if (lane == Lane.LOG) {
+      ScriptPath.onEntered(client, spec, request);
+    }
     return true;
   }
 
@@ -582,7 +604,7 @@ public final class LoopDispatcher implements Dispatcher {
   public Outcome dispatchAgain(
       DispatchedClient client, UnexecutedCommand command, boolean isTooLate) {
     AppliedView.Point reached = routes.applied().present();
-    Outcome outcome = routeAgain(client, command, isTooLate);
+    Outcome outcome = routeAgain(client, scripts.unwrap(command), isTooLate);
     client.ensure(
         outcome != Outcome.AWAITS_REPLIES || client.awaitsReplies(),
         "a reply will wake the returned command");

@@ -221,6 +221,7 @@ final class StatisticsSections {
     lines.put("expired_subkeys", traffic.expiredFields());
     lines.put("evicted_keys", 0);
     lines.put("evicted_clients", statistics.limitCounts().evictedClients());
+    lines.put("evicted_scripts", traffic.evictedScripts());
     lines.put("keyspace_hits", traffic.keyspaceHits());
     lines.put("keyspace_misses", traffic.keyspaceMisses());
     LongReadCounts longReads = statistics.longReads();

@@ -3,6 +3,7 @@ package heartwood.server.replication;
 import heartwood.server.command.CommandExecutor;
 import heartwood.server.command.acl.Users;
 import heartwood.server.keyspace.Keyspace;
+import heartwood.server.keyspace.RecentScripts;
 import heartwood.server.keyspace.RevisionGaps;
 import heartwood.server.keyspace.Rights;
 import heartwood.server.keyspace.limit.MemoryBounds;
@@ -29,6 +30,7 @@ public final class CurrentState implements ReadableState {
 
   private volatile VersionedStore store;
   private final Users users;
+  private final RecentScripts recentScripts;
   private final LongAdder internalErrors;
   private Keyspace keyspace = new Keyspace(DataTypes.ALL, Indexer::new);
   private CommandExecutor executor;
@@ -36,7 +38,9 @@ public final class CurrentState implements ReadableState {
   private long revision;
   private long stampMillis;
 
-  public CurrentState(VersionedStore store, Users users, LongAdder internalErrors) {
+  public CurrentState(
+      VersionedStore store, Users users, RecentScripts recentScripts, LongAdder internalErrors) {
+    this.recentScripts = recentScripts;
     this.users = users;
     this.store = store;
     this.internalErrors = internalErrors;
@@ -47,6 +51,7 @@ public final class CurrentState implements ReadableState {
   public Applied load(VersionedStore newStore) {
     store = newStore;
     keyspace = new Keyspace(DataTypes.ALL, Indexer::new);
+    keyspace.scripts().attachTo(recentScripts);
     keyspace.budget().limitRows(MAX_SHORT_ROWS);
     keyspace.meter().afford(MemoryBounds.AFFORDABLE_BUDGET_BYTES);
     executor = new CommandExecutor(keyspace, internalErrors);

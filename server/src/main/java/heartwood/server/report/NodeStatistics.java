@@ -97,6 +97,7 @@ public interface NodeStatistics {
       long parallelReads,
       long expiredKeys,
       long expiredFields,
+      long evictedScripts,
       int blockedClients) {}
 
   /**

@@ -138,6 +138,7 @@ public final class NodeCounters implements NodeStatistics {
         keyspace.parallelReads.sum(),
         keyspace.expiredKeys.sum(),
         keyspace.expiredFields.sum(),
+        keyspace.evictedScripts.sum(),
         engine.waitingCount());
   }
 

@@ -2,7 +2,10 @@ package heartwood.server.dispatch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import heartwood.server.command.RedisText;
+import heartwood.server.command.script.Sha1;
 import heartwood.server.keyspace.script.ScriptBodies;
+import java.util.HexFormat;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -91,6 +94,49 @@ class ScriptsTest {
 
     assertThat(ask("EXEC")).startsWith("-ERR script used up its budget");
     assertThat(ask("GET k")).isEqualTo("$3 old");
+  }
+
+  @Test
+  void theRingOfVersion7BecomesTheLruOrder() {
+    DispatchRig old = new DispatchRig().lead().upgradeTo(7);
+    ScriptedClient user = old.client();
+    for (int i = 0; i < ScriptBodies.MAX_PASSING + 10; i++) {
+      user.send("EVAL return(" + i + ") 0");
+    }
+    user.send("EVALSHA " + sha1("return(11)") + " 0"); // This renews nothing yet.
+    old.settle();
+    old.upgrade();
+
+    user.send("EVALSHA " + sha1("return(10)") + " 0", "EVAL return(-1) 0");
+    user.sendWords("SCRIPT", "EXISTS", sha1("return(10)"), sha1("return(11)"), sha1("return(12)"));
+    old.settle();
+
+    assertThat(user.heard).last().isEqualTo("*3 :1 :0 :1");
+  }
+
+  @Test
+  void aFlushAlsoEndsAScriptThatAWriteAlreadyCarries() {
+    ask("EVAL_RO return(7) 0");
+
+    client.send("SCRIPT FLUSH", "EVALSHA " + sha1("return(7)") + " 0");
+    rig.settle();
+
+    assertThat(client.heard).last().asString().startsWith("-NOSCRIPT");
+  }
+
+  @Test
+  void aWriteThatCarriesItsScriptIsRedirectedByADeposedLeader() {
+    ask("EVAL_RO " + GET + " 1 k");
+
+    client.send("EVALSHA " + sha1(GET) + " 1 k");
+    rig.follow();
+    rig.settle();
+
+    assertThat(client.heard).singleElement().asString().startsWith("-MOVED");
+  }
+
+  private static String sha1(String script) {
+    return HexFormat.of().formatHex(Sha1.of(RedisText.ascii(script), 0, script.length()));
   }
 
   @Test

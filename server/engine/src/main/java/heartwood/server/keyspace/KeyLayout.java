@@ -59,9 +59,10 @@ import org.jspecify.annotations.Nullable;
  *              42 │ 33                                         → see HistoryFactor
  *   FLOOR      43 │ metadata key …, or 03 │ object id 8        → see Floor
  *   SCRIPT     44 │ 01 │ SHA-1 20                              → see ScriptBodies
- *              44 │ 02 │ place 4                               → SHA-1 20
+ *              44 │ 02 │ place 4                               → see ScriptPlaces
  *              44 │ 03                                         → next place 4
  *              44 │ 04 or 05 │ name … │ 00                     → see FunctionLibraries
+ *              44 │ 06                                         → count of SCRIPT FLUSH 8
  *   JOB        45 │ 01 │ id 8                                  → see Job
  *              45 │ 02 │ id 8 │ part 4
  *              45 │ 02 │ id 8 │ 7F or above │ …                → see ElementJournals
@@ -146,6 +147,7 @@ public final class KeyLayout {
   public static final byte SCRIPT_NEXT_PLACE = 3;
   public static final byte FUNCTION_LIBRARY = 4;
   public static final byte FUNCTION_NAME = 5;
+  static final byte SCRIPT_FLUSH_COUNT = 6;
 
   public static final byte JOB_HEAD = 1;
   static final byte JOB_PART = 2;

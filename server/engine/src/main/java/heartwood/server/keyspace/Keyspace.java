@@ -70,7 +70,7 @@ public final class Keyspace {
   private final KeyspaceChanges changes = new KeyspaceChanges();
   private final DestructiveWrites destructiveWrites = new DestructiveWrites();
   private final ImportMode importMode = new ImportMode(this);
-  private final ScriptCount scripts = new ScriptCount();
+  private final ScriptState scripts = new ScriptState(this);
   private KeyIndexes indexes = KeyIndexes.NONE;
 
   /** Null until an initialized store is loaded. */
@@ -180,6 +180,7 @@ public final class Keyspace {
     replace(other.state().copy(), this);
     copyVersionAndBudget(other);
     changes.followSnapshotOf(other.changes);
+    scripts.followSnapshotOf(other.scripts);
     loaded = snapshot;
     past = pastOfSnapshot;
   }
@@ -284,6 +285,7 @@ public final class Keyspace {
     meter.stop();
     writer.finish();
     WriteTxn txn = writes();
+    scripts.write(txn);
     maybeRecordAuthor(txn);
     txn.commit();
     txn.close();
@@ -442,7 +444,7 @@ public final class Keyspace {
     return destructiveWrites;
   }
 
-  public ScriptCount scripts() {
+  public ScriptState scripts() {
     return scripts;
   }
 

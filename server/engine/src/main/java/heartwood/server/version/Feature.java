@@ -286,7 +286,13 @@ public enum Feature {
   /** A script that raises a table without {@code err} fails with Redis' text. */
   UNKNOWN_SCRIPT_ERRORS(8),
   /** {@code notify-keyspace-events} takes the letters a, o and c. */
-  REDIS_8_EVENT_CLASSES(8);
+  REDIS_8_EVENT_CLASSES(8),
+
+  /** A use renews a script's place, and scripts of reads are cached and carried by writes. */
+  SCRIPT_LRU(8),
+
+  /** {@code cjson} can mark arrays with a metatable, so that an empty one stays an array. */
+  CJSON_ARRAYS(8);
 
   private final int since;
 

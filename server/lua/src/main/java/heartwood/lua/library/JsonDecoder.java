@@ -68,6 +68,9 @@ final class JsonDecoder {
 
   private LuaTable list() {
     LuaTable list = enter();
+    if (settings.marksArrays) {
+      JsonArrayMark.addTo(list, call.state());
+    }
     lexer.advance();
     if (lexer.token() == JsonLexer.Token.ARR_END) {
       depth--;

@@ -13,11 +13,13 @@ import org.jspecify.annotations.Nullable;
 final class JsonEncoder {
   private final Arguments call;
   private final JsonSettings settings;
+  private final boolean obeysArrayMark;
   private final ByteBuilder json;
 
-  JsonEncoder(Arguments call, JsonSettings settings) {
+  JsonEncoder(Arguments call, JsonSettings settings, boolean obeysArrayMark) {
     this.call = call;
     this.settings = settings;
+    this.obeysArrayMark = obeysArrayMark;
     this.json = new ByteBuilder(call.meter());
   }
 
@@ -52,8 +54,9 @@ final class JsonEncoder {
     if (depth > Math.min(settings.maxEncodeDepth, JsonSettings.MAX_DEPTH)) {
       throw call.error("Cannot serialise, excessive nesting (" + depth + ")");
     }
-    long length = listLength(table);
-    if (length > 0) {
+    boolean isMarked = obeysArrayMark && JsonArrayMark.isOn(table);
+    long length = isMarked ? table.length(call.meter()) : listLength(table);
+    if (isMarked || length > 0) {
       list(table, length, depth);
     } else {
       object(table, depth);

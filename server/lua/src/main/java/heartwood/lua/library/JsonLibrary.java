@@ -18,17 +18,26 @@ final class JsonLibrary {
    */
   private final Function<Arguments, JsonSettings> settings;
 
-  private JsonLibrary(Function<Arguments, JsonSettings> settings) {
+  /** Whether the library has {@link JsonArrayMark}. */
+  private final boolean hasArrayMark;
+
+  private JsonLibrary(Function<Arguments, JsonSettings> settings, boolean hasArrayMark) {
     this.settings = settings;
+    this.hasArrayMark = hasArrayMark;
   }
 
-  static LuaTable create() {
-    return new JsonLibrary(call -> call.state().attachment(JsonSettings.class, JsonSettings::new))
+  static LuaTable create(boolean hasArrayMark) {
+    return new JsonLibrary(
+            call -> call.state().attachment(JsonSettings.class, JsonSettings::new), hasArrayMark)
         .table();
   }
 
   private LuaTable table() {
-    return new Functions(new LuaTable())
+    Functions functions = new Functions(new LuaTable());
+    if (hasArrayMark) {
+      functions.add("decode_array_with_array_mt", this::decodeArrayWithArrayMt);
+    }
+    return functions
         .add("decode", this::decode)
         .add("decode_invalid_numbers", this::decodeInvalidNumbers)
         .add("decode_max_depth", this::decodeMaxDepth)
@@ -38,23 +47,23 @@ final class JsonLibrary {
         .add("encode_max_depth", this::encodeMaxDepth)
         .add("encode_number_precision", this::encodeNumberPrecision)
         .add("encode_sparse_array", this::encodeSparseArray)
-        .add("new", JsonLibrary::newLibrary)
+        .add("new", this::newLibrary)
         .set("null", LightUserdata.NULL)
         .set("_NAME", LuaString.of("cjson"))
         .set("_VERSION", LuaString.of("2.1.0"))
         .table();
   }
 
-  private static Object newLibrary(Arguments call) {
+  private Object newLibrary(Arguments call) {
     JsonSettings own = new JsonSettings();
     call.meter().allocate(2000);
     call.meter().compute(400);
-    return new JsonLibrary(any -> own).table();
+    return new JsonLibrary(any -> own, hasArrayMark).table();
   }
 
   private Object encode(Arguments call) {
     requireOne(call);
-    return new JsonEncoder(call, settings.apply(call)).encode(call.get(1));
+    return new JsonEncoder(call, settings.apply(call), hasArrayMark).encode(call.get(1));
   }
 
   private Object decode(Arguments call) {
@@ -138,6 +147,13 @@ final class JsonLibrary {
     JsonSettings set = settings.apply(call);
     set.keepsBuffer = truth(call, set.keepsBuffer);
     return set.keepsBuffer;
+  }
+
+  private Object decodeArrayWithArrayMt(Arguments call) {
+    requireAtMost(call, 1);
+    JsonSettings set = settings.apply(call);
+    set.marksArrays = truth(call, set.marksArrays);
+    return set.marksArrays;
   }
 
   private Object decodeInvalidNumbers(Arguments call) {

@@ -20,4 +20,5 @@ final class JsonSettings {
   boolean keepsBuffer = true;
   InvalidNumbers encodesInvalidNumbers = InvalidNumbers.OFF;
   boolean decodesInvalidNumbers = true;
+  boolean marksArrays;
 }

@@ -16,7 +16,7 @@ public final class Libraries {
     BaseLibrary.addTo(globals);
     new Functions(globals)
         .set("bit", BitLibrary.create())
-        .set("cjson", JsonLibrary.create())
+        .set("cjson", JsonLibrary.create(true))
         .set("cmsgpack", MessagePackLibrary.create())
         .set("coroutine", CoroutineLibrary.create())
         .set("math", MathLibrary.create())
@@ -24,6 +24,11 @@ public final class Libraries {
         .set("struct", StructLibrary.create())
         .set("table", TableLibrary.create())
         .set("os", os());
+  }
+
+  /** Replaces {@code cjson} by that of Redis 7. Logs of earlier releases need it. */
+  public static Functions withOldJson(Functions globals) {
+    return globals.set("cjson", JsonLibrary.create(false));
   }
 
   private static LuaTable os() {

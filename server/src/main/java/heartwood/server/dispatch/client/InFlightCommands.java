@@ -66,6 +66,9 @@ public final class InFlightCommands {
   /** Null unless the client has tracking on, and commands in flight. */
   private @Nullable KeysInFlight keys;
 
+  /** Null until the client uses a script. */
+  private @Nullable ScriptsInFlight scripts;
+
   /**
    * The bytes of the commands in flight, and of some answered ones. The backlog counts them too.
    */
@@ -134,9 +137,13 @@ public final class InFlightCommands {
     lane = newLane;
     count++;
     enteredCount++;
-    long more = commandBytes + (lane == Lane.FORWARD && count > FEW_COMMANDS ? FORWARDED_BYTES : 0);
-    bytes += more;
-    requireNonNull(dispatcher).pendingBytes().add(more);
+    charge(commandBytes + (lane == Lane.FORWARD && count > FEW_COMMANDS ? FORWARDED_BYTES : 0));
+  }
+
+  /** Counts bytes of the command that has just entered the lane. */
+  public void charge(long moreBytes) {
+    bytes += moreBytes;
+    requireNonNull(dispatcher).pendingBytes().add(moreBytes);
   }
 
   /**
@@ -173,6 +180,13 @@ public final class InFlightCommands {
   /** Whether a marked message is unanswered. */
   public boolean hasMessage() {
     return enteredCount - lastMessage < count;
+  }
+
+  public ScriptsInFlight scripts() {
+    if (scripts == null) {
+      scripts = new ScriptsInFlight();
+    }
+    return scripts;
   }
 
   public KeysInFlight keys() {
@@ -254,6 +268,9 @@ public final class InFlightCommands {
     }
     if (backpressure != null) {
       backpressure.onNothingOnItsWay();
+    }
+    if (scripts != null) {
+      scripts.clear();
     }
     lane = Lane.NONE;
     releaseBytes();

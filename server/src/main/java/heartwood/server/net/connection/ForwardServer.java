@@ -5,6 +5,7 @@ import heartwood.raft.message.NodeId;
 import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandTable;
 import heartwood.server.dispatch.client.DispatchedClient;
+import heartwood.server.keyspace.ScriptText;
 import heartwood.server.net.forward.ForwardFormat;
 import heartwood.server.net.forward.ReplyRecord;
 import heartwood.server.replication.CommandHeader;
@@ -60,6 +61,11 @@ public final class ForwardServer implements ForwardFormat.RecordVisitor {
   @Override
   public void onCaller(long clientId, String address, String name) {
     clientOf(clientId).introduce(address, name);
+  }
+
+  @Override
+  public void onScript(ScriptText script) {
+    context.dispatcher().recentScripts().add(script);
   }
 
   private ForwardedClient clientOf(long clientId) {

@@ -2,6 +2,7 @@ package heartwood.server.net.forward;
 
 import heartwood.raft.message.MalformedException;
 import heartwood.resp.RespVersion;
+import heartwood.server.keyspace.ScriptText;
 import heartwood.server.replication.Ticket;
 import heartwood.server.trace.SpanIds;
 import io.netty.buffer.ByteBuf;
@@ -19,8 +20,10 @@ import java.nio.charset.StandardCharsets;
  *   unblock = length(4) client(8) flags(1)                       its command must not wait any more
  *   trace   = length(4) client(8) flags(1) trace id(16) span id(8)   of its next command; version 3
  *   caller  = length(4) client(8) flags(1) name, a space, address   for the logs; version 3
+ *   script  = length(4) 0(8) flags(1) a ScriptText                  for the cache; version 8
  *
  *   flags: 1 RESP3 · 2 gone · 4 unblock · 8 with an error · 16 with a ticket · 32 trace · 64 caller
+ *          · 128 script
  * </pre>
  *
  * From cluster version 3 on, every command has a ticket. Before that, only blocking writes have
@@ -45,6 +48,7 @@ public final class ForwardFormat {
 
   private static final int RESP3 = 1;
   private static final int CALLER = 64;
+  private static final int SCRIPT = 128;
 
   /** The logs show less of a name than this. */
   private static final int MAX_NAME_LENGTH = 256;
@@ -58,6 +62,9 @@ public final class ForwardFormat {
 
     /** The client's own address and name. They precede its first command, and follow a new name. */
     default void onCaller(long clientId, String address, String name) {}
+
+    /** A script that a following command names, and that the state may lack. */
+    default void onScript(ScriptText script) {}
   }
 
   private ForwardFormat() {}
@@ -95,7 +102,9 @@ public final class ForwardFormat {
         }
         byte[] command = new byte[end - body.position()];
         body.get(command);
-        if ((flags & CALLER) == 0) {
+        if ((flags & SCRIPT) != 0) {
+          visitor.onScript(ScriptText.decode(ByteBuffer.wrap(command)));
+        } else if ((flags & CALLER) == 0) {
           visitor.onRecord(clientId, flags, ticket, command);
         } else {
           readCaller(clientId, command, visitor);
@@ -124,6 +133,12 @@ public final class ForwardFormat {
   /** The part of a client's name that the leader gets. */
   static String shortName(String name) {
     return name.substring(0, Math.min(name.length(), MAX_NAME_LENGTH));
+  }
+
+  static void writeScript(ByteBuf frame, ScriptText script) {
+    byte[] record = script.encode();
+    frame.writeInt(COMMAND_HEAD_BYTES - 4 + record.length).writeLong(NO_CLIENT).writeByte(SCRIPT);
+    frame.writeBytes(record);
   }
 
   /** Writes a record that has flags but no command. */

@@ -115,13 +115,17 @@ final class ForwardedCommand {
     CarriedCommands carried = spec.carried();
     boolean[] isFound = {false};
     if (carried != null) {
-      Arguments args = new Arguments();
-      CommandHeader.decodeArguments(bytes, 0, args);
       carried.forEach(
-          args,
+          arguments(),
           (inner, its, database) -> isFound[0] |= inner.has(CommandTrait.TAKES_EFFECT_LOCALLY));
     }
     return isFound[0];
+  }
+
+  Arguments arguments() {
+    Arguments args = new Arguments();
+    CommandHeader.decodeArguments(bytes, 0, args);
+    return args;
   }
 
   void writeTo(ByteBuf frame, long clientId, Ticket ticket) {
@@ -147,8 +151,7 @@ final class ForwardedCommand {
   /** Reports the command to this node's observer. The time that it was blocked does not count. */
   void report(
       CommandObserver observer, DispatchedClient client, EncodedReply reply, int replyBytes) {
-    Arguments args = new Arguments();
-    CommandHeader.decodeArguments(bytes, 0, args);
+    Arguments args = arguments();
     boolean hasWaited = client.isWaitingForElements() || spec.action() instanceof AwaitNodes;
     long nanos = hasWaited ? 0 : System.nanoTime() - beginNanos;
     observer.forwarded(

@@ -339,6 +339,7 @@ public final class Forwarder implements Forwarding {
         unsent.addLast(next);
         continue;
       }
+      open.scripts.before(command);
       if (sendsOrigins) {
         open.maybeIntroduce(from.id(), from.caller());
       }
@@ -349,12 +350,17 @@ public final class Forwarder implements Forwarding {
       if (command.unblockFlags != 0 && open.wire.speaks(ForwardFormat.UNBLOCK_PROTOCOL)) {
         ForwardFormat.writeFlags(frame, from.id(), command.unblockFlags);
       }
-      if (frame.readableBytes() >= MAX_FRAME_COMMANDS_BYTES) {
-        writeFrame(open);
-      }
+      maybeWriteFrame(open);
     }
+    open.scripts.endBatch();
     if (frame.isReadable()) {
       writeFrame(open);
+    }
+  }
+
+  private void maybeWriteFrame(LeaderLink to) {
+    if (frame.readableBytes() >= MAX_FRAME_COMMANDS_BYTES) {
+      writeFrame(to);
     }
   }
 
@@ -462,6 +468,8 @@ public final class Forwarder implements Forwarding {
   final class LeaderLink implements ForwardTransport.Listener {
     private final Member leader;
     private final ForwardTransport.Link wire;
+    private final ForwardedScripts scripts =
+        new ForwardedScripts(engine, frame, () -> maybeWriteFrame(this));
 
     /** When this link's peer was replaced as the leader. */
     private long formerSinceNanos;

@@ -23,9 +23,11 @@ import heartwood.server.keyspace.CommandContext;
 import heartwood.server.keyspace.KeyIndexes;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.OnceToken;
+import heartwood.server.keyspace.RecentScripts;
 import heartwood.server.keyspace.RevisionGaps;
 import heartwood.server.keyspace.Rights;
 import heartwood.server.keyspace.author.Author;
+import heartwood.server.keyspace.script.ScriptBodies;
 import heartwood.server.keyspace.settings.SharedLimit;
 import heartwood.server.keyspace.statistics.KeyspaceCounters;
 import heartwood.server.pubsub.MessageExchange;
@@ -84,6 +86,7 @@ public final class ReplicatedKeyspace implements StateMachine {
   private final BatchReplies replies;
   private final KeyspaceCounters counters;
   private final CurrentState state;
+  private final RecentScripts recentScripts;
   private final Reads reads;
   private final Sweeper sweeper;
   private final KeyspaceStatistics statistics;
@@ -145,7 +148,8 @@ public final class ReplicatedKeyspace implements StateMachine {
     this.retry = new BlockedRetry(table);
     this.replies = new BatchReplies(replies, observer, table);
     this.counters = counters;
-    this.state = new CurrentState(store, new Users(table), counters.internalErrors);
+    this.recentScripts = new RecentScripts(counters.evictedScripts);
+    this.state = new CurrentState(store, new Users(table), recentScripts, counters.internalErrors);
     this.reads =
         new Reads(state, table, this.replies, counters, clockMillis, timeIsWanted, readers);
     this.forwardOutcomes = new ForwardOutcomes(state, reads);
@@ -221,6 +225,16 @@ public final class ReplicatedKeyspace implements StateMachine {
   /** Any thread. */
   public Users users() {
     return state.users();
+  }
+
+  /** Any thread. */
+  public RecentScripts recentScripts() {
+    return recentScripts;
+  }
+
+  /** Caches the stored scripts that forwarded reads have named. */
+  public void cacheWantedScripts() {
+    recentScripts.takeLookups().forEach(new ScriptBodies(state.keyspace())::cache);
   }
 
   public Reads reads() {

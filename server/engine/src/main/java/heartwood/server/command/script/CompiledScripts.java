@@ -2,7 +2,7 @@ package heartwood.server.command.script;
 
 import heartwood.server.command.CommandException;
 import heartwood.server.keyspace.KeyLayout;
-import heartwood.server.keyspace.ScriptCount;
+import heartwood.server.keyspace.ScriptState;
 import heartwood.server.keyspace.limit.ReadBudget;
 import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
@@ -18,7 +18,7 @@ final class CompiledScripts {
   static final long MAX_BYTES = 16 << 20;
 
   /** The maximum size of a text. The compiled form is about sixteen times as large. */
-  private static final int MAX_TEXT_BYTES = 1 << 20;
+  static final int MAX_TEXT_BYTES = 1 << 20;
 
   private static final int TEXT_BYTES_A_ROW = 16;
 
@@ -26,7 +26,7 @@ final class CompiledScripts {
   private static final int ENTRY_BYTES = 200;
 
   /**
-   * @param edition a {@link ScriptCount#edition} in which the state has this script, or null
+   * @param edition a {@link ScriptState#edition} in which the state has this script, or null
    */
   private record Entry(Script script, @Nullable Object edition) {}
 

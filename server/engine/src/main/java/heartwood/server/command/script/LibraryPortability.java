@@ -31,7 +31,7 @@ public final class LibraryPortability {
     }
     Script library = Script.compileLibrary(code);
     try (ScriptBudget budget = ScriptBudget.open(keyspace)) {
-      LuaState state = RedisLibrary.LIBRARY_SANDBOX.start(budget.meter(), 0);
+      LuaState state = RedisLibrary.forLibraries(keyspace).start(budget.meter(), 0);
       keepOnly(state.globals(), isForValkey ? List.of("redis", "server") : List.of("redis"));
       var unused = new Registrations(state); // It attaches itself to the state.
       LuaFunction topLevel = state.load(library.body());

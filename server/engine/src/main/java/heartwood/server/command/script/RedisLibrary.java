@@ -2,6 +2,7 @@ package heartwood.server.command.script;
 
 import heartwood.lua.Sandbox;
 import heartwood.lua.library.Functions;
+import heartwood.lua.library.Libraries;
 import heartwood.lua.runtime.Arguments;
 import heartwood.lua.runtime.Conversions;
 import heartwood.lua.runtime.LuaError;
@@ -12,6 +13,8 @@ import heartwood.lua.runtime.Values;
 import heartwood.resp.DoubleText;
 import heartwood.resp.RespVersion;
 import heartwood.server.command.LogText;
+import heartwood.server.keyspace.Keyspace;
+import heartwood.server.version.Feature;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -50,21 +53,41 @@ final class RedisLibrary {
   /** The largest numbers that Redis writes as integers. */
   private static final double MAX_INTEGER = 0x1p62;
 
+  // Sandboxes number the values that they share, and scripts can see that. So add new ones last.
+
   /** The environment of scripts below cluster version 3. */
-  static final Sandbox OLD_SANDBOX = new Sandbox(globals -> addTo(globals, forCalls()));
+  private static final Sandbox OLD_SANDBOX =
+      new Sandbox(globals -> addTo(Libraries.withOldJson(globals), forCalls()));
 
   /** The table that running scripts and functions see. */
   private static final LuaTable FOR_CALLS = forCalls();
 
-  /** The environment of scripts. It also has Valkey's name for the table, {@code server}. */
-  static final Sandbox SANDBOX =
-      new Sandbox(globals -> addTo(globals, FOR_CALLS).set("server", FOR_CALLS));
+  private static final Sandbox OLD_JSON_SANDBOX =
+      new Sandbox(globals -> addForScripts(Libraries.withOldJson(globals), FOR_CALLS));
 
-  /** The environment of a library's code, which registers functions and cannot call commands. */
-  static final Sandbox LIBRARY_SANDBOX =
+  private static final Sandbox OLD_JSON_LIBRARY_SANDBOX =
+      new Sandbox(globals -> addForLibraries(Libraries.withOldJson(globals)))
+          .withStrictTable("redis");
+
+  private static final Sandbox SANDBOX = new Sandbox(globals -> addForScripts(globals, forCalls()));
+
+  private static final Sandbox LIBRARY_SANDBOX =
       new Sandbox(RedisLibrary::addForLibraries).withStrictTable("redis");
 
   private RedisLibrary() {}
+
+  /** The environment of scripts. */
+  static Sandbox forScripts(Keyspace keyspace) {
+    if (!keyspace.has(Feature.REDIS_SCRIPT_LIBRARIES)) {
+      return OLD_SANDBOX;
+    }
+    return keyspace.has(Feature.CJSON_ARRAYS) ? SANDBOX : OLD_JSON_SANDBOX;
+  }
+
+  /** The environment of a library's code, which registers functions and cannot call commands. */
+  static Sandbox forLibraries(Keyspace keyspace) {
+    return keyspace.has(Feature.CJSON_ARRAYS) ? LIBRARY_SANDBOX : OLD_JSON_LIBRARY_SANDBOX;
+  }
 
   /** Lets the functions of a library call commands, after its code has returned. */
   static void beginCalls(LuaState state) {
@@ -74,6 +97,11 @@ final class RedisLibrary {
 
   private static Functions addTo(Functions globals, LuaTable redis) {
     return globals.set("redis", redis).add("pcall", RedisLibrary::luaProtectedCall);
+  }
+
+  /** Scripts also have Valkey's name for the table, {@code server}. */
+  private static void addForScripts(Functions globals, LuaTable redis) {
+    addTo(globals, redis).set("server", redis);
   }
 
   private static void addForLibraries(Functions globals) {

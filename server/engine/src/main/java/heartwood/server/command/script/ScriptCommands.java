@@ -6,8 +6,12 @@ import heartwood.server.command.CommandException;
 import heartwood.server.command.CommandTable;
 import heartwood.server.command.Numbers;
 import heartwood.server.keyspace.Keyspace;
+import heartwood.server.keyspace.ScriptState;
 import heartwood.server.keyspace.script.ScriptBodies;
 import java.nio.ByteBuffer;
+import java.util.HashSet;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /** EVAL, EVALSHA, their read-only forms, and SCRIPT. Thread-safe. */
 public final class ScriptCommands {
@@ -29,9 +33,10 @@ public final class ScriptCommands {
         "evalsha", (args, keyspace, reply) -> commands.evalSha(args, keyspace, false, reply));
     table.read(
         "evalsha_ro", (args, keyspace, reply) -> commands.evalSha(args, keyspace, true, reply));
+    ScriptCarrier.register(table);
     FunctionCommands.register(table, commands.compiled);
     table.write("script|load", commands::load);
-    table.read("script|exists", ScriptCommands::exists);
+    table.read("script|exists", commands::exists);
     table.write("script|flush", ScriptCommands::flush);
     table.connection(
         "script|kill",
@@ -42,10 +47,7 @@ public final class ScriptCommands {
             reply.error("ERR SCRIPT DEBUG is not supported: scripts run on every node"));
   }
 
-  /**
-   * EVAL script numkeys [key ...] [arg ...]: runs a script, and keeps it for EVALSHA if it may
-   * write.
-   */
+  /** EVAL script numkeys [key ...] [arg ...]: runs a script, and keeps it for EVALSHA. */
   private void eval(Arguments args, Keyspace keyspace, boolean isRead, ReplySink reply) {
     int keyCount = requireKeyCount(args);
     byte[] sha1 = Sha1.of(args.array(), args.offset(1), args.length(1));
@@ -54,9 +56,7 @@ public final class ScriptCommands {
     ScriptThread.run(
         () -> {
           Script script = compile(sha1, known == null ? args.slice(1) : known, keyspace);
-          if (known == null && !isRead) {
-            bodies.addPassing(sha1, script.text());
-          }
+          bodies.use(sha1, script.text(), known != null, !isRead);
           run(script, sha1, args, keyCount, keyspace, isRead, reply);
         });
   }
@@ -69,10 +69,18 @@ public final class ScriptCommands {
     }
     int keyCount = requireKeyCount(args);
     ScriptThread.run(
-        () -> run(requireStored(sha1, keyspace), sha1, args, keyCount, keyspace, isRead, reply));
+        () -> {
+          Script stored = findStored(sha1, keyspace);
+          Script script = stored != null ? stored : findUnstored(sha1, keyspace);
+          if (script == null) {
+            throw new CommandException(UNKNOWN);
+          }
+          new ScriptBodies(keyspace).use(sha1, script.text(), stored != null, !isRead);
+          run(script, sha1, args, keyCount, keyspace, isRead, reply);
+        });
   }
 
-  private Script requireStored(byte[] sha1, Keyspace keyspace) {
+  private @Nullable Script findStored(byte[] sha1, Keyspace keyspace) {
     // Only a keyspace that writes sees every change of the scripts.
     Object edition = keyspace.isWriting() ? keyspace.scripts().edition() : null;
     Script script = edition == null ? null : compiled.findStored(sha1, edition);
@@ -81,13 +89,24 @@ public final class ScriptCommands {
     }
     ByteBuffer text = new ScriptBodies(keyspace).find(sha1);
     if (text == null) {
-      throw new CommandException(UNKNOWN);
+      return null;
     }
     script = compile(sha1, text, keyspace);
     if (edition != null) {
       compiled.add(sha1, script, edition);
     }
     return script;
+  }
+
+  private @Nullable Script findUnstored(byte[] sha1, Keyspace keyspace) {
+    ScriptState scripts = keyspace.present().scripts();
+    byte[] text = scripts.findUnstored(sha1);
+    try {
+      return text == null ? null : compile(sha1, ByteBuffer.wrap(text), keyspace);
+    } catch (CommandException invalid) { // A follower caches a text without compiling it.
+      scripts.dropUnstored(sha1);
+      return null;
+    }
   }
 
   static int requireKeyCount(Arguments args) {
@@ -135,13 +154,24 @@ public final class ScriptCommands {
   /**
    * SCRIPT EXISTS sha1 [sha1 ...]: replies with 1 for each script that the cluster knows, else 0.
    */
-  private static void exists(Arguments args, Keyspace keyspace, ReplySink reply) {
+  private void exists(Arguments args, Keyspace keyspace, ReplySink reply) {
     ScriptBodies bodies = new ScriptBodies(keyspace);
+    Set<ByteBuffer> unstored = new HashSet<>(); // So a repeated SHA-1 is compiled only once.
     reply.array(args.count() - 2);
-    for (int i = 2; i < args.count(); i++) {
-      byte[] sha1 = Sha1.parse(args.array(), args.offset(i), args.length(i));
-      reply.integer(sha1 != null && bodies.find(sha1) != null ? 1 : 0);
-    }
+    ScriptThread.run(
+        () -> {
+          for (int i = 2; i < args.count(); i++) {
+            byte[] sha1 = Sha1.parse(args.array(), args.offset(i), args.length(i));
+            boolean isKnown =
+                sha1 != null
+                    && (bodies.find(sha1) != null || unstored.contains(ByteBuffer.wrap(sha1)));
+            if (sha1 != null && !isKnown && findUnstored(sha1, keyspace) != null) {
+              unstored.add(ByteBuffer.wrap(sha1));
+              isKnown = true;
+            }
+            reply.integer(isKnown ? 1 : 0);
+          }
+        });
   }
 
   /** SCRIPT FLUSH [ASYNC | SYNC]: removes all scripts. */

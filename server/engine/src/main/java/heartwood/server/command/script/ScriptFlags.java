@@ -33,12 +33,18 @@ public record ScriptFlags(boolean isReadOnly, boolean allowsOom, boolean isStore
       }
       case "evalsha" -> {
         byte[] sha1 = Sha1.parse(subject, 0, subject.length);
-        ByteBuffer text = sha1 == null ? null : new ScriptBodies(keyspace).find(sha1);
-        yield text == null ? NONE : ofScript(CompiledScripts.copyOf(text), true);
+        yield sha1 == null ? NONE : ofSha1(sha1, keyspace);
       }
       case "fcall" -> ofFunction(FunctionCommands.nameAt(Arguments.of(subject), 0), keyspace);
       default -> NONE;
     };
+  }
+
+  private static ScriptFlags ofSha1(byte[] sha1, Keyspace keyspace) {
+    ByteBuffer stored = new ScriptBodies(keyspace).find(sha1);
+    byte[] text =
+        stored == null ? keyspace.scripts().findUnstored(sha1) : CompiledScripts.copyOf(stored);
+    return text == null ? NONE : ofScript(text, stored != null);
   }
 
   private static ScriptFlags ofScript(byte[] text, boolean isStored) {

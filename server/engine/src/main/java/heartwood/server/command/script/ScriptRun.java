@@ -99,7 +99,7 @@ final class ScriptRun {
    */
   void run(Script script, byte[] sha1, Arguments args, int keyCount, ReplySink reply) {
     boolean isOld = !keyspace.has(Feature.REDIS_SCRIPT_LIBRARIES);
-    Sandbox sandbox = isOld ? RedisLibrary.OLD_SANDBOX : RedisLibrary.SANDBOX;
+    Sandbox sandbox = RedisLibrary.forScripts(keyspace);
     LuaState state = sandbox.start(meter, keyspace.randomSeed());
     state.attach(ScriptRun.class, this);
     if (isOld) {
@@ -124,7 +124,7 @@ final class ScriptRun {
    */
   void callFunction(Script library, String name, Arguments args, int keyCount, ReplySink reply) {
     try {
-      LuaState state = RedisLibrary.LIBRARY_SANDBOX.start(meter, keyspace.randomSeed());
+      LuaState state = RedisLibrary.forLibraries(keyspace).start(meter, keyspace.randomSeed());
       Registrations.Registered function = register(state, library).find(name);
       if (function == null) {
         throw new CommandException(FunctionCommands.NOT_FOUND);
@@ -149,7 +149,7 @@ final class ScriptRun {
   /** Runs a library's code, and returns the functions that it registers. */
   List<Definition> definitionsOf(Script library) {
     try {
-      LuaState state = RedisLibrary.LIBRARY_SANDBOX.start(meter, keyspace.randomSeed());
+      LuaState state = RedisLibrary.forLibraries(keyspace).start(meter, keyspace.randomSeed());
       return register(state, library).all().stream()
           .map(Registrations.Registered::definition)
           .toList();

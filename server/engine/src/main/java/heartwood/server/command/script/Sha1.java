@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /** SHA-1, by which Redis names scripts. Stateless. */
 public final class Sha1 {
-  private static final int HEX_DIGITS = 40;
+  static final int HEX_DIGITS = 40;
 
   private Sha1() {}
 

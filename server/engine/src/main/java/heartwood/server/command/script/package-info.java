@@ -10,6 +10,8 @@
  * <pre>
  *   ScriptCommands     arguments; which script; the errors before it runs
  *     ScriptBodies     (keyspace) the scripts that the cluster knows, as rows of the state
+ *     RecentScripts    (keyspace) one node's cache of the scripts that reads have used
+ *     ScriptCarrier    brings such a script into the log, with the write that names it
  *     CompiledScripts  their compiled forms, in memory
  *     ScriptBudget     what one run may use: SharedBudget, or FixedBudget below cluster version 3
  *     ScriptRun        one run: its database, the commands that it calls

@@ -63,6 +63,9 @@ public final class MemoryBounds {
   public static final long MAX_CLIENT_REPLY_BYTES =
       Math.max(MIN_CLIENT_REPLY_BYTES, Runtime.getRuntime().maxMemory() / CLIENT_REPLY_SHARE);
 
+  /** The limit for the texts in a node's own cache of scripts: 1/32 of the heap. */
+  public static final long MAX_RECENT_SCRIPTS_BYTES = Runtime.getRuntime().maxMemory() / 32;
+
   /** The size of the largest reply: a quarter of the heap. */
   public static final int MAX_REPLY_BYTES =
       (int) Math.min(Integer.MAX_VALUE - (1 << 20), Runtime.getRuntime().maxMemory() / REPLY_SHARE);

@@ -2,6 +2,8 @@ package heartwood.server.keyspace.script;
 
 import heartwood.server.keyspace.KeyLayout;
 import heartwood.server.keyspace.Keyspace;
+import heartwood.server.keyspace.ScriptPlaces;
+import heartwood.server.version.Feature;
 import heartwood.storage.Cursor;
 import heartwood.storage.ReadTxn;
 import heartwood.storage.Row;
@@ -15,18 +17,19 @@ import org.jspecify.annotations.Nullable;
  * run them, even after a restart or a change of the leader. They have no history. Confined to the
  * thread of its keyspace.
  *
- * <p>Loaded scripts stay until all are removed. Of the scripts that were only run, the last {@link
- * #MAX_PASSING} are kept: each has a place in a ring, and a new one takes the place of the oldest.
+ * <p>Loaded scripts stay until all are removed. Of the scripts that were only run, the {@link
+ * #MAX_PASSING} most recently used by the log are kept. Before cluster version 8, their places form
+ * a ring, and a new script replaces the oldest.
  *
  * <pre>
  *   44 │ 01 │ SHA-1 20   →   format 1 (1 byte) │ 1 if loaded, else 0 (1 byte) │ text
- *   44 │ 02 │ place 4    →   SHA-1 20
- *   44 │ 03              →   next place 4
+ *   44 │ 02 │ place 4    →   see ScriptPlaces
+ *   44 │ 03              →   next place of the ring 4
  * </pre>
  */
 public final class ScriptBodies {
   /** The number of scripts to keep among those that were run but never loaded. */
-  public static final int MAX_PASSING = 500;
+  public static final int MAX_PASSING = ScriptPlaces.COUNT;
 
   private static final byte FORMAT = 1;
   private static final byte PASSING = 0;
@@ -73,7 +76,7 @@ public final class ScriptBodies {
 
   /** The number of scripts. Only the keyspace that applies the log counts them. */
   public long count() {
-    return keyspace.scripts().get();
+    return keyspace.scripts().count();
   }
 
   /** Keeps a script until {@link #clear}. */
@@ -82,13 +85,59 @@ public final class ScriptBodies {
     if (stored == null || !isLoaded(stored)) {
       put(sha1, LOADED, text);
       keyspace.scripts().add(stored == null ? 1 : 0);
+      if (stored != null && keyspace.has(Feature.SCRIPT_LRU)) {
+        keyspace.scripts().places().remove(sha1);
+      }
     }
   }
 
   /**
-   * Stores a new script, which is evicted after {@link #MAX_PASSING} more have been added this way.
+   * Records that a script is about to run. Only a logged command changes the state.
+   *
+   * @param isStored whether the state has the script
+   * @param mayStore false for the read-only commands, which a full disk does not refuse
    */
-  public void addPassing(byte[] sha1, byte[] text) {
+  public void use(byte[] sha1, byte[] text, boolean isStored, boolean mayStore) {
+    if (!isStored && mayStore) {
+      addPassing(sha1, text);
+    }
+    if (keyspace.has(Feature.SCRIPT_LRU)) {
+      boolean isRenewed = keyspace.isWriting() && keyspace.scripts().places().tryRenew(sha1);
+      if (isRenewed || !isStored || (!keyspace.isWriting() && isPassing(sha1))) {
+        keyspace.present().scripts().onUsed(sha1, text, isRenewed);
+      } else {
+        keyspace.present().scripts().onUsedLoaded(sha1);
+      }
+    }
+  }
+
+  /** Copies a stored script that may be evicted into the node's cache, as a read of it does. */
+  public void cache(byte[] sha1) {
+    ByteBuffer text = isPassing(sha1) ? find(sha1) : null;
+    if (text != null) {
+      keyspace.scripts().onUsed(sha1, KeyLayout.bytes(text), false);
+    }
+  }
+
+  private boolean isPassing(byte[] sha1) {
+    ByteBuffer stored = row(sha1);
+    return stored != null && !isLoaded(stored);
+  }
+
+  private void addPassing(byte[] sha1, byte[] text) {
+    if (keyspace.has(Feature.SCRIPT_LRU)) {
+      byte[] evicted = keyspace.scripts().places().add(sha1);
+      if (evicted != null) {
+        removePassing(evicted);
+      }
+    } else {
+      addToRing(sha1);
+    }
+    put(sha1, PASSING, text);
+    keyspace.scripts().add(1);
+  }
+
+  private void addToRing(byte[] sha1) {
     byte[] nextKey = new byte[] {KeyLayout.SCRIPT, KeyLayout.SCRIPT_NEXT_PLACE};
     Row next = rows().get(nextKey);
     int place = next == null ? 0 : next.value().getInt(next.value().position());
@@ -101,15 +150,12 @@ public final class ScriptBodies {
     byte[] following = new byte[4];
     KeyLayout.putInt(following, 0, (place + 1) % MAX_PASSING);
     keyspace.writer().putRow(nextKey, following);
-    put(sha1, PASSING, text);
-    keyspace.scripts().add(1);
   }
 
   private void removePassing(byte[] sha1) {
-    ByteBuffer stored = row(sha1);
-    if (stored != null && !isLoaded(stored)) {
+    if (isPassing(sha1)) {
       keyspace.writer().deleteRow(KeyLayout.scriptKey(sha1));
-      keyspace.scripts().add(-1);
+      keyspace.scripts().onEvicted();
     }
   }
 
@@ -133,5 +179,8 @@ public final class ScriptBodies {
     }
     keys.forEach(keyspace.writer()::deleteRow);
     keyspace.scripts().add(-count());
+    if (keyspace.has(Feature.SCRIPT_LRU)) {
+      keyspace.scripts().onFlushed();
+    }
   }
 }

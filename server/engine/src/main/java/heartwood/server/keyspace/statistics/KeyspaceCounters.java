@@ -14,6 +14,7 @@ public final class KeyspaceCounters {
   public final LongAdder parallelReads = new LongAdder();
   public final LongAdder expiredKeys = new LongAdder();
   public final LongAdder expiredFields = new LongAdder();
+  public final LongAdder evictedScripts = new LongAdder();
   public final LongAdder checkpointWaits = new LongAdder();
   public final LongAdder checkpointWaitNanos = new LongAdder();
 
@@ -56,6 +57,7 @@ public final class KeyspaceCounters {
     parallelReads.reset();
     expiredKeys.reset();
     expiredFields.reset();
+    evictedScripts.reset();
     checkpointWaits.reset();
     checkpointWaitNanos.reset();
   }

@@ -7,6 +7,7 @@ import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandLine;
 import heartwood.server.command.DataServer;
 import heartwood.server.command.TreeSink;
+import heartwood.server.keyspace.RecentScripts;
 import heartwood.server.keyspace.script.ScriptBodies;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -31,15 +32,35 @@ class ScriptBodiesTest {
   }
 
   @Test
-  void onlyTheMostRecentEvalScriptsAreKept() {
+  void theLeastRecentlyUsedScriptIsEvicted() {
     call("EVAL \"return 'first'\" 0");
     runOthers(ScriptBodies.MAX_PASSING - 1);
     assertThat(call("EVALSHA " + sha1("return 'first'") + " 0")).isEqualTo("\"first\"");
+    server.reload();
 
     call("EVAL \"return 'one more'\" 0");
 
-    assertThat(call("EVALSHA " + sha1("return 'first'") + " 0").toString()).startsWith("-NOSCRIPT");
-    assertThat(call("EVALSHA " + sha1("return 0") + " 0")).isEqualTo("0");
+    assertThat(call("EVALSHA " + sha1("return 'first'") + " 0")).isEqualTo("\"first\"");
+    assertThat(call("EVALSHA " + sha1("return 0") + " 0").toString()).startsWith("-NOSCRIPT");
+    assertThat(call("EVALSHA " + sha1("return 1") + " 0")).isEqualTo("1");
+  }
+
+  @Test
+  void aLoggedCommandDoesNotConsultTheCacheOfReads() {
+    call("EVAL_RO \"return 7\" 0");
+
+    assertThat(call("EVALSHA_RO " + sha1("return 7") + " 0")).isEqualTo("7");
+    assertThat(call("EVALSHA " + sha1("return 7") + " 0").toString()).startsWith("-NOSCRIPT");
+  }
+
+  @Test
+  void theCacheOfReadsIsBounded() {
+    for (int i = 0; i <= RecentScripts.MAX_COUNT; i++) {
+      call("EVAL_RO \"return " + i + "\" 0");
+    }
+
+    assertThat(call("SCRIPT EXISTS " + sha1("return 0") + " " + sha1("return 1")))
+        .hasToString("[0, 1]");
   }
 
   @Test
@@ -71,7 +92,7 @@ class ScriptBodiesTest {
     call("SCRIPT LOAD \"return 1\"");
     long first = readsOf(run);
 
-    assertThat(readsOf(run)).isEqualTo(first - 1);
+    assertThat(readsOf(run)).isLessThan(first);
 
     call("SCRIPT FLUSH");
     assertThat(call(run).toString()).startsWith("-NOSCRIPT");
@@ -115,12 +136,13 @@ class ScriptBodiesTest {
   }
 
   @Test
-  void scriptThatExceedsItsBudgetIsNotCached() {
+  void scriptThatExceedsItsBudgetIsKnownButNotStored() {
     String hog = "local t = {} while true do t[#t + 1] = ('x'):rep(1e6) end";
 
     assertThat(call("EVAL \"" + hog + "\" 0").toString()).startsWith("-ERR script used up");
 
-    assertThat(call("SCRIPT EXISTS " + sha1(hog)).toString()).isEqualTo("[0]");
+    assertThat(call("SCRIPT EXISTS " + sha1(hog)).toString()).isEqualTo("[1]");
+    assertThat(server.keyspace.scripts().count()).isZero();
     assertThat(server.executor.internalErrors()).isZero();
   }
 

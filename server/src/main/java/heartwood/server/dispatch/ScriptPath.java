@@ -1,0 +1,131 @@
+package heartwood.server.dispatch;
+
+import heartwood.resp.Request;
+import heartwood.server.command.Arguments;
+import heartwood.server.command.CommandSpec;
+import heartwood.server.command.CommandTable;
+import heartwood.server.command.InternalCommand;
+import heartwood.server.command.OnceRequest;
+import heartwood.server.command.script.ScriptCarrier;
+import heartwood.server.command.script.ScriptMentions;
+import heartwood.server.command.script.ScriptMentions.Use;
+import heartwood.server.dispatch.client.DispatchedClient;
+import heartwood.server.dispatch.client.UnexecutedCommand;
+import heartwood.server.keyspace.RecentScripts;
+import heartwood.server.keyspace.ScriptText;
+import heartwood.server.replication.CommandBatch;
+import heartwood.server.replication.apply.AppliedView;
+import heartwood.server.version.Feature;
+import java.nio.ByteBuffer;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Lets a write on the leader carry the scripts that it names and that the state may lack. Confined
+ * to an event loop.
+ */
+final class ScriptPath {
+  /** An upper limit for what the carrier adds to the write, and to each text. */
+  private static final int FRAMING_BYTES = 64;
+
+  private final CommandTable table;
+  private final RecentScripts recent;
+  private final AppliedView applied;
+
+  ScriptPath(CommandTable table, RecentScripts recent, AppliedView applied) {
+    this.table = table;
+    this.recent = recent;
+    this.applied = applied;
+  }
+
+  /** The texts that a write must carry; null if that depends on unanswered commands. */
+  @Nullable Collection<ScriptText> textsFor(
+      DispatchedClient client, CommandSpec spec, Request write) {
+    if (!ScriptMentions.arePossibleIn(spec) || !applied.has(Feature.SCRIPT_LRU)) {
+      return List.of();
+    }
+    Needs needs = new Needs(client, applied.maxCommandBytes() - CommandBatch.commandBytes(write));
+    ScriptMentions.forEach(spec, write, needs);
+    return needs.mustWait ? null : needs.texts.values();
+  }
+
+  /**
+   * Called for each command that has entered the log's lane, because a write may follow at once.
+   */
+  static void onEntered(DispatchedClient client, CommandSpec spec, Request request) {
+    if (!ScriptMentions.arePossibleIn(spec)) {
+      return;
+    }
+    ScriptMentions.forEach(
+        spec,
+        request,
+        new ScriptMentions.Visitor() {
+          @Override
+          public void onText(Request eval, Use use) {
+            client.inFlight().scripts().addTextOf(eval); // Even a write may be discarded.
+          }
+
+          @Override
+          public void onSha1(byte[] sha1, Use use) {
+            if (use == Use.READ && spec.isRead()) {
+              client.inFlight().scripts().add(sha1);
+            }
+          }
+        });
+  }
+
+  CommandSpec carrier() {
+    return table.get(InternalCommand.WITH_SCRIPTS);
+  }
+
+  /** The request for the {@link #carrier}. */
+  static Request wrap(
+      DispatchedClient client, CommandSpec spec, Request write, Collection<ScriptText> texts) {
+    return OnceRequest.of(
+        OnceRequest.tokenOf(write), ScriptCarrier.of(spec, client.database(), write, texts));
+  }
+
+  /** Removes the carrier from a command that came back, so that it takes its usual route. */
+  UnexecutedCommand unwrap(UnexecutedCommand command) {
+    if (command.spec() != carrier()) {
+      return command;
+    }
+    Arguments carrier = Arguments.from(command.request());
+    return new UnexecutedCommand(
+        ScriptCarrier.specOf(table, carrier),
+        OnceRequest.of(OnceRequest.tokenOf(command.request()), ScriptCarrier.argumentsOf(carrier)),
+        null,
+        command.database(),
+        command.version(),
+        command.isSilent());
+  }
+
+  private final class Needs implements ScriptMentions.Visitor {
+    final Map<ByteBuffer, ScriptText> texts = new LinkedHashMap<>();
+    boolean mustWait;
+    private final DispatchedClient client;
+    private long freeBytes;
+
+    Needs(DispatchedClient client, long freeBytes) {
+      this.client = client;
+      this.freeBytes = freeBytes - FRAMING_BYTES;
+    }
+
+    @Override
+    public void onText(Request eval, Use use) {}
+
+    @Override
+    public void onSha1(byte[] sha1, Use use) {
+      mustWait |= client.inFlight().scripts().mayContain(sha1);
+      ScriptText script = recent.findUnrenewed(sha1);
+      if (script != null
+          && FRAMING_BYTES + script.text().length <= freeBytes
+          && texts.put(ByteBuffer.wrap(sha1), script) == null) {
+        freeBytes -= FRAMING_BYTES + script.text().length;
+      }
+    }
+  }
+}

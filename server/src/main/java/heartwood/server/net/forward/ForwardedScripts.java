@@ -1,0 +1,79 @@
+package heartwood.server.net.forward;
+
+import heartwood.resp.Request;
+import heartwood.server.command.Arguments;
+import heartwood.server.command.HistoryRead;
+import heartwood.server.command.script.ScriptMentions;
+import heartwood.server.command.script.ScriptMentions.Use;
+import heartwood.server.command.script.Sha1;
+import heartwood.server.dispatch.CommandEngine;
+import heartwood.server.keyspace.RecentScripts;
+import heartwood.server.keyspace.ScriptText;
+import heartwood.server.version.Feature;
+import io.netty.buffer.ByteBuf;
+import java.nio.ByteBuffer;
+import java.util.HashSet;
+import java.util.Set;
+
+/**
+ * Caches the scripts of forwarded reads, and sends a cached text before a command that names it. A
+ * client keeps its connection through a failover, so it expects the new leader to know its scripts.
+ * Confined to an event loop.
+ */
+final class ForwardedScripts implements ScriptMentions.Visitor {
+  private final CommandEngine engine;
+  private final RecentScripts recent;
+  private final ByteBuf frame;
+  private final Runnable maybeSendFrame;
+
+  /** The scripts that the present batch of commands has sent. */
+  private final Set<ByteBuffer> sent = new HashSet<>();
+
+  /**
+   * @param maybeSendFrame sends and empties the frame if it is full
+   */
+  ForwardedScripts(CommandEngine engine, ByteBuf frame, Runnable maybeSendFrame) {
+    this.engine = engine;
+    this.recent = engine.state().recentScripts();
+    this.frame = frame;
+    this.maybeSendFrame = maybeSendFrame;
+  }
+
+  /** Called before a command is written to the frame. */
+  void before(ForwardedCommand command) {
+    if (!engine.state().applied().has(Feature.SCRIPT_LRU)) {
+      return;
+    }
+    if (command.spec == engine.table().at()) {
+      HistoryRead read = HistoryRead.parse(engine.table(), command.spec, command.arguments());
+      ScriptMentions.forEach(read.spec(), read.request(), this);
+    } else if (ScriptMentions.arePossibleIn(command.spec)) {
+      ScriptMentions.forEach(command.spec, command.arguments(), this);
+    }
+  }
+
+  /** The leader may evict a text at any time, so the next batch sends it again. */
+  void endBatch() {
+    sent.clear();
+  }
+
+  @Override
+  public void onText(Request eval, Use use) {
+    if (use == Use.READ) {
+      byte[] text = Arguments.bytesOf(eval, 1);
+      recent.add(new ScriptText(Sha1.of(text, 0, text.length), recent.flushCount(), text));
+    }
+  }
+
+  @Override
+  public void onSha1(byte[] sha1, Use use) {
+    ScriptText script = recent.findUnrenewed(sha1);
+    if (script != null && sent.add(ByteBuffer.wrap(sha1))) {
+      ForwardFormat.writeScript(frame, script);
+      maybeSendFrame.run();
+    }
+    if (use == Use.READ && recent.onForwardedRead(sha1)) {
+      engine.cacheWantedScripts();
+    }
+  }
+}
