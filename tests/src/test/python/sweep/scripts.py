@@ -1,8 +1,9 @@
-"""An endless script around any command or library function must end within five times the time of an empty loop.
+"""A step of any command or library function may take five times as long as a step of an empty loop.
 
 Each case loops for a number of steps, which os.clock counts. One that writes then logs its steps and passes a limit, so that
 the node discards its writes as it would those of an endless script. A case that seems too slow runs longer, and again at the
-end, when the JIT has caught up. At last the slowest cases run to their real end.
+end, when the JIT has caught up. An empty loop gets half of script-max-steps, and other loops get up to all of them. So
+the slowest cases are ranked again by their whole time under a small setting. At last the worst run to their end by default.
 """
 from __future__ import annotations
 
@@ -20,7 +21,9 @@ from sweep.syntax import word_count
 from sweep.target import Client, Target, encode
 
 LIBRARY_EXAMPLES = ROOT / "server/engine/src/test/resources/heartwood/server/command/script/library-examples.txt"
-MAX_STEPS, MAX_RATIO = 500_000_000, 5
+MAX_STEPS, OWN_STEPS, MAX_RATIO = 1_000_000_000, 500_000_000, 5
+MAX_ENDLESS_RATIO = MAX_RATIO * MAX_STEPS // OWN_STEPS
+RANKED_CASES, RANKING_STEPS = 40, 10_000_000
 SIZE, MAX_ARGUMENTS = Size(2_000, 20_000), 7_900
 FIRST_STEPS, SCREEN_SECONDS, CONFIRM_SECONDS = 100_000, 0.025, 0.2
 MISSES_A_COMMAND = 2
@@ -124,7 +127,7 @@ class Timer:
         with open(target.node.process.log, "rb") as log:
             log.seek(0, os.SEEK_END)
             began = target.cpu_seconds()
-            target.finish(client, 2 * MAX_RATIO * self.empty_seconds)
+            target.finish(client, 2 * MAX_ENDLESS_RATIO * self.empty_seconds)
             seconds = target.cpu_seconds() - began
             if used := re.match(rb":(\d+)", client.head):
                 return seconds, int(used[1])
@@ -138,16 +141,23 @@ class Timer:
         ratio = math.inf
         while True:
             seconds, used = self.run(loop, steps)
-            earlier, ratio = ratio, seconds / used * MAX_STEPS / self.empty_seconds
+            earlier, ratio = ratio, seconds / used * OWN_STEPS / self.empty_seconds
             is_steady = ratio > 0.75 * earlier and seconds * ratio / MAX_RATIO > 2 * enough_seconds
             if ratio <= MAX_RATIO or used >= MAX_STEPS or is_steady or seconds > enough_seconds:
                 return ratio
             steps = 3 * used
 
+    def endless_seconds(self, loop: Loop, max_steps: int) -> float:
+        self.target.prepare(loop.variant)
+        self.target.call("CONFIG", "SET", "script-max-steps", max_steps)
+        seconds = self.run(loop, 2 * max_steps)[0]
+        self.target.call("CONFIG", "SET", "script-max-steps", MAX_STEPS)
+        return seconds
+
 
 def sweep_scripts(target: Target, cases: Sequence[Case], report: Report, is_wanted: Callable[[str], bool], endless: int) -> None:
     timer = Timer(target)
-    step_nanos = timer.empty_seconds / MAX_STEPS * 1e9
+    step_nanos = timer.empty_seconds / OWN_STEPS * 1e9
     print(f"scripts: an empty loop takes {timer.empty_seconds:.2f} s, or {step_nanos:.1f} ns a step")
     ratios: dict[Loop, float] = {}
     for loops in command_loops(cases, target), library_loops(is_wanted):
@@ -174,9 +184,19 @@ def sweep_scripts(target: Target, cases: Sequence[Case], report: Report, is_want
         rows.append((ratio, loop.variant.spec.name, f"{ratio * step_nanos:9.1f} {ratio:6.1f} {growth}  {loop.label()}"))
     report.table("ns a step  ratio growth  case", rows)
     passed = {loop.variant.spec.name: loop for loop in sorted(ratios, key=lambda loop: ratios[loop]) if ratios[loop] <= MAX_RATIO}
-    for loop in sorted(passed.values(), key=lambda loop: -ratios[loop])[:endless]:
+    if endless:
+        run_endless(timer, sorted(passed.values(), key=lambda loop: -ratios[loop])[:RANKED_CASES], report, endless)
+
+
+def run_endless(timer: Timer, loops: Sequence[Loop], report: Report, count: int) -> None:
+    ranked: dict[Loop, float] = {}
+    for loop in loops:
+        with report.case(loop.variant.spec.name, f"{loop.label()}, ranking"):
+            ranked[loop] = timer.endless_seconds(loop, RANKING_STEPS)
+    for loop in sorted(ranked, key=lambda loop: -ranked[loop])[:count]:
         with report.case(loop.variant.spec.name, f"{loop.label()}, endless"):
-            ratio = timer.run(loop, 2 * MAX_STEPS)[0] / timer.empty_seconds
-            print(f"scripts: endless: {ratio:.1f} times an empty loop, estimated at most {ratios[loop]:.1f}: {loop.label()}")
-            if ratio > MAX_RATIO:
+            seconds = timer.endless_seconds(loop, MAX_STEPS)
+            ratio = seconds / timer.empty_seconds
+            print(f"scripts: endless: {seconds:.1f} s, or {ratio:.1f} times an empty loop: {loop.label()}")
+            if ratio > MAX_ENDLESS_RATIO:
                 report.miss(f"{loop.label()}, endless: {ratio:.1f} times an empty loop")

@@ -24,27 +24,27 @@ class ScriptStepSettingTest {
         .isEqualTo(
             "-ERR script used up its budget of 1000000 steps, nothing was written (script-max-steps)");
 
-    set(3_000_000);
+    set(2_000_000);
     assertThat(run(command, calls)).isEqualTo(":1");
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"EVAL", "EVAL_RO", "FCALL", "FCALL_RO"})
-  void instructionsGetAQuarter(String command) {
+  void instructionsGetHalf(String command) {
     set(1_000_000);
 
-    assertThat(run(command, "for i = 1, 249000 do end return 1")).isEqualTo(":1");
-    assertThat(run(command, "pcall(function() for i = 1, 252000 do end end)"))
+    assertThat(run(command, "for i = 1, 499000 do end return 1")).isEqualTo(":1");
+    assertThat(run(command, "pcall(function() for i = 1, 502000 do end end)"))
         .isEqualTo(
-            "-ERR script used up its budget of 250000 steps, nothing was written"
-                + " (Lua itself may use a quarter of script-max-steps)");
+            "-ERR script used up its budget of 500000 steps, nothing was written"
+                + " (Lua itself may use half of script-max-steps)");
   }
 
   @Test
   void settingHasAFixedRange() {
-    assertThat(set(999_999)).endsWith("between 1000000 and 10000000000 inclusive");
-    assertThat(set(10_000_000_001L)).startsWith("-ERR CONFIG SET failed");
-    assertThat(set(10_000_000_000L)).isEqualTo("+OK");
+    assertThat(set(999_999)).endsWith("between 1000000 and 5000000000 inclusive");
+    assertThat(set(5_000_000_001L)).startsWith("-ERR CONFIG SET failed");
+    assertThat(set(5_000_000_000L)).isEqualTo("+OK");
   }
 
   private String set(long steps) {

@@ -71,6 +71,17 @@ class LimpDetectorTest {
   }
 
   @Test
+  void scriptThatKeepsAllNodesBusyForMinutesIsNoLimp() {
+    work.isApplyOccupied = true;
+    work.cpuNanosPerSample = 90_000_000;
+
+    for (int i = 0; i < 6000; i++) {
+      Vitals alike = detector.vitals();
+      assertThat(after(1, alike, alike)).isEqualTo(Problem.NONE);
+    }
+  }
+
+  @Test
   void checkpointIsComparedWithEarlierOnesOfThePeers() {
     work.samplesPerSlice = 8;
     after(100);

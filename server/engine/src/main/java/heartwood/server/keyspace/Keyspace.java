@@ -56,6 +56,11 @@ public final class Keyspace {
   private static final int FREE_NAME_BYTES = 256;
   private static final int STEPS_A_NAME_BYTE = 4;
 
+  /** The limit on a write's matches. Even the quickest steps take ten seconds to reach it. */
+  private static final long MATCH_STEPS = 16_000_000_000L;
+
+  private static final long VERSION_7_MATCH_STEPS = 1_500_000_000;
+
   public static final int DEFAULT_DATABASES = 16;
 
   private final KeyTypes types;
@@ -247,7 +252,7 @@ public final class Keyspace {
       meter.start(writes);
     }
     if (writes != null && has(Feature.CHARGED_COMPUTING)) {
-      budget.limitMatches();
+      budget.limitMatches(has(Feature.SCRIPT_STEP_SETTING) ? MATCH_STEPS : VERSION_7_MATCH_STEPS);
     }
   }
 
@@ -406,14 +411,14 @@ public final class Keyspace {
   /** Charges a write for rows that it passes because they have expired. Reads count all rows. */
   public void onExpiredRows(long rows) {
     if (writes != null && has(Feature.CHARGED_COMPUTING)) {
-      budget.willVisit(rows);
+      budget.willCompute(has(Feature.SCRIPT_STEP_SETTING) ? (rows + 1) / 2 : rows);
     }
   }
 
   /** Charges for one lookup of a name that a command sends once, but may look up many times. */
   public void onRepeatedName(int nameBytes) {
     if (nameBytes > FREE_NAME_BYTES && (writes == null || has(Feature.CHARGED_COMPUTING))) {
-      budget.onMatchSteps((long) STEPS_A_NAME_BYTE * nameBytes);
+      budget.onNameSteps((long) STEPS_A_NAME_BYTE * nameBytes);
     }
   }
 

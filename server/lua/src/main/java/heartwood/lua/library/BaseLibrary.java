@@ -152,7 +152,9 @@ final class BaseLibrary {
       throw call.error("too many results to unpack");
     }
     call.meter().steps(count / 8);
-    call.meter().compute((count - 1) * (table.stepsPerMove() - 1) / 2);
+    long inHash = first < 1 ? count : Math.max(0, Math.min(count, last - table.arraySize()));
+    int lookup = table.stepsPerMove() - 1;
+    call.meter().compute((count - 1) * lookup / 2, inHash * lookup);
     @Nullable Object[] values = new @Nullable Object[(int) count];
     for (int i = 0; i < count; i++) {
       values[i] = table.get((double) (first + i));
@@ -237,7 +239,8 @@ final class BaseLibrary {
 
   private static Object compile(LuaState state, LuaString source, String name) {
     state.meter().steps(source.length());
-    state.meter().compute(STEPS_PER_CHUNK + (long) STEPS_PER_SOURCE_BYTE * source.length());
+    long units = (long) STEPS_PER_SOURCE_BYTE * source.length();
+    state.meter().compute(STEPS_PER_CHUNK + units, STEPS_PER_CHUNK + units / 2);
     state.meter().allocate((long) BYTES_PER_SOURCE_BYTE * source.length());
     state.meter().requireFree((long) COMPILER_BYTES_PER_SOURCE_BYTE * source.length());
     state.meter().expect(SMALLEST_CHUNK_BYTES + (long) BYTES_PER_SOURCE_BYTE * source.length());

@@ -13,6 +13,7 @@ final class MathLibrary {
   private static final int NEAR_EXPONENT = 18;
   private static final int NEAR_STEPS = 10;
   private static final int FAR_STEPS = 60;
+  private static final int LOWER_FAR_STEPS = 30;
 
   private MathLibrary() {}
 
@@ -56,7 +57,7 @@ final class MathLibrary {
   private static double charged(Arguments call, int position) {
     double number = call.number(position);
     boolean isFar = number != 0 && Math.abs(Math.getExponent(number)) > NEAR_EXPONENT;
-    call.meter().compute(isFar ? FAR_STEPS : NEAR_STEPS);
+    call.meter().compute(isFar ? FAR_STEPS : NEAR_STEPS, isFar ? LOWER_FAR_STEPS : NEAR_STEPS);
     return number;
   }
 

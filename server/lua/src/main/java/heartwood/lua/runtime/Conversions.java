@@ -67,7 +67,8 @@ public final class Conversions {
     }
     if (!isShortInteger) {
       int exponent = number == null ? 0 : exponentSize(number);
-      meter.compute((isHex ? HEX_STEPS : 0) + 2L * text.length + exponent / 3);
+      long units = (isHex ? HEX_STEPS : 0) + 2L * text.length + exponent / 3;
+      meter.compute(units, number != null && Double.isFinite(number) ? units : 2L * text.length);
     }
     return number;
   }
@@ -75,7 +76,9 @@ public final class Conversions {
   /** Charges for finding the decimal digits of a number, which is slow for a large exponent. */
   public static void chargeDigits(double number, Meter meter) {
     if (number != (long) number || Math.abs(number) >= 1e14) {
-      meter.compute(DIGITS_STEPS + 2L * exponentSize(number));
+      long size = exponentSize(number);
+      meter.compute(
+          DIGITS_STEPS + 2 * size, Double.isFinite(number) ? DIGITS_STEPS + 5 * size / 4 : 0);
     }
   }
 

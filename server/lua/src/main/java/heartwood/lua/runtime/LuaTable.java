@@ -261,7 +261,7 @@ public final class LuaTable extends Numbered {
 
   /** Begins a traversal of the whole table, and charges for its slots, which may all be empty. */
   public int firstSlot(Meter meter) {
-    meter.compute(slotCount() / 4);
+    meter.compute(slotCount() / 4, slotCount() / 8);
     return nextSlot(0);
   }
 

@@ -55,6 +55,9 @@ public final class Meter {
    */
   private static final int TEXT_BYTES_PER_BYTE = 12;
 
+  /** With {@link #lowerCharges}, so many units of {@link #compute} cost one step. */
+  private static final int UNITS_PER_STEP = 8;
+
   /** The value of {@link #nativeStart} while instructions run. */
   private static final long IN_SCRIPT = -1;
 
@@ -85,6 +88,9 @@ public final class Meter {
 
   private boolean chargesComputing;
   private boolean hasLowerCharges;
+
+  /** The sum of all counts of {@link #compute} under {@link #lowerCharges}. */
+  private long computedUnits;
 
   /** The limit, less {@link #hostBytes} and {@link #bytesUsed}. */
   private long bytesLeft;
@@ -178,7 +184,9 @@ public final class Meter {
     chargesComputing = true;
   }
 
-  /** Lowers the charges that were too high in the first release with {@link #compute}. */
+  /**
+   * Lowers the charges of {@link #compute}, whose first release refused scripts that had worked.
+   */
   public void lowerCharges() {
     hasLowerCharges = true;
   }
@@ -187,10 +195,31 @@ public final class Meter {
     return hasLowerCharges;
   }
 
-  /** Charges for work that takes much longer than the other charges of its function say. */
+  /**
+   * The units of {@link #compute} that did not become steps. They still show how heavy a run was.
+   */
+  public long waivedSteps() {
+    return computedUnits - computedUnits / UNITS_PER_STEP;
+  }
+
+  /** Like {@link #compute(long)}, for work that has another count under {@link #lowerCharges}. */
+  public void compute(long earlierCount, long count) {
+    compute(hasLowerCharges ? count : earlierCount);
+  }
+
+  /**
+   * Charges for work that takes much longer than the other charges of its function say.
+   *
+   * @param count in units of a few nanoseconds
+   */
   public void compute(long count) {
-    if (chargesComputing) {
-      hostSteps(count < 0 ? Long.MAX_VALUE / 2 : count); // An overflow must not give steps back.
+    long units = count < 0 ? Long.MAX_VALUE / 2 : count; // An overflow must not give steps back.
+    if (hasLowerCharges) {
+      long paidSteps = computedUnits / UNITS_PER_STEP;
+      computedUnits += Math.min(units, Long.MAX_VALUE / 2);
+      hostSteps(computedUnits / UNITS_PER_STEP - paidSteps);
+    } else if (chargesComputing) {
+      hostSteps(units);
     }
   }
 
@@ -384,7 +413,7 @@ public final class Meter {
     if (countsHeldBytes && !(result instanceof Double) && result != Values.NONE) {
       bytesLeft -= Sizes.SMALL_RESULT;
       if (result instanceof Values values) {
-        compute(2L * values.list.length);
+        compute(2L * values.list.length, values.list.length);
       }
     }
   }

@@ -165,7 +165,9 @@ public final class Operations {
     Double x = Conversions.toNumber(left, state.meter());
     Double y = x == null ? null : Conversions.toNumber(right, state.meter());
     if (x != null && y != null) {
-      state.meter().compute(op == Opcode.POWER ? POWER_STEPS : 8);
+      int units = op == Opcode.POWER ? POWER_STEPS : 8;
+      boolean isQuick = y == 2 || y == 0.5 || y == 0 || Math.abs(y) == 1; // As in StrictMath.pow.
+      state.meter().compute(units, isQuick ? 8 : units);
       return arithmetic(op, x, y);
     }
     Object handler = binaryMetamethod(left, right, Events.arithmetic(op));

@@ -40,7 +40,7 @@ final class RedisLibrary {
 
   private static final int STEPS_AN_ARGUMENT = 20;
 
-  /** A command may hash a long name several times. */
+  /** A command may hash a long name several times. Only for cluster version 7. */
   private static final int STEPS_A_BYTE = 2;
 
   private static final int STEPS_A_DIGEST = 40;
@@ -205,7 +205,10 @@ final class RedisLibrary {
         throw raised(call, "ERR Lua redis lib command arguments must be strings or integers");
       }
       call.meter().string(words[i].length);
-      call.meter().compute(STEPS_AN_ARGUMENT + (long) STEPS_A_BYTE * words[i].length);
+      call.meter()
+          .compute(
+              STEPS_AN_ARGUMENT + (long) STEPS_A_BYTE * words[i].length,
+              STEPS_AN_ARGUMENT + CommandSteps.ofBytes(words, i));
     }
     return heartwood.server.command.Arguments.of(words);
   }

@@ -251,7 +251,12 @@ final class ScriptRun {
     budget.beforeCall(args.count());
     CallReply reply = new CallReply(budget, version, keyspace.has(Feature.LARGE_INTEGERS));
     CommandSpec spec = lookup(args);
-    meter.compute(spec == null ? 0 : CommandSteps.of(spec, args.count()));
+    if (spec != null) {
+      meter.compute(
+          meter.hasLowerCharges()
+              ? CommandSteps.lowered(spec, args.count())
+              : CommandSteps.of(spec, args.count()));
+    }
     if (spec != null && !spec.accepts(args.count())) {
       reply.error("ERR Wrong number of args calling Redis command from script");
     } else if (spec != null && isForbidden(spec)) {
@@ -262,11 +267,14 @@ final class ScriptRun {
       reply.error("ERR Write commands are not allowed from read-only scripts.");
     } else if (spec != null && spec.action() instanceof OnKeyspace) {
       long rowsBefore = keyspace.budget().visitedRows(); // In a read, this includes script time.
+      long computedBefore = keyspace.budget().computedRows();
       if (spec.isRead() && keyspace.changes().wantsScriptReads()) {
         reportReads(spec, args);
       }
       CommandCall.inner(spec, args, database, Place.LUA, keyspace, reply);
-      meter.hostSteps(STEPS_A_ROW * (keyspace.budget().visitedRows() - rowsBefore));
+      chargeRows(
+          keyspace.budget().visitedRows() - rowsBefore,
+          keyspace.budget().computedRows() - computedBefore);
     } else if (spec != null) {
       keyspace.calls().onCall(spec.id(), args, database);
       if (spec.action() instanceof AwaitNodes wait) {
@@ -278,9 +286,16 @@ final class ScriptRun {
     } else {
       callOwn(args, false, reply);
     }
-    meter.hostSteps(keyspace.has(Feature.CHARGED_DECIMALS) ? args.parsingSteps() : 0);
+    meter.compute(keyspace.has(Feature.CHARGED_DECIMALS) ? args.parsingSteps() : 0);
     budget.afterCall();
     return reply;
+  }
+
+  /** Charges for a command's rows, some of which stand for computing. */
+  private void chargeRows(long rows, long computedRows) {
+    long cheapRows = meter.hasLowerCharges() ? Math.min(rows, computedRows) : 0;
+    meter.hostSteps(STEPS_A_ROW * (rows - cheapRows));
+    meter.compute(STEPS_A_ROW * cheapRows);
   }
 
   private void reportReads(CommandSpec spec, Arguments args) {

@@ -31,7 +31,7 @@ final class SharedBudget implements ScriptBudget, RevisionMeter.ScriptMemory {
   private static final int READS_A_BUDGET = 2;
 
   /** By default, this leaves Lua's own steps the limit that all steps had before the setting. */
-  private static final int OWN_STEPS_DIVISOR = 4;
+  private static final int OWN_STEPS_DIVISOR = 2;
 
   private final Keyspace keyspace;
   private final RevisionMeter revision;
@@ -132,7 +132,7 @@ final class SharedBudget implements ScriptBudget, RevisionMeter.ScriptMemory {
   @Override
   public RuntimeException failure(BudgetExceededException cause) {
     if (keyspace.has(Feature.SCRIPT_STEP_SETTING) && !meter.hasStepsLeft()) {
-      String share = meter.hasOwnStepsLeft() ? "" : "Lua itself may use a quarter of ";
+      String share = meter.hasOwnStepsLeft() ? "" : "Lua itself may use half of ";
       return new DiscardException(ScriptBudget.errorOf(cause) + " (" + share + "script-max-steps)");
     }
     boolean isEntryFull = keyspace.isWriting() && revision.limitBytes() < revision.budgetBytes();
@@ -144,6 +144,6 @@ final class SharedBudget implements ScriptBudget, RevisionMeter.ScriptMemory {
   @Override
   public void close() {
     revision.setScript(null);
-    keyspace.steps().onScript(meter.stepsUsed());
+    keyspace.steps().onScript(meter.stepsUsed() + meter.waivedSteps());
   }
 }

@@ -18,18 +18,17 @@ public final class ReadBudget {
   /** A watch may look at its limits only once in so many runs. */
   public static final int WATCH_RUNS_A_CHECK = 256;
 
-  /** As much as a script may do in all. A change needs a cluster version. */
-  private static final long MAX_MATCH_STEPS = 1_500_000_000;
-
   private long maxRows = Long.MAX_VALUE;
   private boolean isWrite;
   private long steps;
   private long limitedSteps;
+  private long computedSteps;
   private long visitedRows;
 
   /** The moves of cursors. They may differ between nodes, so nothing is charged for them. */
   private long scannedRows;
 
+  private long maxMatchSteps;
   private long matchStepsLeft = Long.MAX_VALUE;
   private Runnable stepWatch = () -> {};
   private @Nullable LongSupplier stopwatchNanos;
@@ -38,14 +37,16 @@ public final class ReadBudget {
     isWrite = forWrite;
     steps = 0;
     limitedSteps = 0;
+    computedSteps = 0;
     visitedRows = 0;
     scannedRows = 0;
     matchStepsLeft = Long.MAX_VALUE;
   }
 
   /** Limits the steps of all matches until the next begin. Nothing else ends a match in a write. */
-  public void limitMatches() {
-    matchStepsLeft = MAX_MATCH_STEPS;
+  public void limitMatches(long maxSteps) {
+    maxMatchSteps = maxSteps;
+    matchStepsLeft = maxSteps;
   }
 
   /** Whether the present command may write, so that all nodes run it. */
@@ -112,12 +113,35 @@ public final class ReadBudget {
     }
   }
 
+  /** Like {@link #onSteps}, for work that scripts got for free below cluster version 7. */
+  public void onComputing(long more) {
+    computedSteps += more;
+    onSteps(more);
+  }
+
+  /** Like {@link #willVisit}, for the same kind of work as {@link #onComputing}. */
+  public void willCompute(long rows) {
+    computedSteps += rows * STEPS_A_ROW;
+    willVisit(rows);
+  }
+
+  /** The part of {@link #visitedRows} for which a script pays less from cluster version 8 on. */
+  public long computedRows() {
+    return computedSteps / STEPS_A_ROW;
+  }
+
+  /** Counts the steps of looking up a long name again. They share the limit of matches. */
+  public void onNameSteps(long more) {
+    computedSteps += more;
+    onMatchSteps(more);
+  }
+
   /** Counts the steps of matching a glob pattern. */
   public void onMatchSteps(long more) {
     onSteps(more);
     matchStepsLeft -= more;
     if (matchStepsLeft < 0) {
-      throw LargeChangeException.overMatchLimit(MAX_MATCH_STEPS);
+      throw LargeChangeException.overMatchLimit(maxMatchSteps);
     }
   }
 

@@ -33,7 +33,7 @@ public enum SharedLimit {
   SEARCH_DIALECT(SettingRow.LIMITS, 1, Feature.SEARCH_OPTIONS),
 
   /** The most steps of one script. A change of the default needs a cluster version. */
-  SCRIPT_STEPS(SettingRow.LIMITS, 2_000_000_000, Feature.SCRIPT_STEP_SETTING);
+  SCRIPT_STEPS(SettingRow.LIMITS, 1_000_000_000, Feature.SCRIPT_STEP_SETTING);
 
   public static final int MAX_DIALECT = 4;
 
@@ -41,7 +41,7 @@ public enum SharedLimit {
   public static final long MIN_SCRIPT_STEPS = 1_000_000;
 
   /** Nothing can cancel a logged script, so an endless one must end within minutes. */
-  public static final long MAX_SCRIPT_STEPS = 10_000_000_000L;
+  public static final long MAX_SCRIPT_STEPS = 5_000_000_000L;
 
   private static final byte FORMAT = 1;
   private static final List<SharedLimit> ALL = List.of(values());

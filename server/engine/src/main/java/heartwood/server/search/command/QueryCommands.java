@@ -91,7 +91,7 @@ final class QueryCommands {
     SortedSet<String> tags =
         field.has(Field.Flag.NOINDEX) ? new TreeSet<>() : new Search(keyspace, index).tags(field);
     if (keyspace.has(Feature.CHARGED_COMPUTING)) {
-      keyspace.budget().willVisit(2L * tags.size()); // Each is sorted into a set.
+      keyspace.budget().willCompute(2L * tags.size()); // Each is sorted into a set.
     }
     reply.set(tags.size());
     tags.forEach(tag -> reply.bulk(ByteStrings.bytes(tag)));

@@ -39,6 +39,8 @@ import java.util.List;
  * has deleted all its rows.
  */
 final class ListTree {
+  private static final int MAX_CHARGED_BYTES = 4096;
+
   /** The kind of its rows, whose raw key is {@code 03 │ object id 8 │ 04 │ row number 8}. */
   private static final byte ROW_KIND = 4;
 
@@ -97,9 +99,10 @@ final class ListTree {
       throw new IllegalStateException("row " + part.row() + " of a list is missing");
     }
     if (keyspace.has(Feature.CHARGED_COMPUTING)) {
-      keyspace
-          .budget()
-          .onSteps(row.value().remaining() / 2); // Its elements are decoded one by one.
+      // Its elements are decoded one by one. A very long row has only one.
+      int maxBytes =
+          keyspace.has(Feature.SCRIPT_STEP_SETTING) ? MAX_CHARGED_BYTES : Integer.MAX_VALUE;
+      keyspace.budget().onComputing(Math.min(row.value().remaining(), maxBytes) / 2);
     }
     return row.value().slice();
   }

@@ -169,7 +169,7 @@ public final class ListValue implements Value {
 
   private void chargeComparisons(int count) {
     if (keyspace.has(Feature.CHARGED_COMPUTING)) {
-      keyspace.budget().onSteps((long) STEPS_A_COMPARISON * count);
+      keyspace.budget().onComputing((long) STEPS_A_COMPARISON * count);
     }
   }
 

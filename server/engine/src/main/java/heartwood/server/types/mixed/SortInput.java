@@ -131,7 +131,7 @@ final class SortInput {
       if (!isAlphabetic && text != null && keyspace.has(Feature.CHARGED_DECIMALS)) {
         keyspace
             .budget()
-            .onSteps(3 * Scores.steps(text.length)); // A script's step is three of these.
+            .onComputing(3 * Scores.steps(text.length)); // A script's step is three of these.
       }
       weighted.add(new Weighted(element, isAlphabetic ? 0 : number(text), text));
     }

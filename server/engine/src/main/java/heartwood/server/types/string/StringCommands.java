@@ -164,7 +164,7 @@ public final class StringCommands {
     StringValue string = StringValue.open(keyspace, args.bytes(1));
     if (string.exists()) {
       if (keyspace.has(Feature.CHARGED_COMPUTING)) {
-        keyspace.budget().onSteps(string.length() / 4);
+        keyspace.budget().onComputing(string.length() / 4);
       }
       reply.bulk(StringDigest.of(string));
     } else {

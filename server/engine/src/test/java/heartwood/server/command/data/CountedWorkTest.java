@@ -13,6 +13,7 @@ import heartwood.storage.WriteTxn;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Work that no command announces: expired rows, long numbers and long matches. */
@@ -63,23 +64,22 @@ class CountedWorkTest {
     assertThat(steps(7, words)).isGreaterThan(5_000);
   }
 
-  @Test
-  void theMatchesOfAWriteHaveALimitFromVersionSeven() {
+  @ParameterizedTest
+  @CsvSource({"6, 17, OK", "7, 2, patterns used up", "8, 16, OK", "8, 17, patterns used up"})
+  void theMatchesOfAWriteHaveALimitFromVersionSeven(int version, long billions, String expected) {
     KeyspaceCommand matching =
         (args, keyspace, reply) -> {
-          keyspace.budget().onMatchSteps(2_000_000_000);
+          keyspace.budget().onMatchSteps(billions * 1_000_000_000);
           reply.ok();
         };
     TreeSink reply = new TreeSink();
 
-    for (int version = 6; version <= 7; version++) {
-      server.store.rules = version;
-      WriteTxn txn = server.store.write(++server.revision);
-      server.executor.write(
-          matching, Arguments.of(CommandLine.parse("KEYS *")), 0, txn, server.context(), reply);
+    server.store.rules = version;
+    WriteTxn txn = server.store.write(++server.revision);
+    server.executor.write(
+        matching, Arguments.of(CommandLine.parse("KEYS *")), 0, txn, server.context(), reply);
 
-      assertThat(reply.take().toString()).contains(version == 6 ? "OK" : "patterns used up");
-    }
+    assertThat(reply.take().toString()).contains(expected);
   }
 
   @ParameterizedTest

@@ -81,7 +81,7 @@ public final class LongDouble {
   }
 
   private static LongConsumer meterOf(Keyspace keyspace) {
-    return keyspace.has(Feature.CHARGED_DECIMALS) ? keyspace.budget()::onSteps : steps -> {};
+    return keyspace.has(Feature.CHARGED_DECIMALS) ? keyspace.budget()::onComputing : steps -> {};
   }
 
   /**

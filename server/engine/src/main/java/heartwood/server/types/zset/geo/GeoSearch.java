@@ -54,7 +54,7 @@ final class GeoSearch {
 
   private void scan(GeoCell cell, GeoArea area, SortedSetValue set) {
     if (keyspace.has(Feature.CHARGED_COMPUTING) && set.size() > MEMBERS_A_PORTION) {
-      keyspace.budget().willVisit(ROWS_A_CELL);
+      keyspace.budget().willCompute(ROWS_A_CELL);
     }
     long from = set.rank(ScorePoint.ofScore(cell.firstScore(), false));
     long to = set.rank(ScorePoint.ofScore(cell.endScore(), false));
