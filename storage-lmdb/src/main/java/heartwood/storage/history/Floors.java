@@ -1,5 +1,6 @@
 package heartwood.storage.history;
 
+import org.jspecify.annotations.Nullable;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -7,7 +8,7 @@ import java.util.TreeMap;
 
 /**
  * The revisions below which some rows must not keep any history. Each floor applies to all keys
- * with a given prefix; no prefix begins with another one. Immutable once filled.
+ * with a given prefix; no prefix begins with another one. They are all in memory; {@link UrgentFloors} need not be. Immutable once filled.
  */
 public final class Floors {
   public static final Floors NONE = new Floors();
@@ -54,19 +55,12 @@ public final class Floors {
     return nearest != null && died <= nearest.getValue() && begins(key, nearest.getKey());
   }
 
-  /** Whether a run has a version that must be removed. Costs a search for each floor. */
-  boolean coverSomeOf(RunCursor run) {
-    for (Map.Entry<byte[], Long> each : byBeginning.entrySet()) {
-      for (boolean on = run.seek(each.getKey(), 0); on; on = run.next()) {
-        if (!run.version().beginsWith(each.getKey())) {
-          break;
-        }
-        if (run.version().died() <= each.getValue()) {
-          return true;
-        }
-      }
-    }
-    return false;
+  /** See {@link UrgentFloors#atOrAfter}. */
+  Map.@Nullable Entry<byte[], Long> atOrAfter(byte[] key) {
+    Map.Entry<byte[], Long> nearest = byBeginning.floorEntry(key);
+    return nearest != null && begins(key, nearest.getKey())
+        ? nearest
+        : byBeginning.higherEntry(key);
   }
 
   private static boolean begins(byte[] key, byte[] beginning) {

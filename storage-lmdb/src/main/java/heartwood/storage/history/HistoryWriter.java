@@ -51,14 +51,16 @@ public final class HistoryWriter {
 
   private final FloorSource allFloors;
 
-  /** The floors whose versions must leave the disk soon. */
   private Floors floors = Floors.NONE;
+  private UrgentFloors urgentFloors = (view, key) -> null;
 
-  /** The floors when the merge in progress began. */
-  private Floors mergeFloors = Floors.NONE;
+  /** Whether an urgent floor has risen since the merge in progress began. */
+  private boolean isMergeOutdated;
 
-  /** The ids of runs that may still contain versions below the floors. */
+  /** The ids of runs that may still contain versions below the urgent floors. */
   private final Deque<Long> unchecked = new ArrayDeque<>();
+
+  private @Nullable FloorSearch search;
 
   private volatile HistoryStats stats = HistoryStats.NONE;
   private long mergedBytes;
@@ -108,7 +110,7 @@ public final class HistoryWriter {
     if (open == null) {
       runSlot = freeSlot();
       clear(writer, runSlot); // A crash may have left rows there.
-      open = new RunWriter(runTables.slot(runSlot), writer, isCompressing);
+      open = new RunWriter(runTables.slot(runSlot), writer, isCompressing, 0);
       run = open;
     }
     open.continueIn(writer);
@@ -322,9 +324,18 @@ public final class HistoryWriter {
     boolean isSomeHigher = now.areHigherThan(floors);
     floors = now;
     if (isSomeHigher) {
-      unchecked.clear();
-      list.runs().forEach(each -> unchecked.add(each.id()));
+      searchRuns((view, key) -> floors.atOrAfter(key));
     }
+  }
+
+  /** Like {@link #setFloors}, for floors that are stored. Call it whenever one of them has risen. */
+  public void searchRuns(UrgentFloors stored) {
+    urgentFloors = stored;
+    isMergeOutdated = true;
+    // Runs keep their turn, so that a stream of purges starves none.
+    List<Long> ids = list.runs().stream().map(Run::id).toList();
+    unchecked.retainAll(ids);
+    unchecked.addAll(ids.stream().filter(id -> !unchecked.contains(id)).toList());
   }
 
   /** The most recently set floors. */
@@ -340,7 +351,7 @@ public final class HistoryWriter {
   /** Whether there are runs to merge, or to search for versions below the floors. */
   public boolean wantsMerge() {
     return merge != null
-        || !unchecked.isEmpty()
+        || isSearching()
         || !RunPolicy.choose(list, maxMergedBytes).isEmpty();
   }
 
@@ -349,24 +360,14 @@ public final class HistoryWriter {
    * the floors is rewritten alone. False if there was nothing to do.
    */
   public boolean mergeStep(long horizon) {
-    if (merge == null && isRewriting()) {
-      List<Run> crowded = isCrowded() ? RunPolicy.choose(list, maxMergedBytes) : List.of();
-      mergeSources = crowded.isEmpty() ? nextToRewrite() : crowded;
-      if (mergeSources.isEmpty()) {
-        return true;
-      }
-    } else if (merge == null) {
-      Long next = unchecked.poll();
-      if (next != null) {
-        mergeSources = list.runs().stream().filter(each -> holdsCovered(each, next)).toList();
-        if (mergeSources.isEmpty()) {
-          return true;
-        }
-      } else {
-        mergeSources = RunPolicy.choose(list, maxMergedBytes);
+    if (merge == null) {
+      boolean isPurging = isRewriting() || isSearching();
+      mergeSources = isPurging && !isCrowded() ? List.of() : RunPolicy.choose(list, maxMergedBytes);
+      if (mergeSources.isEmpty() && isPurging) {
+        mergeSources = isRewriting() ? nextToRewrite() : searchStep();
       }
       if (mergeSources.isEmpty()) {
-        return false;
+        return isPurging;
       }
     }
     try (TablesWriter writer = tables.write()) {
@@ -377,11 +378,11 @@ public final class HistoryWriter {
         present =
             new RunMerge(
                 mergeSources.stream().map(source -> runTables.slot(source.slot())).toList(),
-                new RunWriter(runTables.slot(mergeSlot), writer, isCompressing),
+                new RunWriter(runTables.slot(mergeSlot), writer, isCompressing, maxMergedKeys(writer)),
                 horizon,
                 allFloors);
         merge = present;
-        mergeFloors = floors;
+        isMergeOutdated = false;
       }
       long before = present.target().byteCount();
       boolean isDone = present.step(writer, mergeStepBytes);
@@ -389,7 +390,7 @@ public final class HistoryWriter {
       mergedBytes += present.target().byteCount() - before;
       writer.commit();
       if (isDone) {
-        if (mergeFloors != floors) {
+        if (isMergeOutdated) {
           unchecked.add(merged.nextId() - 1);
         }
         endMerge();
@@ -399,6 +400,10 @@ public final class HistoryWriter {
     }
     countStats();
     return true;
+  }
+
+  private long maxMergedKeys(TablesView view) {
+    return mergeSources.stream().mapToLong(each -> runTables.filter(each, view).capacity()).sum();
   }
 
   private RunList replaceSources(TablesWriter writer, RunWriter target) {
@@ -427,13 +432,27 @@ public final class HistoryWriter {
     return mergeSources.size() == 1 ? highest : highest + 1;
   }
 
-  private boolean holdsCovered(Run each, long id) {
-    if (each.id() != id) {
-      return false;
+  private boolean isSearching() {
+    return search != null || !unchecked.isEmpty();
+  }
+
+  /** Returns the run in which this step has found a version below an urgent floor, if any. */
+  private List<Run> searchStep() {
+    FloorSearch present = search;
+    search = null;
+    if (present == null) {
+      long id = unchecked.remove();
+      present =
+          list.runs().stream().filter(each -> each.id() == id).findAny().map(FloorSearch::new).orElse(null);
     }
-    try (TablesView view = tables.read();
-        RunCursor versions = new RunCursor(view.cursor(runTables.slot(each.slot())))) {
-      return floors.coverSomeOf(versions);
+    if (present == null || !list.runs().contains(present.run())) {
+      return List.of(); // The run was merged or dropped.
+    }
+    try (TablesView view = tables.read()) {
+      FloorSearch.Outcome outcome =
+          present.step(view, runTables.slot(present.run().slot()), urgentFloors);
+      search = outcome == FloorSearch.Outcome.UNFINISHED ? present : null;
+      return outcome == FloorSearch.Outcome.FOUND ? List.of(present.run()) : List.of();
     }
   }
 

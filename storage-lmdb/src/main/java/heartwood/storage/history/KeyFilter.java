@@ -16,6 +16,9 @@ final class KeyFilter {
   private static final int WORDS_PER_LINE = 8;
   private static final int PROBES = 6;
 
+  /** Each number up to eight divides this one. */
+  private static final int DIVISIBLE_LINES = 840;
+
   /** For a run that has no filter yet: it may contain any key. */
   static final KeyFilter EVERYTHING = everything();
 
@@ -23,12 +26,46 @@ final class KeyFilter {
 
   /** Creates an empty filter for a number of different keys. */
   KeyFilter(long keyCount) {
-    long lines = Math.max(1, (keyCount * BITS_PER_KEY + 511) / 512);
-    this.words = new long[Math.toIntExact(lines * WORDS_PER_LINE)];
+    this.words = new long[Math.toIntExact(linesFor(keyCount) * WORDS_PER_LINE)];
   }
 
   private KeyFilter(long[] words) {
     this.words = words;
+  }
+
+  /** Creates an empty filter for at most so many keys, which can be {@link #shrunkFor shrunk}. */
+  static KeyFilter shrinkable(long maxKeys) {
+    long lines = (linesFor(maxKeys) + DIVISIBLE_LINES - 1) / DIVISIBLE_LINES * DIVISIBLE_LINES;
+    return new KeyFilter(new long[Math.toIntExact(lines * WORDS_PER_LINE)]);
+  }
+
+  private static long linesFor(long keyCount) {
+    return Math.max(1, (keyCount * BITS_PER_KEY + 511) / 512);
+  }
+
+  /** The number of keys that it was made for, or more. */
+  long capacity() {
+    return (long) words.length * Long.SIZE / BITS_PER_KEY;
+  }
+
+  /**
+   * The same keys in fewer lines. {@link #line} scales a hash, so with a third of the lines, each
+   * has the keys of three neighbours.
+   */
+  KeyFilter shrunkFor(long keyCount) {
+    int lines = words.length / WORDS_PER_LINE;
+    int factor = (int) Math.max(1, lines / linesFor(keyCount));
+    while (lines % factor != 0) {
+      factor--;
+    }
+    if (factor == 1) {
+      return this;
+    }
+    long[] joined = new long[words.length / factor];
+    for (int i = 0; i < words.length; i++) {
+      joined[i / WORDS_PER_LINE / factor * WORDS_PER_LINE + i % WORDS_PER_LINE] |= words[i];
+    }
+    return new KeyFilter(joined);
   }
 
   private static KeyFilter everything() {

@@ -13,19 +13,17 @@ final class RunWriter {
   private final Table table;
   private final Block block;
   private TablesWriter writer;
-
-  /**
-   * The hashes of the keys so far. The filter needs their number, which is known only at the end.
-   */
-  private long[] keyHashes = new long[1024];
-
-  private int keyCount;
+  private final KeyFilterBuilder keys;
   private byte[] lastKey = new byte[0];
   private long lastDied;
   private long versionCount;
   private long byteCount;
 
-  RunWriter(Table table, TablesWriter writer, boolean isCompressed) {
+  /**
+   * @param maxKeys see {@link KeyFilterBuilder}
+   */
+  RunWriter(Table table, TablesWriter writer, boolean isCompressed, long maxKeys) {
+    this.keys = new KeyFilterBuilder(maxKeys);
     this.block = new Block(isCompressed);
     this.table = table;
     this.writer = writer;
@@ -45,10 +43,7 @@ final class RunWriter {
     versionCount++;
     if (!Arrays.equals(key, lastKey)) {
       lastKey = key;
-      if (keyCount == keyHashes.length) {
-        keyHashes = Arrays.copyOf(keyHashes, 2 * keyCount);
-      }
-      keyHashes[keyCount++] = Hash64.hash(0, key);
+      keys.add(Hash64.hash(0, key));
     }
   }
 
@@ -67,11 +62,7 @@ final class RunWriter {
   /** Writes the last block and the filter. No version may be added afterwards. */
   KeyFilter finish() {
     flush();
-    KeyFilter filter = new KeyFilter(keyCount);
-    for (int i = 0; i < keyCount; i++) {
-      filter.add(keyHashes[i]);
-    }
-    keyHashes = new long[0];
+    KeyFilter filter = keys.build();
     int piece = 0;
     for (int from = 0; from < filter.byteCount(); from += RunTable.PIECE_BYTES) {
       ByteBuffer bytes =

@@ -51,6 +51,7 @@ final class CheckpointDriver {
   private static final long STEPPED_MERGE_BYTES = 16 << 10;
 
   private final CheckedTables tables;
+  private final FloorTable floors;
   private final HistoryWriter history;
   private final CheckpointWriter.Target target;
   private final CheckpointWriter.SliceSize sliceSize;
@@ -105,7 +106,8 @@ final class CheckpointDriver {
     this.sliceSize =
         isStepped ? CheckpointWriter.SliceSize.STEPPED : CheckpointWriter.SliceSize.USUAL;
     Table current = tables.open(VersionedStore.CURRENT_TABLE);
-    this.history = new HistoryWriter(tables, runTables, new FloorTable(current, kinds), stepBytes);
+    this.floors = new FloorTable(current, kinds);
+    this.history = new HistoryWriter(tables, runTables, floors, stepBytes);
     Table meta = tables.open("meta");
     this.target =
         new CheckpointWriter.Target(
@@ -117,7 +119,7 @@ final class CheckpointDriver {
       this.durableHorizon = MetaRows.history(reader, meta).horizon();
       onDurableRules(MetaRows.rules(reader, meta));
     }
-    readFloors();
+    maybeResumeSearch();
     this.wantsMerge = hasBackgroundWork();
   }
 
@@ -132,11 +134,13 @@ final class CheckpointDriver {
     shortensKeys = rules >= SHORT_KEYS_RULES;
   }
 
-  /** Reads the floors from the tables, so that runs drop the versions below them. */
-  private void readFloors() {
+  /** The last process may have left versions below urgent floors in the runs. */
+  private void maybeResumeSearch() {
     try (TablesReader reader = tables.read();
-        TableSource rows = new TableSource(reader.cursor(target.current()), Long.MAX_VALUE)) {
-      history.setFloors(FloorRows.urgent(rows, target.kinds()));
+        FloorWalk walk = floors.open(reader)) {
+      if (walk.hasUrgent()) {
+        history.searchRuns(floors);
+      }
     }
   }
 
@@ -183,7 +187,9 @@ final class CheckpointDriver {
     if (isLast) {
       slices = null;
       present.close();
-      history.setFloors(history.floors().with(present.urgentFloors()));
+      if (present.hasRaisedUrgentFloor()) {
+history.searchRuns(floors);
+}
       finish(next);
     } else {
       tablesVersion.incrementAndGet();

@@ -4,13 +4,11 @@ import heartwood.storage.RowKinds;
 import heartwood.storage.Table;
 import heartwood.storage.TablesWriter;
 import heartwood.storage.history.ChangeList;
-import heartwood.storage.history.Floors;
 import heartwood.storage.history.HistoryWriter;
 import heartwood.storage.history.StampList;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -75,10 +73,9 @@ final class CheckpointWriter implements AutoCloseable {
   /**
    * The floors written in this checkpoint. Older floors do not cover deaths that came after them.
    */
-  private final Floors floors;
+  private final FloorWalk floors;
 
-  /** The floors among them whose versions must leave the disk soon; 0 for the others. */
-  private final Map<byte[], Long> urgentFloors;
+  private boolean hasRaisedUrgentFloor;
 
   /**
    * Whether there is more than one slice. Then the overwritten rows are saved in the undo table.
@@ -160,14 +157,13 @@ final class CheckpointWriter implements AutoCloseable {
             || log.stampCount() > sliceSize.listed();
     this.rows = overlay.cursor(Long.MAX_VALUE);
     this.newRows = new NewRows(target.current);
-    this.floors = FloorRows.all(rows, target.kinds);
-    this.urgentFloors = FloorRows.urgentChanges(rows, target.kinds);
+    this.floors = new FloorWalk(overlay.cursor(Long.MAX_VALUE), target.kinds);
     this.isOnRow = rows.seek(FIRST);
   }
 
-  /** The changes that this checkpoint makes to the urgent floors. */
-  Map<byte[], Long> urgentFloors() {
-    return urgentFloors;
+  /** Whether older runs may now have more versions that must leave the disk soon. */
+  boolean hasRaisedUrgentFloor() {
+    return hasRaisedUrgentFloor;
   }
 
   Checkpoint checkpoint() {
@@ -320,7 +316,16 @@ final class CheckpointWriter implements AutoCloseable {
         noteUndo(writer, key, before);
       }
     }
+    if (key[0] == target.kinds.floors() && !hasRaisedUrgentFloor && !rows.isDeletion()) {
+      hasRaisedUrgentFloor = raisesUrgentFloor(writer, key);
+    }
     isRowBegun = true;
+  }
+
+  private boolean raisesUrgentFloor(TablesWriter writer, byte[] key) {
+    long urgent = target.kinds.urgentFloorOf(rows.value());
+    ByteBuffer before = urgent == 0 ? null : copyOfRow(writer, key);
+    return urgent > (before == null ? 0 : target.kinds.urgentFloorOf(CurrentRow.value(before)));
   }
 
   private void listVersions() {
@@ -364,7 +369,7 @@ final class CheckpointWriter implements AutoCloseable {
   private boolean writeDead(
       TablesWriter writer, int endedBy, byte[] key, long born, ByteBuffer value) {
     long died = overlay.born(endedBy);
-    boolean isKept = died > horizon && overlay.isFormerKept(endedBy) && !floors.cover(key, died);
+    boolean isKept = died > horizon && overlay.isFormerKept(endedBy) && !floors.covers(key, died);
     if (isKept) {
       int bytes = key.length + value.remaining();
       target.history.add(writer, key, born, died, value);
@@ -428,5 +433,6 @@ final class CheckpointWriter implements AutoCloseable {
   @Override
   public void close() {
     rows.close();
+    floors.close();
   }
 }
