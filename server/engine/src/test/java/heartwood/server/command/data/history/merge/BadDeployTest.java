@@ -24,6 +24,10 @@ class BadDeployTest {
   private final SplittableRandom random = new SplittableRandom(Long.getLong("deploy.seed", 1));
   private final IncidentServer damaged = new IncidentServer();
   private final IncidentServer replay = new IncidentServer();
+
+  /** A replay that also lacks the good writes that found no key. They are not in the history. */
+  private final IncidentServer recorded = new IncidentServer();
+
   private final Set<String> hit = new TreeSet<>();
   private final Map<String, Integer> counts = new TreeMap<>();
   private int serial;
@@ -44,12 +48,13 @@ class BadDeployTest {
                 "XADD orders @ total 0"));
 
     assertThat(count("equal, .*")).isGreaterThanOrEqualTo((int) Math.ceil(0.98 * hit.size()));
-    assertThat(count("different, unnamed")).isZero();
+    assertThat(count("different, unnamed.*")).isZero();
     assertThat(count("equal, called damaged")).isLessThanOrEqualTo(hit.size() / 50);
   }
 
   /**
    * A good write that found no key is not in the history, so some keys differ and are not named.
+   * Each of them must equal the replay without those writes.
    */
   @Test
   void wrongDeletesAndExpiries() {
@@ -68,6 +73,7 @@ class BadDeployTest {
                 "ZREM ranking user#"));
 
     assertThat(count("equal, .*")).isGreaterThan(hit.size() / 2);
+    assertThat(count("different, unnamed, as a write found no key")).isPositive();
   }
 
   private void run(String name, int badWrites, Supplier<String> bad) {
@@ -109,17 +115,26 @@ class BadDeployTest {
           cause == null
               ? "unnamed"
               : cause.equals("overwritten") ? "listed as overwritten" : "called damaged";
-      counts.merge(
-          (damaged.read(key).equals(replay.read(key)) ? "equal, " : "different, ") + report,
-          1,
-          Integer::sum);
+      Map<String, Object> value = damaged.read(key);
+      boolean isEqual = value.equals(replay.read(key));
+      if (!isEqual && cause == null) {
+        assertThat(value).as("%s, which the undo has not named", key).isEqualTo(recorded.read(key));
+        report += ", as a write found no key";
+      }
+      counts.merge((isEqual ? "equal, " : "different, ") + report, 1, Integer::sum);
     }
     System.out.println(name + ": " + hit.size() + " keys hit: " + counts);
   }
 
   private void writeGood(String line) {
     replay.data.stampMillis = damaged.data.stampMillis;
+    recorded.data.stampMillis = damaged.data.stampMillis;
     List.of(damaged, replay).forEach(server -> server.write("good", line));
+    // No good write deletes its key. So if the key is missing now, the write has found none.
+    if (damaged.call("EXISTS " + line.split(" ", -1)[1]).toString().equals("1")) {
+      recorded.write("good", line);
+    }
+    recorded.data.stampMillis = damaged.data.stampMillis;
   }
 
   /** In a template, # is a record, % a counter, and @ a new number. */
