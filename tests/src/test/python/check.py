@@ -56,7 +56,7 @@ CHECKS = {
         "runaway": ("runaway", "endless scripts of one user must not occupy the cluster"),
         "sweep": ("sweep", "no variant of a command or of a Lua function may stall a node, or fill its heap"),
         "hot-undo": ("hot_undo", "a preview and a rewind beside a hot key must not delay other clients"),
-        "cleanup": ("cleanup", "destroying a group with a million pending entries, and large trims, must not delay other clients"),
+        "cleanup": ("cleanup", "a small node erases a million keys; large trims and a destroyed group delay no other client"),
     },
     "clients": {
         "frameworks": ("frameworks", "Celery, RQ, Sidekiq and BullMQ while leaders are killed"),

@@ -2,15 +2,19 @@
 
 The delay is the CPU time that the node uses while the other client waits for one reply, without the JIT compiler.
 The check then reads the old state from history, restores it with REWIND, and lets the sweeps delete the rows.
+The module erasure has the other parts.
 """
+import argparse
 import os
 import time
 from collections.abc import Callable
 
+from erasure import erase_many, open_old_purges
 from rig import Rig, require_linux
 from rig.costs import Bystander
 from rig.servers import Node, start_server
 
+PARTS = ["erase", "old-purges", "stream"]
 MAX_WAIT_MS = 100
 BATCH = 5000
 ROWS_A_SWEEP = 2048
@@ -50,8 +54,19 @@ def await_sweeps(node: Node) -> str:
 def cleanup(rig: Rig) -> None:
     rig.option("--pending", 1_000_000, "entries of the stream, all of them pending")
     rig.option("--trimmed", 400_000, "entries that each of two trims removes")
+    rig.option("--erased", 1_000_000, "keys that a node of 512 MB erases, and writes after its restart")
+    rig.option("--parts", PARTS, "what to run", choices=PARTS)
     options = rig.parse()
     require_linux()
+    if "erase" in options.parts:
+        erase_many(rig, options.erased)
+    if "old-purges" in options.parts:
+        open_old_purges(rig)
+    if "stream" in options.parts:
+        clean_stream(rig, options)
+
+
+def clean_stream(rig: Rig, options: argparse.Namespace) -> None:
     flags = f"HEARTWOOD_OPTS={os.environ.get('HEARTWOOD_OPTS', '')} -Xmx1g"
     node = start_server(rig, "node", program=["env", flags, *rig.heartwood, "server"])
     node.await_version()

@@ -287,7 +287,7 @@ final class NodeCore {
     PubSubCommands.register(table, engine.exchange().registry());
     BackupCommands.register(table, backups);
     DefragCommand.register(table, disk.defrag::tryBegin);
-    DefragCommand.registerErase(table, disk.erasure::advance);
+    DefragCommand.registerErase(table, disk.erasure::advance, disk.erasure::orphans);
     ConfirmTimeCommand.register(table, engine.logClock()::tryConfirmJump);
     TrackingCommands.register(table, engine.trackingTable(), network.clients());
   }

@@ -2,17 +2,25 @@ package heartwood.server.directory;
 
 import heartwood.raft.node.RaftNode;
 import heartwood.server.command.CommandException;
+import heartwood.server.keyspace.Keyspace;
+import heartwood.server.keyspace.Orphan;
+import heartwood.server.keyspace.OrphanSearch;
 import heartwood.server.replication.apply.ReplicatedKeyspace;
+import heartwood.server.replication.read.StateView;
+import heartwood.server.version.Feature;
 import heartwood.storage.StorageException;
 import heartwood.storage.snapshot.DefragProgress;
 import heartwood.storage.version.VersionedStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -24,6 +32,7 @@ import org.slf4j.LoggerFactory;
  *
  * <pre>
  *   sweep     the logged sweeps have deleted the rows of purged values
+ *   orphans   the node offers pages of {@link Orphan}s, and the caller purges them through the log
  *   log       the entries up to the index go; a new LMDB file and empty journal files follow
  *   history   each run is rewritten without the versions below its floors or the horizon
  *   state     a defragmentation leaves the free pages behind
@@ -38,6 +47,12 @@ public final class Erasure {
   /** How long it waits for others: the archive, a peer or a backup. */
   private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(60);
 
+  /** A round of the search for orphans takes at most about a sixteenth of the heap. */
+  private static final int OBJECTS_A_ROUND =
+      (int) Math.min(1 << 28, Runtime.getRuntime().maxMemory() / 512);
+
+  private record Request(long index, boolean isForced, boolean takesOrphans) {}
+
   private final NodeData data;
   private final StateDefrag defrag;
   private final ReplicatedKeyspace keyspace;
@@ -48,13 +63,14 @@ public final class Erasure {
   // Guarded by the monitor.
   private boolean isRunning;
   private @Nullable String failure;
-  private @Nullable Run lastRun;
-  private long erasedIndex;
+  private @Nullable Request last;
+  private Request erased = new Request(0, false, false);
 
   /** A snapshot of another node may have the bytes again. */
   private @Nullable VersionedStore erasedStore;
 
   private volatile String step = "";
+  private volatile List<Orphan> offered = List.of();
 
   public Erasure(
       NodeData data,
@@ -75,38 +91,47 @@ public final class Erasure {
    * Begins the work, unless it is running or done. Returns the present step, or {@link #DONE}.
    *
    * @param isForced whether to delete entries that the archive or a peer still needs
+   * @param takesOrphans whether the caller purges the {@link #orphans}
    * @throws CommandException once, if the last attempt for the same request has failed
    */
   @SuppressWarnings("ReferenceEquality") // A snapshot replaces the object.
-  public synchronized String advance(long index, boolean isForced) {
+  public synchronized String advance(long index, boolean isForced, boolean takesOrphans) {
+    Request request = new Request(index, isForced, takesOrphans);
     String reason = failure;
     failure = null;
-    if (reason != null
-        && lastRun != null
-        && lastRun.index == index
-        && lastRun.isForced == isForced) {
+    if (reason != null && request.equals(last)) {
       throw new CommandException("ERR " + reason);
     } else if (isRunning) {
       return step;
-    } else if (erasedIndex >= index && erasedStore == keyspace.store()) {
+    } else if (erased.index >= request.index
+        && (erased.takesOrphans || !request.takesOrphans)
+        && erasedStore == keyspace.store()) {
       return DONE;
     }
     VersionedStore store = keyspace.store();
     step = "sweep";
-    lastRun = new Run(store, index, isForced);
-    isRunning = defrag.tryBegin(lastRun);
+    last = request;
+    isRunning = defrag.tryBegin(new Run(store, request));
     return isRunning ? step : "defrag";
+  }
+
+  /** The ids of the orphans whose purge the work is waiting for. */
+  public List<String> orphans() {
+    return offered.stream().map(Orphan::id).toList();
   }
 
   private final class Run implements StateDefrag.Job {
     private final VersionedStore store;
     private final long index;
-    private final boolean isForced;
+    private final Request request;
 
-    Run(VersionedStore store, long index, boolean isForced) {
+    /** The view that is being searched for orphans. */
+    private @Nullable StateView view;
+
+    Run(VersionedStore store, Request request) {
       this.store = store;
-      this.index = index;
-      this.isForced = isForced;
+      this.index = request.index;
+      this.request = request;
     }
 
     @Override
@@ -114,18 +139,64 @@ public final class Erasure {
       awaitOthers(
           () -> store.applied().index() >= index ? null : "the node has not applied entry " + index,
           progress);
-      long horizon = store.horizon();
       long revision = store.applied().revision();
       awaitOthers(() -> on(apply, () -> unfinishedJob(revision), progress), progress);
-      await(() -> on(apply, () -> keyspace.sweeper().hasSwept(horizon), progress), progress);
+      awaitSweeps(progress);
+      if (request.takesOrphans
+          && Feature.PURGED_ORPHANS.isIn(keyspace.applied().clusterVersion())) {
+        step = "orphans";
+        offerOrphans(OrphanSearch::findKeys, progress);
+        offerOrphans(search -> search.findObjects(OBJECTS_A_ROUND), progress);
+        awaitSweeps(progress);
+      }
       step = "log";
       defrag.checkpoint(progress);
-      awaitOthers(() -> on(raftLoop, () -> node.dropLog(index, isForced), progress), progress);
+      awaitOthers(
+          () -> on(raftLoop, () -> node.dropLog(index, request.isForced), progress), progress);
       data.log().rewriteFiles();
       step = "history";
       store.rewriteHistory();
       await(() -> !store.isRewritingHistory(), progress);
       step = "state";
+    }
+
+    private void awaitSweeps(DefragProgress progress) {
+      long horizon = store.horizon();
+      await(() -> on(apply, () -> keyspace.sweeper().hasSwept(horizon), progress), progress);
+    }
+
+    private void offerOrphans(Consumer<OrphanSearch> find, DefragProgress progress) {
+      try (StateView opened = keyspace.reads().awaitView(apply, progress::requireNotCancelled)) {
+        view = opened;
+        Keyspace searched = opened.begin();
+        List<Orphan> page = new ArrayList<>();
+        Consumer<Orphan> found =
+            orphan -> {
+              page.add(orphan);
+              if (page.size() == Orphan.MAX_PAGE) {
+                offer(List.copyOf(page), searched.lastRevision(), progress);
+                page.clear();
+              }
+            };
+        find.accept(new OrphanSearch(searched, found));
+        offer(page, searched.lastRevision(), progress);
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+        throw new CancellationException();
+      } finally {
+        view = null;
+        offered = List.of();
+      }
+    }
+
+    /** The node's own state shows the purge, so a lost reply or a new caller loses no page. */
+    private void offer(List<Orphan> page, long revision, DefragProgress progress) {
+      offered = page;
+      Supplier<Boolean> isPurged =
+          () -> page.stream().allMatch(orphan -> keyspace.sweeper().isPurged(orphan, revision));
+      awaitOthers(
+          () -> on(apply, isPurged, progress) ? null : "its orphans were not purged", progress);
+      offered = List.of();
     }
 
     private @Nullable String unfinishedJob(long revision) {
@@ -151,7 +222,7 @@ public final class Erasure {
         isRunning = false;
         failure = error;
         if (error == null) {
-          erasedIndex = index;
+          erased = request;
           erasedStore = store;
           logger.info("files erased index={}", index);
         }
@@ -162,6 +233,9 @@ public final class Erasure {
       StateDefrag.await(
           () -> {
             requireSameStore();
+            if (view != null) {
+              view.requireNotEnded();
+            }
             return condition.getAsBoolean();
           },
           progress);

@@ -25,6 +25,9 @@ import org.slf4j.LoggerFactory;
 public final class StateDefrag implements AutoCloseable {
   private static final Logger logger = LoggerFactory.getLogger(StateDefrag.class);
 
+  /** The error of work that a stop has cancelled. */
+  public static final String STOPPING = "the node is stopping";
+
   private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
   /** Work around a defragmentation, on its thread. */
@@ -105,7 +108,7 @@ public final class StateDefrag implements AutoCloseable {
           freedBytes,
           TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - began));
     } catch (CancellationException stopping) {
-      error = "the node is stopping";
+      error = STOPPING;
     } catch (RuntimeException | Error failure) {
       error = FileFault.describe(failure);
       logger.warn("defragmentation failed node={} reason=\"{}\"", node, error);

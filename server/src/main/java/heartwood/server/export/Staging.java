@@ -17,7 +17,6 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.util.Objects;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -99,7 +98,7 @@ final class Staging {
     while (!parts.turn().tryAcquire(POLL_MILLIS, TimeUnit.MILLISECONDS)) {
       check();
     }
-    try (StateView view = openView()) {
+    try (StateView view = parts.state().reads().awaitView(parts.apply(), this::check)) {
       RdbExport begun = new RdbExport(view.begin(), request);
       export = begun;
       write(begun, file, Objects.requireNonNullElse(request.format(), RdbFormat.PORTABLE));
@@ -120,32 +119,6 @@ final class Staging {
       }
       check();
       Thread.sleep(POLL_MILLIS);
-    }
-  }
-
-  /** A failed apply thread runs no task. So whoever comes second to the result closes the view. */
-  private StateView openView() throws InterruptedException {
-    CompletableFuture<StateView> opened = new CompletableFuture<>();
-    parts
-        .apply()
-        .execute(
-            () -> {
-              StateView view = parts.state().reads().openView(this::check);
-              if (!opened.complete(view)) {
-                view.close();
-              }
-            });
-    try {
-      while (!opened.isDone()) {
-        check();
-        Thread.sleep(1);
-      }
-      return opened.join();
-    } catch (RuntimeException | InterruptedException e) {
-      if (!opened.cancel(false)) {
-        opened.join().close();
-      }
-      throw e;
     }
   }
 

@@ -127,7 +127,7 @@ public final class FakeNode
         table, new TrackingTable(() -> 0, () -> 0, new KeptMemory(MAX_LISTENER_BYTES)), this);
     BackupCommands.register(table, new FakeBackups());
     DefragCommand.register(table, () -> true);
-    DefragCommand.registerErase(table, (index, isForced) -> "done");
+    DefragCommand.registerErase(table, (index, isForced, takesOrphans) -> "done", List::of);
     ConfirmTimeCommand.register(table, () -> true);
     NodeCommands.register(table, ports);
     PubSubCommands.registerSubscribing(sentinelTable, new SubscriberRegistry());

@@ -6,9 +6,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Searches a run for a version below an urgent floor. It skips from a version to the next floor, and
- * from there to the next version. Either may be millions, so it goes in steps, and keeps only its
- * position. Confined to the thread that writes.
+ * Searches a run for a version below an urgent floor. It skips from a version to the next floor,
+ * and from there to the next version. Either may be millions, so it goes in steps, and keeps only
+ * its position. Confined to the thread that writes.
  */
 final class FloorSearch {
   enum Outcome {

@@ -1,14 +1,15 @@
 package heartwood.storage.history;
 
-import org.jspecify.annotations.Nullable;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The revisions below which some rows must not keep any history. Each floor applies to all keys
- * with a given prefix; no prefix begins with another one. They are all in memory; {@link UrgentFloors} need not be. Immutable once filled.
+ * with a given prefix; no prefix begins with another one. They are all in memory; {@link
+ * UrgentFloors} need not be. Immutable once filled.
  */
 public final class Floors {
   public static final Floors NONE = new Floors();

@@ -328,7 +328,9 @@ public final class HistoryWriter {
     }
   }
 
-  /** Like {@link #setFloors}, for floors that are stored. Call it whenever one of them has risen. */
+  /**
+   * Like {@link #setFloors}, for floors that are stored. Call it whenever one of them has risen.
+   */
   public void searchRuns(UrgentFloors stored) {
     urgentFloors = stored;
     isMergeOutdated = true;
@@ -350,9 +352,7 @@ public final class HistoryWriter {
 
   /** Whether there are runs to merge, or to search for versions below the floors. */
   public boolean wantsMerge() {
-    return merge != null
-        || isSearching()
-        || !RunPolicy.choose(list, maxMergedBytes).isEmpty();
+    return merge != null || isSearching() || !RunPolicy.choose(list, maxMergedBytes).isEmpty();
   }
 
   /**
@@ -378,7 +378,8 @@ public final class HistoryWriter {
         present =
             new RunMerge(
                 mergeSources.stream().map(source -> runTables.slot(source.slot())).toList(),
-                new RunWriter(runTables.slot(mergeSlot), writer, isCompressing, maxMergedKeys(writer)),
+                new RunWriter(
+                    runTables.slot(mergeSlot), writer, isCompressing, maxMergedKeys(writer)),
                 horizon,
                 allFloors);
         merge = present;
@@ -443,7 +444,11 @@ public final class HistoryWriter {
     if (present == null) {
       long id = unchecked.remove();
       present =
-          list.runs().stream().filter(each -> each.id() == id).findAny().map(FloorSearch::new).orElse(null);
+          list.runs().stream()
+              .filter(each -> each.id() == id)
+              .findAny()
+              .map(FloorSearch::new)
+              .orElse(null);
     }
     if (present == null || !list.runs().contains(present.run())) {
       return List.of(); // The run was merged or dropped.

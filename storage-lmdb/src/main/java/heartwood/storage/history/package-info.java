@@ -21,9 +21,10 @@
  * read begins with the run that covers r. Each run has a small filter in memory, so the read can
  * skip most runs. A deletion has no entry of its own: it is a gap between two versions of the key.
  *
- * <p>Some versions must be removed earlier: {@link heartwood.storage.history.FloorSource} says which. No
- * new run contains them, and runs that still do are rewritten. The progress of this is not stored:
- * after a start all runs are searched again, which costs at most one search for each floor and run.
+ * <p>Some versions must be removed earlier: {@link heartwood.storage.history.FloorSource} says
+ * which. No new run contains them, and runs that still do are rewritten. The progress of this is
+ * not stored: after a start all runs are searched again, which costs at most one search for each
+ * floor and run.
  *
  * <p>Knows tables and revisions. Threads: the checkpoint thread writes runs. Any number of threads
  * read them, each through its own {@link heartwood.storage.TablesReader}. Begin with {@code Run},

@@ -188,8 +188,8 @@ final class CheckpointDriver {
       slices = null;
       present.close();
       if (present.hasRaisedUrgentFloor()) {
-history.searchRuns(floors);
-}
+        history.searchRuns(floors);
+      }
       finish(next);
     } else {
       tablesVersion.incrementAndGet();

@@ -14,77 +14,78 @@ final class FloorWalk implements FloorSource.Walk {
   private final RowSource rows;
   private final RowKinds kinds;
 
-    /** The prefix of the last floor at or before the key; empty before the first floor. */
-    private byte[] beginning = {};
+  /** The prefix of the last floor at or before the key; empty before the first floor. */
+  private byte[] beginning = {};
 
-    private long floor;
+  private long floor;
 
-    /** The prefix of the first floor after the key. The cursor is on it. */
-    private byte[] next = {};
+  /** The prefix of the first floor after the key. The cursor is on it. */
+  private byte[] next = {};
 
-    private boolean hasNext;
+  private boolean hasNext;
 
-    FloorWalk(RowSource rows, RowKinds kinds) {
-this.kinds = kinds;
-      this.rows = rows;
-      stand(rows.seek(new byte[] {kinds.floors()}));
+  FloorWalk(RowSource rows, RowKinds kinds) {
+    this.kinds = kinds;
+    this.rows = rows;
+    stand(rows.seek(new byte[] {kinds.floors()}));
+  }
+
+  private void stand(boolean isOnRow) {
+    hasNext = isOnRow && rows.key().get(rows.key().position()) == kinds.floors();
+    if (hasNext) {
+      next = new byte[rows.key().remaining() - 1];
+      rows.key().get(rows.key().position() + 1, next);
     }
+  }
 
-    private void stand(boolean isOnRow) {
-      hasNext = isOnRow && rows.key().get(rows.key().position()) == kinds.floors();
-      if (hasNext) {
-        next = new byte[rows.key().remaining() - 1];
-        rows.key().get(rows.key().position() + 1, next);
-      }
-    }
-
-    @Override
-    public boolean covers(byte[] key, long died) {
-      for (int steps = 0; hasNext && Arrays.compareUnsigned(next, key) <= 0; steps++) {
-        if (steps == STEPS) {
-          search(key);
-        }
-        beginning = next;
-        floor = rows.isDeletion() ? 0 : kinds.floorOf(rows.value());
-        stand(rows.next());
-      }
-      return died <= floor && begins(key, beginning);
-    }
-
-    /** See {@link heartwood.storage.history.UrgentFloors}. It must be the only call of this walk. */
-    Map.@Nullable Entry<byte[], Long> urgentAtOrAfter(byte[] key) {
-      if (hasNext && Arrays.compareUnsigned(next, key) <= 0) {
+  @Override
+  public boolean covers(byte[] key, long died) {
+    for (int steps = 0; hasNext && Arrays.compareUnsigned(next, key) <= 0; steps++) {
+      if (steps == STEPS) {
         search(key);
-        if (!begins(key, next)) {
-          stand(rows.next());
-        }
       }
-      return hasNext ? Map.entry(next, kinds.urgentFloorOf(rows.value())) : null;
+      beginning = next;
+      floor = rows.isDeletion() ? 0 : kinds.floorOf(rows.value());
+      stand(rows.next());
     }
+    return died <= floor && begins(key, beginning);
+  }
 
-    /** Whether any floor is urgent. It must be the only call of this walk. */
-    boolean hasUrgent() {
-      while (hasNext && kinds.urgentFloorOf(rows.value()) == 0) {
+  /** See {@link heartwood.storage.history.UrgentFloors}. It must be the only call of this walk. */
+  Map.@Nullable Entry<byte[], Long> urgentAtOrAfter(byte[] key) {
+    if (hasNext && Arrays.compareUnsigned(next, key) <= 0) {
+      search(key);
+      if (!begins(key, next)) {
         stand(rows.next());
       }
-      return hasNext;
     }
+    return hasNext ? Map.entry(next, kinds.urgentFloorOf(rows.value())) : null;
+  }
 
-    private static boolean begins(byte[] key, byte[] prefix) {
-      return prefix.length > 0 && key.length >= prefix.length
-          && Arrays.equals(key, 0, prefix.length, prefix, 0, prefix.length);
+  /** Whether any floor is urgent. It must be the only call of this walk. */
+  boolean hasUrgent() {
+    while (hasNext && kinds.urgentFloorOf(rows.value()) == 0) {
+      stand(rows.next());
     }
+    return hasNext;
+  }
 
-    /** Moves to the last floor at or before a key. There must be one. */
-    private void search(byte[] key) {
-      byte[] after = new byte[key.length + 2];
-      after[0] = kinds.floors();
-      System.arraycopy(key, 0, after, 1, key.length);
-      stand(rows.seekBefore(after));
-    }
+  private static boolean begins(byte[] key, byte[] prefix) {
+    return prefix.length > 0
+        && key.length >= prefix.length
+        && Arrays.equals(key, 0, prefix.length, prefix, 0, prefix.length);
+  }
 
-    @Override
-    public void close() {
-      rows.close();
-    }
+  /** Moves to the last floor at or before a key. There must be one. */
+  private void search(byte[] key) {
+    byte[] after = new byte[key.length + 2];
+    after[0] = kinds.floors();
+    System.arraycopy(key, 0, after, 1, key.length);
+    stand(rows.seekBefore(after));
+  }
+
+  @Override
+  public void close() {
+    rows.close();
+  }
 }

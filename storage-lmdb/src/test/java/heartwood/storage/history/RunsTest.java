@@ -391,6 +391,20 @@ class RunsTest {
     assertThat(wrong).isLessThan(400);
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {1, 3, 8, 11})
+  void theFilterOfALargeMergeShrinksToItsKeys(int overestimate) {
+    long[] hashes = random.longs(200_000).toArray();
+    KeyFilterBuilder builder = new KeyFilterBuilder((long) overestimate * hashes.length);
+    Arrays.stream(hashes).forEach(builder::add);
+
+    KeyFilter filter = builder.build();
+
+    assertThat(Arrays.stream(hashes).allMatch(filter::mayHold)).isTrue();
+    assertThat(filter.capacity()).isBetween(200_000L, 250_000L);
+    assertThat(random.longs(10_000).filter(filter::mayHold).count()).isLessThan(400);
+  }
+
   @Test
   void onlyNeighboursOfOneLevelAreMergedUpToASizeLimit() {
     assertThat(RunPolicy.choose(list(0, 0, 0, 0, 0, 0, 0), Long.MAX_VALUE)).isEmpty();

@@ -3,6 +3,7 @@ package heartwood.tools.history;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
+import heartwood.rdb.KeyText;
 import heartwood.tools.client.ClientOptions;
 import heartwood.tools.client.RetryingClient;
 import heartwood.tools.client.TargetOptions;
@@ -90,7 +91,10 @@ public final class EraseCommand implements Callable<Integer> {
       Purge.requireSupport(cluster);
       NodeErasures files = new NodeErasures(cluster, isForced, out);
       List<String> silent = files.silentNodes();
-      preview(purge.preview(cluster), files.size(), silent, out);
+      Purge.Count found = purge.preview(cluster);
+      preview(found, files.size(), silent, out);
+      String noMatch = pattern == null || found.hasMatch ? "" : noMatchWarning(purge, cluster);
+      out.append(noMatch).flush();
       if (isDryRun) {
         return ExitCode.OK;
       } else if (!silent.isEmpty() && !isForced) {
@@ -106,7 +110,8 @@ public final class EraseCommand implements Callable<Integer> {
       out.println("Purged the history of " + Tally.keys(purged.keyCount) + ".");
       out.flush();
       Map<String, String> left = files.run();
-      report(purged, left, out);
+      report(purged, files.orphansObstacle(), left, out);
+      out.append(purged.hasMatch ? "" : noMatch).flush();
       return left.isEmpty() ? ExitCode.OK : ExitCode.FAILED;
     }
   }
@@ -147,6 +152,27 @@ public final class EraseCommand implements Callable<Integer> {
     }
   }
 
+  private String noMatchWarning(Purge purge, RetryingClient cluster) {
+    String advice = "Check the pattern, unless its keys were purged before.";
+    try {
+      List<String> others =
+          purge.otherDatabasesWithMatch(cluster).stream().map(String::valueOf).toList();
+      if (!others.isEmpty()) {
+        advice =
+            (others.size() == 1 ? "It matches keys in database " : "It matches keys in databases ")
+                + String.join(", ", others)
+                + ": use --db or --all.";
+      }
+    } catch (Failure e) { // An erasure in database 0 needs no right to SELECT.
+      advice += " The other databases could not be searched: " + e.getMessage();
+    }
+    return String.format(
+        "WARNING: the pattern %s matches no key in %s, so it erases nothing. %s%n",
+        KeyText.quoteWhole(requireNonNull(purge.pattern())),
+        isAll ? "any database" : "database " + databases().get(0),
+        advice);
+  }
+
   private static boolean confirm(PrintWriter out) throws IOException {
     out.print("This cannot be undone. Erase? [y/N] ");
     out.flush();
@@ -154,7 +180,11 @@ public final class EraseCommand implements Callable<Integer> {
     return answer != null && answer.strip().matches("(?i)y(es)?");
   }
 
-  private void report(Purge.Count purged, Map<String, String> left, PrintWriter out) {
+  private void report(
+      Purge.Count purged,
+      @Nullable String orphansObstacle,
+      Map<String, String> left,
+      PrintWriter out) {
     List<String> places = new ArrayList<>();
     if (purged.existingCount > 0) {
       places.add("the current values of " + purged.existing());
@@ -163,12 +193,19 @@ public final class EraseCommand implements Callable<Integer> {
         List.of(
             "copies under other keys, such as those of COPY, and the target of a RENAME",
             "the names of the keys",
-            "large collections that history-max-versions-per-key has cut off, until the retention has passed",
+            "the former name of a renamed key, if the rename is not in the history",
             "the stored replies of ONCE, until once-retention has passed",
             "earlier backups, the archive, and the disks of nodes that were removed",
             "RDB files and AOFs, such as dump.rdb in a node's directory",
             "values in the body of a script or function",
             "the text logs, the audit log, and the logs of your applications"));
+    if (orphansObstacle != null) {
+      places.add(
+          "large collections that history-max-versions-per-key has cut off, until the retention has passed");
+      places.add(
+          "values that no version points to, such as the scratch keys of scripts: "
+              + orphansObstacle);
+    }
     out.println();
     out.println("This did not reach:");
     places.forEach(place -> out.println("  - " + place));

@@ -3,6 +3,8 @@ package heartwood.tools.history;
 import heartwood.resp.Reply;
 import heartwood.server.backup.BackupService;
 import heartwood.server.directory.Erasure;
+import heartwood.server.directory.StateDefrag;
+import heartwood.server.version.Feature;
 import heartwood.storage.FileFault;
 import heartwood.tools.client.Member;
 import heartwood.tools.client.RedisClient;
@@ -19,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Runs RAFT ERASE on one member after another, the leader last. Confined to one thread. */
@@ -33,6 +36,7 @@ final class NodeErasures {
       Map.of(
           "defrag", "waiting for a defragmentation to end",
           "sweep", "deleting the rows of purged values",
+          "orphans", "searching for values that no version points to",
           "log", "rewriting the log",
           "history", "rewriting the history",
           "state", "rewriting the state",
@@ -42,6 +46,9 @@ final class NodeErasures {
   private final boolean isForced;
   private final PrintWriter out;
   private List<Member> members;
+
+  /** Why the cluster purges no orphans, or null. */
+  private @Nullable String orphansRefusal;
 
   /** The last index that each member is known to have applied. */
   private final Map<Member, Long> applied = new HashMap<>();
@@ -63,6 +70,7 @@ final class NodeErasures {
 
   /** Erases what was purged so far. Returns the reason for each node that is left. */
   Map<String, String> run() {
+    orphansRefusal = Words.error(purgeOrphans(List.of()));
     long purged = indexIn(RewindCommand.require(cluster.call("RAFT", "APPLIED"), "RAFT APPLIED"));
     members = Member.allOf(memberList());
     Map<String, String> left = new TreeMap<>();
@@ -98,6 +106,18 @@ final class NodeErasures {
         .filter(member -> members.stream().noneMatch(known -> known.node().equals(member.node())))
         .forEach(member -> left.put(member.node(), "it has joined meanwhile"));
     return left;
+  }
+
+  /** After a run: why it has not reached the rows that no version points to, or null. */
+  @Nullable String orphansObstacle() {
+    return "ERR syntax error".equals(orphansRefusal)
+        ? "erase again at cluster version " + Feature.PURGED_ORPHANS.since()
+        : orphansRefusal;
+  }
+
+  private Reply purgeOrphans(List<String> ids) {
+    return cluster.call(
+        Stream.concat(Stream.of("TIMELINE", "PURGE", "*", "ORPHANS"), ids.stream()).toArray());
   }
 
   private boolean awaitIndex(Member member, long index) {
@@ -136,6 +156,10 @@ final class NodeErasures {
     if (isForced) {
       request.add(Words.word("FORCE"));
     }
+    if (orphansRefusal == null) {
+      request.add(Words.word("ORPHANS"));
+    }
+    List<String> purgedIds = List.of();
     String shown = "";
     try (RedisClient client = clientOf(member)) {
       for (long answered = System.nanoTime(); ; LockSupport.parkNanos(POLL.toNanos())) {
@@ -143,7 +167,16 @@ final class NodeErasures {
         try {
           Reply reply = client.call(request);
           trouble = Words.error(reply);
-          if (trouble == null) {
+          if (reply instanceof Reply.Array page) {
+            List<String> ids = page.elements().stream().map(Words::text).toList();
+            if (!ids.equals(purgedIds)) {
+              RewindCommand.require(purgeOrphans(ids), "TIMELINE PURGE");
+            }
+            purgedIds = ids;
+            answered = System.nanoTime();
+            continue;
+          } else if (trouble == null) {
+            purgedIds = List.of();
             String step = Words.text(reply);
             if (step.equals(Erasure.DONE)) {
               return;
@@ -155,7 +188,8 @@ final class NodeErasures {
             shown = step;
             answered = System.nanoTime();
             continue;
-          } else if (!ServerError.of(trouble).isTemporary()) {
+          } else if (!ServerError.of(trouble).isTemporary()
+              && !trouble.endsWith(StateDefrag.STOPPING)) {
             left.put(member.node(), trouble.replaceFirst("^ERR ", ""));
             return;
           }

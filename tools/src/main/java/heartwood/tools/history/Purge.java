@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import heartwood.rdb.KeyText;
 import heartwood.resp.Reply;
+import heartwood.storage.Hash64;
 import heartwood.tools.client.RetryingClient;
 import heartwood.tools.client.Words;
 import heartwood.tools.console.Failure;
@@ -33,18 +34,19 @@ record Purge(List<Integer> databases, List<byte[]> named, byte @Nullable [] patt
   static final class Count {
     long keyCount;
     long existingCount;
+    boolean hasMatch;
 
     /** The named keys that have neither a value nor a history in any of the databases. */
     final Set<String> unknown = new LinkedHashSet<>();
 
-    private final Set<String> counted = new HashSet<>();
+    private final Set<Long> counted = new HashSet<>();
     private final List<String> shown = new ArrayList<>();
     private final List<String> shownExisting = new ArrayList<>();
 
     private void add(int database, byte[] key, boolean exists) {
       String name = KeyText.quote(key) + (database == 0 ? "" : " in database " + database);
-      String whole = database + KeyText.quoteWhole(key);
-      if (counted.size() < MAX_REMEMBERED ? !counted.add(whole) : counted.contains(whole)) {
+      long hash = Hash64.hash(database, key);
+      if (counted.size() < MAX_REMEMBERED ? !counted.add(hash) : counted.contains(hash)) {
         return;
       }
       if (keyCount++ < MAX_SHOWN) {
@@ -103,19 +105,10 @@ record Purge(List<Integer> databases, List<byte[]> named, byte @Nullable [] patt
           if (cursor == null) {
             break;
           }
-          Reply reply =
-              cluster.callIn(
-                  database,
-                  "TIMELINE",
-                  "KEYS",
-                  requireNonNull(pattern),
-                  "CURSOR",
-                  cursor,
-                  "COUNT",
-                  PAGE_SIZE);
-          List<Reply> page = Words.list(RewindCommand.require(reply, "TIMELINE KEYS"));
-          keys = Words.list(page.get(1)).stream().map(Words::bytes).toList();
-          cursor = Words.text(page.get(0)).equals("0") ? null : Words.text(page.get(0));
+          Page page = page(cluster, database, cursor);
+          keys = page.keys;
+          cursor = page.next;
+          count.hasMatch |= !keys.isEmpty();
           if (purges) {
             purge(cluster, database, keys);
           }
@@ -123,6 +116,44 @@ record Purge(List<Integer> databases, List<byte[]> named, byte @Nullable [] patt
       }
     }
     return count;
+  }
+
+  /** The databases that were not chosen, and in which the pattern matches a key. */
+  List<Integer> otherDatabasesWithMatch(RetryingClient cluster) {
+    return Selection.ALL_DATABASES.stream()
+        .filter(database -> !databases.contains(database) && hasMatch(cluster, database))
+        .toList();
+  }
+
+  private boolean hasMatch(RetryingClient cluster, int database) {
+    Page page = page(cluster, database, "0");
+    while (page.keys.isEmpty() && page.next != null) {
+      page = page(cluster, database, page.next);
+    }
+    return !page.keys.isEmpty();
+  }
+
+  /**
+   * @param next the cursor of the next page; null after the last one
+   */
+  private record Page(List<byte[]> keys, @Nullable String next) {}
+
+  private Page page(RetryingClient cluster, int database, String cursor) {
+    Reply reply =
+        cluster.callIn(
+            database,
+            "TIMELINE",
+            "KEYS",
+            requireNonNull(pattern),
+            "CURSOR",
+            cursor,
+            "COUNT",
+            PAGE_SIZE);
+    List<Reply> page = Words.list(RewindCommand.require(reply, "TIMELINE KEYS"));
+    String next = Words.text(page.get(0));
+    return new Page(
+        Words.list(page.get(1)).stream().map(Words::bytes).toList(),
+        next.equals("0") ? null : next);
   }
 
   /** The named keys that have a version in a database, or whose history cannot be listed. */

@@ -20,12 +20,18 @@ public final class MomentCheck {
       switch (spec.name()) {
         case "rewind" -> checkRewind(Arguments.from(request));
         case "timeline|pin" -> check(Arguments.from(request), 3);
-        case "timeline|purge" -> check(Arguments.from(request), 4);
+        case "timeline|purge" -> checkPurge(Arguments.from(request));
         default -> {}
       }
       return null;
     } catch (CommandException e) {
       return e.reply();
+    }
+  }
+
+  private static void checkPurge(Arguments args) {
+    if (args.count() > 4 && !args.is(3, "orphans")) {
+      check(args, 4);
     }
   }
 

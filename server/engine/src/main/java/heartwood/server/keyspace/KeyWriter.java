@@ -82,7 +82,7 @@ public final class KeyWriter {
 
   /**
    * Frees the rows of values that this revision has created and dropped again, since no read can
-   * ever see them. Called between two inner commands, when no value is open.
+   * ever see them. Called between two inner commands and after the last, when no value is open.
    */
   void freeTemporaryValues() {
     for (int i = 0; i < temporary.size(); i++) {
@@ -113,6 +113,9 @@ public final class KeyWriter {
   void finish() {
     flush();
     keyspace.indexes().update();
+    if (!temporary.isEmpty() && keyspace.has(Feature.PURGED_ORPHANS)) {
+      freeTemporaryValues();
+    }
     footprints.finish();
     if (!grown.isEmpty()) {
       VersionTrimmer trimming =

@@ -7,6 +7,7 @@ import heartwood.storage.Row;
 import heartwood.storage.WriteTxn;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -45,7 +46,10 @@ public final class Namespaces {
   private int next = FIRST_NEW_NAMESPACE;
   private int keptNext = FIRST_NEW_NAMESPACE;
 
-  /** Sorted, so that all nodes write the counts in the same order. */
+  /**
+   * Sorted, so that all nodes write the counts in the same order. Invariant: between two entries,
+   * it has no more flushed namespaces than there are databases.
+   */
   private final SortedMap<Integer, NamespaceCounts> counts = new TreeMap<>();
 
   /**
@@ -258,6 +262,15 @@ public final class Namespaces {
         txn.put(KeyLayout.metaKey(KeyLayout.META_COUNTS, each.namespace), each.encode());
       }
     }
+    if (counts.size() > ofDatabases.length) {
+      counts.keySet().removeIf(namespace -> databaseOf(namespace) == NO_DATABASE);
+      Arrays.fill(countsOfDatabases, null);
+    }
+  }
+
+  /** The number of namespaces whose counts are in memory. */
+  int loadedCount() {
+    return counts.size();
   }
 
   /** Removes a namespace whose rows were all deleted. */

@@ -65,14 +65,23 @@ public final class RaisedFloors {
         long objectId = MetadataRow.objectIdOf(versions.value());
         if (objectId != KeyEntry.NO_OBJECT) {
           objects.merge(objectId, versions.died(), Math::max);
-          byte[] position = KeyLayout.objectPosition(objectId);
-          long objectFloor = Math.min(versions.died(), floor);
-          if (objectFloor > floorOf(position)) {
-            floors.put(position, objectFloor);
-          }
+          addRows(KeyLayout.objectPosition(objectId), Math.min(versions.died(), floor));
         }
       }
     }
+  }
+
+  /** Adds a floor for the rows with a prefix, unless they have a higher one. */
+  public void addRows(byte[] beginning, long floor) {
+    if (floor > floorOf(beginning)) {
+      floors.put(beginning, floor);
+    }
+  }
+
+  /** Adds a floor above all versions of an object, which may be queued under a revision. */
+  void addObject(long objectId, long died) {
+    objects.put(objectId, died);
+    addRows(KeyLayout.objectPosition(objectId), keyspace.context().revision());
   }
 
   /** The highest floor of rows with a prefix, or 0. */

@@ -277,6 +277,10 @@ public enum Feature {
 
   /** A purge also clears what the rows of the current value keep of removed elements. */
   PURGED_REMAINS(7),
+
+  /** A purge reaches rows that no kept version points to, and a revision leaves fewer of them. */
+  PURGED_ORPHANS(8),
+
   /** The retry of a blocked client can name a key, and then runs only if that key has elements. */
   KEYED_RETRIES(8),
   /** A blocked XREADGROUP with CLAIM goes on searching after a batch of pending entries. */

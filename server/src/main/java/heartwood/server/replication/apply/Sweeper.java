@@ -6,6 +6,7 @@ import heartwood.server.keyspace.CommandContext;
 import heartwood.server.keyspace.ExpirySweep;
 import heartwood.server.keyspace.GarbageSize;
 import heartwood.server.keyspace.Keyspace;
+import heartwood.server.keyspace.Orphan;
 import heartwood.server.keyspace.job.Jobs;
 import heartwood.server.keyspace.settings.HistorySettings;
 import heartwood.server.replication.CurrentState;
@@ -225,6 +226,11 @@ public final class Sweeper {
   /** Whether no rows are left of purged values, and of those that were deleted up to a revision. */
   public boolean hasSwept(long horizon) {
     return !state.reading().hasDead(horizon + 1);
+  }
+
+  /** See {@link Orphan#isPurged}. */
+  public boolean isPurged(Orphan orphan, long searchedRevision) {
+    return orphan.isPurged(state.reading(), searchedRevision);
   }
 
   /** Whether a job that began up to a revision is unfinished. It may hold a copy of a value. */

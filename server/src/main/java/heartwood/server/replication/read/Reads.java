@@ -15,7 +15,9 @@ import heartwood.server.replication.EntryProposal;
 import heartwood.server.report.NodeStatistics.LongReadCounts;
 import heartwood.server.search.command.Cursors;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import java.util.function.ObjIntConsumer;
@@ -140,6 +142,33 @@ public final class Reads {
     StateView view = new StateView(state, check, views::remove);
     views.add(view);
     return view;
+  }
+
+  /**
+   * The same, called on the thread that reads. A failed apply thread runs no task. So whoever comes
+   * second to the result closes the view.
+   */
+  public StateView awaitView(Executor apply, Runnable check) throws InterruptedException {
+    CompletableFuture<StateView> opened = new CompletableFuture<>();
+    apply.execute(
+        () -> {
+          StateView view = openView(check);
+          if (!opened.complete(view)) {
+            view.close();
+          }
+        });
+    try {
+      while (!opened.isDone()) {
+        check.run();
+        Thread.sleep(1);
+      }
+      return opened.join();
+    } catch (RuntimeException | InterruptedException e) {
+      if (!opened.cancel(false)) {
+        opened.join().close();
+      }
+      throw e;
+    }
   }
 
   /** Ends the reads on other threads, before the store is closed. */

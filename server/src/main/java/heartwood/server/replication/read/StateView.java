@@ -34,10 +34,15 @@ public final class StateView implements AutoCloseable {
 
   private void onRow() {
     if (++rows % ROWS_A_CHECK == 0) {
-      if (isEnded) {
-        throw new CommandException(ReadLimit.REPLACED);
-      }
+      requireNotEnded();
       check.run();
+    }
+  }
+
+  /** A reader that waits must call this regularly, because the apply thread may wait for it. */
+  public void requireNotEnded() {
+    if (isEnded) {
+      throw new CommandException(ReadLimit.REPLACED);
     }
   }
 

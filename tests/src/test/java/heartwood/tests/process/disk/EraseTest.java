@@ -1,30 +1,34 @@
 package heartwood.tests.process.disk;
 
+import static heartwood.tests.process.disk.StoredMarkers.filesWithMarker;
 import static heartwood.testsupport.commands.RemovedMarkers.MARKER;
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import heartwood.server.version.ClusterVersion;
 import heartwood.tests.rig.LocalCluster;
 import heartwood.tests.rig.Replied;
 import heartwood.testsupport.Await;
 import heartwood.testsupport.commands.RemovedMarkers;
 import heartwood.tools.Main;
+import heartwood.tools.client.Words;
 import heartwood.tools.console.ExitCode;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** After {@code heartwood erase}, a marker is in no file of any node, and all else is there. */
 @NullMarked
@@ -143,44 +147,140 @@ class EraseTest {
     }
   }
 
+  @Test
+  void theLastLineWarnsOfAPatternWithoutAMatch() {
+    try (LocalCluster cluster = LocalCluster.of(1)) {
+      cluster.awaitVersion();
+      String script = "for db=1,9,8 do redis.call('SELECT', db) redis.call(unpack(ARGV)) end";
+      cluster.call(1, "EVAL", script, "0", "SET", "user:42:mail", MARKER);
+      cluster.call(1, "EVAL", script, "0", "DEL", "user:42:mail");
+
+      assertThat(run(cluster, "erase", "--match", "user:42:*", "--yes")).isZero();
+      assertThat(output.toString().lines())
+          .last()
+          .asString()
+          .contains("WARNING", "no key in database 0", "keys in databases 1, 9:");
+      assertThat(run(cluster, "erase", "--match", "usr:*", "--all", "--dry-run")).isZero();
+      assertThat(output.toString().lines())
+          .last()
+          .asString()
+          .contains("WARNING", "no key in any database");
+      assertThat(run(cluster, "erase", "--match", "user:42:*", "--all", "--yes")).isZero();
+      assertThat(output.toString().lines()).last().asString().startsWith("Apart from these");
+    }
+  }
+
+  @Test
+  void orphansOfAnOlderVersionAreNamedAndGoAfterTheUpgrade() {
+    try (LocalCluster cluster = LocalCluster.of(3, "--cluster-version-max", "7")) {
+      cluster.allowElections();
+      awaitVersion(cluster, 7);
+      // The keys between the flushes fill more than one page.
+      String script =
+          "for i=0,1200 do redis.call('SET', i, ARGV[1]) if i % 1200 == 0 then redis.call('FLUSHDB') end end"
+              + " redis.call('SET', 'k', ARGV[1]) redis.call('DEL', 'k')";
+      cluster.call(1, "EVAL", script, "0", MARKER + "x".repeat(2000));
+
+      assertThat(run(cluster, "erase", "--match", "*", "--yes")).as(output.toString()).isZero();
+      assertThat(output.toString()).contains("erase again at cluster version 8");
+      assertThat(filesWithMarker(cluster.directory(1))).isNotEmpty();
+
+      upgrade(cluster, NODES);
+      assertThat(run(cluster, "erase", "k", "--yes")).as(output.toString()).isZero();
+      NODES.forEach(node -> assertThat(filesWithMarker(cluster.directory(node))).isEmpty());
+    }
+  }
+
+  @Test
+  void purgingOrphansNeedsAllKeys() throws IOException {
+    try (LocalCluster cluster = LocalCluster.of(1);
+        var connection = cluster.connect(1)) {
+      cluster.awaitVersion();
+      cluster.call(1, "ACL", "SETUSER", "short", "on", "nopass", "+@all", "~?");
+      connection.call("AUTH", "short", "any");
+
+      assertThat(Words.error(connection.call("TIMELINE", "PURGE", "*"))).isNull();
+      assertThat(Words.error(connection.call("TIMELINE", "PURGE", "*", "ORPHANS")))
+          .startsWith("NOPERM");
+    }
+  }
+
+  /** The sequences of a row share a node. Half as many, on other keys, must keep their history. */
+  @ParameterizedTest
+  @CsvSource({
+    "8, history-retention 24h",
+    "8, history-retention 0",
+    "8, history-retention 1s",
+    "8, history-max-bytes 1mb",
+    "8, history-max-versions-per-key 1",
+    "8, history-max-versions-per-key 3",
+    "8, history-exclude-pattern *:[ab]",
+    "8, changing",
+    "7, changing",
+    "6, changing"
+  })
+  void randomSequencesLeaveNoMarker(int version, String setting, @TempDir Path temp)
+      throws IOException {
+    try (LocalCluster cluster =
+        LocalCluster.of(1, "--cluster-version-max", "" + version, "--overlay-max-bytes", "8mb")) {
+      awaitVersion(cluster, version);
+      long seed = Long.getLong("test.seed", 1) + (version + setting).hashCode();
+      MarkerSequences sequences = new MarkerSequences(seed, setting);
+      sequences.write(cluster, Integer.getInteger("erase.sequences", 100));
+      cluster.stop(1);
+      assertThat(StoredMarkers.inStoppedNode(cluster.directory(1))).isNotEmpty();
+      upgrade(cluster, List.of(1));
+      Map<String, String> before = sequences.historyOfOthers(cluster);
+
+      assertThat(run(cluster, "erase", "--match", "person:*", "--all", "--yes"))
+          .as(output.toString())
+          .isZero();
+
+      Map<String, String> after = sequences.historyOfOthers(cluster);
+      if (setting.matches(".* (0|1s|1mb)")) {
+        before.keySet().retainAll(after.keySet()); // The horizon moves.
+      } else {
+        assertThat(before).isNotEmpty();
+      }
+      assertThat(before.keySet())
+          .filteredOn(read -> !Objects.equals(before.get(read), after.get(read)))
+          .isEmpty();
+      Path backup = temp.resolve("backup");
+      Path restored = temp.resolve("restored");
+      assertThat(run(cluster, "backup", "--to", "" + backup)).isZero();
+      assertThat(run("restore", "" + backup, "--dir", "" + restored))
+          .as(output.toString())
+          .isZero();
+      cluster.stop(1);
+      assertThat(StoredMarkers.inStoppedNode(cluster.directory(1)))
+          .map(sequences::describe)
+          .isEmpty();
+      assertThat(StoredMarkers.inStoppedNode(restored)).isEmpty();
+      assertThat(filesWithMarker(temp)).isEmpty();
+    }
+  }
+
+  private static void upgrade(LocalCluster cluster, List<Integer> nodes) {
+    nodes.forEach(cluster::stop);
+    nodes.forEach(node -> cluster.start(node, "--cluster-version-max", "" + ClusterVersion.LATEST));
+    awaitVersion(cluster, ClusterVersion.LATEST);
+  }
+
+  private static void awaitVersion(LocalCluster cluster, int version) {
+    Await.until(
+        "cluster version " + version,
+        BOUND,
+        () -> ("" + version).equals(cluster.info(1, "raft").get("raft_cluster_version")));
+  }
+
   private int run(LocalCluster cluster, String... words) {
-    PrintWriter writer = new PrintWriter(output, true);
-    String[] arguments =
+    return run(
         Stream.concat(Stream.of(words), Stream.of("-p", "" + cluster.address(1).proxyPort()))
-            .toArray(String[]::new);
+            .toArray(String[]::new));
+  }
+
+  private int run(String... arguments) {
+    PrintWriter writer = new PrintWriter(output, true);
     return Main.commandLine(List.of()).setOut(writer).setErr(writer).execute(arguments);
-  }
-
-  private static List<Path> filesWithMarker(Path directory) {
-    assertThat(directory).isDirectory();
-    // Closing a lock's file would release the lock of a node in this process.
-    return below(directory)
-        .filter(file -> Files.isRegularFile(file) && !file.toString().matches(".*(LOCK|lock.mdb)"))
-        .filter(EraseTest::hasMarker)
-        .toList();
-  }
-
-  /** {@link Files#walk} would fail if a running node deleted a file meanwhile. */
-  private static Stream<Path> below(Path top) {
-    if (!Files.isDirectory(top)) {
-      return Stream.of(top);
-    }
-    try (Stream<Path> children = Files.list(top)) {
-      return children.flatMap(EraseTest::below).toList().stream();
-    } catch (NoSuchFileException e) {
-      return Stream.empty();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-  }
-
-  private static boolean hasMarker(Path file) {
-    try {
-      return Files.readString(file, ISO_8859_1).contains(MARKER);
-    } catch (NoSuchFileException e) {
-      return false;
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
   }
 }

@@ -67,10 +67,12 @@ public final class HistoryPurge {
         if (keyspace.has(Feature.PURGED_FORMER_NAMES)) {
           formerNames.add(rawKey, from, floor);
         }
+      }
+      if (floor > from || keyspace.has(Feature.PURGED_ORPHANS)) {
         byte[] death =
             KeyLayout.deadKey(span.last() + 1, KeyLayout.DEAD_NAMESPACE, span.namespace());
         if (floor == span.last() + 1 && keyspace.reads().get(death) != null) {
-          flushed.add(rawKey);
+          addFlushed(rawKey, floor);
         }
       }
     }
@@ -89,6 +91,16 @@ public final class HistoryPurge {
     int database = keyspace.databases().selected();
     keyspace.destructiveWrites().add(DestructiveWrites.Kind.PURGE, database, 1);
     return true;
+  }
+
+  /** The revision of the flush may have written the row. Then no earlier version has its object. */
+  private void addFlushed(byte[] rawKey, long floor) {
+    flushed.add(rawKey);
+    Row row = keyspace.has(Feature.PURGED_ORPHANS) ? keyspace.reads().get(rawKey) : null;
+    long objectId = row == null ? KeyEntry.NO_OBJECT : MetadataRow.objectIdOf(row.value());
+    if (objectId != KeyEntry.NO_OBJECT) {
+      floors.addRows(KeyLayout.objectPosition(objectId), floor);
+    }
   }
 
   /**

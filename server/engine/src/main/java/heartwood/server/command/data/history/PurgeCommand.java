@@ -9,10 +9,12 @@ import heartwood.server.command.RevisionCauses;
 import heartwood.server.command.Timeline;
 import heartwood.server.keyspace.KeyLayout;
 import heartwood.server.keyspace.Keyspace;
+import heartwood.server.keyspace.Orphan;
 import heartwood.server.keyspace.history.HistoryPurge;
 import heartwood.server.keyspace.history.KeyHistory;
 import heartwood.server.keyspace.history.StoredNames;
 import heartwood.server.keyspace.name.GlobPattern;
+import heartwood.server.version.Feature;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -89,6 +91,10 @@ public final class PurgeCommand {
    * the key that can still be read. Without a time, this is the revision of the command itself.
    */
   private void purge(Arguments args, Keyspace keyspace, ReplySink reply) {
+    if (args.count() > 3 && args.is(3, "orphans") && keyspace.has(Feature.PURGED_ORPHANS)) {
+      purgeOrphans(args, keyspace, reply);
+      return;
+    }
     boolean hasTime = args.count() == 5 && args.is(3, "before");
     if (!hasTime && args.count() != 3) {
       throw Errors.syntax();
@@ -109,6 +115,25 @@ public final class PurgeCommand {
     reply.integer(first);
     reply.integer(keyspace.stampOf(first));
     reply.bulk(Timeline.iso(keyspace.stampOf(first)));
+  }
+
+  /** TIMELINE PURGE * ORPHANS [id ...]: the ids are from RAFT ERASE, and may be of any key. */
+  private static void purgeOrphans(Arguments args, Keyspace keyspace, ReplySink reply) {
+    if (!args.text(2).equals("*") || args.count() - 4 > Orphan.MAX_PAGE) {
+      throw Errors.syntax();
+    } else if (!keyspace.rights().mayUsePrefixes(args, List.of(new byte[0]), true)) {
+      throw new CommandException(keyspace.rights().refuseKey(args.bytes(2)));
+    }
+    List<Orphan> orphans = new ArrayList<>();
+    for (int i = 4; i < args.count(); i++) {
+      Orphan orphan = Orphan.parse(args.text(i));
+      if (orphan == null) {
+        throw new CommandException("ERR invalid id of an orphan");
+      }
+      orphans.add(orphan);
+    }
+    orphans.forEach(orphan -> orphan.purge(keyspace));
+    reply.simpleString("OK");
   }
 
   private boolean isRename(int operation) {

@@ -79,6 +79,22 @@ class PurgedRemainsTest extends SteppedServer {
   }
 
   @Test
+  void aVersionIsFoundBehindThousandsThatTheirFloorDoesNotCover() {
+    // The slot of b is before that of a.
+    run("TIMELINE PURGE b", "SET a " + RemovedMarkers.MARKER, "DEL a");
+    for (int i = 0; i < 3000; i++) {
+      run("INCR b");
+    }
+    quiet();
+    assertThat(isOnDisk(RemovedMarkers.MARKER)).isTrue();
+
+    run("TIMELINE PURGE a");
+    quiet();
+
+    assertThat(isOnDisk(RemovedMarkers.MARKER)).isFalse();
+  }
+
+  @Test
   void keysListsDeletedFlushedExpiredAndLongNamesOnce() {
     String longName = "a" + "x".repeat(600);
     run("SET a:flushed 1", "SET a:expired 1 PX 1", "SET " + longName + " 1", "DEL " + longName);

@@ -1,0 +1,62 @@
+"""The parts of tests/check cleanup that erase many keys. A node's memory must not grow with their number."""
+import itertools
+from collections.abc import Iterable, Sequence
+
+from rig import HOST, Rig, run
+from rig.builds import LAST_RELEASE, launcher_of
+from rig.servers import Node, encode, start_server
+
+BATCH = 1000
+MARKER = "ada.lovelace@example.com"
+OLD_PURGES = 150_000  # 0.6.0 needs more heap for them than a node of 384 MB has.
+FILL = "for n = ARGV[1], ARGV[2] do redis.call('HSET', string.format('session:%032d', n), 'mail', ARGV[3]) end"
+DELETE = "for n = ARGV[1], ARGV[2] do redis.call('DEL', string.format('session:%032d', n)) end"
+
+
+def server_of(memory: str, launcher: Sequence[str]) -> list[str]:
+    return ["env", f"HEARTWOOD_MEMORY={memory}", *launcher, "server"]
+
+
+def send_all(node: Node, commands: Iterable[Sequence[object]]) -> None:
+    remaining = iter(commands)
+    with node.sockets(1)[0] as connection, connection.makefile("rb") as replies:
+        while batch := list(itertools.islice(remaining, BATCH)):
+            connection.sendall(b"".join(map(encode, [*batch, ["PING"]])))
+            while (line := replies.readline()) != b"+PONG\r\n":
+                assert line and not line.startswith(b"-"), line or "the node has closed the connection"
+
+
+def restart_and_write(node: Node, memory: str, count: int) -> None:
+    node.process.kill()
+    node.start(program=server_of(memory, node.rig.heartwood))
+    node.await_reply()
+    before = node.call("DBSIZE")
+    send_all(node, (["SET", f"new:{n}", n] for n in range(count)))
+    assert node.call("DBSIZE") == before + count
+    print(f"after kill -9, a node of {memory} took {count:,} writes in {node.cpu_micros() / 1e6:.0f} s of CPU time")
+    node.process.stop()
+
+
+def erase_many(rig: Rig, count: int) -> None:
+    node = start_server(rig, "erased", program=server_of("512m", rig.heartwood))
+    node.await_version()
+    node.call("SET", "other", "x" * 5000)  # A large value makes the search for orphans read all keys.
+    send_all(node, (["EVAL", script, 0, first, min(first + BATCH, count) - 1, MARKER]
+                    for script in (FILL, DELETE) for first in range(0, count, BATCH)))
+    before = node.cpu_micros()
+    output = run("env", "HEARTWOOD_OPTS=-Xmx48m", *rig.heartwood, "erase", "-h", HOST, "-p", node.port,
+                 "--match", "session:*", "--yes")
+    assert f"Purged the history of {count} keys" in output.replace(",", ""), output
+    print(f"a node of 512m erased {count:,} keys in {(node.cpu_micros() - before) / 1e6:.0f} s of CPU time")
+    node.process.kill()
+    assert not [file for file in node.directory.rglob("*") if file.is_file() and MARKER.encode() in file.read_bytes()]
+    restart_and_write(node, "512m", count)
+
+
+def open_old_purges(rig: Rig) -> None:
+    node = start_server(rig, "old", program=server_of("2g", launcher_of(LAST_RELEASE)))
+    node.await_version()
+    send_all(node, (["HSET", f"{n:0385}", "mail", MARKER] for n in range(OLD_PURGES)))
+    send_all(node, (["TIMELINE", "PURGE", f"{n:0385}"] for n in range(OLD_PURGES)))
+    print(f"the last release has purged {OLD_PURGES:,} keys with long names")
+    restart_and_write(node, "384m", OLD_PURGES)
