@@ -1,6 +1,6 @@
 """Large work that an earlier release served must still run, with the default settings.
 
-For each shape of work and size of memory, the check climbs a ladder of sizes whose steps are a fifth apart. It finds
+For each shape of work and size of memory, the check searches a ladder of sizes whose steps are a fifth apart. It finds
 the highest step that one of the releases serves within ten seconds, each on a new node. This build must serve that size.
 On a busy machine, the node's CPU time counts if it is less than the wall time.
 """
@@ -151,11 +151,11 @@ SHAPES = {
     "script-table": Shape("items of table.remove(q, 1)",
                           script("local q={} for n=1,size do q[n]=n end while #q>0 do table.remove(q,1) end"),
                           (80_000, 80_000)),
-    "blpop": Shape("keys of a BLPOP", pops(1, names), (180_000, 550_000)),
-    "blpop-workers": Shape("keys that 50 clients wait for", pops(50, names), (10_000, 30_000)),
+    "blpop": Shape("keys of a BLPOP", pops(1, names), (216_000, 600_000)),
+    "blpop-workers": Shape("keys that 50 clients wait for", pops(50, names), (900, 2100)),
     "blpop-names": Shape("keys of 1 KB that 8 clients wait for",
-                         pops(8, lambda size: [name.ljust(1000, "x") for name in names(size)]), (2400, 6400)),
-    "xread": Shape("streams of a blocked XREAD", xread, (200_000, 550_000)),
+                         pops(8, lambda size: [name.ljust(1000, "x") for name in names(size)]), (1100, 1100)),
+    "xread": Shape("streams of a blocked XREAD", xread, (270_000, 700_000)),
 }
 
 
@@ -186,15 +186,20 @@ def search(rig: Rig, releases: dict[str, list[str]], memory: str, shape: Shape) 
             print(f"    {name} fails at {size:,}: {result}")
         return ""
 
-    size = shape.first_sizes[MEMORIES.index(memory)]
-    found = served_by(size)
-    while found and (higher := served_by(int(size * STEP))):
-        size, found = int(size * STEP), higher
-    while not found:
-        size = int(size / STEP)
-        assert size, "no release serves this shape at any size"
-        found = served_by(size)
-    return size, found
+    def size_at(step: int) -> int:
+        return int(shape.first_sizes[MEMORIES.index(memory)] * STEP ** step)
+
+    served: dict[int, str] = {}
+    failed: list[int] = []
+    step = 0
+    while not served or max(served) + 1 not in failed:
+        assert size_at(step), "no release serves this shape at any size"
+        if found := served_by(size_at(step)):
+            served[step] = found
+        else:
+            failed.append(step)
+        step = (max(served) + min(failed)) // 2 if served and failed else 2 * step or (1 if served else -1)
+    return size_at(max(served)), served[max(served)]
 
 
 def largest(rig: Rig) -> None:

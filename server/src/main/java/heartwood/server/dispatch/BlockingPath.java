@@ -28,8 +28,6 @@ import heartwood.server.report.CommandObserver;
  * answered, and later ones stay unread until it ends. So it can move to another leader at any time.
  */
 final class BlockingPath {
-  private static final String TOO_MANY_KEYS =
-      "ERR a blocking command can wait for at most " + BlockingRequest.MAX_KEYS + " keys";
 
   private final LoopThreads threads;
   private final Routes routes;
@@ -79,9 +77,7 @@ final class BlockingPath {
     } catch (CommandException e) {
       return localReplies.reject(client, spec, e.reply());
     }
-    if (asked.keyCount() > BlockingRequest.MAX_KEYS) {
-      return localReplies.reject(client, spec, TOO_MANY_KEYS);
-    }
+
     long now = leaderWait.nowNanos();
     if (!client.isWaitingForElements()) {
       if (!client.blocked().tryBeginForElements(now, arguments, asked, memory)) {
@@ -92,7 +88,7 @@ final class BlockingPath {
     client.inFlight().enterBlocked(isLeader ? Lane.WAIT : Lane.FORWARD);
     client.blocked().isOnThisLeader = isLeader;
     client.blocked().forwardedKeys =
-        isLeader ? null : WaitedKey.all(asked, arguments, client.database());
+        isLeader ? null : WaitedKey.hashes(asked, arguments, client.database());
     if (isLeader) {
       CommandBatch batch = batchOf(client, spec, arguments);
       threads.raftLoop().execute(() -> routes.blocked().add(batch, asked, ticket, now));

@@ -16,7 +16,6 @@ import heartwood.server.dispatch.blocking.FeedWaits;
 import heartwood.server.dispatch.blocking.ReplicationWaits;
 import heartwood.server.dispatch.client.DispatchedClient;
 import heartwood.server.dispatch.client.PendingBytes;
-import heartwood.server.dispatch.client.WaitedKey;
 import heartwood.server.dispatch.consensus.BatchCompletion;
 import heartwood.server.dispatch.consensus.BoundedStaleness;
 import heartwood.server.dispatch.consensus.ClusterUpgrade;
@@ -46,10 +45,8 @@ import heartwood.server.report.NodeStatistics.Blocking;
 import heartwood.server.threads.Relay;
 import heartwood.server.tracking.TrackingTable;
 import heartwood.storage.Applied;
-import java.util.HashSet;
-import java.util.List;
-import java.util.Set;
 import java.util.concurrent.Executor;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -148,6 +145,7 @@ public final class CommandEngine {
             state,
             local.table,
             () -> freeSpace.refusal() == null,
+            blockedMemory,
             local.counters().missedWakeUps);
     retries.connect(blocked);
     subscribers =
@@ -443,25 +441,27 @@ public final class CommandEngine {
    */
   public Blocking blocking(ClientRegistry own) {
     int[] count = {waitingCount() + state.feeds().blockedCount()};
-    Set<WaitedKey> keys = new HashSet<>();
-    Set<WaitedKey> groupKeys = new HashSet<>();
-    Set<WaitedKey> groupKeysHere = routes.blocked().groupKeys();
-    Set<WaitedKey> keysHere = routes.blocked().keys();
+    LongStream.Builder keys = LongStream.builder();
+    LongStream.Builder groupKeys = LongStream.builder();
     own.forEach(
         connection -> {
           if (connection instanceof DispatchedClient client) {
-            List<WaitedKey> forwarded = client.blocked().forwardedKeys;
+            long[] forwarded = client.blocked().forwardedKeys;
             count[0] += forwarded != null || connection.isPaused() ? 1 : 0;
             if (forwarded != null) {
-              keys.addAll(forwarded);
-              groupKeys.addAll(client.blocked().isForGroup() ? forwarded : List.of());
+              LongStream.of(forwarded)
+                  .forEach(client.blocked().isForGroup() ? keys.andThen(groupKeys) : keys);
             }
           }
         });
-    keys.removeIf(keysHere::contains);
-    groupKeys.removeIf(groupKeysHere::contains);
     return new Blocking(
-        count[0], keysHere.size() + keys.size(), groupKeysHere.size() + groupKeys.size());
+        count[0],
+        routes.blocked().keyCount() + distinctCount(keys),
+        routes.blocked().groupKeyCount() + distinctCount(groupKeys));
+  }
+
+  private static int distinctCount(LongStream.Builder hashes) {
+    return (int) hashes.build().sorted().distinct().count();
   }
 
   /** How many reads after READONLY were refused because the state was too old. */

@@ -47,7 +47,6 @@ import heartwood.server.replication.apply.CommitListeners;
 import heartwood.server.report.CommandObserver;
 import heartwood.server.search.command.CursorCommand;
 import java.util.Collection;
-import java.util.List;
 
 /**
  * Decides which way each command of an event loop's clients goes. Confined to the loop.
@@ -382,7 +381,7 @@ public final class LoopDispatcher implements Dispatcher {
     }
     if (spec.action() instanceof AwaitNodes) {
       client.blocked().begin();
-      client.blocked().forwardedKeys = List.of();
+      client.blocked().forwardedKeys = new long[0];
     }
     if (tracking.mustSign(client, spec)) {
       forwarding.forward(client, tracking.carrierOf(spec), tracking.sign(client, spec, request));

@@ -2,12 +2,12 @@ package heartwood.server.dispatch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import heartwood.server.command.BlockingRequest;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A blocked client costs only what concerns its keys, and its group. */
@@ -119,12 +119,21 @@ class BlockedCostTest {
     assertThat(rig.engine.waitingCount()).isZero();
   }
 
-  @Test
-  void tooManyKeysAreRefused() {
-    String pop = "BLPOP" + " q".repeat(BlockingRequest.MAX_KEYS);
+  @ParameterizedTest
+  @CsvSource({
+    "BLPOP KEYS 0, RPUSH {k}69999 job",
+    "XREAD BLOCK 0 STREAMS KEYS IDS, XADD {k}69999 1 f job"
+  })
+  void clientWaitsForMoreKeysThanOneCheckReads(String wait, String write) {
+    String keys =
+        IntStream.range(0, 70_000).mapToObj(i -> "{k}" + i).collect(Collectors.joining(" "));
+    ScriptedClient client =
+        send(rig.client(), wait.replace("KEYS", keys).replace(" IDS", " $".repeat(70_000)));
+    assertThat(client.heard).isEmpty();
 
-    assertThat(send(rig.client(), pop + " 0").heard).isEmpty();
-    assertThat(send(rig.client(), pop + " q 0").heard)
-        .containsExactly("-ERR a blocking command can wait for at most 20000 keys");
+    send(writer, write);
+
+    assertThat(client.heard).singleElement().asString().endsWith("job");
+    assertThat(rig.engine.blockedMemory().usedBytes()).isZero();
   }
 }

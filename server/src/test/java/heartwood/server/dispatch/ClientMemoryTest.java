@@ -161,7 +161,7 @@ class ClientMemoryTest {
     ScriptedClient client = isForwarded ? rig.proxiedClient().viaFollower() : rig.client();
     client.send("BLPOP " + keys(1000) + " 0");
     rig.settle();
-    assertThat(blocked.usedBytes()).isGreaterThan(400 * 1000);
+    assertThat(blocked.usedBytes()).isBetween(100L * 1000, 130L * 1000);
 
     switch (end) {
       case "answer" -> rig.ask(rig.client(), "RPUSH {k}7 v");
@@ -182,7 +182,7 @@ class ClientMemoryTest {
     rig.follow();
     ScriptedClient client = rig.proxiedClient().send("BLPOP " + keys(1000) + " 0");
     assertThat(rig.forwarded()).hasSize(1);
-    assertThat(blocked.usedBytes()).isGreaterThan(400 * 1000);
+    assertThat(blocked.usedBytes()).isBetween(100L * 1000, 130L * 1000);
 
     client.disconnect();
     rig.settle();

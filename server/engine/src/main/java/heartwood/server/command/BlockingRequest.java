@@ -36,8 +36,6 @@ public record BlockingRequest(
     long minIdleMillis,
     @Nullable Beginning beginning,
     @Nullable Arrival arrival) {
-  /** The most keys that a client may wait for. A node checks all of them in one go. */
-  public static final int MAX_KEYS = 20_000;
 
   public static final long NO_CLAIM = -1;
 

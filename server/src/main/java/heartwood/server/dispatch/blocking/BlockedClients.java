@@ -9,9 +9,9 @@ import heartwood.server.command.CommandTable;
 import heartwood.server.dispatch.blocking.Waiter.State;
 import heartwood.server.dispatch.client.BlockedState.Ending;
 import heartwood.server.dispatch.client.DispatchedClient;
-import heartwood.server.dispatch.client.WaitedKey;
 import heartwood.server.dispatch.consensus.BatchCompletion;
 import heartwood.server.dispatch.consensus.WritePath;
+import heartwood.server.keyspace.limit.KeptMemory;
 import heartwood.server.replication.CommandBatch;
 import heartwood.server.replication.EntryProposal.Tries;
 import heartwood.server.replication.Ticket;
@@ -20,7 +20,6 @@ import heartwood.server.replication.apply.BlockedExecution.Supply;
 import heartwood.server.replication.apply.ReplicatedKeyspace;
 import java.util.ArrayDeque;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
@@ -67,7 +66,7 @@ public final class BlockedClients implements WritePath.Retries {
   private final LongPredicate hasAppliedTerm;
   private final BlockedExecution execution;
   private final CommandSpec retrySpec;
-  private final WaitQueues queues = new WaitQueues();
+  private final WaitQueues queues;
   private final QueueChecks checks;
   private final Waiters waiters;
   private final BlockedReader.Shared readers;
@@ -87,7 +86,9 @@ public final class BlockedClients implements WritePath.Retries {
       ReplicatedKeyspace state,
       CommandTable table,
       BooleanSupplier hasSpace,
+      KeptMemory memory,
       LongAdder missedWakeUps) {
+    this.queues = new WaitQueues(memory);
     this.node = node;
     this.raftLoop = raftLoop;
     this.apply = apply;
@@ -107,7 +108,7 @@ public final class BlockedClients implements WritePath.Retries {
             writes::maybePropose);
     this.waiters = new Waiters(node, apply, completion, queues, checks);
     this.readers = new BlockedReader.Shared(raftLoop, apply, writes, execution, waiters);
-    state.listeners().onWrites(new KeySignals(queues, raftLoop, checks::signal));
+    state.listeners().onWrites(new KeySignals(queues, waiters, raftLoop, checks::signal));
   }
 
   /** The command that tries a client's command again. */
@@ -120,14 +121,14 @@ public final class BlockedClients implements WritePath.Retries {
     return waiters.count();
   }
 
-  /** A view of the keys that clients wait for. Any thread. */
-  public Set<WaitedKey> keys() {
-    return queues.keys();
+  /** How many keys clients wait for. Any thread. */
+  public int keyCount() {
+    return queues.keyCount();
   }
 
   /** The same for the clients in XREADGROUP. */
-  public Set<WaitedKey> groupKeys() {
-    return queues.groupKeys();
+  public int groupKeyCount() {
+    return queues.groupKeyCount();
   }
 
   /**

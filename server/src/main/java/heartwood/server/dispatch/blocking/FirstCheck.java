@@ -16,7 +16,7 @@ import java.util.List;
  */
 record FirstCheck(List<Supply> supplies, boolean needsEntry, long rowCount) {
   /** A check that needs more rows leaves the decision to a retry, whose rows count as steps. */
-  private static final int MAX_ROWS = 3 * BlockingRequest.MAX_KEYS;
+  private static final int MAX_ROWS = BlockedExecution.MAX_ROWS;
 
   /**
    * On the apply thread.

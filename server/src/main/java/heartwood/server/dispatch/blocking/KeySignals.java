@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class KeySignals implements WriteListener {
   private final WaitQueues queues;
-  private final Set<WaitedKey> waitedKeys;
+  private final Waiters waiters;
   private final Executor raftLoop;
   private final Consumer<WaitQueue> signal;
 
@@ -32,22 +32,22 @@ final class KeySignals implements WriteListener {
   /**
    * @param signal called on the raft loop
    */
-  KeySignals(WaitQueues queues, Executor raftLoop, Consumer<WaitQueue> signal) {
+  KeySignals(WaitQueues queues, Waiters waiters, Executor raftLoop, Consumer<WaitQueue> signal) {
     this.queues = queues;
-    this.waitedKeys = queues.keys();
+    this.waiters = waiters;
     this.raftLoop = raftLoop;
     this.signal = signal;
   }
 
   @Override
   public boolean isWanted() {
-    return !waitedKeys.isEmpty();
+    return queues.keyCount() > 0;
   }
 
   @Override
   public void onWrite(int database, byte[] name, byte @Nullable [] group) {
     WaitedKey key = new WaitedKey(database, ByteBuffer.wrap(name));
-    if (!waitedKeys.contains(key)) {
+    if (!queues.mayHave(key)) {
       return;
     }
     if (group == null) {
@@ -89,9 +89,9 @@ final class KeySignals implements WriteListener {
 
   /** On the raft loop. */
   private void signalAll(BitSet databases) {
-    for (WaitedKey key : waitedKeys) {
-      if (databases.get(key.database())) {
-        queues.of(key).forEach(signal);
+    for (Waiter waiter : waiters.all()) {
+      if (databases.get(waiter.database())) {
+        waiter.places.forEach(place -> signal.accept(place.queue));
       }
     }
   }

@@ -102,7 +102,7 @@ final class QueueChecks {
     add(
         now -> {
           Supply found =
-              execution.supply(asked, args, queue.key.database(), place.keyIndex, false, now);
+              execution.supply(asked, args, place.waiter.database(), place.keyIndex, false, now);
           return new Result(
               found.rowCount(),
               () -> {

@@ -222,7 +222,7 @@ final class RetryPlanner {
       isServed &= !client.spec().has(CommandTrait.TAKES_SEVERAL);
       if (!isOpen) { // A client in the open set may have been served already.
         takerCount++;
-        doubtfulCount += place.keyIndex > 0 || ready.containsKey(queue.key) ? 1 : 0;
+        doubtfulCount += place.keyIndex > 0 || ready.containsKey(place.key()) ? 1 : 0;
       }
     }
     return hasClients;

@@ -5,13 +5,14 @@ import heartwood.server.dispatch.client.WaitedKey;
 import heartwood.server.replication.Deadlines.Deadline;
 import java.nio.ByteBuffer;
 import java.util.Comparator;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The clients that want the same elements of one key, the oldest first. So one check of the key
  * answers for all of them. Confined to the raft loop.
  */
-final class WaitQueue {
+final class WaitQueue implements KeyTable.Entry {
   /**
    * What the clients of a queue have in common. Those of different queues take no elements from
    * each other. The queues of a consumer group are neighbours in this order.
@@ -43,9 +44,6 @@ final class WaitQueue {
     private @Nullable Place previous;
     private @Nullable Place next;
 
-    /** False if the command names the key twice, and has an earlier place in the same queue. */
-    private boolean isLinked;
-
     private Place(Waiter waiter, WaitQueue queue, int keyIndex) {
       this.waiter = waiter;
       this.queue = queue;
@@ -56,15 +54,23 @@ final class WaitQueue {
       return next;
     }
 
+    /** False if the command names the key twice, and has an earlier place in the same queue. */
+    boolean isLinked() {
+      return previous != null || queue.first == this;
+    }
+
+    WaitedKey key() {
+      return waiter.key(keyIndex);
+    }
+
     void onStateChanged(State former, State current) {
-      if (isLinked) {
+      if (isLinked()) {
         queue.count(former, -1);
         queue.count(current, 1);
       }
     }
   }
 
-  final WaitedKey key;
   final Rivals rivals;
 
   private @Nullable Place first;
@@ -84,9 +90,18 @@ final class WaitQueue {
   /** When the last check's result ends by the log's clock, though nothing is written. */
   @Nullable Deadline<WaitQueue> timer;
 
-  WaitQueue(WaitedKey key, Rivals rivals) {
-    this.key = key;
+  WaitQueue(Rivals rivals) {
     this.rivals = rivals;
+  }
+
+  /** The queue must not be empty. */
+  @Override
+  public WaitedKey key() {
+    return Objects.requireNonNull(first).key();
+  }
+
+  boolean hasOnly(Place place) {
+    return first == place && last == place;
   }
 
   /** Adds a new client at the end. */
@@ -100,17 +115,17 @@ final class WaitQueue {
       last.next = place;
     }
     place.previous = last;
-    place.isLinked = true;
+
     last = place;
     return place;
   }
 
   /** Removes a client that has ended. */
   void remove(Place place) {
-    if (!place.isLinked) {
+    if (!place.isLinked()) {
       return;
     }
-    place.isLinked = false;
+
     if (place.previous == null) {
       first = place.next;
     } else {

@@ -4,79 +4,161 @@ import heartwood.server.command.BlockingRequest;
 import heartwood.server.dispatch.blocking.WaitQueue.Place;
 import heartwood.server.dispatch.blocking.WaitQueue.Rivals;
 import heartwood.server.dispatch.client.WaitedKey;
+import heartwood.server.keyspace.limit.KeptMemory;
 import java.nio.ByteBuffer;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
 
-/** The queues of all keys that clients wait for. Confined to the raft loop, except for keys. */
+/**
+ * The queues of all keys that clients wait for. Confined to the raft loop, except where a method
+ * says any thread.
+ */
 final class WaitQueues {
-  private final Map<WaitedKey, TreeMap<Rivals, WaitQueue>> byKey = new ConcurrentHashMap<>();
-  private final Set<WaitedKey> groupKeys = ConcurrentHashMap.newKeySet();
-  private long readerPlaceCount;
+  /** A key with one queue has just that queue in the table. Invariant: at least two queues. */
+  private record Several(TreeMap<Rivals, WaitQueue> queues) implements KeyTable.Entry {
+    @Override
+    public WaitedKey key() {
+      return queues.firstEntry().getValue().key();
+    }
+  }
+
+  /**
+   * The heap of each further queue of a key. A client's node cannot know of it, and so cannot count
+   * it.
+   */
+  private static final int FURTHER_QUEUE_BYTES = 128;
+
+  private final KeyTable byKey = new KeyTable();
+  private final KeptMemory memory;
+  private final AtomicInteger groupKeyCount = new AtomicInteger();
+  private volatile int keyCount;
+  private long readerCount;
+
+  WaitQueues(KeptMemory memory) {
+    this.memory = memory;
+  }
 
   /** Gives a new client a place at the end of the queue of each of its keys. */
   void add(Waiter waiter) {
     BlockingRequest asked = waiter.asked();
     String type = waiter.spec().facts().group();
-    Rivals shared = new Rivals(asked.group(), asked.minIdleMillis(), type);
+    boolean isReader = !waiter.spec().isWrite();
+    Rivals rivals =
+        new Rivals(asked.group(), isReader ? readerCount++ : asked.minIdleMillis(), type);
     for (int i = 0; i < asked.keyCount(); i++) {
-      WaitedKey key = WaitedKey.at(asked.firstKey() + i, waiter.args(), waiter.database());
-      Rivals rivals = waiter.spec().isWrite() ? shared : new Rivals(null, readerPlaceCount++, type);
-      WaitQueue queue =
-          byKey
-              .computeIfAbsent(key, absent -> new TreeMap<>())
-              .computeIfAbsent(rivals, absent -> new WaitQueue(key, absent));
-      waiter.places.add(queue.add(waiter, i));
-      if (asked.group() != null) {
-        groupKeys.add(key);
+      WaitedKey key = waiter.key(i);
+      KeyTable.Entry entry = byKey.get(key);
+      WaitQueue queue = find(entry, rivals);
+      if (queue != null && isReader) { // It names the key twice, perhaps with another id.
+        rivals = new Rivals(null, readerCount++, type);
+        queue = null;
       }
+      if (queue == null) {
+        queue = new WaitQueue(rivals);
+        waiter.places.add(queue.add(waiter, i));
+        open(key, entry, queue);
+      } else {
+        waiter.places.add(queue.add(waiter, i));
+      }
+    }
+    keyCount = byKey.size();
+  }
+
+  private static @Nullable WaitQueue find(KeyTable.@Nullable Entry entry, Rivals rivals) {
+    if (entry instanceof Several several) {
+      return several.queues().get(rivals);
+    }
+    return entry instanceof WaitQueue only && only.rivals.equals(rivals) ? only : null;
+  }
+
+  private void open(WaitedKey key, KeyTable.@Nullable Entry entry, WaitQueue queue) {
+    if (hasGroup(queue) && !hasGroup(entry)) {
+      groupKeyCount.incrementAndGet();
+    }
+    if (entry == null) {
+      byKey.put(key, queue);
+      return;
+    }
+    memory.add(FURTHER_QUEUE_BYTES);
+    if (entry instanceof WaitQueue only) {
+      byKey.put(key, new Several(new TreeMap<>(Map.of(only.rivals, only, queue.rivals, queue))));
+    } else {
+      ((Several) entry).queues().put(queue.rivals, queue);
     }
   }
 
   /** Removes a client that has ended, and the queues that it leaves empty. */
   void remove(Waiter waiter) {
     for (Place place : waiter.places) {
-      WaitQueue queue = place.queue;
-      queue.remove(place);
-      TreeMap<Rivals, WaitQueue> queues = queue.first() == null ? byKey.get(queue.key) : null;
-      if (queues != null && queues.remove(queue.rivals, queue) && queues.isEmpty()) {
-        byKey.remove(queue.key);
+      if (place.queue.hasOnly(place)) {
+        close(place.queue); // First, because an empty queue does not know its key.
       }
-      // The queues of groups come last.
-      if (queues != null && (queues.isEmpty() || queues.lastKey().group() == null)) {
-        groupKeys.remove(queue.key);
-      }
+      place.queue.remove(place);
     }
+    keyCount = byKey.size();
+  }
+
+  private void close(WaitQueue queue) {
+    WaitedKey key = queue.key();
+    if (byKey.get(key) instanceof Several several) {
+      several.queues().remove(queue.rivals);
+      memory.add(-FURTHER_QUEUE_BYTES);
+      if (several.queues().size() == 1) {
+        byKey.put(key, several.queues().firstEntry().getValue());
+      }
+    } else {
+      byKey.remove(key);
+    }
+    if (hasGroup(queue) && !hasGroup(byKey.get(key))) {
+      groupKeyCount.decrementAndGet();
+    }
+  }
+
+  private static boolean hasGroup(KeyTable.@Nullable Entry entry) {
+    return entry instanceof Several several
+        ? several.queues().lastKey().group() != null // The queues of groups come last.
+        : entry instanceof WaitQueue only && only.rivals.group() != null;
   }
 
   /** The queues of a key. The caller must not keep them. */
   Collection<WaitQueue> of(WaitedKey key) {
-    TreeMap<Rivals, WaitQueue> queues = byKey.get(key);
-    return queues == null ? List.of() : queues.values();
+    KeyTable.Entry entry = byKey.get(key);
+    if (entry instanceof Several several) {
+      return several.queues().values();
+    }
+    return entry instanceof WaitQueue only ? List.of(only) : List.of();
   }
 
   /** The queues of one consumer group of a key. The caller must not keep them. */
   Collection<WaitQueue> of(WaitedKey key, ByteBuffer group) {
-    TreeMap<Rivals, WaitQueue> queues = byKey.get(key);
-    return queues == null
-        ? List.of()
-        : queues
-            .subMap(new Rivals(group, Long.MIN_VALUE, ""), new Rivals(group, Long.MAX_VALUE, "~"))
-            .values();
+    KeyTable.Entry entry = byKey.get(key);
+    if (entry instanceof Several several) {
+      return several
+          .queues()
+          .subMap(new Rivals(group, Long.MIN_VALUE, ""), new Rivals(group, Long.MAX_VALUE, "~"))
+          .values();
+    }
+    return entry instanceof WaitQueue only && group.equals(only.rivals.group())
+        ? List.of(only)
+        : List.of();
   }
 
-  /** A view of the keys that clients wait for, which any thread may read. */
-  Set<WaitedKey> keys() {
-    return Collections.unmodifiableSet(byKey.keySet());
+  /** See {@link KeyTable#mayContain}. Any thread. */
+  boolean mayHave(WaitedKey key) {
+    return byKey.mayContain(key);
   }
 
-  /** The same for the keys that consumer groups wait for. */
-  Set<WaitedKey> groupKeys() {
-    return Collections.unmodifiableSet(groupKeys);
+  /** How many keys clients wait for. Any thread. */
+  int keyCount() {
+    return keyCount;
+  }
+
+  /** How many keys consumer groups wait for. Any thread. */
+  int groupKeyCount() {
+    return groupKeyCount.get();
   }
 }

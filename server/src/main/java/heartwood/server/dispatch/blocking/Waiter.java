@@ -6,6 +6,7 @@ import heartwood.server.command.CommandSpec;
 import heartwood.server.dispatch.blocking.WaitQueue.Place;
 import heartwood.server.dispatch.client.BlockedState.Ending;
 import heartwood.server.dispatch.client.DispatchedClient;
+import heartwood.server.dispatch.client.WaitedKey;
 import heartwood.server.dispatch.consensus.RaftLoopRequest;
 import heartwood.server.replication.CommandBatch;
 import heartwood.server.replication.Deadlines.Deadline;
@@ -107,6 +108,10 @@ abstract class Waiter {
   /** Any thread may read the result. */
   final Arguments args() {
     return args;
+  }
+
+  final WaitedKey key(int keyIndex) {
+    return WaitedKey.at(asked.firstKey() + keyIndex, args, database);
   }
 
   final int database() {

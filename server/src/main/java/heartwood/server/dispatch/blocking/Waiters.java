@@ -63,6 +63,11 @@ final class Waiters {
     this.checks = checks;
   }
 
+  /** The oldest first. The caller must not keep them. */
+  Iterable<Waiter> all() {
+    return clients.values();
+  }
+
   /** Any thread. */
   int count() {
     return count;

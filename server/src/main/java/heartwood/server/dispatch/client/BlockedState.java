@@ -3,7 +3,6 @@ package heartwood.server.dispatch.client;
 import heartwood.server.command.Arguments;
 import heartwood.server.command.BlockingRequest;
 import heartwood.server.keyspace.limit.KeptMemory;
-import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -19,16 +18,19 @@ public final class BlockedState {
   }
 
   /** The heap that the leader needs for a key of a blocked client, without its name. */
-  private static final int KEY_BYTES = 400;
+  private static final int KEY_BYTES = 92;
 
-  /** How often a node holds a request's bytes: twice as a whole, and twice as the names of keys. */
-  private static final int COPIES = 4;
+  /** The same with CLAIM, where each key may have a timer. */
+  private static final int CLAIMED_KEY_BYTES = 192;
+
+  /** How often a node holds a request's bytes: here, and in its batch or its frame. */
+  private static final int COPIES = 2;
 
   /** The sequence number of the current wait, or 0 if there is none. */
   private volatile long number;
 
-  /** The keys of a wait that is forwarded to the leader; null for any other state. */
-  public volatile @Nullable List<WaitedKey> forwardedKeys;
+  /** The hashed keys of a wait that is forwarded to the leader; null for any other state. */
+  public volatile long @Nullable [] forwardedKeys;
 
   private volatile boolean isForGroup;
 
@@ -66,8 +68,10 @@ public final class BlockedState {
   /** Begins a wait such as BLPOP. Returns false if the node has no memory for it. */
   public boolean tryBeginForElements(
       long nowNanos, Arguments arguments, BlockingRequest asked, KeptMemory share) {
+    long keyBytes =
+        asked.minIdleMillis() == BlockingRequest.NO_CLAIM ? KEY_BYTES : CLAIMED_KEY_BYTES;
     long bytes =
-        (long) KEY_BYTES * asked.keyCount()
+        keyBytes * asked.keyCount()
             + COPIES * Arguments.encodedBytes(arguments)
             + 2L * Integer.BYTES * arguments.count();
     if (!memory.tryResize(bytes, share)) {

@@ -48,8 +48,7 @@ public final class ErrorReplies {
           + KeptMemory.OR_ALL;
 
   public static final String BLOCKED_FULL =
-      "OOM command not allowed when blocked clients would exceed their quarter of this node's"
-          + " memory"
+      "OOM command not allowed when blocked clients would exceed 9/32 of this node's memory"
           + KeptMemory.OR_ALL;
 
   public static final String NO_REPLY_MEMORY =

@@ -7,13 +7,13 @@ import java.util.concurrent.ThreadLocalRandom;
  * Hashes keys for tables in memory. Its secret differs in each process, so that a client cannot
  * choose keys that collide. No result may depend on the order of such a table. Thread-safe.
  */
-public final class NameHash {
+final class NameHash {
   private static final SipHash HASH = withRandomSecret();
 
   private NameHash() {}
 
-  public static int of(int database, byte[] name) {
-    return (int) HASH.hash(name) + database * 0x9e3779b9;
+  static long of(int database, byte[] name) {
+    return HASH.hash(name) + database * 0x9e3779b9L;
   }
 
   private static SipHash withRandomSecret() {

@@ -3,7 +3,6 @@ package heartwood.server.dispatch.client;
 import heartwood.server.command.Arguments;
 import heartwood.server.command.BlockingRequest;
 import java.nio.ByteBuffer;
-import java.util.List;
 import java.util.stream.IntStream;
 
 /**
@@ -19,10 +18,17 @@ public record WaitedKey(int database, ByteBuffer name) implements Comparable<Wai
     return new WaitedKey(database, ByteBuffer.wrap(args.bytes(argument)));
   }
 
-  /** The keys of a blocking command. */
-  public static List<WaitedKey> all(BlockingRequest asked, Arguments args, int database) {
+  /** See {@link NameHash}. */
+  public long hash() {
+    byte[] bytes = new byte[name.remaining()];
+    name.get(name.position(), bytes);
+    return NameHash.of(database, bytes);
+  }
+
+  /** The hashes of the keys of a blocking command. */
+  public static long[] hashes(BlockingRequest asked, Arguments args, int database) {
     return IntStream.range(0, asked.keyCount())
-        .mapToObj(i -> at(asked.firstKey() + i, args, database))
-        .toList();
+        .mapToLong(i -> at(asked.firstKey() + i, args, database).hash())
+        .toArray();
   }
 }

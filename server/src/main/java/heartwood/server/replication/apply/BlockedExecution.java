@@ -29,8 +29,10 @@ import org.jspecify.annotations.Nullable;
  * thread.
  */
 public final class BlockedExecution {
-  /** Enough for a row of each key of a command, and for the batches that CLAIM scans. */
-  private static final int MAX_ROWS = 3 * BlockingRequest.MAX_KEYS;
+  /** Enough for the batches that CLAIM scans. A look at all keys may read more for each key. */
+  public static final int MAX_ROWS = 60_000;
+
+  private static final int ROWS_AN_ARGUMENT = 2;
 
   private final CurrentState state;
   private final Reads reads;
@@ -112,7 +114,7 @@ public final class BlockedExecution {
     ReadBudget budget = state.keyspace().budget();
     long maxRows = budget.maxRows();
     List<T> result = new ArrayList<>(1);
-    budget.limitRows(MAX_ROWS);
+    budget.limitRows(Math.max(MAX_ROWS, (long) ROWS_AN_ARGUMENT * args.count()));
     try {
       state
           .executor()

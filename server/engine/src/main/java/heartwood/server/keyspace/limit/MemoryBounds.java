@@ -48,8 +48,8 @@ public final class MemoryBounds {
   /** The limit for the queued commands and watched keys of all clients: a quarter of the heap. */
   public static final long MAX_TRANSACTIONS_BYTES = 2 * MAX_BACKLOG_BYTES;
 
-  /** The limit for the requests of all blocked clients: a quarter of the heap. */
-  public static final long MAX_BLOCKED_BYTES = 2 * MAX_BACKLOG_BYTES;
+  /** The limit for the requests of all blocked clients: 9/32 of the heap. */
+  public static final long MAX_BLOCKED_BYTES = MAX_KEPT_BYTES / 10 * 9;
 
   /**
    * Reads wait while clients have not received this much of their replies: an eighth of the heap.
