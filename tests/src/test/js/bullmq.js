@@ -11,7 +11,7 @@
 const assert = require('node:assert');
 const crypto = require('node:crypto');
 const { FlowProducer, Queue, Worker } = require('bullmq');
-const Redis = require('ioredis');
+const { Redis } = require('ioredis');
 
 const JOBS_PER_BULK = 1000;
 const SCRIPTS_PER_FLOW = 25;
