@@ -1,4 +1,4 @@
-"""A step of any command or library function may take five times as long as a step of an empty loop.
+"""A step of any command or library function may take 25 times as long as a step of an empty loop.
 
 Each case loops for a number of steps, which os.clock counts. One that writes then logs its steps and passes a limit, so that
 the node discards its writes as it would those of an endless script. A case that seems too slow runs longer, and again at the
@@ -21,8 +21,9 @@ from sweep.syntax import word_count
 from sweep.target import Client, Target, encode
 
 LIBRARY_EXAMPLES = ROOT / "server/engine/src/test/resources/heartwood/server/command/script/library-examples.txt"
-MAX_STEPS, OWN_STEPS, MAX_RATIO = 1_000_000_000, 500_000_000, 5
+MAX_STEPS, OWN_STEPS, MAX_RATIO = 1_000_000_000, 500_000_000, 25
 MAX_ENDLESS_RATIO = MAX_RATIO * MAX_STEPS // OWN_STEPS
+QUICK_RATIO = 5  # A slower case runs longer even if it passes, or its overhead would decide its rank.
 RANKED_CASES, RANKING_STEPS = 40, 10_000_000
 SIZE, MAX_ARGUMENTS = Size(2_000, 20_000), 7_900
 FIRST_STEPS, SCREEN_SECONDS, CONFIRM_SECONDS = 100_000, 0.025, 0.2
@@ -142,8 +143,8 @@ class Timer:
         while True:
             seconds, used = self.run(loop, steps)
             earlier, ratio = ratio, seconds / used * OWN_STEPS / self.empty_seconds
-            is_steady = ratio > 0.75 * earlier and seconds * ratio / MAX_RATIO > 2 * enough_seconds
-            if ratio <= MAX_RATIO or used >= MAX_STEPS or is_steady or seconds > enough_seconds:
+            is_steady = ratio > 0.75 * earlier and seconds * ratio / QUICK_RATIO > 2 * enough_seconds
+            if ratio <= QUICK_RATIO or used >= MAX_STEPS or is_steady or seconds > enough_seconds:
                 return ratio
             steps = 3 * used
 

@@ -206,7 +206,8 @@ final class BaseLibrary {
       throw call.error(2, "base out of range");
     }
     call.meter().steps(text.length() / 4);
-    call.meter().compute(STEPS_PER_BASE_NUMBER + (long) text.length());
+    long units = STEPS_PER_BASE_NUMBER + (long) text.length();
+    call.meter().compute(units, units + STEPS_PER_BASE_NUMBER);
     return IntegerText.parse(call.meter().text(text), base);
   }
 

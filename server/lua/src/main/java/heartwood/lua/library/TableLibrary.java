@@ -94,13 +94,13 @@ final class TableLibrary {
     end = Math.max(end, position);
     call.meter().steps((end - (long) position) / 8);
     boolean mayCopy = position >= 1 && mayCopy(call, table);
-    call.meter().compute(mayCopy ? 0 : (end - (long) position) * table.stepsPerMove());
+    chargeMoves(call, table, mayCopy ? 0 : end - (long) position);
     for (int i = end; i > position; i--) {
       if (mayCopy && i <= table.arraySize()) { // An earlier move may have resized the table.
         table.copyInArray(position, position + 1, i - position);
         break;
       }
-      call.meter().compute(mayCopy ? table.stepsPerMove() : 0);
+      chargeMoves(call, table, mayCopy ? 1 : 0);
       set(call, table, i, table.get(i - 1));
     }
     set(call, table, position, call.get(3));
@@ -110,6 +110,11 @@ final class TableLibrary {
   /** Whether the items of the array part move in one copy. Old logs charge memory for each move. */
   private static boolean mayCopy(Arguments call, LuaTable table) {
     return call.meter().hasLowerCharges() && !table.isReadOnly();
+  }
+
+  /** Charges for items that move one by one. */
+  private static void chargeMoves(Arguments call, LuaTable table, long count) {
+    call.meter().compute(count * table.stepsPerMove(), 2 * count * table.stepsPerMove());
   }
 
   private static void set(Arguments call, LuaTable table, int key, @Nullable Object value) {
@@ -142,7 +147,7 @@ final class TableLibrary {
       table.copyInArray(position + 1, position, lastInArray - position);
       position = lastInArray;
     }
-    call.meter().compute((long) (length - position) * table.stepsPerMove());
+    chargeMoves(call, table, length - position);
     for (int i = position; i < length; i++) {
       set(call, table, i, table.get(i + 1));
     }

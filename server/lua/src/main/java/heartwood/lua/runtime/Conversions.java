@@ -68,7 +68,8 @@ public final class Conversions {
     if (!isShortInteger) {
       int exponent = number == null ? 0 : exponentSize(number);
       long units = (isHex ? HEX_STEPS : 0) + 2L * text.length + exponent / 3;
-      meter.compute(units, number != null && Double.isFinite(number) ? units : 2L * text.length);
+      boolean isFinite = number != null && Double.isFinite(number);
+      meter.compute(units, isFinite ? units + (isHex ? 2 * HEX_STEPS : 0) : 2L * text.length);
     }
     return number;
   }

@@ -28,6 +28,11 @@ public final class LuaState {
   /** For a call that Java code makes, such as pcall, a metamethod or a comparison of a sort. */
   private static final int STEPS_PER_CALLBACK = 8;
 
+  /** Callbacks that nest deeper cost more, because an error unwinds Java's stack slowly. */
+  private static final int SHALLOW_CALLBACKS = 16;
+
+  private static final int DEEP_CALLBACK_UNITS = 40;
+
   /** The number of message characters converted per step charged. */
   private static final int CHARACTERS_PER_STEP = 8;
 
@@ -132,7 +137,8 @@ public final class LuaState {
       list[0] = function;
       System.arraycopy(arguments, 0, list, 1, arguments.length);
     }
-    meter.compute(STEPS_PER_CALLBACK + list.length / 2);
+    int units = STEPS_PER_CALLBACK + list.length / 2;
+    meter.compute(units, nativeDepth > SHALLOW_CALLBACKS ? units + DEEP_CALLBACK_UNITS : units);
     enterNative();
     Object result;
     javaRoots.push(list);
