@@ -97,7 +97,7 @@ final class DiskUpkeep implements AutoCloseable {
             this::stopNode);
     defrag =
         new StateDefrag(name, data.files(), keyspace::store, minFreeBytes, this::onCopyFailure);
-    erasure = new Erasure(data, defrag, keyspace, node, raftLoop, apply);
+    erasure = new Erasure(data, defrag, keyspace, node, raftLoop, apply, space::disk);
     repairs = new Repairs(name, DiskFault.nameOf(data.directory()));
     tasks = new UpkeepTasks(name);
   }

@@ -1,6 +1,7 @@
 package heartwood.server.config;
 
 import heartwood.server.config.ConfigReader.Given;
+import java.io.File;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -130,12 +131,23 @@ final class RedisValues {
   /** The mistake in a line, or null. It shows no value, because that may be a password. */
   static @Nullable String mistakeIn(Given line) {
     String reason = reason(formOf(line.name()), line.words());
+    if (reason == null && isSwallowedFile(line)) {
+      reason = "its value is missing, and a configuration file stands in its place";
+    }
     if (reason == null) {
       return null;
     }
     ConfigReader.Place place = line.place();
     String shown = place.file() == null ? place.text() : line.name() + " …";
     return new ConfigReader.Place(place.file(), place.line(), shown) + ": " + reason;
+  }
+
+  private static boolean isSwallowedFile(Given line) {
+    String value = String.join(" ", line.words());
+    return line.place().file() == null
+        && !line.name().equals("cluster-config-file")
+        && value.endsWith(".conf")
+        && new File(value).isFile();
   }
 
   private static @Nullable String reason(Form form, List<String> words) {

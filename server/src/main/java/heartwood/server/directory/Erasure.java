@@ -7,6 +7,7 @@ import heartwood.server.keyspace.Orphan;
 import heartwood.server.keyspace.OrphanSearch;
 import heartwood.server.replication.apply.ReplicatedKeyspace;
 import heartwood.server.replication.read.StateView;
+import heartwood.server.report.NodeStatistics.Disk;
 import heartwood.server.version.Feature;
 import heartwood.storage.StorageException;
 import heartwood.storage.snapshot.DefragProgress;
@@ -51,6 +52,9 @@ public final class Erasure {
   private static final int OBJECTS_A_ROUND =
       (int) Math.min(1 << 28, Runtime.getRuntime().maxMemory() / 512);
 
+  /** The disk space that a search may always take, so that it also runs on a nearly full disk. */
+  private static final long MIN_SEARCH_BYTES = 64 << 20;
+
   private record Request(long index, boolean isForced, boolean takesOrphans) {}
 
   private final NodeData data;
@@ -59,6 +63,7 @@ public final class Erasure {
   private final RaftNode node;
   private final Executor raftLoop;
   private final Executor apply;
+  private final Supplier<Disk> disk;
 
   // Guarded by the monitor.
   private boolean isRunning;
@@ -78,7 +83,9 @@ public final class Erasure {
       ReplicatedKeyspace keyspace,
       RaftNode node,
       Executor raftLoop,
-      Executor apply) {
+      Executor apply,
+      Supplier<Disk> disk) {
+    this.disk = disk;
     this.data = data;
     this.defrag = defrag;
     this.keyspace = keyspace;
@@ -120,6 +127,15 @@ public final class Erasure {
     return offered.stream().map(Orphan::id).toList();
   }
 
+  /** The store reuses no pages during a search, so writes could fill the disk. */
+  static void requireSpace(Disk atStart, Disk now) {
+    if (atStart.freeBytes() - now.freeBytes()
+        > Math.max(MIN_SEARCH_BYTES, atStart.headroomBytes() / 2)) {
+      throw new StorageException(
+          "too little free space for the writes during the search for orphans");
+    }
+  }
+
   private final class Run implements StateDefrag.Job {
     private final VersionedStore store;
     private final long index;
@@ -127,6 +143,8 @@ public final class Erasure {
 
     /** The view that is being searched for orphans. */
     private @Nullable StateView view;
+
+    private Disk diskAtView = disk.get();
 
     Run(VersionedStore store, Request request) {
       this.store = store;
@@ -166,7 +184,13 @@ public final class Erasure {
     }
 
     private void offerOrphans(Consumer<OrphanSearch> find, DefragProgress progress) {
-      try (StateView opened = keyspace.reads().awaitView(apply, progress::requireNotCancelled)) {
+      diskAtView = disk.get();
+      Runnable check =
+          () -> {
+            progress.requireNotCancelled();
+            requireSpace(diskAtView, disk.get());
+          };
+      try (StateView opened = keyspace.reads().awaitView(apply, check)) {
         view = opened;
         Keyspace searched = opened.begin();
         List<Orphan> page = new ArrayList<>();
@@ -235,6 +259,7 @@ public final class Erasure {
             requireSameStore();
             if (view != null) {
               view.requireNotEnded();
+              requireSpace(diskAtView, disk.get());
             }
             return condition.getAsBoolean();
           },

@@ -104,6 +104,16 @@ class RedisValuesTest {
     }
   }
 
+  @Test
+  void aFileInPlaceOfATextStopsTheStart(@TempDir Path folder) throws IOException {
+    String file =
+        Files.writeString(folder.resolve("redis.conf"), "requirepass " + SECRET).toString();
+
+    for (String flag : List.of("--masterauth", "--syslog-ident", "--appendfilename")) {
+      assertRefused(flag, () -> asRedis(List.of(flag, file)));
+    }
+  }
+
   private static void assertRefused(String what, ThrowingCallable start) {
     assertThatThrownBy(start, "%s", what)
         .isInstanceOf(ConfigException.class)

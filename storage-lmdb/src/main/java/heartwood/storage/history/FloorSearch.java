@@ -2,6 +2,7 @@ package heartwood.storage.history;
 
 import heartwood.storage.Table;
 import heartwood.storage.TablesView;
+import java.util.Arrays;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -54,11 +55,25 @@ final class FloorSearch {
           isOn = versions.seek(floor.getKey(), 0);
         } else if (version.died() <= floor.getValue()) {
           return Outcome.FOUND;
+        } else if (floor.getValue() == 0) {
+          isOn = seekAfter(versions, floor.getKey()); // This floor is not urgent.
         } else {
           isOn = versions.next();
         }
       }
       return Outcome.NOT_FOUND;
     }
+  }
+
+  /** Moves to the first version after all those with a prefix. */
+  private static boolean seekAfter(RunCursor versions, byte[] prefix) {
+    for (int length = prefix.length; length > 0; length--) {
+      if (prefix[length - 1] != (byte) 0xff) {
+        byte[] after = Arrays.copyOf(prefix, length);
+        after[length - 1]++;
+        return versions.seek(after, 0);
+      }
+    }
+    return false;
   }
 }

@@ -87,6 +87,13 @@ record ArchiveUpkeep(
       check(listed.newestFirst().stream().filter(ArchiveFile::isBase).toList());
       List<ArchiveFile> unneeded =
           listed.neededOnlyBefore(nowMillis - retention.toMillis(), damaged::isIntact);
+      List<ArchiveFile> ifReadable =
+          listed.neededOnlyBefore(
+              nowMillis - retention.toMillis(),
+              base -> !damaged.isChecked(base) || damaged.isIntact(base));
+      if (ifReadable.size() > unneeded.size()) {
+        failures.add("the base backup that replaces them cannot be read");
+      }
       FileAction delete =
           file -> {
             storage.delete(file.name());
