@@ -175,27 +175,40 @@ def reconnects(rig: Rig) -> None:
 
 def hoarders(rig: Rig) -> None:
     rig.parse()
-    node = start_server(rig, "node", "--cluster-allow-cross-slot", "yes",
+    names = (f"{number}:{'x' * 10_000}" for number in itertools.count())
+    short = itertools.count()
+    hoard(rig, "long-names", {
+        "subscriptions": lambda: encode(["SUBSCRIBE", *itertools.islice(names, 400)]),
+        "watched keys": lambda: encode(["WATCH", *itertools.islice(names, 90)]),
+        "blocked requests": lambda: encode(["BLPOP", *itertools.islice(names, 22), 0]),
+        "prefixes": lambda: encode(["CLIENT", "TRACKING", "ON", "BCAST",
+                                    *(word for name in itertools.islice(names, 90) for word in ("PREFIX", name))]),
+    })
+    hoard(rig, "short-keys", {
+        "waits for short keys": lambda: encode(["BLPOP", *itertools.islice(short, 20_000), 0]),
+        "short commands": lambda: b"MULTI\r\n" + b"SET k v\r\n" * 50_000,
+    })
+    hoard(rig, "shared-keys", {
+        "reads of the same streams": lambda: encode(["XREAD", "BLOCK", 0, "STREAMS", *range(20_000), *"$" * 20_000]),
+        "short watched keys": lambda: encode(["WATCH", *itertools.islice(short, 30_000)]),
+    })
+
+
+def hoard(rig: Rig, name: str, requests: dict[str, Callable[[], bytes]]) -> None:
+    """Fills a new node with each kind of request in turn, and then sends the largest writes."""
+    node = start_server(rig, name, "--cluster-allow-cross-slot", "yes",
                         program=["env", "HEARTWOOD_OPTS=-Xmx512m", *rig.heartwood, "server"])
     node.await_version()
-    names = (f"{number}:{'x' * 10_000}" for number in itertools.count())
-    requests: dict[str, Callable[[], list[object]]] = {
-        "subscriptions": lambda: ["SUBSCRIBE", *itertools.islice(names, 400)],
-        "watched keys": lambda: ["WATCH", *itertools.islice(names, 90)],
-        "blocked requests": lambda: ["BLPOP", *itertools.islice(names, 22), 0],
-        "prefixes": lambda: ["CLIENT", "TRACKING", "ON", "BCAST",
-                             *(word for name in itertools.islice(names, 90) for word in ("PREFIX", name))],
-    }
     for what, request in requests.items():
         for count in range(200):
             client, = node.sockets(1)
-            client.sendall(encode(request()))
+            client.sendall(request())
             client.settimeout(0.2)  # A blocked client gets no reply.
             reply = b""
             with contextlib.suppress(TimeoutError):
                 while part := client.recv(MEGABYTE):
-                    reply = reply or part
-            if reply.startswith(b"-OOM"):
+                    reply += part
+            if b"-OOM" in reply:
                 print(f"{count} clients keep {what}, and the next is refused")
                 break
         else:
@@ -203,3 +216,4 @@ def hoarders(rig: Rig) -> None:
     for number in range(6):
         node.call("EVAL", "for i=1,115 do redis.call('SET', ARGV[1]..i, string.rep('x', 1e6)) end", 0, number)
     print("six scripts have each written 115 MB beside them")
+    node.process.kill()

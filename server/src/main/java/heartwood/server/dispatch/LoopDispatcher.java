@@ -336,7 +336,7 @@ public final class LoopDispatcher implements Dispatcher {
       return reject(client, spec, slots.crossSlotError(client));
     }
     if (spec.isWrite() && pendingBytes.isFull()) {
-      return reject(client, spec, ErrorReplies.OVERLOADED);
+      return rejectForRetry(client, spec, request, ErrorReplies.OVERLOADED);
     }
     if (pendingBytes.mustDelay(request)) {
       return Outcome.AWAITS_TICK;
@@ -360,7 +360,7 @@ public final class LoopDispatcher implements Dispatcher {
     if (leader == null) {
       return held.mayAwaitLeader(present)
           ? Outcome.AWAITS_LEADER
-          : reject(client, spec, ErrorReplies.NO_LEADER);
+          : rejectForRetry(client, spec, request, ErrorReplies.NO_LEADER);
     }
     boolean isForAnyNode =
         spec.action() instanceof AskNodes || (isWaiting && spec.isRead() && client.isReadOnly());
@@ -439,7 +439,7 @@ public final class LoopDispatcher implements Dispatcher {
       if (verdict != Verdict.EXEMPT) {
         return verdict == Verdict.PENDING
             ? Outcome.AWAITS_SCRIPT_FLAGS
-            : reject(client, spec, refusal);
+            : rejectForRetry(client, spec, request, refusal);
       }
     }
     if (spec.mayWait(request)) {
@@ -593,6 +593,13 @@ public final class LoopDispatcher implements Dispatcher {
     return true;
   }
 
+  /** Refuses a valid command that may succeed later. */
+  private Outcome rejectForRetry(
+      DispatchedClient client, CommandSpec spec, Request request, String message) {
+    scripts.onRefused(spec, request);
+    return reject(client, spec, message);
+  }
+
   private Outcome reject(DispatchedClient client, CommandSpec spec, String message) {
     return localReplies.reject(client, spec, message);
   }
@@ -626,7 +633,7 @@ public final class LoopDispatcher implements Dispatcher {
             !command.isSilent(),
             () -> {
               if (isTooLate) {
-                return reject(client, spec, ErrorReplies.NOT_EXECUTED);
+                return rejectForRetry(client, spec, request, ErrorReplies.NOT_EXECUTED);
               }
               if (client.isWaitingForElements()) {
                 return blocking.takeAgain(client, spec, request, this::route);

@@ -9,15 +9,19 @@ import heartwood.server.command.CommandSpec;
 import heartwood.server.command.acl.UserWrites;
 import heartwood.server.command.spec.CommandTrait;
 import heartwood.server.dispatch.client.ScriptLookup;
-import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 
 /**
  * Finds what CLIENT PAUSE WRITE holds among the commands of one request. Confined to an event loop.
  */
 final class PausedWrites {
 
-  private final List<ScriptLookup.Call> scripts = new ArrayList<>();
+  /** A held client keeps its calls, so a transaction with more distinct ones counts as a write. */
+  private static final int MAX_SCRIPTS = 100;
+
+  private final Set<ScriptLookup.Call> scripts = new LinkedHashSet<>();
   private boolean isAny;
 
   /** Adds a command, or the commands inside one that a follower has forwarded. */
@@ -30,6 +34,7 @@ final class PausedWrites {
       carried.forEach(Arguments.from(request), (inner, args, database) -> add(inner, args));
     } else if (spec.has(CommandTrait.RUNS_SCRIPT)) {
       scripts.add(ScriptLookup.Call.of(spec, request));
+      isAny = scripts.size() > MAX_SCRIPTS;
     } else {
       isAny = true;
     }
@@ -56,6 +61,6 @@ final class PausedWrites {
 
   /** The scripts, which are held unless their flags forbid writes. */
   List<ScriptLookup.Call> scripts() {
-    return scripts;
+    return List.copyOf(scripts);
   }
 }

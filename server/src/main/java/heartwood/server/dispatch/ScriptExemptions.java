@@ -88,7 +88,6 @@ public final class ScriptExemptions {
         () -> {
           List<ScriptFlags> found =
               lookup.calls().stream()
-                  .distinct()
                   .map(call -> state.scriptFlags(call.spec(), KeyLayout.bytes(call.subject())))
                   .distinct()
                   .toList();

@@ -77,6 +77,25 @@ final class ScriptPath {
         });
   }
 
+  /** Clients such as ioredis send a text once for each connection, even if it was refused. */
+  void onRefused(CommandSpec spec, Request request) {
+    if (!ScriptMentions.arePossibleIn(spec) || !applied.has(Feature.SCRIPT_LRU)) {
+      return;
+    }
+    ScriptMentions.forEach(
+        spec,
+        request,
+        new ScriptMentions.Visitor() {
+          @Override
+          public void onText(Request eval, Use use) {
+            ScriptMentions.cacheText(eval, recent);
+          }
+
+          @Override
+          public void onSha1(byte[] sha1, Use use) {}
+        });
+  }
+
   CommandSpec carrier() {
     return table.get(InternalCommand.WITH_SCRIPTS);
   }

@@ -213,6 +213,17 @@ class ClientMemoryTest {
   }
 
   @Test
+  void readerIsRefusedIfTheQueuesOfItsRepeatedKeyDoNotFit() {
+    long before = MemoryBounds.MAX_BLOCKED_BYTES / 8 * 7 - 150_000;
+    blocked.add(before);
+
+    assertThat(
+            rig.ask(rig.client(), "XREAD BLOCK 0 STREAMS" + " s".repeat(1000) + " 0".repeat(1000)))
+        .isEqualTo("-" + ErrorReplies.BLOCKED_FULL);
+    assertThat(blocked.usedBytes()).isEqualTo(before);
+  }
+
+  @Test
   void largeHoldersLeaveAnEighthToOthers() {
     KeptMemory share = new KeptMemory(8 << 20);
 

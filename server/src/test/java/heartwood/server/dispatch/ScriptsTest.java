@@ -135,6 +135,16 @@ class ScriptsTest {
     assertThat(client.heard).singleElement().asString().startsWith("-MOVED");
   }
 
+  @Test
+  void aScriptIsKnownAfterAFullDiskHasRefusedIt() {
+    rig.refusalOfData = "MISCONF full";
+    assertThat(ask("EVAL return(7) 0")).isEqualTo("-MISCONF full");
+    rig.refusalOfData = null;
+
+    assertThat(rig.ask(client, "MULTI", "DECR a", "EVALSHA " + sha1("return(7)") + " 0", "EXEC"))
+        .isEqualTo("*2 :-1 :7");
+  }
+
   private static String sha1(String script) {
     return HexFormat.of().formatHex(Sha1.of(RedisText.ascii(script), 0, script.length()));
   }

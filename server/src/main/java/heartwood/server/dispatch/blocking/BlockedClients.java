@@ -140,14 +140,14 @@ public final class BlockedClients implements WritePath.Retries {
   public void add(CommandBatch batch, BlockingRequest asked, Ticket ticket, long beginNanos) {
     if (!batch.isWrite(0)) {
       BlockedReader reader = new BlockedReader(readers, batch, asked);
-      waiters.add(reader, beginNanos);
-      reader.begin(node);
+      if (waiters.tryAdd(reader, beginNanos)) {
+        reader.begin(node);
+      }
       return;
     }
     BlockedClient blocked = new BlockedClient(this, batch, asked, ticket);
     longestTryBytes = Math.max(count() == 0 ? 0 : longestTryBytes, blocked.tryBytes());
-    waiters.add(blocked, beginNanos);
-    if (waiters.tryEnd(blocked)) {
+    if (!waiters.tryAdd(blocked, beginNanos) || waiters.tryEnd(blocked)) {
       return;
     }
     if (hasAppliedTerm.test(batch.term())) {

@@ -32,6 +32,9 @@ final class WaitQueues {
    */
   private static final int FURTHER_QUEUE_BYTES = 128;
 
+  /** A small wait is never refused. */
+  private static final int SURE_FURTHER_QUEUES = 40;
+
   private final KeyTable byKey = new KeyTable();
   private final KeptMemory memory;
   private final AtomicInteger groupKeyCount = new AtomicInteger();
@@ -42,8 +45,12 @@ final class WaitQueues {
     this.memory = memory;
   }
 
-  /** Gives a new client a place at the end of the queue of each of its keys. */
-  void add(Waiter waiter) {
+  /**
+   * Gives a new client a place at the end of the queue of each of its keys. Returns false if memory
+   * runs out, and then the client must be removed.
+   */
+  boolean tryAdd(Waiter waiter) {
+    int furtherCount = 0;
     BlockingRequest asked = waiter.asked();
     String type = waiter.spec().facts().group();
     boolean isReader = !waiter.spec().isWrite();
@@ -58,6 +65,9 @@ final class WaitQueues {
         queue = null;
       }
       if (queue == null) {
+        if (entry != null && ++furtherCount > SURE_FURTHER_QUEUES && !memory.fitsLarge()) {
+          return false;
+        }
         queue = new WaitQueue(rivals);
         waiter.places.add(queue.add(waiter, i));
         open(key, entry, queue);
@@ -66,6 +76,7 @@ final class WaitQueues {
       }
     }
     keyCount = byKey.size();
+    return true;
   }
 
   private static @Nullable WaitQueue find(KeyTable.@Nullable Entry entry, Rivals rivals) {

@@ -74,15 +74,24 @@ final class Waiters {
   }
 
   /**
+   * Returns false if the client was refused for lack of memory.
+   *
    * @param beginNanos when the wait began, by the monotonic clock
    */
-  void add(Waiter waiter, long beginNanos) {
+  boolean tryAdd(Waiter waiter, long beginNanos) {
     clients.put(waiter.client(), waiter);
     count = clients.size();
     unvisited.add(waiter);
-    queues.add(waiter);
+    if (!queues.tryAdd(waiter)) {
+      remove(waiter);
+      List<RaftLoopRequest> refused = List.of(waiter.request());
+      apply.execute(
+          () -> completion.answer(refused, reply -> reply.error(ErrorReplies.BLOCKED_FULL)));
+      return false;
+    }
     waiter.timeout =
         timeouts.add(Deadlines.after(beginNanos, waiter.asked().timeoutMillis()), waiter);
+    return true;
   }
 
   /** Forgets a client. Any element that was found for it goes to the next one. */

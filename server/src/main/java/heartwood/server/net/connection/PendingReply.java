@@ -59,19 +59,11 @@ final class PendingReply {
    */
   @Nullable CompositeByteBuf join(EncodedReply result) {
     CompositeByteBuf elements = largeResult != null ? largeResult : copyOf(result);
-    CompositeByteBuf joined = Unpooled.compositeBuffer(Integer.MAX_VALUE);
+
     elements.skipBytes(elements.bytesBefore((byte) '\n') + 1);
-    client
-        .transaction()
-        .join(
-            own -> joined.addComponent(true, Unpooled.wrappedBuffer(own)),
-            () -> {
-              int start = elements.readerIndex();
-              ReplyOutline.skipValue(elements);
-              for (ByteBuf part : elements.decompose(start, elements.readerIndex() - start)) {
-                joined.addComponent(true, part.retain());
-              }
-            });
+    ReplyJoiner joiner = new ReplyJoiner(elements);
+    client.transaction().join(joiner::addOwn, joiner::addNextElement);
+    CompositeByteBuf joined = joiner.finish();
     int moreBytes = joined.readableBytes() - (largeResult == null ? 0 : largeResult.writerIndex());
     if (!client.context().replyMemory().fits(moreBytes)) {
       joined.release();

@@ -1,11 +1,9 @@
 package heartwood.server.net.forward;
 
 import heartwood.resp.Request;
-import heartwood.server.command.Arguments;
 import heartwood.server.command.HistoryRead;
 import heartwood.server.command.script.ScriptMentions;
 import heartwood.server.command.script.ScriptMentions.Use;
-import heartwood.server.command.script.Sha1;
 import heartwood.server.dispatch.CommandEngine;
 import heartwood.server.keyspace.RecentScripts;
 import heartwood.server.keyspace.ScriptText;
@@ -16,9 +14,9 @@ import java.util.HashSet;
 import java.util.Set;
 
 /**
- * Caches the scripts of forwarded reads, and sends a cached text before a command that names it. A
- * client keeps its connection through a failover, so it expects the new leader to know its scripts.
- * Confined to an event loop.
+ * Caches the scripts of forwarded commands, and sends a cached text before a command that names it.
+ * A client keeps its connection through a failover, so it expects the new leader to know its
+ * scripts. Confined to an event loop.
  */
 final class ForwardedScripts implements ScriptMentions.Visitor {
   private final CommandEngine engine;
@@ -59,10 +57,7 @@ final class ForwardedScripts implements ScriptMentions.Visitor {
 
   @Override
   public void onText(Request eval, Use use) {
-    if (use == Use.READ) {
-      byte[] text = Arguments.bytesOf(eval, 1);
-      recent.add(new ScriptText(Sha1.of(text, 0, text.length), recent.flushCount(), text));
-    }
+    ScriptMentions.cacheText(eval, recent); // A write may be lost with the leader.
   }
 
   @Override

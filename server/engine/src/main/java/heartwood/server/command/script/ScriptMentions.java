@@ -4,6 +4,8 @@ import heartwood.resp.Request;
 import heartwood.server.command.Arguments;
 import heartwood.server.command.CarriedCommands;
 import heartwood.server.command.CommandSpec;
+import heartwood.server.keyspace.RecentScripts;
+import heartwood.server.keyspace.ScriptText;
 
 /** Finds the scripts that a request sends or names, without running it. Stateless. */
 public final class ScriptMentions {
@@ -54,6 +56,12 @@ public final class ScriptMentions {
       }
       default -> {}
     }
+  }
+
+  /** Caches the text of an EVAL that may never reach the state. */
+  public static void cacheText(Request eval, RecentScripts recent) {
+    byte[] text = Arguments.bytesOf(eval, 1);
+    recent.add(new ScriptText(Sha1.of(text, 0, text.length), recent.flushCount(), text));
   }
 
   private static void visitSha1(Request request, int argument, Use use, Visitor visitor) {

@@ -50,6 +50,11 @@ public final class KeptMemory {
     return fits(moreBytes) && (whole == null || whole.fits(moreBytes + whole.limitBytes / 10));
   }
 
+  /** Whether the share is within what large holders may use. */
+  public boolean fitsLarge() {
+    return fits(limitBytes / 8);
+  }
+
   private boolean fits(long moreBytes) {
     return usedBytes.get() + moreBytes <= limitBytes && (whole == null || whole.fits(moreBytes));
   }
@@ -64,8 +69,10 @@ public final class KeptMemory {
 
   private boolean tryChange(long fromBytes, long toBytes) {
     add(toBytes - fromBytes); // First, so that two threads cannot both take the last room.
-    long spareBytes = toBytes > LARGE_BYTES ? limitBytes / 8 : 0;
-    boolean fits = toBytes <= Math.max(SMALL_BYTES, fromBytes) || fits(spareBytes);
+
+    boolean fits =
+        toBytes <= Math.max(SMALL_BYTES, fromBytes)
+            || (toBytes > LARGE_BYTES ? fitsLarge() : fits(0));
     if (!fits) {
       add(fromBytes - toBytes);
     }
