@@ -74,6 +74,7 @@
     <!-- In tests most code runs for seconds only: the second compiler would take more time than it saves. -->
     <test.jvm>-XX:+UseSerialGC -XX:TieredStopAtLevel=1</test.jvm>
     <test.stack></test.stack>
+    <test.heap>1g</test.heap>
     <coverage.agent></coverage.agent>
   </properties>
 
@@ -318,7 +319,7 @@
         <configuration>
           <!-- Test classes run side by side, in processes of their own: they know nothing of each other. -->
           <forkCount>${test.forks}</forkCount>
-          <argLine>@{coverage.agent} ${jvm.opens} ${jvm.extra} ${test.jvm} ${test.stack} -Xmx1g</argLine>
+          <argLine>@{coverage.agent} ${jvm.opens} ${jvm.extra} ${test.jvm} ${test.stack} -Xmx${test.heap}</argLine>
           <!-- Tests expect the C library's errors in English, and clients without the user's password. -->
           <environmentVariables>
             <LANGUAGE>en</LANGUAGE>

@@ -145,6 +145,26 @@
   <build>
     <plugins>
       <plugin>
+        <!-- The tests use the fixtures of the module tests, which depends on this one. -->
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-compiler-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>default-testCompile</id>
+            <configuration>
+              <compileSourceRoots>
+                <root>${project.build.testSourceDirectory}</root>
+                <root>${project.basedir}/../tests/src/main/java</root>
+              </compileSourceRoots>
+              <testIncludes>
+                <include>heartwood/tools/**/*.java</include>
+                <include>heartwood/tests/cluster/*.java</include>
+              </testIncludes>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
         <!-- target/lib beside the thin jars of the modules is what ./heartwood runs from. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>

@@ -2,6 +2,7 @@ package heartwood.server;
 
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntConsumer;
 
 /**
  * Lets nodes campaign in turn until one leads, because a node whose log is behind cannot win. Its
@@ -11,19 +12,26 @@ public final class CampaignTurns {
   /** The time for the first election. Each further one gets a quarter more. */
   private static final long FIRST_TURN_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-  private final List<NodeControl> candidates;
+  private final IntConsumer campaign;
   private int turnCount;
   private long turnNanos = FIRST_TURN_NANOS;
   private long nextTurnNanos = System.nanoTime();
 
   public CampaignTurns(List<NodeControl> candidates) {
-    this.candidates = List.copyOf(candidates);
+    this(turn -> candidates.get(turn % candidates.size()).campaign());
+  }
+
+  /**
+   * @param campaign starts the election of a turn. Turns count from 0
+   */
+  public CampaignTurns(IntConsumer campaign) {
+    this.campaign = campaign;
   }
 
   /** Starts an election if the previous one has had its time. Call it while no candidate leads. */
   public void maybeCampaign() {
     if (System.nanoTime() - nextTurnNanos >= 0) {
-      candidates.get(turnCount++ % candidates.size()).campaign();
+      campaign.accept(turnCount++);
       nextTurnNanos = System.nanoTime() + turnNanos;
       turnNanos += turnNanos / 4;
     }

@@ -1,15 +1,21 @@
 package heartwood.server;
 
 import heartwood.raft.message.Member;
+import heartwood.raft.message.NodeId;
 import heartwood.server.config.Directives;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Steers a node that shares a JVM with the rest of its cluster, so that the owner need not wait for
- * timeouts. Not part of the API. Thread-safe.
+ * Steers a node from inside its JVM, so that the owner need not wait for timeouts. Not part of the
+ * API. Thread-safe.
  */
 public record NodeControl(ServerNode node) {
+  /** The node of {@code heartwood server}, once it has started. No command or route uses it. */
+  public static final AtomicReference<@Nullable NodeControl> OF_PROCESS = new AtomicReference<>();
+
   /**
    * Starts an election, even if there is a leader, and returns when the node is a candidate. Does
    * nothing on the leader.
@@ -26,11 +32,14 @@ public record NodeControl(ServerNode node) {
 
   /** Whether the node's link to a peer is open. A request for a vote is lost otherwise. */
   public boolean isConnectedTo(ServerNode peer) {
+    return isConnectedTo(peer.core().self.id());
+  }
+
+  public boolean isConnectedTo(NodeId peer) {
     NodeCore core = node.core();
     AtomicBoolean isConnected = new AtomicBoolean();
     NodeCore.await(
-        core.threads.raft(),
-        () -> isConnected.set(core.network.transport().isConnected(peer.core().self.id())));
+        core.threads.raft(), () -> isConnected.set(core.network.transport().isConnected(peer)));
     return isConnected.get();
   }
 
@@ -46,18 +55,26 @@ public record NodeControl(ServerNode node) {
 
   /** Whether the node knows this leader, and is in its term. */
   public boolean isLedBy(ServerNode leader) {
-    Member known = node.core().engine.leadership().present().leader();
-    return known != null
-        && known.id().equals(leader.core().self.id())
+    return knownLeader() == leader.core().self.id().number()
         && term() == new NodeControl(leader).term();
+  }
+
+  /** The number of the leader that the node sends commands to; 0 if it knows none. */
+  public int knownLeader() {
+    Member known = node.core().engine.leadership().present().leader();
+    return known == null ? 0 : known.id().number();
   }
 
   /** Whether the node knows this leader, and has applied the cluster version that it allows. */
   public boolean isServingUnder(ServerNode leader) {
+    return isLedBy(leader) && hasVersion();
+  }
+
+  /** Whether the node has applied the highest cluster version that it allows. */
+  public boolean hasVersion() {
     NodeCore core = node.core();
-    return isLedBy(leader)
-        && core.engine.state().applied().clusterVersion()
-            >= core.config.get(Directives.CLUSTER_VERSION_MAX);
+    return core.engine.state().applied().clusterVersion()
+        >= core.config.get(Directives.CLUSTER_VERSION_MAX);
   }
 
   /** Lets the log's time follow a large jump of the clocks, if the node holds one. */
@@ -78,5 +95,13 @@ public record NodeControl(ServerNode node) {
   /** Stops the node without a leadership transfer, because the other nodes stop too. */
   public void closeWithCluster() {
     node.stopInOrder(false);
+  }
+
+  /**
+   * Ends the node as {@code kill -9} does. Its sockets close first, it asks no voter to take over,
+   * and it writes no last checkpoint.
+   */
+  public void halt() {
+    node.halt();
   }
 }

@@ -419,6 +419,23 @@ public final class ServerNode implements AutoCloseable {
     closeNow();
   }
 
+  /** See {@link NodeControl#halt}. */
+  void halt() {
+    synchronized (this) {
+      if (isClosed) {
+        return;
+      }
+      isClosed = true;
+    }
+    try {
+      core.network.close();
+      stopParts();
+      data.abandon();
+    } finally {
+      ended.countDown();
+    }
+  }
+
   /** Called on an event loop, which cannot wait for its own end. */
   private void onShutdownCommand(String client) {
     if (!isShutdownRequested.getAndSet(true)) {
@@ -469,11 +486,15 @@ public final class ServerNode implements AutoCloseable {
     }
   }
 
-  private void closeParts() {
+  private void stopParts() {
     timers.forEach(timer -> timer.cancel(false));
     password.close();
     observability.admin.close();
     core.stop();
+  }
+
+  private void closeParts() {
+    stopParts();
     if (!hasFailed && core.threads.apply().hasEndedInOrder()) {
       maybeWriteFinalCheckpoint();
     }

@@ -326,6 +326,12 @@ public final class NodeData {
     }
   }
 
+  /** Closes the files as the end of the process would: the next start sees an interruption. */
+  public void abandon() {
+    files.close();
+    log.close();
+  }
+
   /**
    * Whether the Raft configuration has a placeholder instead of the node's address, because the
    * node was started alone. A placeholder has no peer port.

@@ -5,14 +5,14 @@ import heartwood.server.config.MemberAddress;
 import heartwood.server.threads.Daemons;
 import heartwood.storage.PrivateFiles;
 import heartwood.tests.chaos.FaultPlan.Fault;
+import heartwood.tests.cluster.ClusterLayout;
+import heartwood.tests.cluster.LocalCluster;
+import heartwood.tests.cluster.RawConnection;
 import heartwood.tests.history.HistoryChecker;
 import heartwood.tests.history.HistoryFile;
 import heartwood.tests.history.Operation;
 import heartwood.tests.history.OperationKind;
 import heartwood.tests.history.Outcome;
-import heartwood.tests.process.ClusterLayout;
-import heartwood.tests.process.ClusterRig;
-import heartwood.tests.process.RawConnection;
 import heartwood.testsupport.Await;
 import heartwood.tools.proxy.FaultProxy;
 import java.io.IOException;
@@ -52,7 +52,7 @@ final class ChaosRun {
   private boolean hasFullDisks;
 
   ChaosRun(ChaosOptions options, PrintStream out) {
-    this(options, (rig, workload, recorder) -> List.of(), out);
+    this(options, (cluster, workload, recorder) -> List.of(), out);
   }
 
   ChaosRun(ChaosOptions options, LoadClient.Source moreClients, PrintStream out) {
@@ -67,7 +67,7 @@ final class ChaosRun {
     ClusterLayout layout =
         ClusterLayout.mapped(options.directory(), options.nodeCount(), nodeFlags());
     if (!options.limps().isEmpty()) {
-      layout = ClusterLayout.withAdminPorts(node -> "127.0.0.1", layout);
+      layout.withAdminPorts();
     }
     try (HistoryFile file = HistoryFile.create(options.historyFile());
         FaultProxy proxy = new FaultProxy(options.seed());
@@ -75,7 +75,7 @@ final class ChaosRun {
       file.remark("seed " + options.seed() + ", faults " + options.faults());
       Set<FaultKind> kinds = possible(layout, disks);
       for (MemberAddress member : layout.members()) {
-        proxy.listen(member.id(), member.peerPort(), layout.peerPort(member));
+        proxy.listen(member.id(), member.peerPort(), layout.peerPort(member.id()));
       }
       ClusterSetup setup = options.setup();
       proxy.setRoundTripMillis(setup.roundTripMillis());
@@ -84,12 +84,13 @@ final class ChaosRun {
             "round trip %d ms, directives %s, other builds %s"
                 .formatted(setup.roundTripMillis(), setup.directives(), setup.builds()));
       }
-      try (ClusterRig rig = ClusterRig.start(layout, setup.builds())) {
+      try (LocalCluster cluster = layout.withBuilds(setup.builds()).withServerDefaults().start()) {
         Recorder recorder = new Recorder(file);
         Workload workload = new Workload(recorder::now, fillsDisks());
-        FaultInjector injector = new FaultInjector(rig, workload, proxy, disks, recorder::now);
-        disturb(rig, recorder, workload, injector, kinds);
-        checkNodes(rig);
+        FaultInjector injector = new FaultInjector(cluster, workload, proxy, disks, recorder::now);
+        disturb(cluster, recorder, workload, injector, kinds);
+        checkNodes(cluster);
+        cluster.killAll(); // The report has the nodes that failed.
         return report(recorder, file);
       }
     }
@@ -123,7 +124,7 @@ final class ChaosRun {
     if (kinds.contains(FaultKind.DISK)) {
       try {
         for (MemberAddress member : layout.members()) {
-          disks.mount(layout.dataDirectory(member));
+          disks.mount(layout.directory(member.id()));
         }
       } catch (IOException e) {
         kinds.remove(FaultKind.DISK);
@@ -134,7 +135,7 @@ final class ChaosRun {
   }
 
   private void disturb(
-      ClusterRig rig,
+      LocalCluster cluster,
       Recorder recorder,
       Workload workload,
       FaultInjector injector,
@@ -143,7 +144,7 @@ final class ChaosRun {
     for (int number = 0; number < options.clientCount(); number++) {
       clients.add(
           new ChaosClient(
-              number, rig::memberAddresses, workload, frozen, recorder, options.seed()));
+              number, cluster::memberAddresses, workload, frozen, recorder, options.seed()));
     }
     Messages messages = new Messages(recorder);
     if (options.timerClientCount() > 0) {
@@ -151,16 +152,16 @@ final class ChaosRun {
       for (int place = 0; place < options.timerClientCount(); place++) {
         clients.add(
             new TimerClient(
-                place, options, rig::memberAddresses, workload, frozen, probes, recorder));
+                place, options, cluster::memberAddresses, workload, frozen, probes, recorder));
       }
-      rig.members().forEach(node -> messages.subscribe(rig::memberAddresses, node));
+      cluster.members().forEach(node -> messages.subscribe(cluster::memberAddresses, node));
     }
-    clients.addAll(moreClients.create(rig, workload, recorder));
+    clients.addAll(moreClients.create(cluster, workload, recorder));
     List<Thread> threads = new ArrayList<>();
     clients.forEach(client -> threads.add(Daemons.start("client-" + threads.size(), client)));
     for (LimpCase limp : options.limps()) {
       try {
-        remark(limp.name() + ": " + new LimpTrial(rig, limp, recorder).run());
+        remark(limp.name() + ": " + new LimpTrial(cluster, limp, recorder).run());
       } catch (IOException | AssertionError e) {
         complain(limp.name() + ": " + e.getMessage());
       }
@@ -171,11 +172,11 @@ final class ChaosRun {
       if (hadAllKinds && recorder.now() > options.duration().toNanos()) {
         break; // Recovery has used up the rest of the time.
       }
-      inject(rig, injector, fault, recorder);
+      inject(cluster, injector, fault, recorder);
     }
     awaitUntil(
         recorder, options.duration().toNanos()); // Run for the full time, even without faults.
-    awaitSuccess(rig, recorder);
+    awaitSuccess(cluster, recorder);
     clients.forEach(LoadClient::stop);
     threads.forEach(ChaosRun::join);
     messages.finish();
@@ -183,10 +184,11 @@ final class ChaosRun {
     if (!recorder.checkCounts().isEmpty()) {
       remarks.add("replies that were checked: " + recorder.checkCounts());
     }
-    readAll(rig, recorder);
+    readAll(cluster, recorder);
   }
 
-  private void inject(ClusterRig rig, FaultInjector injector, Fault fault, Recorder recorder) {
+  private void inject(
+      LocalCluster cluster, FaultInjector injector, Fault fault, Recorder recorder) {
     FaultEvent event;
     try {
       event = injector.inject(fault);
@@ -199,8 +201,8 @@ final class ChaosRun {
     out.println(Report.line(event));
     awaitWhole(injector, fault, recorder);
     awaitUntil(recorder, recorder.now() + fault.restMillis() * 1_000_000L);
-    for (int node : rig.members()) {
-      Integer code = rig.unexpectedExit(node);
+    for (int node : cluster.members()) {
+      Integer code = cluster.exitCode(node);
       if (code != null) {
         String what = "node " + node + " ended by itself with " + code;
         if (hasFullDisks) {
@@ -208,7 +210,7 @@ final class ChaosRun {
         } else {
           complain(what + " after: " + Report.line(event).trim());
         }
-        rig.restart(node);
+        cluster.launch(node);
       }
     }
   }
@@ -234,11 +236,11 @@ final class ChaosRun {
 
   // ---- Without faults ----
 
-  private void awaitSuccess(ClusterRig rig, Recorder recorder) {
+  private void awaitSuccess(LocalCluster cluster, Recorder recorder) {
     long calmNanos = recorder.now();
     out.printf("%9.3f s  no more faults: every client must succeed again%n", calmNanos / 1e9);
     try {
-      rig.awaitAllAnswering();
+      cluster.awaitAllAnswering();
       Await.until(
           () ->
               "every client succeeds again; these do not: "
@@ -253,7 +255,7 @@ final class ChaosRun {
           CALM,
           () -> !recorder.checkCounts().containsValue(0));
     } catch (AssertionError e) {
-      complain(e.getMessage() + "\n" + rig.describe());
+      complain(e.getMessage() + "\n" + cluster.describe());
     }
   }
 
@@ -267,7 +269,7 @@ final class ChaosRun {
   }
 
   /** Reads every object again, and repeats the reads of the past, on one node after the other. */
-  private void readAll(ClusterRig rig, Recorder recorder) {
+  private void readAll(LocalCluster cluster, Recorder recorder) {
     Map<String, OperationKind> objects = new LinkedHashMap<>();
     List<Request> past = new ArrayList<>();
     for (Operation operation : recorder.operations()) {
@@ -286,18 +288,19 @@ final class ChaosRun {
       complain("no read as of now was answered, so nothing is known of the past");
     }
     try {
-      for (int node : rig.members()) {
-        try (RawConnection connection = rig.connectProxy(node)) {
-          rig.awaitServing(connection); // A node that has just restarted may not know its leader.
+      for (int node : cluster.members()) {
+        try (RawConnection connection = cluster.connect(node)) {
+          cluster.awaitServing(
+              connection); // A node that has just restarted may not know its leader.
         }
       }
       for (int i = 0; i < requests.size(); i += READS_PER_TRIP) {
-        int node = rig.members().get(i / READS_PER_TRIP % rig.members().size());
+        int node = cluster.members().get(i / READS_PER_TRIP % cluster.members().size());
         int end = Math.min(requests.size(), i + READS_PER_TRIP);
-        read(rig.connectProxy(node), node, requests.subList(i, end), recorder);
+        read(cluster.connect(node), node, requests.subList(i, end), recorder);
       }
-      for (int node : rig.members()) {
-        read(rig.connectProxy(node), node, past, recorder);
+      for (int node : cluster.members()) {
+        read(cluster.connect(node), node, past, recorder);
       }
     } catch (IOException | UncheckedIOException | AssertionError e) {
       complain("a read of the end was not answered: " + e);
@@ -327,14 +330,14 @@ final class ChaosRun {
     }
   }
 
-  private void checkNodes(ClusterRig rig) {
+  private void checkNodes(LocalCluster cluster) {
     try {
-      rig.requireEqualDigests();
+      cluster.awaitEqualStates();
     } catch (AssertionError e) {
-      complain(e.getMessage() + "\n" + rig.describe());
+      complain(e.getMessage() + "\n" + cluster.describe());
     }
-    for (int node = 1; node <= rig.size(); node++) {
-      for (String error : rig.errors(node)) {
+    for (int node = 1; node <= cluster.size(); node++) {
+      for (String error : cluster.errors(node)) {
         String what = "node " + node + " logged: " + error;
         if (hasFullDisks) {
           remark(what);

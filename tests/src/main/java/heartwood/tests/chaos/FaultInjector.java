@@ -3,8 +3,7 @@ package heartwood.tests.chaos;
 import heartwood.server.config.MemberAddress;
 import heartwood.tests.chaos.FaultPlan.Fault;
 import heartwood.tests.chaos.FrozenLeader.Traffic;
-import heartwood.tests.process.ClusterRig;
-import heartwood.tests.process.RigMembers;
+import heartwood.tests.cluster.LocalCluster;
 import heartwood.tools.proxy.FaultProxy;
 import heartwood.tools.proxy.LinkCondition;
 import java.io.IOException;
@@ -28,7 +27,7 @@ final class FaultInjector {
   private static final int SLOW_MAX_MILLIS = 60;
   private static final int JITTER_MAX_MILLIS = 150;
 
-  private final ClusterRig rig;
+  private final LocalCluster cluster;
   private final RigMembers members;
   private final HistoryFaults past;
   private final FaultProxy proxy;
@@ -45,9 +44,13 @@ final class FaultInjector {
    * @param clock nanoseconds since the history began
    */
   FaultInjector(
-      ClusterRig rig, Workload workload, FaultProxy proxy, SmallDisks disks, LongSupplier clock) {
-    this.rig = rig;
-    this.members = new RigMembers(rig);
+      LocalCluster cluster,
+      Workload workload,
+      FaultProxy proxy,
+      SmallDisks disks,
+      LongSupplier clock) {
+    this.cluster = cluster;
+    this.members = new RigMembers(cluster);
     this.past = new HistoryFaults(members, workload);
     this.proxy = proxy;
     this.disks = disks;
@@ -58,15 +61,15 @@ final class FaultInjector {
   FaultEvent inject(Fault fault) {
     isAlone = isWhole();
     beginNanos = clock.getAsLong();
-    int leader = rig.leader();
-    int any = rig.members().get(fault.pick() % rig.members().size());
+    int leader = cluster.leader();
+    int any = cluster.members().get(fault.pick() % cluster.members().size());
     if (leader == 0) {
       leader = any; // There is no leader, so any node will do.
     }
     return switch (fault.form()) {
-      case KILL_LEADER -> kill(fault, List.of(leader), rig.term(leader));
-      case KILL_ANY -> kill(fault, List.of(any), any == leader ? rig.term(leader) : null);
-      case KILL_ALL -> kill(fault, rig.members(), null);
+      case KILL_LEADER -> kill(fault, List.of(leader), cluster.term(leader));
+      case KILL_ANY -> kill(fault, List.of(any), any == leader ? cluster.term(leader) : null);
+      case KILL_ALL -> kill(fault, cluster.members(), null);
       case PAUSE_LEADER -> pause(fault, leader);
       case PAUSE_ANY -> pause(fault, any);
       case PAUSE_UNANSWERED -> disturbAndPause(fault, leader, leader);
@@ -84,8 +87,8 @@ final class FaultInjector {
 
   /** Whether every node answers and knows a leader. */
   boolean isWhole() {
-    return rig.members().stream()
-        .allMatch(node -> "1".equals(rig.info(node, "raft").get("raft_has_leader")));
+    return cluster.members().stream()
+        .allMatch(node -> "1".equals(cluster.tryInfo(node, "raft").get("raft_has_leader")));
   }
 
   /** Since when a node has been cut off from all others; the maximum if none is. Any thread. */
@@ -101,19 +104,19 @@ final class FaultInjector {
   // ---- Processes ----
 
   private FaultEvent kill(Fault fault, List<Integer> victims, @Nullable Long term) {
-    victims.parallelStream().forEach(rig::kill);
+    victims.parallelStream().forEach(cluster::kill);
     beginNanos = clock.getAsLong();
     Long electionNanos = term == null ? null : awaitElection(term, fault.holdMillis());
     hold(fault);
-    victims.forEach(rig::restart);
+    victims.forEach(cluster::launch);
     return over(fault, names(victims), electionNanos);
   }
 
   /** The time until a node leads in a later term; null if that takes longer than the limit. */
   private @Nullable Long awaitElection(long term, int maxMillis) {
     while (!hasLasted(maxMillis)) {
-      int leader = rig.leader();
-      if (leader != 0 && rig.term(leader) > term) {
+      int leader = cluster.leader();
+      if (leader != 0 && cluster.term(leader) > term) {
         return clock.getAsLong() - beginNanos;
       }
       LockSupport.parkNanos(POLL_NANOS);
@@ -122,22 +125,22 @@ final class FaultInjector {
   }
 
   private FaultEvent pause(Fault fault, int node) {
-    rig.pause(node);
+    cluster.pause(node);
     hold(fault);
-    rig.resume(node);
+    cluster.resume(node);
     return over(fault, names(List.of(node)), null);
   }
 
   private FaultEvent fill(Fault fault, int node) {
-    Path directory = rig.dataDirectory(node);
+    Path directory = cluster.directory(node);
     disks.fill(directory);
     hold(fault);
     disks.free(directory);
     String name = names(List.of(node));
-    Integer code = rig.unexpectedExit(node);
+    Integer code = cluster.exitCode(node);
     if (code != null) {
       // The node stopped because its disk was full. An operator would free space and restart it.
-      rig.restart(node);
+      cluster.launch(node);
       name += ", which ended with " + code;
     }
     return over(fault, name, null);
@@ -146,9 +149,9 @@ final class FaultInjector {
   // ---- Members and settings ----
 
   private FaultEvent replace(Fault fault, int leaving) {
-    int node = rig.startJoining();
+    int node = cluster.startJoining();
     try {
-      proxy.listen(node, rig.address(node).peerPort(), rig.peerPort(node));
+      proxy.listen(node, cluster.address(node).peerPort(), cluster.layout().peerPort(node));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -177,9 +180,9 @@ final class FaultInjector {
   private FaultEvent disturbAndPause(Fault fault, int leader, int paused) {
     String target = setLinks(fault, leader);
     LockSupport.parkNanos(OVERLAP_NANOS);
-    rig.pause(paused);
+    cluster.pause(paused);
     hold(fault);
-    rig.resume(paused);
+    cluster.resume(paused);
     LockSupport.parkNanos(OVERLAP_NANOS);
     heal();
     return over(fault, paused == leader ? target : names(List.of(leader, paused)), null);
@@ -191,8 +194,8 @@ final class FaultInjector {
    * when another node leads, so that the reads have newer writes to miss.
    */
   private FaultEvent pauseWithReaders(Fault fault, int leader) {
-    MemberAddress address = rig.address(leader);
-    long term = rig.term(leader);
+    MemberAddress address = cluster.address(leader);
+    long term = cluster.term(leader);
     frozen.allow(address, Traffic.READS);
     LockSupport.parkNanos(OVERLAP_NANOS);
     String target = setLinks(fault, leader);
@@ -201,12 +204,12 @@ final class FaultInjector {
     frozen.allow(address, Traffic.READS);
     LockSupport.parkNanos(OVERLAP_NANOS / 4);
 
-    rig.pause(leader);
+    cluster.pause(leader);
     beginNanos = clock.getAsLong();
-    boolean canElect = rig.members().size() > 2;
+    boolean canElect = cluster.members().size() > 2;
     Long electionNanos = canElect ? awaitElection(term, MAX_ELECTION_MILLIS) : null;
     holdUntil(fault.holdMillis() + TimeUnit.NANOSECONDS.toMillis(clock.getAsLong() - beginNanos));
-    rig.resume(leader);
+    cluster.resume(leader);
 
     LockSupport.parkNanos(OVERLAP_NANOS);
     heal();
@@ -221,9 +224,9 @@ final class FaultInjector {
   }
 
   private String setLinks(Fault fault, int leader) {
-    List<Integer> others = new ArrayList<>(rig.members());
+    List<Integer> others = new ArrayList<>(cluster.members());
     others.remove((Integer) leader);
-    List<Integer> shuffled = new ArrayList<>(rig.members());
+    List<Integer> shuffled = new ArrayList<>(cluster.members());
     Collections.shuffle(shuffled, new Random(fault.pick()));
     switch (fault.form()) {
       case ISOLATE_LEADER, PAUSE_IN_PARTITION -> {
@@ -245,11 +248,14 @@ final class FaultInjector {
         return names(left) + " | " + names(right) + " through " + shuffled.get(0);
       }
       case SLOW_LINKS -> {
-        setAll(rig.members(), rig.members(), LinkCondition.slow(SLOW_MIN_MILLIS, SLOW_MAX_MILLIS));
+        setAll(
+            cluster.members(),
+            cluster.members(),
+            LinkCondition.slow(SLOW_MIN_MILLIS, SLOW_MAX_MILLIS));
         return "all";
       }
       case JITTER -> {
-        setAll(rig.members(), rig.members(), LinkCondition.slow(0, JITTER_MAX_MILLIS));
+        setAll(cluster.members(), cluster.members(), LinkCondition.slow(0, JITTER_MAX_MILLIS));
         return "all";
       }
       case SLOW_LEADER -> {

@@ -1,6 +1,5 @@
 package heartwood.tests.chaos;
 
-import heartwood.tests.process.RigMembers;
 import java.util.List;
 
 /**

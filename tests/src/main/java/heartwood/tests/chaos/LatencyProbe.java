@@ -2,7 +2,7 @@ package heartwood.tests.chaos;
 
 import heartwood.server.threads.Daemons;
 import heartwood.server.threads.Stall;
-import heartwood.tests.process.RawConnection;
+import heartwood.tests.cluster.RawConnection;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

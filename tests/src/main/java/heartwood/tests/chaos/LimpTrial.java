@@ -3,7 +3,7 @@ package heartwood.tests.chaos;
 import heartwood.server.report.NodeReport;
 import heartwood.server.threads.Stall;
 import heartwood.tests.chaos.LatencyProbe.Call;
-import heartwood.tests.process.ClusterRig;
+import heartwood.tests.cluster.LocalCluster;
 import heartwood.testsupport.Await;
 import heartwood.tools.status.ClusterReports;
 import heartwood.tools.status.StatusSource;
@@ -25,20 +25,20 @@ final class LimpTrial {
   /** A command is delayed if it takes this much longer than usual. */
   private static final long DELAY_MILLIS = 150;
 
-  private final ClusterRig rig;
+  private final LocalCluster cluster;
   private final LimpCase limp;
   private final Recorder recorder;
   private final StatusSource status;
   private final Map<Integer, LatencyProbe> probes = new TreeMap<>();
   private int victim;
 
-  LimpTrial(ClusterRig rig, LimpCase limp, Recorder recorder) {
-    this.rig = rig;
+  LimpTrial(LocalCluster cluster, LimpCase limp, Recorder recorder) {
+    this.cluster = cluster;
     this.limp = limp;
     this.recorder = recorder;
     status =
         new StatusSource(
-            rig.memberAddresses().stream()
+            cluster.memberAddresses().stream()
                 .map(each -> each.host() + ":" + each.adminPort())
                 .toList(),
             "");
@@ -48,15 +48,15 @@ final class LimpTrial {
   String run() throws IOException {
     awaitStatus("a healthy cluster", Duration.ofMinutes(1), ClusterReports::isHealthy);
     try {
-      for (int node : rig.members()) {
-        probes.put(node, new LatencyProbe(rig.connectProxy(node), limp.place(), this::nowMillis));
+      for (int node : cluster.members()) {
+        probes.put(node, new LatencyProbe(cluster.connect(node), limp.place(), this::nowMillis));
       }
       awaitTime(nowMillis() + MEASURE_MILLIS);
-      victim = limp.isOnLeader() ? rig.awaitLeader() : rig.follower();
+      victim = limp.isOnLeader() ? cluster.awaitLeader() : cluster.follower();
       try {
         return limpAndJudge();
       } finally {
-        rig.stall(victim, limp.place(), 0);
+        cluster.stall(victim, limp.place(), 0);
       }
     } finally {
       probes.values().forEach(LatencyProbe::close);
@@ -66,7 +66,7 @@ final class LimpTrial {
   private String limpAndJudge() throws IOException {
     long usual = median(callsAfter(0));
     long began = nowMillis();
-    rig.stall(victim, limp.place(), limp.delayMillis());
+    cluster.stall(victim, limp.place(), limp.delayMillis());
     awaitStatus("the status names n" + victim, Duration.ofSeconds(15), this::namesNodeAndCause);
     long named = nowMillis() - began;
     Predicate<Call> isDelayed = call -> !call.isOk() || call.millis() > usual + DELAY_MILLIS;

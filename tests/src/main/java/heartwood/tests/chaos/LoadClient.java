@@ -1,13 +1,13 @@
 package heartwood.tests.chaos;
 
-import heartwood.tests.process.ClusterRig;
+import heartwood.tests.cluster.LocalCluster;
 import java.util.List;
 
 /** A client that runs on its own thread until it is stopped. Any thread may call these methods. */
 interface LoadClient extends Runnable {
   /** Creates further clients for a run. */
   interface Source {
-    List<LoadClient> create(ClusterRig rig, Workload workload, Recorder recorder);
+    List<LoadClient> create(LocalCluster cluster, Workload workload, Recorder recorder);
   }
 
   void stop();

@@ -1,11 +1,11 @@
 package heartwood.tests.chaos;
 
 import heartwood.resp.Reply;
+import heartwood.tests.cluster.RawConnection;
 import heartwood.tests.history.Operation;
 import heartwood.tests.history.OperationKind;
 import heartwood.tests.history.Outcome;
 import heartwood.tests.history.QueueCall;
-import heartwood.tests.process.RawConnection;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -4,7 +4,7 @@ import heartwood.resp.Reply;
 import heartwood.server.config.MemberAddress;
 import heartwood.server.threads.Daemons;
 import heartwood.tests.chaos.FrozenLeader.Traffic;
-import heartwood.tests.process.RawConnection;
+import heartwood.tests.cluster.RawConnection;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -3,7 +3,7 @@
  * verdict.
  *
  * <pre>
- *   ChaosRun ─► FaultPlan (from the seed) ─► FaultInjector ─► ClusterRig   kill, pause, restart
+ *   ChaosRun ─► FaultPlan (from the seed) ─► FaultInjector ─► LocalCluster   kill, pause, restart
  *      │                                          ├─────────► FaultProxy   cut, clog, delay
  *      │                                          └─────────► SmallDisks   fill
  *      ├─► ChaosClient… ── SET, INCR, HSET, APPEND … ──► the nodes

@@ -24,9 +24,8 @@ class SlowTagTest {
   /** Each starts nodes, in this JVM or as processes. */
   private static final Set<String> STARTERS =
       Set.of(
-          "heartwood.tests.process.ClusterRig",
           "heartwood.tests.chaos.ChaosRun",
-          "heartwood.tests.rig.LocalCluster",
+          "heartwood.tests.cluster.LocalCluster",
           "heartwood.tools.cluster.ProcessCluster");
 
   @Test
@@ -68,7 +67,9 @@ class SlowTagTest {
         if (STARTERS.contains(target.getName())) {
           return true;
         }
-        if (testClasses.contain(target.getName()) && seen.add(target)) {
+        if (testClasses.contain(target.getName())
+            && !target.getPackageName().equals("heartwood.tests.cluster")
+            && seen.add(target)) {
           open.add(target);
         }
       }

@@ -4,10 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import heartwood.resp.Reply;
-import heartwood.tests.process.ClusterLayout;
-import heartwood.tests.process.ClusterRig;
-import heartwood.tests.process.RawConnection;
-import heartwood.tests.rig.SteadyFlags;
+import heartwood.tests.cluster.ClusterLayout;
+import heartwood.tests.cluster.LocalCluster;
+import heartwood.tests.cluster.RawConnection;
 import heartwood.testsupport.Await;
 import heartwood.testsupport.TestLog;
 import java.io.IOException;
@@ -34,10 +33,10 @@ class FullDiskTest {
   @Test
   void singleNodeLowOnDiskStaysUpAndAcceptsWritesOnceSpaceReturns() throws IOException {
     onSmallDisk(
-        ClusterLayout.create(1, SteadyFlags.with("--disk-min-free", "64mb")),
-        (rig, disks, disk) -> {
-          try (RawConnection client = rig.connect(1)) {
-            rig.awaitServing(client);
+        ClusterLayout.of(1, "--disk-min-free", "64mb"),
+        (cluster, disks, disk) -> {
+          try (RawConnection client = cluster.connectRedirect(1)) {
+            cluster.awaitServing(client);
             client.call("SET", "kept", "1");
             client.call("SET", "deleted", "1");
 
@@ -47,8 +46,6 @@ class FullDiskTest {
             assertThat(client.call("DEL", "deleted")).isEqualTo(new Reply.IntegerReply(1));
             disks.free(disk);
             Await.until("data is taken", BOUND, () -> !isRefused(client));
-
-            rig.requireHealthy();
           }
         });
   }
@@ -60,10 +57,10 @@ class FullDiskTest {
       "--disk-min-free", "64mb", "--overlay-max-bytes", "8mb", "--log-max-bytes", "8mb"
     };
     onSmallDisk(
-        ClusterLayout.create(1, SteadyFlags.with(flags)),
-        (rig, disks, disk) -> {
-          try (RawConnection client = rig.connect(1)) {
-            rig.awaitServing(client);
+        ClusterLayout.of(1, flags),
+        (cluster, disks, disk) -> {
+          try (RawConnection client = cluster.connectRedirect(1)) {
+            cluster.awaitServing(client);
             disks.fillBut(disk, 256 << 20);
             String value = "v".repeat(100_000);
             int[] written = new int[1];
@@ -83,7 +80,6 @@ class FullDiskTest {
             for (int i = 0; i < written[0] / 4; i++) {
               awaitTaken(client, "key:" + i, value);
             }
-            rig.requireHealthy();
           }
         });
   }
@@ -91,19 +87,18 @@ class FullDiskTest {
   @Test
   void leaderLowOnDiskTransfersLeadership() throws IOException {
     onSmallDisk(
-        ClusterLayout.create(3, SteadyFlags.with("--disk-min-free", "64mb")),
-        (rig, disks, disk) -> {
-          try (RawConnection client = rig.connectProxy(1)) {
-            lead(rig, 1);
+        ClusterLayout.of(3, "--disk-min-free", "64mb"),
+        (cluster, disks, disk) -> {
+          try (RawConnection client = cluster.connect(1)) {
+            cluster.transferTo(1);
 
             disks.fill(disk);
-            Await.until("another leads", BOUND, () -> rig.leader() > 1);
+            Await.until("another leads", BOUND, () -> cluster.leader() > 1);
 
             Await.until(
                 "data is taken", BOUND, () -> told(client, "SET", "probe", "1").equals("OK"));
             disks.free(disk);
-            rig.requireEqualDigests();
-            rig.requireHealthy();
+            cluster.awaitEqualStates();
           }
         });
   }
@@ -117,32 +112,31 @@ class FullDiskTest {
             "node failed, stopping",
             "node stopped after a failure");
     onSmallDisk(
-        ClusterLayout.create(3, SteadyFlags.with("--disk-min-free", "0")),
-        (rig, disks, disk) -> {
-          try (RawConnection client = rig.connectProxy(2)) {
-            lead(rig, 1);
+        ClusterLayout.of(3, "--disk-min-free", "0"),
+        (cluster, disks, disk) -> {
+          try (RawConnection client = cluster.connect(2)) {
+            cluster.transferTo(1);
             disks.fill(disk);
 
             int[] written = new int[1];
-            writeUntilItStops(rig, client, written);
+            writeUntilItStops(cluster, client, written);
 
-            assertThat(rig.unexpectedExit(1)).isEqualTo(1);
-            assertThat(rig.errors(1))
+            assertThat(cluster.exitCode(1)).isEqualTo(1);
+            assertThat(cluster.errors(1))
                 .last()
                 .asString()
                 .contains(
                     "node stopped after a failure node=n1 reason=\"No space left on device: "
                         + disk
                         + " has ");
-            rig.restart(1); // In vain: nothing is freed.
-            writeUntilItStops(rig, client, written);
-            assertThat(rig.unexpectedExit(1)).isEqualTo(1);
-            assertThat(rig.describe().split("No space left on device: " + disk, -1))
+            cluster.launch(1); // In vain: nothing is freed.
+            writeUntilItStops(cluster, client, written);
+            assertThat(cluster.exitCode(1)).isEqualTo(1);
+            assertThat(cluster.describe().split("No space left on device: " + disk, -1))
                 .hasSizeGreaterThan(2);
             disks.free(disk);
-            rig.restart(1);
-            rig.awaitAllAnswering();
-            rig.requireEqualDigests();
+            cluster.start(1);
+            cluster.awaitEqualStates();
             for (int i = 0; i < written[0]; i++) {
               assertThat(client.call("EXISTS", "key:" + i)).isEqualTo(new Reply.IntegerReply(1));
             }
@@ -151,23 +145,23 @@ class FullDiskTest {
   }
 
   private interface Case {
-    void run(ClusterRig rig, SmallDisks disks, Path disk) throws IOException;
+    void run(LocalCluster cluster, SmallDisks disks, Path disk) throws IOException;
   }
 
   /** Node 1 has the small disk. */
   private static void onSmallDisk(ClusterLayout layout, Case body) throws IOException {
-    Path disk = layout.dataDirectory(layout.members().get(0));
+    Path disk = layout.directory(1);
     try (SmallDisks disks = mounted(disk)) {
-      ClusterRig rig = ClusterRig.start(layout);
+      LocalCluster cluster = layout.asProcesses().withOwnElections().start();
       try {
-        body.run(rig, disks, disk);
+        body.run(cluster, disks, disk);
       } catch (AssertionError | RuntimeException e) {
-        System.err.println(rig.describe());
+        System.err.println(cluster.describe());
         throw e;
       } finally {
-        rig.killAll();
+        cluster.killAll();
         disks.unmountAll();
-        rig.close();
+        cluster.close();
       }
     }
   }
@@ -185,7 +179,7 @@ class FullDiskTest {
     return disks;
   }
 
-  private static void writeUntilItStops(ClusterRig rig, RawConnection client, int[] written) {
+  private static void writeUntilItStops(LocalCluster cluster, RawConnection client, int[] written) {
     String value = "v".repeat(100_000);
     Await.until(
         "the node stops",
@@ -195,25 +189,7 @@ class FullDiskTest {
             boolean isTaken = told(client, "SET", "key:" + written[0], value).equals("OK");
             written[0] += isTaken ? 1 : 0;
           }
-          return rig.unexpectedExit(1) != null;
-        });
-  }
-
-  private static void lead(ClusterRig rig, int node) {
-    Await.until(
-        "node " + node + " leads",
-        BOUND,
-        () -> {
-          int leader = rig.awaitLeader();
-          if (leader == node) {
-            return true;
-          }
-          try (RawConnection connection = rig.connect(leader)) {
-            connection.call("RAFT", "TRANSFER", "n" + node);
-          } catch (IOException e) {
-            throw new UncheckedIOException(e);
-          }
-          return false;
+          return cluster.exitCode(1) != null;
         });
   }
 

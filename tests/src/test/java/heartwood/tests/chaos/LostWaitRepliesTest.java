@@ -3,12 +3,10 @@ package heartwood.tests.chaos;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.server.config.MemberAddress;
-import heartwood.tests.process.ClusterLayout;
-import heartwood.tests.process.ClusterRig;
-import heartwood.tests.process.RawConnection;
-import heartwood.tests.rig.Replied;
-import heartwood.tests.rig.SteadyFlags;
-import heartwood.testsupport.Await;
+import heartwood.tests.cluster.ClusterLayout;
+import heartwood.tests.cluster.LocalCluster;
+import heartwood.tests.cluster.RawConnection;
+import heartwood.tests.cluster.Replied;
 import heartwood.tools.proxy.FaultProxy;
 import heartwood.tools.proxy.LinkCondition;
 import java.io.IOException;
@@ -29,30 +27,29 @@ class LostWaitRepliesTest {
   @ValueSource(booleans = {true, false})
   void servedClientsGetTheirRepliesAndOthersStayBlocked(boolean isKilled, @TempDir Path directory)
       throws IOException {
-    ClusterLayout layout = ClusterLayout.mapped(directory, 3, SteadyFlags.with());
+    ClusterLayout layout = ClusterLayout.mapped(directory, 3);
     try (FaultProxy proxy = new FaultProxy(1)) {
       for (MemberAddress member : layout.members()) {
-        proxy.listen(member.id(), member.peerPort(), layout.peerPort(member));
+        proxy.listen(member.id(), member.peerPort(), layout.peerPort(member.id()));
       }
-      try (ClusterRig rig = ClusterRig.start(layout)) {
-        rig.awaitVersion();
-        loseReplies(rig, proxy, isKilled);
+      try (LocalCluster cluster = layout.withOwnElections().start()) {
+        cluster.awaitVersion();
+        loseReplies(cluster, proxy, isKilled);
       }
     }
   }
 
-  private static void loseReplies(ClusterRig rig, FaultProxy proxy, boolean isKilled)
+  private static void loseReplies(LocalCluster cluster, FaultProxy proxy, boolean isKilled)
       throws IOException {
-    int leader = rig.awaitLeader();
+    int leader = cluster.awaitLeader();
     int home = leader % 3 + 1;
-    int port = rig.address(home).proxyPort();
+    int port = cluster.address(home).proxyPort();
     try (RawConnection served = begin(port, "BLPOP", "first", "0");
         RawConnection unserved = begin(port, "BLPOP", "second", "0");
         RawConnection reader = begin(port, "XREAD", "BLOCK", "0", "STREAMS", "news", "$");
         RawConnection atHome = RawConnection.open(port, BOUND);
-        RawConnection atLeader = rig.connectProxy(leader)) {
-      Await.until(
-          "all wait", BOUND, () -> "3".equals(rig.info(leader, "clients").get("blocked_clients")));
+        RawConnection atLeader = cluster.connect(leader)) {
+      cluster.awaitInfo(leader, "clients", "blocked_clients", "3");
       atHome.call("XLEN", "news"); // Runs after the reader's first read, which resolves the $.
 
       proxy.set(leader, home, LinkCondition.CLOGGED);
@@ -60,7 +57,7 @@ class LostWaitRepliesTest {
       atLeader.call("XADD", "news", "1", "f", "v");
       proxy.set(home, leader, LinkCondition.CUT);
       if (isKilled) {
-        rig.kill(leader);
+        cluster.kill(leader);
       }
       proxy.heal();
 

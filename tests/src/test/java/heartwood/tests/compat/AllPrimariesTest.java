@@ -2,8 +2,7 @@ package heartwood.tests.compat;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import heartwood.tests.process.ClusterRig;
-import heartwood.tests.rig.SteadyFlags;
+import heartwood.tests.cluster.LocalCluster;
 import heartwood.testsupport.Await;
 import java.time.Duration;
 import org.junit.jupiter.api.Tag;
@@ -15,9 +14,9 @@ class AllPrimariesTest {
   @Test
   void redisBenchmarkRunsInClusterModeAndNoNodeRedirects() {
     RedisTool cli = RedisTool.require("redis-cli");
-    try (ClusterRig rig = ClusterRig.start(3, SteadyFlags.with("--cluster-primaries", "all"))) {
-      rig.awaitLeader();
-      int port = rig.address(rig.follower()).redirectPort();
+    try (LocalCluster cluster = LocalCluster.of(3, "--cluster-primaries", "all")) {
+      cluster.awaitLeader();
+      int port = cluster.address(cluster.follower()).redirectPort();
       Await.until(
           "three primaries",
           Duration.ofSeconds(60),

@@ -1,7 +1,7 @@
 package heartwood.tests.compat;
 
-import heartwood.tests.process.RawConnection;
-import heartwood.tests.rig.LocalCluster;
+import heartwood.tests.cluster.LocalCluster;
+import heartwood.tests.cluster.RawConnection;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.concurrent.Executors;

@@ -2,8 +2,8 @@ package heartwood.tests.compat;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import heartwood.tests.process.ClusterRig;
-import heartwood.tests.rig.RunningCluster;
+import heartwood.tests.cluster.ClusterLayout;
+import heartwood.tests.cluster.LocalCluster;
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.RedisURI;
 import io.lettuce.core.TimeoutOptions;
@@ -17,11 +17,10 @@ import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 import redis.clients.jedis.DefaultJedisClientConfig;
 import redis.clients.jedis.HostAndPort;
 import redis.clients.jedis.JedisClientConfig;
@@ -43,20 +42,14 @@ class ClientLibraryTest {
   private static final JedisClientConfig JEDIS =
       DefaultJedisClientConfig.builder().timeoutMillis((int) TIMEOUT.toMillis()).build();
 
-  @RegisterExtension static final RunningCluster cluster = new RunningCluster(3);
-
-  private ClusterRig rig;
-
-  @BeforeEach
-  void findTheCluster() {
-    rig = cluster.rig();
-  }
+  @AutoClose private final LocalCluster cluster = ClusterLayout.of(3).withOwnElections().start();
 
   @Test
   void jedisPooledOnAFollowersProxyFollowsALeaderChange() {
     try (UnifiedJedis jedis =
         redis.clients.jedis.RedisClient.builder()
-            .hostAndPort(new HostAndPort("127.0.0.1", rig.address(rig.follower()).proxyPort()))
+            .hostAndPort(
+                new HostAndPort("127.0.0.1", cluster.address(cluster.follower()).proxyPort()))
             .clientConfig(JEDIS)
             .build()) {
       jedis.set("k", "v");
@@ -78,7 +71,7 @@ class ClientLibraryTest {
   void jedisClusterFollowsALeaderChange() {
     Set<HostAndPort> nodes =
         IntStream.rangeClosed(1, 3)
-            .mapToObj(node -> new HostAndPort("127.0.0.1", rig.address(node).redirectPort()))
+            .mapToObj(node -> new HostAndPort("127.0.0.1", cluster.address(node).redirectPort()))
             .collect(Collectors.toSet());
     try (JedisCluster jedis = new JedisCluster(nodes, JEDIS, ATTEMPTS, RETRIES)) {
       for (int i = 0; i < 100; i++) {
@@ -100,7 +93,7 @@ class ClientLibraryTest {
         RedisClient.create(
             RedisURI.builder()
                 .withHost("127.0.0.1")
-                .withPort(rig.address(rig.follower()).proxyPort())
+                .withPort(cluster.address(cluster.follower()).proxyPort())
                 .withTimeout(TIMEOUT)
                 .build());
     try (var connection = client.connect()) {
@@ -122,7 +115,7 @@ class ClientLibraryTest {
   void lettuceClusterFollowsALeaderChange() {
     List<RedisURI> nodes =
         IntStream.rangeClosed(1, 3)
-            .mapToObj(node -> RedisURI.create("127.0.0.1", rig.address(node).redirectPort()))
+            .mapToObj(node -> RedisURI.create("127.0.0.1", cluster.address(node).redirectPort()))
             .peek(uri -> uri.setTimeout(TIMEOUT))
             .toList();
     RedisClusterClient client = RedisClusterClient.create(nodes);
@@ -155,19 +148,17 @@ class ClientLibraryTest {
   private void changeLeaderUnder(ApplicationLoop application, Supplier<String> counter) {
     application.start();
     application.awaitSuccesses(50);
-    int first = rig.awaitLeader();
-    long term = rig.term(first);
-    rig.terminate(first);
-    rig.awaitLeaderAfter(term);
-    rig.restart(first); // It may be the one whose proxy the application uses.
-    rig.awaitAllAnswering();
+    int first = cluster.awaitLeader();
+    long term = cluster.term(first);
+    cluster.stop(first);
+    cluster.awaitLeaderAfter(term);
+    cluster.start(first); // It may be the one whose proxy the application uses.
     application.awaitSuccesses(50);
-    int second = rig.awaitLeader();
-    term = rig.term(second);
-    rig.kill(second);
-    rig.awaitLeaderAfter(term);
-    rig.restart(second);
-    rig.awaitAllAnswering();
+    int second = cluster.awaitLeader();
+    term = cluster.term(second);
+    cluster.kill(second);
+    cluster.awaitLeaderAfter(term);
+    cluster.start(second);
     application.awaitSuccesses(50);
     application.stop();
     System.out.println(application);

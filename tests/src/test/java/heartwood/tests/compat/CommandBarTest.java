@@ -2,8 +2,8 @@ package heartwood.tests.compat;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import heartwood.tests.process.FreePorts;
-import heartwood.tests.rig.LocalCluster;
+import heartwood.tests.cluster.FreePorts;
+import heartwood.tests.cluster.LocalCluster;
 import heartwood.testsupport.Await;
 import heartwood.testsupport.Installed;
 import java.nio.charset.StandardCharsets;

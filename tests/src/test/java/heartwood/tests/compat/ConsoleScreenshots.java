@@ -1,8 +1,8 @@
 package heartwood.tests.compat;
 
-import heartwood.tests.process.RawConnection;
+import heartwood.tests.cluster.LocalCluster;
+import heartwood.tests.cluster.RawConnection;
 import heartwood.tests.rig.Certificates;
-import heartwood.tests.rig.LocalCluster;
 import heartwood.testsupport.Await;
 import heartwood.testsupport.Installed;
 import heartwood.tools.certs.CertificateAuthority;

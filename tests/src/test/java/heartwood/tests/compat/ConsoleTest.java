@@ -2,8 +2,8 @@ package heartwood.tests.compat;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import heartwood.tests.cluster.LocalCluster;
 import heartwood.tests.rig.Certificates;
-import heartwood.tests.rig.LocalCluster;
 import heartwood.testsupport.Await;
 import heartwood.testsupport.Installed;
 import heartwood.tools.status.StatusSource;

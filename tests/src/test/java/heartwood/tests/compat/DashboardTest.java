@@ -2,8 +2,8 @@ package heartwood.tests.compat;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import heartwood.tests.process.ClusterLayout;
-import heartwood.tests.process.ClusterRig;
+import heartwood.tests.cluster.ClusterLayout;
+import heartwood.tests.cluster.LocalCluster;
 import heartwood.testsupport.Await;
 import heartwood.testsupport.Installed;
 import java.time.Duration;
@@ -13,43 +13,45 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The page of the admin port, in a browser, over a cluster of processes. */
+/** The page of the admin port, in a browser. */
 @Tag("slow")
 @Tag("long")
 @Order(1)
 class DashboardTest {
   private static final Duration BOUND = Duration.ofMinutes(2);
 
-  private ClusterRig rig;
+  private LocalCluster cluster;
 
   @BeforeEach
   void start() {
     Installed.require("chromium");
-    rig =
-        ClusterRig.start(
-            ClusterLayout.withAdminPorts(3, "--election-timeout-ms", "2000", "--dev", "yes"));
+    cluster =
+        ClusterLayout.of(3, "--election-timeout-ms", "2000", "--dev", "yes")
+            .withAdminPorts()
+            .withOwnElections()
+            .start();
   }
 
   @AfterEach
   void stop() {
-    if (rig != null) {
-      rig.close();
+    if (cluster != null) {
+      cluster.close();
     }
   }
 
   @Test
   void pageOfAFollowerShowsTheNewLeaderAfterTheOldOneWasKilled() {
-    int leader = rig.awaitLeader();
-    try (Browser browser = openPageOf(rig.follower())) {
+    int leader = cluster.awaitLeader();
+    try (Browser browser = openPageOf(cluster.follower())) {
       browser.awaitText("#title", "n" + leader + " leads");
-      long term = rig.term(leader);
+      long term = cluster.term(leader);
 
-      rig.kill(leader);
+      cluster.kill(leader);
 
       browser.awaitText("#ring [data-node=n" + leader + "]", "stopped");
-      int next = rig.awaitLeaderAfter(term);
+      int next = cluster.awaitLeaderAfter(term);
       browser.awaitText("#title", "n" + next + " leads now");
-      browser.awaitText("#ring [data-node=n" + next + "]", "leader, term " + rig.term(next));
+      browser.awaitText("#ring [data-node=n" + next + "]", "leader, term " + cluster.term(next));
       browser.awaitText("#todo", "Start n" + leader + " again");
       assertThat(browser.errors()).isEmpty();
     }
@@ -57,8 +59,8 @@ class DashboardTest {
 
   @Test
   void leaderIsPartitionedAndReconnectedFromThePage() {
-    rig.awaitLeader();
-    try (Browser browser = openPageOf(rig.follower())) {
+    cluster.awaitLeader();
+    try (Browser browser = openPageOf(cluster.follower())) {
       browser.awaitText("#title", "Healthy");
       browser.awaitText("#node-faults", "Cut off");
 
@@ -79,14 +81,14 @@ class DashboardTest {
 
   @Test
   void writeTypedIntoThePageAppearsInTheLogsOfAllNodes() {
-    int leader = rig.awaitLeader();
+    int leader = cluster.awaitLeader();
     try (Browser browser = openPageOf(leader)) {
       browser.awaitText("#title", "Healthy");
 
       browser.enter("#line", "SET key value");
 
       browser.awaitText("#reply", "OK");
-      String last = "" + rig.lastLogIndex(leader);
+      String last = "" + cluster.raft(leader, "last_log_index");
       String cells = ".lane .cell:not(.open)[data-last=\"" + last + "\"]";
       Await.until(
           () -> "entry " + last + " is committed in three logs: " + browser.text("#lanes"),
@@ -97,6 +99,6 @@ class DashboardTest {
   }
 
   private Browser openPageOf(int node) {
-    return Browser.open("http://127.0.0.1:" + rig.address(node).adminPort() + "/#raft");
+    return Browser.open("http://127.0.0.1:" + cluster.address(node).adminPort() + "/#raft");
   }
 }

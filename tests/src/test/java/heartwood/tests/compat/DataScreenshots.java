@@ -1,8 +1,8 @@
 package heartwood.tests.compat;
 
-import heartwood.tests.process.RawConnection;
-import heartwood.tests.rig.LocalCluster;
-import heartwood.tests.rig.Replied;
+import heartwood.tests.cluster.LocalCluster;
+import heartwood.tests.cluster.RawConnection;
+import heartwood.tests.cluster.Replied;
 import heartwood.testsupport.Installed;
 import java.io.IOException;
 import java.nio.file.Files;

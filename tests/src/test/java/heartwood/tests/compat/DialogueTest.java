@@ -3,10 +3,10 @@ package heartwood.tests.compat;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.resp.Reply;
-import heartwood.tests.process.FreePorts;
-import heartwood.tests.process.RawConnection;
+import heartwood.tests.cluster.FreePorts;
+import heartwood.tests.cluster.LocalCluster;
+import heartwood.tests.cluster.RawConnection;
 import heartwood.tests.rig.Dialogue;
-import heartwood.tests.rig.LocalCluster;
 import heartwood.testsupport.Await;
 import heartwood.testsupport.RedisProcess;
 import java.io.IOException;

@@ -4,10 +4,10 @@ import static heartwood.testsupport.Installed.PYTHON;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.resp.Reply;
-import heartwood.tests.process.ClusterRig;
-import heartwood.tests.process.RawConnection;
-import heartwood.tests.rig.Replied;
-import heartwood.tests.rig.RunningCluster;
+import heartwood.tests.cluster.ClusterLayout;
+import heartwood.tests.cluster.LocalCluster;
+import heartwood.tests.cluster.RawConnection;
+import heartwood.tests.cluster.Replied;
 import heartwood.testsupport.Await;
 import heartwood.testsupport.Installed;
 import java.io.IOException;
@@ -23,9 +23,9 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -40,7 +40,9 @@ class FeedCopyTest {
   private static final int KEYS = 20;
   private static final Duration BOUND = Duration.ofMinutes(2);
 
-  @RegisterExtension final RunningCluster cluster = new RunningCluster(3, "--log-max-bytes", "1mb");
+  @AutoClose
+  private final LocalCluster cluster =
+      ClusterLayout.of(3, "--log-max-bytes", "1mb").withOwnElections().start();
 
   private final Random random = new Random(1);
   private int markCount;
@@ -48,13 +50,13 @@ class FeedCopyTest {
   @Test
   void copiesEqualTheHistory(@TempDir Path directory) throws Exception {
     Installed.require(PYTHON);
-    ClusterRig rig = cluster.rig();
-    rig.awaitVersion();
-    int node = rig.awaitLeader();
-    int other = node % rig.size() + 1;
+    cluster.awaitVersion();
+    int node = cluster.awaitLeader();
+    int other = node % cluster.size() + 1;
     // These two nodes are killed in turn. So the readers lose their node each time, and from the
     // second kill on they move to one that has installed a snapshot.
-    List<Integer> ports = List.of(rig.address(node).proxyPort(), rig.address(other).proxyPort());
+    List<Integer> ports =
+        List.of(cluster.address(node).proxyPort(), cluster.address(other).proxyPort());
     List<String> command = new ArrayList<>(List.of(PYTHON, "src/test/python/feed_copy.py"));
     ports.forEach(port -> command.add(port.toString()));
     Path output = directory.resolve("python.txt");
@@ -70,20 +72,19 @@ class FeedCopyTest {
       for (int kill = 0; kill < KILLS; kill++) {
         readers.await(write(node, "SWAPDB 0 1"));
         write(node, "PING");
-        rig.kill(node);
+        cluster.kill(node);
         write(other, kill % 2 == 0 ? "FLUSHDB" : "FLUSHALL");
         outgrowLog(node, other);
-        rig.restart(node);
-        rig.awaitAllAnswering();
+        cluster.start(node);
         int restarted = node;
         node = other;
         other = restarted;
       }
       call(node, "SELECT 0", "SET short-lived v PX 1");
-      Await.until("the expiry", BOUND, () -> isExpiryInFeed(rig.awaitLeader()));
+      Await.until("the expiry", BOUND, () -> isExpiryInFeed(cluster.awaitLeader()));
       call(node, "SET mark end");
       readers.await("end");
-      rig.requireEqualDigests();
+      cluster.awaitEqualStates();
       assertThat(python.waitFor()).isZero();
       assertThat(readers.jedis().get()).containsKeys("set", "del", "expired", "reset");
       System.out.println("Jedis: " + readers.jedis().get() + "\n" + Files.readString(output));
@@ -153,21 +154,20 @@ class FeedCopyTest {
 
   /** Writes to a third database until a node can return only by a snapshot. */
   private void outgrowLog(int away, int other) {
-    ClusterRig rig = cluster.rig();
-    long last = rig.lastLogIndex(rig.awaitLeader());
+    long last = cluster.raft(cluster.awaitLeader(), "last_log_index");
     String write = "SET filler " + "v".repeat(256 << 10);
     Await.until(
         "the logs begin after " + last,
         BOUND,
         () -> {
           call(other, "SELECT 2", write);
-          return rig.firstLogIndex(other) > last + 1
-              && rig.firstLogIndex(6 - away - other) > last + 1;
+          return cluster.raft(other, "first_log_index") > last + 1
+              && cluster.raft(6 - away - other, "first_log_index") > last + 1;
         });
   }
 
   private boolean isExpiryInFeed(int node) {
-    try (RawConnection connection = cluster.rig().connectProxy(node)) {
+    try (RawConnection connection = cluster.connect(node)) {
       Reply reply = connection.call("XRANGE", "__changes__:short-lived", "-", "+");
       return RawConnection.errorOf(reply) == null
           && Replied.elements(reply).stream()
@@ -184,7 +184,7 @@ class FeedCopyTest {
         "node " + node + " executes commands",
         BOUND,
         () -> {
-          try (RawConnection connection = cluster.rig().connectProxy(node)) {
+          try (RawConnection connection = cluster.connect(node)) {
             for (String command : commands) {
               if (RawConnection.errorOf(connection.call(command.split(" ", -1))) != null) {
                 return false;

@@ -1,9 +1,9 @@
 package heartwood.tests.compat;
 
 import heartwood.server.config.MemberAddress;
-import heartwood.tests.process.FreePorts;
-import heartwood.tests.process.RawConnection;
-import heartwood.tests.rig.LocalCluster;
+import heartwood.tests.cluster.FreePorts;
+import heartwood.tests.cluster.LocalCluster;
+import heartwood.tests.cluster.RawConnection;
 import heartwood.testsupport.Await;
 import heartwood.testsupport.Installed;
 import java.io.IOException;

@@ -2,7 +2,7 @@ package heartwood.tests.compat;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import heartwood.tests.rig.LocalCluster;
+import heartwood.tests.cluster.LocalCluster;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AutoClose;

@@ -3,11 +3,10 @@ package heartwood.tests.compat;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.resp.Reply;
-import heartwood.tests.process.ClusterLayout;
-import heartwood.tests.process.ClusterRig;
-import heartwood.tests.process.RawConnection;
-import heartwood.tests.rig.Replied;
-import heartwood.tests.rig.SteadyFlags;
+import heartwood.tests.cluster.ClusterLayout;
+import heartwood.tests.cluster.LocalCluster;
+import heartwood.tests.cluster.RawConnection;
+import heartwood.tests.cluster.Replied;
 import heartwood.testsupport.Await;
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.RedisURI;
@@ -17,7 +16,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -34,24 +33,17 @@ class SentinelClientTest {
   private static final Duration BOUND = Duration.ofMinutes(2);
   private static final String NAME = "mymaster";
 
-  private final ClusterLayout layout = ClusterLayout.withSentinelPorts(3, SteadyFlags.with());
-  private ClusterRig rig;
+  @AutoClose
+  private final LocalCluster cluster =
+      ClusterLayout.of(3).withSentinelPorts().withOwnElections().start();
 
-  @BeforeEach
-  void start() {
-    rig = ClusterRig.start(layout);
-    awaitOneMaster();
-  }
-
-  @AfterEach
-  void stop() {
-    rig.close();
-  }
+  private final List<Integer> sentinelPorts =
+      cluster.members().stream().map(cluster.layout()::sentinelPort).toList();
 
   @Test
   void jedisMovesWhenItsNodeDies() {
     Set<HostAndPort> sentinels =
-        layout.sentinelPorts().stream()
+        sentinelPorts.stream()
             .map(port -> new HostAndPort("127.0.0.1", port))
             .collect(Collectors.toSet());
     JedisClientConfig config =
@@ -71,7 +63,7 @@ class SentinelClientTest {
   @Test
   void lettuceMovesWhenItsNodeDies() {
     RedisURI.Builder uri = RedisURI.builder().withSentinelMasterId(NAME).withTimeout(TIMEOUT);
-    layout.sentinelPorts().forEach(port -> uri.withSentinel("127.0.0.1", port));
+    sentinelPorts.forEach(port -> uri.withSentinel("127.0.0.1", port));
     RedisClient client = RedisClient.create(uri.build());
     try (var connection = client.connect()) {
       var commands = connection.sync();
@@ -87,7 +79,7 @@ class SentinelClientTest {
   private void killTheMasterUnder(ApplicationLoop application, Supplier<String> counter) {
     application.start();
     application.awaitSuccesses(50);
-    rig.kill(master(1));
+    cluster.kill(master(1));
     application.awaitSuccesses(50);
     application.stop();
     application.requireOnlyWhatTheCertaintyRuleAllows();
@@ -101,7 +93,7 @@ class SentinelClientTest {
     try (RawConnection subscriber = connect(other)) {
       subscriber.call("SUBSCRIBE", "+switch-master");
 
-      rig.kill(first);
+      cluster.kill(first);
 
       String payload = Replied.texts(subscriber.receive()).get(2);
       int second = master(other);
@@ -112,11 +104,11 @@ class SentinelClientTest {
   }
 
   private String plainAddress(int node) {
-    return "127.0.0.1 " + rig.address(node).proxyPort();
+    return "127.0.0.1 " + cluster.address(node).proxyPort();
   }
 
   private RawConnection connect(int node) throws IOException {
-    return RawConnection.open(layout.sentinelPorts().get(node - 1), BOUND);
+    return RawConnection.open(sentinelPorts.get(node - 1), BOUND);
   }
 
   /** The number of the master that a node tells; 0 if it knows none yet. */
@@ -124,7 +116,7 @@ class SentinelClientTest {
     try (RawConnection sentinel = connect(node)) {
       Reply address = sentinel.call("SENTINEL", "GET-MASTER-ADDR-BY-NAME", NAME);
       return address instanceof Reply.Array array
-          ? rig.members().stream()
+          ? cluster.members().stream()
               .filter(
                   each -> plainAddress(each).endsWith(" " + Replied.text(array.elements().get(1))))
               .findFirst()
@@ -135,12 +127,13 @@ class SentinelClientTest {
     }
   }
 
-  private void awaitOneMaster() {
+  @BeforeEach
+  void awaitOneMaster() {
     Await.until(
         "all nodes tell one master",
         BOUND,
         () -> {
-          List<Integer> told = rig.members().stream().map(this::master).distinct().toList();
+          List<Integer> told = cluster.members().stream().map(this::master).distinct().toList();
           return told.size() == 1 && told.get(0) != 0;
         });
   }

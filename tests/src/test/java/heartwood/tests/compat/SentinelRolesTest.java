@@ -5,13 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import heartwood.resp.Reply;
 import heartwood.server.ServerNode;
-import heartwood.server.config.ConfigException;
-import heartwood.server.config.ConfigReader;
-import heartwood.server.config.MemberAddress;
-import heartwood.tests.process.ClusterLayout;
-import heartwood.tests.process.RawConnection;
-import heartwood.tests.rig.Replied;
-import heartwood.tests.rig.SteadyFlags;
+import heartwood.tests.cluster.ClusterLayout;
+import heartwood.tests.cluster.LocalCluster;
+import heartwood.tests.cluster.RawConnection;
+import heartwood.tests.cluster.Replied;
 import heartwood.testsupport.Await;
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.RedisURI;
@@ -19,10 +16,9 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -34,27 +30,18 @@ class SentinelRolesTest {
   private static final Duration BOUND = Duration.ofMinutes(1);
   private static final String NAME = "mymaster";
 
-  private final ClusterLayout layout =
-      ClusterLayout.withSentinelPorts(3, SteadyFlags.with("--election-timeout-ms", "500"));
-  private final List<ServerNode> nodes = new ArrayList<>();
+  @AutoClose
+  private final LocalCluster cluster =
+      ClusterLayout.of(3, "--election-timeout-ms", "500")
+          .withSentinelPorts()
+          .withOwnElections()
+          .start();
+
+  private List<ServerNode> nodes = List.of();
 
   @BeforeEach
-  void start() throws ConfigException {
-    for (MemberAddress member : layout.members()) {
-      nodes.add(ServerNode.start(ConfigReader.read(layout.flags(member)), null));
-    }
-    Await.until(
-        "every node takes MULTI",
-        BOUND,
-        () ->
-            nodes.stream()
-                .allMatch(node -> RawConnection.errorOf(call(node.proxyPort(), "MULTI")) == null));
-  }
-
-  @AfterEach
-  void stop() {
-    nodes.forEach(ServerNode::close);
-    layout.delete();
+  void findTheNodes() {
+    nodes = cluster.members().stream().map(node -> cluster.control(node).node()).toList();
   }
 
   @Test
@@ -99,7 +86,7 @@ class SentinelRolesTest {
       pastReader.call("CLIENT", "ASOF", "@" + Replied.lastRevision(pastReader));
       assertThat(Replied.text(pastReader.call("GET", "k"))).isEqualTo("v");
 
-      nodes.subList(1, 3).forEach(ServerNode::close);
+      List.of(2, 3).forEach(cluster::stop);
       stopWaitingForLeaders(node);
 
       requireClosed(idle, subscriber, atSentinel);

@@ -3,7 +3,7 @@ package heartwood.tests.compat;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import heartwood.tests.rig.LocalCluster;
+import heartwood.tests.cluster.LocalCluster;
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.RedisURI;
 import io.lettuce.core.api.StatefulRedisConnection;

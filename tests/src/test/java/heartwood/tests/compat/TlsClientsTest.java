@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import heartwood.server.ServerNode;
 import heartwood.server.config.ConfigException;
 import heartwood.server.config.ConfigReader;
-import heartwood.tests.process.RawConnection;
+import heartwood.tests.cluster.RawConnection;
 import heartwood.tests.rig.Certificates;
 import heartwood.tests.rig.SteadyFlags;
 import io.lettuce.core.ClientOptions;

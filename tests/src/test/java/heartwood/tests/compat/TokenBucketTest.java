@@ -2,8 +2,8 @@ package heartwood.tests.compat;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import heartwood.tests.process.ClusterRig;
-import heartwood.tests.rig.RunningCluster;
+import heartwood.tests.cluster.ClusterLayout;
+import heartwood.tests.cluster.LocalCluster;
 import heartwood.testsupport.Await;
 import io.github.bucket4j.Bucket;
 import io.github.bucket4j.BucketConfiguration;
@@ -18,9 +18,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Bucket4j, which keeps its buckets by scripts, gives each token once while the leader dies. */
 @Tag("slow")
@@ -30,7 +30,7 @@ class TokenBucketTest {
   private static final int CLIENTS = 2;
   private static final Duration BOUND = Duration.ofMinutes(2);
 
-  @RegisterExtension static final RunningCluster cluster = new RunningCluster(3);
+  @AutoClose private final LocalCluster cluster = ClusterLayout.of(3).withOwnElections().start();
 
   private final AtomicInteger granted = new AtomicInteger();
 
@@ -39,13 +39,12 @@ class TokenBucketTest {
 
   @Test
   void eachTokenIsGivenOnce() throws InterruptedException {
-    ClusterRig rig = cluster.rig();
-    rig.awaitVersion();
-    int leader = rig.awaitLeader();
-    long term = rig.term(leader);
+    cluster.awaitVersion();
+    int leader = cluster.awaitLeader();
+    long term = cluster.term(leader);
     List<Thread> clients = new ArrayList<>();
     for (int i = 1; i <= CLIENTS; i++) {
-      int port = rig.address((leader + i - 1) % rig.size() + 1).proxyPort();
+      int port = cluster.address((leader + i - 1) % cluster.size() + 1).proxyPort();
       Thread client = new Thread(() -> takeAll(port), "bucket-" + i);
       client.setDaemon(true);
       client.start();
@@ -53,8 +52,8 @@ class TokenBucketTest {
     }
 
     Await.until("some tokens are taken", BOUND, () -> granted.get() >= TOKENS / 3);
-    rig.kill(leader);
-    rig.awaitLeaderAfter(term);
+    cluster.kill(leader);
+    cluster.awaitLeaderAfter(term);
     for (Thread client : clients) {
       client.join(BOUND.toMillis());
       assertThat(client.isAlive()).isFalse();

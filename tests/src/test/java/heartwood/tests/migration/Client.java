@@ -3,8 +3,8 @@ package heartwood.tests.migration;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.resp.Reply;
-import heartwood.tests.process.RawConnection;
-import heartwood.tests.rig.Replied;
+import heartwood.tests.cluster.RawConnection;
+import heartwood.tests.cluster.Replied;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;

@@ -3,8 +3,8 @@ package heartwood.tests.migration;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.resp.Reply;
-import heartwood.tests.rig.LocalCluster;
-import heartwood.tests.rig.Replied;
+import heartwood.tests.cluster.LocalCluster;
+import heartwood.tests.cluster.Replied;
 import heartwood.testsupport.RealServer;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -5,8 +5,8 @@ import static java.nio.file.StandardOpenOption.APPEND;
 import static java.nio.file.StandardOpenOption.CREATE;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import heartwood.tests.rig.LocalCluster;
-import heartwood.tests.rig.Replied;
+import heartwood.tests.cluster.LocalCluster;
+import heartwood.tests.cluster.Replied;
 import heartwood.testsupport.Installed;
 import heartwood.testsupport.ProcessRun;
 import heartwood.tools.Main;

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.resp.Reply;
 import heartwood.storage.Directories;
-import heartwood.tests.process.FreePorts;
-import heartwood.tests.process.RawConnection;
-import heartwood.tests.rig.LocalCluster;
-import heartwood.tests.rig.Replied;
+import heartwood.tests.cluster.FreePorts;
+import heartwood.tests.cluster.LocalCluster;
+import heartwood.tests.cluster.RawConnection;
+import heartwood.tests.cluster.Replied;
 import heartwood.testsupport.Await;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -3,7 +3,7 @@ package heartwood.tests.migration;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.resp.Reply;
-import heartwood.tests.rig.LocalCluster;
+import heartwood.tests.cluster.LocalCluster;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -7,8 +7,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import heartwood.rdb.RdbFormat;
 import heartwood.rdb.RdbWriter;
 import heartwood.resp.Reply;
-import heartwood.tests.process.ClusterRig;
-import heartwood.tests.rig.Replied;
+import heartwood.tests.cluster.ClusterLayout;
+import heartwood.tests.cluster.LocalCluster;
+import heartwood.tests.cluster.Replied;
 import heartwood.testsupport.Await;
 import heartwood.testsupport.Installed;
 import heartwood.testsupport.ProcessRun;
@@ -97,28 +98,28 @@ class MigrationSoak {
   @Test
   void aBusySourceArrivesThoughTheImporterAndTheLeaderAreKilled() throws Exception {
     try (Redis source = new Redis(directory, REDIS_FLAGS);
-        ClusterRig rig = ClusterRig.start(NODES)) {
+        LocalCluster cluster = ClusterLayout.of(NODES).asProcesses().withServerDefaults().start()) {
       fill(source.client);
-      rig.awaitVersion();
-      int leader = rig.awaitLeader();
-      int observed = NODES == 1 ? leader : rig.follower();
-      String port = "" + rig.address(leader).proxyPort();
+      cluster.awaitVersion();
+      int leader = cluster.awaitLeader();
+      int observed = NODES == 1 ? leader : cluster.follower();
+      String port = "" + cluster.address(leader).proxyPort();
       AtomicBoolean isStopped = new AtomicBoolean();
       CompletableFuture<Long> writes =
           CompletableFuture.supplyAsync(() -> writeUntil(isStopped, source.client.port));
       long began = System.nanoTime();
-      try (Client observer = new Client(rig.address(observed).proxyPort())) {
+      try (Client observer = new Client(cluster.address(observed).proxyPort())) {
         Process first = tool("import", source.url(), "-p", port, "--follow");
         awaitKeys(observer, KEYS / 4, first);
         first.destroyForcibly().waitFor();
         Process second = tool("import", source.url(), "-p", port, "--follow");
         awaitKeys(observer, KEYS / 2, second);
         Await.until("it resumes", BOUND, () -> log().contains("Resuming"));
-        int killed = rig.awaitLeader();
-        rig.kill(killed);
-        rig.restart(killed);
+        int killed = cluster.awaitLeader();
+        cluster.kill(killed);
+        cluster.launch(killed);
         awaitSlowly("it catches up", () -> log().contains("Caught up") || !second.isAlive());
-        rig.awaitAllAnswering();
+        cluster.awaitAllAnswering();
         assertThat(second.isAlive()).as(log()).isTrue();
         isStopped.set(true);
         System.out.println("rounds of writes: " + writes.join());
@@ -131,7 +132,7 @@ class MigrationSoak {
       System.out.printf("the switch took %.1f s%n", run("import", source.url(), "-p", port));
       assertThat(source.client.info("stats")).contains("sync_full:1\r");
       requireEqualExport(source, port);
-      rig.requireEqualDigests();
+      cluster.awaitEqualStates();
       log().lines().filter(line -> !line.contains("/s")).forEach(System.out::println);
     }
   }
@@ -212,9 +213,9 @@ class MigrationSoak {
     Path commands = directory.resolve("commands");
     Path rdb = directory.resolve("strings.rdb");
     writeStrings(commands, rdb);
-    try (ClusterRig rig = ClusterRig.start(3)) {
-      rig.awaitVersion();
-      String port = "" + rig.address(rig.awaitLeader()).proxyPort();
+    try (LocalCluster cluster = ClusterLayout.of(3).asProcesses().withServerDefaults().start()) {
+      cluster.awaitVersion();
+      String port = "" + cluster.address(cluster.awaitLeader()).proxyPort();
       try (Client leader = new Client(Integer.parseInt(port))) {
         for (int round = 0; round < Integer.getInteger("migration.rounds", 3); round++) {
           ProcessBuilder pipe =

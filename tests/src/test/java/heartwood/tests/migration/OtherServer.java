@@ -1,6 +1,6 @@
 package heartwood.tests.migration;
 
-import heartwood.tests.process.FreePorts;
+import heartwood.tests.cluster.FreePorts;
 import heartwood.testsupport.Await;
 import heartwood.testsupport.RealServer;
 import java.io.IOException;

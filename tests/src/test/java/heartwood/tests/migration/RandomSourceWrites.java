@@ -3,8 +3,8 @@ package heartwood.tests.migration;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import heartwood.resp.Reply;
-import heartwood.tests.process.RawConnection;
-import heartwood.tests.rig.Replied;
+import heartwood.tests.cluster.RawConnection;
+import heartwood.tests.cluster.Replied;
 import heartwood.testsupport.commands.CommandFamily;
 import heartwood.testsupport.commands.RandomCommands;
 import java.io.IOException;

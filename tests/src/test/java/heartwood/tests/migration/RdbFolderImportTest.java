@@ -3,7 +3,7 @@ package heartwood.tests.migration;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.storage.Directories;
-import heartwood.tests.rig.LocalCluster;
+import heartwood.tests.cluster.LocalCluster;
 import heartwood.testsupport.RealServer;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -1,7 +1,7 @@
 package heartwood.tests.migration;
 
-import heartwood.tests.process.FreePorts;
-import heartwood.tests.process.RawConnection;
+import heartwood.tests.cluster.FreePorts;
+import heartwood.tests.cluster.RawConnection;
 import heartwood.testsupport.Await;
 import heartwood.testsupport.RealServer;
 import heartwood.testsupport.RedisProcess;

@@ -2,10 +2,10 @@ package heartwood.tests.migration;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import heartwood.tests.process.FreePorts;
+import heartwood.tests.cluster.FreePorts;
+import heartwood.tests.cluster.LocalCluster;
+import heartwood.tests.cluster.Replied;
 import heartwood.tests.rig.Certificates;
-import heartwood.tests.rig.LocalCluster;
-import heartwood.tests.rig.Replied;
 import heartwood.testsupport.Await;
 import heartwood.testsupport.Installed;
 import java.io.IOException;

@@ -4,9 +4,9 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.resp.Reply;
+import heartwood.tests.cluster.LocalCluster;
+import heartwood.tests.cluster.Replied;
 import heartwood.tests.docs.DocPages;
-import heartwood.tests.rig.LocalCluster;
-import heartwood.tests.rig.Replied;
 import heartwood.testsupport.Await;
 import heartwood.tools.Main;
 import heartwood.tools.cluster.ScratchCluster;

@@ -2,7 +2,8 @@ package heartwood.tests.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import heartwood.tests.rig.LocalCluster;
+import heartwood.tests.cluster.FreePorts;
+import heartwood.tests.cluster.LocalCluster;
 import heartwood.testsupport.HttpCall;
 import java.net.http.HttpResponse;
 import org.junit.jupiter.api.AfterEach;

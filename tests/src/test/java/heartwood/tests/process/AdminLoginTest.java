@@ -3,8 +3,8 @@ package heartwood.tests.process;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import heartwood.tests.cluster.LocalCluster;
 import heartwood.tests.rig.Certificates;
-import heartwood.tests.rig.LocalCluster;
 import heartwood.testsupport.Await;
 import heartwood.testsupport.HttpCall;
 import java.net.http.HttpResponse;

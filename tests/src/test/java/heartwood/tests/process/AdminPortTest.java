@@ -4,7 +4,8 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import heartwood.tests.rig.LocalCluster;
+import heartwood.tests.cluster.FreePorts;
+import heartwood.tests.cluster.LocalCluster;
 import heartwood.testsupport.Await;
 import heartwood.testsupport.HttpCall;
 import java.io.BufferedReader;

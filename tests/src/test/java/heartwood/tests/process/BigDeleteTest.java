@@ -3,9 +3,10 @@ package heartwood.tests.process;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.resp.Reply;
+import heartwood.tests.cluster.LocalCluster;
+import heartwood.tests.cluster.RawConnection;
+import heartwood.tests.cluster.Replied;
 import heartwood.tests.rig.HugeHash;
-import heartwood.tests.rig.Replied;
-import heartwood.tests.rig.RunningCluster;
 import heartwood.tests.rig.WaitProbe;
 import heartwood.testsupport.Await;
 import heartwood.testsupport.Seeds;
@@ -14,9 +15,9 @@ import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
  * A huge hash goes at once, in whatever way, its past stays, and its elements go later, while
@@ -37,18 +38,16 @@ class BigDeleteTest {
   /** The log stands still when it did so often that it was looked at. */
   private static final int LOOKS = 50;
 
-  @RegisterExtension
-  final RunningCluster cluster = new RunningCluster(3, "--overlay-max-bytes", "16mb");
+  @AutoClose private final LocalCluster cluster = LocalCluster.of(3, "--overlay-max-bytes", "16mb");
 
   private final HugeHash hash = new HugeHash(BIG, FIELDS);
   private final Random random = new Random(SEED);
 
   @Test
   void hugeHashIsDeletedAtOnceAndKeepsItsHistory() throws IOException {
-    ClusterRig rig = cluster.rig();
-    int leader = rig.awaitLeader();
-    try (RawConnection connection = rig.connect(leader);
-        WaitProbe others = WaitProbe.start(rig.connect(leader))) {
+    int leader = cluster.awaitLeader();
+    try (RawConnection connection = cluster.connectRedirect(leader);
+        WaitProbe others = WaitProbe.start(cluster.connectRedirect(leader))) {
       goes(connection, List.of("DEL", BIG));
       goes(connection, List.of("PEXPIRE", BIG, "1"));
       connection.call("SET", SMALL, "x");
@@ -60,7 +59,7 @@ class BigDeleteTest {
     }
     forget(leader);
     requireSpaceIsUsedAgain(leader);
-    rig.requireEqualDigests();
+    cluster.awaitEqualStates();
   }
 
   private void goes(RawConnection connection, List<String> command) throws IOException {
@@ -94,8 +93,7 @@ class BigDeleteTest {
 
   /** Returns when nothing is left of what is gone: then the leader proposes no more sweeps. */
   private void forget(int leader) throws IOException {
-    ClusterRig rig = cluster.rig();
-    try (RawConnection connection = rig.connect(leader)) {
+    try (RawConnection connection = cluster.connectRedirect(leader)) {
       long gone = Replied.lastRevision(connection);
       connection.call("TIMELINE", "SET", "history-retention", "500ms");
       Await.until(
@@ -109,7 +107,7 @@ class BigDeleteTest {
         "the elements are gone",
         BOUND,
         () -> {
-          long index = rig.appliedIndex(leader);
+          long index = cluster.raft(leader, "applied_index");
           looks[0] = index == last[0] ? looks[0] + 1 : 0;
           last[0] = index;
           return looks[0] == LOOKS;
@@ -117,12 +115,12 @@ class BigDeleteTest {
   }
 
   private long history(int node, String field) {
-    return Long.parseLong(cluster.rig().info(node, "history").getOrDefault(field, "0"));
+    return Long.parseLong(cluster.tryInfo(node, "history").getOrDefault(field, "0"));
   }
 
   private void requireSpaceIsUsedAgain(int leader) throws IOException {
     long full = history(leader, "state_bytes");
-    try (RawConnection connection = cluster.rig().connect(leader)) {
+    try (RawConnection connection = cluster.connectRedirect(leader)) {
       hash.load(connection);
       connection.call("DEL", BIG);
     }

@@ -4,8 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import heartwood.resp.Reply;
-import heartwood.tests.rig.LocalCluster;
-import heartwood.tests.rig.Replied;
+import heartwood.tests.cluster.LocalCluster;
+import heartwood.tests.cluster.RawConnection;
+import heartwood.tests.cluster.Replied;
 import heartwood.testsupport.Seeds;
 import java.io.EOFException;
 import java.io.IOException;

@@ -14,6 +14,11 @@ import heartwood.server.config.ServerConfig;
 import heartwood.server.recovery.OtherPeers;
 import heartwood.server.version.ClusterVersion;
 import heartwood.storage.Directories;
+import heartwood.tests.cluster.ClusterLayout;
+import heartwood.tests.cluster.FreePorts;
+import heartwood.tests.cluster.NodeMain;
+import heartwood.tests.cluster.NodeProcess;
+import heartwood.tests.cluster.RawConnection;
 import heartwood.testsupport.Await;
 import heartwood.testsupport.HttpCall;
 import heartwood.tools.Main;
@@ -51,7 +56,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ClusterPeersTest {
   private static final Duration BOUND = Duration.ofMinutes(2);
 
-  private final List<MemberAddress> addresses = ClusterLayout.create(3).members();
+  private final List<MemberAddress> addresses = ClusterLayout.of(3).members();
   private final List<Integer> adminPorts = FreePorts.find(3);
   private final ExecutorService starters = Executors.newCachedThreadPool();
   private final Map<Integer, ServerNode> nodes = new ConcurrentHashMap<>();

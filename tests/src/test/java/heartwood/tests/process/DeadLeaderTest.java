@@ -2,7 +2,8 @@ package heartwood.tests.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import heartwood.tests.rig.SteadyFlags;
+import heartwood.tests.cluster.ClusterLayout;
+import heartwood.tests.cluster.LocalCluster;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -15,24 +16,23 @@ class DeadLeaderTest {
 
   @Test
   void aRefusedConnectionStartsTheElection() {
-    try (ClusterRig rig = ClusterRig.start(3, SteadyFlags.with())) {
-      for (int kill = 0; kill < MAX_KILLS && !hasStoodEarly(rig); kill++) {
-        rig.awaitVersion();
-        int leader = rig.awaitLeader();
-        long term = rig.term(leader);
+    try (LocalCluster cluster = ClusterLayout.of(3).withOwnElections().start()) {
+      for (int kill = 0; kill < MAX_KILLS && !hasStoodEarly(cluster); kill++) {
+        cluster.awaitVersion();
+        int leader = cluster.awaitLeader();
+        long term = cluster.term(leader);
 
-        rig.kill(leader);
-        rig.awaitLeaderAfter(term);
-        rig.restart(leader);
-        rig.awaitAllAnswering();
+        cluster.kill(leader);
+        cluster.awaitLeaderAfter(term);
+        cluster.start(leader);
       }
 
-      assertThat(hasStoodEarly(rig)).isTrue();
+      assertThat(hasStoodEarly(cluster)).isTrue();
     }
   }
 
-  private static boolean hasStoodEarly(ClusterRig rig) {
-    return rig.members().stream()
-        .anyMatch(node -> rig.log(node).contains("the leader refuses connections"));
+  private static boolean hasStoodEarly(LocalCluster cluster) {
+    return cluster.members().stream()
+        .anyMatch(node -> cluster.log(node).contains("the leader refuses connections"));
   }
 }

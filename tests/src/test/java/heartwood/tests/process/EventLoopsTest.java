@@ -3,9 +3,11 @@ package heartwood.tests.process;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.server.config.MemberAddress;
+import heartwood.tests.cluster.ClusterLayout;
+import heartwood.tests.cluster.LocalCluster;
+import heartwood.tests.cluster.RawConnection;
 import heartwood.tests.rig.BlockingGuard;
 import heartwood.tests.rig.HostsFile;
-import heartwood.tests.rig.SteadyFlags;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -46,41 +48,41 @@ class EventLoopsTest {
     HostsFile hosts = new HostsFile(directory.resolve("hosts"));
     hosts.write("127.0.0.1 n1.test n2.test n3.test");
     List<String> flags = new ArrayList<>(BlockingGuard.jvmFlags());
-    flags.addAll(List.of(SteadyFlags.with("--io-threads", "2")));
+    flags.addAll(List.of("--io-threads", "2"));
     ClusterLayout layout =
-        ClusterLayout.withHostNames(hosts.path(), 3, flags.toArray(String[]::new));
+        ClusterLayout.of(3, flags.toArray(String[]::new)).withHostNames(hosts.path());
     for (MemberAddress member : layout.members()) {
-      Files.createFile(layout.configFile(member));
+      Files.createFile(layout.configFile(member.id()));
     }
 
-    try (ClusterRig rig = ClusterRig.start(layout)) {
-      rig.awaitVersion();
-      for (int node : rig.members()) {
-        use(rig, node);
+    try (LocalCluster cluster = layout.start()) {
+      cluster.awaitVersion();
+      for (int node : cluster.members()) {
+        use(cluster, node);
       }
-      int leader = rig.awaitLeader();
-      rig.terminate(leader);
-      use(rig, leader % 3 + 1);
+      int leader = cluster.awaitLeader();
+      cluster.stop(leader);
+      use(cluster, leader % 3 + 1);
 
       for (MemberAddress member : layout.members()) {
-        String log = rig.log(member.id());
+        String log = cluster.log(member.id());
         assertThat(log).as("the guard is at work").contains(BlockingGuard.ALLOWED_CALL);
-        assertThat(rig.errors(member.id())).as("%s", log).isEmpty();
-        assertThat(layout.configFile(member)).content().contains("timeout 600");
+        assertThat(cluster.errors(member.id())).as("%s", log).isEmpty();
+        assertThat(layout.configFile(member.id())).content().contains("timeout 600");
       }
     }
   }
 
-  private static void use(ClusterRig rig, int node) throws IOException {
-    try (RawConnection connection = rig.connectProxy(node)) {
-      rig.awaitServing(connection);
+  private static void use(LocalCluster cluster, int node) throws IOException {
+    try (RawConnection connection = cluster.connect(node)) {
+      cluster.awaitServing(connection);
       for (String command : COMMANDS) {
         String[] words = command.split(" ", -1);
         assertThat(RawConnection.errorOf(connection.call(words))).as(words[0]).isNull();
       }
     }
     for (String path : List.of("/", "/v1/status", "/metrics", "/livez")) {
-      URI page = URI.create("http://127.0.0.1:" + rig.address(node).adminPort() + path);
+      URI page = URI.create("http://127.0.0.1:" + cluster.address(node).adminPort() + path);
       try (InputStream body = page.toURL().openStream()) {
         assertThat(body.readAllBytes()).isNotEmpty();
       }

@@ -3,12 +3,14 @@ package heartwood.tests.process;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.resp.Reply;
+import heartwood.tests.cluster.ClusterLayout;
+import heartwood.tests.cluster.LocalCluster;
+import heartwood.tests.cluster.RawConnection;
 import heartwood.tests.rig.PastDigest;
 import heartwood.tests.rig.PastJudge;
 import heartwood.tests.rig.PastNotes;
 import heartwood.tests.rig.PastNotes.Note;
 import heartwood.tests.rig.PastWriter;
-import heartwood.tests.rig.RunningCluster;
 import heartwood.testsupport.Await;
 import heartwood.testsupport.Seeds;
 import java.io.IOException;
@@ -19,9 +21,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeSet;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
  * All nodes tell the same past, whatever happened to them meanwhile. {@code -Dpast.writes=100000
@@ -40,9 +42,11 @@ class HistoryAgreementTest {
       "-Dtest=HistoryAgreementTest -Dseed=" + SEED + " -Dpast.writes=" + WRITES;
   private static final Duration BOUND = Duration.ofSeconds(Math.max(120, WRITES / 100));
 
-  @RegisterExtension
-  final RunningCluster cluster =
-      new RunningCluster(3, "--overlay-max-bytes", "1mb", "--log-max-bytes", "1mb");
+  @AutoClose
+  private final LocalCluster cluster =
+      ClusterLayout.of(3, "--overlay-max-bytes", "1mb", "--log-max-bytes", "1mb")
+          .withOwnElections()
+          .start();
 
   private final Random random = new Random(SEED);
   private final PastNotes notes = new PastNotes();
@@ -50,13 +54,12 @@ class HistoryAgreementTest {
   @Test
   void allNodesHaveTheSameHistoryAfterLeaderKills() throws IOException {
     try {
-      ClusterRig rig = cluster.rig();
       writeWhileLeadersAreKilled();
-      rig.requireEqualDigests();
+      cluster.awaitEqualStates();
       judge(1);
-      int restarted = 1 + random.nextInt(rig.size());
-      rig.terminate(restarted); // What it read from memory it now reads from its files.
-      rig.restart(restarted);
+      int restarted = 1 + random.nextInt(cluster.size());
+      cluster.stop(restarted); // What it read from memory it now reads from its files.
+      cluster.launch(restarted);
       requireAlikeBeyondTheHorizon();
     } catch (AssertionError | IOException | RuntimeException e) {
       throw new AssertionError(e.getMessage() + "\nreplay: " + REPLAY, e);
@@ -64,21 +67,19 @@ class HistoryAgreementTest {
   }
 
   private void writeWhileLeadersAreKilled() {
-    ClusterRig rig = cluster.rig();
     List<PastWriter> writers = new ArrayList<>();
     try {
       for (int i = 0; i < WRITERS; i++) {
-        writers.add(PastWriter.start(rig, notes, random.nextLong()));
+        writers.add(PastWriter.start(cluster, notes, random.nextLong()));
       }
       for (int kill = 1; kill <= KILLS; kill++) {
         awaitWrites(writers, (long) WRITES * kill / (KILLS + 1));
-        int leader = rig.awaitLeader();
-        long term = rig.term(leader);
-        rig.kill(leader);
-        rig.awaitLeaderAfter(term);
+        int leader = cluster.awaitLeader();
+        long term = cluster.term(leader);
+        cluster.kill(leader);
+        cluster.awaitLeaderAfter(term);
         awaitWrites(writers, notes.acknowledged() + 200);
-        rig.restart(leader);
-        rig.awaitAllAnswering();
+        cluster.start(leader);
       }
       awaitWrites(writers, WRITES);
     } finally {
@@ -100,7 +101,7 @@ class HistoryAgreementTest {
 
   private void judge(long lowest) throws IOException {
     long begin = System.nanoTime();
-    try (PastJudge judge = new PastJudge(cluster.rig())) {
+    try (PastJudge judge = new PastJudge(cluster)) {
       List<Note> all = new ArrayList<>(notes.all());
       Collections.shuffle(all, random);
       List<Note> chosen = all.subList(0, Math.min(all.size(), MOMENTS * 20));
@@ -108,7 +109,7 @@ class HistoryAgreementTest {
       for (int database = 0; database < PastWriter.DATABASES; database++) {
         judgeDatabase(judge, database, lowest, all);
       }
-      Map<String, String> history = cluster.rig().info(1, "history");
+      Map<String, String> history = cluster.tryInfo(1, "history");
       System.out.println(
           "seed "
               + SEED
@@ -160,10 +161,9 @@ class HistoryAgreementTest {
 
   /** A pin in the middle holds the horizon; later it goes on. */
   private void requireAlikeBeyondTheHorizon() throws IOException {
-    ClusterRig rig = cluster.rig();
     long pinned;
-    try (PastJudge judge = new PastJudge(rig);
-        RawConnection leader = rig.connect(rig.awaitLeader())) {
+    try (PastJudge judge = new PastJudge(cluster);
+        RawConnection leader = cluster.connectRedirect(cluster.awaitLeader())) {
       pinned = judge.lastRevision() / 2 + random.nextInt(WRITES / 3);
       PastDigest before = judge.digest(0, pinned);
       PastDigest later = judge.digest(0, judge.lastRevision());
@@ -179,13 +179,13 @@ class HistoryAgreementTest {
       }
     }
     judgeYoungerThan(pinned);
-    try (PastJudge judge = new PastJudge(rig);
-        RawConnection leader = rig.connect(rig.awaitLeader())) {
+    try (PastJudge judge = new PastJudge(cluster);
+        RawConnection leader = cluster.connectRedirect(cluster.awaitLeader())) {
       PastDigest now = judge.digest(0, judge.lastRevision());
       leader.call("TIMELINE", "UNPIN", "here");
       judge.awaitForgotten(judge.lastRevision() - 100);
       leader.call("TIMELINE", "SET", "history-retention", "1h"); // What is left stays.
-      try (PastJudge after = new PastJudge(rig)) {
+      try (PastJudge after = new PastJudge(cluster)) {
         PastDigest later = after.digest(0, after.lastRevision());
         assertThat(later.keys().keySet()).isSubsetOf(now.keys().keySet());
         after.requireHistoriesFit(later, later.keys().keySet());
@@ -196,7 +196,7 @@ class HistoryAgreementTest {
   private void judgeYoungerThan(long revision) throws IOException {
     PastNotes kept = new PastNotes();
     notes.all().stream().filter(note -> note.revision() > revision).forEach(kept::add);
-    try (PastJudge judge = new PastJudge(cluster.rig())) {
+    try (PastJudge judge = new PastJudge(cluster)) {
       judge.requireStillTrue(kept.all());
       judgeDatabase(judge, 0, revision, kept.all());
     }

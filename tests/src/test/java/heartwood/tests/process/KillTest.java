@@ -1,18 +1,21 @@
 package heartwood.tests.process;
 
+import heartwood.tests.cluster.ClusterLayout;
+import heartwood.tests.cluster.LocalCluster;
+import heartwood.tests.cluster.RawConnection;
 import heartwood.tests.rig.AlsoWithIoThreads;
 import heartwood.tests.rig.Durations;
+import heartwood.tests.rig.IoThreadRuns;
 import heartwood.tests.rig.Ledger;
-import heartwood.tests.rig.RunningCluster;
 import heartwood.tests.rig.WriterCrew;
 import heartwood.testsupport.Seeds;
 import heartwood.testsupport.Sizes;
 import java.io.IOException;
 import java.util.Random;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
  * Nodes die without warning while clients write. {@code -Drounds=200 -Dtest.limit=6h} for a long
@@ -27,8 +30,15 @@ class KillTest {
   private static final long SEED = Seeds.of("seed");
 
   /** With the election timeout that the server has by itself. */
-  @RegisterExtension
-  static final RunningCluster cluster = new RunningCluster(3, "--election-timeout-ms", "300");
+  @AutoClose private final LocalCluster cluster;
+
+  KillTest(int ioThreads) {
+    cluster =
+        ClusterLayout.of(3, IoThreadRuns.flags(ioThreads, "--election-timeout-ms", "300"))
+            .asProcesses()
+            .withOwnElections()
+            .start();
+  }
 
   private final Ledger ledger = new Ledger(WRITERS);
   private final Random random = new Random(SEED);
@@ -38,7 +48,7 @@ class KillTest {
   @Test
   void noAcknowledgedWriteIsLostWhenLeadersAreKilled() throws IOException {
     for (int round = 1; round <= ROUNDS; round++) {
-      try (WriterCrew crew = WriterCrew.start(cluster.rig(), ledger, WRITERS, random.nextLong())) {
+      try (WriterCrew crew = WriterCrew.start(cluster, ledger, WRITERS, random.nextLong())) {
         killLeaderUnder(crew);
       }
       check(false);
@@ -49,34 +59,31 @@ class KillTest {
   }
 
   private void killLeaderUnder(WriterCrew crew) {
-    ClusterRig rig = cluster.rig();
     crew.awaitAcknowledged(1 + random.nextInt(1000));
-    int leader = rig.awaitLeader();
-    long term = rig.term(leader);
+    int leader = cluster.awaitLeader();
+    long term = cluster.term(leader);
     long start = System.nanoTime();
-    rig.kill(leader);
+    cluster.kill(leader);
     crew.onFault();
-    rig.awaitLeaderAfter(term);
+    cluster.awaitLeaderAfter(term);
     elections.addNanos(System.nanoTime() - start);
     crew.awaitAcknowledged(WRITERS * 20);
     outages.addNanos(crew.outageNanos());
-    rig.restart(leader);
-    rig.awaitAllAnswering();
+    cluster.start(leader);
     crew.awaitAcknowledged(1 + random.nextInt(300));
   }
 
   @Test
   void noAcknowledgedWriteIsLostWhenAllNodesAreKilledAtOnce() throws IOException {
-    ClusterRig rig = cluster.rig();
     for (int round = 1; round <= Math.max(1, ROUNDS / 6); round++) {
-      try (WriterCrew crew = WriterCrew.start(rig, ledger, WRITERS, random.nextLong())) {
+      try (WriterCrew crew = WriterCrew.start(cluster, ledger, WRITERS, random.nextLong())) {
         crew.awaitAcknowledged(1 + random.nextInt(1500));
-        rig.killAll();
+        cluster.killAll();
         crew.onFault();
-        for (int node = 1; node <= rig.size(); node++) {
-          rig.restart(node);
+        for (int node = 1; node <= cluster.size(); node++) {
+          cluster.launch(node);
         }
-        rig.awaitAllAnswering();
+        cluster.awaitAllAnswering();
         crew.awaitAcknowledged(WRITERS * 10);
         outages.addNanos(crew.outageNanos());
       }
@@ -87,19 +94,17 @@ class KillTest {
   }
 
   private void check(boolean isWhole) throws IOException {
-    ClusterRig rig = cluster.rig();
-    rig.awaitAllAnswering();
-    rig.awaitLeader();
-    try (RawConnection connection = rig.connectProxy(1 + random.nextInt(rig.size()))) {
-      rig.awaitServing(connection);
+    cluster.awaitAllAnswering();
+    cluster.awaitLeader();
+    try (RawConnection connection = cluster.connect(1 + random.nextInt(cluster.size()))) {
+      cluster.awaitServing(connection);
       if (isWhole) {
         ledger.checkAll(connection);
       } else {
         ledger.checkRecent(connection);
       }
     }
-    rig.requireEqualDigests();
-    rig.requireHealthy();
+    cluster.awaitEqualStates();
   }
 
   private void report(String what) {

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import heartwood.resp.Reply;
 import heartwood.server.command.RedisText;
 import heartwood.server.command.script.Sha1;
-import heartwood.tests.rig.LocalCluster;
+import heartwood.tests.cluster.LocalCluster;
 import heartwood.testsupport.Seeds;
 import heartwood.testsupport.Sizes;
 import java.io.IOException;

@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.resp.Reply;
 import heartwood.server.config.MemberAddress;
-import heartwood.tests.rig.Replied;
-import heartwood.tests.rig.SteadyFlags;
+import heartwood.tests.cluster.ClusterLayout;
+import heartwood.tests.cluster.LocalCluster;
+import heartwood.tests.cluster.RawConnection;
+import heartwood.tests.cluster.Replied;
 import heartwood.testsupport.Await;
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.RedisURI;
@@ -86,15 +88,14 @@ class LeaderKillTest {
   @Test
   void clientsOfOtherNodesGetEveryReplyInItsPlace() throws InterruptedException {
     RedisClient lettuce = RedisClient.create();
-    try (ClusterRig rig =
-        ClusterRig.start(3, SteadyFlags.with("--election-timeout-ms", ELECTION_MILLIS))) {
+    try (LocalCluster cluster =
+        ClusterLayout.of(3, "--election-timeout-ms", ELECTION_MILLIS).withOwnElections().start()) {
       for (int kill = 1; kill <= KILLS; kill++) {
-        rig.awaitVersion();
-        int leader = rig.awaitLeader();
-        killUnderLoad(rig, leader, "kill" + kill + "-", lettuce);
+        cluster.awaitVersion();
+        int leader = cluster.awaitLeader();
+        killUnderLoad(cluster, leader, "kill" + kill + "-", lettuce);
         if (kill < KILLS) {
-          rig.restart(leader);
-          rig.awaitAllAnswering();
+          cluster.start(leader);
         }
       }
     } finally {
@@ -105,16 +106,16 @@ class LeaderKillTest {
         "kills=%d checkedReplies=%s brokenOnceConnections=%s%n", KILLS, replyCount, brokenCount);
   }
 
-  private void killUnderLoad(ClusterRig rig, int leader, String prefix, RedisClient lettuce)
+  private void killUnderLoad(LocalCluster cluster, int leader, String prefix, RedisClient lettuce)
       throws InterruptedException {
     List<Runner> lasting = new ArrayList<>();
     List<Runner> atLeader = new ArrayList<>();
-    List<MemberAddress> members = rig.memberAddresses();
+    List<MemberAddress> members = cluster.memberAddresses();
     List<Integer> proxyPorts = members.stream().map(MemberAddress::proxyPort).toList();
     List<Integer> redirectPorts = members.stream().map(MemberAddress::redirectPort).toList();
     try {
-      for (int node : rig.members()) {
-        int port = rig.address(node).proxyPort();
+      for (int node : cluster.members()) {
+        int port = cluster.address(node).proxyPort();
         String name = prefix + node + "-";
         List<Runner> here = node == leader ? atLeader : lasting;
         for (int i = 0; i < PIPELINES_PER_NODE; i++) {
@@ -128,7 +129,7 @@ class LeaderKillTest {
       awaitMoreRounds(atLeader);
       stop(atLeader);
       awaitMoreRounds(lasting);
-      rig.kill(leader);
+      cluster.kill(leader);
       awaitMoreRounds(lasting);
     } finally {
       stop(atLeader);

@@ -5,7 +5,10 @@ import static java.util.concurrent.TimeUnit.NANOSECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.resp.Reply;
-import heartwood.tests.rig.Replied;
+import heartwood.tests.cluster.ClusterLayout;
+import heartwood.tests.cluster.LocalCluster;
+import heartwood.tests.cluster.RawConnection;
+import heartwood.tests.cluster.Replied;
 import heartwood.testsupport.Await;
 import java.io.IOException;
 import java.time.Duration;
@@ -39,9 +42,11 @@ class MergeSoak {
   @ParameterizedTest
   @ValueSource(strings = {"FLUSHALL", "SREM"})
   void mergeOfABusySetLosesNoWrite(String damage) throws Exception {
-    try (ClusterRig rig = ClusterRig.start(NODES)) {
-      rig.awaitVersion();
-      int port = rig.address(NODES > 1 ? rig.follower() : rig.awaitLeader()).proxyPort();
+    try (LocalCluster cluster =
+        ClusterLayout.of(NODES).asProcesses().withServerDefaults().start()) {
+      cluster.awaitVersion();
+      int port =
+          cluster.address(NODES > 1 ? cluster.follower() : cluster.awaitLeader()).proxyPort();
       try (RawConnection client = RawConnection.open(port, BOUND);
           RawConnection writes = RawConnection.open(port, BOUND)) {
         for (int first = 0; first < MEMBERS; first += BATCH) {
@@ -76,8 +81,7 @@ class MergeSoak {
             writer.count, NANOSECONDS.toMillis(writer.slowestNanos));
         requireMembers(client, writer.expected);
       }
-      rig.requireEqualDigests();
-      rig.requireHealthy();
+      cluster.awaitEqualStates();
     }
   }
 

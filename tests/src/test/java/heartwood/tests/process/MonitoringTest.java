@@ -2,8 +2,9 @@ package heartwood.tests.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import heartwood.tests.cluster.FreePorts;
+import heartwood.tests.cluster.LocalCluster;
 import heartwood.tests.docs.DocPages;
-import heartwood.tests.rig.LocalCluster;
 import heartwood.testsupport.HttpCall;
 import java.io.IOException;
 import java.nio.file.Files;

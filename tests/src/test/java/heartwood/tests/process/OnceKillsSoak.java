@@ -3,7 +3,10 @@ package heartwood.tests.process;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.resp.Reply;
-import heartwood.tests.rig.Replied;
+import heartwood.tests.cluster.ClusterLayout;
+import heartwood.tests.cluster.LocalCluster;
+import heartwood.tests.cluster.RawConnection;
+import heartwood.tests.cluster.Replied;
 import heartwood.testsupport.Await;
 import java.io.IOException;
 import java.time.Duration;
@@ -36,20 +39,20 @@ class OnceKillsSoak {
   @Test
   void clientsOfEveryPortCountExactly() throws Exception {
     ExecutorService threads = Executors.newCachedThreadPool();
-    try (ClusterRig rig = ClusterRig.start(NODES)) {
-      rig.awaitVersion();
+    try (LocalCluster cluster =
+        ClusterLayout.of(NODES).asProcesses().withServerDefaults().start()) {
+      cluster.awaitVersion();
       List<Counter> counters = new ArrayList<>();
       for (int node = 1; node <= NODES; node++) {
-        counters.add(new Counter(rig, node, true));
-        counters.add(new Counter(rig, node, false));
+        counters.add(new Counter(cluster, node, true));
+        counters.add(new Counter(cluster, node, false));
       }
       List<Future<Long>> results = counters.stream().map(threads::submit).toList();
 
       for (int kill = 0; kill < KILLS && results.stream().noneMatch(Future::isDone); kill++) {
-        int victim = kill % 3 == 2 ? rig.follower() : rig.awaitLeader();
-        rig.kill(victim);
-        rig.restart(victim);
-        rig.awaitAllAnswering();
+        int victim = kill % 3 == 2 ? cluster.follower() : cluster.awaitLeader();
+        cluster.kill(victim);
+        cluster.start(victim);
         for (int i = 0; i < counters.size(); i++) {
           awaitProgress(counters.get(i), results.get(i));
         }
@@ -57,14 +60,14 @@ class OnceKillsSoak {
       isOver = true;
 
       long total = 0;
-      try (RawConnection reader = rig.connectProxy(rig.awaitLeader())) {
+      try (RawConnection reader = cluster.connect(cluster.awaitLeader())) {
         for (int i = 0; i < counters.size(); i++) {
           long count = results.get(i).get();
           assertThat(Replied.text(reader.call("GET", counters.get(i).key))).isEqualTo("" + count);
           total += count;
         }
       }
-      rig.requireEqualDigests();
+      cluster.awaitEqualStates();
       long unknown = counters.stream().mapToLong(counter -> counter.unknownCount).sum();
       System.out.println("kills=" + KILLS + " increments=" + total + " unknownOutcomes=" + unknown);
     } finally {
@@ -80,7 +83,7 @@ class OnceKillsSoak {
 
   /** Counts over one kind of port, and moves to the next node after each failure. */
   private final class Counter implements Callable<Long> {
-    private final ClusterRig rig;
+    private final LocalCluster cluster;
     private final boolean isProxied;
     private final String key;
     private int node;
@@ -88,8 +91,8 @@ class OnceKillsSoak {
     private volatile long count;
     private long unknownCount;
 
-    Counter(ClusterRig rig, int node, boolean isProxied) {
-      this.rig = rig;
+    Counter(LocalCluster cluster, int node, boolean isProxied) {
+      this.cluster = cluster;
       this.node = node;
       this.isProxied = isProxied;
       this.key = (isProxied ? "proxy" : "redirect") + node;
@@ -118,7 +121,8 @@ class OnceKillsSoak {
       RawConnection open = connection;
       try {
         if (open == null) {
-          int port = isProxied ? rig.address(node).proxyPort() : rig.address(node).redirectPort();
+          int port =
+              isProxied ? cluster.address(node).proxyPort() : cluster.address(node).redirectPort();
           open = RawConnection.open(port, PATIENCE);
           connection = open;
         }

@@ -3,10 +3,11 @@ package heartwood.tests.process;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.server.config.MemberAddress;
+import heartwood.tests.cluster.LocalCluster;
+import heartwood.tests.cluster.RawConnection;
+import heartwood.tests.cluster.Replied;
 import heartwood.tests.process.PipelineCase.Mark;
 import heartwood.tests.replay.Workload;
-import heartwood.tests.rig.LocalCluster;
-import heartwood.tests.rig.Replied;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
 import java.time.Duration;

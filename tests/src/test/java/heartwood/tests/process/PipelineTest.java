@@ -2,8 +2,10 @@ package heartwood.tests.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import heartwood.tests.cluster.ClusterLayout;
+import heartwood.tests.cluster.LocalCluster;
+import heartwood.tests.cluster.RawConnection;
 import heartwood.tests.rig.PipelineClient;
-import heartwood.tests.rig.RunningCluster;
 import heartwood.testsupport.Await;
 import heartwood.testsupport.Seeds;
 import java.io.IOException;
@@ -13,9 +15,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** One connection's commands are executed and answered in the order sent, whoever leads. */
 @Tag("slow")
@@ -27,24 +29,26 @@ class PipelineTest {
   private static final int CHANGES = Integer.getInteger("changes", 3);
   private static final long SEED = Seeds.of("seed");
 
-  @RegisterExtension static final RunningCluster cluster = new RunningCluster(3);
+  @AutoClose
+  private final LocalCluster cluster = ClusterLayout.of(3).asProcesses().withOwnElections().start();
 
   private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
 
   @Test
   void deepPipelinesAreAnsweredInOrderWhileLeadersChange() throws InterruptedException {
-    ClusterRig rig = cluster.rig();
-    int leader = rig.awaitLeader();
-    int follower = rig.follower();
+    int leader = cluster.awaitLeader();
+    int follower = cluster.follower();
     List<PipelineClient> clients =
         List.of(
-            new PipelineClient(rig, "leader", rig.address(leader).redirectPort(), false, SEED),
-            new PipelineClient(rig, "proxy", rig.address(follower).proxyPort(), true, SEED + 1));
+            new PipelineClient(
+                cluster, "leader", cluster.address(leader).redirectPort(), false, SEED),
+            new PipelineClient(
+                cluster, "proxy", cluster.address(follower).proxyPort(), true, SEED + 1));
     List<Thread> threads = start(clients);
 
     for (int change = 0; change < CHANGES; change++) {
       awaitReplies(clients, 5000);
-      changeLeader(rig, change);
+      changeLeader(change);
       awaitReplies(clients, 1000);
     }
 
@@ -53,24 +57,23 @@ class PipelineTest {
       thread.join(PROGRESS.toMillis());
     }
     requireNoFailure();
-    rig.requireEqualDigests();
+    cluster.awaitEqualStates();
     System.out.println(clients + ", leader changes " + CHANGES + ", seed " + SEED);
   }
 
   /** redisraft#25 to #27: replies went to another client of the proxy's one link to the leader. */
   @Test
   void clientsThatShareAProxyGetOnlyTheirOwnReplies() throws InterruptedException {
-    ClusterRig rig = cluster.rig();
-    rig.awaitLeader();
-    int proxy = rig.address(rig.follower()).proxyPort();
+    cluster.awaitLeader();
+    int proxy = cluster.address(cluster.follower()).proxyPort();
     List<PipelineClient> clients = new ArrayList<>();
     for (int i = 1; i <= 8; i++) {
-      clients.add(new PipelineClient(rig, "sharer" + i, proxy, true, SEED + i));
+      clients.add(new PipelineClient(cluster, "sharer" + i, proxy, true, SEED + i));
     }
     List<Thread> threads = start(clients);
 
     awaitReplies(clients, 500);
-    changeLeader(rig, 2); // It dies with replies half on their way.
+    changeLeader(2); // It dies with replies half on their way.
     awaitReplies(clients, 500);
 
     clients.forEach(PipelineClient::stop);
@@ -78,28 +81,27 @@ class PipelineTest {
       thread.join(PROGRESS.toMillis());
     }
     requireNoFailure();
-    rig.requireEqualDigests();
+    cluster.awaitEqualStates();
   }
 
   @Test
   void leadershipTransfersCauseNoErrors() throws InterruptedException {
-    ClusterRig rig = cluster.rig();
-    int leader = rig.awaitLeader();
+    int leader = cluster.awaitLeader();
     List<PipelineClient> proxied = new ArrayList<>();
     for (int i = 0; i < 4; i++) {
-      int port = rig.address(1 + i % rig.size()).proxyPort();
-      proxied.add(new PipelineClient(rig, "proxied" + i, port, true, SEED + i, BURST));
+      int port = cluster.address(1 + i % cluster.size()).proxyPort();
+      proxied.add(new PipelineClient(cluster, "proxied" + i, port, true, SEED + i, BURST));
     }
     PipelineClient redirected =
         new PipelineClient(
-            rig, "redirected", rig.address(leader).redirectPort(), false, SEED, BURST);
+            cluster, "redirected", cluster.address(leader).redirectPort(), false, SEED, BURST);
     List<PipelineClient> clients = new ArrayList<>(proxied);
     clients.add(redirected);
     List<Thread> threads = start(clients);
 
     for (int transfer = 0; transfer < TRANSFERS; transfer++) {
       awaitReplies(clients, 300);
-      transfer(rig);
+      transfer();
     }
     awaitReplies(clients, 300);
 
@@ -113,18 +115,18 @@ class PipelineTest {
   }
 
   /** Asks again, because a leader abandons a transfer to a node that is slow. */
-  private static void transfer(ClusterRig rig) {
-    long term = rig.term(rig.awaitLeader());
+  private void transfer() {
+    long term = cluster.term(cluster.awaitLeader());
     Await.until(
         "a leader of a later term",
         PROGRESS,
         () -> {
-          try (RawConnection connection = rig.connect(rig.awaitLeader())) {
+          try (RawConnection connection = cluster.connectRedirect(cluster.awaitLeader())) {
             connection.call("RAFT", "TRANSFER");
           } catch (IOException e) {
             throw new UncheckedIOException(e);
           }
-          return rig.term(rig.awaitLeader()) > term;
+          return cluster.term(cluster.awaitLeader()) > term;
         });
   }
 
@@ -141,27 +143,27 @@ class PipelineTest {
   }
 
   /** By death, by silence, by farewell. */
-  private static void changeLeader(ClusterRig rig, int change) {
-    int leader = rig.awaitLeader();
-    long term = rig.term(leader);
+  private void changeLeader(int change) {
+    int leader = cluster.awaitLeader();
+    long term = cluster.term(leader);
     switch (change % 3) {
       case 0 -> {
-        rig.pause(leader);
-        rig.awaitLeaderAfter(term);
-        rig.resume(leader);
+        cluster.pause(leader);
+        cluster.awaitLeaderAfter(term);
+        cluster.resume(leader);
       }
       case 1 -> {
-        rig.terminate(leader);
-        rig.awaitLeaderAfter(term);
-        rig.restart(leader);
+        cluster.stop(leader);
+        cluster.awaitLeaderAfter(term);
+        cluster.launch(leader);
       }
       default -> {
-        rig.kill(leader);
-        rig.awaitLeaderAfter(term);
-        rig.restart(leader);
+        cluster.kill(leader);
+        cluster.awaitLeaderAfter(term);
+        cluster.launch(leader);
       }
     }
-    rig.awaitAllAnswering();
+    cluster.awaitAllAnswering();
   }
 
   private void awaitReplies(List<PipelineClient> clients, long more) {

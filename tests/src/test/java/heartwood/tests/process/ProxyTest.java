@@ -2,14 +2,17 @@ package heartwood.tests.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import heartwood.tests.cluster.ClusterLayout;
+import heartwood.tests.cluster.LocalCluster;
+import heartwood.tests.cluster.RawConnection;
 import heartwood.tests.rig.AlsoWithIoThreads;
-import heartwood.tests.rig.RunningCluster;
+import heartwood.tests.rig.IoThreadRuns;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** What a client of a follower's proxy notices of elections. */
 @Tag("slow")
@@ -18,17 +21,20 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 class ProxyTest {
   private static final int COMMANDS_AFTER_DEATH = 200;
 
-  @RegisterExtension static final RunningCluster cluster = new RunningCluster(3);
+  @AutoClose private final LocalCluster cluster;
+
+  ProxyTest(int ioThreads) {
+    cluster = ClusterLayout.of(3, IoThreadRuns.flags(ioThreads)).withOwnElections().start();
+  }
 
   @Test
   void aProxyHoldsRequestsUntilANewLeaderServes() throws IOException {
-    ClusterRig rig = cluster.rig();
-    int leader = rig.awaitLeader();
+    int leader = cluster.awaitLeader();
     List<String> errors = new ArrayList<>();
-    try (RawConnection connection = rig.connectProxy(rig.follower())) {
+    try (RawConnection connection = cluster.connect(cluster.follower())) {
       connection.call("SET", "key", "value");
 
-      rig.kill(leader); // Nothing is under way: nothing can be uncertain.
+      cluster.kill(leader); // Nothing is under way: nothing can be uncertain.
       for (int i = 0; i < COMMANDS_AFTER_DEATH; i++) {
         String error = RawConnection.errorOf(connection.call("GET", "key"));
         if (error != null) {
@@ -42,15 +48,14 @@ class ProxyTest {
 
   @Test
   void clientsOfARestartedClusterWaitForItsLeader() throws IOException {
-    ClusterRig rig = cluster.rig();
-    rig.awaitLeader();
+    cluster.awaitLeader();
     List<String> errors = new ArrayList<>();
 
-    rig.killAll();
-    rig.members().forEach(rig::restart);
-    rig.awaitAllAnswering();
-    for (int node : rig.members()) {
-      try (RawConnection connection = rig.connectProxy(node)) {
+    cluster.killAll();
+    cluster.members().forEach(cluster::launch);
+    cluster.awaitAllAnswering();
+    for (int node : cluster.members()) {
+      try (RawConnection connection = cluster.connect(node)) {
         String error = RawConnection.errorOf(connection.call("GET", "key"));
         if (error != null) {
           errors.add(error);

@@ -3,8 +3,11 @@ package heartwood.tests.process;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.resp.Reply;
+import heartwood.tests.cluster.ClusterLayout;
+import heartwood.tests.cluster.LocalCluster;
+import heartwood.tests.cluster.RawConnection;
 import heartwood.tests.rig.AlsoWithIoThreads;
-import heartwood.tests.rig.RunningCluster;
+import heartwood.tests.rig.IoThreadRuns;
 import heartwood.testsupport.Await;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -14,10 +17,10 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Messages between clients of different nodes. */
 @Tag("slow")
@@ -27,7 +30,11 @@ class PubSubTest {
   private static final Duration BOUND = Duration.ofMinutes(2);
   private static final int NODES = 3;
 
-  @RegisterExtension static final RunningCluster cluster = new RunningCluster(NODES);
+  @AutoClose private final LocalCluster cluster;
+
+  PubSubTest(int ioThreads) {
+    cluster = ClusterLayout.of(NODES, IoThreadRuns.flags(ioThreads)).withOwnElections().start();
+  }
 
   /**
    * A new cluster has pub/sub as soon as its nodes have told each other that they know it. A node
@@ -35,7 +42,7 @@ class PubSubTest {
    */
   @BeforeEach
   void awaitPubSub() throws IOException {
-    cluster.rig().awaitVersion();
+    cluster.awaitVersion();
     List<RawConnection> clients = new ArrayList<>();
     try {
       for (int node = 1; node <= NODES; node++) {
@@ -48,7 +55,7 @@ class PubSubTest {
     }
   }
 
-  private static String publishReady() {
+  private String publishReady() {
     try (RawConnection publisher = proxy(1)) {
       return say(publisher.call("PUBLISH", "ready", "?"));
     } catch (IOException e) {
@@ -56,8 +63,8 @@ class PubSubTest {
     }
   }
 
-  private static RawConnection proxy(int node) throws IOException {
-    return cluster.rig().connectProxy(node);
+  private RawConnection proxy(int node) throws IOException {
+    return cluster.connect(node);
   }
 
   private static String say(Reply reply) {
@@ -127,7 +134,7 @@ class PubSubTest {
       for (int node = 1; node <= NODES; node++) {
         List<String> here = new ArrayList<>();
         delivered.add(here);
-        try (RawConnection reader = cluster.rig().connect(node)) {
+        try (RawConnection reader = cluster.connectRedirect(node)) {
           reader.call("READONLY");
           for (int i = 0; i < NODES * messages; i++) {
             String message = say(clients.get(node - 1).receive());
@@ -168,7 +175,7 @@ class PubSubTest {
   @Test
   void keyspaceNotificationsReachAllNodesAndAreNotRepeatedAfterARestart() throws IOException {
     awaitAllTelling();
-    int follower = cluster.rig().follower();
+    int follower = cluster.follower();
     List<RawConnection> clients = new ArrayList<>();
     try (RawConnection writer = proxy(follower)) {
       assertThat(say(writer.call("SET", "old", "1"))).contains("OK");
@@ -189,10 +196,8 @@ class PubSubTest {
       clients.forEach(RawConnection::close);
     }
 
-    cluster.rig().kill(follower);
-    cluster.rig().restart(follower);
-
-    cluster.rig().awaitAllAnswering();
+    cluster.kill(follower);
+    cluster.start(follower);
 
     try (RawConnection client = proxy(follower);
         RawConnection writer = proxy(follower)) {
@@ -228,7 +233,7 @@ class PubSubTest {
   }
 
   /** Publishes numbers until it is told to stop, and notes what it is told about each. */
-  private static final class Publisher extends Thread {
+  private final class Publisher extends Thread {
     final List<String> acknowledged = new CopyOnWriteArrayList<>();
     final List<String> uncertain = new CopyOnWriteArrayList<>();
     volatile boolean isLast;
@@ -266,7 +271,7 @@ class PubSubTest {
 
   @Test
   void subscriptionsSurviveALeaderKill() throws Exception {
-    int leader = cluster.rig().awaitLeader();
+    int leader = cluster.awaitLeader();
     List<Integer> others =
         IntStream.rangeClosed(1, NODES).filter(n -> n != leader).boxed().toList();
     List<RawConnection> subscribers = new ArrayList<>();
@@ -280,7 +285,7 @@ class PubSubTest {
       }
       publishers.forEach(Thread::start);
       publishers.forEach(publisher -> publisher.awaitMore(100));
-      cluster.rig().kill(leader);
+      cluster.kill(leader);
       publishers.forEach(publisher -> publisher.awaitMore(100));
       for (Publisher publisher : publishers) {
         publisher.isLast = true;
@@ -309,7 +314,7 @@ class PubSubTest {
   }
 
   /** A node that has just started tells nothing of what it applies until it has caught up. */
-  private static void awaitAllTelling() throws IOException {
+  private void awaitAllTelling() throws IOException {
     List<RawConnection> clients = new ArrayList<>();
     try (RawConnection publisher = proxy(1)) {
       for (int node = 1; node <= NODES; node++) {
@@ -342,7 +347,7 @@ class PubSubTest {
   void aTransactionPublishesOnAllNodes() throws IOException {
     awaitAllTelling();
     List<RawConnection> clients = new ArrayList<>();
-    try (RawConnection publisher = proxy(cluster.rig().follower())) {
+    try (RawConnection publisher = proxy(cluster.follower())) {
       for (int node = 1; node <= NODES; node++) {
         RawConnection client = proxy(node);
         clients.add(client);

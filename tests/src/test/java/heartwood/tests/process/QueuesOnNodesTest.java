@@ -3,12 +3,13 @@ package heartwood.tests.process;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.resp.Reply;
+import heartwood.tests.cluster.ClusterLayout;
+import heartwood.tests.cluster.LocalCluster;
+import heartwood.tests.cluster.RawConnection;
+import heartwood.tests.cluster.Replied;
 import heartwood.tests.rig.AlsoWithIoThreads;
-import heartwood.tests.rig.Replied;
-import heartwood.tests.rig.RunningCluster;
-import heartwood.testsupport.Await;
+import heartwood.tests.rig.IoThreadRuns;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -19,13 +20,13 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * Workers that wait for jobs on real processes, while the leader is killed. Half of the jobs are in
- * a list, the others in a sorted set.
+ * Workers that wait for jobs, while the leader is killed. Half of the jobs are in a list, the
+ * others in a sorted set.
  */
 @Tag("slow")
 @Tag("long")
@@ -35,7 +36,11 @@ class QueuesOnNodesTest {
   private static final int JOBS = 400;
   private static final int WORKERS = 4;
 
-  @RegisterExtension static final RunningCluster cluster = new RunningCluster(3);
+  @AutoClose private final LocalCluster cluster;
+
+  QueuesOnNodesTest(int ioThreads) {
+    cluster = ClusterLayout.of(3, IoThreadRuns.flags(ioThreads)).withOwnElections().start();
+  }
 
   private final Set<String> pushed = new HashSet<>();
   private final Set<String> maybePushed = new HashSet<>();
@@ -46,22 +51,21 @@ class QueuesOnNodesTest {
 
   @Test
   void everyJobGoesToOneWorkerWhenTheLeaderIsKilled() throws Exception {
-    ClusterRig rig = cluster.rig();
-    rig.awaitVersion();
-    int leader = rig.awaitLeader();
+    cluster.awaitVersion();
+    int leader = cluster.awaitLeader();
     int[] others = IntStream.rangeClosed(1, 3).filter(node -> node != leader).toArray();
     ExecutorService threads = Executors.newCachedThreadPool();
     try {
       List<Future<?>> workers = new ArrayList<>();
       for (int i = 0; i < WORKERS; i++) {
-        int port = rig.address(others[i % 2]).proxyPort();
+        int port = cluster.address(others[i % 2]).proxyPort();
         String pop = i < WORKERS / 2 ? "BRPOP" : "BZPOPMIN";
         workers.add(threads.submit(() -> work(port, pop)));
       }
-      try (RawConnection boss = RawConnection.open(rig.address(others[0]).proxyPort(), BOUND)) {
+      try (RawConnection boss = cluster.connect(others[0])) {
         for (int i = 0; i < JOBS; i++) {
           if (i == JOBS / 2) {
-            rig.kill(leader);
+            cluster.kill(leader);
           }
           String job = "job" + i;
           if (i % 2 == 0) {
@@ -89,26 +93,25 @@ class QueuesOnNodesTest {
 
   @Test
   void blockedClientsOnAFollowerSurviveATransferAndAKill() throws Exception {
-    ClusterRig rig = cluster.rig();
-    rig.awaitVersion();
-    int first = rig.awaitLeader();
+    cluster.awaitVersion();
+    int first = cluster.awaitLeader();
     int home = first % 3 + 1;
     int second = home % 3 + 1;
-    try (RawConnection worker = RawConnection.open(rig.address(home).proxyPort(), BOUND);
-        RawConnection reader = RawConnection.open(rig.address(home).redirectPort(), BOUND);
-        RawConnection boss = RawConnection.open(rig.address(home).proxyPort(), BOUND)) {
+    try (RawConnection worker = cluster.connect(home);
+        RawConnection reader = cluster.connectRedirect(home);
+        RawConnection boss = cluster.connect(home)) {
       worker.send("BLPOP", "jobs", "0");
       worker.send("INCR", "done");
       worker.flush();
       reader.call("READONLY");
       reader.send("XREAD", "BLOCK", "0", "STREAMS", "news", "$");
       reader.flush();
-      awaitBlocked(rig, first, 2);
+      cluster.awaitInfo(first, "clients", "blocked_clients", 2);
 
-      transfer(rig, boss, second);
-      awaitBlocked(rig, second, 2);
-      rig.kill(second);
-      awaitBlocked(rig, rig.awaitLeader(), 2);
+      cluster.transferTo(second);
+      cluster.awaitInfo(second, "clients", "blocked_clients", 2);
+      cluster.kill(second);
+      cluster.awaitInfo(cluster.awaitLeader(), "clients", "blocked_clients", 2);
       boss.call("RPUSH", "jobs", "a");
       boss.call("XADD", "news", "1", "f", "v");
 
@@ -116,28 +119,6 @@ class QueuesOnNodesTest {
       assertThat(Replied.number(worker.receive())).isEqualTo(1);
       assertThat(Replied.elements(reader.receive())).hasSize(1);
     }
-  }
-
-  /** Asks again, because a leader abandons a transfer to a node that is slow or not connected. */
-  private static void transfer(ClusterRig rig, RawConnection client, int node) {
-    Await.until(
-        "n" + node + " leads",
-        BOUND,
-        () -> {
-          try {
-            client.call("RAFT", "TRANSFER", "n" + node);
-          } catch (IOException e) {
-            throw new UncheckedIOException(e);
-          }
-          return rig.leader() == node;
-        });
-  }
-
-  private static void awaitBlocked(ClusterRig rig, int node, int count) {
-    Await.until(
-        count + " clients wait",
-        BOUND,
-        () -> Integer.toString(count).equals(rig.info(node, "clients").get("blocked_clients")));
   }
 
   /** Tries a job until it is accepted, or may have been. */

@@ -6,6 +6,8 @@ import heartwood.server.ServerNode;
 import heartwood.server.config.ConfigException;
 import heartwood.server.config.ConfigReader;
 import heartwood.server.version.ClusterVersion;
+import heartwood.tests.cluster.FreePorts;
+import heartwood.tests.cluster.RawConnection;
 import heartwood.tests.docs.DocPages;
 import heartwood.tests.rig.Dialogue;
 import heartwood.tests.rig.SteadyFlags;

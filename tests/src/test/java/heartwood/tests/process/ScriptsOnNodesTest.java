@@ -3,16 +3,16 @@ package heartwood.tests.process;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.resp.Reply;
-import heartwood.tests.rig.Replied;
-import heartwood.tests.rig.RunningCluster;
+import heartwood.tests.cluster.LocalCluster;
+import heartwood.tests.cluster.RawConnection;
+import heartwood.tests.cluster.Replied;
 import heartwood.testsupport.Await;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -26,15 +26,7 @@ class ScriptsOnNodesTest {
   private static final Reply OK = new Reply.SimpleString("OK");
   private static final String ADD = "return redis.call('INCRBY', KEYS[1], ARGV[1])";
 
-  @RegisterExtension static final RunningCluster cluster = new RunningCluster(3);
-
-  private ClusterRig rig;
-
-  @BeforeEach
-  void findTheCluster() {
-    rig = cluster.rig();
-    rig.awaitVersion();
-  }
+  @AutoClose private final LocalCluster cluster = LocalCluster.of(3, "--command-budget", "32mb");
 
   private static String load(RawConnection connection, String script) throws IOException {
     return Replied.text(connection.call("SCRIPT", "LOAD", script));
@@ -51,13 +43,13 @@ class ScriptsOnNodesTest {
           """)
   void scriptOverItsLimitsFailsIdenticallyOnAllNodes(String script, String error)
       throws IOException {
-    int port = rig.address(rig.follower()).proxyPort();
+    int port = cluster.address(cluster.follower()).proxyPort();
     try (RawConnection connection = RawConnection.open(port, BUDGET_USED)) {
       String writing = "redis.call('INCR', 'runs') " + script;
 
       assertThat(RawConnection.errorOf(connection.call("EVAL", writing, "0"))).startsWith(error);
       assertThat(connection.call("SET", "after", "1")).isEqualTo(OK);
-      rig.requireEqualDigests();
+      cluster.awaitEqualStates();
     }
   }
 
@@ -69,9 +61,9 @@ class ScriptsOnNodesTest {
             + "local function f() depth = depth + 1 return 1 + f() end "
             + "local _, error = pcall(f) "
             + "redis.call('SET', 'depth', depth .. error) return depth";
-    try (RawConnection connection = rig.connectProxy(1)) {
+    try (RawConnection connection = cluster.connect(1)) {
       assertThat(Replied.number(connection.call("EVAL", script, "0"))).isGreaterThan(1000);
-      rig.requireEqualDigests();
+      cluster.awaitEqualStates();
     }
   }
 
@@ -80,48 +72,48 @@ class ScriptsOnNodesTest {
     String script =
         "local time = redis.call('TIME') "
             + "return redis.call('RPUSH', 'drawn', time[1], time[2], math.random(1000000000))";
-    try (RawConnection connection = rig.connectProxy(1)) {
+    try (RawConnection connection = cluster.connect(1)) {
       assertThat(connection.call("EVAL", script, "0")).isEqualTo(number(3));
-      rig.requireEqualDigests();
+      cluster.awaitEqualStates();
     }
   }
 
   @Test
   void aLoadedScriptSurvivesTheLeaderAndARestartOfAllNodes() throws IOException {
-    int leader = rig.awaitLeader();
-    long term = rig.term(leader);
+    int leader = cluster.awaitLeader();
+    long term = cluster.term(leader);
     String sha1;
-    try (RawConnection connection = rig.connect(leader)) {
+    try (RawConnection connection = cluster.connectRedirect(leader)) {
       sha1 = load(connection, ADD);
     }
 
-    rig.kill(leader);
-    int next = rig.awaitLeaderAfter(term);
-    try (RawConnection connection = rig.connectProxy(next)) {
-      rig.awaitServing(connection);
+    cluster.kill(leader);
+    int next = cluster.awaitLeaderAfter(term);
+    try (RawConnection connection = cluster.connect(next)) {
+      cluster.awaitServing(connection);
       assertThat(connection.call("EVALSHA", sha1, "1", "n", "5")).isEqualTo(number(5));
     }
 
-    rig.killAll();
-    for (int node : rig.members()) {
-      rig.restart(node);
+    cluster.killAll();
+    for (int node : cluster.members()) {
+      cluster.launch(node);
     }
-    rig.awaitAllAnswering();
-    rig.awaitLeader();
-    for (int node : rig.members()) {
-      try (RawConnection connection = rig.connectProxy(node)) {
-        rig.awaitServing(connection);
+    cluster.awaitAllAnswering();
+    cluster.awaitLeader();
+    for (int node : cluster.members()) {
+      try (RawConnection connection = cluster.connect(node)) {
+        cluster.awaitServing(connection);
         assertThat(connection.call("EVALSHA", sha1, "1", "n", "5")).isEqualTo(number(5 + 5 * node));
       }
     }
-    rig.requireEqualDigests();
+    cluster.awaitEqualStates();
   }
 
   @Test
   void aFollowerForwardsOrRedirectsEvalSha() throws IOException {
-    int follower = rig.follower();
-    try (RawConnection proxy = rig.connectProxy(follower);
-        RawConnection redirect = rig.connect(follower)) {
+    int follower = cluster.follower();
+    try (RawConnection proxy = cluster.connect(follower);
+        RawConnection redirect = cluster.connectRedirect(follower)) {
       String adding = load(proxy, ADD);
       String reading = load(proxy, "return redis.call('GET', KEYS[1])");
 
@@ -146,7 +138,7 @@ class ScriptsOnNodesTest {
 
   @Test
   void aTransactionRunsScriptsAmongItsCommands() throws IOException {
-    try (RawConnection connection = rig.connectProxy(rig.follower())) {
+    try (RawConnection connection = cluster.connect(cluster.follower())) {
       String sha1 = load(connection, ADD);
       List<Reply> replies =
           Replied.pipelined(
@@ -164,13 +156,13 @@ class ScriptsOnNodesTest {
       assertThat(done.get(1)).isEqualTo(number(6));
       assertThat(RawConnection.errorOf(done.get(2))).startsWith("NOSCRIPT ");
       assertThat(done.get(3)).isEqualTo(Reply.BulkString.utf8("6"));
-      rig.requireEqualDigests();
+      cluster.awaitEqualStates();
     }
   }
 
   @Test
   void historyShowsAScriptsWritesToEachKey() throws IOException {
-    try (RawConnection connection = rig.connectProxy(rig.follower())) {
+    try (RawConnection connection = cluster.connect(cluster.follower())) {
       connection.call("SET", "s", "old");
       connection.call("SET", "gone", "old");
       long before = Replied.lastRevision(connection);

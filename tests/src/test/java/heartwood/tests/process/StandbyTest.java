@@ -9,8 +9,10 @@ import heartwood.server.config.ConfigReader;
 import heartwood.server.config.MemberAddress;
 import heartwood.server.config.ServerConfig;
 import heartwood.server.recovery.Recovery;
-import heartwood.tests.rig.LocalCluster;
-import heartwood.tests.rig.Replied;
+import heartwood.tests.cluster.ClusterLayout;
+import heartwood.tests.cluster.LocalCluster;
+import heartwood.tests.cluster.RawConnection;
+import heartwood.tests.cluster.Replied;
 import heartwood.tests.rig.SteadyFlags;
 import heartwood.testsupport.Await;
 import java.io.IOException;
@@ -39,7 +41,7 @@ class StandbyTest {
   @Test
   void standbyKnowsWhatItHasAndServesThatAloneAfterARecovery() throws ConfigException {
     try (LocalCluster voters = LocalCluster.of(3)) {
-      ClusterLayout spare = ClusterLayout.create(STANDBY);
+      ClusterLayout spare = ClusterLayout.of(STANDBY);
       address = spare.members().get(STANDBY - 1);
       spare.delete();
       voters.awaitVersion();

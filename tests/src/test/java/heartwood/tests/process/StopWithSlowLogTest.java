@@ -2,7 +2,7 @@ package heartwood.tests.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import heartwood.tests.rig.LocalCluster;
+import heartwood.tests.cluster.LocalCluster;
 import heartwood.testsupport.Await;
 import java.time.Duration;
 import java.util.Map;

@@ -1,19 +1,20 @@
 package heartwood.tests.process;
 
+import static heartwood.tests.cluster.Replied.text;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.resp.Reply;
-import heartwood.tests.rig.SteadyFlags;
+import heartwood.tests.cluster.LocalCluster;
+import heartwood.tests.cluster.RawConnection;
 import heartwood.testsupport.Await;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Reading the past from real processes, by every port of every node. */
+/** Reading the past by every port of every node. */
 @Tag("slow")
 class TimeTravelTest {
   private static final Duration BOUND = Duration.ofMinutes(2);
@@ -21,26 +22,11 @@ class TimeTravelTest {
   /** In milliseconds: a follower may lag behind for a while. */
   private static final String LONG_WAIT = "60000";
 
-  private static ClusterRig rig;
-
-  @BeforeAll
-  static void start() {
-    rig = ClusterRig.start(3, SteadyFlags.with("--asof-max-wait", LONG_WAIT));
-  }
-
-  @AfterAll
-  static void stop() {
-    if (rig != null) {
-      rig.close();
-    }
-  }
+  @AutoClose
+  private static final LocalCluster cluster = LocalCluster.of(3, "--asof-max-wait", LONG_WAIT);
 
   private static RawConnection connectLeader() throws IOException {
-    return rig.connect(rig.awaitLeader());
-  }
-
-  private static String text(Reply reply) {
-    return reply instanceof Reply.BulkString bulk ? bulk.value().utf8() : String.valueOf(reply);
+    return cluster.connectRedirect(cluster.awaitLeader());
   }
 
   private static long number(Reply reply, int element) {
@@ -65,8 +51,8 @@ class TimeTravelTest {
       leader.call("SET", "travel", "new");
       long last = number(now(leader), 0);
 
-      for (int node = 1; node <= rig.size(); node++) {
-        for (RawConnection each : List.of(rig.connect(node), rig.connectProxy(node))) {
+      for (int node = 1; node <= cluster.size(); node++) {
+        for (RawConnection each : List.of(cluster.connectRedirect(node), cluster.connect(node))) {
           try (each) {
             assertThat(text(each.call("AT", "@" + last, "GET", "travel"))).isEqualTo("new");
             assertThat(text(each.call("AT", "@" + revision, "GET", "travel"))).isEqualTo("old");
@@ -83,7 +69,7 @@ class TimeTravelTest {
   @Test
   void relativeTimeIsMeasuredByTheClock() throws IOException {
     try (RawConnection leader = connectLeader();
-        RawConnection follower = rig.connect(rig.follower())) {
+        RawConnection follower = cluster.connectRedirect(cluster.follower())) {
       leader.call("SET", "ago", "old");
       leader.call("SET", "ago", "new");
       for (RawConnection each : List.of(leader, follower)) {
@@ -104,24 +90,26 @@ class TimeTravelTest {
   @Test
   @Tag("long")
   void remainingNodesServeHistoryAfterTheLeaderIsLost() throws IOException {
-    String[] flags = SteadyFlags.with("--leader-wait-ms", "100");
-    try (ClusterRig cluster = ClusterRig.start(3, flags)) {
+
+    try (LocalCluster cluster =
+        LocalCluster.of(3, "--leader-wait-ms", "100", "--election-timeout-ms", "1500")) {
+      cluster.allowElections(); // After a start, a read waits for three election timeouts.
       int leader = cluster.awaitLeader();
       long revision;
-      try (RawConnection connection = cluster.connect(leader)) {
+      try (RawConnection connection = cluster.connectRedirect(leader)) {
         connection.call("SET", "k", "old");
         revision = number(now(connection), 0);
         connection.call("SET", "k", "new");
         connection.call("WAIT", "2", "0");
       }
       int follower = cluster.follower();
-      try (RawConnection frozen = cluster.connect(follower)) {
+      try (RawConnection frozen = cluster.connectRedirect(follower)) {
         frozen.call("CLIENT", "ASOF", "@" + revision);
         cluster.killAll(); // Of whom one comes back: there is no majority.
-        cluster.restart(follower);
+        cluster.launch(follower);
       }
-      Await.until("it answers", BOUND, () -> !cluster.info(follower, "raft").isEmpty());
-      try (RawConnection alone = cluster.connect(follower)) {
+      cluster.awaitAllAnswering();
+      try (RawConnection alone = cluster.connectRedirect(follower)) {
         assertThat(text(alone.call("AT", "@" + revision, "GET", "k"))).isEqualTo("old");
         assertThat(text(alone.call("GET", "k"))).doesNotContain("new");
       }
@@ -131,7 +119,7 @@ class TimeTravelTest {
   @Test
   void aRevisionOfTheLeaderCanBeAskedOfAFollowerAtOnce() throws IOException {
     try (RawConnection leader = connectLeader();
-        RawConnection follower = rig.connect(rig.follower())) {
+        RawConnection follower = cluster.connectRedirect(cluster.follower())) {
       for (int i = 0; i < 200; i++) {
         leader.call("SET", "token", "" + i);
         long revision = number(now(leader), 0);
@@ -163,7 +151,8 @@ class TimeTravelTest {
     try (RawConnection leader = connectLeader()) {
       leader.call("SET", "frozen", "old");
       for (RawConnection each :
-          List.of(rig.connect(rig.follower()), rig.connectProxy(rig.follower()))) {
+          List.of(
+              cluster.connectRedirect(cluster.follower()), cluster.connect(cluster.follower()))) {
         try (each) {
           leader.call("SET", "frozen", "old");
           assertThat(each.call("CLIENT", "ASOF", "now")).isEqualTo(new Reply.SimpleString("OK"));
@@ -182,7 +171,7 @@ class TimeTravelTest {
 
   @Test
   void pipelinedHistoricalReadsKeepTheirOrder() throws IOException {
-    for (RawConnection each : List.of(connectLeader(), rig.connectProxy(rig.follower()))) {
+    for (RawConnection each : List.of(connectLeader(), cluster.connect(cluster.follower()))) {
       try (each) {
         each.call("SET", "place", "0");
         long revision = number(now(each), 0);

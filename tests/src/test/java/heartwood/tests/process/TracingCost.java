@@ -1,16 +1,10 @@
 package heartwood.tests.process;
 
-import heartwood.server.ServerNode;
-import heartwood.server.config.ConfigException;
-import heartwood.server.config.ConfigReader;
-import heartwood.server.config.MemberAddress;
-import heartwood.tests.rig.SteadyFlags;
-import heartwood.testsupport.Await;
+import heartwood.tests.cluster.LocalCluster;
+import heartwood.tests.cluster.RawConnection;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.regex.Pattern;
 import javax.management.JMException;
 import javax.management.ObjectName;
@@ -31,27 +25,19 @@ final class TracingCost {
 
   private TracingCost() {}
 
-  public static void main(String[] arguments) throws IOException, JMException, ConfigException {
+  public static void main(String[] arguments) throws IOException, JMException {
     if (!ManagementFactory.getGarbageCollectorMXBeans().get(0).getName().startsWith("Epsilon")) {
       throw new IllegalStateException("the count needs -XX:+UseEpsilonGC");
     }
     int writes = Integer.parseInt(arguments[0]);
-    ClusterLayout layout = ClusterLayout.create(3, SteadyFlags.with("--trace-sample-one-in", "1"));
-    List<ServerNode> nodes = new ArrayList<>();
+
     long whileOff;
-    try {
-      for (MemberAddress member : layout.members()) {
-        nodes.add(ServerNode.start(ConfigReader.read(layout.flags(member)), null));
-      }
-      Await.until("a leader", BOUND, () -> nodes.stream().anyMatch(ServerNode::isLeader));
-      int port = nodes.get(nodes.get(0).isLeader() ? 1 : 0).proxyPort();
+    try (LocalCluster cluster = LocalCluster.of(3, "--trace-sample-one-in", "1")) {
+      int port = cluster.address(cluster.follower()).proxyPort();
       whileOff = objectsFor(writes, port);
-      nodes.forEach(node -> node.traceTo(span -> {}));
+      cluster.members().forEach(node -> cluster.control(node).node().traceTo(span -> {}));
       System.out.printf(
           "writes=%d objectsOff=%d objectsOn=%d%n", writes, whileOff, objectsFor(writes, port));
-    } finally {
-      nodes.forEach(ServerNode::close);
-      layout.delete();
     }
     System.exit(whileOff == 0 ? 0 : 1);
   }

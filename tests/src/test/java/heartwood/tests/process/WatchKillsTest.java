@@ -4,7 +4,10 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.resp.Reply;
-import heartwood.tests.rig.Replied;
+import heartwood.tests.cluster.ClusterLayout;
+import heartwood.tests.cluster.LocalCluster;
+import heartwood.tests.cluster.RawConnection;
+import heartwood.tests.cluster.Replied;
 import heartwood.testsupport.Await;
 import java.io.IOException;
 import java.time.Duration;
@@ -49,12 +52,12 @@ class WatchKillsTest {
   @Test
   void twentyClientsCountExactly() throws Exception {
     ExecutorService threads = Executors.newCachedThreadPool();
-    try (ClusterRig rig = ClusterRig.start(NODES)) {
-      rig.awaitVersion();
+    try (LocalCluster cluster = ClusterLayout.of(NODES).withOwnElections().start()) {
+      cluster.awaitVersion();
       List<Future<?>> clients = new ArrayList<>();
       for (int i = 0; i < CLIENTS; i++) {
         boolean usesHistory = i % 2 == 0;
-        clients.add(threads.submit(() -> count(rig, usesHistory)));
+        clients.add(threads.submit(() -> count(cluster, usesHistory)));
       }
 
       for (int kill = 1; kill <= KILLS; kill++) {
@@ -63,10 +66,9 @@ class WatchKillsTest {
             "the count is " + due,
             BOUND,
             () -> written.size() >= due || clients.stream().anyMatch(Future::isDone));
-        int leader = rig.awaitLeader();
-        rig.kill(leader);
-        rig.restart(leader);
-        rig.awaitAllAnswering();
+        int leader = cluster.awaitLeader();
+        cluster.kill(leader);
+        cluster.start(leader);
       }
       for (Future<?> client : clients) {
         client.get();
@@ -74,8 +76,8 @@ class WatchKillsTest {
 
       assertThat(written.stream().sorted().toList())
           .isEqualTo(IntStream.rangeClosed(1, COUNT).boxed().toList());
-      assertThat(Replied.text(ask(rig, "GET count"))).isEqualTo("" + COUNT);
-      rig.requireEqualDigests();
+      assertThat(Replied.text(ask(cluster, "GET count"))).isEqualTo("" + COUNT);
+      cluster.awaitEqualStates();
       System.out.println("count=" + COUNT + " conflicts=" + conflicts + " repeats=" + repeats);
     } finally {
       threads.shutdownNow();
@@ -83,17 +85,18 @@ class WatchKillsTest {
   }
 
   /** Each client adds its share, so a lost increment shows in the sum. */
-  private void count(ClusterRig rig, boolean usesHistory) {
+  private void count(LocalCluster cluster, boolean usesHistory) {
     for (int left = COUNT / CLIENTS; left > 0; ) {
       String revisionCommand = usesHistory ? "TIMELINE NOW" : "TIMELINE REVISION count";
-      List<Reply> read = Replied.elements(ask(rig, "MULTI", "GET count", revisionCommand, "EXEC"));
+      List<Reply> read =
+          Replied.elements(ask(cluster, "MULTI", "GET count", revisionCommand, "EXEC"));
       int next =
           read.get(0) instanceof Reply.Null ? 1 : Integer.parseInt(Replied.text(read.get(0))) + 1;
       long revision = Replied.number(Replied.elements(read.get(1)).get(0));
       String token = System.currentTimeMillis() + "-" + UUID.randomUUID();
       Reply result =
           ask(
-              rig,
+              cluster,
               "TIMELINE WATCH @" + revision + " count",
               "MULTI",
               "SET count " + next,
@@ -109,9 +112,9 @@ class WatchKillsTest {
   }
 
   /** Sends a pipeline on new connections until its last reply is no error, and returns that. */
-  private Reply ask(ClusterRig rig, String... commands) {
+  private Reply ask(LocalCluster cluster, String... commands) {
     while (!Thread.currentThread().isInterrupted()) {
-      int port = rig.address(1 + ThreadLocalRandom.current().nextInt(NODES)).proxyPort();
+      int port = cluster.address(1 + ThreadLocalRandom.current().nextInt(NODES)).proxyPort();
       try (RawConnection connection = RawConnection.open(port, PATIENCE)) {
         for (String command : commands) {
           connection.send(command.split(" ", -1));

@@ -3,8 +3,10 @@ package heartwood.tests.process;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.resp.Reply;
-import heartwood.tests.rig.Replied;
-import heartwood.tests.rig.RunningCluster;
+import heartwood.tests.cluster.ClusterLayout;
+import heartwood.tests.cluster.LocalCluster;
+import heartwood.tests.cluster.RawConnection;
+import heartwood.tests.cluster.Replied;
 import heartwood.testsupport.Await;
 import java.io.IOException;
 import java.time.Duration;
@@ -14,9 +16,9 @@ import java.util.Random;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
  * Clients count with WATCH, GET, MULTI, SET and EXEC while leaders are killed. {@code -Dkills=50}
@@ -31,7 +33,7 @@ class WatchedCountersTest {
   private static final int COUNTED_BETWEEN_KILLS = 200;
   private static final Duration BOUND = Duration.ofMinutes(2);
 
-  @RegisterExtension static final RunningCluster cluster = new RunningCluster(3);
+  @AutoClose private final LocalCluster cluster = ClusterLayout.of(3).withOwnElections().start();
 
   private final AtomicBoolean isStopped = new AtomicBoolean();
 
@@ -45,8 +47,7 @@ class WatchedCountersTest {
 
   @Test
   void countersAreExactApartFromUncertainIncrements() throws Exception {
-    ClusterRig rig = cluster.rig();
-    rig.awaitVersion();
+    cluster.awaitVersion();
     List<Thread> clients = new ArrayList<>();
     for (int i = 0; i < COUNTERS; i++) {
       counters.add(new Told());
@@ -61,13 +62,12 @@ class WatchedCountersTest {
       }
       for (int kill = 0; kill < KILLS; kill++) {
         awaitMore();
-        int leader = rig.awaitLeader();
-        long term = rig.term(leader);
-        rig.kill(leader);
-        rig.awaitLeaderAfter(term);
+        int leader = cluster.awaitLeader();
+        long term = cluster.term(leader);
+        cluster.kill(leader);
+        cluster.awaitLeaderAfter(term);
         awaitMore();
-        rig.restart(leader);
-        rig.awaitAllAnswering();
+        cluster.start(leader);
       }
     } finally {
       isStopped.set(true);
@@ -75,8 +75,8 @@ class WatchedCountersTest {
         client.join(BOUND.toMillis());
       }
     }
-    try (RawConnection connection = rig.connectProxy(1)) {
-      rig.awaitServing(connection);
+    try (RawConnection connection = cluster.connect(1)) {
+      cluster.awaitServing(connection);
       for (int i = 0; i < COUNTERS; i++) {
         long value = Long.parseLong(Replied.text(connection.call("GET", "counter" + i)));
         Told told = counters.get(i);
@@ -99,7 +99,7 @@ class WatchedCountersTest {
   private void count(Random random) {
     while (!isStopped.get()) {
       int node = 1 + random.nextInt(3);
-      try (RawConnection connection = cluster.rig().connectProxy(node)) {
+      try (RawConnection connection = cluster.connect(node)) {
         while (!isStopped.get()) {
           countOnce(connection, random.nextInt(COUNTERS));
         }

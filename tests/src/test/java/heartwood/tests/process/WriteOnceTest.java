@@ -1,6 +1,6 @@
 package heartwood.tests.process;
 
-import static heartwood.tests.process.RawConnection.errorOf;
+import static heartwood.tests.cluster.RawConnection.errorOf;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -11,8 +11,9 @@ import ch.qos.logback.core.read.ListAppender;
 import heartwood.resp.Reply;
 import heartwood.server.config.MemberAddress;
 import heartwood.server.replication.NoResult;
-import heartwood.tests.rig.LocalCluster;
-import heartwood.tests.rig.Replied;
+import heartwood.tests.cluster.LocalCluster;
+import heartwood.tests.cluster.RawConnection;
+import heartwood.tests.cluster.Replied;
 import heartwood.testsupport.Await;
 import heartwood.tools.client.ClientOptions;
 import heartwood.tools.client.RedisClient;

@@ -1,2 +1,3 @@
 /** Tests over processes: what a cluster promises while its nodes are killed, paused and started. */
 package heartwood.tests.process;
+

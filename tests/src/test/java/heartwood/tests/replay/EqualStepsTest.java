@@ -19,7 +19,7 @@ import heartwood.storage.lmdb.LmdbLogStore;
 import heartwood.storage.lmdb.LmdbOptions;
 import heartwood.storage.lmdb.LmdbTables;
 import heartwood.storage.version.VersionedStore;
-import heartwood.tests.rig.Replied;
+import heartwood.tests.cluster.Replied;
 import heartwood.tests.rig.SteadyFlags;
 import heartwood.testsupport.Await;
 import heartwood.tools.client.ClientOptions;

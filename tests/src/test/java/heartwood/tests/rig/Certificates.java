@@ -3,9 +3,8 @@ package heartwood.tests.rig;
 import heartwood.server.net.tls.Authorities;
 import heartwood.server.net.tls.Identity;
 import heartwood.server.net.tls.UnusableTlsException;
-import heartwood.tests.process.RawConnection;
+import heartwood.tests.cluster.RawConnection;
 import heartwood.tools.certs.CertificateAuthority;
-import heartwood.tools.client.ClientOptions;
 import heartwood.tools.client.ClientTls;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -85,6 +84,7 @@ public final class Certificates {
    * @param tls null for plaintext
    */
   public static RawConnection connect(int port, @Nullable ClientTls tls) throws IOException {
-    return RawConnection.open(ClientOptions.of("127.0.0.1", port).withTimeout(BOUND).withTls(tls));
+    return RawConnection.open(
+        port, BOUND, plain -> tls == null ? plain : tls.secure(plain, "127.0.0.1"));
   }
 }

@@ -1,7 +1,7 @@
 package heartwood.tests.rig;
 
 import heartwood.resp.Reply;
-import heartwood.tests.process.RawConnection;
+import heartwood.tests.cluster.RawConnection;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;

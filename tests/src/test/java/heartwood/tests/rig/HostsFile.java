@@ -1,6 +1,6 @@
 package heartwood.tests.rig;
 
-import heartwood.tests.process.ClusterLayout;
+import heartwood.tests.cluster.ClusterLayout;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

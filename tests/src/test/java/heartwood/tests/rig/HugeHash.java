@@ -3,7 +3,8 @@ package heartwood.tests.rig;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.resp.Reply;
-import heartwood.tests.process.RawConnection;
+import heartwood.tests.cluster.RawConnection;
+import heartwood.tests.cluster.Replied;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.resp.Bytes;
 import heartwood.resp.Reply;
-import heartwood.tests.process.RawConnection;
+import heartwood.tests.cluster.RawConnection;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -1,7 +1,7 @@
 package heartwood.tests.rig;
 
 import heartwood.resp.Reply;
-import heartwood.tests.process.RawConnection;
+import heartwood.tests.cluster.RawConnection;
 
 /** What a client knows of a write that it sent. */
 enum Outcome {

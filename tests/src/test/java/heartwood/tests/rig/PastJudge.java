@@ -3,8 +3,9 @@ package heartwood.tests.rig;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.resp.Reply;
-import heartwood.tests.process.ClusterRig;
-import heartwood.tests.process.RawConnection;
+import heartwood.tests.cluster.LocalCluster;
+import heartwood.tests.cluster.RawConnection;
+import heartwood.tests.cluster.Replied;
 import heartwood.tests.rig.PastNotes.Note;
 import heartwood.testsupport.Await;
 import java.io.IOException;
@@ -28,22 +29,22 @@ import org.jspecify.annotations.Nullable;
 public final class PastJudge implements AutoCloseable {
   private static final Duration BOUND = Duration.ofMinutes(2);
 
-  private final ClusterRig rig;
+  private final LocalCluster cluster;
   private final List<RawConnection> nodes = new ArrayList<>();
   private final long lastRevision;
   private long asked;
   private int selected;
 
   /** Of the past up to now: all nodes have come so far, or this waits for them. */
-  public PastJudge(ClusterRig rig) throws IOException {
-    this.rig = rig;
-    rig.awaitAllAnswering();
-    try (RawConnection leader = rig.connect(rig.awaitLeader())) {
-      rig.awaitServing(leader);
+  public PastJudge(LocalCluster cluster) throws IOException {
+    this.cluster = cluster;
+    cluster.awaitAllAnswering();
+    try (RawConnection leader = cluster.connectRedirect(cluster.awaitLeader())) {
+      cluster.awaitServing(leader);
       lastRevision = Replied.lastRevision(leader);
     }
-    for (int node = 1; node <= rig.size(); node++) {
-      RawConnection connection = rig.connect(node);
+    for (int node = 1; node <= cluster.size(); node++) {
+      RawConnection connection = cluster.connectRedirect(node);
       nodes.add(connection);
       connection.call("READONLY");
       String[] last = {"AT", "@" + lastRevision, "DBSIZE"};
@@ -293,7 +294,7 @@ public final class PastJudge implements AutoCloseable {
   /** Waits until no node remembers a revision. */
   public void awaitForgotten(long revision) {
     Await.until(
-        () -> "@" + revision + " is forgotten\n" + rig.describe(),
+        () -> "@" + revision + " is forgotten\n" + cluster.describe(),
         BOUND,
         () -> {
           for (RawConnection node : nodes) {

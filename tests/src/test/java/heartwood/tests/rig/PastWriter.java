@@ -1,8 +1,9 @@
 package heartwood.tests.rig;
 
 import heartwood.resp.Reply;
-import heartwood.tests.process.ClusterRig;
-import heartwood.tests.process.RawConnection;
+import heartwood.tests.cluster.LocalCluster;
+import heartwood.tests.cluster.RawConnection;
+import heartwood.tests.cluster.Replied;
 import heartwood.tests.rig.PastNotes.Note;
 import java.io.IOException;
 import java.time.Duration;
@@ -39,7 +40,7 @@ public final class PastWriter implements AutoCloseable {
           "FUTURE", // A revision of the leader, asked through a node that lags.
           "ERR '"); // … has no version ~n
 
-  private final ClusterRig rig;
+  private final LocalCluster cluster;
   private final PastNotes notes;
   private final Random random;
   private final Thread thread;
@@ -49,8 +50,8 @@ public final class PastWriter implements AutoCloseable {
   private @Nullable RawConnection connection;
   private int database;
 
-  private PastWriter(ClusterRig rig, PastNotes notes, long seed) {
-    this.rig = rig;
+  private PastWriter(LocalCluster cluster, PastNotes notes, long seed) {
+    this.cluster = cluster;
     this.notes = notes;
     this.random = new Random(seed);
     this.thread = new Thread(this::run, "past-writer");
@@ -58,8 +59,8 @@ public final class PastWriter implements AutoCloseable {
     thread.setUncaughtExceptionHandler((t, e) -> failure.compareAndSet(null, e));
   }
 
-  public static PastWriter start(ClusterRig rig, PastNotes notes, long seed) {
-    PastWriter writer = new PastWriter(rig, notes, seed);
+  public static PastWriter start(LocalCluster cluster, PastNotes notes, long seed) {
+    PastWriter writer = new PastWriter(cluster, notes, seed);
     writer.thread.start();
     return writer;
   }
@@ -68,8 +69,8 @@ public final class PastWriter implements AutoCloseable {
     while (!isStopped) {
       try {
         if (connection == null) {
-          int node = 1 + random.nextInt(rig.size());
-          connection = RawConnection.open(rig.address(node).proxyPort(), REPLY);
+          int node = 1 + random.nextInt(cluster.size());
+          connection = cluster.connect(node);
           database = 0;
         }
         turn(connection);

@@ -1,8 +1,8 @@
 package heartwood.tests.rig;
 
 import heartwood.resp.Reply;
-import heartwood.tests.process.ClusterRig;
-import heartwood.tests.process.RawConnection;
+import heartwood.tests.cluster.LocalCluster;
+import heartwood.tests.cluster.RawConnection;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -28,7 +28,7 @@ public final class PipelineClient implements Runnable {
 
   private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
-  private final ClusterRig rig;
+  private final LocalCluster cluster;
   private final String name;
   private final boolean isProxied;
   private final Random random;
@@ -45,17 +45,17 @@ public final class PipelineClient implements Runnable {
   private int counter;
   private volatile boolean isStopped;
 
-  public PipelineClient(ClusterRig rig, String name, int port, boolean isProxied, long seed) {
-    this(rig, name, port, isProxied, seed, USUAL_BURST);
+  public PipelineClient(LocalCluster cluster, String name, int port, boolean isProxied, long seed) {
+    this(cluster, name, port, isProxied, seed, USUAL_BURST);
   }
 
   /**
    * @param maxBurst the most commands that are under way
    */
   public PipelineClient(
-      ClusterRig rig, String name, int port, boolean isProxied, long seed, int maxBurst) {
+      LocalCluster cluster, String name, int port, boolean isProxied, long seed, int maxBurst) {
     this.maxBurst = maxBurst;
-    this.rig = rig;
+    this.cluster = cluster;
     this.name = name;
     this.port = port;
     this.isProxied = isProxied;
@@ -193,8 +193,8 @@ public final class PipelineClient implements Runnable {
   }
 
   private int anyPort() {
-    int node = 1 + random.nextInt(rig.size());
-    return isProxied ? rig.address(node).proxyPort() : rig.address(node).redirectPort();
+    int node = 1 + random.nextInt(cluster.size());
+    return isProxied ? cluster.address(node).proxyPort() : cluster.address(node).redirectPort();
   }
 
   private void disconnect() {

@@ -1,9 +1,10 @@
 package heartwood.tests.rig;
 
 import heartwood.resp.Reply;
-import heartwood.tests.process.ClusterRig;
-import heartwood.tests.process.RawConnection;
+import heartwood.tests.cluster.LocalCluster;
+import heartwood.tests.cluster.RawConnection;
 import java.io.IOException;
+import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -18,7 +19,7 @@ final class Writer implements Runnable {
   private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
   private static final int MAX_DEPTH = 8;
 
-  private final ClusterRig rig;
+  private final LocalCluster cluster;
   private final WriterCrew crew;
   private final Ledger ledger;
   private final int writer;
@@ -27,8 +28,8 @@ final class Writer implements Runnable {
   private @Nullable RawConnection connection;
   private int port;
 
-  Writer(ClusterRig rig, WriterCrew crew, Ledger ledger, int writer, long seed) {
-    this.rig = rig;
+  Writer(LocalCluster cluster, WriterCrew crew, Ledger ledger, int writer, long seed) {
+    this.cluster = cluster;
     this.crew = crew;
     this.ledger = ledger;
     this.writer = writer;
@@ -38,11 +39,9 @@ final class Writer implements Runnable {
   }
 
   private int anyPort() {
-    int node = 0;
-    do {
-      node = 1 + random.nextInt(rig.size());
-    } while (!rig.isMember(node));
-    return isProxied ? rig.address(node).proxyPort() : rig.address(node).redirectPort();
+    List<Integer> members = cluster.members();
+    int node = members.get(random.nextInt(members.size()));
+    return isProxied ? cluster.address(node).proxyPort() : cluster.address(node).redirectPort();
   }
 
   @Override

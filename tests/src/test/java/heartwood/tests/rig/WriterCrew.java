@@ -1,6 +1,6 @@
 package heartwood.tests.rig;
 
-import heartwood.tests.process.ClusterRig;
+import heartwood.tests.cluster.LocalCluster;
 import heartwood.testsupport.Await;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -29,10 +29,10 @@ public final class WriterCrew implements AutoCloseable {
     this.ledger = ledger;
   }
 
-  public static WriterCrew start(ClusterRig rig, Ledger ledger, int writerCount, long seed) {
+  public static WriterCrew start(LocalCluster cluster, Ledger ledger, int writerCount, long seed) {
     WriterCrew crew = new WriterCrew(ledger);
     for (int i = 0; i < writerCount; i++) {
-      Thread thread = new Thread(new Writer(rig, crew, ledger, i, seed), "writer-" + i);
+      Thread thread = new Thread(new Writer(cluster, crew, ledger, i, seed), "writer-" + i);
       thread.setDaemon(true);
       thread.setUncaughtExceptionHandler((t, e) -> crew.failure.compareAndSet(null, e));
       crew.threads.add(thread);

@@ -1,9 +1,7 @@
 /**
- * What tests over running nodes share, and no test itself: clusters, clients, and their records.
+ * What tests over running nodes share, and no test itself: clients and their records.
  *
  * <ul>
- *   <li>{@link heartwood.tests.rig.RunningCluster} gives a test a cluster of processes, {@link
- *       heartwood.tests.rig.LocalCluster} one in this JVM, whose clocks can be set.
  *   <li>{@link heartwood.tests.rig.WriterCrew} writes while nodes fail; its {@link
  *       heartwood.tests.rig.Ledger} says which values may be read afterwards.
  *   <li>{@link heartwood.tests.rig.PastWriter} writes a history; {@link

@@ -3,9 +3,9 @@ package heartwood.tests.tls;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.resp.Reply;
-import heartwood.tests.process.RawConnection;
+import heartwood.tests.cluster.RawConnection;
+import heartwood.tests.cluster.Replied;
 import heartwood.tests.rig.Certificates;
-import heartwood.tests.rig.Replied;
 import heartwood.testsupport.Await;
 import heartwood.tools.client.ClientTls;
 import java.io.IOException;

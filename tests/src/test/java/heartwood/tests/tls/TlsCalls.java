@@ -1,9 +1,9 @@
 package heartwood.tests.tls;
 
 import heartwood.resp.Reply;
-import heartwood.tests.process.RawConnection;
+import heartwood.tests.cluster.RawConnection;
+import heartwood.tests.cluster.Replied;
 import heartwood.tests.rig.Certificates;
-import heartwood.tests.rig.Replied;
 import heartwood.tools.client.ClientTls;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -8,9 +8,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import heartwood.server.net.tls.Identity;
 import heartwood.server.net.tls.UnusableTlsException;
-import heartwood.tests.process.ClusterRig;
+import heartwood.tests.cluster.ClusterLayout;
+import heartwood.tests.cluster.LocalCluster;
 import heartwood.tests.rig.Certificates;
-import heartwood.tests.rig.LocalCluster;
 import io.netty.handler.ssl.OpenSsl;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -153,7 +153,7 @@ class TlsInputsTest {
     String[] flags =
         files.flags(
             "node", "--tls-provider", "jdk", "--tls-clients", "allow", "--tls-auth-clients", "no");
-    try (ClusterRig cluster = ClusterRig.start(1, flags)) {
+    try (LocalCluster cluster = ClusterLayout.of(1, flags).asProcesses().start()) {
       cluster.awaitLeader();
       String address = "127.0.0.1:" + cluster.address(1).proxyPort();
 

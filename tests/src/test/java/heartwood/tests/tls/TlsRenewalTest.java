@@ -5,7 +5,7 @@ import static heartwood.tests.tls.OpenSslFiles.P_256;
 import static heartwood.tests.tls.OpenSslFiles.P_521;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import heartwood.tests.rig.LocalCluster;
+import heartwood.tests.cluster.LocalCluster;
 import heartwood.testsupport.Await;
 import heartwood.testsupport.HttpCall;
 import java.net.http.HttpResponse;

@@ -2,8 +2,8 @@ package heartwood.tests.tls;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import heartwood.tests.cluster.LocalCluster;
 import heartwood.tests.rig.Certificates;
-import heartwood.tests.rig.LocalCluster;
 import heartwood.testsupport.Await;
 import heartwood.tools.client.ClientTls;
 import java.io.IOException;

@@ -11,6 +11,9 @@ import ch.qos.logback.core.FileAppender;
 import ch.qos.logback.core.UnsynchronizedAppenderBase;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ConditionEvaluationResult;
 import org.junit.jupiter.api.extension.ExecutionCondition;
@@ -34,6 +37,9 @@ public final class NodeLogs
     implements ExecutionCondition, TestInstancePreConstructCallback, BeforeEachCallback {
   private static final Namespace OURS = Namespace.create(NodeLogs.class);
 
+  private static final InheritableThreadLocal<@Nullable Consumer<String>> COPY =
+      new InheritableThreadLocal<>();
+
   static {
     LoggerContext logback = (LoggerContext) LoggerFactory.getILoggerFactory();
     ToTestLog toTestLog = new ToTestLog(encoder(logback));
@@ -45,6 +51,18 @@ public final class NodeLogs
     String directory = System.getProperty("heartwood.node.logs");
     if (directory != null) {
       replaceConsole(logback, Path.of(directory, "jvm-" + ProcessHandle.current().pid() + ".log"));
+    }
+  }
+
+  /**
+   * Runs an action. Its log events, and those of the threads that it creates, also go to a sink.
+   */
+  public static void copyTo(Consumer<String> sink, Runnable action) {
+    COPY.set(sink);
+    try {
+      action.run();
+    } finally {
+      COPY.remove();
     }
   }
 
@@ -137,7 +155,9 @@ public final class NodeLogs
     @Override
     protected void append(ILoggingEvent event) {
       boolean isError = event.getLevel().isGreaterOrEqual(Level.ERROR);
-      TestLog.current().add(encoder.getLayout().doLayout(event), isError);
+      String text = encoder.getLayout().doLayout(event);
+      TestLog.current().add(text, isError);
+      Optional.ofNullable(COPY.get()).ifPresent(sink -> sink.accept(text));
     }
   }
 }

@@ -1,5 +1,6 @@
 package heartwood.tools.node;
 
+import heartwood.server.NodeControl;
 import heartwood.server.ServerNode;
 import heartwood.server.config.ConfigException;
 import heartwood.server.config.ConfigHelp;
@@ -131,6 +132,7 @@ public sealed class ServerCommand implements Callable<Integer> permits RedisServ
         .addShutdownHook(new Thread(() -> stop(node, pidFile, systemd, endTracing), "shutdown"));
     pidFile.write(); // Only now: a second start that fails must not replace the first one's id.
     systemd.ready();
+    NodeControl.OF_PROCESS.set(new NodeControl(node));
     HeapTrimmer.start(node::isAtRest);
     node.awaitEnd();
     return node.hasFailed() ? ExitCode.FAILED : ExitCode.OK;

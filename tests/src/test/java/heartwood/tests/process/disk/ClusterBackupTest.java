@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.server.ServerNode;
 import heartwood.server.config.ConfigReader;
-import heartwood.tests.process.FreePorts;
-import heartwood.tests.process.RawConnection;
-import heartwood.tests.rig.LocalCluster;
-import heartwood.tests.rig.Replied;
+import heartwood.tests.cluster.FreePorts;
+import heartwood.tests.cluster.LocalCluster;
+import heartwood.tests.cluster.RawConnection;
+import heartwood.tests.cluster.Replied;
 import heartwood.testsupport.Await;
 import heartwood.tools.Main;
 import heartwood.tools.console.ExitCode;

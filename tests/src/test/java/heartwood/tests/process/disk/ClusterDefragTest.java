@@ -2,7 +2,7 @@ package heartwood.tests.process.disk;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import heartwood.tests.rig.LocalCluster;
+import heartwood.tests.cluster.LocalCluster;
 import heartwood.tools.Main;
 import heartwood.tools.console.ExitCode;
 import java.io.PrintWriter;

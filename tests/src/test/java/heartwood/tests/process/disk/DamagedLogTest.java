@@ -7,9 +7,9 @@ import heartwood.storage.Directories;
 import heartwood.storage.lmdb.LmdbLogStore;
 import heartwood.storage.lmdb.LmdbOptions;
 import heartwood.storage.lmdb.LogSalvage;
-import heartwood.tests.process.ClusterRig;
-import heartwood.tests.process.RawConnection;
-import heartwood.tests.rig.RunningCluster;
+import heartwood.tests.cluster.ClusterLayout;
+import heartwood.tests.cluster.LocalCluster;
+import heartwood.tests.cluster.RawConnection;
 import heartwood.testsupport.Await;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -18,9 +18,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Entries of a log that rot on a disk, in files and processes. */
 @Tag("slow")
@@ -29,118 +29,106 @@ class DamagedLogTest {
   private static final int NODES = 3;
   private static final int KEYS = 50;
 
-  @RegisterExtension final RunningCluster cluster = new RunningCluster(NODES);
+  @AutoClose
+  private final LocalCluster cluster = ClusterLayout.of(NODES).withOwnElections().start();
 
   @Test
   void nodeRepairsItsDamagedLogAndReachesTheSameState() throws IOException {
-    ClusterRig rig = cluster.rig();
-    int victim = rig.follower();
-    try (RawConnection client = rig.connectProxy(victim)) {
+    int victim = cluster.follower();
+    try (RawConnection client = cluster.connect(victim)) {
       for (int i = 0; i < KEYS; i++) {
         assertThat(client.call("SET", "key:" + i, "a-value-that-rots:" + i + ":"))
             .isEqualTo(new Reply.SimpleString("OK"));
       }
     }
-    rig.requireEqualDigests();
-    rig.kill(victim);
-    Path log = rig.dataDirectory(victim).resolve("log");
+    cluster.awaitEqualStates();
+    cluster.kill(victim);
+    Path log = cluster.directory(victim).resolve("log");
     LmdbLogStore.open(log, LmdbOptions.forLog()).close(); // From the journal into LMDB.
     long lastIndex = lastIndex(log);
     damage(log.resolve("data.mdb"), "a-value-that-rots:7:");
     damage(log.resolve("data.mdb"), "a-value-that-rots:31:");
 
-    rig.restart(victim);
-    rig.awaitAllAnswering();
-    rig.requireEqualDigests();
+    cluster.start(victim);
+    cluster.awaitEqualStates();
 
-    Await.until(
-        rig::describe,
-        Duration.ofMinutes(2),
-        () -> "0".equals(rig.info(victim, "raft").get("raft_log_damaged_entries")));
-    assertThat(rig.lastLogIndex(victim)).isGreaterThanOrEqualTo(lastIndex);
-    rig.kill(victim);
+    cluster.awaitInfo(victim, "raft", "raft_log_damaged_entries", "0");
+    assertThat(cluster.raft(victim, "last_log_index")).isGreaterThanOrEqualTo(lastIndex);
+    cluster.kill(victim);
     try (LmdbLogStore mended = LmdbLogStore.open(log, LmdbOptions.forLog())) {
       mended.verify();
     }
-    rig.restart(victim);
-    rig.awaitAllAnswering();
+    cluster.start(victim);
   }
 
   @Test
   void nodeThatLostItsJournalElectsNoLaggingNode() throws IOException {
-    ClusterRig rig = cluster.rig();
-    awaitRepairable(rig, 2);
-    rig.kill(3);
-    write(rig, 1, "only-on-two-nodes");
-    rig.kill(2);
-    rig.kill(1);
-    Files.write(rig.dataDirectory(2).resolve("log/journal-0"), new byte[0]);
+    awaitRepairable(2);
+    cluster.kill(3);
+    write(1, "only-on-two-nodes");
+    cluster.kill(2);
+    cluster.kill(1);
+    Files.write(cluster.directory(2).resolve("log/journal-0"), new byte[0]);
 
-    rig.restart(2);
-    rig.restartWith(3, "--leader-wait-ms", "1000");
-    rig.awaitAllAnswering();
-    rig.awaitLog(2, "repair started");
-    assertThat(rig.info(2, "raft")).containsEntry("raft_log_suspect", "1");
-    try (RawConnection client = rig.connectProxy(3)) {
+    cluster.launch(2);
+    cluster.launch(3, "--leader-wait-ms", "1000");
+    cluster.awaitAllAnswering();
+    cluster.awaitLog(2, "repair started");
+    assertThat(cluster.tryInfo(2, "raft")).containsEntry("raft_log_suspect", "1");
+    try (RawConnection client = cluster.connect(3)) {
       assertThat(client.call("GET", "only-on-two-nodes")).isInstanceOf(Reply.SimpleError.class);
     }
 
-    rig.restart(1);
-    rig.awaitAllAnswering();
-    rig.requireEqualDigests();
-    try (RawConnection client = rig.connectProxy(2)) {
-      rig.awaitServing(client);
+    cluster.start(1);
+    cluster.awaitEqualStates();
+    try (RawConnection client = cluster.connect(2)) {
+      cluster.awaitServing(client);
       assertThat(client.call("EXISTS", "only-on-two-nodes")).isEqualTo(new Reply.IntegerReply(1));
     }
   }
 
   @Test
   void logThatStaysUnreadableIsRepairedWhileAnotherNodeLeads() throws IOException {
-    ClusterRig rig = cluster.rig();
-    int victim = rig.follower();
-    awaitRepairable(rig, victim);
-    rig.kill(victim);
-    Path log = rig.dataDirectory(victim).resolve("log");
+    int victim = cluster.follower();
+    awaitRepairable(victim);
+    cluster.kill(victim);
+    Path log = cluster.directory(victim).resolve("log");
     Files.delete(log.resolve("data.mdb"));
     Files.createDirectory(log.resolve("data.mdb")); // It opens, but each read fails.
-    write(rig, rig.awaitLeader(), "without-the-victim");
+    write(cluster.awaitLeader(), "without-the-victim");
 
-    rig.restart(victim);
-    rig.awaitAllAnswering();
+    cluster.start(victim);
 
-    rig.requireEqualDigests();
+    cluster.awaitEqualStates();
     Await.until(
-        rig::describe, Duration.ofMinutes(2), () -> Files.notExists(log.resolve("damaged")));
+        cluster::describe, Duration.ofMinutes(2), () -> Files.notExists(log.resolve("damaged")));
   }
 
   /** The sync mark is as old as the journal here, so only the leader can reveal the loss. */
   @Test
   void followerThatLostWritesUnnoticedCatchesUp() throws IOException {
-    ClusterRig rig = cluster.rig();
-    int victim = rig.follower();
-    awaitRepairable(rig, victim);
-    rig.terminate(victim);
+    int victim = cluster.follower();
+    awaitRepairable(victim);
+    cluster.stop(victim);
     Map<Path, byte[]> older = new HashMap<>();
-    for (Path file : Directories.list(rig.dataDirectory(victim).resolve("log"))) {
+    for (Path file : Directories.list(cluster.directory(victim).resolve("log"))) {
       older.put(file, Files.readAllBytes(file));
     }
-    rig.restart(victim);
-    rig.awaitAllAnswering();
-    write(rig, victim, "lost-on-one-node");
-    rig.requireEqualDigests();
-    rig.kill(victim);
+    cluster.start(victim);
+    write(victim, "lost-on-one-node");
+    cluster.awaitEqualStates();
+    cluster.kill(victim);
     for (Map.Entry<Path, byte[]> file : older.entrySet()) {
       Files.write(file.getKey(), file.getValue());
     }
 
-    rig.restart(victim);
-    rig.awaitAllAnswering();
+    cluster.start(victim);
 
-    rig.requireEqualDigests();
+    cluster.awaitEqualStates();
   }
 
-  private static void awaitRepairable(ClusterRig rig, int node) {
-    Path log = rig.dataDirectory(node).resolve("log");
+  private void awaitRepairable(int node) {
+    Path log = cluster.directory(node).resolve("log");
     Await.until(
         "the log is marked as repairable",
         Duration.ofMinutes(2),
@@ -150,9 +138,9 @@ class DamagedLogTest {
         });
   }
 
-  private static void write(ClusterRig rig, int node, String key) throws IOException {
-    try (RawConnection client = rig.connectProxy(node)) {
-      rig.awaitServing(client);
+  private void write(int node, String key) throws IOException {
+    try (RawConnection client = cluster.connect(node)) {
+      cluster.awaitServing(client);
       assertThat(client.call("SET", key, "1")).isEqualTo(new Reply.SimpleString("OK"));
     }
   }

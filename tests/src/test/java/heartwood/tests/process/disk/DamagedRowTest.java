@@ -10,9 +10,8 @@ import heartwood.storage.TablesWriter;
 import heartwood.storage.lmdb.LmdbOptions;
 import heartwood.storage.lmdb.LmdbTables;
 import heartwood.storage.snapshot.StateDirectory;
-import heartwood.tests.process.ClusterRig;
-import heartwood.tests.process.RawConnection;
-import heartwood.tests.rig.SteadyFlags;
+import heartwood.tests.cluster.LocalCluster;
+import heartwood.tests.cluster.RawConnection;
 import heartwood.testsupport.Await;
 import heartwood.testsupport.TestLog;
 import java.io.IOException;
@@ -43,94 +42,92 @@ class DamagedRowTest {
 
   @Test
   void aFollowerThatIsAskedForADamagedRowStopsAndDoesNotServeIt() throws IOException {
-    try (ClusterRig rig = ClusterRig.start(3, SteadyFlags.with())) {
-      int victim = damageARowOfAFollower(rig);
+    try (LocalCluster cluster = LocalCluster.of(3)) {
+      int victim = damageARowOfAFollower(cluster);
 
-      rig.restart(victim);
-      rig.awaitAllAnswering();
-      try (RawConnection client = rig.connect(victim)) {
+      cluster.start(victim);
+      try (RawConnection client = cluster.connectRedirect(victim)) {
         client.call("READONLY");
         assertThat(client.call("GET", "key:8"))
             .isEqualTo(Reply.BulkString.utf8("a-value-that-rots:8:"));
         requireNoAnswer(client, "GET", "key:7");
       }
 
-      requireStoppedAndMended(rig, victim);
+      requireStoppedAndMended(cluster, victim);
     }
   }
 
   /** The round of a majority, and then the row: a follower's read index asks for it as well. */
   @Test
   void linearizableReadDoesNotReturnADamagedRow() throws IOException {
-    try (ClusterRig rig = ClusterRig.start(3, SteadyFlags.with("--follower-reads", "read-index"))) {
-      int victim = damageARowOfAFollower(rig);
+    try (LocalCluster cluster = LocalCluster.of(3, "--follower-reads", "read-index")) {
+      int victim = damageARowOfAFollower(cluster);
 
-      rig.restart(victim);
-      rig.awaitAllAnswering();
-      try (RawConnection client = rig.connectProxy(victim)) {
+      cluster.start(victim);
+      try (RawConnection client = cluster.connect(victim)) {
         requireNoAnswer(client, "GET", "key:7");
       }
 
-      requireStoppedAndMended(rig, victim);
+      requireStoppedAndMended(cluster, victim);
     }
   }
 
   @Test
   void scrubFindsADamagedRowThatIsNeverRead() throws IOException {
-    try (ClusterRig rig = ClusterRig.start(3, SteadyFlags.with("--scrub-interval", "1"))) {
+    try (LocalCluster cluster = LocalCluster.of(3, "--scrub-interval", "1")) {
       Await.until(
           "a pass is whole",
           BOUND,
-          () -> Long.parseLong(rig.info(1, "persistence").get("scrub_passes")) > 0);
-      assertThat(rig.info(1, "persistence")).containsEntry("scrub_damaged_rows", "0");
-      int victim = damageARowOfAFollower(rig);
+          () -> Long.parseLong(cluster.tryInfo(1, "persistence").get("scrub_passes")) > 0);
+      assertThat(cluster.tryInfo(1, "persistence")).containsEntry("scrub_damaged_rows", "0");
+      int victim = damageARowOfAFollower(cluster);
 
-      rig.restart(victim);
+      cluster.launch(victim);
 
-      requireStoppedAndMended(rig, victim);
+      requireStoppedAndMended(cluster, victim);
     }
   }
 
   @Test
   void aMissingRowIsNotExportedAndCondemnsNoNode() throws IOException {
     TestLog.current().allowErrors("state differs from another");
-    try (ClusterRig rig = ClusterRig.start(3, SteadyFlags.with())) {
-      rig.awaitVersion();
-      int victim = fillAndStopAFollower(rig);
-      restartWithoutARow(rig, victim);
-      try (RawConnection client = rig.connectProxy(victim)) {
-        rig.awaitServing(client);
+    try (LocalCluster cluster = LocalCluster.of(3)) {
+      cluster.awaitVersion();
+      int victim = fillAndStopAFollower(cluster);
+      restartWithoutARow(cluster, victim);
+      try (RawConnection client = cluster.connect(victim)) {
+        cluster.awaitServing(client);
         requireNoAnswer(client, "SAVE");
       }
-      assertThat(rig.dataDirectory(victim).resolve("dump.rdb")).doesNotExist();
-      requireRepair(rig, victim);
+      assertThat(cluster.directory(victim).resolve("dump.rdb")).doesNotExist();
+      requireRepair(cluster, victim);
 
-      rig.terminate(victim);
-      restartWithoutARow(rig, victim);
-      try (RawConnection client = rig.connectProxy(victim % 3 + 1)) {
-        rig.awaitServing(client);
+      cluster.stop(victim);
+      restartWithoutARow(cluster, victim);
+      try (RawConnection client = cluster.connect(victim % 3 + 1)) {
+        cluster.awaitServing(client);
         client.call("SET", "key:7", "other", "NX");
       }
-      requireRepair(rig, victim);
-      rig.awaitLog(victim, "state differs from another");
-      rig.awaitLog(victim, "repair started");
+      requireRepair(cluster, victim);
+      cluster.awaitLog(victim, "state differs from another");
+      cluster.awaitLog(victim, "repair started");
     }
   }
 
   @Test
   void damageThatABackupFindsIsRepaired() throws IOException {
     TestLog.current().allowErrors("copy for a backup cannot be read");
-    try (ClusterRig rig = ClusterRig.start(3, SteadyFlags.with())) {
-      rig.awaitVersion();
-      int victim = fillAndStopAFollower(rig);
-      restartWithoutARow(rig, victim);
-      try (RawConnection client = rig.connectProxy(victim)) {
-        rig.awaitServing(client);
+    try (LocalCluster cluster = LocalCluster.of(3)) {
+      cluster.awaitVersion();
+      int victim = fillAndStopAFollower(cluster);
+      restartWithoutARow(cluster, victim);
+      try (RawConnection client = cluster.connect(victim)) {
+        cluster.awaitServing(client);
         Await.until("a copy", BOUND, () -> hasCopy(client));
         requireNoAnswer(client, "RAFT", "READCOPY", "1000000");
       }
 
-      requireRepair(rig, victim);
+      requireRepair(cluster, victim);
     }
   }
 
@@ -142,9 +139,9 @@ class DamagedRowTest {
     }
   }
 
-  private static void restartWithoutARow(ClusterRig rig, int node) {
+  private static void restartWithoutARow(LocalCluster cluster, int node) {
     try (StateDirectory directory =
-            StateDirectory.open(rig.dataDirectory(node).resolve("state"), LmdbOptions.forState());
+            StateDirectory.open(cluster.directory(node).resolve("state"), LmdbOptions.forState());
         LmdbTables tables = directory.openTables()) {
       Table current = tables.open("current");
       try (TablesReader reader = tables.read();
@@ -158,36 +155,35 @@ class DamagedRowTest {
         writer.commit();
       }
     }
-    rig.restart(node);
-    rig.awaitAllAnswering();
+    cluster.start(node);
   }
 
-  private static void requireRepair(ClusterRig rig, int victim) {
-    Await.until(rig::describe, BOUND, () -> rig.unexpectedExit(victim) != null);
-    assertThat(rig.dataDirectory(victim).resolve("state/DAMAGED"))
+  private static void requireRepair(LocalCluster cluster, int victim) {
+    cluster.awaitExit(victim);
+    assertThat(cluster.directory(victim).resolve("state/DAMAGED"))
         .content()
         .contains("table current: ");
-    rig.restart(victim);
-    rig.requireEqualDigests();
+    cluster.launch(victim);
+    cluster.awaitEqualStates();
   }
 
   /** A row that is in LMDB, and in no log that would be replayed: the node has ended in peace. */
-  private static int damageARowOfAFollower(ClusterRig rig) throws IOException {
-    int victim = fillAndStopAFollower(rig);
-    damage(rig.dataDirectory(victim).resolve("state/state-0/data.mdb"), "a-value-that-rots:7:");
+  private static int damageARowOfAFollower(LocalCluster cluster) throws IOException {
+    int victim = fillAndStopAFollower(cluster);
+    damage(cluster.directory(victim).resolve("state/state-0/data.mdb"), "a-value-that-rots:7:");
     return victim;
   }
 
-  private static int fillAndStopAFollower(ClusterRig rig) throws IOException {
-    int victim = rig.follower();
-    try (RawConnection client = rig.connectProxy(victim)) {
+  private static int fillAndStopAFollower(LocalCluster cluster) throws IOException {
+    int victim = cluster.follower();
+    try (RawConnection client = cluster.connect(victim)) {
       for (int i = 0; i < KEYS; i++) {
         assertThat(client.call("SET", "key:" + i, "a-value-that-rots:" + i + ":"))
             .isEqualTo(new Reply.SimpleString("OK"));
       }
     }
-    rig.requireEqualDigests();
-    rig.terminate(victim);
+    cluster.awaitEqualStates();
+    cluster.stop(victim);
 
     return victim;
   }
@@ -217,28 +213,25 @@ class DamagedRowTest {
   }
 
   /** It ends, says why, and comes back with the state of the others, who go on meanwhile. */
-  private static void requireStoppedAndMended(ClusterRig rig, int victim) throws IOException {
-    Await.until(
-        () -> "n" + victim + " ends\n" + rig.describe(),
-        BOUND,
-        () -> rig.unexpectedExit(victim) != null);
-    assertThat(rig.log(victim))
+  private static void requireStoppedAndMended(LocalCluster cluster, int victim) throws IOException {
+    cluster.awaitExit(victim);
+    assertThat(cluster.log(victim))
         .contains("of table current is damaged")
         .contains("node stopped after a failure node=n" + victim + " reason=\"The state in ");
-    assertThat(rig.dataDirectory(victim).resolve("state/DAMAGED"))
+    assertThat(cluster.directory(victim).resolve("state/DAMAGED"))
         .content()
         .startsWith("state-0\nthe row under key ");
-    try (RawConnection client = rig.connectProxy(rig.awaitLeader())) {
+    try (RawConnection client = cluster.connect(cluster.awaitLeader())) {
       assertThat(client.call("SET", "after", "value")).isEqualTo(new Reply.SimpleString("OK"));
       assertThat(client.call("GET", "key:7"))
           .isEqualTo(Reply.BulkString.utf8("a-value-that-rots:7:"));
     }
 
-    rig.restart(victim);
-    rig.requireEqualDigests();
-    rig.awaitLog(victim, "fetching a snapshot damage=\"the row under key ");
-    assertThat(rig.dataDirectory(victim).resolve("state/DAMAGED")).doesNotExist();
-    try (RawConnection client = rig.connect(victim)) {
+    cluster.launch(victim);
+    cluster.awaitEqualStates();
+    cluster.awaitLog(victim, "fetching a snapshot damage=\"the row under key ");
+    assertThat(cluster.directory(victim).resolve("state/DAMAGED")).doesNotExist();
+    try (RawConnection client = cluster.connectRedirect(victim)) {
       client.call("READONLY");
       assertThat(client.call("GET", "key:7"))
           .isEqualTo(Reply.BulkString.utf8("a-value-that-rots:7:"));

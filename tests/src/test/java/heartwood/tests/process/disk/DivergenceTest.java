@@ -8,10 +8,8 @@ import heartwood.storage.lmdb.LmdbOptions;
 import heartwood.storage.lmdb.LmdbTables;
 import heartwood.storage.snapshot.StateDirectory;
 import heartwood.storage.version.VersionedStore;
-import heartwood.tests.process.ClusterRig;
-import heartwood.tests.process.RawConnection;
-import heartwood.tests.rig.SteadyFlags;
-import heartwood.testsupport.Await;
+import heartwood.tests.cluster.LocalCluster;
+import heartwood.tests.cluster.RawConnection;
 import heartwood.testsupport.TestLog;
 import java.io.IOException;
 import java.time.Duration;
@@ -29,37 +27,34 @@ class DivergenceTest {
     TestLog.current()
         .allowErrors(
             "state differs from another", "node failed, stopping", "node stopped after a failure");
-    try (ClusterRig rig = ClusterRig.start(3, SteadyFlags.with())) {
-      set(rig, "before");
-      int victim = rig.follower();
-      rig.terminate(victim);
-      falsify(rig, victim);
+    try (LocalCluster cluster = LocalCluster.of(3)) {
+      set(cluster, "before");
+      int victim = cluster.follower();
+      cluster.stop(victim);
+      falsify(cluster, victim);
 
-      rig.restart(victim);
-      Await.until(
-          () -> "n" + victim + " ends\n" + rig.describe(),
-          BOUND,
-          () -> rig.unexpectedExit(victim) != null);
-      assertThat(rig.log(victim))
+      cluster.launch(victim);
+      cluster.awaitExit(victim);
+      assertThat(cluster.log(victim))
           .contains("the state of n" + victim + " differs from that of a majority");
-      set(rig, "after");
+      set(cluster, "after");
 
-      rig.restart(victim);
-      Await.until("n" + victim + " ends again", BOUND, () -> rig.unexpectedExit(victim) != null);
-      assertThat(rig.log(victim)).contains("the state cannot be used");
+      cluster.launch(victim);
+      cluster.awaitExit(victim);
+      assertThat(cluster.log(victim)).contains("the state cannot be used");
     }
   }
 
-  private static void set(ClusterRig rig, String key) throws IOException {
-    try (RawConnection client = rig.connectProxy(rig.awaitLeader())) {
+  private static void set(LocalCluster cluster, String key) throws IOException {
+    try (RawConnection client = cluster.connect(cluster.awaitLeader())) {
       assertThat(client.call("SET", key, "value")).isEqualTo(new Reply.SimpleString("OK"));
     }
   }
 
   /** As if one row had become another when it was applied. */
-  private static void falsify(ClusterRig rig, int node) {
+  private static void falsify(LocalCluster cluster, int node) {
     try (StateDirectory directory =
-            StateDirectory.open(rig.dataDirectory(node).resolve("state"), LmdbOptions.forState());
+            StateDirectory.open(cluster.directory(node).resolve("state"), LmdbOptions.forState());
         LmdbTables tables = directory.openTables()) {
       Applied found = VersionedStore.appliedOf(tables);
       VersionedStore.initialize(

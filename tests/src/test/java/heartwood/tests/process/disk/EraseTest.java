@@ -5,8 +5,8 @@ import static heartwood.testsupport.commands.RemovedMarkers.MARKER;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.server.version.ClusterVersion;
-import heartwood.tests.rig.LocalCluster;
-import heartwood.tests.rig.Replied;
+import heartwood.tests.cluster.LocalCluster;
+import heartwood.tests.cluster.Replied;
 import heartwood.testsupport.Await;
 import heartwood.testsupport.commands.RemovedMarkers;
 import heartwood.tools.Main;

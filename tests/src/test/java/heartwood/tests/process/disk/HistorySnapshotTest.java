@@ -2,14 +2,13 @@ package heartwood.tests.process.disk;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import heartwood.tests.process.ClusterRig;
-import heartwood.tests.process.RawConnection;
+import heartwood.tests.cluster.LocalCluster;
+import heartwood.tests.cluster.RawConnection;
+import heartwood.tests.cluster.Replied;
 import heartwood.tests.rig.PastDigest;
 import heartwood.tests.rig.PastJudge;
 import heartwood.tests.rig.PastNotes;
 import heartwood.tests.rig.PastWriter;
-import heartwood.tests.rig.Replied;
-import heartwood.tests.rig.RunningCluster;
 import heartwood.testsupport.Await;
 import heartwood.testsupport.Seeds;
 import java.io.IOException;
@@ -20,10 +19,10 @@ import java.util.Random;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
@@ -46,9 +45,9 @@ class HistorySnapshotTest {
       "-Dtest=HistorySnapshotTest -Dseed=" + SEED + " -Dpast.writes=" + WRITES;
   private static final Duration BOUND = Duration.ofSeconds(Math.max(120, WRITES / 50));
 
-  @RegisterExtension
-  final RunningCluster cluster =
-      new RunningCluster(3, "--overlay-max-bytes", "1mb", "--log-max-bytes", "1mb");
+  @AutoClose
+  private final LocalCluster cluster =
+      LocalCluster.of(3, "--overlay-max-bytes", "1mb", "--log-max-bytes", "1mb");
 
   private final Random random = new Random(SEED);
   private final PastNotes notes = new PastNotes();
@@ -58,7 +57,7 @@ class HistorySnapshotTest {
     try {
       int away = leaveAndOutgrowLog();
       comeBack(away);
-      try (PastJudge judge = new PastJudge(cluster.rig())) {
+      try (PastJudge judge = new PastJudge(cluster)) {
         judge.requireStillTrue(notes.all());
         judgeFrom(judge, 1);
       }
@@ -69,11 +68,10 @@ class HistorySnapshotTest {
 
   @Test
   void nodeRestoredFromASnapshotRefusesCompactedHistory() throws IOException {
-    ClusterRig rig = cluster.rig();
     try {
       int away = leaveAndOutgrowLog();
       long pinned;
-      try (RawConnection leader = rig.connect(rig.awaitLeader())) {
+      try (RawConnection leader = cluster.connectRedirect(cluster.awaitLeader())) {
         long last = Replied.lastRevision(leader);
         pinned = last - last / 3;
         assertThat(RawConnection.errorOf(leader.call("TIMELINE", "PIN", "here", "@" + pinned)))
@@ -88,7 +86,7 @@ class HistorySnapshotTest {
         outgrowLog(away);
       }
       comeBack(away);
-      try (PastJudge judge = new PastJudge(rig)) {
+      try (PastJudge judge = new PastJudge(cluster)) {
         for (int i = 0; i < MOMENTS; i++) {
           String moment = "@" + random.nextInt((int) pinned / 2);
           assertThat(RawConnection.errorOf(judge.ask("AT", moment, "KEYS", "*")))
@@ -114,22 +112,22 @@ class HistorySnapshotTest {
 
   /** A follower dies, the others write on; returns which. */
   private int leaveAndOutgrowLog() {
-    ClusterRig rig = cluster.rig();
     write(WRITES, () -> true);
-    int away = rig.follower();
-    rig.kill(away);
+    int away = cluster.follower();
+    cluster.kill(away);
     outgrowLog(away);
     return away;
   }
 
   private void outgrowLog(int away) {
-    ClusterRig rig = cluster.rig();
-    int leader = rig.awaitLeader();
+    int leader = cluster.awaitLeader();
     int other = 6 - leader - away;
-    long lastOfAway = rig.lastLogIndex(leader);
+    long lastOfAway = cluster.raft(leader, "last_log_index");
     write(
         WRITES,
-        () -> rig.firstLogIndex(leader) > lastOfAway && rig.firstLogIndex(other) > lastOfAway);
+        () ->
+            cluster.raft(leader, "first_log_index") > lastOfAway
+                && cluster.raft(other, "first_log_index") > lastOfAway);
   }
 
   private void write(int count, BooleanSupplier isEnough) {
@@ -137,7 +135,7 @@ class HistorySnapshotTest {
     List<PastWriter> writers = new ArrayList<>();
     try {
       for (int i = 0; i < WRITERS; i++) {
-        writers.add(PastWriter.start(cluster.rig(), notes, random.nextLong()));
+        writers.add(PastWriter.start(cluster, notes, random.nextLong()));
       }
       Await.until(
           () -> notes.acknowledged() + " of " + wanted + " writes",
@@ -152,11 +150,10 @@ class HistorySnapshotTest {
   }
 
   private void comeBack(int away) {
-    ClusterRig rig = cluster.rig();
-    rig.restart(away);
-    rig.requireEqualDigests();
+    cluster.launch(away);
+    cluster.awaitEqualStates();
     // The state is there before the log is fitted to it: the digests may be equal a moment earlier.
-    Await.until("a snapshot was installed", BOUND, () -> rig.firstLogIndex(away) > 1);
+    Await.until("a snapshot was installed", BOUND, () -> cluster.raft(away, "first_log_index") > 1);
   }
 
   private void judgeFrom(PastJudge judge, long lowest) throws IOException {

@@ -4,10 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.resp.Reply;
 import heartwood.storage.Directories;
-import heartwood.tests.process.ClusterRig;
-import heartwood.tests.process.RawConnection;
-import heartwood.tests.rig.SteadyFlags;
-import heartwood.testsupport.Await;
+import heartwood.tests.cluster.ClusterLayout;
+import heartwood.tests.cluster.LocalCluster;
+import heartwood.tests.cluster.RawConnection;
 import heartwood.testsupport.TestLog;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -27,32 +26,32 @@ class LostStateTest {
   @Test
   void nodeWithMissingOrUnreadableStateGetsASnapshot() throws IOException {
     TestLog.current().allowErrors("damaged state moved aside");
-    try (ClusterRig rig = ClusterRig.start(3, SteadyFlags.with())) {
-      int removed = rig.follower();
-      write(rig, "first");
-      rig.kill(removed);
-      Directories.delete(stateOf(rig, removed));
-      write(rig, "second");
-      rig.restart(removed);
-      rig.requireEqualDigests();
-      requireServed(rig, removed, "second");
+    try (LocalCluster cluster = ClusterLayout.of(3).withOwnElections().start()) {
+      int removed = cluster.follower();
+      write(cluster, "first");
+      cluster.kill(removed);
+      Directories.delete(stateOf(cluster, removed));
+      write(cluster, "second");
+      cluster.launch(removed);
+      cluster.awaitEqualStates();
+      requireServed(cluster, removed, "second");
 
-      int emptied = rig.follower();
-      rig.kill(emptied);
-      Files.write(dataOf(rig, emptied), new byte[0]);
-      rig.restart(emptied);
-      rig.requireEqualDigests();
-      requireServed(rig, emptied, "second");
+      int emptied = cluster.follower();
+      cluster.kill(emptied);
+      Files.write(dataOf(cluster, emptied), new byte[0]);
+      cluster.launch(emptied);
+      cluster.awaitEqualStates();
+      requireServed(cluster, emptied, "second");
 
-      int broken = rig.awaitLeader();
-      rig.terminate(broken);
-      scribble(dataOf(rig, broken));
-      rig.awaitLeader();
-      write(rig, "third");
-      rig.restart(broken);
-      rig.requireEqualDigests();
-      requireServed(rig, broken, "third");
-      assertThat(stateOf(rig, broken)).isDirectoryNotContaining("glob:**damaged-*");
+      int broken = cluster.awaitLeader();
+      cluster.stop(broken);
+      scribble(dataOf(cluster, broken));
+      cluster.awaitLeader();
+      write(cluster, "third");
+      cluster.launch(broken);
+      cluster.awaitEqualStates();
+      requireServed(cluster, broken, "third");
+      assertThat(stateOf(cluster, broken)).isDirectoryNotContaining("glob:**damaged-*");
     }
   }
 
@@ -62,59 +61,59 @@ class LostStateTest {
   @Test
   void aNodeWithoutAStateSaysWhatItWaitsFor() throws IOException {
     TestLog.current().allowErrors("damaged state moved aside");
-    try (ClusterRig rig = ClusterRig.start(3, SteadyFlags.with())) {
-      write(rig, "first");
-      int lost = rig.follower();
+    try (LocalCluster cluster = ClusterLayout.of(3).withOwnElections().start()) {
+      write(cluster, "first");
+      int lost = cluster.follower();
       for (int node = 1; node <= 3; node++) {
-        rig.kill(node);
+        cluster.kill(node);
       }
-      Directories.delete(stateOf(rig, lost));
+      Directories.delete(stateOf(cluster, lost));
 
-      rig.restart(lost);
-      Await.until("it answers", BOUND, () -> !rig.info(lost, "raft").isEmpty());
-      assertThat(rig.info(lost, "raft")).containsEntry("raft_state_lost", "1");
-      assertThat(rig.info(lost, "persistence")).containsEntry("loading", "1");
-      try (RawConnection client = rig.connect(lost)) {
+      cluster.launch(lost);
+      cluster.awaitAllAnswering();
+      assertThat(cluster.tryInfo(lost, "raft")).containsEntry("raft_state_lost", "1");
+      assertThat(cluster.tryInfo(lost, "persistence")).containsEntry("loading", "1");
+      try (RawConnection client = cluster.connectRedirect(lost)) {
         client.call("READONLY");
         assertThat(RawConnection.errorOf(client.call("GET", "key:1"))).startsWith("LOADING ");
         assertThat(client.call("RAFT", "EXPLAIN").toString())
             .contains("n" + lost + " has its log but no state, and waits for a leader");
       }
-      rig.kill(lost); // A lost state is lost at the next start too.
-      rig.restart(lost);
+      cluster.kill(lost); // A lost state is lost at the next start too.
+      cluster.launch(lost);
 
       for (int node = 1; node <= 3; node++) {
         if (node != lost) {
-          rig.restart(node);
+          cluster.launch(node);
         }
       }
-      rig.requireEqualDigests();
-      requireServed(rig, lost, "first");
-      Await.until(
-          rig::describe, BOUND, () -> "0".equals(rig.info(lost, "raft").get("raft_state_lost")));
-      assertThat(rig.info(lost, "persistence")).containsEntry("loading", "0");
+      cluster.awaitEqualStates();
+      requireServed(cluster, lost, "first");
+      cluster.awaitInfo(lost, "raft", "raft_state_lost", "0");
+      assertThat(cluster.tryInfo(lost, "persistence")).containsEntry("loading", "0");
     }
   }
 
-  private static Path stateOf(ClusterRig rig, int node) {
-    return rig.dataDirectory(node).resolve("state");
+  private static Path stateOf(LocalCluster cluster, int node) {
+    return cluster.directory(node).resolve("state");
   }
 
-  private static Path dataOf(ClusterRig rig, int node) throws IOException {
-    Path state = stateOf(rig, node);
+  private static Path dataOf(LocalCluster cluster, int node) throws IOException {
+    Path state = stateOf(cluster, node);
     return state.resolve(Files.readString(state.resolve("CURRENT")).strip()).resolve("data.mdb");
   }
 
-  private static void write(ClusterRig rig, String value) throws IOException {
-    try (RawConnection client = rig.connectProxy(rig.awaitLeader())) {
+  private static void write(LocalCluster cluster, String value) throws IOException {
+    try (RawConnection client = cluster.connect(cluster.awaitLeader())) {
       for (int i = 0; i < KEYS; i++) {
         assertThat(client.call("SET", "key:" + i, value)).isEqualTo(new Reply.SimpleString("OK"));
       }
     }
   }
 
-  private static void requireServed(ClusterRig rig, int node, String value) throws IOException {
-    try (RawConnection client = rig.connect(node)) {
+  private static void requireServed(LocalCluster cluster, int node, String value)
+      throws IOException {
+    try (RawConnection client = cluster.connectRedirect(node)) {
       client.call("READONLY");
       for (int i = 0; i < KEYS; i++) {
         assertThat(client.call("GET", "key:" + i)).isEqualTo(Reply.BulkString.utf8(value));

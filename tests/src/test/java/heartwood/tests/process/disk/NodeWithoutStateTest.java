@@ -4,9 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.resp.Reply;
 import heartwood.storage.Directories;
-import heartwood.tests.process.ClusterRig;
-import heartwood.tests.process.RawConnection;
-import heartwood.tests.rig.SteadyFlags;
+import heartwood.tests.cluster.LocalCluster;
+import heartwood.tests.cluster.RawConnection;
 import heartwood.testsupport.Await;
 import heartwood.testsupport.TestLog;
 import java.io.IOException;
@@ -31,34 +30,35 @@ class NodeWithoutStateTest {
   @Test
   void eachCommandGetsItsReplyOrAnErrorThatClientsRetry() throws IOException {
     TestLog.current().allowErrors("damaged state moved aside");
-    try (ClusterRig rig = ClusterRig.start(3, SteadyFlags.with("--snapshot-max-rate", "1"))) {
-      rig.awaitVersion();
-      int lost = rig.follower();
-      int healthy = 6 - lost - rig.awaitLeader();
-      List<List<String>> requests = requests(rig, healthy);
-      call(rig, healthy, List.of("SET", "filler", "x".repeat(8 << 20)));
-      long filled = rig.appliedIndex(rig.awaitLeader());
+    try (LocalCluster cluster = LocalCluster.of(3, "--snapshot-max-rate", "1")) {
+      cluster.awaitVersion();
+      int lost = cluster.follower();
+      int healthy = 6 - lost - cluster.awaitLeader();
+      List<List<String>> requests = requests(cluster, healthy);
+      call(cluster, healthy, List.of("SET", "filler", "x".repeat(8 << 20)));
+      long filled = cluster.raft(cluster.awaitLeader(), "applied_index");
       Await.until(
           "the leader's snapshot is too large to arrive",
           BOUND,
           () ->
-              Long.parseLong(rig.info(rig.awaitLeader(), "raft").get("raft_snapshot_index"))
+              Long.parseLong(
+                      cluster.tryInfo(cluster.awaitLeader(), "raft").get("raft_snapshot_index"))
                   >= filled);
-      rig.kill(lost);
-      Directories.delete(rig.dataDirectory(lost).resolve("state"));
-      rig.restartWith(lost, "--leader-wait-ms", "0");
-      rig.awaitAllAnswering();
+      cluster.kill(lost);
+      Directories.delete(cluster.directory(lost).resolve("state"));
+      cluster.launch(lost, "--leader-wait-ms", "0");
+      cluster.awaitAllAnswering();
 
-      compare(rig, lost, healthy, requests);
-      assertThat(rig.info(lost, "raft")).containsEntry("raft_state_lost", "1");
+      compare(cluster, lost, healthy, requests);
+      assertThat(cluster.tryInfo(lost, "raft")).containsEntry("raft_state_lost", "1");
 
-      int joining = rig.startJoining();
-      Await.until("the new node answers", BOUND, () -> !rig.info(joining, "raft").isEmpty());
-      rig.kill(joining);
-      rig.restartWith(joining, "--leader-wait-ms", "0");
-      Await.until("it answers again", BOUND, () -> !rig.info(joining, "raft").isEmpty());
+      int joining = cluster.startJoining();
+      cluster.awaitAllAnswering();
+      cluster.kill(joining);
+      cluster.launch(joining, "--leader-wait-ms", "0");
+      cluster.awaitAllAnswering();
       for (int node : List.of(lost, joining)) {
-        try (RawConnection client = rig.connectProxy(node)) {
+        try (RawConnection client = cluster.connect(node)) {
           client.call("MULTI");
           for (String request : List.of("RPUSH jobs 1", "EXEC", "RPUSH jobs 1", "GET filler")) {
             assertThat(RawConnection.errorOf(client.call(request.split(" ", -1))))
@@ -67,17 +67,17 @@ class NodeWithoutStateTest {
           assertThat(client.call("PING")).isEqualTo(new Reply.SimpleString("PONG"));
         }
       }
-      rig.retire(joining);
+      cluster.retire(joining);
 
-      call(rig, healthy, List.of("ACL", "SETUSER", "default", "resetpass", ">secret"));
-      rig.kill(lost);
-      rig.restartWith(lost, "--leader-wait-ms", "0");
-      requireNoEntry(rig, lost);
+      call(cluster, healthy, List.of("ACL", "SETUSER", "default", "resetpass", ">secret"));
+      cluster.kill(lost);
+      cluster.launch(lost, "--leader-wait-ms", "0");
+      requireNoEntry(cluster, lost);
     }
   }
 
   /** The first request comes as soon as the port is open. */
-  private static void requireNoEntry(ClusterRig rig, int node) {
+  private static void requireNoEntry(LocalCluster cluster, int node) {
     Await.until(
         "the node opens its port",
         BOUND,
@@ -93,7 +93,8 @@ class NodeWithoutStateTest {
                     "MONITOR",
                     "SHUTDOWN",
                     "DBSIZE")) {
-              assertThat(RawConnection.errorOf(call(rig, node, List.of(request.split(" ", -1)))))
+              assertThat(
+                      RawConnection.errorOf(call(cluster, node, List.of(request.split(" ", -1)))))
                   .as(request)
                   .matches(TEMPORARY + "|NOAUTH .*");
             }
@@ -104,25 +105,25 @@ class NodeWithoutStateTest {
         });
   }
 
-  private static void compare(ClusterRig rig, int node, int healthy, List<List<String>> requests)
-      throws IOException {
+  private static void compare(
+      LocalCluster cluster, int node, int healthy, List<List<String>> requests) throws IOException {
     assertThat(requests).hasSizeGreaterThan(400);
     for (List<String> request : requests) {
-      String error = RawConnection.errorOf(call(rig, node, request));
+      String error = RawConnection.errorOf(call(cluster, node, request));
       if (error != null && !error.matches(TEMPORARY)) {
         assertThat(error)
             .as("%s", request)
-            .isEqualTo(RawConnection.errorOf(call(rig, healthy, request)));
+            .isEqualTo(RawConnection.errorOf(call(cluster, healthy, request)));
       }
     }
   }
 
   /** Each command and subcommand of the table, with as many arguments as it needs. */
-  private static List<List<String>> requests(ClusterRig rig, int node) throws IOException {
+  private static List<List<String>> requests(LocalCluster cluster, int node) throws IOException {
     List<List<String>> requests = new ArrayList<>();
-    for (Reply each : elements(call(rig, node, List.of("COMMAND", "LIST")))) {
+    for (Reply each : elements(call(cluster, node, List.of("COMMAND", "LIST")))) {
       String name = ((Reply.BulkString) each).value().utf8();
-      Reply info = elements(call(rig, node, List.of("COMMAND", "INFO", name))).get(0);
+      Reply info = elements(call(cluster, node, List.of("COMMAND", "INFO", name))).get(0);
       int arity = (int) Math.abs(((Reply.IntegerReply) elements(info).get(1)).value());
       List<String> words = new ArrayList<>(List.of(name.split("\\|", -1)));
       words.addAll(Collections.nCopies(arity - words.size(), "x"));
@@ -137,8 +138,9 @@ class NodeWithoutStateTest {
     return ((Reply.Array) reply).elements();
   }
 
-  private static Reply call(ClusterRig rig, int node, List<String> request) throws IOException {
-    try (RawConnection client = rig.connectProxy(node)) {
+  private static Reply call(LocalCluster cluster, int node, List<String> request)
+      throws IOException {
+    try (RawConnection client = cluster.connect(node)) {
       return client.call(request.toArray(String[]::new));
     }
   }

@@ -4,10 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import heartwood.resp.Reply;
-import heartwood.tests.process.ClusterRig;
-import heartwood.tests.process.RawConnection;
-import heartwood.tests.rig.SteadyFlags;
-import heartwood.testsupport.Await;
+import heartwood.tests.cluster.ClusterLayout;
+import heartwood.tests.cluster.LocalCluster;
+import heartwood.tests.cluster.RawConnection;
 import heartwood.testsupport.TestLog;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -29,16 +28,17 @@ class PassingFaultTest {
 
   @Test
   void nodeIsUnfitOnlyWhileADirectoryIsAway() throws IOException {
-    try (ClusterRig rig = ClusterRig.start(1, SteadyFlags.with("--scrub-interval", "1"))) {
-      rig.awaitLeader();
-      Path away = rig.dataDirectory(1).resolve("away");
+    try (LocalCluster cluster =
+        ClusterLayout.of(1, "--scrub-interval", "1").asProcesses().withOwnElections().start()) {
+      cluster.awaitLeader();
+      Path away = cluster.directory(1).resolve("away");
       for (String name : List.of("log", "state")) {
         Files.move(away.resolveSibling(name), away);
-        awaitProblem(rig, "unreadable");
+        awaitProblem(cluster, "unreadable");
         Files.move(away, away.resolveSibling(name));
-        awaitProblem(rig, "none");
+        awaitProblem(cluster, "none");
 
-        assertThat(call(rig, "SET", "key", name)).isEqualTo(OK);
+        assertThat(call(cluster, "SET", "key", name)).isEqualTo(OK);
       }
     }
   }
@@ -48,20 +48,20 @@ class PassingFaultTest {
     TestLog.current()
         .allowErrors(
             "damaged state moved aside", "node failed, stopping", "node stopped after a failure");
-    try (ClusterRig rig = ClusterRig.start(3, SteadyFlags.with())) {
-      assertThat(call(rig, "SET", "key", "kept")).isEqualTo(OK);
-      rig.killAll();
-      for (int node : rig.members()) {
-        Files.writeString(rig.dataDirectory(node).resolve("state/DAMAGED"), "state-0\na misread\n");
-        rig.restart(node);
+    try (LocalCluster cluster = ClusterLayout.of(3).asProcesses().withOwnElections().start()) {
+      assertThat(call(cluster, "SET", "key", "kept")).isEqualTo(OK);
+      cluster.killAll();
+      for (int node : cluster.members()) {
+        Files.writeString(cluster.directory(node).resolve("state/DAMAGED"), "state-0\na misread\n");
+        cluster.launch(node);
       }
 
-      for (int node : rig.members()) {
-        Await.until(rig::describe, BOUND, () -> rig.unexpectedExit(node) != null);
+      for (int node : cluster.members()) {
+        cluster.awaitExit(node);
       }
-      rig.members().forEach(rig::restart);
+      cluster.members().forEach(cluster::launch);
 
-      assertThat(call(rig, "GET", "key")).isEqualTo(Reply.BulkString.utf8("kept"));
+      assertThat(call(cluster, "GET", "key")).isEqualTo(Reply.BulkString.utf8("kept"));
     }
   }
 
@@ -69,14 +69,14 @@ class PassingFaultTest {
   void connectionsOnAllPortsLeaveDescriptorsForTheLog() throws Exception {
     assumeTrue(Files.exists(Path.of("/usr/bin/prlimit")), "needs prlimit");
     List<Socket> crowd = new ArrayList<>();
-    try (ClusterRig rig = ClusterRig.start(1, SteadyFlags.with());
-        RawConnection client = rig.connectProxy(rig.awaitLeader())) {
-      rig.awaitServing(client);
-      String pid = rig.info(1, "server").get("process_id");
+    try (LocalCluster cluster = ClusterLayout.of(1).asProcesses().withOwnElections().start();
+        RawConnection client = cluster.connect(cluster.awaitLeader())) {
+      cluster.awaitServing(client);
+      String pid = cluster.tryInfo(1, "server").get("process_id");
       assertThat(new ProcessBuilder("prlimit", "--nofile=400", "--pid", pid).start().waitFor())
           .isZero();
 
-      for (int port : List.of(rig.address(1).proxyPort(), rig.peerPort(1))) {
+      for (int port : List.of(cluster.address(1).proxyPort(), cluster.layout().peerPort(1))) {
         for (int i = 0; i < 300; i++) {
           crowd.add(new Socket(InetAddress.getLoopbackAddress(), port));
         }
@@ -95,13 +95,13 @@ class PassingFaultTest {
     }
   }
 
-  private static void awaitProblem(ClusterRig rig, String word) {
-    Await.until(rig::describe, BOUND, () -> word.equals(rig.info(1, "raft").get("raft_problem")));
+  private static void awaitProblem(LocalCluster cluster, String word) {
+    cluster.awaitInfo(1, "raft", "raft_problem", word);
   }
 
-  private static Reply call(ClusterRig rig, String... words) throws IOException {
-    try (RawConnection client = rig.connectProxy(rig.awaitLeader())) {
-      rig.awaitServing(client);
+  private static Reply call(LocalCluster cluster, String... words) throws IOException {
+    try (RawConnection client = cluster.connect(cluster.awaitLeader())) {
+      cluster.awaitServing(client);
       return client.call(words);
     }
   }

@@ -3,10 +3,9 @@ package heartwood.tests.process.disk;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.resp.Reply;
-import heartwood.tests.process.ClusterRig;
-import heartwood.tests.process.RawConnection;
+import heartwood.tests.cluster.LocalCluster;
+import heartwood.tests.cluster.RawConnection;
 import heartwood.tests.rig.Ledger;
-import heartwood.tests.rig.RunningCluster;
 import heartwood.tests.rig.WriterCrew;
 import heartwood.testsupport.Await;
 import java.io.IOException;
@@ -18,10 +17,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.IntConsumer;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
@@ -45,50 +44,47 @@ class SnapshotTest {
   /** So many that a snapshot takes dozens of pieces: time enough to be killed among them. */
   private static final int LARGE_STATE = 128;
 
-  @RegisterExtension
-  final RunningCluster cluster =
-      new RunningCluster(3, "--log-max-bytes", "1mb", "--snapshot-max-rate", "8mb");
+  @AutoClose
+  private final LocalCluster cluster =
+      LocalCluster.of(3, "--log-max-bytes", "1mb", "--snapshot-max-rate", "8mb");
 
   private final Ledger ledger = new Ledger(WRITERS);
 
   @Test
   void followerBehindTheCompactedLogCatchesUpBySnapshot() throws IOException {
-    ClusterRig rig = cluster.rig();
-    try (WriterCrew crew = WriterCrew.start(rig, ledger, WRITERS, 1)) {
-      comeBackAfter(crew, rig::kill);
-      comeBackAfter(crew, rig::terminate);
+    try (WriterCrew crew = WriterCrew.start(cluster, ledger, WRITERS, 1)) {
+      comeBackAfter(crew, cluster::kill);
+      comeBackAfter(crew, cluster::stop);
     }
     requireSameData();
   }
 
   private void comeBackAfter(WriterCrew crew, IntConsumer stop) throws IOException {
-    ClusterRig rig = cluster.rig();
     crew.awaitAcknowledged(100);
-    int follower = rig.follower();
+    int follower = cluster.follower();
     stop.accept(follower);
     outgrowLog(follower, SMALL_STATE);
-    rig.restart(follower);
+    cluster.launch(follower);
     awaitCaughtUp(follower);
     crew.awaitAcknowledged(100);
   }
 
   @Test
   void followerKilledDuringASnapshotTransferResumesIt() throws IOException {
-    ClusterRig rig = cluster.rig();
-    int follower = rig.follower();
-    rig.kill(follower);
+    int follower = cluster.follower();
+    cluster.kill(follower);
     outgrowLog(follower, LARGE_STATE);
-    try (WriterCrew crew = WriterCrew.start(rig, ledger, WRITERS, 2)) {
-      rig.restart(follower);
-      rig.awaitLog(follower, "pulling snapshot"); // The kill would lose a queued line.
+    try (WriterCrew crew = WriterCrew.start(cluster, ledger, WRITERS, 2)) {
+      cluster.launch(follower);
+      cluster.awaitLog(follower, "pulling snapshot"); // The kill would lose a queued line.
       Await.until("a piece of a snapshot", BOUND, () -> incomingBytes(follower) > 0);
-      rig.kill(follower);
+      cluster.kill(follower);
       assertThat(incomingBytes(follower))
           .as("bytes that were pulled")
           .isBetween(1L, (long) LARGE_STATE * VALUE_BYTES - 1);
       crew.awaitAcknowledged(100);
 
-      rig.restart(follower);
+      cluster.launch(follower);
       awaitCaughtUp(follower);
       requireResumed(follower);
       assertThat(incomingBytes(follower)).as("bytes left behind").isZero();
@@ -98,16 +94,15 @@ class SnapshotTest {
 
   @Test
   void snapshotTransferSurvivesTheDeathOfTheLeader() throws IOException {
-    ClusterRig rig = cluster.rig();
-    int follower = rig.follower();
-    rig.kill(follower);
+    int follower = cluster.follower();
+    cluster.kill(follower);
     outgrowLog(follower, LARGE_STATE);
-    try (WriterCrew crew = WriterCrew.start(rig, ledger, WRITERS, 3)) {
-      rig.restart(follower);
+    try (WriterCrew crew = WriterCrew.start(cluster, ledger, WRITERS, 3)) {
+      cluster.launch(follower);
       Await.until("pieces of a snapshot", BOUND, () -> incomingBytes(follower) > 4 << 20);
-      int leader = rig.awaitLeader();
-      rig.kill(leader);
-      rig.restart(leader);
+      int leader = cluster.awaitLeader();
+      cluster.kill(leader);
+      cluster.launch(leader);
 
       awaitCaughtUp(follower);
       requireResumed(follower);
@@ -125,7 +120,6 @@ class SnapshotTest {
   /** What follows these words, in each line of a node's log that has them. */
   private List<String> ends(int node, String words) {
     return cluster
-        .rig()
         .log(node)
         .lines()
         .filter(line -> line.contains(words))
@@ -135,22 +129,21 @@ class SnapshotTest {
 
   /** Writes until no running node's log reaches back to what a node that is away may hold. */
   private void outgrowLog(int away, int keyCount) throws IOException {
-    ClusterRig rig = cluster.rig();
-    int leader = rig.awaitLeader();
+    int leader = cluster.awaitLeader();
     int other = 6 - leader - away;
-    long lastOfAway = rig.lastLogIndex(leader);
+    long lastOfAway = cluster.raft(leader, "last_log_index");
     String value = "v".repeat(VALUE_BYTES);
-    try (RawConnection connection = rig.connectProxy(leader)) {
+    try (RawConnection connection = cluster.connect(leader)) {
       for (int i = 0; i < keyCount; i++) {
         set(connection, "large:" + i, value);
       }
       Await.until(
-          () -> "logs begin behind " + lastOfAway + "\n" + rig.describe(),
+          () -> "logs begin behind " + lastOfAway + "\n" + cluster.describe(),
           BOUND,
           () -> {
             set(connection, "large:0", value);
-            return rig.firstLogIndex(leader) > lastOfAway + 1
-                && rig.firstLogIndex(other) > lastOfAway + 1;
+            return cluster.raft(leader, "first_log_index") > lastOfAway + 1
+                && cluster.raft(other, "first_log_index") > lastOfAway + 1;
           });
     }
   }
@@ -165,17 +158,16 @@ class SnapshotTest {
 
   /** Waits until a node has applied what the leader had when the waiting began. */
   private void awaitCaughtUp(int node) {
-    ClusterRig rig = cluster.rig();
-    long wanted = rig.appliedIndex(rig.awaitLeader());
+    long wanted = cluster.raft(cluster.awaitLeader(), "applied_index");
     Await.until(
-        () -> "node " + node + " applies " + wanted + "\n" + rig.describe(),
+        () -> "node " + node + " applies " + wanted + "\n" + cluster.describe(),
         BOUND,
-        () -> rig.appliedIndex(node) >= wanted);
+        () -> cluster.raft(node, "applied_index") >= wanted);
   }
 
   /** What a node has received of a snapshot that it has not installed. */
   private long incomingBytes(int node) {
-    try (Stream<Path> children = Files.list(cluster.rig().dataDirectory(node).resolve("state"))) {
+    try (Stream<Path> children = Files.list(cluster.directory(node).resolve("state"))) {
       long bytes = 0;
       for (Path child : children.toList()) {
         if (String.valueOf(child.getFileName()).startsWith("incoming-")) {
@@ -191,10 +183,9 @@ class SnapshotTest {
   }
 
   private void requireSameData() throws IOException {
-    ClusterRig rig = cluster.rig();
-    rig.requireEqualDigests();
-    for (int node = 1; node <= rig.size(); node++) {
-      try (RawConnection connection = rig.connect(node)) {
+    cluster.awaitEqualStates();
+    for (int node = 1; node <= cluster.size(); node++) {
+      try (RawConnection connection = cluster.connectRedirect(node)) {
         connection.call("READONLY"); // Each answers from what it has itself.
         ledger.checkAll(connection);
       }

@@ -3,10 +3,9 @@ package heartwood.tests.process.disk;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.resp.Reply;
-import heartwood.tests.process.ClusterRig;
-import heartwood.tests.process.RawConnection;
-import heartwood.tests.rig.SteadyFlags;
-import heartwood.testsupport.Await;
+import heartwood.tests.cluster.ClusterLayout;
+import heartwood.tests.cluster.LocalCluster;
+import heartwood.tests.cluster.RawConnection;
 import heartwood.testsupport.TestLog;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -30,42 +29,41 @@ class TruncatedFileTest {
   @Test
   void truncatedStateIsReplacedFromTheLeader() throws IOException {
     TestLog.current().allowErrors("damaged state moved aside");
-    try (ClusterRig rig = ClusterRig.start(3, SteadyFlags.with())) {
-      int victim = rig.follower();
-      write(rig, victim);
-      rig.terminate(victim);
-      cutInHalf(stateFile(rig, victim));
+    try (LocalCluster cluster = ClusterLayout.of(3).asProcesses().start()) {
+      int victim = cluster.follower();
+      write(cluster, victim);
+      cluster.stop(victim);
+      cutInHalf(stateFile(cluster, victim));
 
-      rig.restart(victim);
+      cluster.launch(victim);
 
-      rig.requireEqualDigests();
-      rig.awaitLog(victim, "the file was cut short");
-      assertThat(rig.unexpectedExit(victim)).isNull();
+      cluster.awaitEqualStates();
+      cluster.awaitLog(victim, "the file was cut short");
+      assertThat(cluster.exitCode(victim)).isNull();
     }
   }
 
   @Test
   void singleNodeReportsATruncatedFileAndKeepsIt() throws IOException {
-    try (ClusterRig rig = ClusterRig.start(1, SteadyFlags.with())) {
-      write(rig, 1);
-      rig.terminate(1);
-      Path file = stateFile(rig, 1);
+    try (LocalCluster cluster = ClusterLayout.of(1).asProcesses().start()) {
+      write(cluster, 1);
+      cluster.stop(1);
+      Path file = stateFile(cluster, 1);
       cutInHalf(file);
       long left = Files.size(file);
 
-      rig.restart(1);
+      cluster.launch(1);
 
-      Await.until("the node ends", BOUND, () -> rig.unexpectedExit(1) != null);
-      assertThat(rig.unexpectedExit(1)).isEqualTo(1); // No signal.
-      assertThat(rig.log(1))
+      assertThat(cluster.awaitExit(1)).isEqualTo(1); // No signal.
+      assertThat(cluster.log(1))
           .contains("the file was cut short", "There is no other node to get it from");
       assertThat(file).hasSize(left);
     }
   }
 
-  private static void write(ClusterRig rig, int node) throws IOException {
-    try (RawConnection client = rig.connectProxy(node)) {
-      rig.awaitServing(client);
+  private static void write(LocalCluster cluster, int node) throws IOException {
+    try (RawConnection client = cluster.connect(node)) {
+      cluster.awaitServing(client);
       for (int i = 0; i < KEYS; i++) {
         assertThat(client.call("SET", "key:" + i, "v".repeat(1000)))
             .isEqualTo(new Reply.SimpleString("OK"));
@@ -73,8 +71,8 @@ class TruncatedFileTest {
     }
   }
 
-  private static Path stateFile(ClusterRig rig, int node) throws IOException {
-    Path state = rig.dataDirectory(node).resolve("state");
+  private static Path stateFile(LocalCluster cluster, int node) throws IOException {
+    Path state = cluster.directory(node).resolve("state");
     return state.resolve(Files.readString(state.resolve("CURRENT")).strip()).resolve("data.mdb");
   }
 

@@ -2,9 +2,9 @@ package heartwood.tests.process.limits;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import heartwood.tests.process.RawConnection;
-import heartwood.tests.rig.Replied;
-import heartwood.tests.rig.RunningCluster;
+import heartwood.tests.cluster.LocalCluster;
+import heartwood.tests.cluster.RawConnection;
+import heartwood.tests.cluster.Replied;
 import heartwood.testsupport.Await;
 import java.io.IOException;
 import java.time.Duration;
@@ -13,10 +13,10 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** No client can occupy the reader threads. */
 @Tag("slow")
@@ -27,16 +27,16 @@ class BusyReadersTest {
   /** Compares 10,000 words with 50,000 others, which takes minutes. */
   private static final String SLOW = "%%%zzzzzz%%%|".repeat(10_000) + "z";
 
-  @RegisterExtension
-  static final RunningCluster cluster = new RunningCluster(3, "--long-read-max-ms", "600000");
+  @AutoClose
+  private final LocalCluster cluster = LocalCluster.of(3, "--long-read-max-ms", "600000");
 
   private final List<RawConnection> clients = new ArrayList<>();
   private int leader;
 
   @BeforeEach
   void fill() throws IOException {
-    cluster.rig().awaitVersion();
-    leader = cluster.rig().awaitLeader();
+    cluster.awaitVersion();
+    leader = cluster.awaitLeader();
     RawConnection client = connect(leader);
 
     client.call("FT.CREATE", "i", "SCHEMA", "t", "TEXT");
@@ -68,7 +68,7 @@ class BusyReadersTest {
 
   @Test
   void forwardedReadEndsToo() throws IOException {
-    sendSlow(cluster.rig().follower());
+    sendSlow(cluster.follower());
 
     await("long_reads_running", 1);
   }
@@ -86,7 +86,7 @@ class BusyReadersTest {
   }
 
   private RawConnection connect(int node) throws IOException {
-    RawConnection client = cluster.rig().connect(node);
+    RawConnection client = cluster.connectRedirect(node);
     clients.add(client);
     return client;
   }
@@ -95,6 +95,6 @@ class BusyReadersTest {
     Await.until(
         statistic + " is " + value,
         BOUND,
-        () -> cluster.rig().info(leader, "stats").get(statistic).equals("" + value));
+        () -> cluster.tryInfo(leader, "stats").get(statistic).equals("" + value));
   }
 }

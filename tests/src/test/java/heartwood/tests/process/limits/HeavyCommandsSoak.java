@@ -3,10 +3,10 @@ package heartwood.tests.process.limits;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.resp.Reply;
-import heartwood.tests.process.ClusterRig;
-import heartwood.tests.process.RawConnection;
-import heartwood.tests.rig.Replied;
-import heartwood.tests.rig.SteadyFlags;
+import heartwood.tests.cluster.ClusterLayout;
+import heartwood.tests.cluster.LocalCluster;
+import heartwood.tests.cluster.RawConnection;
+import heartwood.tests.cluster.Replied;
 import heartwood.testsupport.Await;
 import java.io.IOException;
 import java.time.Duration;
@@ -46,47 +46,43 @@ class HeavyCommandsSoak {
     "-XX:+ExitOnOutOfMemoryError"
   };
 
-  private ClusterRig rig;
+  private LocalCluster cluster;
   private RawConnection client;
   private long budgetMb;
 
   @BeforeAll
   void start() {
-    rig = ClusterRig.start(HEAPS.length, SteadyFlags.with(JVM));
-    rig.killAll();
+    cluster = ClusterLayout.of(HEAPS.length, JVM).asProcesses().withOwnElections().start();
+    cluster.killAll();
     budgetMb = Long.MAX_VALUE;
-    for (int node : rig.members()) {
-      rig.restartWith(node, "-Xmx" + HEAPS[node - 1] + "m");
+    for (int node : cluster.members()) {
+      cluster.launch(node, "-Xmx" + HEAPS[node - 1] + "m");
       budgetMb = Math.min(budgetMb, Long.parseLong(HEAPS[node - 1]) / 4);
     }
-    rig.awaitAllAnswering();
+    cluster.awaitAllAnswering();
     String wanted = Long.toString(budgetMb << 20);
-    for (int node : rig.members()) {
-      Await.until(
-          "the budget",
-          BOUND,
-          () -> wanted.equals(rig.info(node, "raft").get("raft_command_budget")));
+    for (int node : cluster.members()) {
+      cluster.awaitInfo(node, "raft", "raft_command_budget", wanted);
     }
   }
 
   @BeforeEach
   void connect() throws IOException {
-    rig.awaitLeader();
-    client = RawConnection.open(rig.address(rig.follower()).proxyPort(), BOUND);
-    rig.awaitServing(client);
+    cluster.awaitLeader();
+    client = RawConnection.open(cluster.address(cluster.follower()).proxyPort(), BOUND);
+    cluster.awaitServing(client);
     client.call("FLUSHALL");
   }
 
   @AfterEach
   void allNodesLiveAndAgree() {
     client.close();
-    rig.requireHealthy();
-    rig.requireEqualDigests();
+    cluster.awaitEqualStates();
   }
 
   @AfterAll
   void stop() {
-    rig.close();
+    cluster.close();
   }
 
   // ---- Too much for any of these heaps ----
@@ -258,7 +254,7 @@ class HeavyCommandsSoak {
     String at = Long.toString(System.currentTimeMillis() + 15_000);
     repeat(200_000, i -> words("SET", "k" + i, "v", "PXAT", at));
 
-    Await.until("all keys swept", BOUND, () -> !rig.info(1, "keyspace").containsKey("db0"));
+    Await.until("all keys swept", BOUND, () -> !cluster.tryInfo(1, "keyspace").containsKey("db0"));
   }
 
   @Test
@@ -277,7 +273,7 @@ class HeavyCommandsSoak {
       pipelined(done, 100, i -> words("EVAL", "return {err=ARGV[1]}", "0", i + KB.repeat(10)));
     }
 
-    assertThat(rig.info(rig.awaitLeader(), "errorstats")).hasSizeLessThan(200);
+    assertThat(cluster.tryInfo(cluster.awaitLeader(), "errorstats")).hasSizeLessThan(200);
   }
 
   // ---- Sending ----

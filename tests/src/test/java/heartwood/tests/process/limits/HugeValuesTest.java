@@ -3,9 +3,9 @@ package heartwood.tests.process.limits;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.resp.Reply;
-import heartwood.tests.process.RawConnection;
-import heartwood.tests.rig.Replied;
-import heartwood.tests.rig.RunningCluster;
+import heartwood.tests.cluster.LocalCluster;
+import heartwood.tests.cluster.RawConnection;
+import heartwood.tests.cluster.Replied;
 import heartwood.testsupport.Seeds;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -14,9 +14,9 @@ import java.util.Objects;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
  * The past of what is large: values, names, and the number of versions. {@code
@@ -34,13 +34,12 @@ class HugeValuesTest {
   private static final int HUGE_VERSIONS = 5;
   private static final int QUESTIONS = 15;
 
-  @RegisterExtension
-  static final RunningCluster cluster = new RunningCluster(3, "--overlay-max-bytes", "24mb");
+  @AutoClose private final LocalCluster cluster = LocalCluster.of(3, "--overlay-max-bytes", "24mb");
 
   private final Random random = new Random(SEED);
 
   private RawConnection connectLeader() throws IOException {
-    return cluster.rig().connect(cluster.rig().awaitLeader());
+    return cluster.connectRedirect(cluster.awaitLeader());
   }
 
   @Test
@@ -75,7 +74,7 @@ class HugeValuesTest {
       connection.call("REWIND", "huge", "TO", "@" + first);
       assertThat(Replied.text(connection.call("GET", "huge"))).isEqualTo(written.get(first));
     }
-    cluster.rig().requireEqualDigests();
+    cluster.awaitEqualStates();
   }
 
   @Test
@@ -127,8 +126,8 @@ class HugeValuesTest {
   @Test
   void aHugeSetIsRewoundThroughAFollower() throws IOException {
     int members = Integer.getInteger("huge.members", 20_000);
-    cluster.rig().awaitVersion();
-    try (RawConnection connection = cluster.rig().connectProxy(cluster.rig().follower())) {
+    cluster.awaitVersion();
+    try (RawConnection connection = cluster.connect(cluster.follower())) {
       for (int first = 0; first < members; first += 1000) {
         List<String> words = new ArrayList<>(List.of("SADD", "members"));
         IntStream.range(first, first + 1000).forEach(i -> words.add("m" + i));
@@ -150,7 +149,7 @@ class HugeValuesTest {
       assertThat(Replied.number(page.get(2))).as("one revision a slice").isGreaterThan(before + 10);
       assertThat(Replied.number(replies.get(3))).isEqualTo(members - 1);
     }
-    cluster.rig().requireEqualDigests();
+    cluster.awaitEqualStates();
   }
 
   private static List<String> values(Reply history) {
@@ -179,7 +178,7 @@ class HugeValuesTest {
         assertThat(values(oldest)).as(REPLAY).containsExactly("1", "2", "3", "4", "5");
       }
     }
-    cluster.rig().requireEqualDigests();
+    cluster.awaitEqualStates();
   }
 
   private static void writeVersions(RawConnection connection) throws IOException {

@@ -3,20 +3,19 @@ package heartwood.tests.process.limits;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.resp.Reply;
-import heartwood.tests.process.RawConnection;
-import heartwood.tests.rig.Replied;
-import heartwood.tests.rig.RunningCluster;
+import heartwood.tests.cluster.LocalCluster;
+import heartwood.tests.cluster.RawConnection;
+import heartwood.tests.cluster.Replied;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
  * Clients that ask for far more than their nodes have memory: every reply comes, whole and in
@@ -31,11 +30,10 @@ class LargeRepliesTest {
 
   private static final int VALUE_BYTES = 1 << 20;
   private static final int KEYS = 3;
-  private static final Duration REPLY = Duration.ofMinutes(2);
 
-  @RegisterExtension
-  static final RunningCluster cluster =
-      new RunningCluster(3, "-Xmx96m", "-XX:+ExitOnOutOfMemoryError");
+  @AutoClose
+  private static final LocalCluster cluster =
+      LocalCluster.of(3, "-Xmx96m", "-XX:+ExitOnOutOfMemoryError");
 
   private static String value(int number) {
     return ("" + (char) ('a' + number % KEYS)).repeat(VALUE_BYTES + number % KEYS);
@@ -51,12 +49,11 @@ class LargeRepliesTest {
   }
 
   private RawConnection toLeader() throws IOException {
-    return RawConnection.open(
-        cluster.rig().address(cluster.rig().awaitLeader()).redirectPort(), REPLY);
+    return cluster.connectRedirect(cluster.awaitLeader());
   }
 
   private RawConnection toFollowersProxy() throws IOException {
-    return RawConnection.open(cluster.rig().address(cluster.rig().follower()).proxyPort(), REPLY);
+    return cluster.connect(cluster.follower());
   }
 
   /** Between the large replies are small ones, which are made elsewhere. */

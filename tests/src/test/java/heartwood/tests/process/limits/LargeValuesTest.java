@@ -3,20 +3,18 @@ package heartwood.tests.process.limits;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.resp.Reply;
-import heartwood.tests.process.ClusterRig;
-import heartwood.tests.process.RawConnection;
-import heartwood.tests.rig.RunningCluster;
+import heartwood.tests.cluster.LocalCluster;
+import heartwood.tests.cluster.RawConnection;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
  * Values of many megabytes do not cost the leader its office. What keeps the raft loop free has
@@ -29,43 +27,38 @@ class LargeValuesTest {
   private static final int MEGABYTE = 1 << 20;
   private static final int CLIENTS = 8;
   private static final int VALUES_PER_CLIENT = 10;
-  private static final Duration REPLY = Duration.ofMinutes(2);
+
   private static final Reply OK = new Reply.SimpleString("OK");
 
   /** A command may have a sixteenth of the heap. */
-  @RegisterExtension
-  static final RunningCluster cluster =
-      new RunningCluster(3, "-Xmx1g", "--election-timeout-ms", "8000");
+  @AutoClose private final LocalCluster cluster = LocalCluster.of(3, "-Xmx1g");
 
-  private ClusterRig rig;
   private int leader;
   private long term;
 
   @BeforeEach
   void findTheLeader() {
-    rig = cluster.rig();
-    leader = rig.awaitLeader();
-    term = rig.term(leader);
+    leader = cluster.awaitLeader();
+    term = cluster.term(leader);
   }
 
   private RawConnection connect() throws IOException {
-    return RawConnection.open(rig.address(leader).redirectPort(), REPLY);
+    return cluster.connectRedirect(leader);
   }
 
   @Test
   void theLeaderStaysWhileHugeValuesAreSetAndAFollowerFetchesThem() throws IOException {
-    int follower = rig.follower();
+    int follower = cluster.follower();
     try (RawConnection connection = connect()) {
       assertThat(connection.call("SET", "a", "a".repeat(30 * MEGABYTE))).isEqualTo(OK);
-      rig.kill(follower);
+      cluster.kill(follower);
       assertThat(connection.call("SET", "b", "b".repeat(45 * MEGABYTE))).isEqualTo(OK);
       assertThat(connection.call("SET", "c", "c".repeat(60 * MEGABYTE))).isEqualTo(OK);
-      rig.restart(follower);
-      rig.awaitAllAnswering();
+      cluster.start(follower);
 
       assertThat(connection.call("STRLEN", "c")).isEqualTo(new Reply.IntegerReply(60 * MEGABYTE));
     }
-    rig.requireEqualDigests();
+    cluster.awaitEqualStates();
     requireSameLeader();
   }
 
@@ -84,7 +77,7 @@ class LargeValuesTest {
     } finally {
       threads.shutdownNow();
     }
-    rig.requireEqualDigests();
+    cluster.awaitEqualStates();
     requireSameLeader();
   }
 
@@ -99,7 +92,7 @@ class LargeValuesTest {
   }
 
   private void requireSameLeader() {
-    assertThat(rig.awaitLeader()).isEqualTo(leader);
-    assertThat(rig.term(leader)).isEqualTo(term);
+    assertThat(cluster.awaitLeader()).isEqualTo(leader);
+    assertThat(cluster.term(leader)).isEqualTo(term);
   }
 }

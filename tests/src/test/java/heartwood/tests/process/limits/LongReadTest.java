@@ -3,19 +3,18 @@ package heartwood.tests.process.limits;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.resp.Reply;
-import heartwood.tests.process.ClusterRig;
-import heartwood.tests.process.RawConnection;
-import heartwood.tests.rig.Replied;
-import heartwood.tests.rig.RunningCluster;
+import heartwood.tests.cluster.LocalCluster;
+import heartwood.tests.cluster.RawConnection;
+import heartwood.tests.cluster.Replied;
 import heartwood.tests.rig.WaitProbe;
 import heartwood.testsupport.Await;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A read of very many rows takes its time, and nobody else's. {@code -Dlong.rows=1000000}. */
 @Tag("slow")
@@ -35,7 +34,7 @@ class LongReadTest {
 
   private static final Duration BOUND = Duration.ofMinutes(2);
 
-  @RegisterExtension static final RunningCluster cluster = new RunningCluster(3);
+  @AutoClose private final LocalCluster cluster = LocalCluster.of(3);
 
   private static void fill(RawConnection connection) throws IOException {
     List<String[]> commands = new ArrayList<>();
@@ -58,10 +57,9 @@ class LongReadTest {
 
   @Test
   void othersAreServedWhileVeryManyRowsAreRead() throws IOException {
-    ClusterRig rig = cluster.rig();
-    int leader = rig.awaitLeader();
-    try (RawConnection connection = rig.connect(leader);
-        WaitProbe probe = WaitProbe.start(rig.connect(leader))) {
+    int leader = cluster.awaitLeader();
+    try (RawConnection connection = cluster.connectRedirect(leader);
+        WaitProbe probe = WaitProbe.start(cluster.connectRedirect(leader))) {
       fill(connection);
       long revision = Replied.lastRevision(connection);
       connection.call("HSET", "{k}hash", "field:0", "changed");
@@ -81,11 +79,11 @@ class LongReadTest {
         askedKeys += List.of(read).contains("KEYS") ? times : 0;
       }
       assertThat(longReads(leader) - beforeReads).isEqualTo(asked);
-      assertThat(rig.info(leader, "commandstats").get("cmdstat_keys"))
+      assertThat(cluster.tryInfo(leader, "commandstats").get("cmdstat_keys"))
           .startsWith("calls=" + askedKeys + ",");
       requireOrder(connection);
     }
-    rig.requireEqualDigests();
+    cluster.awaitEqualStates();
   }
 
   /** A busy machine may give the others no time during one read, but not during all. */
@@ -104,7 +102,7 @@ class LongReadTest {
   }
 
   private long longReads(int node) {
-    return Long.parseLong(cluster.rig().info(node, "stats").get("total_long_reads"));
+    return Long.parseLong(cluster.tryInfo(node, "stats").get("total_long_reads"));
   }
 
   /** A pipeline is answered in its order, each command with what was at its place. */
@@ -132,14 +130,13 @@ class LongReadTest {
   /** A store that is closed under its reader would take the process with it. */
   @Test
   void aNodeStopsWhileVeryManyRowsAreRead() throws IOException {
-    ClusterRig rig = cluster.rig();
-    int leader = rig.awaitLeader();
-    long term = rig.term(leader);
+    int leader = cluster.awaitLeader();
+    long term = cluster.term(leader);
     List<RawConnection> readers = new ArrayList<>();
-    try (RawConnection connection = rig.connect(leader)) {
+    try (RawConnection connection = cluster.connectRedirect(leader)) {
       fill(connection);
       for (int i = 0; i < 20; i++) {
-        RawConnection reader = rig.connect(leader);
+        RawConnection reader = cluster.connectRedirect(leader);
         readers.add(reader);
         for (int j = 0; j < 20; j++) { // A minute's work, for a test that waits for it to notice.
           reader.send("HSCAN", "{k}hash", "0", "COUNT", "10000000", "MATCH", "nothing");
@@ -149,15 +146,14 @@ class LongReadTest {
       Await.until(
           "some run and some wait",
           BOUND,
-          () -> !rig.info(leader, "stats").get("long_reads_waiting").equals("0"));
+          () -> !cluster.tryInfo(leader, "stats").get("long_reads_waiting").equals("0"));
 
-      rig.terminate(leader);
-      rig.awaitLeaderAfter(term);
-      rig.restart(leader);
-      rig.awaitAllAnswering();
+      cluster.stop(leader);
+      cluster.awaitLeaderAfter(term);
+      cluster.start(leader);
     } finally {
       readers.forEach(RawConnection::close);
     }
-    rig.requireEqualDigests();
+    cluster.awaitEqualStates();
   }
 }

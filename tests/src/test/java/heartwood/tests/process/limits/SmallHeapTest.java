@@ -3,27 +3,27 @@ package heartwood.tests.process.limits;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.resp.Reply;
-import heartwood.tests.process.RawConnection;
-import heartwood.tests.rig.Replied;
-import heartwood.tests.rig.RunningCluster;
+import heartwood.tests.cluster.LocalCluster;
+import heartwood.tests.cluster.RawConnection;
+import heartwood.tests.cluster.Replied;
 import java.io.IOException;
 import java.time.Duration;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A node whose heap is smaller than the default of {@code overlay-max-bytes}. */
 @Tag("slow")
 @Tag("long")
 class SmallHeapTest {
 
-  @RegisterExtension
-  final RunningCluster cluster = new RunningCluster(1, "-Xmx96m", "-XX:+ExitOnOutOfMemoryError");
+  @AutoClose
+  private final LocalCluster cluster = LocalCluster.of(1, "-Xmx96m", "-XX:+ExitOnOutOfMemoryError");
 
   @Test
   void aNodeStoresMoreThanItsHeapHolds() throws IOException {
     String value = "x".repeat(1 << 20);
-    int port = cluster.rig().address(cluster.rig().awaitLeader()).redirectPort();
+    int port = cluster.address(cluster.awaitLeader()).redirectPort();
     try (RawConnection connection = RawConnection.open(port, Duration.ofMinutes(2))) {
       for (int i = 0; i < 150; i++) {
         assertThat(connection.call("SET", "key" + i, value))

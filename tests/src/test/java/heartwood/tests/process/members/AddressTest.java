@@ -7,8 +7,8 @@ import heartwood.server.ServerNode;
 import heartwood.server.config.ConfigException;
 import heartwood.server.config.ConfigReader;
 import heartwood.server.config.MemberAddress;
-import heartwood.tests.process.ClusterLayout;
-import heartwood.tests.process.RawConnection;
+import heartwood.tests.cluster.ClusterLayout;
+import heartwood.tests.cluster.RawConnection;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -46,7 +46,7 @@ class AddressTest {
 
   @Test
   void nodeListensOnItsAnnouncedAddress() throws IOException {
-    MemberAddress announced = ClusterLayout.create(1).members().get(0);
+    MemberAddress announced = ClusterLayout.of(1).members().get(0);
     String[] flags = {"--cluster-id", "x", "--cluster-bootstrap", "yes"};
     try (ServerNode node = start("--cluster-members", announced.toString(), flags)) {
       assertThat(node.port()).isEqualTo(announced.redirectPort());

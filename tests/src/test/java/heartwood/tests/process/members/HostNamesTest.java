@@ -3,11 +3,10 @@ package heartwood.tests.process.members;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.resp.Reply;
-import heartwood.tests.process.ClusterLayout;
-import heartwood.tests.process.ClusterRig;
-import heartwood.tests.process.RawConnection;
+import heartwood.tests.cluster.ClusterLayout;
+import heartwood.tests.cluster.LocalCluster;
+import heartwood.tests.cluster.RawConnection;
 import heartwood.tests.rig.HostsFile;
-import heartwood.tests.rig.SteadyFlags;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
@@ -26,44 +25,43 @@ class HostNamesTest {
       throws Exception {
     HostsFile hosts = new HostsFile(directory.resolve("hosts"));
     hosts.write("127.0.0.1 n1.test n2.test n3.test");
-    try (ClusterRig rig =
-        ClusterRig.start(ClusterLayout.withHostNames(hosts.path(), 3, SteadyFlags.with()))) {
-      moveThirdNode(rig, hosts);
+    try (LocalCluster cluster =
+        ClusterLayout.of(3).withHostNames(hosts.path()).withOwnElections().start()) {
+      moveThirdNode(cluster, hosts);
 
       // The others must reconnect in vain, elect a leader and forward to it, all without DNS.
-      int leader = rig.awaitLeader();
+      int leader = cluster.awaitLeader();
       hosts.hang();
-      rig.kill(leader);
+      cluster.kill(leader);
 
-      for (int node : rig.members()) {
+      for (int node : cluster.members()) {
         if (node != leader) {
-          requireWrites(rig, node);
+          requireWrites(cluster, node);
         }
       }
-      rig.requireHealthy();
     }
   }
 
-  private static void moveThirdNode(ClusterRig rig, HostsFile hosts) throws IOException {
-    rig.kill(3);
+  private static void moveThirdNode(LocalCluster cluster, HostsFile hosts) throws IOException {
+    cluster.kill(3);
     hosts.write("127.0.0.1 n1.test n2.test");
-    rig.restart(3);
-    rig.awaitLog(3, "waiting for this node's own name host=n3.test reason=\"it does not resolve\"");
-    rig.awaitLog(1, "peer name does not resolve host=n3.test");
+    cluster.launch(3);
+    cluster.awaitLog(
+        3, "waiting for this node's own name host=n3.test reason=\"it does not resolve\"");
+    cluster.awaitLog(1, "peer name does not resolve host=n3.test");
 
     hosts.write("127.0.0.1 n1.test n2.test", "127.0.0.2 n3.test");
 
-    rig.awaitAllAnswering();
-    rig.awaitLog(1, "peer name resolved host=n3.test address=127.0.0.2");
-    rig.awaitLog(2, "peer name resolved host=n3.test address=127.0.0.2");
-    rig.requireHealthy();
-    requireWrites(rig, 3);
-    rig.requireEqualDigests();
+    cluster.awaitAllAnswering();
+    cluster.awaitLog(1, "peer name resolved host=n3.test address=127.0.0.2");
+    cluster.awaitLog(2, "peer name resolved host=n3.test address=127.0.0.2");
+    requireWrites(cluster, 3);
+    cluster.awaitEqualStates();
   }
 
-  private static void requireWrites(ClusterRig rig, int node) throws IOException {
-    try (RawConnection connection = rig.connectProxy(node)) {
-      rig.awaitServing(connection);
+  private static void requireWrites(LocalCluster cluster, int node) throws IOException {
+    try (RawConnection connection = cluster.connect(node)) {
+      cluster.awaitServing(connection);
       assertThat(connection.call("SET", "key", "value")).isEqualTo(new Reply.SimpleString("OK"));
     }
   }

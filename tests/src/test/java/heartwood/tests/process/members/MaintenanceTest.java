@@ -1,6 +1,6 @@
 package heartwood.tests.process.members;
 
-import static heartwood.tests.process.RawConnection.errorOf;
+import static heartwood.tests.cluster.RawConnection.errorOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
@@ -9,8 +9,8 @@ import heartwood.server.ServerNode;
 import heartwood.server.config.ConfigException;
 import heartwood.server.config.ConfigReader;
 import heartwood.server.config.MemberAddress;
-import heartwood.tests.process.RawConnection;
-import heartwood.tests.rig.LocalCluster;
+import heartwood.tests.cluster.LocalCluster;
+import heartwood.tests.cluster.RawConnection;
 import heartwood.testsupport.Await;
 import heartwood.testsupport.SingleNode;
 import java.io.IOException;

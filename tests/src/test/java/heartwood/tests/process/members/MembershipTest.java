@@ -3,21 +3,21 @@ package heartwood.tests.process.members;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.resp.Reply;
-import heartwood.tests.process.ClusterRig;
-import heartwood.tests.process.RawConnection;
-import heartwood.tests.process.RigMembers;
+import heartwood.tests.chaos.RigMembers;
+import heartwood.tests.cluster.ClusterLayout;
+import heartwood.tests.cluster.LocalCluster;
+import heartwood.tests.cluster.RawConnection;
 import heartwood.tests.rig.Ledger;
-import heartwood.tests.rig.RunningCluster;
 import heartwood.tests.rig.WriterCrew;
 import heartwood.testsupport.Await;
 import heartwood.testsupport.Seeds;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Random;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
@@ -35,26 +35,26 @@ class MembershipTest {
   private static final long SEED = Seeds.of("seed");
 
   /** The log is cut meanwhile: who joins needs a snapshot first. */
-  @RegisterExtension final RunningCluster cluster = new RunningCluster(3, "--log-max-bytes", "1mb");
+  @AutoClose
+  private final LocalCluster cluster =
+      ClusterLayout.of(3, "--log-max-bytes", "1mb").withOwnElections().start();
 
   private final Ledger ledger = new Ledger(WRITERS);
   private final Random random = new Random(SEED);
 
   @Test
   void threeBecomeFiveAndThreeAgainWhileClientsWrite() throws IOException {
-    ClusterRig rig = cluster.rig();
-    try (WriterCrew crew = WriterCrew.start(rig, ledger, WRITERS, random.nextLong())) {
+    try (WriterCrew crew = WriterCrew.start(cluster, ledger, WRITERS, random.nextLong())) {
       crew.awaitAcknowledged(1000);
       join(crew);
       join(crew);
       assertThat(members().voters()).containsExactly("n1", "n2", "n3", "n4", "n5");
-      int leader = rig.awaitLeader();
-      rig.kill(leader);
+      int leader = cluster.awaitLeader();
+      cluster.kill(leader);
       crew.awaitAcknowledged(100);
-      rig.restart(leader);
-      rig.awaitAllAnswering();
+      cluster.start(leader);
       leave(leader, crew);
-      leave(rig.awaitLeader(), crew);
+      leave(cluster.awaitLeader(), crew);
     }
     requireNothingLost();
     assertThat(members().voters()).hasSize(3);
@@ -62,12 +62,11 @@ class MembershipTest {
 
   @Test
   void everyMemberIsReplacedWhileClientsWrite() throws IOException {
-    ClusterRig rig = cluster.rig();
-    try (WriterCrew crew = WriterCrew.start(rig, ledger, WRITERS, random.nextLong())) {
+    try (WriterCrew crew = WriterCrew.start(cluster, ledger, WRITERS, random.nextLong())) {
       for (int leaving = 1; leaving <= 3; leaving++) {
         crew.awaitAcknowledged(300);
         if (leaving == 2) {
-          rig.kill(leaving); // It is dead and comes no more.
+          cluster.kill(leaving); // It is dead and comes no more.
         }
         join(crew);
         leave(leaving, crew);
@@ -80,13 +79,12 @@ class MembershipTest {
   /** One of three is dead: the other two are all that there is. */
   @Test
   void removalThatWouldLoseTheQuorumIsRefused() throws IOException {
-    ClusterRig rig = cluster.rig();
-    int leader = rig.awaitLeader();
+    int leader = cluster.awaitLeader();
     int lost = leader % 3 + 1;
 
-    assertThat(members().change("RAFT", "ADD", rig.address(lost).toString()))
+    assertThat(members().change("RAFT", "ADD", cluster.address(lost).toString()))
         .isEqualTo("ERR n" + lost + " is already a member");
-    rig.kill(lost);
+    cluster.kill(lost);
     int other = 6 - leader - lost;
     Await.until("n" + lost + " is missed", BOUND, () -> explanation().contains("silent: n" + lost));
     assertThat(members().change("RAFT", "REMOVE", "" + other))
@@ -97,12 +95,12 @@ class MembershipTest {
     assertThat(members().change("RAFT", "REMOVE", "" + lost)).isEqualTo("OK");
     assertThat(members().change("RAFT", "REMOVE", "" + lost))
         .isEqualTo("ERR n" + lost + " is not a member");
-    rig.retire(lost);
+    cluster.retire(lost);
     assertThat(members().voters()).hasSize(2);
   }
 
   private void join(WriterCrew crew) {
-    members().join(cluster.rig().startJoining());
+    members().join(cluster.startJoining());
     crew.awaitAcknowledged(100);
   }
 
@@ -112,11 +110,11 @@ class MembershipTest {
   }
 
   private RigMembers members() {
-    return new RigMembers(cluster.rig());
+    return new RigMembers(cluster);
   }
 
   private String explanation() {
-    try (RawConnection connection = cluster.rig().connect(cluster.rig().awaitLeader())) {
+    try (RawConnection connection = cluster.connectRedirect(cluster.awaitLeader())) {
       return text(connection.call("RAFT", "EXPLAIN"));
     } catch (IOException e) {
       return "";
@@ -128,13 +126,11 @@ class MembershipTest {
   }
 
   private void requireNothingLost() throws IOException {
-    ClusterRig rig = cluster.rig();
-    try (RawConnection connection = rig.connectProxy(rig.awaitLeader())) {
-      rig.awaitServing(connection);
+    try (RawConnection connection = cluster.connect(cluster.awaitLeader())) {
+      cluster.awaitServing(connection);
       ledger.checkAll(connection);
     }
-    rig.requireEqualDigests();
-    rig.requireHealthy();
+    cluster.awaitEqualStates();
     System.out.println(ledger + ", seed " + SEED);
   }
 }

@@ -1,50 +1,54 @@
-package heartwood.tests.process;
+package heartwood.tests.chaos;
 
 import heartwood.resp.Reply;
+import heartwood.tests.cluster.LocalCluster;
+import heartwood.tests.cluster.RawConnection;
 import heartwood.testsupport.Await;
 import heartwood.tools.client.Member;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 
-/** Adds and removes members of a rig's cluster, as an operator does. Confined to one thread. */
+/** Adds and removes members of a cluster, as an operator does. Confined to one thread. */
 public final class RigMembers {
   private static final Duration BOUND = Duration.ofMinutes(2);
 
-  private final ClusterRig rig;
+  private final LocalCluster cluster;
 
-  public RigMembers(ClusterRig rig) {
-    this.rig = rig;
+  public RigMembers(LocalCluster cluster) {
+    this.cluster = cluster;
   }
 
   /** Adds a node that is waiting to join. Returns when it is a voter. */
   public void join(int node) {
     Await.until(
-        () -> "n" + node + " is taken in\n" + rig.describe(),
+        () -> "n" + node + " is taken in\n" + cluster.describe(),
         BOUND,
         () -> {
-          String answer = change("RAFT", "ADD", rig.address(node).toString());
+          String answer = change("RAFT", "ADD", cluster.address(node).toString());
           return answer.equals("OK") || answer.endsWith("is already a member");
         });
     Await.until(
-        () -> "n" + node + " votes\n" + rig.describe(), BOUND, () -> voters().contains("n" + node));
+        () -> "n" + node + " votes\n" + cluster.describe(),
+        BOUND,
+        () -> voters().contains("n" + node));
   }
 
   /** Removes a member and stops it. */
   public void leave(int node) {
     Await.until(
-        () -> "n" + node + " is taken out\n" + rig.describe(),
+        () -> "n" + node + " is taken out\n" + cluster.describe(),
         BOUND,
         () -> {
           String answer = change("RAFT", "REMOVE", "" + node);
           return answer.equals("OK") || answer.endsWith("is not a member");
         });
-    rig.retire(node);
+    cluster.retire(node);
   }
 
   /** The leader's reply to a change: OK, or an error. */
   public String change(String... command) {
-    try (RawConnection connection = rig.connect(rig.awaitLeader())) {
+    try (RawConnection connection = cluster.connectRedirect(cluster.awaitLeader())) {
       Reply reply = connection.call(command);
       String error = RawConnection.errorOf(reply);
       return error == null ? "OK" : error;
@@ -55,7 +59,7 @@ public final class RigMembers {
 
   /** The voters according to the leader; empty if the node is no longer the leader. */
   public List<String> voters() {
-    try (RawConnection connection = rig.connect(rig.awaitLeader())) {
+    try (RawConnection connection = cluster.connectRedirect(cluster.awaitLeader())) {
       return connection.call("RAFT", "MEMBERS") instanceof Reply.Array members
           ? Member.allOf(members).stream().filter(Member::isVoter).map(Member::node).toList()
           : List.of();

@@ -1,11 +1,9 @@
-package heartwood.tests.process;
+package heartwood.tests.cluster;
 
 import heartwood.testsupport.Await;
-import heartwood.tools.Main;
 import java.io.File;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
-import java.net.URISyntaxException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -47,10 +45,10 @@ final class ClassArchive {
   }
 
   private static @Nullable Path make() {
-    if (!isMainInJar()) {
+    if (!String.valueOf(NodeMain.toolsMain()).startsWith("jar:")) {
       return null; // The archive would contain too few classes.
     }
-    ClusterLayout layout = ClusterLayout.create(1);
+    ClusterLayout layout = ClusterLayout.of(1).withServerDefaults();
     try {
       Path file = Files.createTempFile("heartwood-classes", ".jsa");
       file.toFile().deleteOnExit();
@@ -64,21 +62,12 @@ final class ClassArchive {
     }
   }
 
-  private static boolean isMainInJar() {
-    try {
-      return Files.isRegularFile(
-          Path.of(Main.class.getProtectionDomain().getCodeSource().getLocation().toURI()));
-    } catch (URISyntaxException e) {
-      return false;
-    }
-  }
-
   private static void run(ClusterLayout layout, Path file) throws IOException {
     List<String> command = new ArrayList<>(NodeProcess.java());
     command.add("-XX:ArchiveClassesAtExit=" + file);
     command.addAll(List.of("-cp", entries(false).collect(Collectors.joining(File.pathSeparator))));
-    command.addAll(List.of(Main.class.getName(), "server"));
-    command.addAll(layout.flags(layout.members().get(0)));
+    command.addAll(List.of(NodeMain.TOOLS_MAIN, "server"));
+    command.addAll(layout.flags(1));
     Process node =
         new ProcessBuilder(command)
             .redirectErrorStream(true)

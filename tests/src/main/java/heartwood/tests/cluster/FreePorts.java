@@ -1,6 +1,5 @@
-package heartwood.tests.process;
+package heartwood.tests.cluster;
 
-import heartwood.tools.cluster.FreeBasePort;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -19,10 +18,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The ports are below the kernel's range for outgoing connections. Otherwise, while a node is
  * down, the kernel could give its port to a connection, even to one that is looking for that node.
- * They are above the ports of {@link FreeBasePort}, which reserves its own.
+ * They are above the ports of {@code FreeBasePort}, which reserves its own.
  */
 public final class FreePorts {
-  private static final int FIRST = FreeBasePort.END;
+  private static final int FIRST = 16_000;
   private static final int BLOCK = 64;
   private static final int BLOCKS = 260;
   private static final int TRIES = 10 * BLOCKS;

@@ -1,15 +1,20 @@
-package heartwood.tests.process;
+package heartwood.tests.cluster;
 
+import heartwood.resp.ProtocolException;
 import heartwood.resp.Reply;
+import heartwood.resp.netty.ReplyDecoder;
 import heartwood.resp.netty.RequestEncoder;
-import heartwood.tools.client.ClientOptions;
-import heartwood.tools.client.RejectedException;
-import heartwood.tools.client.RespConnection;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import java.io.EOFException;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -22,11 +27,13 @@ public final class RawConnection implements AutoCloseable {
   private static final Set<String> NOT_EXECUTED =
       Set.of("MOVED", "CLUSTERDOWN", "LOADING", "TRYAGAIN");
 
-  private final RespConnection connection;
+  private final Socket socket;
+  private final ReplyDecoder decoder = new ReplyDecoder();
+  private final ByteBuf arrived = Unpooled.buffer();
   private final ByteBuf unsent = Unpooled.buffer(1024);
 
-  private RawConnection(RespConnection connection) {
-    this.connection = connection;
+  private RawConnection(Socket socket) {
+    this.socket = socket;
   }
 
   /**
@@ -35,13 +42,35 @@ public final class RawConnection implements AutoCloseable {
    * @param timeout for connecting, and for every reply
    */
   public static RawConnection open(int port, Duration timeout) throws IOException {
-    return new RawConnection(
-        RespConnection.open(ClientOptions.of("127.0.0.1", port).withTimeout(timeout)));
+    return open(port, timeout, plain -> plain);
   }
 
-  /** Connects, with TLS if the options have it. Does not log in. */
-  public static RawConnection open(ClientOptions options) throws IOException {
-    return new RawConnection(RespConnection.open(options));
+  /** Puts a protocol such as TLS over a connected socket. */
+  public interface Layer {
+    Socket over(Socket plain) throws IOException;
+  }
+
+  public static RawConnection open(int port, Duration timeout, Layer layer) throws IOException {
+    Socket socket = new Socket();
+    try {
+      socket.connect(
+          new InetSocketAddress(InetAddress.getLoopbackAddress(), port), (int) timeout.toMillis());
+      socket.setTcpNoDelay(true);
+      socket.setSoTimeout((int) timeout.toMillis());
+      return new RawConnection(layer.over(socket));
+    } catch (IOException e) {
+      socket.close();
+      throw e;
+    }
+  }
+
+  /** The fields of a section of INFO; empty if the port does not answer. */
+  static Map<String, String> tryInfo(int port, String section) {
+    try (RawConnection connection = open(port, Duration.ofSeconds(10))) {
+      return Replied.fields(connection.call("INFO", section));
+    } catch (IOException e) {
+      return Map.of();
+    }
   }
 
   /** Sends one command and waits for its reply. */
@@ -51,13 +80,22 @@ public final class RawConnection implements AutoCloseable {
     return receive();
   }
 
+  /** Like {@link #call}, for a lambda: a connection that breaks fails the test. */
+  public Reply ask(String... words) {
+    try {
+      return call(words);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
   /** Adds a command, which the next {@link #flush} sends. */
   public void send(String... words) {
     RequestEncoder.encode(unsent, words);
   }
 
   public void flush() throws IOException {
-    connection.write(unsent);
+    unsent.readBytes(socket.getOutputStream(), unsent.readableBytes());
     unsent.clear();
   }
 
@@ -68,15 +106,22 @@ public final class RawConnection implements AutoCloseable {
 
   /** Closes the sending side. Replies can still arrive. */
   public void endOutput() throws IOException {
-    connection.endOutput();
+    socket.shutdownOutput();
   }
 
   /** The next reply. Throws an {@link IOException} if there are no more. */
   public Reply receive() throws IOException {
     try {
-      return connection.read();
-    } catch (RejectedException e) {
-      return connection.read(); // The server's own refusal, instead of the tools' advice.
+      Reply reply = decoder.decode(arrived);
+      while (reply == null) {
+        if (arrived.discardReadBytes().writeBytes(socket.getInputStream(), 16 << 10) < 0) {
+          throw new EOFException("Server closed the connection");
+        }
+        reply = decoder.decode(arrived);
+      }
+      return reply;
+    } catch (ProtocolException e) {
+      throw new IOException(e.getMessage(), e);
     }
   }
 
@@ -106,6 +151,10 @@ public final class RawConnection implements AutoCloseable {
 
   @Override
   public void close() {
-    connection.close();
+    try {
+      socket.close();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 }

@@ -1,10 +1,9 @@
-package heartwood.tests.rig;
+package heartwood.tests.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import heartwood.resp.Reply;
-import heartwood.tests.process.RawConnection;
 import heartwood.testsupport.Await;
 import java.io.IOException;
 import java.time.Duration;

@@ -1,28 +1,25 @@
-package heartwood.tests.process;
+package heartwood.tests.cluster;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
 
 import heartwood.server.config.MemberAddress;
-import heartwood.server.threads.Stall;
 import heartwood.storage.PrivateFiles;
+import heartwood.tests.cluster.ClusterNode.State;
 import heartwood.testsupport.TestLog;
-import java.io.File;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.lang.ProcessBuilder.Redirect;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A node of a rig, running or not. Its directory is kept between its processes. Confined to one
- * thread.
- */
-final class NodeProcess {
+/** A node as a process. */
+public final class NodeProcess implements ClusterNode {
   private static final int END_SECONDS = 120;
 
   /** The flags of the launcher, and some for processes that only run for seconds. */
@@ -35,40 +32,34 @@ final class NodeProcess {
 
   private final MemberAddress address;
   private final Path logFile;
-  private final List<String> flags;
-  private @Nullable Path launcher;
-  private @Nullable Process process;
-  private boolean isPaused;
+  private final @Nullable Path launcher;
+  private volatile @Nullable Process process;
+  private volatile boolean isPaused;
 
-  NodeProcess(MemberAddress address, Path logFile, List<String> flags) {
+  /**
+   * @param launcher the heartwood command of another build, which takes no requests; or null
+   */
+  NodeProcess(MemberAddress address, Path logFile, @Nullable Path launcher) {
     this.address = address;
     this.logFile = logFile;
-    this.flags = new ArrayList<>(flags);
+    this.launcher = launcher;
   }
 
-  /** Adds flags for the next starts. Of two heap sizes, the JVM takes the later one. */
-  void addFlags(List<String> more) {
-    flags.addAll(more);
-  }
-
-  /** Uses another build's heartwood command for the next starts. It cannot be stalled. */
-  void useBuild(Path command) {
-    launcher = command.toAbsolutePath();
-  }
-
-  private ProcessBuilder builder() {
+  private ProcessBuilder builder(List<String> flags) {
+    Redirect log = Redirect.appendTo(logFile.toFile());
     if (launcher == null) {
-      return new ProcessBuilder(command(flags));
+      return new ProcessBuilder(command(flags)).redirectError(log);
     }
-    ProcessBuilder builder = new ProcessBuilder(launcher.toString(), "server");
+    ProcessBuilder builder = new ProcessBuilder(launcher.toAbsolutePath().toString(), "server");
     builder.command().addAll(flags);
     builder.environment().remove("HEARTWOOD_CLASSPATH");
     builder.environment().put("HEARTWOOD_OPTS", "-Xmx512m -XX:TieredStopAtLevel=1");
-    return builder;
+    return builder.redirectErrorStream(true).redirectOutput(log);
   }
 
   private static List<String> command(List<String> flags) {
     List<String> words = new ArrayList<>(java());
+    words.add("-XX:+DisplayVMOutputToStderr");
     words.addAll(ClassArchive.flags());
     flags.stream().filter(NodeProcess::isOfJvm).forEach(words::add);
     words.addAll(List.of("-cp", ClassArchive.classPath(), NodeMain.class.getName()));
@@ -77,7 +68,7 @@ final class NodeProcess {
   }
 
   /** The command line of a node's JVM, without the main class. */
-  static List<String> java() {
+  public static List<String> java() {
     List<String> words = new ArrayList<>();
     words.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     words.addAll(List.of(JVM_FLAGS.trim().split("\\s+")));
@@ -85,28 +76,25 @@ final class NodeProcess {
   }
 
   /** Flags such as {@code -Xmx96m}. The server's own flags begin with two dashes. */
-  private static boolean isOfJvm(String flag) {
+  static boolean isOfJvm(String flag) {
     return flag.startsWith("-X") || flag.startsWith("-D") || flag.startsWith("-javaagent:");
   }
 
-  MemberAddress address() {
-    return address;
-  }
-
-  void start() {
-    File log = logFile.toFile();
+  @Override
+  public void start(List<String> flags) {
     try {
+      Files.createDirectories(logFile.toAbsolutePath().getParent());
       PrivateFiles.createIfMissing(logFile);
       TestLog.current().follow(logFile);
-      process = builder().redirectErrorStream(true).redirectOutput(Redirect.appendTo(log)).start();
+      process = builder(flags).start();
       isPaused = false;
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
   }
 
-  /** Kills the process, as {@code kill -9} does, and waits for its end. */
-  void kill() {
+  @Override
+  public void kill() {
     Process victim = process;
     if (victim != null) {
       victim.destroyForcibly();
@@ -115,12 +103,12 @@ final class NodeProcess {
     }
   }
 
-  /** Stops the process in an orderly way, as an operator does, and waits for its end. */
-  void terminate() {
+  @Override
+  public void stop() {
     Process leaving = process;
     if (leaving != null) {
       // Process.destroy() would also close the node's standard input. It would then end at once.
-      signal("TERM");
+      leaving.toHandle().destroy();
       awaitEnd(leaving);
       process = null;
     }
@@ -138,43 +126,64 @@ final class NodeProcess {
     }
   }
 
-  void pause() {
-    signal("STOP");
-    isPaused = true;
-  }
-
-  void stall(Stall place, long millis) throws IOException {
-    OutputStream input = Objects.requireNonNull(process).getOutputStream();
-    input.write((place + "\n" + millis + "\n").getBytes(StandardCharsets.UTF_8));
-    input.flush();
-  }
-
-  void resume() {
-    signal("CONT");
-    isPaused = false;
-  }
-
-  private void signal(String signal) {
-    Process target = process;
-    if (target == null) {
-      throw new IllegalStateException("node " + address.id() + " does not run");
+  /** Sends SIGSTOP or SIGCONT, but not during a request. */
+  synchronized void setPaused(boolean isPausedNow) {
+    // The shell has kill built in. Small systems lack the program.
+    String kill =
+        (isPausedNow ? "kill -STOP " : "kill -CONT ") + Objects.requireNonNull(process).pid();
+    try {
+      awaitEnd(new ProcessBuilder("/bin/sh", "-c", kill).start());
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
-    heartwood.tools.cluster.NodeProcess.signal(target.toHandle(), signal);
+    isPaused = isPausedNow;
   }
 
-  /** Whether the rig started it and has neither ended nor paused it. */
-  boolean shouldAnswer() {
-    return process != null && !isPaused;
+  @Override
+  public boolean isRunning() {
+    Process present = process;
+    return present != null && present.isAlive() && !isPaused;
   }
 
-  /** The exit code if it ended unexpectedly, or null. */
-  @Nullable Integer unexpectedExit() {
+  @Override
+  public synchronized String ask(String request) {
+    Process present = process;
+    if (present == null || isPaused || launcher != null) {
+      return "";
+    }
+    try {
+      present.outputWriter(UTF_8).append(request).append('\n').flush();
+      return present
+          .inputReader(UTF_8)
+          .lines()
+          .filter(line -> line.startsWith(NodeMain.ANSWER))
+          .map(line -> line.substring(NodeMain.ANSWER.length()))
+          .findFirst()
+          .orElse("");
+    } catch (IOException | UncheckedIOException e) {
+      return ""; // The process has ended.
+    }
+  }
+
+  @Override
+  public State state() {
+    if (launcher == null || !isRunning()) {
+      return ClusterNode.super.state();
+    }
+    Map<String, String> raft = RawConnection.tryInfo(address.redirectPort(), "raft");
+    int leader = "leader".equals(raft.get("raft_role")) ? address.id() : 0;
+    return new State(
+        !raft.isEmpty(), Long.parseLong(raft.getOrDefault("raft_term", "0")), leader, true, 0);
+  }
+
+  @Override
+  public @Nullable Integer exitCode() {
     Process present = process;
     return present == null || present.isAlive() ? null : present.exitValue();
   }
 
-  /** The contents of its log. */
-  String log() {
+  @Override
+  public String log() {
     try {
       return Files.exists(logFile) ? Files.readString(logFile) : "";
     } catch (IOException e) {

@@ -1,12 +1,13 @@
-package heartwood.tests.rig;
+package heartwood.tests.cluster;
 
 import heartwood.resp.Reply;
-import heartwood.tests.process.RawConnection;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 
-/** What replies say, for tests that ask about the past. Stateless. */
+/** Takes replies apart. Stateless. */
 public final class Replied {
   private Replied() {}
 
@@ -50,5 +51,18 @@ public final class Replied {
       replies.add(connection.receive());
     }
     return replies;
+  }
+
+  /** The fields in a reply to INFO; none for an error. */
+  public static Map<String, String> fields(Reply info) {
+    Map<String, String> fields = new LinkedHashMap<>();
+    if (info instanceof Reply.BulkString) {
+      text(info)
+          .lines()
+          .map(line -> line.split(":", 2))
+          .filter(parts -> parts.length == 2)
+          .forEach(parts -> fields.put(parts[0], parts[1]));
+    }
+    return fields;
   }
 }
