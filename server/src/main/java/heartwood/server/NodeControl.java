@@ -87,6 +87,11 @@ public record NodeControl(ServerNode node) {
     return node.core().engine.logClock().millis();
   }
 
+  /** The event loop of Raft. A task that blocks it acts like a pause of the node. */
+  public ExecutorService raftLoop() {
+    return node.core().threads.raft();
+  }
+
   /** The thread that writes the log. A task that blocks it acts like a slow disk. */
   public ExecutorService logThread() {
     return node.core().threads.log();

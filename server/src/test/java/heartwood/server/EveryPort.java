@@ -4,12 +4,13 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import heartwood.server.command.CommandSpec;
 import heartwood.server.command.CommandTable;
-import heartwood.server.config.ConfigException;
-import heartwood.server.config.ConfigReader;
+import heartwood.server.config.MemberAddress;
+import heartwood.tests.cluster.ClusterLayout;
+import heartwood.tests.cluster.FreePorts;
+import heartwood.tests.cluster.LocalCluster;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.net.SocketAddress;
 import java.net.URLEncoder;
 import java.net.UnixDomainSocketAddress;
@@ -71,50 +72,36 @@ final class EveryPort implements AutoCloseable {
 
   private static final int NODES = 2;
 
-  private final List<ServerNode> nodes = new ArrayList<>();
+  private final LocalCluster cluster;
   private final List<Port> ports = new ArrayList<>();
 
-  EveryPort(Path directory, String... moreFlags) throws IOException, ConfigException {
-    List<ServerSocket> reserved = new ArrayList<>();
-    List<String> members = new ArrayList<>();
-    for (int node = 1; node <= NODES; node++) {
-      for (Kind kind : Kind.values()) {
-        reserved.add(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()));
-        SocketAddress free = reserved.get(reserved.size() - 1).getLocalSocketAddress();
-        SocketAddress file = UnixDomainSocketAddress.of(directory.resolve("s" + node));
-        ports.add(new Port(node, kind, kind == Kind.UNIX ? file : free));
-      }
-      int peerPort = reserved.get(reserved.size() - 1).getLocalPort(); // UNIX has left it unused.
-      members.add(
-          "%d@127.0.0.1:%s:%s:%d:%s"
-              .formatted(
-                  node,
-                  number(node, Kind.REDIRECT),
-                  number(node, Kind.PROXY),
-                  peerPort,
-                  number(node, Kind.HTTP)));
-    }
-    for (ServerSocket socket : reserved) {
-      socket.close();
-    }
-    for (int node = 1; node <= NODES; node++) {
-      List<String> flags = new ArrayList<>(List.of(moreFlags));
-      flags.addAll(List.of("--dir", directory + "/" + node, "--node-id", "" + node));
-      flags.addAll(List.of("--cluster-id", "ports", "--cluster-bootstrap", "yes"));
-      flags.addAll(List.of("--election-timeout-ms", "1500", "--leader-wait-ms", "60000"));
-      flags.addAll(List.of("--port", number(node, Kind.REDIRECT)));
-      flags.addAll(List.of("--proxy-port", number(node, Kind.PROXY)));
-      flags.addAll(List.of("--admin-port", number(node, Kind.HTTP)));
-      flags.addAll(List.of("--sentinel-replica-port", number(node, Kind.REPLICA)));
-      flags.addAll(List.of("--sentinel-port", number(node, Kind.SENTINEL)));
-      flags.addAll(List.of("--unixsocket", directory + "/s" + node, "--cluster-members"));
-      flags.addAll(members);
-      nodes.add(ServerNode.start(ConfigReader.read(flags), null));
+  EveryPort(Path directory, String... moreFlags) {
+    List<Integer> replicaPorts = FreePorts.find(NODES);
+    cluster =
+        ClusterLayout.of(NODES, moreFlags)
+            .withAdminPorts()
+            .withSentinelPorts()
+            .withFlags(
+                node ->
+                    List.of(
+                        "--sentinel-replica-port",
+                        "" + replicaPorts.get(node - 1),
+                        "--unixsocket",
+                        directory + "/s" + node))
+            .start();
+    for (int node : cluster.members()) {
+      MemberAddress address = cluster.address(node);
+      add(node, Kind.REDIRECT, address.redirectPort());
+      add(node, Kind.PROXY, address.proxyPort());
+      add(node, Kind.HTTP, address.adminPort());
+      add(node, Kind.REPLICA, replicaPorts.get(node - 1));
+      add(node, Kind.SENTINEL, cluster.layout().sentinelPort(node));
+      ports.add(new Port(node, Kind.UNIX, UnixDomainSocketAddress.of(directory + "/s" + node)));
     }
   }
 
-  private String number(int node, Kind kind) {
-    return Integer.toString(((InetSocketAddress) port(node, kind).address()).getPort());
+  private void add(int node, Kind kind, int port) {
+    ports.add(new Port(node, kind, new InetSocketAddress(InetAddress.getLoopbackAddress(), port)));
   }
 
   Port port(int node, Kind kind) {
@@ -131,14 +118,14 @@ final class EveryPort implements AutoCloseable {
 
   /** The commands and subcommands of all ports. */
   List<CommandSpec> commands() {
-    CommandTable table = nodes.get(0).core().table;
+    CommandTable table = cluster.control(1).node().core().table;
     Stream<CommandSpec> onlyAtSentinel =
         sentinelCommands().stream().filter(command -> table.named(command.name()) == null);
     return Stream.concat(leavesOf(table).stream(), onlyAtSentinel).toList();
   }
 
   List<CommandSpec> sentinelCommands() {
-    return leavesOf(nodes.get(0).sentinelCommands());
+    return leavesOf(cluster.control(1).node().sentinelCommands());
   }
 
   private static List<CommandSpec> leavesOf(CommandTable table) {
@@ -151,6 +138,6 @@ final class EveryPort implements AutoCloseable {
 
   @Override
   public void close() {
-    nodes.forEach(ServerNode::crash); // The second one could not hand its leadership over.
+    cluster.close();
   }
 }

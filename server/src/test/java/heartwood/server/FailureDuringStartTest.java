@@ -3,6 +3,7 @@ package heartwood.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.server.config.ConfigReader;
+import heartwood.testsupport.TestLog;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -17,6 +18,7 @@ class FailureDuringStartTest {
   @Test
   @Timeout(120)
   void nodeFinishesItsStartAndThenEnds(@TempDir Path directory) throws Exception {
+    TestLog.current().allowErrors("the test breaks the clock");
     List<String> flags = List.of("--port", "0", "--dir", directory.resolve("data").toString());
     InstantSource clock = FailureDuringStartTest::failInATick;
 

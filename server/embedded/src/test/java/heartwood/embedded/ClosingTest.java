@@ -3,9 +3,11 @@ package heartwood.embedded;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
+import heartwood.testsupport.TestLog;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.Set;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
@@ -45,5 +47,10 @@ class ClosingTest {
   private static boolean belongsToTheJdk(Thread thread) {
     ThreadGroup group = thread.getThreadGroup();
     return group != null && !Thread.currentThread().getThreadGroup().parentOf(group);
+  }
+
+  @BeforeEach
+  void allowKills() {
+    TestLog.current().allowErrors("it was killed on request");
   }
 }

@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import heartwood.testsupport.TestLog;
 import java.net.URI;
 import java.time.Duration;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -125,5 +127,10 @@ class HeartwoodTest {
         .findFirst()
         .orElseThrow()
         .substring(field.length() + 1);
+  }
+
+  @BeforeEach
+  void allowKills() {
+    TestLog.current().allowErrors("it was killed on request");
   }
 }

@@ -109,6 +109,11 @@ public final class ChaosCommand implements Subcommand {
   private int ioThreads;
 
   @Option(
+      names = "--counters",
+      description = "Adds clients that count with ONCE and with WATCH, and checks their counts.")
+  private boolean hasCounters;
+
+  @Option(
       names = "--round-trip-ms",
       paramLabel = "N",
       description = "The round trip between the nodes, to which faults add. Default: 0.")
@@ -176,6 +181,7 @@ public final class ChaosCommand implements Subcommand {
             limping.isEmpty() ? timerRate : 0,
             reads,
             ioThreads,
+            hasCounters,
             new ClusterSetup(roundTripMillis, directives, builds),
             chosen);
     System.out.println("seed " + chosen);

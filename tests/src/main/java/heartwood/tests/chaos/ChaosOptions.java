@@ -12,6 +12,7 @@ import java.util.Set;
  * @param limps the cases of limping nodes to run before the faults
  * @param timerRate how often each {@link TimerClient} sends in a second; 0: there are none
  * @param ioThreads the directive io-threads of all nodes; 0: not set
+ * @param hasCounters whether {@link OnceCounters} and {@link WatchedCounters} run too
  */
 record ChaosOptions(
     Path directory,
@@ -23,6 +24,7 @@ record ChaosOptions(
     int timerRate,
     ReadSetup reads,
     int ioThreads,
+    boolean hasCounters,
     ClusterSetup setup,
     long seed) {
 

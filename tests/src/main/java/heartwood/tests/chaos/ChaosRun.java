@@ -140,6 +140,7 @@ final class ChaosRun {
       Workload workload,
       FaultInjector injector,
       Set<FaultKind> kinds) {
+    List<CheckedLoad> counters = options.hasCounters() ? startCounters(cluster) : List.of();
     FrozenLeader frozen = injector.frozenLeader();
     for (int number = 0; number < options.clientCount(); number++) {
       clients.add(
@@ -180,11 +181,32 @@ final class ChaosRun {
     clients.forEach(LoadClient::stop);
     threads.forEach(ChaosRun::join);
     messages.finish();
+    counters.forEach(this::finish);
     complaints.addAll(recorder.failures());
     if (!recorder.checkCounts().isEmpty()) {
       remarks.add("replies that were checked: " + recorder.checkCounts());
     }
     readAll(cluster, recorder);
+  }
+
+  private static List<CheckedLoad> startCounters(LocalCluster cluster) {
+    return List.of(
+        new OnceCounters(
+            cluster, "(MOVED|CLUSTERDOWN|LOADING|TRYAGAIN|UNCERTAIN|MISCONF) .*|.*not executed.*"),
+        new WatchedCounters(cluster, 2 * cluster.size()));
+  }
+
+  private void finish(CheckedLoad load) {
+    String name = load.getClass().getSimpleName();
+    try {
+      try (load) {
+        load.awaitProgress();
+      }
+      load.check();
+      remark(name + " counted " + load.successes() + " times");
+    } catch (IOException | AssertionError e) {
+      complain(name + ": " + e.getMessage());
+    }
   }
 
   private void inject(

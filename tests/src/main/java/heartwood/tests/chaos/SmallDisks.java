@@ -16,14 +16,14 @@ import java.util.List;
  * Puts each node's data on a small file system in memory, so that a test can fill up one node's
  * disk and no other. Needs the right to mount. Confined to one thread.
  */
-final class SmallDisks implements AutoCloseable {
+public final class SmallDisks implements AutoCloseable {
   private static final String SIZE = "1g";
   private static final String BALLAST = "ballast";
 
   private final List<Path> mounted = new ArrayList<>();
   private final Thread atExit = new Thread(this::unmountAll, "small-disks");
 
-  SmallDisks() {
+  public SmallDisks() {
     Runtime.getRuntime().addShutdownHook(atExit);
   }
 
@@ -32,7 +32,7 @@ final class SmallDisks implements AutoCloseable {
    *
    * @throws IOException with the reason if this machine does not allow it
    */
-  void mount(Path directory) throws IOException {
+  public void mount(Path directory) throws IOException {
     PrivateFiles.createDirectories(directory);
     run(
         "mount",
@@ -54,7 +54,7 @@ final class SmallDisks implements AutoCloseable {
   }
 
   /** Fills the disk until about this number of bytes is free. */
-  void fillBut(Path directory, long freeBytes) throws IOException {
+  public void fillBut(Path directory, long freeBytes) throws IOException {
     long bytes = Files.getFileStore(directory).getUsableSpace() - freeBytes;
     byte[] block = new byte[1 << 20];
     try (OutputStream out = Files.newOutputStream(directory.resolve(BALLAST))) {
@@ -65,7 +65,7 @@ final class SmallDisks implements AutoCloseable {
   }
 
   /** Fills the disk completely. */
-  void fill(Path directory) {
+  public void fill(Path directory) {
     byte[] block = new byte[1 << 20];
     try (OutputStream out = Files.newOutputStream(directory.resolve(BALLAST))) {
       for (int length = block.length; length > 0; length /= 2) {
@@ -86,7 +86,7 @@ final class SmallDisks implements AutoCloseable {
     }
   }
 
-  void free(Path directory) {
+  public void free(Path directory) {
     try {
       Files.deleteIfExists(directory.resolve(BALLAST));
     } catch (IOException e) {
@@ -94,7 +94,7 @@ final class SmallDisks implements AutoCloseable {
     }
   }
 
-  synchronized void unmountAll() {
+  public synchronized void unmountAll() {
     for (Path directory : mounted) {
       try {
         run("umount", "-l", directory.toString());

@@ -9,6 +9,7 @@
  *      ├─► ChaosClient… ── SET, INCR, HSET, APPEND … ──► the nodes
  *      │        └─► Recorder ─► history.txt
  *      ├─► TimerClient… ── the same, and Probes (Tally, Messages), without waiting for replies
+ *      ├─► CheckedLoad… ── workloads with their own checkers, which tests run in FaultLoop too
  *      └─► HistoryChecker, Report, TimelineSvg ─► report.txt, timeline.svg
  *
  *   node 1 ──► FaultProxy of node 2 ──► node 2's cluster-port     each directed pair is a Link

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 
 /**
@@ -57,6 +58,7 @@ public final class ClusterLayout {
   private boolean hasProcesses =
       Boolean.getBoolean("test.processes") && NodeMain.toolsMain() != null;
   private Map<Integer, Path> builds = Map.of();
+  private IntFunction<List<String>> ownFlags = node -> List.of();
   private boolean isMapped;
   private boolean hasAdminPorts;
   private boolean hasSentinelPorts;
@@ -138,6 +140,12 @@ public final class ClusterLayout {
     hasHostNames = true;
     moreFlags.addAll(List.of("--peer-insecure", "yes", "-Djdk.net.hosts.file=" + hostsFile));
     return withAdminPorts();
+  }
+
+  /** Adds flags that depend on the number of the node. */
+  public ClusterLayout withFlags(IntFunction<List<String>> ofNode) {
+    ownFlags = ofNode;
+    return this;
   }
 
   /** Starts all nodes, and returns when they have a leader. */
@@ -226,6 +234,7 @@ public final class ClusterLayout {
       flags.addAll(List.of(elections.flags.split(" ", -1)));
     }
     flags.addAll(moreFlags);
+    flags.addAll(ownFlags.apply(node));
     String ioThreads = System.getProperty(IO_THREADS_PROPERTY);
     if (ioThreads != null && !flags.contains("--io-threads")) {
       flags.addAll(List.of("--io-threads", ioThreads));

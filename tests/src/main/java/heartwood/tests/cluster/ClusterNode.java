@@ -6,6 +6,7 @@ import heartwood.server.threads.Stall;
 import java.util.List;
 import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /**
  * A node of a {@link LocalCluster}, running or not. One thread starts and ends it, and any thread
@@ -22,6 +23,8 @@ sealed interface ClusterNode permits JvmNode, NodeProcess {
 
   /** Ends the node as {@code kill -9} does, and waits for its end. */
   void kill();
+
+  void setPaused(boolean isPaused);
 
   /** Whether it was started, and is neither ended nor paused. */
   boolean isRunning();
@@ -78,6 +81,9 @@ sealed interface ClusterNode permits JvmNode, NodeProcess {
           return "" + node.isConnectedTo(new NodeId(Integer.parseInt(words[1])));
         }
         case "campaign" -> node.campaign();
+        case "error" ->
+            node.raftLoop()
+                .execute(() -> LoggerFactory.getLogger(ClusterNode.class).error("planted error"));
         case "gossip" -> node.sendGossip();
         case "stall" -> Stall.valueOf(words[1]).setMillis(Long.parseLong(words[2]));
         default -> throw new IllegalArgumentException(request);

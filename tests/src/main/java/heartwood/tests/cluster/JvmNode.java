@@ -9,6 +9,7 @@ import heartwood.testsupport.NodeLogs;
 import java.util.List;
 import java.util.Objects;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -19,6 +20,7 @@ final class JvmNode implements ClusterNode {
   private final Queue<String> log = new ConcurrentLinkedQueue<>();
   private volatile @Nullable NodeControl running;
   private volatile @Nullable Integer exitCode;
+  private volatile CompletableFuture<Boolean> resumed = CompletableFuture.completedFuture(true);
 
   @Override
   public void start(List<String> flags) {
@@ -52,7 +54,18 @@ final class JvmNode implements ClusterNode {
     end(NodeControl::halt);
   }
 
+  /** Blocks the raft loop, which has the timers and the peers' connections. */
+  @Override
+  public void setPaused(boolean isPaused) {
+    resumed.complete(true);
+    if (isPaused) {
+      resumed = new CompletableFuture<>();
+      control().raftLoop().execute(resumed::join);
+    }
+  }
+
   void end(Consumer<NodeControl> how) {
+    setPaused(false);
     NodeControl ending = running;
     running = null;
     exitCode = null;
@@ -64,7 +77,7 @@ final class JvmNode implements ClusterNode {
 
   @Override
   public boolean isRunning() {
-    return running != null && exitCode() == null;
+    return running != null && resumed.isDone() && exitCode() == null;
   }
 
   @Override
@@ -92,7 +105,7 @@ final class JvmNode implements ClusterNode {
 
   @Override
   public String ask(String request) {
-    return ClusterNode.answer(running, request);
+    return ClusterNode.answer(resumed.isDone() ? running : null, request);
   }
 
   NodeControl control() {

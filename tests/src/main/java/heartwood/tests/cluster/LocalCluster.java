@@ -177,13 +177,13 @@ public final class LocalCluster implements AutoCloseable {
     return code;
   }
 
-  /** Pauses a process. It does not answer, and it does not notice the pause. */
+  /** Pauses a node, as SIGSTOP does. Its connections stay open. */
   public void pause(int node) {
-    end(node, process -> ((NodeProcess) process).setPaused(true));
+    end(node, paused -> paused.setPaused(true));
   }
 
   public void resume(int node) {
-    ((NodeProcess) node(node)).setPaused(false);
+    node(node).setPaused(false);
   }
 
   /** Delays each pass of a process through a place. 0 ends the delay. */
@@ -421,7 +421,7 @@ public final class LocalCluster implements AutoCloseable {
         : Assumptions.abort("needs nodes in this JVM");
   }
 
-  private ClusterNode node(int node) {
+  ClusterNode node(int node) {
     return nodes.get(node - 1);
   }
 

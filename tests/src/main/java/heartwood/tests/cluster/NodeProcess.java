@@ -127,7 +127,8 @@ public final class NodeProcess implements ClusterNode {
   }
 
   /** Sends SIGSTOP or SIGCONT, but not during a request. */
-  synchronized void setPaused(boolean isPausedNow) {
+  @Override
+  public synchronized void setPaused(boolean isPausedNow) {
     // The shell has kill built in. Small systems lack the program.
     String kill =
         (isPausedNow ? "kill -STOP " : "kill -CONT ") + Objects.requireNonNull(process).pid();

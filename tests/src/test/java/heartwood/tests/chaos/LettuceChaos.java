@@ -70,6 +70,7 @@ final class LettuceChaos implements LoadClient {
             0,
             ReadSetup.valueOf(args[3].toUpperCase(Locale.ROOT)),
             0,
+            false,
             ClusterSetup.DEFAULT,
             Long.parseLong(args[4]));
     RedisClient lettuce = RedisClient.create();

@@ -4,16 +4,24 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import heartwood.resp.Reply;
+import heartwood.server.ServerNode;
+import heartwood.server.config.ConfigReader;
 import heartwood.testsupport.Await;
+import heartwood.testsupport.TestLog;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** The fixture hides no fault of its nodes. */
 @Tag("slow")
-class LocalClusterTest {
+public class LocalClusterTest {
   private static final Duration BOUND = Duration.ofMinutes(2);
 
   @Test
@@ -78,6 +86,48 @@ class LocalClusterTest {
       }
 
       assertThatThrownBy(cluster::awaitLeader).hasMessageContaining("did not cause");
+    }
+  }
+
+  @Test
+  void errorInANodesLogFailsTheTest() {
+    plantAnError(ClusterLayout.of(1));
+  }
+
+  /** {@code NodeLogsTest} shows that the errors of a report fail its test. */
+  public static void plantAnError(ClusterLayout layout) {
+    try (LocalCluster cluster = layout.start()) {
+      cluster.node(1).ask("error");
+      cluster.awaitLog(1, "planted error");
+    }
+
+    assertThat(TestLog.current().endTest().errors())
+        .singleElement()
+        .asString()
+        .contains("planted error");
+  }
+
+  @Test
+  @Execution(ExecutionMode.CONCURRENT) // So it has a log of its own.
+  void errorFailsTheTestOfANodeWithoutAFixture(@TempDir Path directory) throws Exception {
+    ServerNode.start(ConfigReader.read(List.of("--port", "0", "--dir", "" + directory)), null)
+        .crash();
+
+    assertThat(TestLog.current().endTest().errors()).isNotEmpty();
+  }
+
+  @Test
+  void killHandsNothingOverAndLeavesTheMarkOfACrash() {
+    try (LocalCluster cluster = LocalCluster.of(2)) {
+      int leader = cluster.awaitLeader();
+      int follower = cluster.follower();
+      long term = cluster.term(leader);
+
+      cluster.kill(leader);
+
+      cluster.awaitTicks(follower, 10);
+      assertThat(cluster.term(follower)).isEqualTo(term);
+      assertThat(cluster.directory(leader).resolve("RUNNING")).exists();
     }
   }
 }

@@ -1,7 +1,10 @@
 package heartwood.tests.compat;
 
+import static heartwood.tests.chaos.FaultLoop.Fault.KILL_LEADER;
+import static heartwood.tests.chaos.FaultLoop.Fault.STOP_LEADER;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import heartwood.tests.chaos.FaultLoop;
 import heartwood.tests.cluster.ClusterLayout;
 import heartwood.tests.cluster.LocalCluster;
 import io.lettuce.core.RedisClient;
@@ -10,10 +13,12 @@ import io.lettuce.core.TimeoutOptions;
 import io.lettuce.core.cluster.ClusterClientOptions;
 import io.lettuce.core.cluster.ClusterTopologyRefreshOptions;
 import io.lettuce.core.cluster.RedisClusterClient;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -45,7 +50,7 @@ class ClientLibraryTest {
   @AutoClose private final LocalCluster cluster = ClusterLayout.of(3).withOwnElections().start();
 
   @Test
-  void jedisPooledOnAFollowersProxyFollowsALeaderChange() {
+  void jedisPooledOnAFollowersProxyFollowsALeaderChange() throws IOException {
     try (UnifiedJedis jedis =
         redis.clients.jedis.RedisClient.builder()
             .hostAndPort(
@@ -60,15 +65,13 @@ class ClientLibraryTest {
       assertThat(jedis.expire("k", 1000)).isEqualTo(1);
       assertThat(jedis.ttl("k")).isBetween(1L, 1000L);
 
-      changeLeaderUnder(
-          new ApplicationLoop("jedis-pooled", () -> jedis.incr("counter")),
-          () -> jedis.get("counter"));
+      changeLeaderUnder(() -> jedis.incr("counter"), () -> jedis.get("counter"));
     }
   }
 
   @Test
   @SuppressWarnings("deprecation") // Applications still use this API of the client.
-  void jedisClusterFollowsALeaderChange() {
+  void jedisClusterFollowsALeaderChange() throws IOException {
     Set<HostAndPort> nodes =
         IntStream.rangeClosed(1, 3)
             .mapToObj(node -> new HostAndPort("127.0.0.1", cluster.address(node).redirectPort()))
@@ -81,14 +84,12 @@ class ClientLibraryTest {
       jedis.hset("h", "f", "1");
       assertThat(jedis.hgetAll("h")).isEqualTo(Map.of("f", "1"));
 
-      changeLeaderUnder(
-          new ApplicationLoop("jedis-cluster", () -> jedis.incr("counter")),
-          () -> jedis.get("counter"));
+      changeLeaderUnder(() -> jedis.incr("counter"), () -> jedis.get("counter"));
     }
   }
 
   @Test
-  void lettuceOnAFollowersProxyFollowsALeaderChange() {
+  void lettuceOnAFollowersProxyFollowsALeaderChange() throws IOException {
     RedisClient client =
         RedisClient.create(
             RedisURI.builder()
@@ -103,16 +104,14 @@ class ClientLibraryTest {
       commands.hset("h", Map.of("a", "1", "b", "2"));
       assertThat(commands.hgetall("h")).isEqualTo(Map.of("a", "1", "b", "2"));
 
-      changeLeaderUnder(
-          new ApplicationLoop("lettuce", () -> commands.incr("counter")),
-          () -> commands.get("counter"));
+      changeLeaderUnder(() -> commands.incr("counter"), () -> commands.get("counter"));
     } finally {
       client.shutdown(Duration.ZERO, TIMEOUT);
     }
   }
 
   @Test
-  void lettuceClusterFollowsALeaderChange() {
+  void lettuceClusterFollowsALeaderChange() throws IOException {
     List<RedisURI> nodes =
         IntStream.rangeClosed(1, 3)
             .mapToObj(node -> RedisURI.create("127.0.0.1", cluster.address(node).redirectPort()))
@@ -136,34 +135,13 @@ class ClientLibraryTest {
       commands.hset("h", "f", "1");
       assertThat(commands.hgetall("h")).isEqualTo(Map.of("f", "1"));
 
-      changeLeaderUnder(
-          new ApplicationLoop("lettuce-cluster", () -> commands.incr("counter")),
-          () -> commands.get("counter"));
+      changeLeaderUnder(() -> commands.incr("counter"), () -> commands.get("counter"));
     } finally {
       client.shutdown(Duration.ZERO, TIMEOUT);
     }
   }
 
-  /** Changes the leader twice while an application counts: by farewell, and by death. */
-  private void changeLeaderUnder(ApplicationLoop application, Supplier<String> counter) {
-    application.start();
-    application.awaitSuccesses(50);
-    int first = cluster.awaitLeader();
-    long term = cluster.term(first);
-    cluster.stop(first);
-    cluster.awaitLeaderAfter(term);
-    cluster.start(first); // It may be the one whose proxy the application uses.
-    application.awaitSuccesses(50);
-    int second = cluster.awaitLeader();
-    term = cluster.term(second);
-    cluster.kill(second);
-    cluster.awaitLeaderAfter(term);
-    cluster.start(second);
-    application.awaitSuccesses(50);
-    application.stop();
-    System.out.println(application);
-    application.requireOnlyWhatTheCertaintyRuleAllows();
-    long value = Long.parseLong(application.untilAnswered(counter));
-    application.requireCount(value);
+  private void changeLeaderUnder(LongSupplier increment, Supplier<String> read) throws IOException {
+    FaultLoop.run(List.of(STOP_LEADER, KILL_LEADER), new ApplicationLoop(cluster, increment, read));
   }
 }

@@ -1,9 +1,12 @@
 package heartwood.tests.compat;
 
+import static heartwood.tests.chaos.FaultLoop.Fault.KILL_IN_TURN;
 import static heartwood.testsupport.Installed.PYTHON;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.resp.Reply;
+import heartwood.tests.chaos.CheckedLoad;
+import heartwood.tests.chaos.FaultLoop;
 import heartwood.tests.cluster.ClusterLayout;
 import heartwood.tests.cluster.LocalCluster;
 import heartwood.tests.cluster.RawConnection;
@@ -19,10 +22,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -30,12 +33,12 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Copies that Jedis and redis-py keep from the change feed equal AT, through kills, snapshots,
- * expiry, flushes and swaps. {@code -Dfeed.kills=20} runs longer.
+ * expiry, flushes and swaps. {@code -Drounds=10} runs longer.
  */
 @Tag("slow")
 @Tag("long")
 class FeedCopyTest {
-  private static final int KILLS = Integer.getInteger("feed.kills", 2);
+
   private static final int WRITES_A_MARK = 60;
   private static final int KEYS = 20;
   private static final Duration BOUND = Duration.ofMinutes(2);
@@ -50,13 +53,10 @@ class FeedCopyTest {
   @Test
   void copiesEqualTheHistory(@TempDir Path directory) throws Exception {
     Installed.require(PYTHON);
-    cluster.awaitVersion();
-    int node = cluster.awaitLeader();
-    int other = node % cluster.size() + 1;
+    cluster.transferTo(1);
     // These two nodes are killed in turn. So the readers lose their node each time, and from the
     // second kill on they move to one that has installed a snapshot.
-    List<Integer> ports =
-        List.of(cluster.address(node).proxyPort(), cluster.address(other).proxyPort());
+    List<Integer> ports = List.of(cluster.address(1).proxyPort(), cluster.address(2).proxyPort());
     List<String> command = new ArrayList<>(List.of(PYTHON, "src/test/python/feed_copy.py"));
     ports.forEach(port -> command.add(port.toString()));
     Path output = directory.resolve("python.txt");
@@ -69,20 +69,10 @@ class FeedCopyTest {
     JedisFeedCopy copy = new JedisFeedCopy(ports);
     Readers readers = new Readers(copy, thread.submit(() -> follow(copy)), python, output);
     try {
-      for (int kill = 0; kill < KILLS; kill++) {
-        readers.await(write(node, "SWAPDB 0 1"));
-        write(node, "PING");
-        cluster.kill(node);
-        write(other, kill % 2 == 0 ? "FLUSHDB" : "FLUSHALL");
-        outgrowLog(node, other);
-        cluster.start(node);
-        int restarted = node;
-        node = other;
-        other = restarted;
-      }
-      call(node, "SELECT 0", "SET short-lived v PX 1");
+      FaultLoop.run(List.of(KILL_IN_TURN, KILL_IN_TURN), new Writes(readers));
+      call(1, "SELECT 0", "SET short-lived v PX 1");
       Await.until("the expiry", BOUND, () -> isExpiryInFeed(cluster.awaitLeader()));
-      call(node, "SET mark end");
+      call(1, "SET mark end");
       readers.await("end");
       cluster.awaitEqualStates();
       assertThat(python.waitFor()).isZero();
@@ -91,6 +81,29 @@ class FeedCopyTest {
     } finally {
       python.destroyForcibly();
       thread.shutdownNow();
+    }
+  }
+
+  /** Flushes and swaps around each kill. The node can return only by a snapshot. */
+  private final class Writes extends CheckedLoad {
+    private final Readers readers;
+
+    Writes(Readers readers) {
+      super(FeedCopyTest.this.cluster, 0);
+      this.readers = readers;
+    }
+
+    @Override
+    protected void beforeLossOf(int node) {
+      readers.await(write(node, "SWAPDB 0 1"));
+      write(node, "PING");
+    }
+
+    @Override
+    protected BooleanSupplier without(int node) {
+      write(3 - node, node == 1 ? "FLUSHDB" : "FLUSHALL");
+      outgrowLog(node, 3 - node);
+      return () -> true;
     }
   }
 
@@ -103,10 +116,10 @@ class FeedCopyTest {
   private record Readers(
       JedisFeedCopy copy, Future<Map<String, Integer>> jedis, Process python, Path output) {
     /** Waits until both have compared their copies at the last mark that was written. */
-    void await(String mark) throws ExecutionException, InterruptedException {
+    void await(String mark) {
       Await.until("Jedis at " + mark, BOUND, () -> copy.compared.equals(mark) || jedis.isDone());
       if (jedis.isDone()) {
-        jedis.get();
+        assertThat(jedis).succeedsWithin(BOUND);
       }
       String line = "compared " + mark + "\n";
       Await.until(this::printed, BOUND, () -> !python.isAlive() || printed().contains(line));

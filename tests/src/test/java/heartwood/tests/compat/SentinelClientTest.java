@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AutoClose;
@@ -55,8 +56,7 @@ class SentinelClientTest {
             .clientConfig(config)
             .sentinelClientConfig(config)
             .build()) {
-      killTheMasterUnder(
-          new ApplicationLoop("jedis", () -> jedis.incr("counter")), () -> jedis.get("counter"));
+      killTheMasterUnder(() -> jedis.incr("counter"), () -> jedis.get("counter"));
     }
   }
 
@@ -67,23 +67,21 @@ class SentinelClientTest {
     RedisClient client = RedisClient.create(uri.build());
     try (var connection = client.connect()) {
       var commands = connection.sync();
-      killTheMasterUnder(
-          new ApplicationLoop("lettuce", () -> commands.incr("counter")),
-          () -> commands.get("counter"));
+      killTheMasterUnder(() -> commands.incr("counter"), () -> commands.get("counter"));
     } finally {
       client.shutdown(Duration.ZERO, TIMEOUT);
     }
   }
 
   /** Kills the node that the application uses, and leaves it dead. */
-  private void killTheMasterUnder(ApplicationLoop application, Supplier<String> counter) {
-    application.start();
-    application.awaitSuccesses(50);
-    cluster.kill(master(1));
-    application.awaitSuccesses(50);
-    application.stop();
-    application.requireOnlyWhatTheCertaintyRuleAllows();
-    application.requireCount(Long.parseLong(application.untilAnswered(counter)));
+  private void killTheMasterUnder(LongSupplier increment, Supplier<String> read) {
+    ApplicationLoop application = new ApplicationLoop(cluster, increment, read);
+    try (application) {
+      application.awaitProgress();
+      cluster.kill(master(1));
+      application.awaitProgress();
+    }
+    application.check();
   }
 
   @Test

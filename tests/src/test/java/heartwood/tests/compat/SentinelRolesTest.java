@@ -54,10 +54,10 @@ class SentinelRolesTest {
     RedisClient client = RedisClient.create(uri.build());
     try (var connection = client.connect()) {
       var commands = connection.sync();
-      ApplicationLoop application = new ApplicationLoop("lettuce", () -> commands.incr("counter"));
-      application.start();
-      try {
-        application.awaitSuccesses(10);
+      try (ApplicationLoop application =
+          new ApplicationLoop(
+              cluster, () -> commands.incr("counter"), () -> commands.get("counter"))) {
+        application.awaitMore(10);
         remove(master);
         stopWaitingForLeaders(master);
         Await.until(
@@ -65,11 +65,8 @@ class SentinelRolesTest {
             BOUND,
             () -> Replied.text(call(master.port(), "INFO", "raft")).contains("raft_has_leader:0"));
 
-        application.awaitSuccesses(10);
-      } finally {
-        application.stop();
+        application.awaitMore(10);
       }
-      application.requireOnlyWhatTheCertaintyRuleAllows();
     } finally {
       client.shutdown(Duration.ZERO, BOUND);
     }

@@ -47,13 +47,13 @@ class BigDeleteTest {
   void hugeHashIsDeletedAtOnceAndKeepsItsHistory() throws IOException {
     int leader = cluster.awaitLeader();
     try (RawConnection connection = cluster.connectRedirect(leader);
-        WaitProbe others = WaitProbe.start(cluster.connectRedirect(leader))) {
+        WaitProbe others = new WaitProbe(cluster, leader)) {
       goes(connection, List.of("DEL", BIG));
       goes(connection, List.of("PEXPIRE", BIG, "1"));
       connection.call("SET", SMALL, "x");
       goes(connection, List.of("RENAME", SMALL, BIG));
       goes(connection, List.of("FLUSHALL"));
-      assertThat(others.count()).as("commands of others").isPositive();
+      assertThat(others.successes()).as("commands of others").isPositive();
     } catch (AssertionError e) {
       throw new AssertionError(e.getMessage() + "\nreplay: " + REPLAY, e);
     }

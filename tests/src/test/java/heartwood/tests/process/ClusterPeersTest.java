@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import heartwood.server.NodeControl;
 import heartwood.server.ServerNode;
 import heartwood.server.StartException;
 import heartwood.server.config.ConfigException;
@@ -75,7 +76,7 @@ class ClusterPeersTest {
     }
     starters.shutdownNow();
     assertThat(starters.awaitTermination(BOUND.toSeconds(), TimeUnit.SECONDS)).isTrue();
-    nodes.values().forEach(ServerNode::crash);
+    nodes.values().forEach(node -> new NodeControl(node).halt());
   }
 
   @Test
@@ -308,7 +309,7 @@ class ClusterPeersTest {
 
   private void crash(int peer) {
     Await.until("the node has started", BOUND, () -> nodes.containsKey(peer));
-    Objects.requireNonNull(nodes.remove(peer)).crash();
+    new NodeControl(Objects.requireNonNull(nodes.remove(peer))).halt();
   }
 
   private void wipe(int peer) {

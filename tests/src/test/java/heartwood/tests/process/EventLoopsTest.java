@@ -2,6 +2,7 @@ package heartwood.tests.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import heartwood.resp.Reply;
 import heartwood.server.config.MemberAddress;
 import heartwood.tests.cluster.ClusterLayout;
 import heartwood.tests.cluster.LocalCluster;
@@ -17,9 +18,14 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Nodes run under {@link BlockingGuard}, which makes a blocking call on an event loop an error. */
+/**
+ * No event loop waits for a file or a resolver. {@link BlockingGuard} makes a blocking call on one
+ * an error.
+ */
 @Tag("slow")
 @Tag("long")
 class EventLoopsTest {
@@ -86,6 +92,54 @@ class EventLoopsTest {
       try (InputStream body = page.toURL().openStream()) {
         assertThat(body.readAllBytes()).isNotEmpty();
       }
+    }
+  }
+
+  /** The resolver changes, fails and hangs. */
+  @Test
+  @EnabledOnOs(value = OS.LINUX, disabledReason = "needs a second loopback address")
+  void clusterFollowsAnAddressChangeAndSurvivesAResolverFailure(@TempDir Path directory)
+      throws Exception {
+    HostsFile hosts = new HostsFile(directory.resolve("hosts"));
+    hosts.write("127.0.0.1 n1.test n2.test n3.test");
+    try (LocalCluster cluster =
+        ClusterLayout.of(3).withHostNames(hosts.path()).withOwnElections().start()) {
+      moveThirdNode(cluster, hosts);
+
+      // The others must reconnect in vain, elect a leader and forward to it, all without DNS.
+      int leader = cluster.awaitLeader();
+      hosts.hang();
+      cluster.kill(leader);
+
+      for (int node : cluster.members()) {
+        if (node != leader) {
+          requireWrites(cluster, node);
+        }
+      }
+    }
+  }
+
+  private static void moveThirdNode(LocalCluster cluster, HostsFile hosts) throws IOException {
+    cluster.kill(3);
+    hosts.write("127.0.0.1 n1.test n2.test");
+    cluster.launch(3);
+    cluster.awaitLog(
+        3, "waiting for this node's own name host=n3.test reason=\"it does not resolve\"");
+    cluster.awaitLog(1, "peer name does not resolve host=n3.test");
+
+    hosts.write("127.0.0.1 n1.test n2.test", "127.0.0.2 n3.test");
+
+    cluster.awaitAllAnswering();
+    cluster.awaitLog(1, "peer name resolved host=n3.test address=127.0.0.2");
+    cluster.awaitLog(2, "peer name resolved host=n3.test address=127.0.0.2");
+    requireWrites(cluster, 3);
+    cluster.awaitEqualStates();
+  }
+
+  private static void requireWrites(LocalCluster cluster, int node) throws IOException {
+    try (RawConnection connection = cluster.connect(node)) {
+      cluster.awaitServing(connection);
+      assertThat(connection.call("SET", "key", "value")).isEqualTo(new Reply.SimpleString("OK"));
     }
   }
 }

@@ -1,13 +1,17 @@
 package heartwood.tests.process;
 
+import static heartwood.tests.chaos.FaultLoop.Fault.KILL_LEADER;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.resp.Reply;
+import heartwood.tests.chaos.FaultLoop;
 import heartwood.tests.cluster.ClusterLayout;
 import heartwood.tests.cluster.LocalCluster;
 import heartwood.tests.cluster.RawConnection;
+import heartwood.tests.cluster.Replied;
 import heartwood.tests.rig.PastDigest;
 import heartwood.tests.rig.PastJudge;
+import heartwood.tests.rig.PastLoad;
 import heartwood.tests.rig.PastNotes;
 import heartwood.tests.rig.PastNotes.Note;
 import heartwood.tests.rig.PastWriter;
@@ -16,30 +20,28 @@ import heartwood.testsupport.Seeds;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.Random;
 import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * All nodes tell the same past, whatever happened to them meanwhile. {@code -Dpast.writes=100000
- * -Dpast.kills=20 -Dpast.moments=500} for a long run, {@code -Dseed=…} for the same commands and
- * faults again.
+ * All nodes tell the same past, whatever happened to them meanwhile. {@code -Dpast.writes=10000
+ * -Drounds=10 -Dpast.moments=500} for a long run, {@code -Dseed=…} for the same commands and faults
+ * again.
  */
 @Tag("slow")
 @Tag("long")
 class HistoryAgreementTest {
-  private static final int WRITERS = 3;
+
   private static final int WRITES = Integer.getInteger("past.writes", 3000);
-  private static final int KILLS = Integer.getInteger("past.kills", 2);
+
   private static final int MOMENTS = Integer.getInteger("past.moments", 8);
   private static final long SEED = Seeds.of("seed");
-  private static final String REPLAY =
-      "-Dtest=HistoryAgreementTest -Dseed=" + SEED + " -Dpast.writes=" + WRITES;
+
   private static final Duration BOUND = Duration.ofSeconds(Math.max(120, WRITES / 100));
 
   @AutoClose
@@ -53,93 +55,104 @@ class HistoryAgreementTest {
 
   @Test
   void allNodesHaveTheSameHistoryAfterLeaderKills() throws IOException {
-    try {
-      writeWhileLeadersAreKilled();
-      cluster.awaitEqualStates();
-      judge(1);
-      int restarted = 1 + random.nextInt(cluster.size());
-      cluster.stop(restarted); // What it read from memory it now reads from its files.
-      cluster.launch(restarted);
-      requireAlikeBeyondTheHorizon();
-    } catch (AssertionError | IOException | RuntimeException e) {
-      throw new AssertionError(e.getMessage() + "\nreplay: " + REPLAY, e);
+    FaultLoop.run(
+        List.of(KILL_LEADER, KILL_LEADER), new PastLoad(cluster, notes, WRITES / 5, SEED));
+    judgeFrom(0);
+
+    int restarted = 1 + random.nextInt(cluster.size());
+    cluster.stop(restarted); // What it read from memory it now reads from its files.
+    cluster.start(restarted);
+    requireAlikeBeyondTheHorizon();
+  }
+
+  @Test
+  void nodeRestoredFromASnapshotServesTheFullHistory() throws IOException {
+    comeBack(leaveAndOutgrowLog());
+
+    judgeFrom(0);
+  }
+
+  @Test
+  void nodeRestoredFromASnapshotRefusesCompactedHistory() throws IOException {
+    int away = leaveAndOutgrowLog();
+    long pinned;
+    try (RawConnection leader = cluster.connect(cluster.awaitLeader())) {
+      long last = Replied.lastRevision(leader);
+      pinned = last - last / 3;
+      assertThat(RawConnection.errorOf(leader.call("TIMELINE", "PIN", "here", "@" + pinned)))
+          .isNull();
+      leader.call("TIMELINE", "SET", "history-retention", "500ms");
+      Await.until(
+          "half of it is forgotten",
+          BOUND,
+          () -> Replied.text(leader.ask("AT", "@" + last / 2, "DBSIZE")).contains("COMPACTED "));
     }
-  }
+    outgrowLog(away);
 
-  private void writeWhileLeadersAreKilled() {
-    List<PastWriter> writers = new ArrayList<>();
-    try {
-      for (int i = 0; i < WRITERS; i++) {
-        writers.add(PastWriter.start(cluster, notes, random.nextLong()));
-      }
-      for (int kill = 1; kill <= KILLS; kill++) {
-        awaitWrites(writers, (long) WRITES * kill / (KILLS + 1));
-        int leader = cluster.awaitLeader();
-        long term = cluster.term(leader);
-        cluster.kill(leader);
-        cluster.awaitLeaderAfter(term);
-        awaitWrites(writers, notes.acknowledged() + 200);
-        cluster.start(leader);
-      }
-      awaitWrites(writers, WRITES);
-    } finally {
-      writers.forEach(PastWriter::close);
-    }
-  }
+    comeBack(away);
 
-  private void awaitWrites(List<PastWriter> writers, long count) {
-    // The margin keeps writes in flight at a kill. Each further write makes the checks longer.
-    writers.forEach(writer -> writer.slowDownAfter(count + 200));
-    Await.until(
-        () -> notes.acknowledged() + " of " + count + " writes",
-        BOUND,
-        () -> {
-          writers.forEach(PastWriter::requireNoFailure);
-          return notes.acknowledged() >= count;
-        });
-  }
-
-  private void judge(long lowest) throws IOException {
-    long begin = System.nanoTime();
     try (PastJudge judge = new PastJudge(cluster)) {
-      List<Note> all = new ArrayList<>(notes.all());
-      Collections.shuffle(all, random);
-      List<Note> chosen = all.subList(0, Math.min(all.size(), MOMENTS * 20));
-      judge.requireStillTrue(chosen);
-      for (int database = 0; database < PastWriter.DATABASES; database++) {
-        judgeDatabase(judge, database, lowest, all);
+      for (int i = 0; i < MOMENTS; i++) {
+        String moment = "@" + random.nextInt((int) pinned / 2);
+        assertThat(RawConnection.errorOf(judge.ask("AT", moment, "KEYS", "*")))
+            .startsWith("COMPACTED " + moment);
       }
-      Map<String, String> history = cluster.tryInfo(1, "history");
-      System.out.println(
-          "seed "
-              + SEED
-              + ": "
-              + notes.acknowledged()
-              + " writes, "
-              + judge.lastRevision()
-              + " revisions, "
-              + chosen.size()
-              + " notes, "
-              + judge.asked()
-              + " questions to each node in "
-              + (System.nanoTime() - begin) / 1_000_000
-              + " ms, runs "
-              + history.get("history_runs")
-              + ", versions "
-              + history.get("history_versions")
-              + ", merged bytes "
-              + history.get("history_merged_bytes"));
+    }
+    judgeFrom(pinned);
+  }
+
+  /** A follower dies, the others write on; returns which. */
+  private int leaveAndOutgrowLog() {
+    write(() -> true);
+    int away = cluster.follower();
+    cluster.kill(away);
+    outgrowLog(away);
+    return away;
+  }
+
+  private void outgrowLog(int away) {
+    int leader = cluster.awaitLeader();
+    int other = 6 - leader - away;
+    long lastOfAway = cluster.raft(leader, "last_log_index");
+    write(
+        () ->
+            cluster.raft(leader, "first_log_index") > lastOfAway
+                && cluster.raft(other, "first_log_index") > lastOfAway);
+  }
+
+  private void comeBack(int away) {
+    cluster.launch(away);
+    cluster.awaitEqualStates();
+    // The state is there before the log is fitted to it: the digests may be equal a moment earlier.
+    Await.until("a snapshot was installed", BOUND, () -> cluster.raft(away, "first_log_index") > 1);
+  }
+
+  private void write(BooleanSupplier isEnough) {
+    try (PastLoad load = new PastLoad(cluster, notes, WRITES / 6, random.nextLong())) {
+      do {
+        load.awaitProgress();
+      } while (!isEnough.getAsBoolean());
+    }
+  }
+
+  private void judgeFrom(long lowest) throws IOException {
+    List<Note> kept = notes.all().stream().filter(note -> note.revision() >= lowest).toList();
+    try (PastJudge judge = new PastJudge(cluster)) {
+      judge.requireStillTrue(kept);
+      for (int database = 0; database < PastWriter.DATABASES; database++) {
+        judgeDatabase(judge, database, lowest, kept);
+      }
     }
   }
 
   private void judgeDatabase(PastJudge judge, int database, long lowest, List<Note> all)
       throws IOException {
-    int moments = Math.max(2, database == 0 ? MOMENTS : MOMENTS / 4);
+    int moments = Math.max(2, database == 0 ? MOMENTS : MOMENTS * 3 / 4);
     TreeSet<Long> revisions = new TreeSet<>();
     revisions.add(judge.lastRevision());
     for (int i = 0; i < moments; i++) {
       revisions.add(
-          i % 2 == 0
+          i % 2 == 0 && !all.isEmpty()
               ? all.get(random.nextInt(all.size())).revision()
               : lowest + random.nextInt((int) (judge.lastRevision() - lowest)));
     }
@@ -178,7 +191,7 @@ class HistoryAgreementTest {
         assertThat(RawConnection.errorOf(reply)).startsWith("COMPACTED @");
       }
     }
-    judgeYoungerThan(pinned);
+    judgeFrom(pinned + 1);
     try (PastJudge judge = new PastJudge(cluster);
         RawConnection leader = cluster.connectRedirect(cluster.awaitLeader())) {
       PastDigest now = judge.digest(0, judge.lastRevision());
@@ -190,15 +203,6 @@ class HistoryAgreementTest {
         assertThat(later.keys().keySet()).isSubsetOf(now.keys().keySet());
         after.requireHistoriesFit(later, later.keys().keySet());
       }
-    }
-  }
-
-  private void judgeYoungerThan(long revision) throws IOException {
-    PastNotes kept = new PastNotes();
-    notes.all().stream().filter(note -> note.revision() > revision).forEach(kept::add);
-    try (PastJudge judge = new PastJudge(cluster)) {
-      judge.requireStillTrue(kept.all());
-      judgeDatabase(judge, 0, revision, kept.all());
     }
   }
 }

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import heartwood.tests.cluster.LocalCluster;
 import heartwood.testsupport.Await;
 import java.time.Duration;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import org.junit.jupiter.api.Tag;
@@ -25,21 +24,12 @@ class StopWithSlowLogTest {
       logThread.execute(() -> Await.until("the node stops", BOUND, logThread::isShutdown));
       cluster.call(leader, "INCR", "counter"); // The follower's log thread has this write queued.
       cluster.call(leader, "INCR", "counter"); // The stop drops this one.
-      awaitSameState(cluster, follower, leader);
+      cluster.awaitEqualStates();
 
       assertThat(CompletableFuture.runAsync(() -> cluster.stop(follower))).succeedsWithin(BOUND);
 
       cluster.start(follower);
-      awaitSameState(cluster, follower, leader);
+      cluster.awaitEqualStates();
     }
-  }
-
-  private static void awaitSameState(LocalCluster cluster, int one, int other) {
-    Await.until("equal states", BOUND, () -> digest(cluster, one).equals(digest(cluster, other)));
-  }
-
-  private static String digest(LocalCluster cluster, int node) {
-    Map<String, String> raft = cluster.info(node, "raft");
-    return raft.get("raft_applied_index") + " " + raft.get("raft_state_digest");
   }
 }

@@ -4,61 +4,100 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.resp.Bytes;
 import heartwood.resp.Reply;
+import heartwood.tests.chaos.CheckedLoad;
+import heartwood.tests.chaos.LoopingClient;
+import heartwood.tests.cluster.LocalCluster;
 import heartwood.tests.cluster.RawConnection;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.BitSet;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
 
 /**
- * Every write of every writer and what became of it, to be held against the data. A writer records
- * its own; the checks are made while none writes.
+ * Writers that record what became of each write, to be compared with the data. Half of them follow
+ * redirects, and half use proxies.
  *
  * <p>Write {@code n} of a writer sets a key of its own, a field of its own, or counts: by {@code n}
  * alone, so that its outcome is all there is to remember.
  */
-public final class Ledger {
+public final class Ledger extends CheckedLoad {
+  private static final int MAX_DEPTH = 8;
   private static final int COUNTERS = 5;
   private static final int FIELDS_PER_HASH = 300;
   private static final int CHECKS_PER_TRIP = 500;
 
-  private final List<Outcomes> writers = new ArrayList<>();
-  private final AtomicLongArray counted = new AtomicLongArray(COUNTERS);
-  private final AtomicLongArray uncertain = new AtomicLongArray(COUNTERS);
-  private final List<BitSet> seen = new ArrayList<>();
-  private final AtomicLong acknowledged = new AtomicLong();
-  private final AtomicLong refused = new AtomicLong();
-  private final AtomicLong unknown = new AtomicLong();
+  private final List<List<Outcome>> writers = new ArrayList<>();
 
-  public Ledger(int writerCount) {
+  private final Set<String> seenCounts = ConcurrentHashMap.newKeySet();
+  private final Random random;
+
+  public Ledger(LocalCluster cluster, int writerCount, long seed) {
+    super(cluster, 5);
+    random = new Random(seed);
     for (int i = 0; i < writerCount; i++) {
-      writers.add(new Outcomes());
-    }
-    for (int i = 0; i < COUNTERS; i++) {
-      seen.add(new BitSet());
+      int writer = i;
+      List<Outcome> outcomes = new ArrayList<>();
+      writers.add(outcomes);
+      add(nodeOf(i), i % 2 == 1, client -> write(client, writer, outcomes));
     }
   }
 
-  /** One writer's, by number. Confined to the writer. */
-  private static final class Outcomes {
-    private Outcome[] byNumber = new Outcome[1024];
-    private int count;
-    private int checkedUpTo;
-  }
-
-  /** The number of the writer's next write. */
-  int begin(int writer) {
-    Outcomes outcomes = writers.get(writer);
-    if (outcomes.count == outcomes.byNumber.length) {
-      outcomes.byNumber = Arrays.copyOf(outcomes.byNumber, outcomes.count * 2);
+  private void write(LoopingClient client, int writer, List<Outcome> outcomes) throws IOException {
+    RawConnection connection = client.connection();
+    int first = outcomes.size();
+    for (int left = 1 + random.nextInt(MAX_DEPTH); left > 0; left--) {
+      connection.send(command(writer, outcomes.size()));
+      outcomes.add(Outcome.UNKNOWN);
     }
-    return outcomes.count++;
+    connection.flush();
+    List<Reply> replies = new ArrayList<>();
+    for (int number = first; number < outcomes.size(); number++) {
+      Reply reply = connection.receive();
+      replies.add(reply);
+      outcomes.set(number, Outcome.ofReply(reply));
+      if (outcomes.get(number) == Outcome.ACKNOWLEDGED) {
+        client.succeed();
+        assertThat(!isCount(number) || seenCounts.add(counter(number) + " " + reply))
+            .as("INCR answered %s twice", reply)
+            .isTrue();
+      }
+    }
+    client.follow(replies);
   }
 
-  static String[] command(int writer, int number) {
+  @Override
+  protected BooleanSupplier progress() {
+    return more(120 + random.nextInt(800));
+  }
+
+  /** Compares all writes with the data of each member. */
+  @Override
+  public void check() throws IOException {
+    cluster.callAgainAfter(
+        "UNCERTAIN", cluster.follower(), "INCR", "checks"); // This settles the uncertain writes.
+    cluster.awaitEqualStates();
+    for (int node : cluster.members()) {
+      try (RawConnection connection = cluster.connectRedirect(node)) {
+        connection.call("READONLY");
+        cluster.awaitServing(connection);
+        for (int writer = 0; writer < writers.size(); writer++) {
+          int count = writers.get(writer).size();
+          for (int from = 0; from < count; from += CHECKS_PER_TRIP) {
+            checkRange(connection, writer, from, Math.min(count, from + CHECKS_PER_TRIP));
+          }
+        }
+        for (int counter = 0; counter < COUNTERS; counter++) {
+          checkCounter(connection, counter);
+        }
+      }
+    }
+  }
+
+  private static String[] command(int writer, int number) {
     return switch (number % 3) {
       case 0 -> new String[] {"SET", key(writer, number), value(writer, number)};
       case 1 -> new String[] {"HSET", hash(writer, number), "f" + number, value(writer, number)};
@@ -86,65 +125,6 @@ public final class Ledger {
     return number % 3 == 2;
   }
 
-  /** What a writer heard; the reply of an acknowledged count must not have been heard before. */
-  Outcome record(int writer, int number, Reply reply) {
-    Outcome outcome = Outcome.ofReply(reply);
-    if (outcome == Outcome.ACKNOWLEDGED && isCount(number)) {
-      int value = Math.toIntExact(((Reply.IntegerReply) reply).value());
-      BitSet values = seen.get(counter(number));
-      synchronized (values) {
-        assertThat(values.get(value)).as("INCR answered %s twice", value).isFalse();
-        values.set(value);
-      }
-    }
-    record(writer, number, outcome);
-    return outcome;
-  }
-
-  void recordUnknown(int writer, int number) {
-    record(writer, number, Outcome.UNKNOWN);
-  }
-
-  private void record(int writer, int number, Outcome outcome) {
-    writers.get(writer).byNumber[number] = outcome;
-    AtomicLong total =
-        outcome == Outcome.ACKNOWLEDGED
-            ? acknowledged
-            : outcome == Outcome.UNKNOWN ? unknown : refused;
-    total.incrementAndGet();
-    if (isCount(number) && outcome != Outcome.NOT_EXECUTED) {
-      (outcome == Outcome.ACKNOWLEDGED ? counted : uncertain).incrementAndGet(counter(number));
-    }
-  }
-
-  long acknowledged() {
-    return acknowledged.get();
-  }
-
-  /** Holds what was written since the last check against the data. */
-  public void checkRecent(RawConnection connection) throws IOException {
-    check(connection, false);
-  }
-
-  /** Holds everything that was ever written against the data. */
-  public void checkAll(RawConnection connection) throws IOException {
-    check(connection, true);
-  }
-
-  private void check(RawConnection connection, boolean isWhole) throws IOException {
-    for (int writer = 0; writer < writers.size(); writer++) {
-      Outcomes outcomes = writers.get(writer);
-      int from = isWhole ? 0 : outcomes.checkedUpTo;
-      for (; from < outcomes.count; from += CHECKS_PER_TRIP) {
-        checkRange(connection, writer, from, Math.min(outcomes.count, from + CHECKS_PER_TRIP));
-      }
-      outcomes.checkedUpTo = outcomes.count;
-    }
-    for (int counter = 0; counter < COUNTERS; counter++) {
-      checkCounter(connection, counter);
-    }
-  }
-
   private void checkRange(RawConnection connection, int writer, int from, int to)
       throws IOException {
     for (int number = from; number < to; number++) {
@@ -163,7 +143,7 @@ public final class Ledger {
   }
 
   private void checkValue(int writer, int number, Reply reply) {
-    Outcome outcome = writers.get(writer).byNumber[number];
+    Outcome outcome = writers.get(writer).get(number);
     String what = String.join(" ", command(writer, number)) + ", " + outcome;
     boolean isThere = reply instanceof Reply.BulkString;
     if (isThere) {
@@ -181,13 +161,17 @@ public final class Ledger {
   private void checkCounter(RawConnection connection, int counter) throws IOException {
     Reply reply = connection.call("GET", "counter:" + counter);
     long value = reply instanceof Reply.BulkString text ? Long.parseLong(text.value().utf8()) : 0;
+    long counted = increments(counter, Outcome.ACKNOWLEDGED);
     assertThat(value)
         .as("counter %s", counter)
-        .isBetween(counted.get(counter), counted.get(counter) + uncertain.get(counter));
+        .isBetween(counted, counted + increments(counter, Outcome.UNKNOWN));
   }
 
-  @Override
-  public String toString() {
-    return "acknowledged=" + acknowledged + " notExecuted=" + refused + " unknown=" + unknown;
+  private long increments(int counter, Outcome outcome) {
+    return writers.stream()
+        .flatMapToInt(
+            all -> IntStream.range(0, all.size()).filter(number -> all.get(number) == outcome))
+        .filter(number -> isCount(number) && counter(number) == counter)
+        .count();
   }
 }

@@ -32,7 +32,7 @@ public final class PastJudge implements AutoCloseable {
   private final LocalCluster cluster;
   private final List<RawConnection> nodes = new ArrayList<>();
   private final long lastRevision;
-  private long asked;
+
   private int selected;
 
   /** Of the past up to now: all nodes have come so far, or this waits for them. */
@@ -67,11 +67,6 @@ public final class PastJudge implements AutoCloseable {
     return lastRevision;
   }
 
-  /** How many questions were answered alike. */
-  public long asked() {
-    return asked;
-  }
-
   void select(int database) throws IOException {
     if (database != selected) {
       ask("SELECT", "" + database);
@@ -100,7 +95,7 @@ public final class PastJudge implements AutoCloseable {
       }
       replies.add(first);
     }
-    asked += commands.size();
+
     return replies;
   }
 
@@ -112,7 +107,7 @@ public final class PastJudge implements AutoCloseable {
           .as("node " + (i + 1) + ", database " + database + " @" + revision)
           .isEqualTo(first.keys());
     }
-    asked++;
+
     return first;
   }
 

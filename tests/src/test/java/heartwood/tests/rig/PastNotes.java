@@ -3,7 +3,6 @@ package heartwood.tests.rig;
 import heartwood.resp.Reply;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicLong;
 
 /** What clients were told of moments while those were young. Thread-safe. */
 public final class PastNotes {
@@ -14,7 +13,6 @@ public final class PastNotes {
       int database, long revision, String moment, List<String> command, Reply reply) {}
 
   private final List<Note> notes = new ArrayList<>();
-  private final AtomicLong acknowledged = new AtomicLong();
 
   public synchronized void add(Note note) {
     notes.add(note);
@@ -27,13 +25,5 @@ public final class PastNotes {
   /** The revision of the last note, or 0. */
   public synchronized long lastRevision() {
     return notes.isEmpty() ? 0 : notes.get(notes.size() - 1).revision();
-  }
-
-  void onAcknowledged() {
-    acknowledged.incrementAndGet();
-  }
-
-  public long acknowledged() {
-    return acknowledged.get();
   }
 }

@@ -1,33 +1,24 @@
 package heartwood.tests.rig;
 
 import heartwood.resp.Reply;
-import heartwood.tests.cluster.LocalCluster;
+import heartwood.tests.chaos.LoopingClient;
 import heartwood.tests.cluster.RawConnection;
 import heartwood.tests.cluster.Replied;
 import heartwood.tests.rig.PastNotes.Note;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicReference;
-import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client that writes at random by whatever proxy is there, and now and then notes what a moment
- * looks like that has just begun to be past. A thread of its own; a seed decides what it sends.
+ * A client of a {@link PastLoad}. It writes at random, and sometimes notes what a recent moment
+ * looks like. A seed decides what it sends. Confined.
  */
-public final class PastWriter implements AutoCloseable {
+public final class PastWriter implements LoopingClient.Round {
   public static final int DATABASES = 3;
   static final int FIELDS = 12;
 
-  private static final Duration REPLY = Duration.ofMinutes(1);
-  private static final long END_MILLIS = 120_000;
-  private static final long REST_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
-  private static final long SLOW_NANOS = TimeUnit.MILLISECONDS.toNanos(400);
-  private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
   private static final int MAX_DEPTH = 12;
   private static final List<String> EXPECTED_ERRORS =
       List.of(
@@ -40,58 +31,24 @@ public final class PastWriter implements AutoCloseable {
           "FUTURE", // A revision of the leader, asked through a node that lags.
           "ERR '"); // … has no version ~n
 
-  private final LocalCluster cluster;
   private final PastNotes notes;
   private final Random random;
-  private final Thread thread;
-  private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
-  private volatile boolean isStopped;
-  private volatile long slowAfter = Long.MAX_VALUE;
+
   private @Nullable RawConnection connection;
   private int database;
 
-  private PastWriter(LocalCluster cluster, PastNotes notes, long seed) {
-    this.cluster = cluster;
+  PastWriter(PastNotes notes, long seed) {
     this.notes = notes;
     this.random = new Random(seed);
-    this.thread = new Thread(this::run, "past-writer");
-    thread.setDaemon(true);
-    thread.setUncaughtExceptionHandler((t, e) -> failure.compareAndSet(null, e));
   }
 
-  public static PastWriter start(LocalCluster cluster, PastNotes notes, long seed) {
-    PastWriter writer = new PastWriter(cluster, notes, seed);
-    writer.thread.start();
-    return writer;
-  }
-
-  private void run() {
-    while (!isStopped) {
-      try {
-        if (connection == null) {
-          int node = 1 + random.nextInt(cluster.size());
-          connection = cluster.connect(node);
-          database = 0;
-        }
-        turn(connection);
-      } catch (IOException e) {
-        disconnect();
-      }
-      LockSupport.parkNanos(connection == null ? RETRY_NANOS : pauseNanos());
+  @Override
+  public void run(LoopingClient client) throws IOException {
+    RawConnection open = client.connection();
+    if (!open.equals(connection)) {
+      connection = open;
+      database = 0;
     }
-    disconnect();
-  }
-
-  /** Slows the writer down once all writers together have this many acknowledged writes. */
-  public void slowDownAfter(long writes) {
-    slowAfter = writes;
-  }
-
-  private long pauseNanos() {
-    return notes.acknowledged() < slowAfter ? REST_NANOS : SLOW_NANOS;
-  }
-
-  private void turn(RawConnection open) throws IOException {
     int chosen = random.nextInt(4) == 0 ? 1 + random.nextInt(DATABASES - 1) : 0;
     if (chosen != database) {
       open.call("SELECT", "" + chosen);
@@ -105,7 +62,7 @@ public final class PastWriter implements AutoCloseable {
     for (Reply reply : Replied.pipelined(open, commands)) {
       String error = RawConnection.errorOf(reply);
       if (error == null) {
-        notes.onAcknowledged();
+        client.succeed();
       } else if (EXPECTED_ERRORS.stream().noneMatch(error::startsWith)) {
         throw new AssertionError("not expected: " + error);
       }
@@ -213,37 +170,5 @@ public final class PastWriter implements AutoCloseable {
   private String value(int maxLength) {
     String tail = random.nextInt(1_000_000) + "-";
     return tail.repeat(1 + random.nextInt(maxLength) / tail.length());
-  }
-
-  public void requireNoFailure() {
-    Throwable cause = failure.get();
-    if (cause != null) {
-      throw new AssertionError("a writer failed: " + cause.getMessage(), cause);
-    }
-  }
-
-  private void disconnect() {
-    if (connection != null) {
-      connection.close();
-      connection = null;
-    }
-  }
-
-  @Override
-  public void close() {
-    isStopped = true;
-    try {
-      thread.join(END_MILLIS);
-    } catch (InterruptedException e) {
-      throw new IllegalStateException(e);
-    }
-    assertEnded();
-    requireNoFailure();
-  }
-
-  private void assertEnded() {
-    if (thread.isAlive()) {
-      throw new AssertionError("a writer hangs");
-    }
   }
 }

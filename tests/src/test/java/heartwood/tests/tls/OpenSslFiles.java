@@ -9,22 +9,22 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** Keys and certificates as the program openssl makes them, under a CA named ca. Immutable. */
-final class OpenSslFiles {
-  static final String P_256 = "ec -pkeyopt ec_paramgen_curve:P-256";
-  static final String P_521 = "ec -pkeyopt ec_paramgen_curve:P-521";
-  static final String NODE = "-addext basicConstraints=CA:false -addext subjectAltName=DNS:";
-  static final String PEER = NODE + "heartwood-peer,IP:127.0.0.1";
+public final class OpenSslFiles {
+  public static final String P_256 = "ec -pkeyopt ec_paramgen_curve:P-256";
+  public static final String P_521 = "ec -pkeyopt ec_paramgen_curve:P-521";
+  public static final String NODE = "-addext basicConstraints=CA:false -addext subjectAltName=DNS:";
+  public static final String PEER = NODE + "heartwood-peer,IP:127.0.0.1";
 
   private final Path directory;
 
-  OpenSslFiles(Path directory) {
+  public OpenSslFiles(Path directory) {
     Installed.require("openssl");
     this.directory = directory;
     run("req -x509 -nodes -subj /CN=ca -keyout ca.key -out ca.crt -newkey " + P_256);
   }
 
   /** Makes NAME.crt and NAME.key. Without extensions, the certificate is a CA's. */
-  void issue(String name, String issuer, String key, String extensions) {
+  public void issue(String name, String issuer, String key, String extensions) {
     run(
         "req -x509 -nodes -subj /CN=%1$s -keyout %1$s.key -out %1$s.crt -CA %2$s.crt -CAkey %2$s.key"
                 .formatted(name, issuer)
@@ -32,7 +32,7 @@ final class OpenSslFiles {
   }
 
   /** Returns what openssl has printed. */
-  String run(String arguments) {
+  public String run(String arguments) {
     List<String> command =
         Stream.concat(Stream.of("openssl"), Stream.of(arguments.split(" "))).toList();
     return ProcessRun.of(new ProcessBuilder(command).directory(directory.toFile()))
@@ -57,7 +57,7 @@ final class OpenSslFiles {
   }
 
   /** The flags of a node with this certificate, followed by some more. */
-  String[] flags(String name, String... more) {
+  public String[] flags(String name, String... more) {
     return Stream.concat(
             Stream.of(
                 "--tls-cert-file",

@@ -8,7 +8,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import heartwood.server.net.tls.Identity;
 import heartwood.server.net.tls.UnusableTlsException;
-import heartwood.tests.cluster.ClusterLayout;
 import heartwood.tests.cluster.LocalCluster;
 import heartwood.tests.rig.Certificates;
 import io.netty.handler.ssl.OpenSsl;
@@ -143,24 +142,6 @@ class TlsInputsTest {
       for (String name : RARE_KEYS.keySet()) {
         assertThat(renew(plain, name)).isEqualTo("OK");
         assertThat(withCertificate(plain, name).call("PING")).isEqualTo("PONG");
-      }
-    }
-  }
-
-  /** The JVM reads the setting for this once, so the node is a process. */
-  @Test
-  void jdkTakesServerNamesThatAreNotHostNames() {
-    String[] flags =
-        files.flags(
-            "node", "--tls-provider", "jdk", "--tls-clients", "allow", "--tls-auth-clients", "no");
-    try (LocalCluster cluster = ClusterLayout.of(1, flags).asProcesses().start()) {
-      cluster.awaitLeader();
-      String address = "127.0.0.1:" + cluster.address(1).proxyPort();
-
-      for (String name : List.of("redis_1", "db.example.org.")) {
-        assertThat(
-                files.run("s_client -CAfile ca.crt -connect " + address + " -servername " + name))
-            .contains("BEGIN CERTIFICATE", "Verification: OK");
       }
     }
   }

@@ -3,6 +3,7 @@ package heartwood.tests.tls;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import heartwood.server.NodeControl;
 import heartwood.server.ServerNode;
 import heartwood.server.config.ConfigException;
 import heartwood.server.config.ConfigReader;
@@ -148,7 +149,7 @@ class TlsPeersTest {
     } finally {
       starters.shutdownNow();
       assertThat(starters.awaitTermination(BOUND.toSeconds(), TimeUnit.SECONDS)).isTrue();
-      nodes.forEach(ServerNode::crash);
+      nodes.forEach(node -> new NodeControl(node).halt());
     }
   }
 

@@ -37,6 +37,9 @@ public final class NodeLogs
     implements ExecutionCondition, TestInstancePreConstructCallback, BeforeEachCallback {
   private static final Namespace OURS = Namespace.create(NodeLogs.class);
 
+  /** Each real node reports its start to this logger, whatever has started it. */
+  private static final String NODE = "heartwood.server.ServerNode";
+
   private static final InheritableThreadLocal<@Nullable Consumer<String>> COPY =
       new InheritableThreadLocal<>();
 
@@ -48,6 +51,7 @@ public final class NodeLogs
     // Not the root logger, whose appenders are replaced by the tests of the server's command.
     List.of("heartwood", "io.netty")
         .forEach(name -> logback.getLogger(name).addAppender(toTestLog));
+    logback.getLogger(NODE).setLevel(Level.INFO);
     String directory = System.getProperty("heartwood.node.logs");
     if (directory != null) {
       replaceConsole(logback, Path.of(directory, "jvm-" + ProcessHandle.current().pid() + ".log"));
@@ -154,6 +158,9 @@ public final class NodeLogs
 
     @Override
     protected void append(ILoggingEvent event) {
+      if (event.getLoggerName().equals(NODE)) {
+        TestLog.current().failOnErrors();
+      }
       boolean isError = event.getLevel().isGreaterOrEqual(Level.ERROR);
       String text = encoder.getLayout().doLayout(event);
       TestLog.current().add(text, isError);

@@ -50,7 +50,7 @@ public final class TestLog {
    * @param ends the last lines of each log
    * @param errors those that fail the test
    */
-  record Report(String ends, List<String> errors) {}
+  public record Report(String ends, List<String> errors) {}
 
   TestLog() {}
 
@@ -67,7 +67,7 @@ public final class TestLog {
     return former;
   }
 
-  /** From now on, a logged error fails a test of this class. Fixtures call this for their nodes. */
+  /** From now on, a logged error fails a test of this class. The start of any node calls this. */
   public synchronized void failOnErrors() {
     failsOnErrors = true;
   }
@@ -105,7 +105,7 @@ public final class TestLog {
   }
 
   /** Returns the log of the test that has ended. The next test begins with an empty one. */
-  synchronized Report endTest() {
+  public synchronized Report endTest() {
     StringBuilder ends = new StringBuilder();
     if (!jvmEvents.isEmpty()) {
       ends.append("==== this JVM\n").append(String.join("", jvmEvents));

@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.resp.Reply;
 import heartwood.testsupport.Await;
+import heartwood.tools.Main;
 import heartwood.tools.client.Member;
 import heartwood.tools.client.RedisClient;
+import heartwood.tools.console.ExitCode;
 import heartwood.tools.console.Failure;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -206,5 +208,47 @@ class ProcessClusterTest {
       }
     }
     throw last;
+  }
+
+  @Test
+  void subcommandsReachAClusterThatWasStartedWithTls(@TempDir Path parent) throws IOException {
+    Path directory = parent.resolve("a cluster");
+    int base = FreeBasePort.find(1);
+    String authority = " --cacert DIR/tls/ca.crt";
+    String user = " --user ops --pass sesame -p " + (base + 1);
+    try {
+      assertThat(run(directory, "cluster start --dir DIR --tls --nodes 1 --base-port " + base))
+          .isZero();
+      try (RedisClient client = new RedisClient(ClusterFiles.open(directory).clients().get(0))) {
+        client.call("ACL", "SETUSER", "ops", "on", ">sesame", "~*", "&*", "+@all");
+        assertThat(client.call("CONFIG", "SET", "requirepass", "other"))
+            .isEqualTo(new Reply.SimpleString("OK"));
+      }
+
+      assertThat(run(directory, "cli -e" + authority + user + " SET a 1")).isZero();
+      assertThat(run(directory, "backup --to DIR/one.backup" + authority + user)).isZero();
+      assertThat(run(directory, "cli -e" + user + " PING")).isEqualTo(ExitCode.FAILED);
+      assertThat(run(directory, "cli -e --tls" + user + " PING")).isEqualTo(ExitCode.FAILED);
+      assertThat(run(directory, "cli -e --sni other" + authority + user + " PING"))
+          .isEqualTo(ExitCode.FAILED);
+      assertThat(run(directory, "cli -e --insecure" + user + " PING")).isZero();
+    } finally {
+      ClusterFiles.open(directory)
+          .nodes()
+          .forEach(node -> NodeProcess.of(node).ifPresent(ProcessClusterTest::kill));
+    }
+  }
+
+  private static void kill(ProcessHandle process) {
+    process.destroyForcibly();
+    process.onExit().join();
+  }
+
+  private static int run(Path directory, String line) {
+    return Main.commandLine(List.of())
+        .execute(
+            List.of(line.split(" ", -1)).stream()
+                .map(word -> word.replace("DIR", directory.toString()))
+                .toArray(String[]::new));
   }
 }

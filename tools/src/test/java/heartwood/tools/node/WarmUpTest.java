@@ -7,15 +7,12 @@ import heartwood.server.StartException;
 import heartwood.server.config.Directives;
 import heartwood.server.config.ServerConfig;
 import heartwood.storage.DirectoryLock;
-import heartwood.testsupport.ProcessRun;
-import heartwood.tools.Main;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -50,35 +47,7 @@ class WarmUpTest {
     assertThat(data).isEmptyDirectory();
   }
 
-  @Test
-  @Tag("long")
-  void aSignalEndsTheWarmUpWithoutLeavingFiles(@TempDir Path temporary)
-      throws IOException, InterruptedException {
-    Path log = temporary.resolve("node.log");
-    List<String> options = List.of("-XX:TieredStopAtLevel=1", "-Djava.io.tmpdir=" + temporary);
-    String[] words = {"server", "--port", "0", "--dir", "" + data, "--warm-up-seconds", "100"};
-    Process node =
-        ProcessRun.java(options, Main.class, words)
-            .redirectErrorStream(true)
-            .redirectOutput(log.toFile())
-            .start();
-    try {
-      while (clustersIn(temporary).stream()
-          .noneMatch(each -> Files.exists(each.resolve("node-3")))) {
-        assertThat(node.waitFor(20, TimeUnit.MILLISECONDS))
-            .as("ended by itself: %s", Files.readString(log))
-            .isFalse();
-      }
-      node.destroy();
-      assertThat(node.waitFor()).as(Files.readString(log)).isZero();
-    } finally {
-      node.destroyForcibly().waitFor();
-    }
-    assertThat(clustersIn(temporary)).isEmpty();
-    assertThat(data).isEmptyDirectory();
-  }
-
-  private List<Path> clustersIn(Path temporary) throws IOException {
+  List<Path> clustersIn(Path temporary) throws IOException {
     String prefix = WarmUpCluster.prefixOf(onPort(0));
     try (Stream<Path> files = Files.list(temporary)) {
       return files.filter(each -> each.getFileName().toString().startsWith(prefix)).toList();

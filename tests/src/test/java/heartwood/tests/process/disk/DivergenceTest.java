@@ -12,7 +12,6 @@ import heartwood.tests.cluster.LocalCluster;
 import heartwood.tests.cluster.RawConnection;
 import heartwood.testsupport.TestLog;
 import java.io.IOException;
-import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -20,7 +19,6 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 @Tag("long")
 class DivergenceTest {
-  private static final Duration BOUND = Duration.ofMinutes(2);
 
   @Test
   void divergedNodeStopsAndDoesNotRestartWithThatState() throws IOException {

@@ -12,7 +12,6 @@ import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -20,7 +19,6 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 @Tag("long")
 class LostStateTest {
-  private static final Duration BOUND = Duration.ofMinutes(2);
   private static final int KEYS = 200;
 
   @Test

@@ -3,10 +3,10 @@ package heartwood.tests.process.disk;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.resp.Reply;
+import heartwood.tests.cluster.ClusterLayout;
 import heartwood.tests.cluster.LocalCluster;
 import heartwood.tests.cluster.RawConnection;
 import heartwood.tests.rig.Ledger;
-import heartwood.tests.rig.WriterCrew;
 import heartwood.testsupport.Await;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -21,8 +21,6 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.parallel.Execution;
-import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /**
  * Followers that are away for longer than the log is kept come back through a snapshot (Raft §7),
@@ -31,7 +29,6 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 @Tag("slow")
 @Tag("long")
 @Order(1)
-@Execution(ExecutionMode.CONCURRENT)
 class SnapshotTest {
   private static final int WRITERS = 4;
   private static final Duration BOUND = Duration.ofMinutes(2);
@@ -46,27 +43,28 @@ class SnapshotTest {
 
   @AutoClose
   private final LocalCluster cluster =
-      LocalCluster.of(3, "--log-max-bytes", "1mb", "--snapshot-max-rate", "8mb");
-
-  private final Ledger ledger = new Ledger(WRITERS);
+      ClusterLayout.of(3, "--log-max-bytes", "1mb", "--snapshot-max-rate", "8mb")
+          .withOwnElections()
+          .start();
 
   @Test
   void followerBehindTheCompactedLogCatchesUpBySnapshot() throws IOException {
-    try (WriterCrew crew = WriterCrew.start(cluster, ledger, WRITERS, 1)) {
-      comeBackAfter(crew, cluster::kill);
-      comeBackAfter(crew, cluster::stop);
+    Ledger ledger = new Ledger(cluster, WRITERS, 1);
+    try (ledger) {
+      comeBackAfter(ledger, cluster::kill);
+      comeBackAfter(ledger, cluster::stop);
     }
-    requireSameData();
+    ledger.check();
   }
 
-  private void comeBackAfter(WriterCrew crew, IntConsumer stop) throws IOException {
-    crew.awaitAcknowledged(100);
+  private void comeBackAfter(Ledger ledger, IntConsumer stop) throws IOException {
+    ledger.awaitMore(100);
     int follower = cluster.follower();
     stop.accept(follower);
     outgrowLog(follower, SMALL_STATE);
     cluster.launch(follower);
     awaitCaughtUp(follower);
-    crew.awaitAcknowledged(100);
+    ledger.awaitMore(100);
   }
 
   @Test
@@ -74,7 +72,8 @@ class SnapshotTest {
     int follower = cluster.follower();
     cluster.kill(follower);
     outgrowLog(follower, LARGE_STATE);
-    try (WriterCrew crew = WriterCrew.start(cluster, ledger, WRITERS, 2)) {
+    Ledger ledger = new Ledger(cluster, WRITERS, 2);
+    try (ledger) {
       cluster.launch(follower);
       cluster.awaitLog(follower, "pulling snapshot"); // The kill would lose a queued line.
       Await.until("a piece of a snapshot", BOUND, () -> incomingBytes(follower) > 0);
@@ -82,14 +81,14 @@ class SnapshotTest {
       assertThat(incomingBytes(follower))
           .as("bytes that were pulled")
           .isBetween(1L, (long) LARGE_STATE * VALUE_BYTES - 1);
-      crew.awaitAcknowledged(100);
+      ledger.awaitMore(100);
 
       cluster.launch(follower);
       awaitCaughtUp(follower);
       requireResumed(follower);
       assertThat(incomingBytes(follower)).as("bytes left behind").isZero();
     }
-    requireSameData();
+    ledger.check();
   }
 
   @Test
@@ -97,7 +96,8 @@ class SnapshotTest {
     int follower = cluster.follower();
     cluster.kill(follower);
     outgrowLog(follower, LARGE_STATE);
-    try (WriterCrew crew = WriterCrew.start(cluster, ledger, WRITERS, 3)) {
+    Ledger ledger = new Ledger(cluster, WRITERS, 3);
+    try (ledger) {
       cluster.launch(follower);
       Await.until("pieces of a snapshot", BOUND, () -> incomingBytes(follower) > 4 << 20);
       int leader = cluster.awaitLeader();
@@ -106,9 +106,9 @@ class SnapshotTest {
 
       awaitCaughtUp(follower);
       requireResumed(follower);
-      crew.awaitAcknowledged(100);
+      ledger.awaitMore(100);
     }
-    requireSameData();
+    ledger.check();
   }
 
   /** No snapshot is pulled from its beginning twice. While clients write, there may be several. */
@@ -130,29 +130,25 @@ class SnapshotTest {
   /** Writes until no running node's log reaches back to what a node that is away may hold. */
   private void outgrowLog(int away, int keyCount) throws IOException {
     int leader = cluster.awaitLeader();
+    // Until the leader misses the node, it would stage a snapshot of the small state for it.
+    cluster.awaitTicks(leader, 400);
     int other = 6 - leader - away;
     long lastOfAway = cluster.raft(leader, "last_log_index");
     String value = "v".repeat(VALUE_BYTES);
     try (RawConnection connection = cluster.connect(leader)) {
       for (int i = 0; i < keyCount; i++) {
-        set(connection, "large:" + i, value);
+        assertThat(connection.ask("SET", "large:" + i, value))
+            .isEqualTo(new Reply.SimpleString("OK"));
       }
       Await.until(
           () -> "logs begin behind " + lastOfAway + "\n" + cluster.describe(),
           BOUND,
           () -> {
-            set(connection, "large:0", value);
+            assertThat(connection.ask("SET", "large:0", value))
+                .isEqualTo(new Reply.SimpleString("OK"));
             return cluster.raft(leader, "first_log_index") > lastOfAway + 1
                 && cluster.raft(other, "first_log_index") > lastOfAway + 1;
           });
-    }
-  }
-
-  private static void set(RawConnection connection, String key, String value) {
-    try {
-      assertThat(connection.call("SET", key, value)).isEqualTo(new Reply.SimpleString("OK"));
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
     }
   }
 
@@ -179,16 +175,6 @@ class SnapshotTest {
       return 0; // Just being made, or moved to where it is installed.
     } catch (IOException e) {
       throw new UncheckedIOException(e);
-    }
-  }
-
-  private void requireSameData() throws IOException {
-    cluster.awaitEqualStates();
-    for (int node = 1; node <= cluster.size(); node++) {
-      try (RawConnection connection = cluster.connectRedirect(node)) {
-        connection.call("READONLY"); // Each answers from what it has itself.
-        ledger.checkAll(connection);
-      }
     }
   }
 }

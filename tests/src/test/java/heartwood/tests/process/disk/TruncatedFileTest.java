@@ -12,7 +12,6 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -23,13 +22,12 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 @Tag("long")
 class TruncatedFileTest {
-  private static final Duration BOUND = Duration.ofMinutes(2);
   private static final int KEYS = 500;
 
   @Test
   void truncatedStateIsReplacedFromTheLeader() throws IOException {
     TestLog.current().allowErrors("damaged state moved aside");
-    try (LocalCluster cluster = ClusterLayout.of(3).asProcesses().start()) {
+    try (LocalCluster cluster = ClusterLayout.of(3).start()) {
       int victim = cluster.follower();
       write(cluster, victim);
       cluster.stop(victim);
@@ -43,25 +41,7 @@ class TruncatedFileTest {
     }
   }
 
-  @Test
-  void singleNodeReportsATruncatedFileAndKeepsIt() throws IOException {
-    try (LocalCluster cluster = ClusterLayout.of(1).asProcesses().start()) {
-      write(cluster, 1);
-      cluster.stop(1);
-      Path file = stateFile(cluster, 1);
-      cutInHalf(file);
-      long left = Files.size(file);
-
-      cluster.launch(1);
-
-      assertThat(cluster.awaitExit(1)).isEqualTo(1); // No signal.
-      assertThat(cluster.log(1))
-          .contains("the file was cut short", "There is no other node to get it from");
-      assertThat(file).hasSize(left);
-    }
-  }
-
-  private static void write(LocalCluster cluster, int node) throws IOException {
+  static void write(LocalCluster cluster, int node) throws IOException {
     try (RawConnection client = cluster.connect(node)) {
       cluster.awaitServing(client);
       for (int i = 0; i < KEYS; i++) {
@@ -71,12 +51,12 @@ class TruncatedFileTest {
     }
   }
 
-  private static Path stateFile(LocalCluster cluster, int node) throws IOException {
+  static Path stateFile(LocalCluster cluster, int node) throws IOException {
     Path state = cluster.directory(node).resolve("state");
     return state.resolve(Files.readString(state.resolve("CURRENT")).strip()).resolve("data.mdb");
   }
 
-  private static void cutInHalf(Path file) throws IOException {
+  static void cutInHalf(Path file) throws IOException {
     try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
       channel.truncate(channel.size() / 2);
     }

@@ -30,8 +30,7 @@ class LargeValuesTest {
 
   private static final Reply OK = new Reply.SimpleString("OK");
 
-  /** A command may have a sixteenth of the heap. */
-  @AutoClose private final LocalCluster cluster = LocalCluster.of(3, "-Xmx1g");
+  @AutoClose private final LocalCluster cluster = LocalCluster.of(3);
 
   private int leader;
   private long term;
@@ -44,22 +43,6 @@ class LargeValuesTest {
 
   private RawConnection connect() throws IOException {
     return cluster.connectRedirect(leader);
-  }
-
-  @Test
-  void theLeaderStaysWhileHugeValuesAreSetAndAFollowerFetchesThem() throws IOException {
-    int follower = cluster.follower();
-    try (RawConnection connection = connect()) {
-      assertThat(connection.call("SET", "a", "a".repeat(30 * MEGABYTE))).isEqualTo(OK);
-      cluster.kill(follower);
-      assertThat(connection.call("SET", "b", "b".repeat(45 * MEGABYTE))).isEqualTo(OK);
-      assertThat(connection.call("SET", "c", "c".repeat(60 * MEGABYTE))).isEqualTo(OK);
-      cluster.start(follower);
-
-      assertThat(connection.call("STRLEN", "c")).isEqualTo(new Reply.IntegerReply(60 * MEGABYTE));
-    }
-    cluster.awaitEqualStates();
-    requireSameLeader();
   }
 
   @Test

@@ -59,7 +59,7 @@ class LongReadTest {
   void othersAreServedWhileVeryManyRowsAreRead() throws IOException {
     int leader = cluster.awaitLeader();
     try (RawConnection connection = cluster.connectRedirect(leader);
-        WaitProbe probe = WaitProbe.start(cluster.connectRedirect(leader))) {
+        WaitProbe probe = new WaitProbe(cluster, leader)) {
       fill(connection);
       long revision = Replied.lastRevision(connection);
       connection.call("HSET", "{k}hash", "field:0", "changed");
@@ -90,9 +90,9 @@ class LongReadTest {
   private static int readsUntilOthersAreServed(
       RawConnection connection, WaitProbe probe, String[] read) throws IOException {
     for (int asked = 1; asked <= ATTEMPTS; asked++) {
-      long before = probe.count();
+      long before = probe.successes();
       Reply reply = connection.call(read);
-      long served = probe.count() - before;
+      long served = probe.successes() - before;
       assertThat(RawConnection.errorOf(reply)).as(String.join(" ", read)).isNull();
       if (served >= SERVED) {
         return asked;

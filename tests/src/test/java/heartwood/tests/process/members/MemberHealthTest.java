@@ -24,8 +24,7 @@ class MemberHealthTest {
   private static final int NODES = 3;
 
   @AutoClose
-  private final LocalCluster cluster =
-      ClusterLayout.of(NODES).asProcesses().withOwnElections().start();
+  private final LocalCluster cluster = ClusterLayout.of(NODES).withOwnElections().start();
 
   @Test
   void allRunningMembersAreOnline() {

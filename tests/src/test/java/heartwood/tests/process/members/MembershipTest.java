@@ -2,18 +2,16 @@ package heartwood.tests.process.members;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import heartwood.resp.Reply;
 import heartwood.tests.chaos.RigMembers;
 import heartwood.tests.cluster.ClusterLayout;
 import heartwood.tests.cluster.LocalCluster;
 import heartwood.tests.cluster.RawConnection;
+import heartwood.tests.cluster.Replied;
 import heartwood.tests.rig.Ledger;
-import heartwood.tests.rig.WriterCrew;
 import heartwood.testsupport.Await;
 import heartwood.testsupport.Seeds;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.Random;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
@@ -39,40 +37,39 @@ class MembershipTest {
   private final LocalCluster cluster =
       ClusterLayout.of(3, "--log-max-bytes", "1mb").withOwnElections().start();
 
-  private final Ledger ledger = new Ledger(WRITERS);
-  private final Random random = new Random(SEED);
-
   @Test
   void threeBecomeFiveAndThreeAgainWhileClientsWrite() throws IOException {
-    try (WriterCrew crew = WriterCrew.start(cluster, ledger, WRITERS, random.nextLong())) {
-      crew.awaitAcknowledged(1000);
-      join(crew);
-      join(crew);
+    Ledger ledger = new Ledger(cluster, WRITERS, SEED);
+    try (ledger) {
+      ledger.awaitMore(1000);
+      join(ledger);
+      join(ledger);
       assertThat(members().voters()).containsExactly("n1", "n2", "n3", "n4", "n5");
       int leader = cluster.awaitLeader();
       cluster.kill(leader);
-      crew.awaitAcknowledged(100);
+      ledger.awaitMore(100);
       cluster.start(leader);
-      leave(leader, crew);
-      leave(cluster.awaitLeader(), crew);
+      leave(leader, ledger);
+      leave(cluster.awaitLeader(), ledger);
     }
-    requireNothingLost();
+    ledger.check();
     assertThat(members().voters()).hasSize(3);
   }
 
   @Test
   void everyMemberIsReplacedWhileClientsWrite() throws IOException {
-    try (WriterCrew crew = WriterCrew.start(cluster, ledger, WRITERS, random.nextLong())) {
+    Ledger ledger = new Ledger(cluster, WRITERS, SEED);
+    try (ledger) {
       for (int leaving = 1; leaving <= 3; leaving++) {
-        crew.awaitAcknowledged(300);
+        ledger.awaitMore(300);
         if (leaving == 2) {
           cluster.kill(leaving); // It is dead and comes no more.
         }
-        join(crew);
-        leave(leaving, crew);
+        join(ledger);
+        leave(leaving, ledger);
       }
     }
-    requireNothingLost();
+    ledger.check();
     assertThat(members().voters()).containsExactly("n4", "n5", "n6");
   }
 
@@ -99,14 +96,14 @@ class MembershipTest {
     assertThat(members().voters()).hasSize(2);
   }
 
-  private void join(WriterCrew crew) {
+  private void join(Ledger ledger) {
     members().join(cluster.startJoining());
-    crew.awaitAcknowledged(100);
+    ledger.awaitMore(100);
   }
 
-  private void leave(int node, WriterCrew crew) {
+  private void leave(int node, Ledger ledger) {
     members().leave(node);
-    crew.awaitAcknowledged(100);
+    ledger.awaitMore(100);
   }
 
   private RigMembers members() {
@@ -115,22 +112,9 @@ class MembershipTest {
 
   private String explanation() {
     try (RawConnection connection = cluster.connectRedirect(cluster.awaitLeader())) {
-      return text(connection.call("RAFT", "EXPLAIN"));
+      return Replied.text(connection.call("RAFT", "EXPLAIN"));
     } catch (IOException e) {
       return "";
     }
-  }
-
-  private static String text(Reply reply) {
-    return ((Reply.BulkString) reply).value().utf8();
-  }
-
-  private void requireNothingLost() throws IOException {
-    try (RawConnection connection = cluster.connect(cluster.awaitLeader())) {
-      cluster.awaitServing(connection);
-      ledger.checkAll(connection);
-    }
-    cluster.awaitEqualStates();
-    System.out.println(ledger + ", seed " + SEED);
   }
 }

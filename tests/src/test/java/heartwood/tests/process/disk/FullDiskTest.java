@@ -1,14 +1,14 @@
-package heartwood.tests.chaos;
+package heartwood.tests.process.disk;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import heartwood.resp.Reply;
+import heartwood.tests.chaos.SmallDisks;
 import heartwood.tests.cluster.ClusterLayout;
 import heartwood.tests.cluster.LocalCluster;
 import heartwood.tests.cluster.RawConnection;
 import heartwood.testsupport.Await;
-import heartwood.testsupport.TestLog;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -17,18 +17,13 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.parallel.Execution;
-import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** Processes whose disks are full. Needs the right to mount small ones. */
+/** Nodes whose disks are full. Needs the right to mount small ones. */
 @Tag("slow")
 @Tag("long")
-@Tag("weekly")
 @Order(1)
-@Execution(ExecutionMode.CONCURRENT)
 class FullDiskTest {
   private static final Duration BOUND = Duration.ofMinutes(2);
-  private static final int WRITES_A_LOOK = 20;
 
   @Test
   void singleNodeLowOnDiskStaysUpAndAcceptsWritesOnceSpaceReturns() throws IOException {
@@ -103,61 +98,17 @@ class FullDiskTest {
         });
   }
 
-  @Test
-  void nodeStopsOnAFullDiskAndRestartsWithoutDataLoss() throws IOException {
-    TestLog.current()
-        .allowErrors(
-            "log write failed",
-            "checkpoint failed",
-            "node failed, stopping",
-            "node stopped after a failure");
-    onSmallDisk(
-        ClusterLayout.of(3, "--disk-min-free", "0"),
-        (cluster, disks, disk) -> {
-          try (RawConnection client = cluster.connect(2)) {
-            cluster.transferTo(1);
-            disks.fill(disk);
-
-            int[] written = new int[1];
-            writeUntilItStops(cluster, client, written);
-
-            assertThat(cluster.exitCode(1)).isEqualTo(1);
-            assertThat(cluster.errors(1))
-                .last()
-                .asString()
-                .contains(
-                    "node stopped after a failure node=n1 reason=\"No space left on device: "
-                        + disk
-                        + " has ");
-            cluster.launch(1); // In vain: nothing is freed.
-            writeUntilItStops(cluster, client, written);
-            assertThat(cluster.exitCode(1)).isEqualTo(1);
-            assertThat(cluster.describe().split("No space left on device: " + disk, -1))
-                .hasSizeGreaterThan(2);
-            disks.free(disk);
-            cluster.start(1);
-            cluster.awaitEqualStates();
-            for (int i = 0; i < written[0]; i++) {
-              assertThat(client.call("EXISTS", "key:" + i)).isEqualTo(new Reply.IntegerReply(1));
-            }
-          }
-        });
-  }
-
-  private interface Case {
+  interface Case {
     void run(LocalCluster cluster, SmallDisks disks, Path disk) throws IOException;
   }
 
   /** Node 1 has the small disk. */
-  private static void onSmallDisk(ClusterLayout layout, Case body) throws IOException {
+  static void onSmallDisk(ClusterLayout layout, Case body) throws IOException {
     Path disk = layout.directory(1);
     try (SmallDisks disks = mounted(disk)) {
-      LocalCluster cluster = layout.asProcesses().withOwnElections().start();
+      LocalCluster cluster = layout.withOwnElections().start();
       try {
         body.run(cluster, disks, disk);
-      } catch (AssertionError | RuntimeException e) {
-        System.err.println(cluster.describe());
-        throw e;
       } finally {
         cluster.killAll();
         disks.unmountAll();
@@ -179,20 +130,6 @@ class FullDiskTest {
     return disks;
   }
 
-  private static void writeUntilItStops(LocalCluster cluster, RawConnection client, int[] written) {
-    String value = "v".repeat(100_000);
-    Await.until(
-        "the node stops",
-        BOUND,
-        () -> {
-          for (int i = 0; i < WRITES_A_LOOK; i++) {
-            boolean isTaken = told(client, "SET", "key:" + written[0], value).equals("OK");
-            written[0] += isTaken ? 1 : 0;
-          }
-          return cluster.exitCode(1) != null;
-        });
-  }
-
   private static void awaitTaken(RawConnection client, String key, String value) {
     String[] reply = {""};
     Await.until(
@@ -209,7 +146,7 @@ class FullDiskTest {
   }
 
   /** What a client hears, in words. */
-  private static String told(RawConnection client, String... words) {
+  static String told(RawConnection client, String... words) {
     try {
       Reply reply = client.call(words);
       @Nullable String error = RawConnection.errorOf(reply);

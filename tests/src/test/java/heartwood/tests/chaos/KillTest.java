@@ -5,12 +5,20 @@ import static heartwood.tests.chaos.FaultKind.KILL;
 import static heartwood.tests.chaos.FaultKind.MEMBERS;
 import static heartwood.tests.chaos.FaultKind.PARTITION;
 import static heartwood.tests.chaos.FaultKind.PAUSE;
+import static heartwood.tests.chaos.FaultLoop.Fault.KILL_ALL;
+import static heartwood.tests.chaos.FaultLoop.Fault.KILL_LEADER;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import heartwood.tests.cluster.ClusterLayout;
+import heartwood.tests.cluster.LocalCluster;
 import heartwood.tests.history.HistoryChecker;
 import heartwood.tests.history.HistoryFile;
+import heartwood.tests.rig.IoThreadRuns;
+import heartwood.tests.rig.Ledger;
+import heartwood.testsupport.Seeds;
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,13 +32,27 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** A short run of the whole: real processes, each kind of fault that needs no rights, once. */
+/** Processes are killed and paused while clients write. {@code -Dseed=…} repeats the commands. */
 @Tag("slow")
 @Tag("long")
 @Order(1)
-class ChaosRunTest {
+class KillTest {
   @TempDir private Path directory = Path.of("");
 
+  @ParameterizedTest
+  @MethodSource("heartwood.tests.rig.IoThreadRuns#counts")
+  void noAcknowledgedWriteIsLost(int ioThreads) throws IOException {
+    String[] flags = IoThreadRuns.flags(ioThreads, "--election-timeout-ms", "300");
+    try (LocalCluster cluster =
+        ClusterLayout.of(3, flags).asProcesses().withOwnElections().start()) {
+      FaultLoop.run(
+          List.of(KILL_LEADER, KILL_LEADER, KILL_ALL),
+          new Ledger(cluster, 6, Seeds.of("seed")),
+          new OnceCounters(cluster, "(MOVED|CLUSTERDOWN|LOADING|UNCERTAIN) .*"));
+    }
+  }
+
+  /** A short run of {@code heartwood chaos}, with each kind of fault that needs no rights. */
   @ParameterizedTest
   @MethodSource("heartwood.tests.rig.IoThreadRuns#counts")
   void clientHistoryIsLinearizableUnderFaults(int ioThreads) throws Exception {
@@ -46,6 +68,7 @@ class ChaosRunTest {
             30,
             ioThreads == 0 ? ReadSetup.ROUNDS : ReadSetup.FOLLOWER,
             ioThreads,
+            true,
             ClusterSetup.DEFAULT,
             Long.getLong("seed", 7)); // Its pause is PAUSE_WITH_READERS.
 
@@ -53,7 +76,13 @@ class ChaosRunTest {
 
     assertThat(isOk).as(said.toString(UTF_8)).isTrue();
     assertThat(options.reportFile()).content().startsWith("OK: linearizable: ");
-    assertThat(said.toString(UTF_8)).contains("kill -9", "stands still", "no more faults");
+    assertThat(said.toString(UTF_8))
+        .contains(
+            "kill -9",
+            "stands still",
+            "no more faults",
+            "OnceCounters counted",
+            "WatchedCounters counted");
     assertThat(new HistoryChecker().judge(HistoryFile.read(options.historyFile())).operationCount())
         .isGreaterThan(50);
     assertThat(

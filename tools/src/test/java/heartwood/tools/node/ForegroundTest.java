@@ -4,21 +4,27 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.resp.Reply;
+import heartwood.testsupport.ProcessRun;
+import heartwood.tools.Main;
 import heartwood.tools.client.ClientOptions;
 import heartwood.tools.client.RedisClient;
 import heartwood.tools.cluster.FreeBasePort;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What the demo does with its standard input, when the launcher starts it. */
+/** What a process in the foreground does with its standard input, and with signals. */
 @Tag("long")
 @Tag("slow")
-class DemoInputTest {
+class ForegroundTest {
   private final int basePort = FreeBasePort.find(1);
 
   @Test
@@ -61,5 +67,32 @@ class DemoInputTest {
     // JUnit's time limit cannot interrupt a read from the process.
     CompletableFuture.delayedExecutor(3, TimeUnit.MINUTES).execute(demo::destroy);
     return demo;
+  }
+
+  @Test
+  void aSignalEndsTheWarmUpWithoutLeavingFiles(@TempDir Path temporary, @TempDir Path data)
+      throws IOException, InterruptedException {
+    Path log = temporary.resolve("node.log");
+    List<String> options = List.of("-XX:TieredStopAtLevel=1", "-Djava.io.tmpdir=" + temporary);
+    String[] words = {"server", "--port", "0", "--dir", "" + data, "--warm-up-seconds", "100"};
+    Process node =
+        ProcessRun.java(options, Main.class, words)
+            .redirectErrorStream(true)
+            .redirectOutput(log.toFile())
+            .start();
+    try {
+      while (new WarmUpTest(data)
+          .clustersIn(temporary).stream().noneMatch(each -> Files.exists(each.resolve("node-3")))) {
+        assertThat(node.waitFor(20, TimeUnit.MILLISECONDS))
+            .as("ended by itself: %s", Files.readString(log))
+            .isFalse();
+      }
+      node.destroy();
+      assertThat(node.waitFor()).as(Files.readString(log)).isZero();
+    } finally {
+      node.destroyForcibly().waitFor();
+    }
+    assertThat(new WarmUpTest(data).clustersIn(temporary)).isEmpty();
+    assertThat(data).isEmptyDirectory();
   }
 }
