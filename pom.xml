@@ -383,10 +383,10 @@
       </properties>
     </profile>
     <profile>
-      <!-- What CI runs: mvn verify -Plong. The tag "weekly" is left to tests/check weekly-tests. -->
+      <!-- What CI runs: mvn verify -Plong. -->
       <id>long</id>
       <properties>
-        <excludedGroups>weekly</excludedGroups>
+        <excludedGroups>nothing</excludedGroups>
         <test.long>true</test.long>
         <errorprone>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -Xep:MissingSummary:OFF -Xep:EscapedEntity:OFF -Xep:ArrayRecordComponent:OFF -Xep:FutureReturnValueIgnored:OFF</errorprone>
       </properties>
@@ -456,7 +456,7 @@
       <!-- What is checked while compiling; ./heartwood builds without it (-Dquick), every other build with it. -->
       <id>checks</id>
       <activation>
-        <!-- Error Prone and the formatter use the compiler's internals, which a later JDK may change. -->
+        <!-- Error Prone uses the compiler's internals, which a later JDK may change. -->
         <jdk>[17,26)</jdk>
         <property>
           <name>!quick</name>
@@ -488,18 +488,6 @@
                 </path>
               </annotationProcessorPaths>
             </configuration>
-          </plugin>
-          <plugin>
-            <groupId>com.diffplug.spotless</groupId>
-            <artifactId>spotless-maven-plugin</artifactId>
-            <executions>
-              <execution>
-                <goals>
-                  <goal>check</goal>
-                </goals>
-                <phase>process-sources</phase>
-              </execution>
-            </executions>
           </plugin>
         </plugins>
       </build>

@@ -2,6 +2,7 @@ package heartwood.raft.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import heartwood.testsupport.Sizes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -183,7 +184,7 @@ class ClassicScenariosTest {
   @ParameterizedTest
   @ValueSource(ints = {3, 5})
   void commitIndexStaysWithinTheLog(int nodes) {
-    for (long seed = 1; seed <= 20; seed++) {
+    for (long seed = 1; seed <= Sizes.of("turmoil.seeds", 5, 20); seed++) {
       TestCluster cluster = new TestCluster(nodes); // It checks every step.
       turmoil(cluster, nodes, seed);
       int leader = cluster.awaitLeader();

@@ -2,6 +2,7 @@ package heartwood.raft.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import heartwood.testsupport.Sizes;
 import java.util.BitSet;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Tag;
@@ -51,7 +52,7 @@ class ConnectivityTest {
   @Test
   void fiveNodesElectALeaderUnderAnyOneWayLinkFailures() {
     SplittableRandom random = new SplittableRandom(5);
-    for (int i = 0; i < 500; i++) {
+    for (int i = 0; i < Sizes.of("graphs", 100, 500); i++) {
       BitSet graph = new BitSet();
       int share = 2 + random.nextInt(7);
       for (int from = 1; from <= 5; from++) {

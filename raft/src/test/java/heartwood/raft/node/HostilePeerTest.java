@@ -12,6 +12,7 @@ import heartwood.raft.core.Role;
 import heartwood.raft.message.Message;
 import heartwood.raft.message.NodeId;
 import heartwood.raft.message.SnapshotId;
+import heartwood.testsupport.Sizes;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
@@ -27,7 +28,7 @@ import org.slf4j.LoggerFactory;
  * safety is lost stop the node. Use {@code -Dseeds=20000} for a long run.
  */
 class HostilePeerTest {
-  private static final int SEEDS = Integer.getInteger("seeds", 400);
+  private static final int SEEDS = Sizes.of("seeds", 100, 400);
   private static final int STEPS = 200;
 
   /** Two nodes of a majority with the same fault may also report another digest. */

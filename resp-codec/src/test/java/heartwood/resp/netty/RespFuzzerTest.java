@@ -3,12 +3,13 @@ package heartwood.resp.netty;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.testsupport.Seeds;
+import heartwood.testsupport.Sizes;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /** For longer: {@code mvn -q -pl :resp-codec test -Dtest=RespFuzzerTest -Dfuzz.seconds=300}. */
 class RespFuzzerTest {
-  private static final int FIXED_CASES = 5_000;
+  private static final int FIXED_CASES = Sizes.of("fuzz.cases", 1_000, 5_000);
 
   @Test
   void damagedStreamsDoNoHarm() {

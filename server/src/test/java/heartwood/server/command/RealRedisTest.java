@@ -139,8 +139,8 @@ class RealRedisTest {
     SoftAssertions softly = new SoftAssertions();
     for (String name : existingInRedis(node)) {
       assertThat(node.table.named(name)).as(name).isNotNull();
-      Object ours = RespValue.parse(node.send(connection, "command", "info", name));
-      List<Object> theirs = facts(RespValue.parse(redis.send("COMMAND", "INFO", name)));
+      Object ours = RespTree.parsePlain(node.send(connection, "command", "info", name));
+      List<Object> theirs = facts(RespTree.parsePlain(redis.send("COMMAND", "INFO", name)));
       if (TIPS_OF_REDIS_7_4.containsKey(name)) {
         theirs.set(TIPS, TIPS_OF_REDIS_7_4.get(name));
       }
@@ -165,7 +165,7 @@ class RealRedisTest {
   void everyCommandOfTheCollectionTypesExists() throws Exception {
     CommandTable table = new FakeNode().table;
     for (String category : List.of("hash", "bitmap", "list", "set", "sortedset", "stream", "geo")) {
-      List<?> names = (List<?>) RespValue.parse(redis.send("ACL", "CAT", category));
+      List<?> names = (List<?>) RespTree.parsePlain(redis.send("ACL", "CAT", category));
       assertThat(names).isNotEmpty().allMatch(name -> table.named(name.toString()) != null);
     }
   }
@@ -291,7 +291,7 @@ class RealRedisTest {
   }
 
   private static Map<Object, Object> docs(String reply) {
-    return map(((List<?>) RespValue.parse(reply)).get(1));
+    return map(((List<?>) RespTree.parsePlain(reply)).get(1));
   }
 
   /** The arguments as Redis 7.0 has them; the display text came later, "since" is left out. */

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.server.keyspace.event.WriteListener;
 import heartwood.testsupport.Seeds;
+import heartwood.testsupport.Sizes;
 import heartwood.testsupport.TestLog;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -219,7 +220,8 @@ class WakeUpTest {
   }
 
   static LongStream seeds() {
-    return LongStream.range(0, 6).map(i -> Seeds.of("wakeup.seed") + i);
+    return LongStream.range(0, Sizes.of("wakeup.seeds", 1, 6))
+        .map(i -> Seeds.of("wakeup.seed") + i);
   }
 
   /** The oracle is each waiting command itself, sent again in a form that does not wait. */

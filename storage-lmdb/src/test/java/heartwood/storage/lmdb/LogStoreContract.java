@@ -12,6 +12,7 @@ import heartwood.raft.log.TermStart;
 import heartwood.raft.message.EntryKind;
 import heartwood.raft.message.LogEntry;
 import heartwood.raft.message.NodeId;
+import heartwood.testsupport.Sizes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -222,7 +223,7 @@ abstract class LogStoreContract {
   /** After any sequence of valid changes the log equals a plain list. */
   @Test
   void logMatchesAListModelUnderRandomOperations() {
-    for (long seed = 1; seed <= 15; seed++) {
+    for (long seed = 1; seed <= Sizes.of("log.seeds", 4, 15); seed++) {
       SplittableRandom random = new SplittableRandom(seed);
       LogStore log = log();
       List<LogEntry> model = new ArrayList<>(); // model.get(i) is the entry i + 1

@@ -1,6 +1,5 @@
 package heartwood.tests.chaos;
 
-import java.util.UUID;
 import heartwood.resp.Reply;
 import heartwood.tests.cluster.LocalCluster;
 import heartwood.tests.cluster.RawConnection;
@@ -8,6 +7,7 @@ import heartwood.tests.cluster.Replied;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.UUID;
 
 /** Clients of the redirect and proxy ports count with ONCE. Each reply must be the next number. */
 final class OnceCounters extends CheckedLoad {

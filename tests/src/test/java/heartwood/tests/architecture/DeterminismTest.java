@@ -8,7 +8,6 @@ import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
-import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import java.time.Clock;
@@ -29,7 +28,8 @@ import java.util.stream.Stream;
  * Code that runs while an entry is applied takes time and randomness from that entry only.
  * Otherwise nodes would compute different states from the same log.
  */
-@AnalyzeClasses(packages = "heartwood", importOptions = ImportOption.DoNotIncludeTests.class)
+// With the same options as ArchitectureTest, both share one import of the classes.
+@AnalyzeClasses(packages = "heartwood", importOptions = ArchitectureTest.MainCode.class)
 class DeterminismTest {
   /** Includes subpackages, so that new code is covered. */
   private static final Predicate<JavaClass> RUNS_IN_APPLY =

@@ -1,6 +1,5 @@
 package heartwood.tests.chaos;
 
-import java.util.UUID;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.resp.Reply;
@@ -18,6 +17,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import redis.clients.jedis.DefaultJedisClientConfig;
 import redis.clients.jedis.HostAndPort;

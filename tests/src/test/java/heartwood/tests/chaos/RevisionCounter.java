@@ -1,6 +1,5 @@
 package heartwood.tests.chaos;
 
-import java.util.UUID;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.resp.Reply;
@@ -8,6 +7,7 @@ import heartwood.tests.cluster.LocalCluster;
 import heartwood.tests.cluster.Replied;
 import java.util.List;
 import java.util.Queue;
+import java.util.UUID;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.BooleanSupplier;
 import java.util.stream.LongStream;

@@ -6,6 +6,7 @@ import heartwood.resp.Reply;
 import heartwood.tests.cluster.LocalCluster;
 import heartwood.testsupport.Await;
 import heartwood.testsupport.Installed;
+import heartwood.testsupport.RealServer;
 import heartwood.tools.client.Words;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -229,7 +230,7 @@ class IndexImportTest extends MigrationRig {
 
   @Test
   void anIndexOfKvrocksIsNamed() throws IOException {
-    try (OtherServer kvrocks = OtherServer.kvrocks(directory)) {
+    try (Redis kvrocks = new Redis(RealServer.KVROCKS, directory)) {
       kvrocks.client.run("FT.CREATE theirs ON HASH PREFIX 1 u: SCHEMA n NUMERIC", "HSET u:1 n 7");
 
       assertThat(importing(kvrocks.url(), "--check").expect(1)).contains("the index \"theirs\"");

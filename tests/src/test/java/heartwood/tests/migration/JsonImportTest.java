@@ -10,6 +10,7 @@ import heartwood.resp.Reply;
 import heartwood.tests.cluster.LocalCluster;
 import heartwood.tests.cluster.RawConnection;
 import heartwood.tests.cluster.Replied;
+import heartwood.testsupport.RealServer;
 import heartwood.testsupport.commands.RandomCommands;
 import heartwood.testsupport.commands.RandomJsonCommands;
 import java.io.IOException;
@@ -203,7 +204,7 @@ class JsonImportTest extends MigrationRig {
   @Test
   @Tag("long")
   void documentsOfKvrocksAreScanned() throws IOException {
-    try (OtherServer kvrocks = OtherServer.kvrocks(directory)) {
+    try (Redis kvrocks = new Redis(RealServer.KVROCKS, directory)) {
       kvrocks.client.run("JSON.SET k $ {\"a\":[1e20,2.5],\"b\":9007199254740993}");
 
       assertThat(importing(kvrocks.url(), "--scan").expect(0)).contains("Compared 1 key");

@@ -10,7 +10,10 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A real Redis on a free port of the loopback address, with a client. Confined to one thread. */
+/**
+ * A real Redis, Sentinel or Kvrocks on a free port of the loopback address, with a client. Confined
+ * to one thread.
+ */
 final class Redis implements AutoCloseable {
   final Client client;
   private final RedisProcess process;
@@ -23,7 +26,10 @@ final class Redis implements AutoCloseable {
   Redis(RealServer server, Path directory, String... moreFlags) throws IOException {
     int port = FreePorts.find(1).get(0);
     List<String> flags = new ArrayList<>(List.of("--port", "" + port, "--dir", "" + directory));
-    flags.addAll(List.of("--repl-diskless-sync-delay", "0"));
+    flags.addAll(
+        server == RealServer.KVROCKS
+            ? List.of("--bind", "127.0.0.1")
+            : List.of("--repl-diskless-sync-delay", "0"));
     flags.addAll(List.of(moreFlags));
     process = RedisProcess.start(server, flags.toArray(String[]::new));
     try {

@@ -8,6 +8,7 @@ import heartwood.tests.cluster.Replied;
 import heartwood.tests.rig.Certificates;
 import heartwood.testsupport.Await;
 import heartwood.testsupport.Installed;
+import heartwood.testsupport.RealServer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -98,7 +99,7 @@ class ServerSourcesTest extends MigrationRig {
   @Test
   void aSentinelLeadsToItsMaster() throws IOException {
     try (Redis master = new Redis(folder(), "--requirepass", "secret");
-        OtherServer sentinel = OtherServer.sentinel(folder())) {
+        Redis sentinel = new Redis(folder(), "--sentinel")) {
       master.client.run("AUTH secret", "SET k v");
       assertThat(importing(sentinel.url()).expect(1)).contains("monitors no master");
       sentinel.client.run("SENTINEL MONITOR shop 127.0.0.1 " + master.client.port + " 1");
@@ -114,7 +115,7 @@ class ServerSourcesTest extends MigrationRig {
   @Tag("long")
   void aSentinelMayHaveItsOwnPassword() throws IOException {
     try (Redis master = new Redis(folder(), "--requirepass", "secret");
-        OtherServer sentinel = OtherServer.sentinel(folder())) {
+        Redis sentinel = new Redis(folder(), "--sentinel")) {
       master.client.run("AUTH secret", "SET k v");
       sentinel.client.run(
           "SENTINEL MONITOR shop 127.0.0.1 " + master.client.port + " 1",
@@ -131,7 +132,7 @@ class ServerSourcesTest extends MigrationRig {
   @Test
   void aSentinelWithoutAQuorumIsRefused() throws IOException {
     try (Redis old = new Redis(folder());
-        OtherServer sentinel = OtherServer.sentinel(folder())) {
+        Redis sentinel = new Redis(folder(), "--sentinel")) {
       sentinel.client.run("SENTINEL MONITOR shop 127.0.0.1 " + old.client.port + " 2");
 
       assertThat(importing(sentinel.url()).expect(1)).contains("may have replaced");
@@ -144,7 +145,7 @@ class ServerSourcesTest extends MigrationRig {
   void aFailoverStopsAnImportThroughASentinel() throws IOException {
     try (Redis old = new Redis(folder());
         Redis next = replicaOf(old);
-        OtherServer sentinel = OtherServer.sentinel(folder())) {
+        Redis sentinel = new Redis(folder(), "--sentinel")) {
       old.client.run("INCR n", "WAIT 1 0");
       sentinel.client.run(
           "SENTINEL MONITOR shop 127.0.0.1 " + old.client.port + " 1",
@@ -238,7 +239,7 @@ class ServerSourcesTest extends MigrationRig {
       "XGROUP CREATE events workers 0",
       "XREADGROUP GROUP workers ann STREAMS events >"
     };
-    try (OtherServer kvrocks = OtherServer.kvrocks(folder());
+    try (Redis kvrocks = new Redis(RealServer.KVROCKS, folder());
         Redis twin = new Redis(folder())) {
       kvrocks.client.run(writes);
       twin.client.run(writes);

@@ -58,7 +58,6 @@ class PipelineEquivalenceTest {
 
   @Test
   @Tag("long")
-  @Tag("weekly")
   void pipelineEqualsSingleCommandsAtTheLeader() throws IOException {
     compareAllAt(LocalCluster::awaitLeader, Set.of(Mark.SKIPPED));
   }

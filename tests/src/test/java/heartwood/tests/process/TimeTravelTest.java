@@ -7,6 +7,7 @@ import heartwood.resp.Reply;
 import heartwood.tests.cluster.LocalCluster;
 import heartwood.tests.cluster.RawConnection;
 import heartwood.testsupport.Await;
+import heartwood.testsupport.Sizes;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -120,7 +121,7 @@ class TimeTravelTest {
   void aRevisionOfTheLeaderCanBeAskedOfAFollowerAtOnce() throws IOException {
     try (RawConnection leader = connectLeader();
         RawConnection follower = cluster.connectRedirect(cluster.follower())) {
-      for (int i = 0; i < 200; i++) {
+      for (int i = 0; i < Sizes.of("travel.rounds", 40, 200); i++) {
         leader.call("SET", "token", "" + i);
         long revision = number(now(leader), 0);
 

@@ -19,7 +19,6 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Nodes of two releases apply the same entries during an upgrade, and must compute the same bytes.
@@ -45,8 +44,12 @@ class OldEntriesTest {
     Replayer.requireSameResults("version", version);
   }
 
+  static IntStream undoVersions() {
+    return IntStream.rangeClosed(Sizes.of("replay.firstUndoVersion", 6, 4), 6);
+  }
+
   @ParameterizedTest
-  @ValueSource(ints = {4, 5, 6})
+  @MethodSource("undoVersions")
   void undosReplayByTheRulesOfTheirRelease(int version) throws Exception {
     Replayer.requireSameResults("undos", version);
   }

@@ -1,6 +1,5 @@
 package heartwood.tests.rig;
 
-import java.util.UUID;
 import heartwood.resp.Reply;
 import heartwood.server.threads.Daemons;
 import heartwood.tests.chaos.CheckedLoad;
@@ -12,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;

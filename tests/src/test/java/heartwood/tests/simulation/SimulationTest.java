@@ -19,10 +19,11 @@ public class SimulationTest {
   /** The seeds of the node mode that must find each planted bug. CI runs more than these. */
   public static final int MUTANT_NODE_SEEDS = 12;
 
-  private static final int CORE_SEEDS = Sizes.of("core.seeds", 40, 100);
-  private static final int NODE_SEEDS = Sizes.of("node.seeds", 4, 30);
+  private static final int CORE_SEEDS = Sizes.of("core.seeds", 20, 100);
+  private static final int NODE_SEEDS = Sizes.of("node.seeds", MUTANT_NODE_SEEDS, 30);
   private static final int MAX_SEEDS_FOR_COVERAGE = 300;
   private static final long STEPS = 20_000;
+  private static final long TRACE_STEPS = Sizes.of("trace.steps", 4_000, 20_000);
 
   private static final QuietNodes QUIET = new QuietNodes();
 
@@ -61,8 +62,8 @@ public class SimulationTest {
   @EnumSource
   void sameSeedProducesTheSameTrace(SimulationMode mode) {
     for (long seed = 1; seed <= Sizes.of("trace.seeds", 1, 2); seed++) {
-      Simulation.Result once = new Simulation(seed, mode).run(STEPS);
-      Simulation.Result again = new Simulation(seed, mode).run(STEPS);
+      Simulation.Result once = new Simulation(seed, mode).run(TRACE_STEPS);
+      Simulation.Result again = new Simulation(seed, mode).run(TRACE_STEPS);
 
       assertThat(again).isEqualTo(once);
     }

@@ -26,11 +26,16 @@ public final class RedisProcess implements AutoCloseable {
   private RedisProcess(RealServer server, String... flags) throws IOException {
     // SORT ALPHA and Lua compare strings by the locale.
     List<String> command = new ArrayList<>(List.of("env", "LC_ALL=C", server.program()));
+    if (List.of(flags).contains("--sentinel")) { // It keeps its state in its configuration file.
+      command.add(Files.createFile(directory.path().resolve("sentinel.conf")).toString());
+    }
     command.addAll(List.of("--unixsocket", socket().toString()));
-    command.addAll(
-        server == RealServer.KVROCKS // With a socket and no address, it opens no port.
-            ? List.of("--dir", directory.path().toString())
-            : List.of("--port", "0", "--bind", "127.0.0.1", "--save", ""));
+    if (server != RealServer.KVROCKS) {
+      command.addAll(List.of("--port", "0", "--bind", "127.0.0.1", "--save", ""));
+    } else if (!List.of(flags)
+        .contains("--dir")) { // With a socket and no address, it opens no port.
+      command.addAll(List.of("--dir", directory.path().toString()));
+    }
     // On a busy machine, any command may enter the slow log.
     command.addAll(List.of("--slowlog-log-slower-than", "-1"));
     command.addAll(List.of(flags));

@@ -68,13 +68,14 @@ public final class RealRedis implements Server {
       wire.write(List.of("ECHO", end));
       List<String> messages = new ArrayList<>();
       while (true) {
-        Object value = RespValue.parse(wire.receive());
+        Object value = RespTree.parsePlain(wire.receive());
         if (value.equals(end)) {
           return messages;
         } else if (value.equals(">4")) {
           wire.receive(); // pmessage
           wire.receive(); // the pattern
-          messages.add(RespValue.parse(wire.receive()) + " " + RespValue.parse(wire.receive()));
+          messages.add(
+              RespTree.parsePlain(wire.receive()) + " " + RespTree.parsePlain(wire.receive()));
         }
       }
     } catch (IOException e) {
@@ -95,7 +96,8 @@ public final class RealRedis implements Server {
 
   /** The keys of the selected database, one char per byte. */
   public List<String> keys() {
-    return ((List<?>) RespValue.parse(send("KEYS", "*"))).stream().map(String::valueOf).toList();
+    return ((List<?>) RespTree.parsePlain(send("KEYS", "*")))
+        .stream().map(String::valueOf).toList();
   }
 
   /** Sends commands whose words are separated by spaces, and drops their replies. */

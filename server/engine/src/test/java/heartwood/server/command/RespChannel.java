@@ -28,7 +28,7 @@ public final class RespChannel {
   }
 
   public String receive() throws IOException {
-    int length = RespValue.completeLength(received.toString());
+    int length = RespTree.completeLength(received.toString());
     while (length < 0) {
       buffer.clear();
       if (channel.read(buffer) < 0) {
@@ -36,7 +36,7 @@ public final class RespChannel {
       }
       buffer.flip();
       received.append(StandardCharsets.ISO_8859_1.decode(buffer));
-      length = RespValue.completeLength(received.toString());
+      length = RespTree.completeLength(received.toString());
     }
     String reply = received.substring(0, length);
     received.delete(0, length);

@@ -1,5 +1,7 @@
 package heartwood.server.command;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,19 +14,40 @@ public final class RespTree {
 
   private final String text;
   private final Set<Character> types = new TreeSet<>();
+  private final boolean isPlain;
   private int at;
 
-  private RespTree(String text) {
+  private RespTree(String text, boolean isPlain) {
     this.text = text;
+    this.isPlain = isPlain;
   }
 
   public static Object parse(String text) {
-    return new RespTree(text).value();
+    return new RespTree(text, false).value();
+  }
+
+  /** Reads a reply into unquoted strings, longs and lists. A push is only its header. */
+  static Object parsePlain(String text) {
+    RespTree tree = new RespTree(text, true);
+    Object value = tree.value();
+    assertThat(text.substring(tree.at)).as("bytes after the reply").isEmpty();
+    return value;
+  }
+
+  /** The length of the first reply, or -1 if it is not complete. */
+  static int completeLength(String text) {
+    RespTree tree = new RespTree(text, true);
+    try {
+      tree.value();
+      return tree.at <= text.length() ? tree.at : -1;
+    } catch (StringIndexOutOfBoundsException e) {
+      return -1;
+    }
   }
 
   /** The RESP types that occur in a reply. The tree does not show them all. */
   public static Set<Character> types(String text) {
-    RespTree tree = new RespTree(text);
+    RespTree tree = new RespTree(text, false);
     tree.value();
     return tree.types;
   }
@@ -35,6 +58,13 @@ public final class RespTree {
     String rest = line.substring(1);
     at = end + 2;
     types.add(line.charAt(0));
+    if (isPlain && "$*~%_".indexOf(line.charAt(0)) < 0) {
+      return switch (line.charAt(0)) {
+        case ':' -> Long.parseLong(rest);
+        case '=' -> bulk(Integer.parseInt(rest));
+        default -> line;
+      };
+    }
     return switch (line.charAt(0)) {
       case '+', ':' -> rest;
       case '-' -> line;
@@ -53,7 +83,7 @@ public final class RespTree {
     }
     String bytes = text.substring(at, at + length);
     at += length + 2;
-    return TreeSink.quoted(bytes.getBytes(StandardCharsets.ISO_8859_1));
+    return isPlain ? bytes : TreeSink.quoted(bytes.getBytes(StandardCharsets.ISO_8859_1));
   }
 
   private Object array(int count) {

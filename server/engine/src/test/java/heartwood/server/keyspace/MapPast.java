@@ -10,6 +10,8 @@ import heartwood.storage.Row;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -23,6 +25,9 @@ import org.jspecify.annotations.Nullable;
 final class MapPast implements Past {
   /** The write of a row; a null value is a deletion. */
   private record Write(long revision, int operation, byte[] key, byte @Nullable [] value) {}
+
+  private static final Comparator<Write> ORDER =
+      Comparator.comparingLong(Write::revision).thenComparing(Write::key, Arrays::compareUnsigned);
 
   private final Function<byte[], ByteBuffer> lend;
 
@@ -43,18 +48,9 @@ final class MapPast implements Past {
   /** A row written in a revision; once for each key and revision is enough. */
   void record(long revision, int operation, byte[] key, MapStore.@Nullable Version version) {
     Write write = new Write(revision, operation, key, version == null ? null : version.value());
-    int at = writes.size();
-    while (at > 0
-        && writes.get(at - 1).revision == revision
-        && Arrays.compareUnsigned(writes.get(at - 1).key, key) > 0) {
-      at--;
-    }
-    boolean isKnown =
-        at > 0
-            && writes.get(at - 1).revision == revision
-            && Arrays.equals(writes.get(at - 1).key, key);
-    if (!isKnown) {
-      writes.add(at, write);
+    int at = Collections.binarySearch(writes, write, ORDER);
+    if (at < 0) {
+      writes.add(-at - 1, write);
     }
   }
 
@@ -66,11 +62,10 @@ final class MapPast implements Past {
 
   /** What a row was from a revision on, until it was written again, is not remembered. */
   void erase(byte[] key, long born) {
-    writes.replaceAll(
-        write ->
-            write.revision == born && Arrays.equals(write.key, key)
-                ? new Write(born, write.operation, key, null)
-                : write);
+    int at = Collections.binarySearch(writes, new Write(born, 0, key, null), ORDER);
+    if (at >= 0) {
+      writes.set(at, new Write(born, writes.get(at).operation, key, null));
+    }
   }
 
   void applied(Applied applied) {

@@ -96,10 +96,11 @@ class SnapshotTest {
     int follower = cluster.follower();
     cluster.kill(follower);
     outgrowLog(follower, LARGE_STATE);
+    cluster.launch(follower);
+    // The next leader keeps the entries after the snapshot only once it has heard of the pull.
+    Await.until("pieces of a snapshot", BOUND, () -> incomingBytes(follower) > 10 << 20);
     Ledger ledger = new Ledger(cluster, WRITERS, 3);
     try (ledger) {
-      cluster.launch(follower);
-      Await.until("pieces of a snapshot", BOUND, () -> incomingBytes(follower) > 4 << 20);
       int leader = cluster.awaitLeader();
       cluster.kill(leader);
       cluster.launch(leader);

@@ -57,7 +57,6 @@ class MutationTest {
         "expires by the local clock",
       })
   @Tag("long")
-  @Tag("weekly")
   void simulationDetectsTheMutant(String name) {
     MutantRun.Verdict verdict = new MutantRun(ROOT, SEEDS, SECONDS).judge(named(name));
 
@@ -66,7 +65,6 @@ class MutationTest {
 
   @Tag("slow")
   @Tag("long")
-  @Tag("weekly")
   @ParameterizedTest
   @CsvSource({
     "freshness: a read joins a sent entry, stale read",

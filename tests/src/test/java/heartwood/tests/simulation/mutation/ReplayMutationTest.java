@@ -18,7 +18,6 @@ import org.junit.jupiter.params.provider.CsvSource;
  * each.
  */
 @Tag("long")
-@Tag("weekly")
 @Tag("slow")
 class ReplayMutationTest {
   @ParameterizedTest

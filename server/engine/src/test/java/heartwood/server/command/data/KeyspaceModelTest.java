@@ -12,7 +12,7 @@ import java.util.Deque;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Random commands on a moving clock, here and on a model; now and then a command that fails after
@@ -22,7 +22,7 @@ class KeyspaceModelTest {
   private static final int COMMANDS = Integer.getInteger("commands", 20_000);
 
   @ParameterizedTest
-  @ValueSource(longs = {1, 2, 3})
+  @MethodSource("heartwood.testsupport.Seeds#oneOrThree")
   void everyReplyMatchesTheModel(long seed) {
     RandomCommands commands = new RandomCommands(seed);
     DataServer ours = new DataServer();

@@ -11,6 +11,7 @@ import heartwood.server.keyspace.KeyEventFlags;
 import heartwood.server.keyspace.event.KeyspaceEvent;
 import heartwood.server.keyspace.event.NotificationClass;
 import heartwood.testsupport.RealServer;
+import heartwood.testsupport.Sizes;
 import heartwood.testsupport.commands.RandomBits;
 import heartwood.testsupport.commands.RandomCommands;
 import heartwood.testsupport.commands.RandomConditionalWrites;
@@ -102,7 +103,7 @@ class KeyspaceNotificationsTest {
               new RandomStreamCommands(commands)::next);
       redis.send("HELLO", "3");
       redis.messagesOf("PSUBSCRIBE".getBytes(StandardCharsets.US_ASCII), new byte[] {'*'});
-      for (int i = 0; i < 30_000; i++) {
+      for (int i = 0; i < Sizes.of("commands", 6_000, 30_000); i++) {
         byte[][] command = families.get(i % families.size()).get();
 
         List<String> ours = withoutConsumers(eventsOf(command));

@@ -23,7 +23,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Random commands of all families, and reads whose replies are recorded with their revision. Asked
@@ -76,7 +76,7 @@ class RecordedHistoryTest {
   private record Recorded(long revision, String key, List<String> replies) {}
 
   @ParameterizedTest
-  @ValueSource(longs = {1, 2, 3})
+  @MethodSource("heartwood.testsupport.Seeds#oneOrThree")
   void historicalReadsMatchTheRepliesRecordedAtTheTime(long seed) {
     RandomCommands commands = new RandomCommands(seed);
     RandomLists lists = new RandomLists(seed);

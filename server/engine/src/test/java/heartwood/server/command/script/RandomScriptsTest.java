@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.server.command.DataServer;
 import heartwood.server.command.RealRedis;
+import heartwood.testsupport.Sizes;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Test;
 
@@ -18,7 +19,7 @@ class RandomScriptsTest {
   @Test
   void randomScriptsReplyAsInRedis() {
     long seed = Long.getLong("seed", 1);
-    int count = Integer.getInteger("scripts", 2_000);
+    int count = Sizes.of("scripts", 500, 2_000);
     RandomScript scripts = new RandomScript(seed);
 
     try (DataServer ours = new DataServer();

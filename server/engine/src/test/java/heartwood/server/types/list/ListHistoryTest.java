@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Random commands on lists in a versioned store. Each reply of the past must be the one that was
@@ -35,7 +35,7 @@ class ListHistoryTest {
   private final TreeMap<Long, Map<String, Object>> recorded = new TreeMap<>();
 
   @ParameterizedTest
-  @ValueSource(longs = {1, 2, 3})
+  @MethodSource("heartwood.testsupport.Seeds#oneOrThree")
   void historicalReadsReturnEachVersionOfAList(long seed) {
     RandomLists commands = new RandomLists(seed);
     for (int i = 0; i < COMMANDS; i++) {

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("slow")
-class FailoverTest {
+class LeaderLossTest {
   @Test
   void writeSurvivesItsLeader() {
     try (LocalCluster cluster = LocalCluster.of(3)) {
