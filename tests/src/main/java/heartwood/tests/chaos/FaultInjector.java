@@ -104,7 +104,11 @@ final class FaultInjector {
   // ---- Processes ----
 
   private FaultEvent kill(Fault fault, List<Integer> victims, @Nullable Long term) {
-    victims.parallelStream().forEach(cluster::kill);
+    if (fault.form() == FaultForm.KILL_ALL) {
+      cluster.killAll();
+    } else {
+      victims.forEach(cluster::kill);
+    }
     beginNanos = clock.getAsLong();
     Long electionNanos = term == null ? null : awaitElection(term, fault.holdMillis());
     hold(fault);

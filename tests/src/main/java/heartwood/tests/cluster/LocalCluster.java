@@ -196,7 +196,8 @@ public final class LocalCluster implements AutoCloseable {
     if (layout.elections() != Elections.DEFAULT) { // Chaos judges the exits by itself.
       requireNoFailure(node);
     }
-    if (node == electedLeader || node(node).state().leader() == node) {
+    if (electedTerm != NO_LEADER
+        && (node == electedLeader || node(node).state().leader() == node)) {
       electedTerm = NO_LEADER;
     }
     how.accept(node(node));
@@ -288,18 +289,19 @@ public final class LocalCluster implements AutoCloseable {
    * slow.
    */
   public synchronized void transferTo(int wanted) {
-    requireNoElection();
+    awaitLeader();
+    electedTerm = NO_LEADER;
     Await.until(
         "node " + wanted + " leads",
         BOUND,
         () -> {
-          int leader = awaitLeader();
-          if (leader != wanted) {
-            electedTerm = NO_LEADER;
+          int leader = leader();
+          if (leader != wanted && leader != 0) {
             callOnce(leader, "RAFT", "TRANSFER", "n" + wanted);
           }
           return leader == wanted;
         });
+    maybeElect();
   }
 
   /** Stops and starts nodes until the one that is wanted leads. */

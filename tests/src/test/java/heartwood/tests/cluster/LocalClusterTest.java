@@ -80,12 +80,15 @@ public class LocalClusterTest {
   @Test
   void electionThatTheClusterDidNotStartFailsTheTest() throws IOException {
     try (LocalCluster cluster = LocalCluster.of(2)) {
-      String follower = "" + cluster.follower();
+      cluster.transferTo(1);
+      long term = cluster.term(cluster.awaitLeader());
       try (RawConnection operator = cluster.connect(cluster.awaitLeader())) {
-        assertThat(RawConnection.errorOf(operator.call("RAFT", "TRANSFER", follower))).isNull();
+        assertThat(RawConnection.errorOf(operator.call("RAFT", "TRANSFER", "2"))).isNull();
       }
 
-      assertThatThrownBy(cluster::awaitLeader).hasMessageContaining("did not cause");
+      // The reply comes before the election.
+      assertThatThrownBy(() -> cluster.awaitLeaderAfter(term))
+          .hasMessageContaining("did not cause");
     }
   }
 

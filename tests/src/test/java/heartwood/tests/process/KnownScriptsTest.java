@@ -6,6 +6,7 @@ import heartwood.resp.Reply;
 import heartwood.server.command.RedisText;
 import heartwood.server.command.script.Sha1;
 import heartwood.tests.cluster.LocalCluster;
+import heartwood.tests.cluster.RawConnection;
 import heartwood.testsupport.Seeds;
 import heartwood.testsupport.Sizes;
 import java.io.IOException;

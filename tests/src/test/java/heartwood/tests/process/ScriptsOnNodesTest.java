@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Scripts on real processes: what all nodes must do alike, and what must survive them. */
+/** Scripts on real nodes: what all nodes must do alike, and what must survive them. */
 @Tag("slow")
 @Tag("long")
 class ScriptsOnNodesTest {

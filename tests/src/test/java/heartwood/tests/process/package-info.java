@@ -1,2 +1,2 @@
-/** Tests over processes: what a cluster promises while its nodes are killed, paused and started. */
+/** Tests of real nodes: what a cluster promises while its nodes are killed, paused and started. */
 package heartwood.tests.process;

@@ -15,7 +15,6 @@ import heartwood.tests.cluster.RawConnection;
 import heartwood.tests.rig.Certificates;
 import heartwood.tests.rig.SteadyFlags;
 import heartwood.testsupport.Await;
-import heartwood.testsupport.TestLog;
 import heartwood.tools.client.ClientTls;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -127,7 +126,7 @@ class TlsPeersTest {
 
   @Test
   void emptyNodesFoundAClusterOverTls() throws Exception {
-    TestLog.current().allowErrors("it was killed on request");
+
     List<Integer> ports = FreePorts.find(2);
     List<String> peers = ports.stream().map(port -> "127.0.0.1:" + port).toList();
     List<ServerNode> nodes = new CopyOnWriteArrayList<>();

@@ -51,7 +51,9 @@ public final class NodeLogs
     // Not the root logger, whose appenders are replaced by the tests of the server's command.
     List.of("heartwood", "io.netty")
         .forEach(name -> logback.getLogger(name).addAppender(toTestLog));
-    logback.getLogger(NODE).setLevel(Level.INFO);
+    if (!logback.getLogger(NODE).isInfoEnabled()) {
+      logback.getLogger(NODE).setLevel(Level.INFO);
+    }
     String directory = System.getProperty("heartwood.node.logs");
     if (directory != null) {
       replaceConsole(logback, Path.of(directory, "jvm-" + ProcessHandle.current().pid() + ".log"));

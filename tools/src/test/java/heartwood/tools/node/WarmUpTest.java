@@ -7,6 +7,7 @@ import heartwood.server.StartException;
 import heartwood.server.config.Directives;
 import heartwood.server.config.ServerConfig;
 import heartwood.storage.DirectoryLock;
+import heartwood.testsupport.TestLog;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -33,6 +34,7 @@ class WarmUpTest {
   @Test
   void commandsRunWithoutTouchingTheNodesDataOrLeavingFiles(@TempDir Path temporary)
       throws IOException {
+    TestLog.current().allowErrors("it was killed on request");
     ServerConfig config =
         ServerConfig.defaults()
             .with(Directives.DIR, data.toString())

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Entries of a log that rot on a disk, in files and processes. */
+/** Entries of a log that rot on a disk. */
 @Tag("slow")
 @Tag("long")
 class DamagedLogTest {

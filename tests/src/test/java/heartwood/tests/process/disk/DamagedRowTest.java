@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** Rows of a state that rot on a disk, in files and processes. */
+/** Rows of a state that rot on a disk. */
 @Tag("slow")
 @Tag("long")
 @Execution(ExecutionMode.CONCURRENT)

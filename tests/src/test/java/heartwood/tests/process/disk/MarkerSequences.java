@@ -4,8 +4,8 @@ import static heartwood.testsupport.commands.RemovedMarkers.MARKER;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.resp.Reply;
-import heartwood.tests.cluster.RawConnection;
 import heartwood.tests.cluster.LocalCluster;
+import heartwood.tests.cluster.RawConnection;
 import heartwood.tests.cluster.Replied;
 import heartwood.tools.client.Words;
 import java.io.IOException;
