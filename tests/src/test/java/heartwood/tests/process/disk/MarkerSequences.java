@@ -31,7 +31,7 @@ final class MarkerSequences {
   private static final List<String> TYPES =
       """
       SET K M-PAD; SET K M; APPEND K M-PAD; SETRANGE K 9000 M; GETDEL K; MSET K M-PAD K M-PAD; BITOP OR L K; GETSET K M-PAD; PFADD L M-#*150
-      HSET K f#,M*150; HSET K f1 M; HSET K M 1; HDEL K M f#*150; HDEL K f1; HPEXPIRE K 1 FIELDS 1 f1; HEXPIRE K 900 FIELDS 1 f1
+      HSET K f#,M*150; HSET K f1 M; HSET K M 1; HDEL K M f#*150; HDEL K f1; HPEXPIRE K SOON FIELDS 1 f1; HEXPIRE K 900 FIELDS 1 f1
       SADD K M-#*150; SADD K M-1; SREM K M-#*150; SREM K M-1; SMOVE K L M-1; SUNIONSTORE L K; SINTERSTORE K K L; SDIFFSTORE L K L; SADD K M-#*1100 + SPOP K 1050
       ZADD K #,M-#*150; ZADD K 1 M-1; ZPOPMIN K 150; ZUNIONSTORE L 1 K; ZRANGESTORE L K 0 140; GEOADD K 1 1 M; ZADD K #,M-#*1100 + ZREMRANGEBYRANK K 0 1050
       RPUSH K M-#*300; LPUSH K M-PAD; LPOP K 300; LMOVE K L LEFT LEFT; LSET K 1 M; LREM K 0 M-9; SORT K ALPHA STORE L; RPUSH K M-#*2500 + LTRIM K 0 3
@@ -42,7 +42,7 @@ final class MarkerSequences {
           .toList();
 
   private static final String ANY_TYPE =
-      "DEL K; UNLINK L; RENAME K L; RENAME L K; COPY K L REPLACE; COPY K L DB 1 REPLACE; MOVE K 1; PEXPIRE K 1; EXPIRE K 0; SET K M";
+      "DEL K; UNLINK L; RENAME K L; RENAME L K; COPY K L REPLACE; COPY K L DB 1 REPLACE; MOVE K 1; PEXPIRE K SOON; EXPIRE K 0; SET K M";
   private static final String DATABASES =
       "FLUSHDB; SWAPDB 0 1; FLUSHDB + SET K M-PAD + SET L M + FLUSHDB; RENAME K L + FLUSHALL;"
           + " SELECT 1 + SET L M + FLUSHDB + SELECT 0 + MOVE K 1 + FLUSHALL";
@@ -168,8 +168,14 @@ final class MarkerSequences {
   }
 
   private List<List<String>> expand(String lines) {
+    // A late sweep could trim the history of the other keys while a test compares it.
+    String millis = prefix.startsWith("other:") ? "900000" : "1";
     String text =
-        lines.replaceAll("\\bM\\b", value).replace("PAD", "x".repeat(2100)).replace("<", prefix);
+        lines
+            .replaceAll("\\bM\\b", value)
+            .replace("PAD", "x".repeat(2100))
+            .replace("SOON", millis)
+            .replace("<", prefix);
     return Stream.of(text.split(" \\+ ", -1))
         .map(line -> Stream.of(line.split(" ", -1)).flatMap(MarkerSequences::wordsOf).toList())
         .toList();
