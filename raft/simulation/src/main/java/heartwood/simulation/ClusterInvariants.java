@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * Checks Raft's guarantees (figure 3) over all nodes after every step. Confined to the simulation.
  *
  * <ul>
- *   <li>Election Safety: there is at most one leader in a term.
+ *   <li>Election Safety: there is at most one leader in a term, and a majority has voted for it.
  *   <li>Leader Append-Only: a leader's log only grows.
  *   <li>Log Matching: {@link EntryCopies}, for each entry in a core, on a disk, on the wire.
  *   <li>Configuration: the configuration in force is the last one in the log.
@@ -51,6 +51,13 @@ final class ClusterInvariants {
     boolean wasCut;
 
     long[] terms = new long[64];
+
+    /** For each term, the other nodes that have sent their vote to this one. */
+    final Map<Long, Set<NodeId>> votes = new HashMap<>();
+
+    Set<NodeId> votesIn(long ofTerm) {
+      return votes.computeIfAbsent(ofTerm, any -> new LinkedHashSet<>());
+    }
 
     void setTerm(long index, long term) {
       if (index >= terms.length) {
@@ -222,6 +229,10 @@ final class ClusterInvariants {
     NodeId other = leaderByTerm.putIfAbsent(term, node.id());
     require(other == null, () -> node.id() + " leads term " + term + " alone, not also " + other);
     seen.leaderOfTerm = term;
+    requireVotes(node.id(), core.configuration().voters(), seen.votesIn(term));
+    if (core.configuration().isJoint()) {
+      requireVotes(node.id(), core.configuration().outgoing(), seen.votesIn(term));
+    }
     for (long index = committedIndex; index > core.baseIndex(); index--) {
       if (committedInTerm[(int) index] < term) {
         long at = index;
@@ -230,6 +241,12 @@ final class ClusterInvariants {
             () -> node.id() + " leads term " + term + " and has the committed entry " + at);
       }
     }
+  }
+
+  /** Too few votes only rarely give a second leader or lose an entry, so they are counted. */
+  private static void requireVotes(NodeId leader, Set<NodeId> voters, Set<NodeId> votes) {
+    long count = voters.stream().filter(id -> id.equals(leader) || votes.contains(id)).count();
+    require(count > voters.size() / 2, () -> leader + " is elected by a majority of " + voters);
   }
 
   private void checkCommitIndex(SimNode node, RaftCore core, Seen seen) {
@@ -325,6 +342,7 @@ final class ClusterInvariants {
       require(
           !isOfDurableTerm || to.equals(durable.votedFor()),
           () -> node.id() + " grants " + to + " a vote that it holds, " + durable);
+      seenByNode.computeIfAbsent(to, id -> new Seen()).votesIn(reply.term()).add(node.id());
     } else if (message instanceof Message.AppendEntriesAccepted accepted && isOfDurableTerm) {
       checkMatch(node, to, accepted);
     } else if (message instanceof Message.AppendEntries append) {

@@ -68,6 +68,21 @@ class RaftNodeTest {
   }
 
   @Test
+  void lostProposalIsReportedAfterAnEarlierOneIsExecuted() {
+    NodeRig rig = new NodeRig(3).start();
+    rig.lead();
+    TestProposal both = new TestProposal();
+    rig.node().propose(both); // Entry 2, which the next leader keeps.
+    rig.node().propose(both); // Entry 3, which it replaces.
+
+    rig.receive(3, append(2, 2, 1, 3, 2));
+    runAll(rig.logWork);
+    runAll(rig.applyWork);
+
+    assertThat(both.outcomes).containsExactly("committed", "executed", "not executed");
+  }
+
+  @Test
   void overwrittenProposalHasAnUnknownOutcome() {
     NodeRig rig = new NodeRig(3).start();
     rig.lead();

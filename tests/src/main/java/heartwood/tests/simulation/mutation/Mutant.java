@@ -16,7 +16,7 @@ public record Mutant(
   /** The mode of the simulation. */
   public enum Mode {
     /** Consensus alone, with a few registers as its state. */
-    CORE(2000),
+    CORE(5000),
     /** Whole nodes with commands, store and clients. */
     NODE(150),
     /** Empty nodes that found or join a cluster. */

@@ -40,13 +40,20 @@ public final class MutantsCommand implements Callable<Integer> {
       return 2;
     }
     int survivors = 0;
+    int known = 0;
     for (Mutant mutant : mutants) {
       MutantRun run = new MutantRun(root, seeds == null ? mutant.mode().seeds : seeds, seconds);
       MutantRun.Verdict verdict = run.judge(mutant);
       survivors += verdict.isCaught() ? 0 : 1;
       System.out.println(verdict.line());
+      for (RareMutant rare : RareMutant.ALL) {
+        if (!verdict.isCaught() && rare.name().equals(mutant.name())) {
+          known++;
+          System.out.printf("  known: it needs %s. %s finds it%n", rare.needs(), rare.test());
+        }
+      }
     }
     System.out.printf("%d mutants, %d survive%n", mutants.size(), survivors);
-    return survivors == 0 ? 0 : 1;
+    return survivors == known ? 0 : 1;
   }
 }

@@ -57,7 +57,7 @@ final class NodeMutants {
             "a read is overtaken by a later write",
             WRITE_PATH,
             "queue.add(batch);",
-            "if (rides) { apply.execute(() -> completion.read(batch,"
+            "if (batch.writeCount() == 0) { apply.execute(() -> completion.read(batch,"
                 + " heartwood.server.replication.read.Reads.Mode.LEADER)); return; }"
                 + " queue.add(batch);"),
         node(
