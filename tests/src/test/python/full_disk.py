@@ -99,6 +99,7 @@ def load(leader: Member, keys: int, what: str) -> Iterator[None]:
 
 
 def empty(node: Member) -> None:
+    node.rig.allow_errors("holds no state", of=node.name)
     node.process.stop()
     shutil.rmtree(node.directory / "state")
 
