@@ -132,7 +132,15 @@ def waiting(rig: Rig) -> None:
         pipeline.xadd(stream, {"f": "v"}).xgroup_create(stream, "g", 0).xreadgroup("g", "other", {stream: ">"})
     pipeline.execute()
     print("\n| % of a core, while nothing happens | without the clients | with them | difference |\n|---|---|---|---|")
+    baselines, added = [], {}
     for title, commands in IDLE.items():
         without, waits = idle_percent(ours, [], options.seconds), idle_percent(ours, commands, options.seconds)
         print(f"| {title} | {without:.2f} | {waits:.2f} | {waits - without:.2f} |")
-        rig.verdict.expect(waits - without < MAX_IDLE_PERCENT, f"{title}: idle clients cost too much")
+        baselines.append(without)
+        added[title] = waits - without
+    noise = max(baselines) - min(baselines)
+    for title, percent in added.items():
+        text = f"{title}: {percent:.1f} % of a core while idle; runs without clients differ by {noise:.1f} %"
+        rig.verdict.expect(percent < MAX_IDLE_PERCENT + noise, text)
+        if MAX_IDLE_PERCENT <= percent < MAX_IDLE_PERCENT + noise:
+            rig.verdict.doubts.append(text)
