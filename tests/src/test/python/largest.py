@@ -154,8 +154,8 @@ SHAPES = {
     "blpop": Shape("keys of a BLPOP", pops(1, names), (216_000, 600_000)),
     "blpop-workers": Shape("keys that 50 clients wait for", pops(50, names), (900, 2100)),
     "blpop-names": Shape("keys of 1 KB that 8 clients wait for",
-                         pops(8, lambda size: [name.ljust(1000, "x") for name in names(size)]), (1100, 1100)),
-    "xread": Shape("streams of a blocked XREAD", xread, (270_000, 700_000)),
+                         pops(8, lambda size: [name.ljust(1000, "x") for name in names(size)]), (530, 1100)),
+    "xread": Shape("streams of a blocked XREAD", xread, (90_000, 235_000)),
 }
 
 
