@@ -184,9 +184,9 @@ def sweep_scripts(target: Target, cases: Sequence[Case], report: Report, is_want
         growth = f"{ratio / before:6.1f}" if before else " " * 6
         rows.append((ratio, loop.variant.spec.name, f"{ratio * step_nanos:9.1f} {ratio:6.1f} {growth}  {loop.label()}"))
     report.table("ns a step  ratio growth  case", rows)
-    passed = {loop.variant.spec.name: loop for loop in sorted(ratios, key=lambda loop: ratios[loop]) if ratios[loop] <= MAX_RATIO}
+    slowest = {loop.variant.spec.name: loop for loop in sorted(ratios, key=lambda loop: ratios[loop])}
     if endless:
-        run_endless(timer, sorted(passed.values(), key=lambda loop: -ratios[loop])[:RANKED_CASES], report, endless)
+        run_endless(timer, sorted(slowest.values(), key=lambda loop: -ratios[loop])[:RANKED_CASES], report, endless)
 
 
 def run_endless(timer: Timer, loops: Sequence[Loop], report: Report, count: int) -> None:
