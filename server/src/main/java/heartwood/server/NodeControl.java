@@ -103,8 +103,8 @@ public record NodeControl(ServerNode node) {
   }
 
   /**
-   * Ends the node as {@code kill -9} does. Its sockets close first, it asks no voter to take over,
-   * and it writes no last checkpoint.
+   * Ends the node like a crash, except that no write is torn. Its sockets close first, it asks no
+   * voter to take over, and it writes no last checkpoint.
    */
   public void halt() {
     node.halt();

@@ -40,7 +40,9 @@ class RedisLibrariesTest {
     Object answers =
         run.callForOne(run.load(LuaCompiler.compile("user_script", OurLua.bytes(EVALUATE))));
 
-    assertThat(pairs(String.valueOf(answers).lines().toList())).isEqualTo(pairs(ANSWERS));
+    // The answers are those of Redis 7.0, whose list of cjson's functions lacks this one.
+    String asOfRedis7 = String.valueOf(answers).replace(" cjson.decode_array_with_array_mt", "");
+    assertThat(pairs(asOfRedis7.lines().toList())).isEqualTo(pairs(ANSWERS));
   }
 
   @Test

@@ -19,7 +19,7 @@ final class WatchedCounters extends CheckedLoad {
   private final AtomicLongArray unknown = new AtomicLongArray(COUNTERS);
 
   WatchedCounters(LocalCluster cluster, int clientCount) {
-    super(cluster, 10);
+    super(cluster, 1);
     for (int i = 0; i < clientCount; i++) {
       Random random = new Random(i);
       add(nodeOf(i), true, client -> increment(client, random.nextInt(COUNTERS)));

@@ -151,12 +151,15 @@ public final class LocalCluster implements AutoCloseable {
     end(node, ClusterNode::stop);
   }
 
-  /** Ends a node as {@code kill -9} does. A majority then has a leader. */
+  /**
+   * Kills a process, or halts a node in this JVM, which tears no write. A majority then has a
+   * leader.
+   */
   public void kill(int node) {
     end(node, ClusterNode::kill);
   }
 
-  /** Kills all nodes at once. */
+  /** Kills all nodes at once. It forgets the exit codes of those that have ended. */
   public synchronized void killAll() {
     requireNoElection();
     electedTerm = NO_LEADER;
@@ -432,7 +435,8 @@ public final class LocalCluster implements AutoCloseable {
     return node(node).exitCode();
   }
 
-  private void requireNoFailure(int node) {
+  /** Throws if a node has ended by itself with an error. */
+  public void requireNoFailure(int node) {
     Integer code = exitCode(node);
     if (code != null && code != 0) {
       throw new AssertionError(

@@ -41,7 +41,7 @@ final class Bystanders extends CheckedLoad {
   private final Map<Integer, List<LoopingClient>> byNode = new HashMap<>();
 
   Bystanders(LocalCluster cluster) {
-    super(cluster, 10);
+    super(cluster, 1);
     cluster.members().forEach(this::afterReturnOf);
   }
 

@@ -68,6 +68,7 @@ public final class FaultLoop {
       }
       case TRANSFER -> cluster.transferTo(cluster.follower());
       case KILL_ALL -> {
+        cluster.members().forEach(cluster::requireNoFailure);
         cluster.killAll();
         cluster.members().forEach(cluster::launch);
         cluster.awaitAllAnswering();
@@ -87,7 +88,14 @@ public final class FaultLoop {
   private void await(Function<CheckedLoad, BooleanSupplier> goalOf) {
     List<BooleanSupplier> goals = loads.stream().map(goalOf).toList();
     for (int i = 0; i < goals.size(); i++) {
-      loads.get(i).await(goals.get(i));
+      BooleanSupplier goal = goals.get(i);
+      loads
+          .get(i)
+          .await(
+              () -> {
+                loads.forEach(CheckedLoad::hurry); // The next fault must meet all of them at work.
+                return goal.getAsBoolean();
+              });
     }
   }
 }

@@ -7,6 +7,8 @@ import static heartwood.tests.chaos.FaultKind.PARTITION;
 import static heartwood.tests.chaos.FaultKind.PAUSE;
 import static heartwood.tests.chaos.FaultLoop.Fault.KILL_ALL;
 import static heartwood.tests.chaos.FaultLoop.Fault.KILL_LEADER;
+import static heartwood.tests.chaos.FaultLoop.Fault.PAUSE_LEADER;
+import static heartwood.tests.chaos.FaultLoop.Fault.STOP_LEADER;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -14,6 +16,7 @@ import heartwood.tests.cluster.ClusterLayout;
 import heartwood.tests.cluster.LocalCluster;
 import heartwood.tests.history.HistoryChecker;
 import heartwood.tests.history.HistoryFile;
+import heartwood.tests.rig.DeepPipeline;
 import heartwood.tests.rig.IoThreadRuns;
 import heartwood.tests.rig.Ledger;
 import heartwood.testsupport.Seeds;
@@ -28,6 +31,7 @@ import java.util.Set;
 import javax.xml.parsers.DocumentBuilderFactory;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -49,6 +53,17 @@ class KillTest {
           List.of(KILL_LEADER, KILL_LEADER, KILL_ALL),
           new Ledger(cluster, 6, Seeds.of("seed")),
           new OnceCounters(cluster, "(MOVED|CLUSTERDOWN|LOADING|UNCERTAIN) .*"));
+    }
+  }
+
+  @Test
+  void deepPipelinesAreAnsweredInOrderWhileLeadersChange() throws IOException {
+    long seed = Seeds.of("seed");
+    try (LocalCluster cluster = ClusterLayout.of(3).asProcesses().withOwnElections().start()) {
+      FaultLoop.run(
+          List.of(PAUSE_LEADER, STOP_LEADER, KILL_LEADER),
+          new DeepPipeline(cluster, cluster.awaitLeader(), false, 4000, seed),
+          new DeepPipeline(cluster, cluster.follower(), true, 4000, seed + 1));
     }
   }
 

@@ -3,8 +3,6 @@ package heartwood.tests.chaos;
 import static heartwood.tests.chaos.FaultLoop.Fault.KILL_ALL;
 import static heartwood.tests.chaos.FaultLoop.Fault.KILL_FOLLOWER;
 import static heartwood.tests.chaos.FaultLoop.Fault.KILL_LEADER;
-import static heartwood.tests.chaos.FaultLoop.Fault.PAUSE_LEADER;
-import static heartwood.tests.chaos.FaultLoop.Fault.STOP_LEADER;
 import static heartwood.tests.chaos.FaultLoop.Fault.TRANSFER;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -51,15 +49,6 @@ class WorkloadsTest {
         List.of(KILL_LEADER, KILL_LEADER),
         new WatchedCounters(cluster, 20),
         new RevisionCounter(cluster));
-  }
-
-  @Test
-  @Tag("long")
-  void deepPipelinesAreAnsweredInOrderWhileLeadersChange() throws IOException {
-    FaultLoop.run(
-        List.of(PAUSE_LEADER, STOP_LEADER, KILL_LEADER),
-        new DeepPipeline(cluster, cluster.awaitLeader(), false, 4000, SEED),
-        new DeepPipeline(cluster, cluster.follower(), true, 4000, SEED + 1));
   }
 
   /** redisraft#25 to #27: replies went to another client of the proxy's one link to the leader. */

@@ -43,7 +43,7 @@ public final class DeepPipeline extends CheckedLoad {
 
   @Override
   protected BooleanSupplier progress() {
-    return more(maxBurst / 2);
+    return more(maxBurst * 5 / 4);
   }
 
   /** The first word of each error that it got, and "lost" if its connection broke. */

@@ -109,6 +109,7 @@ class FullDiskTest {
       LocalCluster cluster = layout.withOwnElections().start();
       try {
         body.run(cluster, disks, disk);
+        cluster.members().forEach(cluster::requireNoFailure);
       } finally {
         cluster.killAll();
         disks.unmountAll();

@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -71,8 +72,11 @@ class NodeWithoutStateTest {
 
       call(cluster, healthy, List.of("ACL", "SETUSER", "default", "resetpass", ">secret"));
       cluster.kill(lost);
+      CompletableFuture<Void> probe =
+          CompletableFuture.runAsync(
+              () -> requireNoEntry(cluster, lost), task -> new Thread(task).start());
       cluster.launch(lost, "--leader-wait-ms", "0");
-      requireNoEntry(cluster, lost);
+      probe.join();
     }
   }
 

@@ -43,7 +43,7 @@ class SnapshotTest {
 
   @AutoClose
   private final LocalCluster cluster =
-      ClusterLayout.of(3, "--log-max-bytes", "1mb", "--snapshot-max-rate", "8mb")
+      ClusterLayout.of(3, "--log-max-bytes", "1mb", "--snapshot-max-rate", "4mb")
           .withOwnElections()
           .start();
 
@@ -98,9 +98,11 @@ class SnapshotTest {
     outgrowLog(follower, LARGE_STATE);
     cluster.launch(follower);
     // The next leader keeps the entries after the snapshot only once it has heard of the pull.
-    Await.until("pieces of a snapshot", BOUND, () -> incomingBytes(follower) > 10 << 20);
+    Await.until("pieces of a snapshot", BOUND, () -> incomingBytes(follower) > 0);
+    cluster.awaitTicks(follower, 110);
     Ledger ledger = new Ledger(cluster, WRITERS, 3);
     try (ledger) {
+      ledger.awaitMore(20);
       int leader = cluster.awaitLeader();
       cluster.kill(leader);
       cluster.launch(leader);

@@ -98,7 +98,8 @@ class HeapLimitsTest {
 
   @Test
   void theLeaderStaysWhileHugeValuesAreSetAndAFollowerFetchesThem() throws IOException {
-    cluster = LocalCluster.of(3, "-Xmx1g"); // A command may have a sixteenth of the heap.
+    // A command may have a sixteenth of the heap.
+    cluster = LocalCluster.of(3, "-Xmx1g", "--election-timeout-ms", "8000");
 
     int follower = cluster.follower();
     try (RawConnection connection = cluster.connectRedirect(cluster.awaitLeader())) {

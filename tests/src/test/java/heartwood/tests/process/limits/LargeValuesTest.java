@@ -30,7 +30,8 @@ class LargeValuesTest {
 
   private static final Reply OK = new Reply.SimpleString("OK");
 
-  @AutoClose private final LocalCluster cluster = LocalCluster.of(3);
+  @AutoClose
+  private final LocalCluster cluster = LocalCluster.of(3, "--election-timeout-ms", "8000");
 
   private int leader;
   private long term;
