@@ -139,7 +139,7 @@ class Shape(NamedTuple):
 
 
 SHAPES = {
-    "multi": Shape("SETs in a transaction", transactions(1, OK, "SET", 1), (150_000, 400_000)),
+    "multi": Shape("SETs in a transaction", transactions(1, OK, "SET", 1), (216_000, 480_000)),
     "multi-reads": Shape("GETs in a transaction", transactions(1, b"$-1\r\n", "GET"), (250_000, 650_000)),
     "multi-eight": Shape("SETs in each of 8 transactions", transactions(8, OK, "SET", 1), (55_000, 140_000)),
     "multi-values": Shape("SETs of 10 KB in each of 8", transactions(8, OK, "SET", "v" * 10_000), (250, 650)),
@@ -147,7 +147,7 @@ SHAPES = {
     "script-writes": Shape("HSETs in a script", script("for n=1,size do redis.call('HSET','seen',n,1) end"),
                            (250_000, 650_000)),
     "script-floats": Shape("INCRBYFLOATs in a script", script("for n=1,size do redis.call('INCRBYFLOAT','sum',0.1) end"),
-                           (1_000_000, 1_000_000)),
+                           (700_000, 700_000)),
     "script-table": Shape("items of table.remove(q, 1)",
                           script("local q={} for n=1,size do q[n]=n end while #q>0 do table.remove(q,1) end"),
                           (80_000, 80_000)),

@@ -81,10 +81,10 @@ class HeldWorkTest {
 
   @Test
   void queuedCommandDoesNotWaitForTheWorkOfARefusedOne() {
-    register("config|rewrite", new CompletableFuture<>());
-    register("config|resetstat", CompletableFuture.completedFuture("done"));
-    operator.send("MULTI", "CONFIG REWRITE", "CONFIG RESETSTAT", "EXEC");
-    rig.ask(admin, "ACL SETUSER operator -config|rewrite");
+    register("slowlog|reset", new CompletableFuture<>());
+    register("slowlog|len", CompletableFuture.completedFuture("done"));
+    operator.send("MULTI", "SLOWLOG RESET", "SLOWLOG LEN", "EXEC");
+    rig.ask(admin, "ACL SETUSER operator -slowlog|reset");
 
     rig.context.tick();
     rig.settle();

@@ -4,18 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.server.command.once.OnceTokens;
 import java.util.List;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class OnceTest {
   private final DispatchRig rig = new DispatchRig().lead().upgrade();
   private final long beginMillis = rig.clockMillis;
-
-  /** The table finds the command for a shared setting only if it has CONFIG SET. */
-  @BeforeEach
-  void addConfigSet() {
-    rig.engine.table().connection("config|set", (args, client, reply) -> reply.error("ERR local"));
-  }
 
   private String once(String text, String command) {
     return "ONCE " + beginMillis + "-" + text + " " + command;

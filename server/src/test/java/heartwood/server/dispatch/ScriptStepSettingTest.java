@@ -10,10 +10,6 @@ class ScriptStepSettingTest {
   private final DispatchRig rig = new DispatchRig().lead().upgrade();
   private final ScriptedClient client = rig.proxiedClient();
 
-  ScriptStepSettingTest() {
-    rig.engine.table().connection("config|set", (args, from, reply) -> reply.error("ERR local"));
-  }
-
   @ParameterizedTest
   @ValueSource(strings = {"EVAL", "EVAL_RO", "FCALL", "FCALL_RO"})
   void settingLimitsAllSteps(String command) {

@@ -10,7 +10,7 @@ class SearchDialectTest {
 
   @Test
   void settingAppliesToQueriesWithoutADialect() {
-    rig.engine.table().connection("config|set", (args, from, reply) -> reply.error("ERR local"));
+
     rig.ask(client, "FT.CREATE i SCHEMA t TAG");
 
     assertThat(rig.ask(client, "CONFIG SET search-default-dialect 5")).startsWith("-ERR");
