@@ -190,9 +190,13 @@ final class ChaosRun {
   }
 
   private static List<CheckedLoad> startCounters(LocalCluster cluster) {
+    // The first fault may come before a new cluster has reached the version that ONCE needs.
+    String tooEarly = "|.* works when all nodes of the cluster run this release.*";
     return List.of(
         new OnceCounters(
-            cluster, "(MOVED|CLUSTERDOWN|LOADING|TRYAGAIN|UNCERTAIN|MISCONF) .*|.*not executed.*"),
+            cluster,
+            "(MOVED|CLUSTERDOWN|LOADING|TRYAGAIN|UNCERTAIN|MISCONF) .*|.*not executed.*"
+                + tooEarly),
         new WatchedCounters(cluster, 2 * cluster.size()));
   }
 
