@@ -7,6 +7,7 @@ import heartwood.resp.netty.RequestEncoder;
 import heartwood.tools.client.ClientOptions;
 import heartwood.tools.client.ClientTls;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
 import javax.net.ssl.SSLException;
@@ -21,13 +22,14 @@ final class LoadClient extends SimpleChannelInboundHandler<ByteBuf> {
   private final int pipeline;
   private final ReplyDecoder decoder = new ReplyDecoder();
 
-  private ByteBuf arrived;
+  /** Not pooled, so it needs no release however the connection ends. */
+  private final ByteBuf arrived = Unpooled.buffer();
+
   private boolean isLoggingIn;
 
   /**
    * @param pipeline how many turns of the load are sent together
    */
-  @SuppressWarnings("NullAway.Init") // A connection is active before it reads.
   LoadClient(
       Load load,
       RandomRequestParts draw,
@@ -45,7 +47,6 @@ final class LoadClient extends SimpleChannelInboundHandler<ByteBuf> {
 
   @Override
   public void channelActive(ChannelHandlerContext context) {
-    arrived = context.alloc().buffer();
     if (server.password().isEmpty()) {
       pace.next(context, () -> send(context));
       return;
@@ -91,7 +92,6 @@ final class LoadClient extends SimpleChannelInboundHandler<ByteBuf> {
 
   @Override
   public void channelInactive(ChannelHandlerContext context) {
-    arrived.release();
     tally.closed();
   }
 
