@@ -99,7 +99,7 @@ public final class RedisCommandLine {
     if (Files.notExists(directory)) { // A volume may be missing. The node would start empty.
       throw new ConfigException("dir " + directory + ": No such file or directory");
     }
-    ServerConfig config = given.with(Directives.DIR, directory.toString());
+    ServerConfig config = given.withDropIn(true).with(Directives.DIR, directory.toString());
     for (Directive<?> directive : Directives.all()) {
       if (ConfigReader.PATHS.contains(directive.placeholder())
           && !config.text(directive).isEmpty()) {
@@ -133,6 +133,7 @@ public final class RedisCommandLine {
    */
   public ServerConfig configForImport(Path directory, String password) {
     return config
+        .withDropIn(false)
         .without(Directives.CLIENT_GROUP)
         .without(Directives.ADMIN_GROUP)
         .without(Directives.ACCESS_GROUP)

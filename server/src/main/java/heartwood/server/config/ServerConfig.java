@@ -6,12 +6,15 @@ import java.util.Map;
 
 /** A configuration: a value for every directive. Immutable. */
 public final class ServerConfig {
-  private static final ServerConfig DEFAULTS = new ServerConfig(Map.of());
+  private static final ServerConfig DEFAULTS = new ServerConfig(Map.of(), false);
 
   private final Map<Directive<?>, Object> given;
 
-  private ServerConfig(Map<Directive<?>, Object> given) {
+  private final boolean isDropIn;
+
+  private ServerConfig(Map<Directive<?>, Object> given, boolean isDropIn) {
     this.given = given;
+    this.isDropIn = isDropIn;
   }
 
   /** The default configuration: a cluster with one node, on port 6379 of loopback. */
@@ -38,14 +41,23 @@ public final class ServerConfig {
   public <T> ServerConfig with(Directive<T> directive, T value) {
     Map<Directive<?>, Object> changed = new HashMap<>(given);
     changed.put(directive, value);
-    return new ServerConfig(changed);
+    return new ServerConfig(changed, isDropIn);
   }
 
   /** This configuration with the defaults for a group of directives. */
   ServerConfig without(DirectiveGroup group) {
     Map<Directive<?>, Object> changed = new HashMap<>(given);
     group.stream().forEach(changed::remove);
-    return new ServerConfig(changed);
+    return new ServerConfig(changed, isDropIn);
+  }
+
+  /** Whether the node replaces one Redis, as {@code heartwood redis-server} does. */
+  public boolean isDropIn() {
+    return isDropIn;
+  }
+
+  public ServerConfig withDropIn(boolean isDropIn) {
+    return new ServerConfig(given, isDropIn);
   }
 
   /** Whether the directive was set, even if to its default value. */
