@@ -62,6 +62,7 @@ final class Observability {
             counters,
             faults,
             core.slowLog,
+            core.data.warnings(),
             network.clients()::count,
             this::adminPort);
     ProxyCaller caller =

@@ -12,6 +12,7 @@ import heartwood.server.config.LiveConfig;
 import heartwood.server.config.MemberAddress;
 import heartwood.server.config.ServerConfig;
 import heartwood.server.replication.apply.ReplicatedKeyspace;
+import heartwood.server.report.StandingWarnings;
 import heartwood.storage.Directories;
 import heartwood.storage.DirectoryLock;
 import heartwood.storage.DiskFault;
@@ -60,6 +61,7 @@ public final class NodeData {
   private volatile @Nullable NodeSnapshots snapshots;
   private final Configuration configuration;
   private final RunningMark mark;
+  private final StandingWarnings warnings;
 
   /** Whether the node has failed, and unnoticed damage may be the reason. */
   private volatile boolean isInDoubt;
@@ -72,6 +74,7 @@ public final class NodeData {
     this.files = files;
     this.configuration = ConfigurationCodec.decode(files.store().applied().configuration());
     this.mark = mark;
+    this.warnings = new StandingWarnings(identity.nodeId().toString());
     MeteredMark.update(directory, files.store());
   }
 
@@ -137,6 +140,10 @@ public final class NodeData {
     } catch (StorageException | UncheckedIOException e) {
       throw unusable(directory, e);
     }
+  }
+
+  public StandingWarnings warnings() {
+    return warnings;
   }
 
   /** The absolute path of {@code dir}. */

@@ -116,8 +116,7 @@ public final class CommandEngine {
     trackingTable = new TrackingTable(settings.maxTrackedKeys(), clock::monotonicNanos, local.kept);
     state.listeners().onChangedKeys(trackingTable);
     leadership.onChange(this::maybeInvalidateAll);
-    logClock.follow(node.core().configuration().voters());
-    leadership.setVoter(node.core().configuration().isVoter(self));
+    follow(node.core().configuration());
 
     Executor raftLoop = threads.raftLoop();
     Executor apply = threads.apply();
@@ -343,8 +342,7 @@ public final class CommandEngine {
 
   /** The leader may have just become a member, or may listen elsewhere now. */
   public void onConfigurationChanged(Configuration configuration) {
-    logClock.follow(configuration.voters());
-    leadership.setVoter(configuration.isVoter(self));
+    follow(configuration);
     RaftCore core = node.core();
     Leadership present = leadership.present();
     NodeId leaderId = core.leader();
@@ -354,6 +352,12 @@ public final class CommandEngine {
           new Leadership(
               present.isSelf(), core.currentTerm(), leader, leader, clock.monotonicNanos()));
     }
+  }
+
+  private void follow(Configuration configuration) {
+    logClock.follow(configuration.voters());
+    logClock.setAlone(configuration.isVoter(self) && configuration.members().size() == 1);
+    leadership.setVoter(configuration.isVoter(self));
   }
 
   public void onProposalSlot() {

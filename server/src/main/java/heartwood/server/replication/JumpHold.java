@@ -14,7 +14,12 @@ final class JumpHold {
 
   static final long HOLD_MILLIS = TimeUnit.MINUTES.toMillis(5);
 
+  /** A small machine often boots with an old date, and gets the right one within this time. */
+  private static final long BOOT_MILLIS = TimeUnit.MINUTES.toMillis(10);
+
   private final NodeClock clock;
+  private final long startMillis;
+  private boolean isAlone;
 
   /** The part of {@link NodeClock#suspendedMillis} that can explain no further jump. */
   private long forgottenMillis;
@@ -30,6 +35,11 @@ final class JumpHold {
   JumpHold(NodeClock clock) {
     this.clock = clock;
     forgottenMillis = clock.suspendedMillis();
+    startMillis = TimeUnit.NANOSECONDS.toMillis(clock.monotonicNanos());
+  }
+
+  void setAlone(boolean isAlone) {
+    this.isAlone = isAlone;
   }
 
   /** Called with a {@link NodeClock#suspendedMillis} that log time has caught up with. */
@@ -41,7 +51,7 @@ final class JumpHold {
    * @param jumpMillis how far the wall clocks are ahead of log time now
    */
   void update(long jumpMillis, long monotonicMillis) {
-    if (jumpMillis <= MAX_FREE_MILLIS) {
+    if (jumpMillis <= MAX_FREE_MILLIS || (isAlone && monotonicMillis - startMillis < BOOT_MILLIS)) {
       firstJumpMillis = 0;
     } else if (jumpMillis > firstJumpMillis + MAX_FREE_MILLIS) { // A further jump waits again.
       firstJumpMillis = jumpMillis;

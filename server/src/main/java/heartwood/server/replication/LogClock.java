@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
  *       starting, and nothing is held.
  * </ul>
  *
- * A cluster of one is its own majority.
+ * A cluster of one is its own majority. It holds no jump soon after its start.
  */
 public final class LogClock {
   private static final Logger logger = LoggerFactory.getLogger(LogClock.class);
@@ -67,6 +67,7 @@ public final class LogClock {
   /** Whether log time is more than a stored stamp: a majority's clocks or a peer have given it. */
   private boolean isEstablished;
 
+  private boolean isAlone;
   private boolean wasHeld;
   private boolean wasOff;
   private boolean hasWarned;
@@ -82,6 +83,12 @@ public final class LogClock {
   /** Sets the voters whose clocks count. */
   public synchronized void follow(Set<NodeId> newVoters) {
     voters.follow(newVoters);
+  }
+
+  /** Sets whether this node is the only member. */
+  public synchronized void setAlone(boolean isAlone) {
+    this.isAlone = isAlone;
+    hold.setAlone(isAlone);
   }
 
   /** Called when a peer has sent the time of its wall clock. */
@@ -160,6 +167,11 @@ public final class LogClock {
     return Math.abs(offsetMillis) > TOLERANCE_MILLIS;
   }
 
+  /** Whether a clock is so far behind log time that waiting for it would take over 20 minutes. */
+  public static boolean isFarBehind(long offsetMillis) {
+    return offsetMillis < -60_000;
+  }
+
   /**
    * Logs when this node's clock is wrong, and when it is right again. Called once a second. It
    * warns only if the clock is wrong in two calls in a row. After a suspended machine wakes up, the
@@ -189,6 +201,12 @@ public final class LogClock {
     if (isOff && wasOff && !hasWarned) {
       logger.warn(
           "clock differs from the cluster and is ignored node={} offsetMs={}", self, offsetMillis);
+      if (isAlone && isFarBehind(offsetMillis)) {
+        logger.warn(
+            "log time is ahead, so EXAT and EXPIREAT expire keys too early. If the clock is right,"
+                + " stop the node and run heartwood recover --reset-time --dir DIR node={}",
+            self);
+      }
       hasWarned = true;
     } else if (!isOff(offsetMillis) && hasWarned) {
       logger.info("clock agrees with the cluster again node={} offsetMs={}", self, offsetMillis);

@@ -29,6 +29,7 @@ import heartwood.server.report.RaftStatus;
 import heartwood.server.report.ReplicationProgress;
 import heartwood.server.report.ReplicationProgress.Position;
 import heartwood.server.report.SlowLog;
+import heartwood.server.report.StandingWarnings;
 import heartwood.server.report.TlsStatus;
 import java.time.Clock;
 import java.util.ArrayList;
@@ -73,7 +74,7 @@ public final class StatusCollector implements NodeReporter {
   private final Clock clock;
   private final RecentLoad recent = new RecentLoad();
   private final DiskTrend diskTrend = new DiskTrend();
-  private final Warnings rules = new Warnings();
+  private final Warnings rules;
   private volatile Load load = NO_LOAD;
   private volatile NodeReport.@Nullable DiskForecast diskForecast;
   private volatile @Nullable List<NodeReport.Warning> warnings;
@@ -98,8 +99,10 @@ public final class StatusCollector implements NodeReporter {
       NodeStatistics statistics,
       Faults faults,
       SlowLog slowLog,
+      StandingWarnings standing,
       IntSupplier clientCount,
       IntSupplier ownAdminPort) {
+    rules = new Warnings(standing, parts.config().get(Directives.DIR));
     this.version = version;
     this.clusterState = clusterState;
     this.statistics = statistics;

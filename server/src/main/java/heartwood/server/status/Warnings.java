@@ -23,7 +23,9 @@ import heartwood.server.report.NodeReport.Warning.Severity;
 import heartwood.server.report.NodeStatistics;
 import heartwood.server.report.RaftStatus;
 import heartwood.server.report.Repairs;
+import heartwood.server.report.StandingWarnings;
 import heartwood.server.version.ClusterVersion;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -127,10 +129,19 @@ final class Warnings {
   private long seenDroppedAuditLines;
   private long auditLossEndSecond;
 
+  private final StandingWarnings standing;
+  private final String directory;
+
+  Warnings(StandingWarnings standing, String directory) {
+    this.standing = standing;
+    this.directory = Path.of(directory).toAbsolutePath().normalize().toString();
+  }
+
   /** Must be called once a second. Returns the warnings, the most urgent first. */
   List<Warning> check(NodeReport report, Facts facts) {
     Upkeep upkeep = requireNonNull(report.upkeep());
     found.clear();
+    standing.stream().forEach(found::add);
     checkSpace(report, upkeep);
     checkSnapshot(report.node(), facts.repairs().obstacle());
     checkDisk(report.node(), facts);
@@ -381,6 +392,19 @@ final class Warnings {
               + " New TTLs shorter than the jump, such as those of locks, pass then too.",
           "If the date is wrong, correct it or stop the nodes now. If it is right, run"
               + " RAFT CONFIRMTIME now.");
+    } else if (report.members().size() == 1 && LogClock.isFarBehind(facts.clockOffsetMillis())) {
+      warn(
+          "ClockOff",
+          WARNING,
+          node,
+          "The time of "
+              + node
+              + " is "
+              + span(-facts.clockOffsetMillis())
+              + " ahead of its machine's clock, so EXAT and EXPIREAT expire keys too early.",
+          "If the clock is right, stop the node and run heartwood recover --reset-time --dir '"
+              + directory
+              + "'. That keeps the keys, and drops the history.");
     } else if (LogClock.isOff(facts.clockOffsetMillis()) && lasts("clock", LASTING_SECONDS)) {
       warn(
           "ClockOff",

@@ -306,6 +306,21 @@ class LogClockTest {
     assertThat(clock.heldJumpMillis()).isEqualTo(4 * DAY);
   }
 
+  @Test
+  void nodeAloneHoldsAJumpOnlyAfterItsFirstTenMinutes() {
+    clock.follow(Set.of(SELF));
+    clock.setAlone(true);
+    clock.refresh();
+
+    pass(599 * SECOND);
+    wallMillis += 30 * DAY;
+    assertThat(clock.millis()).isEqualTo(wallMillis);
+
+    pass(SECOND);
+    wallMillis += 30 * DAY;
+    assertThat(clock.heldJumpMillis()).isEqualTo(30 * DAY);
+  }
+
   private void suspend(long millis) {
     suspendedMillis += millis;
     wallMillis += millis;

@@ -3,6 +3,7 @@ package heartwood.tools.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.resp.Reply;
+import heartwood.server.BootPeriod;
 import heartwood.server.ServerNode;
 import heartwood.server.config.ConfigException;
 import heartwood.server.config.ConfigReader;
@@ -32,7 +33,9 @@ final class TestNode implements AutoCloseable {
   }
 
   TestNode(Path directory, Clock clock, String... flags) throws ConfigException {
-    node = ServerNode.start(ConfigReader.read(SingleNode.flags(directory, flags)), null, clock);
+    node =
+        BootPeriod.skip(
+            ServerNode.start(ConfigReader.read(SingleNode.flags(directory, flags)), null, clock));
     client = new RedisClient(options());
   }
 
