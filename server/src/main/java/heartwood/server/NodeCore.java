@@ -24,6 +24,7 @@ import heartwood.server.directory.RedisFiles;
 import heartwood.server.dispatch.CommandEngine;
 import heartwood.server.dispatch.EngineState;
 import heartwood.server.dispatch.EngineThreads;
+import heartwood.server.export.DropInDumps;
 import heartwood.server.export.NodeExports;
 import heartwood.server.founding.ProbeResponder;
 import heartwood.server.health.Watchdog;
@@ -104,6 +105,9 @@ final class NodeCore {
   final LeaderPriority priority;
   final BackupService backups;
   final NodeExports exports;
+
+  /** Null unless the node replaces one Redis. */
+  final @Nullable DropInDumps dumps;
 
   final Outboxes replies;
 
@@ -194,6 +198,11 @@ final class NodeCore {
     watchdog = newWatchdog();
     priority = new LeaderPriority(node, this::leaderPriority, watchdog::isFit, 1000 / TICK_MILLIS);
     exports = newExports();
+    dumps =
+        config.current().isDropIn()
+            ? new DropInDumps(
+                exports, config, clock, data.warnings(), data.files()::checkCurrentRows)
+            : null;
     notifications =
         new NotificationFeed(engine.state(), engine.leadership(), engine.exchange(), node, config);
     firstValues = new FirstValueCheck(engine, config.current());
@@ -299,12 +308,17 @@ final class NodeCore {
 
   /** Starts Raft, applies the entries that are known to be committed, and opens the ports. */
   void start() {
+    if (dumps != null) {
+      dumps.open();
+      disk.erasure.rewriteDumpsWith(dumps::rewriteAll);
+    }
     await(threads.apply(), notifications::open);
     await(threads.raft(), () -> follow(node.core().configuration()));
     await(threads.raft(), node::start);
     await(threads.raft(), disk::observeRepairs);
     await(threads.apply(), engine.state().statistics()::sample);
-    if (engine.state().statistics().sizes().stream().allMatch(size -> size.keys() == 0)) {
+    if (dumps == null
+        && engine.state().statistics().sizes().stream().allMatch(size -> size.keys() == 0)) {
       RedisFiles.warnAbout(data.directory());
     }
     data.noteServing();
@@ -471,6 +485,9 @@ final class NodeCore {
 
   /** Stops the sockets and threads. Only the data stays open. */
   void stop() {
+    if (dumps != null) {
+      dumps.close();
+    }
     exports.close();
     disk.close();
     network.close();

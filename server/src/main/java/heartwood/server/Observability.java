@@ -15,8 +15,9 @@ import heartwood.server.status.NodeCounters;
 import heartwood.server.status.NodeParts;
 import heartwood.server.status.OwnAddress;
 import heartwood.server.status.StatusCollector;
+import java.util.Set;
 import java.util.UUID;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
 
 /**
  * What a node reports about itself: INFO and its relatives, metrics, the dashboard. Thread-safe.
@@ -86,7 +87,7 @@ final class Observability {
   }
 
   /** What the commands about this node need. */
-  NodeServices services(SharedPassword password, Consumer<String> shutdown) {
+  NodeServices services(SharedPassword password, BiConsumer<String, Set<String>> shutdown) {
     long clusterId = core.data.identity().clusterId();
     NodeIdentity identity =
         new NodeIdentity(
@@ -103,7 +104,7 @@ final class Observability {
         core.config,
         core.slowLog,
         new NodeControls(core.observer, core.engine.pause(), shutdown),
-        core.exports,
+        core.dumps == null ? core.exports : core.dumps,
         password,
         core.engine.logins(),
         core.clock);
@@ -113,5 +114,8 @@ final class Observability {
   void sample() {
     counters.sample();
     core.engine.sample();
+    if (core.dumps != null) {
+      core.dumps.tick();
+    }
   }
 }

@@ -12,6 +12,7 @@ import heartwood.server.command.acl.Logins;
 import heartwood.server.command.acl.UserTable;
 import heartwood.server.config.ConfigException;
 import heartwood.server.config.Directives;
+import heartwood.server.config.DumpSettings;
 import heartwood.server.config.LiveConfig;
 import heartwood.server.config.PeerAddress;
 import heartwood.server.config.ServerConfig;
@@ -38,6 +39,7 @@ import java.time.Clock;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
@@ -80,6 +82,7 @@ public final class ServerNode implements AutoCloseable {
 
   private volatile boolean hasFailed;
   private volatile String whyFailed = "";
+  private volatile Set<String> shutdownOptions;
   private boolean isClosed;
 
   /**
@@ -183,6 +186,7 @@ public final class ServerNode implements AutoCloseable {
 
   private ServerNode(LiveConfig config, Clock clock, NodeData data, Runnable beforeFailedStop) {
     this.data = data;
+    shutdownOptions = new DumpSettings(config.current()).signalOptions();
     this.beforeFailedStop = beforeFailedStop;
     Relay<NodeCore> toCore = new Relay<>();
     Relay<GossipExchange> toGossip = new Relay<>();
@@ -415,6 +419,9 @@ public final class ServerNode implements AutoCloseable {
         logger.warn("leadership transfer before stopping failed node={}", data.identity().nodeId());
       }
       core.network.finish(FINISH_MILLIS);
+      if (core.dumps != null) {
+        core.dumps.beforeStop(shutdownOptions, this::hasFailed);
+      }
     }
     closeNow();
   }
@@ -437,8 +444,9 @@ public final class ServerNode implements AutoCloseable {
   }
 
   /** Called on an event loop, which cannot wait for its own end. */
-  private void onShutdownCommand(String client) {
+  private void onShutdownCommand(String client, Set<String> options) {
     if (!isShutdownRequested.getAndSet(true)) {
+      shutdownOptions = options;
       logger.info("shutdown requested node={} client={}", core.self.id(), client);
       Runnable stop =
           () -> {

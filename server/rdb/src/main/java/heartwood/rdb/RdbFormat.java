@@ -2,6 +2,8 @@ package heartwood.rdb;
 
 /** The versions that {@link RdbWriter} writes. */
 public enum RdbFormat {
+  /** For Redis 5.0 and later. It also lacks functions, and the counters of streams. */
+  REDIS_6(9, "REDIS0009"),
   /**
    * Redis 7.0 and later and every Valkey read this version. It has no field expiry, and does not
    * say when a consumer was last active.
@@ -23,5 +25,9 @@ public enum RdbFormat {
   RdbFormat(int version, String header) {
     this.version = version;
     this.header = header;
+  }
+
+  public boolean hasFieldExpiries() {
+    return version > PORTABLE.version;
   }
 }

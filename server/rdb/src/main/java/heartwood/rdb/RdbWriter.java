@@ -158,7 +158,7 @@ public final class RdbWriter {
       beginCounted(Codes.HASH, size);
     } else if (format == RdbFormat.VALKEY) {
       beginCounted(Codes.VALKEY_HASH_2, size);
-    } else if (format != RdbFormat.PORTABLE) {
+    } else if (format.hasFieldExpiries()) {
       beginValue(Codes.HASH_METADATA);
       output.littleEndian(1, 8); // With this base, a field's distance equals its expiry.
       output.number(expected.begin(size));
@@ -182,7 +182,12 @@ public final class RdbWriter {
   }
 
   public StreamWriter beginStream(long length) {
-    int code = format == RdbFormat.PORTABLE ? Codes.STREAM_LISTPACKS_2 : Codes.STREAM_LISTPACKS_3;
+    int code =
+        switch (format) {
+          case REDIS_6 -> Codes.STREAM_LISTPACKS;
+          case PORTABLE -> Codes.STREAM_LISTPACKS_2;
+          default -> Codes.STREAM_LISTPACKS_3;
+        };
     beginValue(code);
     return new StreamWriter(output, expected, code, length, this::requireNewerListpacks);
   }

@@ -110,16 +110,20 @@ public final class StreamWriter {
     expected.requireZero();
     output.number(length);
     writeId(lastId);
-    writeId(first);
-    writeId(highestDeletedId);
-    output.number(entriesAdded);
+    if (code >= Codes.STREAM_LISTPACKS_2) {
+      writeId(first);
+      writeId(highestDeletedId);
+      output.number(entriesAdded);
+    }
     output.number(expected.begin(groupCount));
   }
 
   public void group(byte[] name, EntryId lastDelivered, long entriesRead, long pendingCount) {
     output.string(name);
     writeId(lastDelivered);
-    output.number(entriesRead);
+    if (code >= Codes.STREAM_LISTPACKS_2) {
+      output.number(entriesRead);
+    }
     output.number(pendingCount);
     expected.begin(2 * pendingCount); // Each is written again with its consumer.
   }

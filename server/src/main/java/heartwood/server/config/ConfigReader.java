@@ -138,7 +138,10 @@ public final class ConfigReader {
     Environment.settings(environment).forEach(reader::variable);
     reader.flags(arguments.subList(file == null ? 0 : 1, arguments.size()));
     reader.maybeNameSelf(environment.getOrDefault("HOSTNAME", ""));
-    reader.foreign.removeIf(line -> takes != null && takes.test(line));
+    if (takes != null) {
+      reader.config = DumpSettings.read(reader.config, reader.foreign);
+      reader.foreign.removeIf(line -> takes.test(line) || DumpSettings.has(line.name()));
+    }
     reader.judgeForeign();
     if (!reader.mistakes.isEmpty()) {
       ConfigException refusal =
@@ -159,10 +162,11 @@ public final class ConfigReader {
   static Found find(Path file) {
     ConfigReader reader = new ConfigReader();
     reader.file(file, null);
-    return new Found(TlsDirectives.complete(reader.config), Set.copyOf(reader.included));
+    return new Found(
+        TlsDirectives.complete(reader.config), Set.copyOf(reader.included), reader.foreign);
   }
 
-  record Found(ServerConfig config, Set<Directive<?>> included) {}
+  record Found(ServerConfig config, Set<Directive<?>> included, List<Given> foreign) {}
 
   /** The lines of a file and of those that it includes. Names and values are not checked. */
   static List<Given> scan(Path file, Consumer<String> onRemark) throws ConfigException {
@@ -425,6 +429,11 @@ public final class ConfigReader {
     String mistake = RedisValues.mistakeIn(line);
     if (mistake == null) {
       foreign.add(line);
+      if (open.size() > 1) {
+        DumpSettings.LIVE.stream()
+            .filter(each -> each.name().equals(line.name()))
+            .forEach(included::add);
+      }
     } else {
       mistakes.add(mistake);
     }

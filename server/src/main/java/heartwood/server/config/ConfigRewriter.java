@@ -26,6 +26,9 @@ final class ConfigRewriter {
     // from it.
     ServerConfig written =
         found.config().with(Directives.CLUSTER_SELF, config.get(Directives.CLUSTER_SELF));
+    if (config.isDropIn()) {
+      written = DumpSettings.read(written, found.foreign());
+    }
     Set<Directive<?>> changed = new LinkedHashSet<>();
     for (Directive<?> directive : Directives.all()) {
       // These are meant for one start. In the file, the first would let a node that lost its disk
@@ -86,6 +89,9 @@ final class ConfigRewriter {
   /** A directive and its value as a line of a file. */
   static String line(ServerConfig config, Directive<?> directive) {
     String text = config.text(directive);
+    if (directive == Directives.SAVE) { // Lines add up, and Redis 6 reads one pair from each.
+      return "save \"\"" + text.replaceAll("(\\d+ \\d+) ?", "\nsave $1");
+    }
     boolean several = directive.type().takesSeveralWords();
     return directive.name() + " " + (several && !text.isEmpty() ? text : ConfigWords.quoted(text));
   }

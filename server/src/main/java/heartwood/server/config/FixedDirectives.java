@@ -15,13 +15,15 @@ public interface FixedDirectives {
   Directive<String> SAVE =
       FIXED_GROUP
           .fixed("save", text("RULES"), "")
-          .help("No save points: the state is always written to disk.");
+          .help("The state is always on disk. Only a drop-in takes save points.");
   Directive<String> DBFILENAME =
       FIXED_GROUP
           .fixed("dbfilename", text("dump.rdb"), "dump.rdb")
-          .help("The file in dir that SAVE writes.");
+          .help("The file in dir that SAVE writes. A drop-in can change it.");
   Directive<String> APPENDONLY =
-      FIXED_GROUP.fixed("appendonly", text("yes"), "yes").help("Every write is logged.");
+      FIXED_GROUP
+          .fixed("appendonly", text("yes"), "yes")
+          .help("Every write is logged. A drop-in takes it as Redis does.");
   Directive<String> APPENDFSYNC =
       FIXED_GROUP
           .fixed("appendfsync", text("always"), "always")

@@ -30,7 +30,7 @@ public final class InertSettings {
 
   private final Map<String, String> changed;
 
-  private InertSettings(Map<String, String> changed) {
+  InertSettings(Map<String, String> changed) {
     this.changed = changed;
   }
 

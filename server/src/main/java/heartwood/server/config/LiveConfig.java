@@ -34,7 +34,7 @@ public final class LiveConfig {
 
   private volatile Preparation preparation = (wanted, directive) -> {};
   private volatile ServerConfig current;
-  private volatile InertSettings inert = InertSettings.DEFAULTS;
+  private volatile InertSettings inert;
 
   /**
    * Work that a change needs before it is made, such as reading files. It may refuse the change.
@@ -53,6 +53,7 @@ public final class LiveConfig {
   public LiveConfig(ServerConfig initial, @Nullable Path file) {
     this.current = initial;
     this.file = file;
+    inert = new InertSettings(new DumpSettings(initial).appendOnlyNames());
   }
 
   public ServerConfig current() {
@@ -134,6 +135,9 @@ public final class LiveConfig {
       } catch (ConfigException e) {
         throw new ConfigChangeException(directive.name(), e.redisReason());
       }
+    }
+    if (directive != null && config.isDropIn() && DumpSettings.LIVE.contains(directive)) {
+      return DumpSettings.set(config, directive.name(), value);
     }
     if (directive != null && (ALWAYS_MET.contains(directive) || has(config, directive, value))) {
       return config;

@@ -20,11 +20,7 @@ public final class RedisCommandLine {
   /** The directives that a node lacks and this class reads, with Redis' defaults. */
   private static final Map<String, String> DEFAULTS =
       Map.of(
-          "appendonly", "no",
-          "appenddirname", "appendonlydir",
-          "appendfilename", "appendonly.aof",
           "aof-load-truncated", "yes",
-          "dbfilename", "dump.rdb",
           "maxmemory", "0",
           "maxmemory-policy", "noeviction");
 
@@ -48,9 +44,6 @@ public final class RedisCommandLine {
               + value("maxmemory-policy")
               + " has no effect: nothing is evicted, so the data can grow until the disk is full."
               + " Give the keys an expiry");
-    }
-    if (!value("dbfilename").equals(Directives.DBFILENAME.defaultValue())) {
-      onRemark.accept("dbfilename only names the file of the first import: SAVE writes dump.rdb");
     }
   }
 
@@ -150,24 +143,8 @@ public final class RedisCommandLine {
     return Path.of(config.get(Directives.DIR));
   }
 
-  public boolean isAppendOnly() {
-    return value("appendonly").equalsIgnoreCase("yes");
-  }
-
-  public Path rdbFile() {
-    return directory().resolve(value("dbfilename"));
-  }
-
-  /** Lists the parts of the append-only file, from Redis 7.0 on. */
-  public Path manifest() {
-    return directory()
-        .resolve(value("appenddirname"))
-        .resolve(value("appendfilename") + ".manifest");
-  }
-
-  /** The append-only file of an earlier Redis. */
-  public Path singleAppendOnlyFile() {
-    return directory().resolve(value("appendfilename"));
+  public DumpSettings dumpSettings() {
+    return new DumpSettings(config);
   }
 
   /** Whether an append-only file may end inside a command, as after a crash. */

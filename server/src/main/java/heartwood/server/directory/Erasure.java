@@ -37,7 +37,8 @@ import org.slf4j.LoggerFactory;
  *   log       the entries up to the index go; a new LMDB file and empty journal files follow
  *   history   each run is rewritten without the versions below its floors or the horizon
  *   state     a defragmentation leaves the free pages behind
- *   copies    old snapshots go, and what a repair or a recovery has put aside
+ *   copies    old snapshots go, and what a repair or a recovery has put aside; a drop-in
+ *             rewrites its dumps
  * </pre>
  */
 public final class Erasure {
@@ -74,6 +75,8 @@ public final class Erasure {
   /** A snapshot of another node may have the bytes again. */
   private @Nullable VersionedStore erasedStore;
 
+  private volatile Supplier<CompletableFuture<Void>> dumps =
+      () -> CompletableFuture.completedFuture(null);
   private volatile String step = "";
   private volatile List<Orphan> offered = List.of();
 
@@ -120,6 +123,11 @@ public final class Erasure {
     last = request;
     isRunning = defrag.tryBegin(new Run(store, request));
     return isRunning ? step : "defrag";
+  }
+
+  /** Sets the work that rewrites the node's own dumps. */
+  public void rewriteDumpsWith(Supplier<CompletableFuture<Void>> work) {
+    dumps = work;
   }
 
   /** The ids of the orphans whose purge the work is waiting for. */
@@ -237,6 +245,11 @@ public final class Erasure {
                   ? "a backup or a snapshot is still reading a copy of the old state"
                   : null,
           progress);
+      CompletableFuture<Void> rewritten = dumps.get();
+      await(rewritten::isDone, progress);
+      if (rewritten.isCompletedExceptionally()) {
+        throw new StorageException("the dump could not be rewritten, see the node's log");
+      }
       requireSameStore();
     }
 

@@ -43,6 +43,7 @@ import org.jspecify.annotations.Nullable;
  *   dir/PASSWORD        the last password that was set while the cluster was running
  *   dir/BACKUP          when the last backup was made, and how far the archive reaches
  *   dir/IMPORTED        exists if the data began as that of a Redis here: {@link RedisFiles}
+ *   dir/DUMPED          in a drop-in, which dumps and append-only files the node knows
  *   dir/FOUNDING        exists only while the node founds a cluster: {@link FoundingFile}
  * </pre>
  *

@@ -1,8 +1,11 @@
 package heartwood.server.directory;
 
 import heartwood.storage.Directories;
+import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.zip.CRC32C;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -13,7 +16,30 @@ public final class RedisFiles {
   /** The file that marks a directory whose Redis files {@code heartwood redis-server} imported. */
   public static final String IMPORTED = "IMPORTED";
 
+  private static final int TAIL_BYTES = 4096;
+
   private RedisFiles() {}
+
+  /** Whether a file is as the import has found it. */
+  public static boolean isImported(Path directory, Path file) throws IOException {
+    return areImported(directory)
+        && Files.readAllLines(directory.resolve(IMPORTED))
+            .contains(fingerprint(directory.relativize(file), file));
+  }
+
+  /**
+   * A line that changes when Redis writes the file, but not when the volume is copied. An RDB file
+   * ends with its checksum, and an append-only file grows.
+   */
+  public static String fingerprint(Path name, Path file) throws IOException {
+    long size = Files.size(file);
+    CRC32C tail = new CRC32C();
+    try (InputStream in = Files.newInputStream(file)) {
+      in.skipNBytes(Math.max(0, size - TAIL_BYTES));
+      tail.update(in.readNBytes(TAIL_BYTES));
+    }
+    return "%s %s %08x".formatted(name, size, tail.getValue());
+  }
 
   public static boolean areImported(Path directory) {
     return Files.exists(directory.resolve(IMPORTED));

@@ -320,7 +320,15 @@ public final class StateFiles implements AutoCloseable {
    * @throws StorageException.Corrupt if the state is damaged
    */
   public void check(Runnable beforeStep) {
-    StateWalk walk = new StateWalk();
+    check(new StateWalk(), beforeStep);
+  }
+
+  /** Like {@link #check(Runnable)}, but without history, which may be much larger. */
+  public void checkCurrentRows(Runnable beforeStep) {
+    check(StateWalk.ofCurrentRows(), beforeStep);
+  }
+
+  private void check(StateWalk walk, Runnable beforeStep) {
     try {
       ScrubStep done;
       do {

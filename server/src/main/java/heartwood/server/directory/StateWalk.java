@@ -19,6 +19,14 @@ final class StateWalk {
 
   private @Nullable Position position;
   private boolean hasPagesLeft;
+  private boolean isOfCurrentRows;
+
+  /** Checks only the rows that an export has just read, so their pages need no check. */
+  static StateWalk ofCurrentRows() {
+    StateWalk walk = new StateWalk();
+    walk.isOfCurrentRows = true;
+    return walk;
+  }
 
   /**
    * Continues for a while. Starts again after the last step, or if the state has another file.
@@ -31,7 +39,10 @@ final class StateWalk {
       abandon();
       at = new Position(tables.file(), tables.file().pageCheck(), store.walkRows());
       position = at;
-      hasPagesLeft = true;
+      hasPagesLeft = !isOfCurrentRows;
+      if (isOfCurrentRows) {
+        at.rows.only(VersionedStore.CURRENT_TABLE);
+      }
     }
     if (hasPagesLeft) {
       TablesWriter onlyWriter = tables.write(); // It keeps checkpoints out, and writes nothing.

@@ -48,8 +48,9 @@ import org.slf4j.LoggerFactory;
 public final class NodeExports implements Exports, AutoCloseable {
   private static final Logger logger = LoggerFactory.getLogger(NodeExports.class);
 
-  private static final String FILE = "dump.rdb";
-  private static final String PARTIAL_FILE = "dump.rdb.partial";
+  static final String FILE = "dump.rdb";
+  static final String ALREADY_SAVING = "ERR Background save already in progress";
+  static final String PARTIAL_FILE = "dump.rdb.partial";
   private static final String REDIS_FILE = "dump.rdb.before-heartwood";
   private static final int MAX_TRANSFERS = 4;
   private static final int CHUNK_BYTES = 256 << 10;
@@ -60,7 +61,7 @@ public final class NodeExports implements Exports, AutoCloseable {
   private final Path directory;
   private final Clock clock;
   private final Consumer<Throwable> onDamage;
-  private final Staging.Parts parts;
+  final Staging.Parts parts;
   private final Set<Thread> threads = ConcurrentHashMap.newKeySet();
   private final Set<RawOutput> outputs = ConcurrentHashMap.newKeySet();
   private volatile boolean isStopping;
@@ -97,7 +98,7 @@ public final class NodeExports implements Exports, AutoCloseable {
   @Override
   public synchronized CompletableFuture<Void> save(Request request) {
     if (isSaving) {
-      throw new CommandException("ERR Background save already in progress");
+      throw new CommandException(ALREADY_SAVING);
     }
     CompletableFuture<Void> result = new CompletableFuture<>();
     start(
@@ -114,6 +115,12 @@ public final class NodeExports implements Exports, AutoCloseable {
     isSaving = true;
     hasSaveBegun = true;
     return result;
+  }
+
+  /** The log stands for the append-only file, and a checkpoint lets the node shorten it. */
+  @Override
+  public void rewriteAppendOnly(Request request) {
+    parts.state().requestDurable();
   }
 
   private synchronized void onSaveEnded(boolean hasSucceeded) {
@@ -217,18 +224,21 @@ public final class NodeExports implements Exports, AutoCloseable {
     }
   }
 
-  private interface Work {
+  interface Work {
     void run() throws IOException, InterruptedException;
   }
 
   /** Does the work, and returns the error reply if it fails. */
-  private @Nullable String errorOf(String kind, Work work) {
+  @Nullable String errorOf(String kind, Work work) {
     String error;
     try {
       work.run();
       return null;
     } catch (CommandException e) {
       error = e.reply();
+      if (error.equals(Staging.STOPPING)) {
+        return error;
+      }
     } catch (StorageException.Corrupt damage) {
       onDamage.accept(damage);
       error = "ERR this node's state is damaged";

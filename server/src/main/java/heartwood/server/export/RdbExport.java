@@ -18,6 +18,7 @@ import heartwood.server.local.Exports;
 import heartwood.server.search.index.Catalog;
 import heartwood.server.search.index.Index;
 import heartwood.server.search.schema.DefinitionCodec;
+import heartwood.server.types.stream.StreamType;
 import java.io.OutputStream;
 import java.util.ArrayList;
 import java.util.List;
@@ -52,6 +53,7 @@ final class RdbExport {
   private final Keyspace keyspace;
   private final boolean hasKeys;
   private final boolean mustBeLoadable;
+  private final @Nullable RdbFormat origin;
   private final List<byte[]> libraries = new ArrayList<>();
   private final List<SavedIndex> indexes = new ArrayList<>();
 
@@ -68,6 +70,7 @@ final class RdbExport {
    */
   RdbExport(Keyspace current, Exports.Request request) {
     hasKeys = request.hasKeys();
+    origin = request.origin();
     mustBeLoadable = request.format() != null;
     Moment.Resolved at = request.moment();
     keyspace =
@@ -123,6 +126,11 @@ final class RdbExport {
     }
   }
 
+  /** The format to try first. */
+  RdbFormat oldestFormat() {
+    return origin != null && libraries.isEmpty() ? RdbFormat.REDIS_6 : RdbFormat.PORTABLE;
+  }
+
   /** {@code DONE TOTAL REVISION}. */
   String progress() {
     return doneKeys + " " + totalKeys + " " + keyspace.context().revision();
@@ -161,12 +169,18 @@ final class RdbExport {
   private void write(int database, byte[] key, RdbWriter writer, RdbFormat format) {
     KeyEntry entry = keyspace.find(key);
     boolean hasFieldExpiries = DataType.of(entry).hasFieldExpiries(keyspace, entry);
-    if (hasFieldExpiries && format == RdbFormat.PORTABLE) {
+    if (hasFieldExpiries && !format.hasFieldExpiries()) {
       throw new NeedsNewerFormat(
           key,
-          RdbFormat.REDIS,
+          origin == RdbFormat.VALKEY ? RdbFormat.VALKEY : RdbFormat.REDIS,
           "has expiring fields, which Redis and Valkey store differently: use --for redis or --for"
               + " valkey");
+    }
+    // Redis 6 has no such counters. They must not keep its users from going back.
+    if (format == RdbFormat.REDIS_6
+        && origin != format
+        && DataType.of(entry) instanceof StreamType) {
+      throw new NeedsNewerFormat(key, RdbFormat.PORTABLE, "has the counters of a stream");
     }
     String fault =
         format == RdbFormat.VALKEY ? null : DataType.of(entry).faultInRedis(keyspace, entry);

@@ -49,7 +49,13 @@ final class Staging {
       String version,
       Semaphore turn,
       BooleanSupplier isStopping,
-      Consumer<Runnable> checkState) {}
+      Consumer<Runnable> checkState) {
+    Parts with(BooleanSupplier isCancelled, Consumer<Runnable> check) {
+      return new Parts(state, apply, disk, version, turn, isCancelled, check);
+    }
+  }
+
+  static final String STOPPING = "ERR the node is stopping";
 
   private static final long POLL_MILLIS = 10;
   private static final long REPORT_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
@@ -101,7 +107,7 @@ final class Staging {
     try (StateView view = parts.state().reads().awaitView(parts.apply(), this::check)) {
       RdbExport begun = new RdbExport(view.begin(), request);
       export = begun;
-      write(begun, file, Objects.requireNonNullElse(request.format(), RdbFormat.PORTABLE));
+      write(begun, file, Objects.requireNonNullElse(request.format(), begun.oldestFormat()));
       onProgress.accept(begun.progress());
       return begun.doneKeys();
     } catch (UncheckedIOException e) {
@@ -131,14 +137,24 @@ final class Staging {
       if (request.format() != null) {
         throw new CommandException(String.valueOf(e.getMessage()));
       }
-      logger.warn("data needs a format that only newer Redis loads format={}", e.format);
+      if (request.origin() == null || request.origin() == RdbFormat.REDIS_6) {
+        logger.warn("data needs a format that only newer Redis loads format={}", e.format);
+      }
       write(begun, file.truncate(0), e.format);
+    }
+  }
+
+  void requireSpace(long writtenBytes, long moreBytes) {
+    Disk disk = parts.disk().get();
+    if (disk.isLow()
+        || disk.headroomBytes() - moreBytes < Math.min(MIN_HEADROOM_BYTES, writtenBytes)) {
+      throw new CommandException("MISCONF this node's disk is too full for a copy of the data");
     }
   }
 
   private void check() {
     if (parts.isStopping().getAsBoolean()) {
-      throw new CommandException("ERR the node is stopping");
+      throw new CommandException(STOPPING);
     }
     long now = System.nanoTime();
     if (now - reportedNanos >= REPORT_NANOS) {
@@ -162,10 +178,7 @@ final class Staging {
 
     @Override
     public void write(byte[] bytes, int offset, int length) throws IOException {
-      Disk disk = parts.disk().get();
-      if (disk.isLow() || disk.headroomBytes() < Math.min(MIN_HEADROOM_BYTES, file.position())) {
-        throw new CommandException("MISCONF this node's disk is too full for a copy of the data");
-      }
+      requireSpace(file.position(), 0);
       try {
         for (ByteBuffer rest = ByteBuffer.wrap(bytes, offset, length); rest.hasRemaining(); ) {
           unsyncedBytes += file.write(rest);

@@ -35,8 +35,8 @@ final class ControlCommands {
 
   /**
    * SHUTDOWN [NOSAVE | SAVE] [NOW] [FORCE] [ABORT]: stops the node as SIGTERM does. There is no
-   * reply: the client waits until its connection closes. The options change nothing, because every
-   * write is on disk already.
+   * reply: the client waits until its connection closes. SAVE and NOSAVE matter only to a drop-in,
+   * because every write is on disk already.
    */
   private void shutdown(Arguments args, Connection connection, ReplySink reply) {
     Set<String> options = new HashSet<>();
@@ -50,7 +50,7 @@ final class ControlCommands {
         || options.containsAll(Set.of("nosave", "save"))) {
       throw Errors.syntax();
     }
-    node.controls().shutdown().accept(connection.address());
+    node.controls().shutdown().accept(connection.address(), options);
     throw new HeldException();
   }
 

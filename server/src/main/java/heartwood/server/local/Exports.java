@@ -3,6 +3,7 @@ package heartwood.server.local;
 import heartwood.rdb.RdbFormat;
 import heartwood.server.command.Connection;
 import heartwood.server.command.Moment;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -15,6 +16,7 @@ public interface Exports {
    * @param format null for the oldest one that can express the data, as DUMP chooses it. Otherwise
    *     the export fails unless the format's servers can load the file
    * @param allowsMissing whether keys may be left out because their history is not kept
+   * @param origin for the dump of a drop-in, a format of the server that it has replaced
    */
   record Request(
       Moment.Resolved moment,
@@ -22,9 +24,14 @@ public interface Exports {
       @Nullable RdbFormat format,
       boolean hasKeys,
       boolean hasFunctions,
-      boolean allowsMissing) {
-    static Request ofCurrent(Moment.Resolved now, boolean hasKeys) {
-      return new Request(now, true, null, hasKeys, true, false);
+      boolean allowsMissing,
+      @Nullable RdbFormat origin) {
+    public static Request ofCurrent(Moment.Resolved now, boolean hasKeys) {
+      return new Request(now, true, null, hasKeys, true, false, null);
+    }
+
+    public Request comingFrom(RdbFormat server) {
+      return new Request(moment, isCurrent, format, hasKeys, hasFunctions, allowsMissing, server);
     }
   }
 
@@ -35,6 +42,18 @@ public interface Exports {
    * @throws CommandException if a save is running already
    */
   CompletableFuture<Void> save(Request request);
+
+  /**
+   * Begins the work of BGREWRITEAOF.
+   *
+   * @throws CommandException if it is running already
+   */
+  void rewriteAppendOnly(Request request);
+
+  /** The fields of INFO that describe Redis' files, if this node keeps them current. */
+  default Map<String, Object> infoFields() {
+    return Map.of();
+  }
 
   /**
    * Takes over a connection, sends it {@code $length} and a file, and closes it. Until the file is

@@ -18,8 +18,8 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * SAVE, BGSAVE, SYNC and EXPORT. Each names a moment, if only "now", so that a follower's file has
- * all writes that were acknowledged before. Thread-safe.
+ * SAVE, BGSAVE, BGREWRITEAOF, SYNC and EXPORT. Each names a moment, if only "now", so that a
+ * follower's file has all writes that were acknowledged before. Thread-safe.
  */
 final class SaveCommands {
   private static final Moment NOW = new Moment.Now();
@@ -37,6 +37,7 @@ final class SaveCommands {
   void register(CommandTable table) {
     table.connection("save", (args, client) -> isSaving(client) ? null : NOW, this::save);
     table.connection("bgsave", (args, client) -> NOW, this::saveInBackground);
+    table.connection("bgrewriteaof", (args, client) -> NOW, this::rewriteAppendOnly);
     table.connection("replconf", this::configure);
     table.connection("sync", (args, client) -> NOW, this::sync);
     table.connection("export", (args, client) -> ExportOptions.parse(args).moment(), this::export);
@@ -63,6 +64,12 @@ final class SaveCommands {
     }
     var unused = beginSave(connection);
     reply.simpleString("Background saving started");
+  }
+
+  /** BGREWRITEAOF. */
+  private void rewriteAppendOnly(Arguments args, Connection connection, ReplySink reply) {
+    exports.rewriteAppendOnly(Exports.Request.ofCurrent(resolved(connection), true));
+    reply.simpleString("Background append only file rewriting started");
   }
 
   /** REPLCONF [option value ...]: only the options of {@code redis-cli --rdb} have an effect. */
@@ -105,7 +112,8 @@ final class SaveCommands {
             options.format(),
             true,
             options.hasFunctions(),
-            options.allowsMissing());
+            options.allowsMissing(),
+            null);
     exports.send(request, connection, true);
   }
 

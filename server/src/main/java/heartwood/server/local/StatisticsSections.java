@@ -24,6 +24,7 @@ import heartwood.server.report.NodeStatistics.Scrub;
 import heartwood.server.report.NodeStatistics.Storage;
 import heartwood.server.report.NodeStatistics.Traffic;
 import heartwood.server.report.TlsStatus;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -141,31 +142,35 @@ final class StatisticsSections {
   }
 
   /**
-   * The persistence section. A checkpoint is shown as Redis' save, and the log as its append-only
-   * file.
+   * The persistence section. Except in a drop-in, a checkpoint is shown as Redis' save, and the log
+   * as its append-only file.
    */
   void persistence(Connection connection, InfoLines lines) {
     Storage storage = statistics.storage();
 
     lines.put("loading", storage.isLoading());
     lines.put("async_loading", false);
-    lines.put("rdb_changes_since_last_save", storage.changesSinceCheckpoint());
-    lines.put("rdb_bgsave_in_progress", storage.isCheckpointing() || exports.isSaving());
-    lines.put("rdb_last_save_time", exports.lastSaveMillis(storage.lastCheckpointMillis()) / 1000);
-    lines.put("rdb_last_bgsave_status", exports.hasLastSaveFailed() ? "err" : "ok");
-    lines.put("rdb_last_bgsave_time_sec", -1);
-    lines.put("rdb_current_bgsave_time_sec", -1);
-    lines.put("rdb_saves", storage.checkpoints());
-    lines.put("aof_enabled", true);
-    lines.put("aof_rewrite_in_progress", false);
-    lines.put("aof_rewrite_scheduled", false);
-    lines.put("aof_last_rewrite_time_sec", -1);
-    lines.put("aof_current_rewrite_time_sec", -1);
-    lines.put("aof_last_bgrewrite_status", "ok");
-    lines.put("aof_last_write_status", "ok");
-    lines.put("aof_current_size", logBytes.getAsLong());
-    lines.put("current_fork_perc", "0.00");
-    NO_FORKS.forEach(name -> lines.put(name, 0));
+    Map<String, Object> ofDumps = exports.infoFields(); // First: a client waits for the end here.
+    Map<String, Object> saves = new LinkedHashMap<>();
+    saves.put("rdb_changes_since_last_save", storage.changesSinceCheckpoint());
+    saves.put("rdb_bgsave_in_progress", storage.isCheckpointing() || exports.isSaving() ? 1 : 0);
+    saves.put("rdb_last_save_time", exports.lastSaveMillis(storage.lastCheckpointMillis()) / 1000);
+    saves.put("rdb_last_bgsave_status", exports.hasLastSaveFailed() ? "err" : "ok");
+    saves.put("rdb_last_bgsave_time_sec", -1);
+    saves.put("rdb_current_bgsave_time_sec", -1);
+    saves.put("rdb_saves", storage.checkpoints());
+    saves.put("aof_enabled", 1);
+    saves.put("aof_rewrite_in_progress", 0);
+    saves.put("aof_rewrite_scheduled", 0);
+    saves.put("aof_last_rewrite_time_sec", -1);
+    saves.put("aof_current_rewrite_time_sec", -1);
+    saves.put("aof_last_bgrewrite_status", "ok");
+    saves.put("aof_last_write_status", "ok");
+    saves.put("aof_current_size", logBytes.getAsLong());
+    saves.put("current_fork_perc", "0.00");
+    NO_FORKS.forEach(name -> saves.put(name, 0));
+    saves.putAll(ofDumps);
+    saves.forEach((name, value) -> lines.put(name, value.toString()));
     scrub(lines, storage.stateBytes());
     defrag(lines);
     BackupStatus backups = statistics.backups();

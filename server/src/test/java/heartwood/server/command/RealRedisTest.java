@@ -148,7 +148,7 @@ class RealRedisTest {
         // Later versions of Redis let scripts call these, without a wait.
         theirs.set(FLAGS, flags.stream().filter(flag -> !flag.equals("+noscript")).toList());
       }
-      if (name.equals("bgsave")) {
+      if (name.equals("bgsave") || name.equals("bgrewriteaof")) {
         // Heartwood refuses it in a transaction.
         theirs.set(FLAGS, List.of("+admin", "+no_async_loading", "+no_multi", "+noscript"));
       }

@@ -23,8 +23,8 @@ class RedisCommandLineTest {
     assertThat(redis.config().text(Directives.BIND)).isEqualTo("* -::*");
     assertThat(redis.config().get(Directives.CLUSTER_ENABLED)).isFalse();
     assertThat(redis.config().get(Directives.PROTECTED_MODE)).isTrue();
-    assertThat(redis.rdbFile()).isEqualTo(Path.of("dump.rdb").toAbsolutePath());
-    assertThat(redis.isAppendOnly()).isFalse();
+    assertThat(redis.dumpSettings().rdbFile()).isEqualTo(Path.of("dump.rdb").toAbsolutePath());
+    assertThat(redis.dumpSettings().isAppendOnly()).isFalse();
     assertThat(remarks).isEmpty();
   }
 
@@ -55,8 +55,9 @@ class RedisCommandLineTest {
 
     RedisCommandLine redis = read(file.toString(), "--appendonly", "YES");
 
-    assertThat(redis.isAppendOnly()).isTrue();
-    assertThat(redis.manifest()).isEqualTo(directory.resolve("appendonlydir/a.manifest"));
+    assertThat(redis.dumpSettings().isAppendOnly()).isTrue();
+    assertThat(redis.dumpSettings().manifest())
+        .isEqualTo(directory.resolve("appendonlydir/a.manifest"));
     assertThat(redis.config().get(Directives.ACLFILE)).isEqualTo(directory + "/users");
   }
 
@@ -79,6 +80,29 @@ class RedisCommandLineTest {
     read("--maxmemory", "256mb", "--maxmemory-policy", "allkeys-lru");
 
     assertThat(remarks).anyMatch(remark -> remark.contains("nothing is evicted"));
+  }
+
+  @Test
+  void savePointsAddUpAndOutliveARewrite(@TempDir Path directory) throws Exception {
+    Path file = Files.write(directory.resolve("redis.conf"), List.of("save 9 1", "save 3 10"));
+    assertThat(read().config().get(Directives.SAVE)).isEqualTo("3600 1 300 100 60 10000");
+    assertThat(read(file.toString(), "--save", "").config().get(Directives.SAVE)).isEmpty();
+    assertThat(read("--dbfilename", "").config().get(Directives.SAVE)).isEmpty();
+    LiveConfig live = new LiveConfig(read(file.toString(), "--save", "1 99").config(), file);
+    assertThat(live.get(Directives.SAVE)).isEqualTo("9 1 3 10 1 99");
+
+    for (String points : List.of("5 6 7 8", "")) {
+      live.set(Map.of("save", points, "appendonly", "yes", "dbfilename", "a.rdb"));
+      live.rewrite();
+
+      ServerConfig next = read(file.toString()).config();
+      assertThat(DumpSettings.LIVE.stream().map(next::text)).containsOnly(points, "yes", "a.rdb");
+    }
+    Map.of("save", "1", "appendonly", "1", "dbfilename", "PASSWORD")
+        .forEach(
+            (name, value) ->
+                assertThatThrownBy(() -> live.set(Map.of(name, value)))
+                    .isInstanceOf(ConfigChangeException.class));
   }
 
   @Test

@@ -107,7 +107,10 @@ public final class FakeNode
         new NodeIdentity(FIRST, SHARD, "c".repeat(40), "0.1.0", NOW_MILLIS - 90_000_000);
     DataCommands.register(table);
     controls =
-        new NodeControls(new CommandObserver(slowLog), new ClientPause(() -> 0), shutdowns::add);
+        new NodeControls(
+            new CommandObserver(slowLog),
+            new ClientPause(() -> 0),
+            (client, options) -> shutdowns.add(client));
     controls.observer().latency().follow(config);
     ports =
         new NodeServices(

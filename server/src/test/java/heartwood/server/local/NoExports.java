@@ -12,6 +12,11 @@ final class NoExports implements Exports {
   }
 
   @Override
+  public void rewriteAppendOnly(Request request) {
+    throw new CommandException("ERR this node has no disk");
+  }
+
+  @Override
   public void send(Request request, Connection connection, boolean reportsProgress) {
     throw new CommandException("ERR this node has no disk");
   }

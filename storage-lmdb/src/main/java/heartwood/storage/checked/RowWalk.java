@@ -35,7 +35,7 @@ public final class RowWalk {
   private final @Nullable CheckedTables owner;
   private final Consumer<StorageException.DamagedRow> onDamage;
   private final RowChecksum checksum = new RowChecksum();
-  private final List<String> names;
+  private List<String> names;
   private final Map<String, Long> rowsByTable = new TreeMap<>();
 
   /** The table being checked, and the sum of the rows passed; null between two tables. */
@@ -65,6 +65,12 @@ public final class RowWalk {
     this.tables = tables;
     this.onDamage = onDamage;
     this.names = tables.names();
+  }
+
+  /** Limits the walk to one table. To be called before its first step. */
+  public RowWalk only(String table) {
+    names = names.stream().filter(table::equals).toList();
+    return this;
   }
 
   /** Checks every row of the tables. Returns the number of rows by table. */

@@ -6,7 +6,7 @@ import heartwood.server.config.ListenAddress;
 import heartwood.server.config.RedisCommandLine;
 import heartwood.server.config.ServerConfig;
 import heartwood.server.directory.RedisFiles;
-import heartwood.server.export.NodeExports;
+import heartwood.server.export.DumpFiles;
 import heartwood.storage.Directories;
 import heartwood.storage.DirectoryLock;
 import heartwood.storage.StorageException;
@@ -71,33 +71,26 @@ final class FirstImport {
     if (Files.exists(staging)) {
       withStaging(() -> {}); // Finishes or discards what a crash has left.
     }
-    if (Files.exists(marker)) {
-      requireUnchanged();
-    } else if (Files.exists(log)) {
-      for (Path file : volume.files()) {
-        logger.warn(
-            "file of Redis is not imported, because the node has data of its own, so use heartwood import file=\"{}\"",
-            file);
-      }
-    } else {
+    maybeLoad();
+    if (!Files.exists(marker) && !Files.exists(log)) {
       maybeImport();
       return;
     }
-    if (Files.isReadable(redis.rdbFile()) && NodeExports.isOwn(redis.rdbFile())) {
-      logger.warn(
-          "dump of an earlier SAVE is not loaded, to restore it move log, state and IMPORTED away file=\"{}\"",
-          redis.rdbFile());
-    }
+    volume.requireNothingPutBack(false);
   }
 
-  private void requireUnchanged() throws IOException {
-    List<String> imported = Files.readAllLines(marker);
-    for (Path file : volume.files()) {
-      if (!imported.contains(volume.fingerprint(file))) {
-        throw Failure.failed(
-            "%s has changed since the import, so Redis and this node may both have writes that the other lacks. To keep the node's data, move Redis' files away. To import them instead, move log, state and %s out of %s."
-                .formatted(file, RedisFiles.IMPORTED, directory));
-      }
+  private void maybeLoad() throws IOException {
+    DumpLoad load = new DumpLoad(redis);
+    if (!load.isCommitted() && Files.exists(load.source())) {
+      RedisVolume.require(Files.isReadable(load.source()), "read", load.source());
+      load.requireNoNode();
+      importFrom(load.source(), () -> load.commit(staging));
+    }
+    if (load.isCommitted()) {
+      load.requireNoNode();
+      ConfigFile.replace(marker, fingerprints());
+      new DumpFiles(redis.dumpSettings()).onImported(false);
+      load.finish();
     }
   }
 
@@ -107,21 +100,39 @@ final class FirstImport {
     if (source == null) {
       return;
     }
+    importFrom(
+        source,
+        () -> {
+          if (!fingerprints().equals(fingerprints)) {
+            throw Failure.failed(source + " has changed during the import. Stop Redis first.");
+          }
+          ConfigFile.replace(marker, fingerprints);
+          new DumpFiles(redis.dumpSettings()).onImported(true);
+        });
+  }
+
+  private void importFrom(Path source, Work commit) throws IOException {
     if (!ListenAddress.isAlone(redis.config())) {
       throw Failure.failed(
           "only a single node can import %s. Start it without cluster-peers and cluster-members first, or move the file away."
               .formatted(source));
     }
-    ServerNode.requireStartable(redis.config()); // Reports the usual mistakes before the long wait.
+    boolean isLoad = source.equals(directory.resolve(DumpFiles.LOAD));
+    // Reports the usual mistakes before the long wait. A load may replace data that is unusable.
+    if (isLoad) {
+      ServerNode.requireUsableNetwork(redis.config());
+    } else {
+      ServerNode.requireStartable(redis.config());
+    }
     logger.info("importing the data of Redis before the ports open file=\"{}\"", source);
     Directories.create(staging);
     withStaging(
         () -> {
-          copy(source);
-          if (!fingerprints().equals(fingerprints)) {
-            throw Failure.failed(source + " has changed during the import. Stop Redis first.");
+          if (isLoad) {
+            Directories.create(staging.resolve(DumpFiles.LOAD)); // An older marker commits nothing.
           }
-          ConfigFile.replace(marker, fingerprints);
+          copy(source);
+          commit.run();
         });
     logger.info("import finished file=\"{}\"", source);
     System.gc(); // Collects the private node now, while no client waits.
@@ -151,9 +162,12 @@ final class FirstImport {
       try {
         work.run();
       } finally {
-        if (Files.exists(marker) && Files.exists(staging.resolve("log"))) {
+        if (Files.exists(marker)
+            && Files.exists(staging.resolve("log"))
+            && Files.notExists(staging.resolve(DumpFiles.LOAD))) {
           moveUp();
         }
+        Directories.delete(staging.resolve("log")); // First, so that no rest looks complete.
         Directories.delete(staging);
       }
     }
@@ -180,7 +194,7 @@ final class FirstImport {
     // An operator, or a script that waits for "ready", would take this node for the real one.
     LogSettings.onlyWarnings();
     try (ServerNode node = ServerNode.start(config, null)) {
-      boolean mayBeTruncated = redis.isAppendOnly() && redis.loadsTruncated();
+      boolean mayBeTruncated = redis.dumpSettings().isAppendOnly() && redis.loadsTruncated();
       new FileImport(source, mayBeTruncated, redis.skipsUnsupported())
           .run(
               ClientOptions.of("127.0.0.1", node.port()).withLogin("", password),

@@ -1,17 +1,15 @@
 package heartwood.tools.node;
 
+import heartwood.server.config.DumpSettings;
 import heartwood.server.config.RedisCommandLine;
-import heartwood.server.export.NodeExports;
-import heartwood.storage.Directories;
+import heartwood.server.directory.RedisFiles;
+import heartwood.server.export.DumpFiles;
 import heartwood.tools.console.Failure;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -23,12 +21,10 @@ import org.slf4j.LoggerFactory;
 final class RedisVolume {
   private static final Logger logger = LoggerFactory.getLogger(RedisVolume.class);
 
-  private static final int TAIL_BYTES = 4096;
-
-  private final RedisCommandLine redis;
+  private final DumpSettings redis;
 
   RedisVolume(RedisCommandLine redis) {
-    this.redis = redis;
+    this.redis = redis.dumpSettings();
   }
 
   /** The file that Redis would load with this configuration; null if there is no data. */
@@ -54,39 +50,56 @@ final class RedisVolume {
     return Files.notExists(file) ? null : file;
   }
 
-  /** All data files of Redis, of both kinds. The dump of a node's own SAVE is not among them. */
+  /** All data files of Redis, of both kinds. Those that a node has written are not among them. */
   List<Path> files() throws IOException {
-    List<Path> files = new ArrayList<>(List.of(redis.rdbFile(), redis.singleAppendOnlyFile()));
-    Path parts = Objects.requireNonNull(redis.manifest().getParent());
+    Path parts = redis.appendOnlyFolder();
     if (!Files.notExists(redis.manifest())) {
       require(Files.isReadable(parts) && Files.isExecutable(parts), "read", parts);
-      String prefix = redis.singleAppendOnlyFile().getFileName() + ".";
-      Directories.list(parts).stream()
-          .filter(part -> String.valueOf(part.getFileName()).startsWith(prefix))
-          .forEach(files::add);
     }
-    files.removeIf(Files::notExists);
-    for (Path file : files) {
+    List<Path> files = new ArrayList<>();
+    for (Path file : DumpFiles.filesOf(redis)) {
       require(Files.isReadable(file), "read", file);
-    }
-    if (files.contains(redis.rdbFile()) && NodeExports.isOwn(redis.rdbFile())) {
-      files.remove(redis.rdbFile());
+      if (!DumpFiles.isByHeartwood(file)) {
+        files.add(file);
+      }
     }
     return files;
   }
 
-  /**
-   * A line that changes when Redis writes the file, but not when the volume is copied. An RDB file
-   * ends with its checksum, and an append-only file grows.
-   */
   String fingerprint(Path file) throws IOException {
-    long size = Files.size(file);
-    CRC32C tail = new CRC32C();
-    try (InputStream in = Files.newInputStream(file)) {
-      in.skipNBytes(Math.max(0, size - TAIL_BYTES));
-      tail.update(in.readNBytes(TAIL_BYTES));
+    return RedisFiles.fingerprint(redis.directory().relativize(file), file);
+  }
+
+  /**
+   * Fails if a node with data must not start beside these files. Otherwise the running node warns.
+   * A copy of a running node can have any of its dumps, so those count only after an orderly stop.
+   *
+   * @param isStrict whether to refuse more than files that Redis has written since the import
+   */
+  void requireNothingPutBack(boolean isStrict) throws IOException {
+    Path directory = redis.directory();
+    List<Path> places = new ArrayList<>();
+    for (Path file : files()) {
+      if ((isStrict || RedisFiles.areImported(directory))
+          && !RedisFiles.isImported(directory, file)) {
+        Path place = file.startsWith(redis.appendOnlyFolder()) ? redis.appendOnlyFolder() : file;
+        places.add(redis.isAppendOnly() ? 0 : places.size(), place);
+      }
     }
-    return "%s %s %08x".formatted(redis.directory().relativize(file), size, tail.getValue());
+    boolean isByRedis = !places.isEmpty() && RedisFiles.areImported(directory);
+    if (isStrict && Files.notExists(directory.resolve("RUNNING"))) {
+      places.addAll(new DumpFiles(redis).putBack());
+    }
+    if (!places.isEmpty()) {
+      throw Failure.failed(
+          "%s %s. To replace the node's data with it, rename it to %s. To keep the node's data, move Redis' files away."
+              .formatted(
+                  places.get(0),
+                  isByRedis
+                      ? "has changed since the import, so Redis and this node may both have writes that the other lacks"
+                      : "is not this node's last export, and is not loaded",
+                  directory.resolve(DumpFiles.LOAD)));
+    }
   }
 
   /** Fails with the way out if a file belongs to another user, as those of Redis' image do. */

@@ -10,6 +10,8 @@ import heartwood.server.config.ConfigReader;
 import heartwood.server.config.Directives;
 import heartwood.server.config.RedisCommandLine;
 import heartwood.server.config.ServerConfig;
+import heartwood.server.export.DumpFiles;
+import heartwood.storage.Directories;
 import heartwood.storage.DirectoryLock;
 import heartwood.testsupport.SingleNode;
 import heartwood.tools.client.ClientOptions;
@@ -77,8 +79,8 @@ class FirstImportTest {
 
   @Test
   void aSavedDumpIsRestoredOnceTheDataIsMovedAway() throws Exception {
-    run("SET k good", "SAVE", "SET k bad");
-    assertThat(run("GET k")).containsExactly("bad");
+    run("SET k good", "SAVE", "SET k bad", "CONFIG SET save ");
+    assertThat(run("GET k", "CONFIG SET save ")).startsWith("bad");
 
     for (String name : List.of("log", "state")) {
       Files.move(directory.resolve(name), directory.resolve("old-" + name));
@@ -95,6 +97,64 @@ class FirstImportTest {
     write("dump.rdb", DUMP);
 
     assertThat(run("GET k")).containsExactly("");
+  }
+
+  @Test
+  void theDumpOfAStopIsKeptWhenPutBackAndLoadedByOneRename() throws Exception {
+    run("SET k good", "XADD s 1 f v", "XGROUP CREATE s g 0");
+    String backup = Files.readString(directory.resolve("dump.rdb"), ISO_8859_1);
+    assertThat(backup).startsWith("REDIS0009");
+    run("SET k bad");
+    write(DumpFiles.LOAD, backup.replace("good", "torn"));
+    assertThatThrownBy(this::prepare).hasMessageContaining("checksum");
+    Files.delete(directory.resolve(DumpFiles.LOAD));
+
+    write("dump.rdb", backup);
+    assertThat(run("GET k")).containsExactly("bad");
+    Files.move(directory.resolve("dump.rdb.put-back"), directory.resolve(DumpFiles.LOAD));
+
+    assertThat(run("GET k", "TYPE s")).containsExactly("good", "stream");
+    assertThat(directory.resolve("before-load").toFile().list()).contains("log", "state", "LOAD");
+  }
+
+  @Test
+  void aLoadContinuesAfterACrashAtEachMove() throws Exception {
+    List<String> moves =
+        List.of(
+            "log @/old/log",
+            "state @/old/state",
+            "LOAD @/old/LOAD",
+            "@/state state",
+            "@/log log",
+            "@/old before-load");
+    for (int done = 0; done <= moves.size(); done++) {
+      Directories.list(directory).forEach(Directories::delete);
+      for (String name :
+          List.of(
+              "log/a",
+              "state/a",
+              "LOAD",
+              "load.ready/log/b",
+              "load.ready/state/b",
+              "load.ready/old/c")) {
+        write(name, "");
+      }
+      for (String move : moves.subList(0, done)) {
+        String[] names = move.replace("@", "load.ready").split(" ", -1);
+        Files.move(directory.resolve(names[0]), directory.resolve(names[1]));
+      }
+
+      prepare();
+
+      assertThat(
+              List.of(
+                  "log/b",
+                  "state/b",
+                  "before-load/log/a",
+                  "before-load/state/a",
+                  "before-load/LOAD"))
+          .allMatch(name -> Files.exists(directory.resolve(name)));
+    }
   }
 
   @Test

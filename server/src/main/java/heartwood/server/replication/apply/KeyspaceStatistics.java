@@ -26,6 +26,8 @@ public final class KeyspaceStatistics {
   private volatile List<KeyspaceSizes> sizes = List.of();
   private volatile Map<Integer, Long> averageTtls = Map.of();
   private final LongAdder writeCount = new LongAdder();
+  private final LongAdder changeCount = new LongAdder();
+  private final LongAdder flushAllCount = new LongAdder();
   private volatile long scriptCount;
   private volatile FunctionLibraries.Counts functions = FunctionLibraries.Counts.NONE;
   private volatile int authorCount;
@@ -76,8 +78,21 @@ public final class KeyspaceStatistics {
     return writeCount.sum();
   }
 
-  void countWrites(int count) {
+  /** Like {@link #writeCount}, but a write counts once for each key or element that it stores. */
+  public long changeCount() {
+    return changeCount.sum();
+  }
+
+  public long flushAllCount() {
+    return flushAllCount.sum();
+  }
+
+  void countWrites(int count, long storedItems) {
     writeCount.add(count);
+    changeCount.add(Math.max(count, storedItems));
+    if (state.keyspace().changes().takeFlushAll()) {
+      flushAllCount.increment();
+    }
   }
 
   void countKeys() {

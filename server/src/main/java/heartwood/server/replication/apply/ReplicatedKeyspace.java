@@ -487,7 +487,7 @@ public final class ReplicatedKeyspace implements StateMachine {
     long storedItems = keyspace.writer().storedItemCount() - storedBefore;
     sweeper.endEntry(EntryFormat.isSweep(payload) && !isStopped, storedItems, seed, lastRevision);
     applied.setSharedLimits(SharedLimit.Values.read(state.store().read()));
-    statistics.countWrites(executedCount);
+    statistics.countWrites(executedCount, storedItems);
     counters.onExpired(
         keyspace.writer().expiredKeyCount() - expiredBefore,
         keyspace.writer().expiredFieldCount() - expiredFieldsBefore);

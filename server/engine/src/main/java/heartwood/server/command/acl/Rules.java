@@ -172,7 +172,8 @@ public final class Rules {
   }
 
   private static void requireKnown(String target, boolean isAllowed, CommandTable table) {
-    if (ForeignNames.has(target)) {
+    // Releases without BGREWRITEAOF accepted any first argument of it.
+    if (ForeignNames.has(target) || (target.matches("bgrewriteaof\\|[^|]*") && !hasSpace(target))) {
       return;
     }
     if (target.startsWith("@")) {

@@ -52,6 +52,7 @@ public final class KeyspaceChanges {
   private long bytes;
   private boolean areAll;
   private boolean hasLibraryChange;
+  private boolean hasFlushAll;
   private long author = NO_AUTHOR;
   private long reader = NO_AUTHOR;
   private boolean isOfSnapshot;
@@ -131,6 +132,17 @@ public final class KeyspaceChanges {
   public boolean takeLibraryChange() {
     boolean had = hasLibraryChange;
     hasLibraryChange = false;
+    return had;
+  }
+
+  public void onFlushAll() {
+    hasFlushAll = true;
+  }
+
+  /** Whether FLUSHALL has run since the last call. */
+  public boolean takeFlushAll() {
+    boolean had = hasFlushAll;
+    hasFlushAll = false;
     return had;
   }
 

@@ -37,6 +37,7 @@ public final class DatabaseCommands {
     for (int database = 0; database < keyspace.databases().count(); database++) {
       keyspace.databases().flush(database);
     }
+    keyspace.changes().onFlushAll();
     reply.ok();
   }
 

@@ -1,0 +1,300 @@
+package heartwood.server.export;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
+import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
+
+import heartwood.rdb.RdbFormat;
+import heartwood.server.config.DumpSettings;
+import heartwood.server.directory.RedisFiles;
+import heartwood.server.export.DumpRecord.Kind;
+import heartwood.storage.Directories;
+import heartwood.storage.PrivateFiles;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The dump and the append-only file in a drop-in's directory. A <i>place</i> is one of them: a
+ * file, or the folder of Redis 7. Confined to one thread.
+ *
+ * <p>Two rules hold after a crash at any step. Redis finds whole data in each place that had some.
+ * A file that this node has not written gets a second name before it is replaced.
+ */
+public final class DumpFiles {
+  private static final Logger logger = LoggerFactory.getLogger(DumpFiles.class);
+
+  /** The next start replaces the node's data by the file or folder with this name. */
+  public static final String LOAD = "LOAD";
+
+  private static final String PUT_BACK = ".put-back";
+  private static final String OF_REDIS = ".before-heartwood";
+  private static final String DRAFT = "dump.rdb.copy.partial";
+  private static final String BASE = ".heartwood.base.rdb";
+  private static final int HEAD_BYTES = 1024;
+
+  private final DumpSettings settings;
+  private final Path directory;
+  private final Path folder;
+  final DumpRecord record;
+
+  /** Runs after each change on the disk. Tests copy the directory there, as a crash leaves it. */
+  Runnable afterStep = () -> {};
+
+  /** Only reads. */
+  public DumpFiles(DumpSettings settings) throws IOException {
+    this.settings = settings;
+    directory = settings.directory();
+    folder = settings.appendOnlyFolder();
+    record = new DumpRecord(directory);
+    if (!record.tryRead()) {
+      adopt();
+      noteOrigin(directory.resolve(NodeExports.FILE + OF_REDIS));
+    }
+  }
+
+  /** Takes over the files that were imported, and the dump of an earlier release. */
+  private void adopt() throws IOException {
+    List<Path> files = new ArrayList<>(filesOf(settings));
+    files.add(directory.resolve(NodeExports.FILE));
+    for (Path file : files.stream().distinct().filter(Files::isReadable).toList()) {
+      if (isByHeartwood(file) || RedisFiles.isImported(directory, file)) {
+        if (record.kindOf(file) == null) {
+          record.add(Kind.FOUND, file, file);
+        }
+        noteOrigin(file);
+      }
+    }
+  }
+
+  private void noteOrigin(Path file) throws IOException {
+    String head = Files.isRegularFile(file) && Files.isReadable(file) ? headOf(file) : "";
+    if (head.matches("(?s)VALKEY.*|REDIS.{6}valkey-ver.*")) {
+      record.origin = RdbFormat.VALKEY;
+    } else if (head.matches("(?s)REDIS00[1-9].{3}redis-ver.*")) {
+      record.origin = RdbFormat.REDIS;
+    }
+  }
+
+  /**
+   * To be called when an import is committed, so that no present file counts as put back.
+   *
+   * @param isDumpCurrent whether Redis would load the imported data from these files
+   */
+  public void onImported(boolean isDumpCurrent) throws IOException {
+    adopt();
+    record.revision = isDumpCurrent ? DumpRecord.IMPORTED : 0;
+    record.write();
+  }
+
+  /** All files that Redis would load, with or without {@code appendonly}. */
+  public static List<Path> filesOf(DumpSettings settings) {
+    return placesOf(settings).stream().flatMap(place -> filesIn(place, settings).stream()).toList();
+  }
+
+  private static List<Path> placesOf(DumpSettings settings) {
+    return List.of(
+        settings.rdbFile(), settings.singleAppendOnlyFile(), settings.appendOnlyFolder());
+  }
+
+  private static List<Path> filesIn(Path place, DumpSettings settings) {
+    if (!place.equals(settings.appendOnlyFolder())) {
+      return Files.notExists(place) ? List.of() : List.of(place);
+    }
+    String prefix = settings.singleAppendOnlyFile().getFileName() + ".";
+    return Files.notExists(settings.manifest())
+        ? List.of()
+        : Directories.list(place).stream().filter(part -> nameOf(part).startsWith(prefix)).toList();
+  }
+
+  /** Whether any node has written a file, and Redis has added nothing to it. */
+  public static boolean isByHeartwood(Path file) throws IOException {
+    if (nameOf(file).endsWith(".manifest")) {
+      return headOf(file).matches("file .*" + BASE + "\"? seq 1 type b\n");
+    } else if (!NodeExports.isOwn(file)) {
+      return false;
+    }
+    try (InputStream in = Files.newInputStream(file)) {
+      in.skipNBytes(Files.size(file) - Long.BYTES - 1);
+      return in.read() == 0xff || nameOf(file).endsWith(".rdb"); // RDB's end mark.
+    }
+  }
+
+  /** The places that have files which this node does not know. Redis would load the first one. */
+  public List<Path> putBack() throws IOException {
+    List<Path> places = new ArrayList<>();
+    for (Path place : placesOf(settings)) {
+      if (kindsIn(place).contains(null)) {
+        places.add(settings.isAppendOnly() ? 0 : places.size(), place);
+      }
+    }
+    return places;
+  }
+
+  private List<Kind> kindsIn(Path place) throws IOException {
+    List<Kind> kinds = new ArrayList<>();
+    for (Path file : filesIn(place, settings)) {
+      kinds.add(record.kindOf(file));
+    }
+    return kinds;
+  }
+
+  /**
+   * Gives whatever was put back a name that no export replaces, so that advice about it stays true.
+   * Returns all such names, the best to load first.
+   */
+  List<Path> keepPutBack() throws IOException {
+    for (Path place : putBack()) {
+      maybeKeep(place);
+    }
+    String dump = nameOf(settings.rdbFile());
+    return Directories.list(directory).stream()
+        .filter(path -> nameOf(path).matches(".*\\" + PUT_BACK + "(-\\d+)?"))
+        .sorted(
+            Comparator.comparing(
+                    (Path path) -> nameOf(path).startsWith(dump) == settings.isAppendOnly())
+                .thenComparing(Comparator.reverseOrder()))
+        .toList();
+  }
+
+  private void maybeKeep(Path place) throws IOException {
+    List<Kind> kinds = kindsIn(place);
+    if (!kinds.contains(null) && !kinds.contains(Kind.FOUND)) {
+      return;
+    }
+    List<Path> files = filesIn(place, settings);
+    boolean isFolder = place.equals(folder);
+    String suffix = isByHeartwood(isFolder ? settings.manifest() : place) ? ".kept" : OF_REDIS;
+    Path kept = freeName(directory, nameOf(place) + (kinds.contains(null) ? PUT_BACK : suffix));
+    Path draft = directory.resolve("dump.rdb.kept.partial");
+    Directories.delete(draft);
+    if (isFolder) {
+      Directories.create(draft);
+    }
+    for (Path file : files) {
+      record.add(Kind.KEPT, file, file); // First, because another program may still be writing.
+      link(file, isFolder ? draft.resolve(nameOf(file)) : draft);
+    }
+    Directories.sync(draft);
+    rename(draft, kept);
+    record.write();
+    logger.info("file kept under another name file=\"{}\" as=\"{}\"", place, kept);
+  }
+
+  private static void link(Path file, Path name) throws IOException {
+    try {
+      Files.createLink(name, file.toRealPath());
+    } catch (FileSystemException e) { // It has another owner, or the file system has no links.
+      Files.copy(file, name);
+      Directories.sync(name);
+    }
+  }
+
+  /** The name itself, or the first of NAME-2, NAME-3 and so on that is not in use. */
+  public static Path freeName(Path directory, String name) {
+    Path path = directory.resolve(name);
+    for (int number = 2; Files.exists(path, NOFOLLOW_LINKS); number++) {
+      path = directory.resolve(name + "-" + number);
+    }
+    return path;
+  }
+
+  /**
+   * Every Redis loads the single file, unless it finds the folder. Writing both would lose data:
+   * after Redis 6 has extended the file, Redis 7 would load the outdated folder.
+   */
+  Path appendOnlyPlace() {
+    return Files.isDirectory(folder) ? folder : settings.singleAppendOnlyFile();
+  }
+
+  /** The places that have an export of this node, also under an earlier {@code dbfilename}. */
+  List<Path> ownPlaces() throws IOException {
+    record.prune();
+    return record.ownFiles().stream()
+        .filter(file -> !nameOf(file).endsWith(".manifest"))
+        .map(file -> file.equals(base()) ? folder : file)
+        .toList();
+  }
+
+  private Path base() {
+    return folder.resolve(settings.singleAppendOnlyFile().getFileName() + BASE);
+  }
+
+  /** Moves an export to the last place, and copies it to the others. */
+  void publish(Path export, List<Path> places) throws IOException {
+    try {
+      for (int i = 0; i < places.size(); i++) {
+        Path place = places.get(i);
+        Path file = place.equals(folder) ? base() : place;
+        Path draft = file.resolveSibling(DRAFT);
+        if (i == places.size() - 1) {
+          Files.move(export, draft, REPLACE_EXISTING);
+        } else {
+          Files.copy(export, draft, REPLACE_EXISTING); // No link, because Redis 6 appends to it.
+        }
+        replace(place, file, draft);
+        if (place.equals(folder)) {
+          replaceManifest(draft);
+        }
+      }
+    } finally {
+      deleteDrafts();
+    }
+    record.prune();
+    record.write();
+  }
+
+  private void replaceManifest(Path draft) throws IOException {
+    String name = nameOf(base()).contains(" ") ? '"' + nameOf(base()) + '"' : nameOf(base());
+    PrivateFiles.write(draft, "file " + name + " seq 1 type b\n");
+    replace(folder, settings.manifest(), draft);
+    for (Path part : filesIn(folder, settings)) {
+      if (record.kindOf(part) == Kind.KEPT) {
+        Files.delete(part); // Redis would reuse its name, and append to it.
+        afterStep.run();
+      }
+    }
+  }
+
+  /** Until the rename, the record has both the old and the new contents. */
+  private void replace(Path place, Path file, Path draft) throws IOException {
+    if (Files.isRegularFile(file) && record.kindOf(file) != null) {
+      // A backup job may run as another user.
+      Files.setPosixFilePermissions(draft, Files.getPosixFilePermissions(file));
+    }
+    Directories.sync(draft);
+    record.add(Kind.OWN, file, draft);
+    record.write();
+    afterStep.run();
+    maybeKeep(place);
+    rename(draft, file);
+  }
+
+  private void rename(Path from, Path to) {
+    afterStep.run();
+    Directories.rename(from, to);
+    afterStep.run();
+  }
+
+  void deleteDrafts() throws IOException {
+    Files.deleteIfExists(directory.resolve(DRAFT));
+    Files.deleteIfExists(folder.resolve(DRAFT));
+  }
+
+  private static String headOf(Path file) throws IOException {
+    try (InputStream in = Files.newInputStream(file)) {
+      return new String(in.readNBytes(HEAD_BYTES), ISO_8859_1);
+    }
+  }
+
+  private static String nameOf(Path path) {
+    return String.valueOf(path.getFileName());
+  }
+}

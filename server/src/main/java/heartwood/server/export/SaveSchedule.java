@@ -1,0 +1,59 @@
+package heartwood.server.export;
+
+import heartwood.server.config.DumpSettings;
+import org.jspecify.annotations.Nullable;
+
+/** Decides when a drop-in saves by itself. Its times are monotonic. Not thread-safe. */
+final class SaveSchedule {
+  /** The changes and the FLUSHALLs since the node's start. */
+  record Counts(long changes, long flushes) {}
+
+  /** With this pause, saves take at most a twentieth of the time. */
+  private static final int PAUSE_FACTOR = 19;
+
+  private static final long RETRY_MILLIS = 5000;
+
+  private Counts saved = new Counts(0, 0);
+  private long savedMillis;
+  private long pauseEndMillis;
+
+  /** A FLUSHALL need not wait for the pause that the flushed data has caused. */
+  private boolean mayFlushEndPause;
+
+  SaveSchedule(long nowMillis) {
+    savedMillis = nowMillis;
+    pauseEndMillis = nowMillis;
+  }
+
+  /** Notes that the dump lacks changes from before the start. */
+  void assumeChange() {
+    saved = new Counts(-1, 0);
+  }
+
+  long changes(Counts now) {
+    return now.changes - saved.changes;
+  }
+
+  boolean isDue(DumpSettings settings, Counts now, long nowMillis) {
+    boolean isPaused = nowMillis < pauseEndMillis;
+    if (now.flushes != saved.flushes && settings.hasSavePoints()) {
+      return !isPaused || mayFlushEndPause;
+    }
+    return changes(now) > 0
+        && !isPaused
+        && settings.isSaveDue((nowMillis - savedMillis) / 1000, changes(now));
+  }
+
+  /**
+   * @param included the counts before the save; null if it has failed
+   */
+  void onEnded(@Nullable Counts included, long beganMillis, long nowMillis) {
+    long pauseMillis = PAUSE_FACTOR * (nowMillis - beganMillis);
+    pauseEndMillis = nowMillis + Math.max(pauseMillis, included == null ? RETRY_MILLIS : 0);
+    mayFlushEndPause = included != null && included.flushes == saved.flushes;
+    if (included != null) {
+      saved = included;
+      savedMillis = nowMillis;
+    }
+  }
+}

@@ -1,0 +1,146 @@
+package heartwood.server.export;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.file.StandardCopyOption.COPY_ATTRIBUTES;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import heartwood.server.config.Directives;
+import heartwood.server.config.DumpSettings;
+import heartwood.server.config.ServerConfig;
+import heartwood.server.directory.RedisFiles;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.CopyOption;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class DumpFilesTest {
+  private final Path volume;
+
+  DumpFilesTest(@TempDir Path root) throws IOException {
+    volume = Files.createDirectory(root.resolve("volume"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"dump.rdb", "appendonly.aof", "appendonlydir"})
+  void aCrashAtEachStepLeavesWholeDataAndTheFilesOfRedis(String place) throws IOException {
+    importFrom(place);
+    List<Path> crashes = new ArrayList<>();
+    DumpFiles files = filesIn(volume);
+    files.afterStep = () -> crashes.add(copy(COPY_ATTRIBUTES));
+
+    publish(files, volume.resolve(place), "one");
+    publish(files, volume.resolve(place), "two");
+
+    assertThat(crashes).hasSizeGreaterThan(6);
+    for (Path crashed : crashes) {
+      assertThat(loaded(crashed.resolve(place))).isIn("of Redis", export("one"), export("two"));
+      assertThat(filesIn(crashed).putBack()).isEmpty();
+      publish(filesIn(crashed), crashed.resolve(place), "three");
+      assertThat(loaded(crashed.resolve(place))).isEqualTo(export("three"));
+      assertThat(loaded(crashed.resolve(place + ".before-heartwood"))).isEqualTo("of Redis");
+      assertThat(crashed.resolve("appendonlydir/appendonly.aof.1.incr.aof")).doesNotExist();
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"of Redis", "older", "latest"})
+  void aDumpThatWasPutBackOutlivesTheNextExport(String which) throws IOException {
+    importFrom("dump.rdb");
+    Path dump = volume.resolve("dump.rdb");
+    publish(filesIn(volume), dump, "older");
+    publish(filesIn(volume), dump, "latest");
+    String backup = which.equals("of Redis") ? which : export(which);
+
+    Files.setLastModifiedTime(Files.writeString(dump, backup, ISO_8859_1), FileTime.fromMillis(7));
+    publish(filesIn(volume), dump, "next");
+
+    assertThat(filesIn(volume).keepPutBack()).containsExactly(volume.resolve("dump.rdb.put-back"));
+    assertThat(loaded(volume.resolve("dump.rdb.put-back"))).isEqualTo(backup);
+    assertThat(loaded(dump)).isEqualTo(export("next"));
+  }
+
+  @Test
+  void aCopyWithNewTimesStillKnowsItsDump() throws IOException {
+    publish(filesIn(volume), volume.resolve("dump.rdb"), "one");
+
+    assertThat(filesIn(copy()).putBack()).isEmpty();
+  }
+
+  @Test
+  void theDumpOfAnEarlierReleaseIsKeptWithoutAWarning() throws IOException {
+    Files.writeString(volume.resolve("dump.rdb"), export("old"), ISO_8859_1);
+
+    publish(filesIn(volume), volume.resolve("dump.rdb"), "new");
+
+    assertThat(loaded(volume.resolve("dump.rdb.kept"))).isEqualTo(export("old"));
+    assertThat(filesIn(volume).keepPutBack()).isEmpty();
+  }
+
+  private void importFrom(String place) throws IOException {
+    if (place.equals("appendonlydir")) {
+      Path folder = Files.createDirectory(volume.resolve(place));
+      Files.writeString(folder.resolve("appendonly.aof.1.base.rdb"), "of ");
+      Files.writeString(folder.resolve("appendonly.aof.1.incr.aof"), "Redis");
+      Files.writeString(
+          folder.resolve("appendonly.aof.manifest"),
+          "file appendonly.aof.1.base.rdb seq 1 type b\nfile appendonly.aof.1.incr.aof seq 1 type i\n");
+    } else {
+      Files.writeString(volume.resolve(place), "of Redis");
+    }
+    List<String> lines = new ArrayList<>();
+    for (Path file : DumpFiles.filesOf(settingsOf(volume))) {
+      lines.add(RedisFiles.fingerprint(volume.relativize(file), file));
+    }
+    Files.write(volume.resolve(RedisFiles.IMPORTED), lines);
+    filesIn(volume).onImported(true);
+  }
+
+  private static String loaded(Path place) throws IOException {
+    if (!Files.isDirectory(place)) {
+      return Files.readString(place, ISO_8859_1);
+    }
+    StringBuilder all = new StringBuilder();
+    for (String line : Files.readAllLines(place.resolve("appendonly.aof.manifest"))) {
+      all.append(loaded(place.resolve(line.split(" ", -1)[1])));
+    }
+    return all.toString();
+  }
+
+  private static void publish(DumpFiles files, Path place, String data) throws IOException {
+    Path partial = place.resolveSibling(NodeExports.PARTIAL_FILE);
+    files.publish(Files.writeString(partial, export(data), ISO_8859_1), List.of(place));
+  }
+
+  private static String export(String data) {
+    return RdbExport.MARK + data + "\377checksum";
+  }
+
+  private static DumpFiles filesIn(Path directory) throws IOException {
+    return new DumpFiles(settingsOf(directory));
+  }
+
+  private static DumpSettings settingsOf(Path directory) {
+    return new DumpSettings(ServerConfig.defaults().with(Directives.DIR, directory.toString()));
+  }
+
+  private Path copy(CopyOption... options) {
+    Path copy = DumpFiles.freeName(volume.resolveSibling(""), "copy");
+    try (Stream<Path> files = Files.walk(volume)) {
+      for (Path file : files.toList()) {
+        Files.copy(file, copy.resolve(volume.relativize(file)), options);
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    return copy;
+  }
+}
