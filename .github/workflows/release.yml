@@ -27,8 +27,9 @@ jobs:
             parts: image
     container:
       image: debian:bookworm
-      # The check of the image mounts it, and makes a network namespace.
-      options: --init --privileged
+      # The check of the image mounts it, and makes a network namespace. With cgroup v2, the containers that it starts
+      # need groups beside that of the job.
+      options: --init --privileged --cgroupns=host
     steps:
       - uses: actions/checkout@v5
         with:

@@ -18,8 +18,8 @@ jobs:
         check: [upgrade, seeds, mutants, disks, network, limits, clients, soak, cost, packages, reports]
     container:
       image: debian:bookworm
-      # The control plane for the Helm chart listens on ::1.
-      options: --init --privileged --shm-size 2g --sysctl net.ipv6.conf.all.disable_ipv6=0
+      # The control plane for the Helm chart listens on ::1. release.yml explains --cgroupns.
+      options: --init --privileged --cgroupns=host --shm-size 2g --sysctl net.ipv6.conf.all.disable_ipv6=0
     env:
       LANG: C.UTF-8
     steps:

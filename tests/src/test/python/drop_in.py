@@ -7,6 +7,7 @@ then get the owner and the modes of Redis' image.
 from __future__ import annotations
 
 import contextlib
+import functools
 import json
 import os
 import resource
@@ -23,10 +24,12 @@ from typing import Any, NamedTuple
 import redis
 
 from rig import BOUND_SECONDS, HOST, Process, Rig, network, peer, require, require_linux, run
+from rig.builds import LAST_RELEASE, launcher_of
 from rig.servers import Node, retry
 
 PASSWORD = "a+password"
 REDIS_USER = "999:999"
+OWNERS = {"redis": REDIS_USER, "valkey": "999:1000", "root": "0:0"}
 OPEN = {"HEARTWOOD_PROTECTED_MODE": "no"}
 MAX_HEALTH_CHECK_SECONDS = 0.5
 BULK_KEYS = 100_000
@@ -36,8 +39,8 @@ MOUNTS = """
     mount -t proc proc "$1/proc"
     mount -t tmpfs -o noexec tmpfs "$1/tmp"
     for device in null random urandom; do mount --bind "/dev/$device" "$1/dev/$device"; done
-    mount --bind "$2" "$1/data"
-    shift 2
+    mount --bind "$2" "$1$3"
+    shift 3
     exec "$@"
 """
 
@@ -54,7 +57,7 @@ daemonize no
 
 
 class Form(NamedTuple):
-    """A service of a Compose file, and the server that has written its volume."""
+    """A service of a Compose file, and the server that has written its volume. An empty command or user is the image's."""
 
     server: str
     kind: str
@@ -62,17 +65,26 @@ class Form(NamedTuple):
     health_check: str
     environment: dict[str, str] = {}
     password: str | None = PASSWORD
-    user: str = REDIS_USER
+    user: str = ""
     port: int = 6379
+    tag: str = "redis"
+    mount: str = "/data"
+    files: dict[str, str] = {}
+
+    def for_plain_tag(self, user: str = REDIS_USER) -> Form:
+        """Adds the lines that the tag without -redis needs."""
+        return self._replace(tag="image", user=user, command=self.command or "redis-server",
+                             environment=self.environment | ({} if self.password else OPEN))
 
 
+PING = f"redis-cli -a {PASSWORD} ping"
 FORMS = [
-    Form("redis 7.0", "aof", "redis-server --appendonly yes", "redis-cli ping", OPEN, None),
-    Form("redis 7.0", "rdb", "--save 60 1 --loglevel warning", "redis-cli ping | grep PONG", OPEN, None, "redis"),
+    Form("redis 7.0", "aof", "redis-server --appendonly yes", "redis-cli ping", {}, None),
+    Form("redis 7.0", "rdb", "--save 60 1 --loglevel warning", "redis-cli ping | grep PONG", {}, None),
     Form("redis 8.8", "rdb", """sh -c 'redis-server --requirepass "$PW"'""", 'redis-cli -a "$PW" --no-auth-warning ping',
          {"PW": PASSWORD}),
     Form("redis 8.8", "aof", "redis-server /etc/redis/redis.conf", "redis-cli -n 9 --raw incr ping", {"REDISCLI_AUTH": PASSWORD}),
-    Form("valkey", "rdb", "valkey-server --save 30 1 --protected-mode no", "valkey-cli -h localhost -p 6379 ping", {}, None, "valkey"),
+    Form("valkey", "rdb", "valkey-server --save 30 1 --protected-mode no", "valkey-cli -h localhost -p 6379 ping", {}, None),
     Form("valkey", "aof", "valkey-server", "valkey-cli ping",
          {"VALKEY_EXTRA_FLAGS": f"--appendonly yes --requirepass {PASSWORD}", "VALKEYCLI_AUTH": PASSWORD}),
     Form("redis 7.0", "rdb", 'redis-server --save "" --maxmemory 256mb --maxmemory-policy allkeys-lru --databases 10'
@@ -80,8 +92,22 @@ FORMS = [
     Form("redis 8.8", "aof", f'redis-server "--appendonly yes" "--requirepass {PASSWORD}" --save --port 6380 --bind 0.0.0.0'
          " --unixsocket /data/redis.sock --unixsocketperm 770", f"redis-cli -s /data/redis.sock --pass {PASSWORD} ping", port=6380),
     Form("redis 7.0", "aof", """/bin/sh -c 'exec redis-server --appendonly yes --requirepass "$(cat /run/secrets/redis)"'""",
-         'redis-cli -a "$(cat /run/secrets/redis)" ping | grep -q PONG && echo PONG', user="0:0"),
+         'redis-cli -a "$(cat /run/secrets/redis)" ping | grep -q PONG && echo PONG'),
     Form("valkey", "aof", f"/etc/redis/redis.conf --user app on >{PASSWORD} ~* +@all", f"redis-cli --user app -a {PASSWORD} -r 1 ping"),
+    Form("redis 8.8", "rdb", "", "timeout 60 redis-cli ping | sed -n 1p", {}, None),
+    Form("valkey", "rdb", "", PING, {"VALKEY_EXTRA_FLAGS": f"--requirepass {PASSWORD} --log-format legacy"}),
+]
+NO_COMMAND = FORMS[-2]
+
+OTHER_FORMS = [
+    Form("redis 7.0", "aof", "", PING, {"REDIS_PASSWORD": PASSWORD}, mount="/bitnami/redis/data"),
+    Form("valkey", "rdb", "/opt/bitnami/scripts/valkey/run.sh --unixsocket /tmp/s --unixsocketgroup valkey", PING,
+         {"VALKEY_PASSWORD_FILE": "/run/secrets/redis", "VALKEY_AOF_ENABLED": "no"}, mount="/bitnami/valkey/data"),
+    Form("redis 7.0", "aof", "", PING, {"ALLOW_EMPTY_PASSWORD": "yes"}, user="1001:0", mount="/bitnami/redis/data",
+         files={"opt/bitnami/redis/mounted-etc/overrides.conf": f"requirepass {PASSWORD}"}),
+    Form("redis 7.0", "aof", "", PING, {"REDIS_ARGS": f"--appendonly yes --requirepass {PASSWORD}"}),
+    Form("redis 7.0", "rdb", "redis-stack-server --save 60 1", PING, files={"redis-stack.conf": f"dir /opt\nrequirepass {PASSWORD}"}),
+    Form("redis 7.0", "aof", "sh -c 'cat /etc/redis/redis.conf | redis-server -'", PING),
 ]
 
 
@@ -90,15 +116,20 @@ class Image:
         layout, self.root = rig.directory / "layout", rig.directory / "root"
         layout.mkdir()
         self.root.mkdir()
-        run("tar", "-xf", next(packages.glob("heartwood-*-image.tar")), "-C", layout)
-        manifest = json.loads((layout / "manifest.json").read_text())[0]
+        self.configs = {}
+        for tag in "image", "redis":  # They have the same layers.
+            run("tar", "-xf", next(packages.glob(f"heartwood-*-{tag}.tar")), "-C", layout)
+            manifest = json.loads((layout / "manifest.json").read_text())[0]
+            self.configs[tag] = json.loads((layout / manifest["Config"]).read_text())["config"]
         for layer in manifest["Layers"]:
             run("tar", "-xpzf", layout / layer, "--numeric-owner", "-C", self.root)
-        self.config = json.loads((layout / manifest["Config"]).read_text())["config"]
         # A container engine adds or mounts these.
         hosts = "".join(f"10.77.0.1{number} node-{number}\n" for number in (1, 2, 3))
-        for name, text in {"dev/null": "", "dev/random": "", "dev/urandom": "", "proc/.keep": "", "run/secrets/redis": PASSWORD,
-                           "etc/hosts": f"{HOST} localhost\n{hosts}", "etc/redis/redis.conf": CONFIG}.items():
+        self.add({"dev/null": "", "dev/random": "", "dev/urandom": "", "proc/.keep": "", "run/secrets/redis": PASSWORD,
+                  "etc/hosts": f"{HOST} localhost\n{hosts}", "etc/redis/redis.conf": CONFIG})
+
+    def add(self, files: dict[str, str]) -> None:
+        for name, text in files.items():
             (self.root / name).parent.mkdir(parents=True, exist_ok=True)
             (self.root / name).write_text(text)
 
@@ -111,15 +142,21 @@ class Host:
         self.machine = network.Machine(rig, self.address)
 
     def inside(self, volume: Path, form: Form, *command: str) -> list[str]:
-        variables = {"HOSTNAME": self.name, "HEARTWOOD_MEMORY": "512m"} | form.environment
-        return [*self.machine.prefix, "unshare", "--mount", "sh", "-ec", MOUNTS, "sh", str(self.image.root), str(volume),
-                "env", "-i", *self.image.config["Env"], *(f"{name}={value}" for name, value in variables.items()),
-                str(shutil.which("chroot")), f"--userspec={form.user}", str(self.image.root),
-                "/bin/sh", "-c", 'cd "$0" && exec "$@"', self.image.config["WorkingDir"], *command]
+        variables = {"HOSTNAME": self.name, "HEARTWOOD_MEMORY": "512m", "HEARTWOOD_OPTS": os.environ.get("HEARTWOOD_OPTS", "")}
+        variables |= form.environment
+        config = self.image.configs[form.tag]
+        return [*self.machine.prefix, "unshare", "--mount", "sh", "-ec", MOUNTS, "sh", str(self.image.root), str(volume), form.mount,
+                "env", "-i", *config["Env"], *(f"{name}={value}" for name, value in variables.items()),
+                str(shutil.which("chroot")), f"--userspec={form.user or config['User']}", str(self.image.root),
+                "/bin/sh", "-c", 'cd "$0" && exec "$@"', config["WorkingDir"], *command]
 
     def start(self, volume: Path, form: Form, is_watched: bool = True) -> Process:
         self.rig.clear_logs(self.name)
-        command = self.inside(volume, form, *self.image.config["Entrypoint"], *shlex.split(form.command))
+        run("rm", "-rf", *(self.image.root / name for name in ("bitnami", "opt/bitnami", "redis-stack.conf")))
+        (self.image.root / form.mount[1:]).mkdir(parents=True, exist_ok=True)
+        self.image.add(form.files)
+        config = self.image.configs[form.tag]
+        command = self.inside(volume, form, *config["Entrypoint"], *shlex.split(form.command) or config["Cmd"])
         return Process(self.rig, self.name, *command, is_watched=is_watched)
 
     def to_end(self, volume: Path, form: Form) -> tuple[int, str]:
@@ -181,7 +218,7 @@ def keys_of(clients: Callable[..., Any]) -> dict[object, object]:
 
 
 class Volume:
-    def __init__(self, rig: Rig, name: str, form: Form, bulk_keys: int = 0) -> None:
+    def __init__(self, rig: Rig, name: str, form: Form, bulk_keys: int = 0, owner: str = REDIS_USER) -> None:
         self.node = Node(rig, name, "--appendonly", "yes" if form.kind == "aof" else "no")
         self.path = self.node.directory
         self.path.mkdir()
@@ -203,13 +240,13 @@ class Volume:
             self.keys = keys_of(self.node.client)
             if form.kind == "rdb":
                 client.save()
-        run("chown", "-R", REDIS_USER, self.path)
+        run("chown", "-R", owner, self.path)
         run("chmod", "-R", "go=", *self.path.iterdir())
         self.files = {file: file.read_bytes() for file in self.path.rglob("*") if file.is_file()}
 
     @contextlib.contextmanager
-    def in_redis(self) -> Iterator[None]:
-        self.node.start("--save", "", program=[self.program])
+    def in_redis(self, *flags: str) -> Iterator[None]:
+        self.node.start("--save", "", *flags, program=[self.program])
         self.node.await_reply()
         yield
         self.node.process.stop()
@@ -220,26 +257,120 @@ class Volume:
             assert keys_of(self.node.client) == self.keys, "Redis has other keys afterwards"
 
 
-def check_forms(rig: Rig, host: Host) -> None:
-    for number, form in enumerate(FORMS):
-        volume = Volume(rig, f"volume{number}", form)
-        with host.running(volume.path, form) as process:
-            health = host.shell(volume.path, form, form.health_check)
-            assert (health.returncode, health.stdout) == (0, "1\n" if "incr" in form.health_check else "PONG\n"), health
-            assert keys_of(host.clients(form)) == volume.keys, f"other keys after {form.command}"
-            assert host.clients(form)().info("server")["redis_mode"] == "standalone"
-            if form.password:
-                assert first_reply(host, form).startswith("-NOAUTH"), f"{form.command} needs no password"
-            assert ("nothing is evicted" in process.log.read_text()) == ("allkeys-lru" in form.command)
-        assert host.shell(volume.path, form, form.health_check).returncode != 0, "a stopped node is healthy"
+def check_form(rig: Rig, host: Host, name: str, form: Form, owner: str | None) -> None:
+    """Without an owner, the volume is new."""
+    volume = Volume(rig, name, form, owner=owner) if owner else None
+    path = volume.path if volume else new_volume(rig, host, name)
+    with host.running(path, form) as process:
+        health = host.shell(path, form, form.health_check)
+        assert (health.returncode, health.stdout) == (0, "1\n" if "incr" in form.health_check else "PONG\n"), health
+        assert not volume or keys_of(host.clients(form)) == volume.keys, f"other keys after {form.command}"
+        assert host.clients(form)().incr("new") == 1
+        server = host.clients(form)().info("server")
+        assert server["redis_mode"] == "standalone"
+        assert form.user or Path(f"/proc/{server['process_id']}").stat().st_uid == 999, "the server does not run as user 999"
+        if form.password:
+            assert first_reply(host.address, form).startswith("-NOAUTH"), f"{form.command} needs no password"
+        assert ("nothing is evicted" in process.log.read_text()) == ("allkeys-lru" in form.command)
+    assert host.shell(path, form, form.health_check).returncode != 0, "a stopped node is healthy"
+    if volume:
         volume.expect_untouched()
-        print(f"ok: {form.server}, {form.kind}: {form.command}")
+    shutil.rmtree(path)
+    print(f"ok: {name}, {form.kind}: {form.command or 'no command'} {' '.join([*form.environment, *form.files])}")
 
 
-def first_reply(host: Host, form: Form) -> str:
-    with socket.create_connection((host.address, form.port), BOUND_SECONDS) as client:
+def check_forms(rig: Rig, host: Host, kind: str) -> None:
+    """Only the image changes."""
+    for number, form in enumerate(FORMS):
+        server = {"valkey": "valkey", "redis": form.server.replace("valkey", "redis 7.0")}.get(kind, form.server)
+        check_form(rig, host, f"{kind}-volume-{number}", form._replace(server=server), OWNERS.get(kind))
+
+
+def check_plain_tag(rig: Rig, host: Host) -> None:
+    for number, form in enumerate(FORMS[:-2]):
+        check_form(rig, host, f"plain-tag-{number}", form.for_plain_tag([REDIS_USER, "redis", "valkey", "0:0"][number % 4]), REDIS_USER)
+
+
+def check_other_images(rig: Rig, host: Host) -> None:
+    for number, form in enumerate(OTHER_FORMS):
+        check_form(rig, host, f"other-image-{number}", form, "1001:0" if "bitnami" in form.mount else "0:0")
+    code, output = host.to_end(new_volume(rig, host, "refused"), NO_COMMAND._replace(environment={"REDIS_TLS_ENABLED": "yes"}))
+    assert code == 2 and "REDIS_TLS_ENABLED" in output, output
+
+
+def first_reply(address: str, form: Form) -> str:
+    with socket.create_connection((address, form.port), BOUND_SECONDS) as client:
         client.sendall(b"DBSIZE\r\n")
         return client.recv(4096).decode()
+
+
+def check_addresses(rig: Rig, host: Host) -> None:
+    """Both ends of the private bridge get further addresses. A client uses the one in its server's subnet."""
+    for subnet in "192.0.2.{}/24", "2001:db8::{}/64 nodad", "fd77::{}/64 nodad":
+        run("ip", "address", "add", *subnet.format(1).split(), "dev", "lan")
+        run(*host.machine.prefix, "ip", "address", "add", *subnet.format(11).split(), "dev", "eth0")
+    private, public = {host.address, f"::ffff:{host.address}", "fd77::11"}, {"192.0.2.11", "::ffff:192.0.2.11", "2001:db8::11"}
+    volume, form = new_volume(rig, host, "addresses"), NO_COMMAND
+
+    def admitted() -> set[str]:
+        return {address for address in private | public if not first_reply(address, form).startswith("-DENIED")}
+
+    for strict in (form._replace(command="--protected-mode yes"),
+                   form._replace(command="--loglevel notice", environment={"REDIS_PASSWORD": PASSWORD})):
+        with host.running(volume, strict):
+            assert admitted() == set(), strict
+    with host.running(volume, form):
+        assert admitted() == private
+        rig.until("the warning", lambda: "No password is in effect" in host.shell(volume, form, "heartwood status").stdout, seconds=60)
+        host.clients(form)().config_set("requirepass", PASSWORD)
+        assert admitted() == private | public
+        host.clients(form._replace(password=PASSWORD))().config_set("requirepass", "")
+        rig.until("the full protected mode", lambda: not admitted())
+    with host.running(volume, form):
+        assert admitted() == set(), "a volume that has had a password is open"
+    print("ok: without a password, only private addresses get in, and none if a password is unused or gone")
+
+
+def check_tools(rig: Rig, host: Host) -> None:
+    form = NO_COMMAND
+    volume = Volume(rig, "tools", form, 2500, "0:0")
+    for name in "etc", "etc/passwd":
+        (volume.path / f"link-{Path(name).name}").symlink_to(f"/{name}")
+    with host.running(volume.path, form) as process:
+        def output_of(line: str) -> str:
+            result = host.shell(volume.path, form, line)
+            assert result.returncode == 0, result
+            return result.stdout
+
+        assert "chown" not in process.log.read_text(), "the start has tried to change the read-only target of a link"
+        assert set(output_of("redis-cli --scan --pattern 'bulk:*'").split()) == {key.decode() for key in host.clients(form)().keys("bulk:*")}
+        assert output_of("echo 'return {KEYS[1], ARGV[1]}' >/tmp/s && redis-cli --eval /tmp/s key , value") == "key\nvalue\n"
+        assert "own redis-cli" in host.shell(volume.path, form, "redis-cli --pipe").stderr
+        for line in "redis-cli --rdb copy.rdb", "heartwood export -p 6379 --to export.rdb":
+            output_of(line)
+            assert not run("find", volume.path, "-user", 0), f"{line} has left files of root"
+    with volume.in_redis("--dbfilename", "copy.rdb"):
+        assert keys_of(volume.node.client) == volume.keys
+    print("ok: --scan, --eval and --rdb work, and tools leave no files of root")
+
+
+def check_upgrade(rig: Rig, host: Host) -> None:
+    """The last release has imported the volume. Or it has started empty, with its image's default command."""
+    for command, owner in ("redis-server", REDIS_USER), ("server", "10001:10001"):
+        volume = Volume(rig, f"old-{command}", NO_COMMAND)
+        volume.node.start(program=[*launcher_of(LAST_RELEASE), command])
+        volume.node.await_reply()
+        if command == "redis-server":
+            write_keys(volume.node.client(), "upgrade")
+            volume.keys = keys_of(volume.node.client)
+        volume.node.process.stop()
+        run("chown", "-R", owner, volume.path)
+        for form in NO_COMMAND, NO_COMMAND.for_plain_tag(owner):
+            copy = rig.directory / f"{command}-{form.tag}"
+            run("cp", "-a", volume.path, copy)
+            with host.running(copy, form):
+                assert keys_of(host.clients(form)) == volume.keys
+        print(f"ok: both tags have the keys after the last release's {command}")
 
 
 def check_first_start(rig: Rig, host: Host) -> None:
@@ -272,21 +403,24 @@ def check_first_start(rig: Rig, host: Host) -> None:
 
 
 def check_access(rig: Rig, host: Host) -> None:
-    own_user = host.image.config["User"]
-    code, output = host.to_end(Volume(rig, "foreign", FORMS[0]).path, FORMS[0]._replace(user=own_user))
-    assert code == 1 and f'user: "{REDIS_USER}"' in output, output
+    """Checks the tag without -redis."""
+    for owner, advice in (REDIS_USER, f'user: "{REDIS_USER}"'), ("0:0", "chown -R 10001:10001"):
+        volume = Volume(rig, f"of-{owner}", NO_COMMAND, owner=owner).path
+        for form in NO_COMMAND, FORMS[1]:
+            code, output = host.to_end(volume, form._replace(tag="image"))
+            assert code == 1 and advice in output, output
     print("ok: a volume of another user ends the node with advice")
 
-    volume, form = new_volume(rig, host, "new"), Form("", "", "redis-server", "redis-cli ping", {}, None)
+    volume, form = new_volume(rig, host, "new"), Form("", "", "redis-server", "redis-cli ping", {}, None, tag="image")
     with host.running(volume, form):
-        reply = first_reply(host, form)
+        reply = first_reply(host.address, form)
         assert reply.startswith("-DENIED") and "HEARTWOOD_PROTECTED_MODE=no" in reply, reply
         print("ok: without a password and the variable, another address is refused")
         seconds = statistics.median(cpu_seconds(lambda: host.shell(volume, form, form.health_check)) for _ in range(5))
     print(f"a health check takes {seconds:.2f} s of CPU time")
     rig.verdict.target(seconds < MAX_HEALTH_CHECK_SECONDS, "a health check takes too much CPU time")
 
-    form = Form("", "", shlex.join(host.image.config["Cmd"]), "", OPEN, None, own_user)
+    form = Form("", "", "", "", OPEN, None, tag="image")
     with host.running(new_volume(rig, host, "default"), form):
         assert host.clients(form)().info("server")["redis_mode"] == "cluster"
     print("ok: the default command is still heartwood server")
@@ -305,7 +439,7 @@ def cpu_seconds(health_check: Callable[[], subprocess.CompletedProcess[str]]) ->
 
 
 def check_growth(rig: Rig, hosts: list[Host]) -> None:
-    """The steps of docs/drop-in.md."""
+    """The steps of docs/operations.md."""
     form = Form("redis 8.8", "rdb", f"redis-server --requirepass {PASSWORD}", "")
     volume = Volume(rig, "grown", form)
     with hosts[0].running(volume.path, form):
@@ -326,7 +460,11 @@ def check_growth(rig: Rig, hosts: list[Host]) -> None:
 
 
 def drop_in(rig: Rig) -> None:
-    parts = ["forms", "first-start", "access", "growth"]
+    checks: dict[str, Callable[[Rig, Host], None]] = {
+        **{f"{kind}-volume": functools.partial(check_forms, kind=kind) for kind in ["new", *OWNERS]},
+        "other-images": check_other_images, "addresses": check_addresses, "tools": check_tools, "upgrade": check_upgrade,
+        "first-start": check_first_start, "plain-tag": check_plain_tag, "access": check_access}
+    parts = [*checks, "growth"]
     rig.option("packages", None, "what heartwood dist --out has written; default: a new image", nargs="?")
     rig.option("--parts", parts, "what to check", choices=parts)
     options = rig.parse(runs_heartwood=False)
@@ -335,13 +473,15 @@ def drop_in(rig: Rig) -> None:
     if not network.is_isolated():
         if not options.packages:
             run(*rig.heartwood, "dist", "--only", "image", "--out", rig.directory, is_shown=True)
+        if "upgrade" in options.parts:
+            launcher_of(LAST_RELEASE)  # Its build may need the network.
         network.run_isolated(rig, "drop-in", options.packages or rig.directory, *["--targets"] * options.targets, "--parts", *options.parts)
         return
     os.umask(0o022)
     network.create_network("10.77.0.1")
     image = Image(rig, Path(options.packages))
     hosts = [Host(rig, image, number) for number in (1, 2, 3)]
-    for part, check in ("forms", check_forms), ("first-start", check_first_start), ("access", check_access):
+    for part, check in checks.items():
         if part in options.parts:
             check(rig, hosts[0])
     if "growth" in options.parts:

@@ -95,9 +95,10 @@ def release(rig: Rig) -> None:
     sums = github.files.pop("SHA256SUMS").decode()
     assert github.files == {file.name: file.read_bytes() for file in files.iterdir()}
     assert set(sums.splitlines()) == {f"{hashlib.sha256(data).hexdigest()}  {name}" for name, data in github.files.items()}
-    image = f"{environment['REGISTRY']}/owner/heartwood:{version}"
-    assert image in github.release["body"]
-    for archive in files.glob("*-image.tar"):
+    assert len(list(files.glob("*-redis.tar"))) == len(list(files.glob("*-image.tar")))
+    for archive in files.glob("*.tar"):
+        image = f"{environment['REGISTRY']}/owner/heartwood:{version}{'-redis' if archive.stem.endswith('-redis') else ''}"
+        assert f"`{image}`" in github.release["body"]
         architecture, pulled = archive.name.split("-")[-2], rig.directory / archive.stem
         run("skopeo", "--override-arch", architecture, "copy", "--src-creds", f"actor:{TOKEN}", f"docker://{image}", f"dir:{pulled}",
             env=environment)

@@ -317,10 +317,9 @@ final class NodeCore {
     await(threads.raft(), node::start);
     await(threads.raft(), disk::observeRepairs);
     await(threads.apply(), engine.state().statistics()::sample);
-    if (dumps == null
-        && engine.state().statistics().sizes().stream().allMatch(size -> size.keys() == 0)) {
-      RedisFiles.warnAbout(data.directory());
-    }
+    boolean hasKeys =
+        engine.state().statistics().sizes().stream().anyMatch(size -> size.keys() > 0);
+    RedisFiles.warnAbout(data, config.current(), hasKeys);
     data.noteServing();
     await(threads.raft(), engine::beginLeaderWait);
     await(threads.raft(), () -> engine.expectVersion(true));

@@ -5,6 +5,7 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import heartwood.raft.message.Member;
 import heartwood.raft.node.DivergenceException;
 import heartwood.server.auth.ConfiguredUsers;
+import heartwood.server.auth.OpenAccess;
 import heartwood.server.auth.PasswordSharing;
 import heartwood.server.auth.UserSharing;
 import heartwood.server.command.CommandTable;
@@ -239,8 +240,10 @@ public final class ServerNode implements AutoCloseable {
     password.attachTo(
         () -> core.engine.logins().users().table().defaultUser().replacedChange(),
         observability.status::onPasswordEvent);
+    OpenAccess access = new OpenAccess(core.config, core.engine.logins(), data);
     core.start();
     password.onStarted();
+    access.check(Runnable::run);
     reportRewrittenFiles();
     observability.admin.open();
     ScheduledExecutorService raftLoop = core.threads.raft();
@@ -253,7 +256,13 @@ public final class ServerNode implements AutoCloseable {
             () -> core.runOrFail(this::tick), tick, tick, MILLISECONDS));
     timers.add(
         clientLoops.scheduleAtFixedRate(
-            observability::sample, SAMPLE_MILLIS, SAMPLE_MILLIS, MILLISECONDS));
+            () -> {
+              access.check(password.disk());
+              observability.sample();
+            },
+            SAMPLE_MILLIS,
+            SAMPLE_MILLIS,
+            MILLISECONDS));
     logPlainAddress();
     logger.info(
         "ready to accept connections node={} host={} redirectPort={} proxyPort={} peerPort={} appliedIndex={} cluster={}",

@@ -45,6 +45,8 @@ class RedisFilesTest {
           Socket client = new Socket(InetAddress.getLoopbackAddress(), node.port())) {
         client.getOutputStream().write("SET k v\r\n".getBytes(US_ASCII));
         assertThat(client.getInputStream().read()).isEqualTo('+');
+        assertThat(node.core().data.warnings().stream())
+            .anyMatch(warning -> warning.name().equals("RedisDataNotLoaded"));
       }
       ServerNode.start(config, null).close();
     } finally {

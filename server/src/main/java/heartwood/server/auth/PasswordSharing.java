@@ -23,6 +23,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -163,6 +164,11 @@ public final class PasswordSharing implements SharedPassword, AutoCloseable {
   /** The damaged password file that the start has rewritten from the other one, or null. */
   public @Nullable Path repairedFile() {
     return file.damaged();
+  }
+
+  /** The thread that writes the password's files. {@link #close} waits for it. */
+  public Executor disk() {
+    return writer;
   }
 
   /** The change that this node uses now. Any thread. */

@@ -55,6 +55,10 @@ public interface ClientDirectives {
       CLIENT_GROUP
           .atStart("unixsocketperm", permissions(), "0")
           .help("Permissions of the Unix socket, such as 770; 0: as the umask allows.");
+  Directive<String> UNIXSOCKETGROUP =
+      CLIENT_GROUP
+          .atStart("unixsocketgroup", text("GROUP"), "")
+          .help("Group of the Unix socket; empty: that of the process.");
   Directive<Integer> TCP_BACKLOG =
       CLIENT_GROUP
           .atStart("tcp-backlog", integer(1, 65_535), "4096")

@@ -120,27 +120,38 @@ public final class ConfigReader {
   }
 
   /**
-   * @param takes sees each Redis directive that this server lacks, and says if it has dealt with
-   *     it; null unless the node replaces a Redis
+   * The further input of a node that replaces a Redis.
+   *
+   * @param defaults come before the file
+   * @param piped the lines of standard input, which come after the file
+   * @param takes sees each Redis directive that this server lacks, and says if it has dealt with it
    */
+  record OfRedis(List<Given> defaults, List<String> piped, Predicate<Given> takes) {}
+
   static ServerConfig read(
       List<String> arguments,
       Map<String, String> environment,
       Consumer<String> onRemark,
-      @Nullable Predicate<Given> takes)
+      @Nullable OfRedis redis)
       throws ConfigException {
     ConfigReader reader = new ConfigReader();
-    reader.replacesRedis = takes != null;
+    if (redis != null) {
+      reader.replacesRedis = true;
+      redis.defaults().forEach(line -> reader.apply(line.place(), line.name(), line.words()));
+    }
     Path file = fileOf(arguments);
     if (file != null) {
       reader.file(file, null);
     }
+    if (redis != null) {
+      reader.lines(Path.of("standard input"), redis.piped());
+    }
     Environment.settings(environment).forEach(reader::variable);
     reader.flags(arguments.subList(file == null ? 0 : 1, arguments.size()));
     reader.maybeNameSelf(environment.getOrDefault("HOSTNAME", ""));
-    if (takes != null) {
+    if (redis != null) {
       reader.config = DumpSettings.read(reader.config, reader.foreign);
-      reader.foreign.removeIf(line -> takes.test(line) || DumpSettings.has(line.name()));
+      reader.foreign.removeIf(line -> redis.takes().test(line) || DumpSettings.has(line.name()));
     }
     reader.judgeForeign();
     if (!reader.mistakes.isEmpty()) {
@@ -183,7 +194,7 @@ public final class ConfigReader {
 
   /** The file that the arguments name, or null. */
   public static @Nullable Path fileOf(List<String> arguments) {
-    boolean hasFile = !arguments.isEmpty() && !arguments.get(0).startsWith("--");
+    boolean hasFile = !arguments.isEmpty() && !arguments.get(0).matches("(?s)-|--.*");
     return hasFile ? Path.of(arguments.get(0)) : null;
   }
 
@@ -224,13 +235,17 @@ public final class ConfigReader {
       return;
     }
     open.add(real);
+    lines(file, lines);
+    open.remove(real);
+  }
+
+  private void lines(Path file, List<String> lines) {
     for (int i = 0; i < lines.size(); i++) {
       String line = lines.get(i).trim();
       if (!line.isEmpty() && !line.startsWith("#")) {
         line(file, new Place(file, i + 1, shown(line)), line);
       }
     }
-    open.remove(real);
   }
 
   /** A line without its secret. */

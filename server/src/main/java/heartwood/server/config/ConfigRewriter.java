@@ -39,6 +39,11 @@ final class ConfigRewriter {
         changed.add(directive);
       }
     }
+    if (config.container().isRedisTag()
+        && config.isGiven(Directives.PROTECTED_MODE)
+        && !written.isGiven(Directives.PROTECTED_MODE)) {
+      changed.add(Directives.PROTECTED_MODE); // There, "yes" is stricter than no line.
+    }
     if (!changed.isEmpty()) {
       ConfigFile.replace(file.toRealPath(), rewritten(lines, config, changed, found.included()));
     }

@@ -17,7 +17,11 @@ public final class Environment {
   /** The variables that the launcher and the tools read. */
   private static final Set<String> OF_TOOLS =
       Set.of(
-          "HEARTWOOD_CLUSTER_DIR", "HEARTWOOD_MEMORY", "HEARTWOOD_OPTS", "HEARTWOOD_START_ARCHIVE");
+          "HEARTWOOD_CLUSTER_DIR",
+          "HEARTWOOD_MEMORY",
+          "HEARTWOOD_OPTS",
+          "HEARTWOOD_START_ARCHIVE",
+          OtherImages.VARIABLE);
 
   /**
    * Kubernetes describes each Service of the namespace in variables that begin with its name. For a

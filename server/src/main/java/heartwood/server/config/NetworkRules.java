@@ -1,5 +1,6 @@
 package heartwood.server.config;
 
+import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,9 +18,40 @@ public final class NetworkRules {
 
   private NetworkRules() {}
 
-  /** Whether a client may connect. In protected mode, only loopback clients may. */
+  /** Whether a client may connect. */
   public static boolean acceptsClient(ServerConfig config, InetAddress client, boolean needsLogin) {
-    return client.isLoopbackAddress() || !config.get(Directives.PROTECTED_MODE) || needsLogin;
+    return client.isLoopbackAddress()
+        || !config.get(Directives.PROTECTED_MODE)
+        || needsLogin
+        || (acceptsPrivateAddresses(config) && isPrivate(client));
+  }
+
+  /** Whether protected mode lets other containers in. Only the tag {@code VERSION-redis} does. */
+  public static boolean acceptsPrivateAddresses(ServerConfig config) {
+    return config.container().isRedisTag()
+        && config.container().passwordSources().isEmpty()
+        && !config.isGiven(Directives.PROTECTED_MODE);
+  }
+
+  /** RFC 1918 and RFC 4193. Link-local and carrier-grade NAT addresses can belong to strangers. */
+  private static boolean isPrivate(InetAddress address) {
+    return address instanceof Inet4Address
+        ? address.isSiteLocalAddress()
+        : (address.getAddress()[0] & 0xFE) == 0xFC;
+  }
+
+  /** The error for a client that {@link #acceptsClient} refuses. */
+  public static String denial(ServerConfig config) {
+    if (acceptsPrivateAddresses(config)) {
+      return PROTECTED_MODE_DENIED.replace("interface.", "interface and from private addresses.");
+    }
+    List<String> unused = config.container().passwordSources();
+    return unused.isEmpty()
+        ? PROTECTED_MODE_DENIED
+        : PROTECTED_MODE_DENIED
+            + " WARNING: no password is in effect, despite "
+            + String.join(" and ", unused)
+            + ".";
   }
 
   /**

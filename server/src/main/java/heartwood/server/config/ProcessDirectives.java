@@ -33,8 +33,8 @@ public interface ProcessDirectives {
           .help("Number of renamed log files that the node keeps.");
   Directive<String> LOG_FORMAT =
       PROCESS_GROUP
-          .atStart("log-format", choice("text", "json"), "text")
-          .help("Format of the lines in the logfile or on standard output.");
+          .atStart("log-format", choice("text", "json", "legacy"), "text")
+          .help("Format of the lines in the logfile or on standard output; legacy means text.");
   Directive<String> LOGLEVEL =
       PROCESS_GROUP
           .live("loglevel", choice("debug", "verbose", "notice", "warning"), "notice")

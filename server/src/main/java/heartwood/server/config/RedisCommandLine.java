@@ -1,6 +1,8 @@
 package heartwood.server.config;
 
 import heartwood.server.config.ConfigReader.Given;
+import heartwood.storage.FileFault;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -15,7 +17,7 @@ import java.util.function.Consumer;
  */
 public final class RedisCommandLine {
   /** The flag of {@code heartwood import} with that name, for the first import. */
-  private static final String SKIP_UNSUPPORTED = "--skip-unsupported";
+  static final String SKIP_UNSUPPORTED = "--skip-unsupported";
 
   /** The directives that a node lacks and this class reads, with Redis' defaults. */
   private static final Map<String, String> DEFAULTS =
@@ -34,9 +36,23 @@ public final class RedisCommandLine {
   public RedisCommandLine(
       List<String> arguments, Map<String, String> environment, Consumer<String> onRemark)
       throws ConfigException {
-    List<String> flags = new ArrayList<>(asFlags(arguments));
+    this(arguments, environment, Path.of("/"), onRemark);
+  }
+
+  /**
+   * @param root that of the file system, in which other images' files are mounted
+   */
+  RedisCommandLine(
+      List<String> arguments, Map<String, String> environment, Path root, Consumer<String> onRemark)
+      throws ConfigException {
+    OtherImages images = new OtherImages(arguments, environment, root);
+    List<String> flags = new ArrayList<>(asFlags(images.arguments()));
     skipsUnsupported = flags.removeIf(SKIP_UNSUPPORTED::equals);
-    config = withRedisDefaults(ConfigReader.read(flags, environment, onRemark, this::take));
+    ConfigReader.OfRedis more =
+        new ConfigReader.OfRedis(images.defaults(), takePiped(flags), this::take);
+    config =
+        withRedisDefaults(ConfigReader.read(flags, environment, onRemark, more))
+            .withContainer(images.container());
     if (!value("maxmemory-policy").equalsIgnoreCase("noeviction")
         && ValueType.memoryValue(value("maxmemory")) > 0) {
       onRemark.accept(
@@ -44,6 +60,20 @@ public final class RedisCommandLine {
               + value("maxmemory-policy")
               + " has no effect: nothing is evicted, so the data can grow until the disk is full."
               + " Give the keys an expiry");
+    }
+  }
+
+  /** Removes a first or last "-", and returns the lines of standard input that it stands for. */
+  private static List<String> takePiped(List<String> flags) throws ConfigException {
+    int position = flags.indexOf("-");
+    if (position < 0 || (position > 0 && position < flags.size() - 1)) {
+      return List.of();
+    }
+    flags.remove(position);
+    try {
+      return TextFile.lines(System.in.readAllBytes());
+    } catch (IOException e) {
+      throw new ConfigException("standard input: " + FileFault.describe(e));
     }
   }
 
@@ -127,6 +157,7 @@ public final class RedisCommandLine {
   public ServerConfig configForImport(Path directory, String password) {
     return config
         .withDropIn(false)
+        .withContainer(Container.NONE)
         .without(Directives.CLIENT_GROUP)
         .without(Directives.ADMIN_GROUP)
         .without(Directives.ACCESS_GROUP)

@@ -6,15 +6,17 @@ import java.util.Map;
 
 /** A configuration: a value for every directive. Immutable. */
 public final class ServerConfig {
-  private static final ServerConfig DEFAULTS = new ServerConfig(Map.of(), false);
+  private static final ServerConfig DEFAULTS = new ServerConfig(Map.of(), false, Container.NONE);
 
   private final Map<Directive<?>, Object> given;
 
   private final boolean isDropIn;
+  private final Container container;
 
-  private ServerConfig(Map<Directive<?>, Object> given, boolean isDropIn) {
+  private ServerConfig(Map<Directive<?>, Object> given, boolean isDropIn, Container container) {
     this.given = given;
     this.isDropIn = isDropIn;
+    this.container = container;
   }
 
   /** The default configuration: a cluster with one node, on port 6379 of loopback. */
@@ -41,14 +43,14 @@ public final class ServerConfig {
   public <T> ServerConfig with(Directive<T> directive, T value) {
     Map<Directive<?>, Object> changed = new HashMap<>(given);
     changed.put(directive, value);
-    return new ServerConfig(changed, isDropIn);
+    return new ServerConfig(changed, isDropIn, container);
   }
 
   /** This configuration with the defaults for a group of directives. */
   ServerConfig without(DirectiveGroup group) {
     Map<Directive<?>, Object> changed = new HashMap<>(given);
     group.stream().forEach(changed::remove);
-    return new ServerConfig(changed, isDropIn);
+    return new ServerConfig(changed, isDropIn, container);
   }
 
   /** Whether the node replaces one Redis, as {@code heartwood redis-server} does. */
@@ -57,7 +59,15 @@ public final class ServerConfig {
   }
 
   public ServerConfig withDropIn(boolean isDropIn) {
-    return new ServerConfig(given, isDropIn);
+    return new ServerConfig(given, isDropIn, container);
+  }
+
+  public Container container() {
+    return container;
+  }
+
+  public ServerConfig withContainer(Container container) {
+    return new ServerConfig(given, isDropIn, container);
   }
 
   /** Whether the directive was set, even if to its default value. */

@@ -31,7 +31,8 @@ final class DataCreation {
     } else if (!Files.isDirectory(directory)) {
       throw new StorageException.WrongDirectory(directory + ": is a file, not a directory");
     } else if (!Files.isWritable(directory)) {
-      throw new StorageException.WrongDirectory(directory + ": not a writable directory");
+      throw new StorageException.WrongDirectory(
+          directory + ": not a writable directory" + OwnerAdvice.of(directory));
     }
   }
 

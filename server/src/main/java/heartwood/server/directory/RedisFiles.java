@@ -1,10 +1,14 @@
 package heartwood.server.directory;
 
+import static heartwood.server.report.NodeReport.Warning.Severity.WARNING;
+
+import heartwood.server.config.ServerConfig;
 import heartwood.storage.Directories;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.zip.CRC32C;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -45,17 +49,39 @@ public final class RedisFiles {
     return Files.exists(directory.resolve(IMPORTED));
   }
 
-  /** Call it when a node starts without keys, because Redis would have loaded these files. */
-  public static void warnAbout(Path directory) {
-    if (areImported(directory)) { // The keys were deleted since.
+  /** The files in a folder that look like Redis' data, whatever the configuration calls them. */
+  public static List<Path> in(Path folder) {
+    return Directories.list(folder).stream()
+        .filter(file -> String.valueOf(file.getFileName()).matches("appendonlydir|.*\\.(rdb|aof)"))
+        .toList();
+  }
+
+  /** Warns of the files that Redis would have loaded, and of another image's unused volume. */
+  public static void warnAbout(NodeData data, ServerConfig config, boolean hasKeys) {
+    Path directory = data.directory();
+    for (Path volume : config.container().volumes()) {
+      if (!directory.startsWith(volume)) {
+        data.warnings()
+            .put(
+                "VolumeUnused",
+                WARNING,
+                "The node keeps its data in " + directory + ", and does not use " + volume + ".",
+                "If that is the service's volume, give it as dir to heartwood redis-server.");
+      }
+    }
+    if (hasKeys || areImported(directory) || config.isDropIn()) { // A drop-in imports, or warns.
       return;
     }
-    for (Path file : Directories.list(directory)) {
-      if (String.valueOf(file.getFileName()).matches("appendonlydir|.*\\.(rdb|aof)")) {
-        logger.warn(
-            "node starts empty without this file of Redis, which heartwood import can load file=\"{}\"",
-            file);
-      }
+    for (Path file : in(directory)) {
+      logger.warn(
+          "node starts empty without this file of Redis, which heartwood import can load file=\"{}\"",
+          file);
+      data.warnings()
+          .put(
+              "RedisDataNotLoaded",
+              WARNING,
+              "The node has started empty beside Redis' files in " + directory + ".",
+              "Before a client writes, heartwood redis-server imports them. Later, use heartwood import.");
     }
   }
 }

@@ -131,7 +131,7 @@ final class ClientServer {
     if (accepted.remoteAddress() instanceof InetSocketAddress from
         && !NetworkRules.acceptsClient(
             config.current(), from.getAddress(), !logins(accepted).isOpen())) {
-      return "-" + NetworkRules.PROTECTED_MODE_DENIED + "\r\n";
+      return "-" + NetworkRules.denial(config.current()) + "\r\n";
     }
     return connections.count() >= config.get(Directives.MAXCLIENTS) || !OpenFiles.hasRoom(accepted)
         ? "-ERR max number of clients reached\r\n"

@@ -253,6 +253,7 @@ public final class NodeNetwork {
     try {
       file.deleteIfStale();
       listen(() -> clientServer.listen(file.path()));
+      file.setGroup(initial.get(Directives.UNIXSOCKETGROUP));
       file.setPermissions(initial.get(Directives.UNIXSOCKETPERM));
     } catch (IOException | UncheckedIOException e) {
       throw new UncheckedIOException(

@@ -66,7 +66,9 @@ public final class DistCommand implements Subcommand {
           DebianPackage.of(checkout, installation, maintainer));
     }
     if (wants(Format.IMAGE)) {
-      write(name + "-image.tar", OciImage.of(checkout, installation, ImageSystem.of(installation)));
+      OciImage image = new OciImage(checkout, installation, ImageSystem.of(installation));
+      write(name + "-image.tar", image.archive(OciImage.Tag.SERVER));
+      write(name + "-redis.tar", image.archive(OciImage.Tag.REDIS));
       write("compose.yaml", checkout.template("image/compose.yaml"));
     }
     return ExitCode.OK;

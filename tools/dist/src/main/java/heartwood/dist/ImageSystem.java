@@ -28,8 +28,11 @@ final class ImageSystem {
       "java.base,java.instrument,java.logging,java.naming,java.net.http,java.xml,jdk.crypto.ec,"
           + "jdk.jcmd,jdk.jfr,jdk.management,jdk.net,jdk.unsupported";
 
-  /** Compose files use {@code $(cat /run/secrets/…)} and {@code redis-cli ping | grep PONG}. */
-  private static final List<String> PROGRAMS = List.of("/bin/sh", "/bin/cat", "/bin/grep");
+  /** For the commands and health checks of Compose files, and the last four for drop-root.sh. */
+  private static final List<Path> PROGRAMS =
+      Stream.of("sh cat grep mkdir sed sleep timeout chown find id setpriv".split(" ", -1))
+          .map(name -> Path.of(Files.exists(Path.of("/bin", name)) ? "/bin" : "/usr/bin", name))
+          .toList();
 
   private static final String ADVICE = " To build only the other packages, add --only tar,deb.";
 
@@ -62,8 +65,11 @@ final class ImageSystem {
           .below("lib/native/Linux-" + System.getProperty("os.arch"))
           .writeTo(scratch.resolve("native"));
       FileTree system = new FileTree().addCopy(JAVA, runtime);
-      for (String program : PROGRAMS) {
-        system.addCopy(inImage(Path.of(program)), Path.of(program));
+      for (Path program : PROGRAMS) {
+        if (!Files.exists(program)) {
+          throw missing(program.toString());
+        }
+        system.addCopy("bin/" + program.getFileName(), program);
       }
       for (Path library : librariesFor(scratch)) {
         system.addCopy(inImage(library), library);
@@ -96,7 +102,7 @@ final class ImageSystem {
    */
   private static Set<Path> librariesFor(Path directory) throws IOException {
     List<String> ldd = new ArrayList<>(List.of("ldd"));
-    ldd.addAll(PROGRAMS);
+    PROGRAMS.forEach(program -> ldd.add(program.toString()));
     try (Stream<Path> files = Files.walk(directory)) {
       files.map(Path::toString).filter(name -> name.endsWith(".so")).forEach(ldd::add);
     }
@@ -126,6 +132,12 @@ final class ImageSystem {
             "dash",
             "coreutils",
             "grep",
+            "sed",
+            "findutils",
+            "util-linux",
+            "libacl1",
+            "libcap-ng0",
+            "libselinux1",
             "libpcre2-8-0")) {
       notices.add(DOCS.resolve(name).resolve("copyright"));
     }
@@ -141,12 +153,16 @@ final class ImageSystem {
     return absolute.toString().substring(1);
   }
 
+  private static Failure missing(String program) {
+    return Failure.failed("the image needs " + program + ", which is missing." + ADVICE);
+  }
+
   private static String run(List<String> command) throws IOException {
     Process process;
     try {
       process = new ProcessBuilder(command).redirectErrorStream(true).start();
     } catch (IOException e) {
-      throw Failure.failed("the image needs " + command.get(0) + ", which is missing." + ADVICE);
+      throw missing(command.get(0));
     }
     String output = new String(process.getInputStream().readAllBytes(), UTF_8);
     if (process.onExit().join().exitValue() != 0) {

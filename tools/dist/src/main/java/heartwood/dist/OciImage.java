@@ -11,10 +11,18 @@ import java.util.Map;
 import org.apache.commons.codec.digest.DigestUtils;
 
 /**
- * Writes a container image as a tar file in the OCI image layout. The file also has the {@code
- * manifest.json} that {@code docker load} reads. Confined to one thread.
+ * Writes each {@link Tag} of the image as a tar file in the OCI image layout. The file also has the
+ * {@code manifest.json} that {@code docker load} reads. Confined to one thread.
  */
 final class OciImage {
+  /** The tags have the same layers, and differ in the process that they start. */
+  enum Tag {
+    /** {@code VERSION} runs {@code heartwood server}. */
+    SERVER,
+    /** {@code VERSION-redis} behaves like Redis' image. */
+    REDIS
+  }
+
   private static final String HOME = "opt/heartwood";
   private static final String PROGRAMS = "usr/local/bin";
   private static final int USER = 10_001;
@@ -26,23 +34,27 @@ final class OciImage {
 
   private final ObjectMapper json =
       new ObjectMapper().enable(SerializationFeature.ORDER_MAP_ENTRIES_BY_KEYS);
-  private final FileTree layout = new FileTree();
+  private final FileTree layerBlobs = new FileTree();
+  private final List<Map<String, Object>> layers = new ArrayList<>();
+  private final List<String> diffIds = new ArrayList<>();
   private final Checkout checkout;
-
-  private OciImage(Checkout checkout) {
-    this.checkout = checkout;
-  }
 
   /**
    * @param system the first layer: what the launcher needs to run
    */
-  static byte[] of(Checkout checkout, FileTree installation, FileTree system) throws IOException {
-    return new OciImage(checkout).write(List.of(system, application(checkout, installation)));
+  OciImage(Checkout checkout, FileTree installation, FileTree system) throws IOException {
+    this.checkout = checkout;
+    for (FileTree tree : List.of(system, application(checkout, installation))) {
+      byte[] tar = tree.tar(checkout.time());
+      diffIds.add("sha256:" + DigestUtils.sha256Hex(tar));
+      layers.add(addBlob(layerBlobs, "layer.v1.tar+gzip", FileTree.gzip(tar)));
+    }
   }
 
   private static FileTree application(Checkout checkout, FileTree installation) throws IOException {
     FileTree tree = new FileTree();
-    for (String name : List.of("docker-entrypoint.sh", "redis-server", "redis-cli")) {
+    for (String name :
+        List.of("docker-entrypoint.sh", "redis-server", "redis-stack-server", "redis-cli")) {
       tree.addFile(
           PROGRAMS + "/" + name, checkout.template("image/bin/" + name), FileTree.EXECUTABLE);
     }
@@ -50,6 +62,7 @@ final class OciImage {
         .addLink(PROGRAMS + "/valkey-cli", "redis-cli")
         .addLink(PROGRAMS + "/ash", "/bin/sh")
         .addTree(HOME, installation)
+        .addFile(HOME + "/lib/drop-root.sh", checkout.template("image/drop-root.sh"))
         .addText(
             "etc/heartwood/heartwood.conf",
             SampleConfig.with(Map.of(Directives.DIR, "/data", Directives.BIND, "* -::*")))
@@ -71,17 +84,13 @@ final class OciImage {
         + line.formatted("valkey", REDIS_USER);
   }
 
-  private byte[] write(List<FileTree> trees) throws IOException {
-    List<Map<String, Object>> layers = new ArrayList<>();
-    List<String> diffIds = new ArrayList<>();
-    for (FileTree tree : trees) {
-      byte[] tar = tree.tar(checkout.time());
-      diffIds.add("sha256:" + DigestUtils.sha256Hex(tar));
-      layers.add(addBlob("layer.v1.tar+gzip", FileTree.gzip(tar)));
-    }
-    Map<String, Object> config = addBlob("config.v1+json", json.writeValueAsBytes(config(diffIds)));
+  byte[] archive(Tag kind) throws IOException {
+    FileTree layout = new FileTree().addTree("blobs", layerBlobs.below("blobs"));
+    Map<String, Object> config =
+        addBlob(layout, "config.v1+json", json.writeValueAsBytes(config(kind == Tag.REDIS)));
     Map<String, Object> manifest =
         addBlob(
+            layout,
             "manifest.v1+json",
             json.writeValueAsBytes(
                 Map.of(
@@ -93,7 +102,7 @@ final class OciImage {
                     config,
                     "layers",
                     layers)));
-    String tag = "heartwood:" + checkout.version();
+    String tag = "heartwood:" + checkout.version() + (kind == Tag.REDIS ? "-redis" : "");
     // containerd ignores manifest.json, and Docker looks an image up there by its full name.
     manifest.put(
         "annotations",
@@ -102,9 +111,10 @@ final class OciImage {
             tag,
             "io.containerd.image.name",
             "docker.io/library/" + tag));
-    addJson("oci-layout", Map.of("imageLayoutVersion", "1.0.0"));
-    addJson("index.json", Map.of("schemaVersion", 2, "manifests", List.of(manifest)));
+    addJson(layout, "oci-layout", Map.of("imageLayoutVersion", "1.0.0"));
+    addJson(layout, "index.json", Map.of("schemaVersion", 2, "manifests", List.of(manifest)));
     addJson(
+        layout,
         "manifest.json",
         List.of(
             Map.of(
@@ -114,26 +124,35 @@ final class OciImage {
     return layout.tar(checkout.time());
   }
 
-  private Map<String, Object> config(List<String> diffIds) {
+  private Map<String, Object> config(boolean isRedis) {
+    List<String> variables = new ArrayList<>();
+    variables.add("PATH=/" + HOME + "/bin:/" + ImageSystem.JAVA + "/bin:/" + PROGRAMS + ":/bin");
+    variables.addAll(List.of("JAVA_HOME=/" + ImageSystem.JAVA, "LANG=C.UTF-8"));
+    if (isRedis) {
+      variables.add("HEARTWOOD_IMAGE=redis");
+    }
     Map<String, Object> process =
         Map.of(
-            "User", USER + ":" + USER,
-            "Entrypoint", List.of("/" + PROGRAMS + "/docker-entrypoint.sh"),
-            "Cmd", List.of("server", "/etc/heartwood/heartwood.conf"),
+            "User",
+            isRedis ? "0:0" : USER + ":" + USER,
+            "Entrypoint",
+            List.of("/" + PROGRAMS + "/docker-entrypoint.sh"),
+            "Cmd",
+            isRedis ? List.of("redis-server") : List.of("server", "/etc/heartwood/heartwood.conf"),
             "Env",
-                List.of(
-                    "PATH=/" + HOME + "/bin:/" + ImageSystem.JAVA + "/bin:/" + PROGRAMS + ":/bin",
-                    "JAVA_HOME=/" + ImageSystem.JAVA,
-                    "LANG=C.UTF-8"),
-            "WorkingDir", "/data",
-            "Volumes", Map.of("/data", Map.of()),
-            "ExposedPorts", Map.of("6379/tcp", Map.of()),
+            variables,
+            "WorkingDir",
+            "/data",
+            "Volumes",
+            Map.of("/data", Map.of()),
+            "ExposedPorts",
+            Map.of("6379/tcp", Map.of()),
             "Labels",
-                Map.of(
-                    "org.opencontainers.image.title",
-                    "Heartwood",
-                    "org.opencontainers.image.version",
-                    checkout.version()));
+            Map.of(
+                "org.opencontainers.image.title",
+                "Heartwood",
+                "org.opencontainers.image.version",
+                checkout.version()));
     return Map.of(
         "created", checkout.time().toString(),
         "os", "linux",
@@ -143,7 +162,7 @@ final class OciImage {
   }
 
   /** Returns the blob's descriptor. */
-  private Map<String, Object> addBlob(String type, byte[] content) {
+  private static Map<String, Object> addBlob(FileTree layout, String type, byte[] content) {
     Map<String, Object> descriptor = new HashMap<>();
     descriptor.put("mediaType", MEDIA + type);
     descriptor.put("digest", "sha256:" + DigestUtils.sha256Hex(content));
@@ -156,7 +175,7 @@ final class OciImage {
     return "blobs/" + String.valueOf(descriptor.get("digest")).replace(':', '/');
   }
 
-  private void addJson(String path, Object value) throws IOException {
+  private void addJson(FileTree layout, String path, Object value) throws IOException {
     layout.addFile(path, json.writeValueAsBytes(value));
   }
 }

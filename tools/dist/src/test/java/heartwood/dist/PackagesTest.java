@@ -158,7 +158,9 @@ class PackagesTest {
   void theImageRunsWithoutRootAndItsDigestsMatch() throws IOException {
     FileTree installation = new FileTree().addText("bin/heartwood", "");
     Map<String, byte[]> layout =
-        untar(OciImage.of(checkout, installation, new FileTree().addText("bin/sh", "")));
+        untar(
+            new OciImage(checkout, installation, new FileTree().addText("bin/sh", ""))
+                .archive(OciImage.Tag.SERVER));
     ObjectMapper json = new ObjectMapper();
 
     JsonNode index = json.readTree(layout.get("index.json"));
@@ -173,6 +175,22 @@ class PackagesTest {
         .isEqualTo("sha256:" + DigestUtils.sha256Hex(layer));
     assertThat(untar(layer)).containsKey(config.at("/config/Entrypoint/0").asText().substring(1));
     assertThat(untar(layer)).containsKeys("usr/local/bin/redis-server", "usr/local/bin/valkey-cli");
+  }
+
+  @Test
+  void theTagForRedisSharesTheLayersAndRunsRedisServer() throws IOException {
+    OciImage image = new OciImage(checkout, new FileTree(), new FileTree());
+    Map<String, byte[]> layout = untar(image.archive(OciImage.Tag.REDIS));
+    ObjectMapper json = new ObjectMapper();
+
+    JsonNode redis = json.readTree(layout.get("manifest.json"));
+    JsonNode server = json.readTree(untar(image.archive(OciImage.Tag.SERVER)).get("manifest.json"));
+    JsonNode process = json.readTree(layout.get(redis.at("/0/Config").asText())).at("/config");
+
+    assertThat(redis.at("/0/RepoTags/0").asText()).endsWith(checkout.version() + "-redis");
+    assertThat(redis.at("/0/Layers")).hasSize(2).isEqualTo(server.at("/0/Layers"));
+    assertThat(process.at("/Cmd")).map(JsonNode::asText).containsExactly("redis-server");
+    assertThat(process.at("/Env")).map(JsonNode::asText).contains("HEARTWOOD_IMAGE=redis");
   }
 
   /** The parts of a package that has the real manual, and no jars. */

@@ -20,7 +20,6 @@ import java.net.URI;
 import java.net.URISyntaxException;
 import java.net.URLDecoder;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -42,7 +41,7 @@ import picocli.CommandLine.Parameters;
           + " input, one per line.",
       "If the server replies with an error, the client prints it and exits with 0, unless -e is"
           + " given.",
-      "It lacks the other modes of redis-cli, such as --scan, --pipe, --eval and --bigkeys. Use"
+      "It lacks the other modes of redis-cli, such as --pipe and --bigkeys. Use"
           + " redis-cli for those."
     })
 public final class CliCommand implements Callable<Integer> {
@@ -102,12 +101,15 @@ public final class CliCommand implements Callable<Integer> {
   private boolean isQuiet;
 
   @Mixin private Escapes escapes = new Escapes();
+  @Mixin private CliModes modes = new CliModes();
 
   @Parameters(paramLabel = "COMMAND", arity = "0..*", description = "A command and its arguments.")
   private List<String> command = List.of();
 
   @Override
   public Integer call() throws IOException, InterruptedException {
+    modes.requireSupported();
+    List<byte[]> words = modes.command(command, escapes);
     boolean isTerminal = Terminals.isOutput();
     PrintStream out = standardOutput();
     // At a terminal a user may read each line. In a pipe, messages about redirects would mix with
@@ -123,15 +125,18 @@ public final class CliCommand implements Callable<Integer> {
             },
             push -> {});
     try (client) {
-      if (command.isEmpty() && isTerminal && Terminals.isInput()) {
+      if (modes.tryRun(client, escapes, form(isTerminal), out)) {
+        return ExitCode.OK;
+      }
+      if (words.isEmpty() && isTerminal && Terminals.isInput()) {
         return new LineEditor(client, form(true)).run();
       }
       Shell shell = new Shell(client, form(isTerminal), out, false);
-      if (command.isEmpty()) {
+      if (words.isEmpty()) {
         client.connection();
         return shell.executeLines(isStrict);
       }
-      return repeat(shell);
+      return repeat(shell, words);
     } catch (IOException e) {
       throw Failure.failed(
           "could not connect to " + client.options().address() + ": " + FileFault.describe(e));
@@ -140,8 +145,7 @@ public final class CliCommand implements Callable<Integer> {
     }
   }
 
-  private int repeat(Shell shell) throws IOException, InterruptedException {
-    List<byte[]> words = new ArrayList<>(command.stream().map(escapes::word).toList());
+  private int repeat(Shell shell, List<byte[]> words) throws IOException, InterruptedException {
     if (isLastFromInput) {
       words.add(System.in.readAllBytes());
     }

@@ -192,8 +192,8 @@ public final class ExportCommand implements Callable<Integer> {
         : Failure.failed(error + ".");
   }
 
-  /** Verifies the checksum on the way. */
-  private static void copy(InputStream in, long bytes, OutputStream out) throws IOException {
+  /** Copies an RDB file, and verifies its checksum on the way. */
+  public static void copy(InputStream in, long bytes, OutputStream out) throws IOException {
     long crc = 0;
     try (Progress progress = Progress.begin("copying", bytes)) {
       for (long done = 0; done < bytes; ) {

@@ -7,6 +7,7 @@ import heartwood.server.config.RedisCommandLine;
 import heartwood.server.config.ServerConfig;
 import heartwood.server.directory.RedisFiles;
 import heartwood.server.export.DumpFiles;
+import heartwood.server.recovery.UnusedData;
 import heartwood.storage.Directories;
 import heartwood.storage.DirectoryLock;
 import heartwood.storage.StorageException;
@@ -33,7 +34,7 @@ import org.slf4j.LoggerFactory;
  * <pre>
  *   marker   dir/log   a start
  *   no       no        imports from the beginning, if Redis has left a file
- *   no       yes       imports nothing, because the node has data of its own
+ *   no       yes       imports only if no client has written to the node
  *   yes      no        moves state and log up from import.partial; without them, the node refuses
  *   yes      yes       imports nothing; refuses if Redis has written its files since
  * </pre>
@@ -76,7 +77,10 @@ final class FirstImport {
       maybeImport();
       return;
     }
-    volume.requireNothingPutBack(false);
+    if (!Files.exists(marker)) {
+      maybeReplaceUnusedData();
+    }
+    volume.requireNothingPutBack(redis.config().container().isRedisTag());
   }
 
   private void maybeLoad() throws IOException {
@@ -94,9 +98,64 @@ final class FirstImport {
     }
   }
 
+  /** An earlier start may have missed Redis' files, for example with another command. */
+  private void maybeReplaceUnusedData() throws IOException {
+    ServerConfig config = redis.config();
+    List<Path> foreign = new ArrayList<>(volume.files());
+    foreign.addAll(new DumpFiles(redis.dumpSettings()).putBack());
+    if (foreign.isEmpty() || !ListenAddress.isAlone(config) || !UnusedData.isIn(config)) {
+      return;
+    }
+    try {
+      Path source = volume.source(); // It may be the node's own empty export.
+      if (source != null && foreign.stream().anyMatch(source::startsWith)) {
+        maybeImport();
+      }
+    } catch (Failure e) {
+      if (config.container().isRedisTag()) {
+        throw e;
+      }
+      logger.warn("import failed, so the node stays empty reason=\"{}\"", e.getMessage());
+    }
+  }
+
+  /** The log goes last: until then, a start can rebuild the state and import again. */
+  private void discardUnusedData() {
+    if (!UnusedData.isIn(redis.config())) {
+      throw Failure.failed("another process has used " + directory + " during the import.");
+    }
+    for (String name : List.of("state", "log")) {
+      Directories.rename(directory.resolve(name), staging.resolve("unused-" + name));
+      Directories.sync(directory);
+    }
+  }
+
+  /** A new node of the tag VERSION-redis must not miss data that has another name or volume. */
+  private void requireNoOtherData(boolean hasSource) throws IOException {
+    List<Path> folders = new ArrayList<>(redis.config().container().volumes());
+    folders.addAll(List.of(directory, Path.of("").toAbsolutePath()));
+    for (Path folder : folders) {
+      if (!Files.isSameFile(folder, directory)
+          && Files.exists(folder.resolve("log").resolve(DirectoryLock.FILE_NAME))) {
+        throw Failure.failed(
+            "dir is %s, but %s has a node's data. To keep that data, move it to dir or add --dir %2$s."
+                .formatted(directory, folder));
+      }
+      List<Path> files = hasSource ? List.of() : RedisFiles.in(folder);
+      if (!files.isEmpty()) {
+        throw Failure.failed(
+            "the node would start empty beside %s. To import it, give the --dir, --dbfilename or --appendfilename that Redis had. To start empty, move it away."
+                .formatted(files.get(0)));
+      }
+    }
+  }
+
   private void maybeImport() throws IOException {
     List<String> fingerprints = fingerprints();
     Path source = volume.source();
+    if (redis.config().container().isRedisTag()) {
+      requireNoOtherData(source != null);
+    }
     if (source == null) {
       return;
     }
@@ -105,6 +164,9 @@ final class FirstImport {
         () -> {
           if (!fingerprints().equals(fingerprints)) {
             throw Failure.failed(source + " has changed during the import. Stop Redis first.");
+          }
+          if (Files.exists(directory.resolve("log"))) {
+            discardUnusedData();
           }
           ConfigFile.replace(marker, fingerprints);
           new DumpFiles(redis.dumpSettings()).onImported(true);

@@ -33,6 +33,7 @@ public final class RedisServerCommand extends ServerCommand {
         --skip-unsupported   Import without the data that Heartwood cannot hold, and log what that is.
 
       Without a password, the node refuses other machines, unless HEARTWOOD_PROTECTED_MODE=no is set.
+      The image's tag VERSION-redis also accepts private addresses.
       heartwood server --help lists all directives.
 
       Example: heartwood redis-server redis.conf --appendonly yes

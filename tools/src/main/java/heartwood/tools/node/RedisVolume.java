@@ -2,6 +2,7 @@ package heartwood.tools.node;
 
 import heartwood.server.config.DumpSettings;
 import heartwood.server.config.RedisCommandLine;
+import heartwood.server.directory.OwnerAdvice;
 import heartwood.server.directory.RedisFiles;
 import heartwood.server.export.DumpFiles;
 import heartwood.tools.console.Failure;
@@ -105,11 +106,7 @@ final class RedisVolume {
   /** Fails with the way out if a file belongs to another user, as those of Redis' image do. */
   static void require(boolean isAllowed, String action, Path file) throws IOException {
     if (!isAllowed) {
-      String owner =
-          Files.getAttribute(file, "unix:uid") + ":" + Files.getAttribute(file, "unix:gid");
-      throw Failure.failed(
-          "cannot %s %s, which belongs to %s. Run the node as that user (in Compose: user: \"%3$s\"), and check that the volume is not read-only."
-              .formatted(action, file, owner));
+      throw Failure.failed("cannot " + action + " " + file + OwnerAdvice.of(file));
     }
   }
 }

@@ -5,6 +5,7 @@ import heartwood.server.ServerNode;
 import heartwood.server.config.ConfigException;
 import heartwood.server.config.ConfigHelp;
 import heartwood.server.config.ConfigReader;
+import heartwood.server.config.Container;
 import heartwood.server.config.Directives;
 import heartwood.server.config.ListenAddress;
 import heartwood.server.config.ServerConfig;
@@ -139,7 +140,8 @@ public sealed class ServerCommand implements Callable<Integer> permits RedisServ
   }
 
   ServerConfig read(List<String> words, Consumer<String> onRemark) throws ConfigException {
-    return ConfigReader.read(words, System.getenv(), onRemark);
+    return ConfigReader.read(words, System.getenv(), onRemark)
+        .withContainer(Container.find(System.getenv()));
   }
 
   /** Runs before the node opens its directory. */

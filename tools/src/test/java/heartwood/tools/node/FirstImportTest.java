@@ -23,6 +23,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
@@ -38,6 +39,7 @@ class FirstImportTest {
 
   private static final String APPEND = "*3\r\n$6\r\nAPPEND\r\n$1\r\nk\r\n$1\r\nx\r\n";
 
+  private final Map<String, String> environment = new HashMap<>();
   private final Path directory;
 
   FirstImportTest(@TempDir Path directory) {
@@ -94,6 +96,7 @@ class FirstImportTest {
     try (ServerNode withoutTcp = ServerNode.start(prepare(), null)) {
       assertThat(withoutTcp.port()).isZero();
     }
+    run("SET k own", "FLUSHALL");
     write("dump.rdb", DUMP);
 
     assertThat(run("GET k")).containsExactly("");
@@ -158,6 +161,42 @@ class FirstImportTest {
   }
 
   @Test
+  void aNodeThatNoClientHasWrittenToStillImports() throws Exception {
+    environment.put("HEARTWOOD_HISTORY_RETENTION", "1h");
+    environment.put("HEARTWOOD_NOTIFY_KEYSPACE_EVENTS", "Ex");
+    environment.put("HEARTWOOD_USER", "app on >pw");
+    run("GET k");
+    write("dump.rdb", "REDIS0009\0");
+    prepare(); // Only the tag refuses to start.
+    environment.put("HEARTWOOD_IMAGE", "redis");
+    assertThatThrownBy(this::prepare).isInstanceOf(Failure.class);
+
+    write("dump.rdb", DUMP);
+
+    assertThat(run("GET k")).containsExactly("dump");
+  }
+
+  @Test
+  void anEmptyExportIsNotImportedInPlaceOfTheDumpOfRedis() throws Exception {
+    environment.putAll(Map.of("HEARTWOOD_IMAGE", "redis", "HEARTWOOD_APPENDONLY", "yes"));
+    run("GET k");
+
+    write("dump.rdb", DUMP);
+
+    assertThatThrownBy(this::prepare).hasMessageContainingAll("dump.rdb", "LOAD");
+  }
+
+  @Test
+  void theTagDoesNotStartEmptyBesideADumpWithAnotherName() throws Exception {
+    write("cache.rdb", DUMP);
+    prepare();
+
+    environment.put("HEARTWOOD_IMAGE", "redis");
+
+    assertThatThrownBy(this::prepare).hasMessageContainingAll("cache.rdb", "--dbfilename");
+  }
+
+  @Test
   void aFailedImportLeavesOnlyTheFileOfRedis() throws IOException {
     write("appendonly.aof", APPEND + "*3\r\n");
 
@@ -188,7 +227,7 @@ class FirstImportTest {
   private ServerConfig prepare(String... more) throws ConfigException, IOException {
     List<String> flags = SingleNode.flags(directory, more);
     flags.addAll(List.of("--unixsocket", "s")); // With port 0, there is no TCP.
-    RedisCommandLine redis = new RedisCommandLine(flags, Map.of(), remark -> {});
+    RedisCommandLine redis = new RedisCommandLine(flags, environment, remark -> {});
     new FirstImport(redis).run();
     return redis.config();
   }

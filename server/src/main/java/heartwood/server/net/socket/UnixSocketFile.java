@@ -73,6 +73,22 @@ public final class UnixSocketFile {
   }
 
   /**
+   * @param group a name or a number; empty leaves the group as it is
+   */
+  public void setGroup(String group) throws IOException {
+    if (!group.isEmpty()) {
+      try {
+        Files.setAttribute(
+            path,
+            "posix:group",
+            path.getFileSystem().getUserPrincipalLookupService().lookupPrincipalByGroupName(group));
+      } catch (IOException e) {
+        throw new IOException("unixsocketgroup " + group + " is not a group of this user", e);
+      }
+    }
+  }
+
+  /**
    * @param mode as for chmod; 0 leaves the permissions as they are
    */
   public void setPermissions(int mode) throws IOException {

@@ -1,0 +1,110 @@
+package heartwood.server.auth;
+
+import static heartwood.server.report.NodeReport.Warning.Severity.WARNING;
+
+import heartwood.server.command.acl.Logins;
+import heartwood.server.config.ConfigChangeException;
+import heartwood.server.config.ConfigFile;
+import heartwood.server.config.Directives;
+import heartwood.server.config.LiveConfig;
+import heartwood.server.config.NetworkRules;
+import heartwood.server.config.ServerConfig;
+import heartwood.server.directory.NodeData;
+import heartwood.server.report.StandingWarnings;
+import heartwood.server.users.PasswordChange;
+import heartwood.storage.FileFault;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Watches whether clients need a password. It warns while they do not, and it gives a drop-in the
+ * full protected mode once its volume has had a password. So a password that gets lost opens
+ * nothing. The file {@code PASSWORD.used} records that, and outlives the node's data. Thread-safe.
+ */
+public final class OpenAccess {
+  private static final Logger logger = LoggerFactory.getLogger(OpenAccess.class);
+
+  private static final String WARNING_NAME = "NoPassword";
+
+  private final LiveConfig config;
+  private final Logins logins;
+  private final StandingWarnings warnings;
+  private final Path mark;
+  private final AtomicBoolean hadPassword;
+
+  /** Must be created before clients connect. Blocks. */
+  public OpenAccess(LiveConfig config, Logins logins, NodeData data) {
+    this.config = config;
+    this.logins = logins;
+    warnings = data.warnings();
+    mark = data.directory().resolve("PASSWORD.used");
+    hadPassword = new AtomicBoolean(!Files.notExists(mark));
+    maybeProtect(Runnable::run);
+  }
+
+  /**
+   * @param disk writes the file
+   */
+  public void check(Executor disk) {
+    maybeProtect(disk);
+    ServerConfig current = config.current();
+    List<String> unused = current.container().passwordSources();
+    if ((unused.isEmpty() && !current.container().isRedisTag()) || !logins.isOpen()) {
+      warnings.remove(WARNING_NAME);
+      return;
+    }
+    String cause = hadPassword.get() ? ", although this volume has had one" : "";
+    if (!unused.isEmpty()) {
+      cause = ", despite " + String.join(" and ", unused);
+    }
+    warnings.put(
+        WARNING_NAME,
+        WARNING,
+        "No password is in effect" + cause + ". The node accepts " + clientsOf(current) + ".",
+        "Set one with --requirepass or HEARTWOOD_REQUIREPASS.");
+  }
+
+  private static String clientsOf(ServerConfig config) {
+    if (NetworkRules.acceptsPrivateAddresses(config)) {
+      return "every client with a private address, which a proxy or NAT can give to anyone";
+    }
+    return config.get(Directives.PROTECTED_MODE) ? "only clients on loopback" : "every client";
+  }
+
+  private void maybeProtect(Executor disk) {
+    // Releases without the file show an earlier password only in its last change.
+    PasswordChange last = logins.requirepass();
+    if (config.current().isDropIn()
+        && (!logins.isOpen()
+            || last.number() > 0
+            || last.millis() > 0
+            || !last.requirepass().isEmpty())
+        && !hadPassword.getAndSet(true)) {
+      disk.execute(this::writeMark);
+    }
+    synchronized (config) {
+      if (hadPassword.get() && NetworkRules.acceptsPrivateAddresses(config.current())) {
+        try {
+          config.set(Map.of(Directives.PROTECTED_MODE.name(), "yes"));
+        } catch (ConfigChangeException e) {
+          throw new IllegalStateException(e);
+        }
+      }
+    }
+  }
+
+  private void writeMark() {
+    try {
+      ConfigFile.replace(mark, List.of());
+    } catch (IOException e) {
+      logger.warn("cannot record the use of a password error=\"{}\"", FileFault.describe(e));
+    }
+  }
+}
