@@ -49,6 +49,7 @@ CHECKS = {
         "diff-copy": ("diffs", "a copy of all types from the diffs of the change feed, while leaders are killed"),
     },
     "limits": {
+        "hosts": ("hosts", "a node without IPv6, locks, mapped files or enough address space serves, or names the remedy"),
         "uploads": ("crowds", "thousands of half-sent requests at a node of 512 MB"),
         "hoarders": ("crowds", "idle clients fill all their shares of a heap of 512 MB, and the largest write still fits"),
         "large-replies": ("large_replies", "16 clients each ask for 120 MB from nodes of 512 MB"),

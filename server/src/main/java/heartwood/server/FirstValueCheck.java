@@ -5,8 +5,9 @@ import heartwood.server.config.FirstValues;
 import heartwood.server.config.ServerConfig;
 import heartwood.server.dispatch.CommandEngine;
 import heartwood.server.keyspace.settings.HistorySettings;
-import heartwood.server.keyspace.settings.SharedLimit;
+import heartwood.server.replication.apply.ReplicatedKeyspace;
 import java.util.Map;
+import java.util.TreeMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -35,18 +36,23 @@ final class FirstValueCheck {
   }
 
   private void compare() {
-    HistorySettings history = HistorySettings.read(engine.state().store().read());
-    SharedLimit.Values limits = engine.state().applied().sharedLimits();
-    given.forEach(
-        (setting, configured) -> {
-          String shared = setting.text(history, limits);
-          if (!shared.equals(configured)) {
-            logger.warn(
-                "configured setting differs from the cluster's and is ignored, CONFIG SET changes it setting={} configured=\"{}\" cluster=\"{}\"",
-                setting.setting(),
-                configured,
-                shared);
-          }
-        });
+    differing(engine.state(), given)
+        .forEach(
+            (setting, shared) ->
+                logger.warn(
+                    "configured setting differs from the cluster's and is ignored, CONFIG SET changes it setting={} configured=\"{}\" cluster=\"{}\"",
+                    setting.setting(),
+                    given.get(setting),
+                    shared));
+  }
+
+  /** The cluster's values of the settings that differ from the given ones. */
+  static Map<SharedSetting, String> differing(
+      ReplicatedKeyspace state, Map<SharedSetting, String> given) {
+    HistorySettings history = HistorySettings.read(state.store().read());
+    Map<SharedSetting, String> shared = new TreeMap<>(given);
+    shared.replaceAll((setting, text) -> setting.text(history, state.applied().sharedLimits()));
+    given.forEach(shared::remove);
+    return shared;
   }
 }

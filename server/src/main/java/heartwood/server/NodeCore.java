@@ -59,7 +59,10 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -123,7 +126,7 @@ final class NodeCore {
   private final EngineState state;
   private final PeerTransport transport;
   private final NotificationFeed notifications;
-  private final FirstValueCheck firstValues;
+
   private final Consumer<Throwable> onFailure;
   private volatile boolean hasFailed;
 
@@ -205,7 +208,7 @@ final class NodeCore {
             : null;
     notifications =
         new NotificationFeed(engine.state(), engine.leadership(), engine.exchange(), node, config);
-    firstValues = new FirstValueCheck(engine, config.current());
+
     network = newNetwork(gossip);
     registerCommands();
   }
@@ -306,7 +309,7 @@ final class NodeCore {
     return new NodeParts(self, node, data.log(), engine, contacts, watchdog, probe, config, clock);
   }
 
-  /** Starts Raft, applies the entries that are known to be committed, and opens the ports. */
+  /** Starts Raft, and applies the entries that are known to be committed. Opens no port. */
   void start() {
     if (dumps != null) {
       dumps.open();
@@ -325,7 +328,6 @@ final class NodeCore {
     await(threads.raft(), () -> engine.expectVersion(true));
     disk.start();
     awaitVersionIfAlone();
-    network.listen(self, config.current());
   }
 
   /**
@@ -334,15 +336,35 @@ final class NodeCore {
    */
   private void awaitVersionIfAlone() {
     int wanted = Math.min(config.get(Directives.CLUSTER_VERSION_MAX), ClusterVersion.LATEST);
-    boolean isAlone =
-        node.status().configuration().isVoter(data.identity().nodeId()) && otherMembers().isEmpty();
-    for (int i = 0; isAlone && i < MAX_UPGRADE_TICKS; i++) {
-      if (hasFailed || engine.state().applied().clusterVersion() >= wanted) {
+    AtomicInteger ticks = new AtomicInteger();
+    if (isAlone()) {
+      tickUntil(
+          () ->
+              engine.state().applied().clusterVersion() >= wanted
+                  || ticks.incrementAndGet() > MAX_UPGRADE_TICKS);
+    }
+  }
+
+  /** Whether this node is the only member. */
+  boolean isAlone() {
+    return node.status().configuration().isVoter(self.id()) && otherMembers().isEmpty();
+  }
+
+  /** Runs a node alone during its start, until a condition holds on the raft loop. */
+  void tickUntil(BooleanSupplier condition) {
+    AtomicBoolean holds = new AtomicBoolean();
+    while (true) {
+      await(threads.raft(), () -> holds.set(condition.getAsBoolean()));
+      if (holds.get() || hasFailed) {
         return;
       }
       await(threads.raft(), () -> runOrFail(this::tick));
       LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(TICK_MILLIS));
     }
+  }
+
+  boolean hasFailed() {
+    return hasFailed;
   }
 
   static void await(ExecutorService executor, Runnable task) {
@@ -375,7 +397,6 @@ final class NodeCore {
     node.tick();
     engine.tick();
     notifications.tick();
-    firstValues.tick();
     network.tick();
     backups.tick(network.clients());
     noteWhetherLogIsRepairable();

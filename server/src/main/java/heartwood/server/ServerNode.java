@@ -5,6 +5,7 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import heartwood.raft.message.Member;
 import heartwood.raft.node.DivergenceException;
 import heartwood.server.auth.ConfiguredUsers;
+import heartwood.server.auth.LastConfiguration;
 import heartwood.server.auth.OpenAccess;
 import heartwood.server.auth.PasswordSharing;
 import heartwood.server.auth.UserSharing;
@@ -17,6 +18,7 @@ import heartwood.server.config.DumpSettings;
 import heartwood.server.config.LiveConfig;
 import heartwood.server.config.PeerAddress;
 import heartwood.server.config.ServerConfig;
+import heartwood.server.directory.DirectoryModes;
 import heartwood.server.directory.NodeData;
 import heartwood.server.directory.UnusableDirectoryException;
 import heartwood.server.founding.ClusterIds;
@@ -69,6 +71,8 @@ public final class ServerNode implements AutoCloseable {
   private final NodeCore core;
   private final PasswordSharing password;
   private final UserSharing users;
+  private final LastConfiguration lastConfiguration;
+  private final FirstValueCheck firstValues;
   private final SentinelService sentinel;
   private final Observability observability;
   private final List<ScheduledFuture<?>> timers = new CopyOnWriteArrayList<>();
@@ -205,6 +209,8 @@ public final class ServerNode implements AutoCloseable {
     toCore.connect(core);
     sentinel = new SentinelService(core);
     observability = new Observability(core);
+    firstValues = new FirstValueCheck(core.engine, config.current());
+    lastConfiguration = new LastConfiguration(data.directory());
     users =
         new UserSharing(
             core.engine.state(),
@@ -213,7 +219,8 @@ public final class ServerNode implements AutoCloseable {
             core::otherMembers,
             List.of(core.network.clients(), core.network.sentinelClients()),
             core::sendGossip,
-            password::onUsersChanged);
+            password::onUsersChanged,
+            lastConfiguration);
     core.engine
         .logins()
         .attachTo(
@@ -231,20 +238,26 @@ public final class ServerNode implements AutoCloseable {
   }
 
   private void open() {
-    try {
-      users.configure(
-          ConfiguredUsers.read(core.config.current(), core.table, core.engine.logins()));
-    } catch (ConfigException e) {
-      throw new StartException(String.valueOf(e.getMessage()), e);
-    }
     password.attachTo(
         () -> core.engine.logins().users().table().defaultUser().replacedChange(),
         observability.status::onPasswordEvent);
-    OpenAccess access = new OpenAccess(core.config, core.engine.logins(), data);
-    core.start();
+
+    OpenAccess access;
+    try {
+      users.configure(ConfiguredUsers.read(core.config.current(), core.table));
+      access = new OpenAccess(core.config, core.engine.logins(), data);
+      core.start();
+      new ConfigEdits(core, lastConfiguration).apply(users.configuredUsers());
+    } catch (ConfigException e) {
+      throw new StartException(String.valueOf(e.getMessage()), e);
+    }
+    ConfiguredUsers.warnOfDifferences(
+        core.config.current(), users.configuredUsers(), core.engine.logins());
+    core.network.listen(core.self, core.config.current());
     password.onStarted();
     access.check(Runnable::run);
     reportRewrittenFiles();
+    DirectoryModes.maybeWarnOfSocket(core.config.current(), data.warnings());
     observability.admin.open();
     ScheduledExecutorService raftLoop = core.threads.raft();
     ScheduledExecutorService clientLoops = core.threads.clients();
@@ -308,6 +321,7 @@ public final class ServerNode implements AutoCloseable {
   private void tick() {
     tickCount.incrementAndGet();
     core.tick();
+    firstValues.tick();
     users.tick();
     sentinel.tick(core.node.core().configuration(), core.engine.leadership().present());
   }

@@ -91,7 +91,7 @@ class FirstValuesTest {
   }
 
   /** The replies in one line, without the lengths of strings. */
-  private static String send(ServerNode node, String... commands) throws IOException {
+  static String send(ServerNode node, String... commands) throws IOException {
     try (Socket client = new Socket(InetAddress.getLoopbackAddress(), node.port())) {
       client
           .getOutputStream()

@@ -24,7 +24,10 @@ public final class Directories {
     try (FileChannel channel = FileChannel.open(path, mode)) {
       channel.force(true);
     } catch (IOException e) {
-      throw new UncheckedIOException(e);
+      boolean isUnsupported =
+          String.valueOf(e.getMessage()).matches("Invalid argument|.* not (supported|implemented)");
+      throw new UncheckedIOException(
+          isUnsupported ? new IOException(path + ": cannot fsync: " + e.getMessage(), e) : e);
     }
   }
 

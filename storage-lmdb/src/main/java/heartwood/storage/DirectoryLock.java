@@ -52,7 +52,12 @@ public final class DirectoryLock implements AutoCloseable {
         FileChannel channel =
             PrivateFiles.open(
                 real.resolve(FILE_NAME), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
-        locked = channel.tryLock() != null;
+        try {
+          locked = channel.tryLock() != null;
+        } catch (IOException e) {
+          channel.close();
+          throw new IOException(real + ": cannot lock: " + e.getMessage(), e);
+        }
         if (!locked) {
           channel.close();
           throw inUse(directory);

@@ -34,6 +34,10 @@ public final class FileFault {
    * unknown.
    */
   public static String describe(Throwable failure) {
+    return HostLimit.explain(causeOf(failure));
+  }
+
+  private static String causeOf(Throwable failure) {
     if (failure instanceof UncheckedIOException unchecked && unchecked.getCause() != null) {
       return describe(unchecked.getCause());
     }

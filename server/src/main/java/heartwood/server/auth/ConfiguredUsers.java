@@ -6,7 +6,6 @@ import heartwood.server.command.acl.Logins;
 import heartwood.server.command.acl.RuleException;
 import heartwood.server.command.acl.User;
 import heartwood.server.command.acl.UserLines;
-import heartwood.server.command.acl.UserTable;
 import heartwood.server.config.ConfigException;
 import heartwood.server.config.Directives;
 import heartwood.server.config.ServerConfig;
@@ -24,53 +23,64 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The users of the directives {@code user} and {@code aclfile}. They only initialize a cluster
- * whose users were never changed. Otherwise each restart would undo the changes since. Stateless.
+ * whose users were never changed. Otherwise each restart would undo the changes since. A drop-in
+ * also applies edited lines: see {@link LastConfiguration}. Stateless.
  */
 public final class ConfiguredUsers {
   private static final Logger logger = LoggerFactory.getLogger(ConfiguredUsers.class);
 
   private ConfiguredUsers() {}
 
-  /** The prepared rules of each user. Warns if the cluster has other users already. Blocks. */
-  public static Map<String, List<String>> read(
-      ServerConfig config, CommandTable commands, Logins logins) throws ConfigException {
-    Map<String, List<String>> users = read(config, commands);
-    UserTable table = logins.users().table();
-    if (table.revision() == 0) {
-      return users;
+  /** Warns if the cluster has other users than the configured ones. */
+  public static void warnOfDifferences(
+      ServerConfig config, Map<String, List<String>> users, Logins logins) {
+    if (logins.users().table().revision() == 0) {
+      return;
     }
-    List<String> differing =
-        users.keySet().stream()
-            .filter(
-                name -> {
-                  User user = table.named(name);
-                  return user == null
-                      || !(user.rules().equals(users.get(name))
-                          || logins.resolve(user).rules().equals(users.get(name)));
-                })
-            .toList();
+    List<String> differing = differing(users, logins);
     if (!differing.isEmpty()) {
       logger.warn(
           "configured users differ from the cluster's and are ignored users=\"{}\"",
           String.join(" ", differing));
     }
-    List<String> unlisted =
-        table.all().stream()
-            .map(User::name)
-            .filter(name -> !users.containsKey(name) && !name.equals(Login.DEFAULT_NAME))
-            .toList();
-    boolean hasList = !users.isEmpty() || !config.get(Directives.ACLFILE).isEmpty();
-    if (hasList && !unlisted.isEmpty()) {
+    List<String> unlisted = unlisted(config, users, logins);
+    if (!unlisted.isEmpty()) {
       logger.warn(
           "users are missing from the configuration but still exist, ACL DELUSER removes them users=\"{}\"",
           String.join(" ", unlisted));
     }
-    return users;
   }
 
-  static Map<String, List<String>> read(ServerConfig config, CommandTable commands)
+  /** The configured users that the cluster lacks, or has with other rules. */
+  public static List<String> differing(Map<String, List<String>> users, Logins logins) {
+    return users.keySet().stream()
+        .filter(
+            name -> {
+              User user = logins.users().table().named(name);
+              return user == null
+                  || !(user.rules().equals(users.get(name))
+                      || logins.resolve(user).rules().equals(users.get(name)));
+            })
+        .toList();
+  }
+
+  /** The cluster's users that the configuration lacks, if it has a list of users. */
+  public static List<String> unlisted(
+      ServerConfig config, Map<String, List<String>> users, Logins logins) {
+    boolean hasList = !users.isEmpty() || !config.get(Directives.ACLFILE).isEmpty();
+    return logins.users().table().all().stream()
+        .map(User::name)
+        .filter(name -> hasList && !users.containsKey(name) && !name.equals(Login.DEFAULT_NAME))
+        .toList();
+  }
+
+  /** The prepared rules of each user. Blocks. */
+  public static Map<String, List<String>> read(ServerConfig config, CommandTable commands)
       throws ConfigException {
     Map<String, List<String>> lines = ofLines(config, commands);
+    if (changesNothing(lines, config.get(Directives.REQUIREPASS))) {
+      lines = Map.of();
+    }
     String file = config.get(Directives.ACLFILE);
     if (file.isEmpty()) {
       return lines;
@@ -87,8 +97,8 @@ public final class ConfiguredUsers {
     }
   }
 
-  /** Returns no users if the only line is one that Redis' CONFIG REWRITE writes by itself. */
-  private static Map<String, List<String>> ofLines(ServerConfig config, CommandTable commands)
+  /** The users of the {@code user} lines. */
+  public static Map<String, List<String>> ofLines(ServerConfig config, CommandTable commands)
       throws ConfigException {
     Map<String, List<String>> users;
     try {
@@ -103,18 +113,27 @@ public final class ConfiguredUsers {
     List<String> rules = new ArrayList<>(ofDefault);
     rules.removeAll(List.of("sanitize-payload", "skip-sanitize-payload"));
     String requirepass = config.get(Directives.REQUIREPASS);
-    String hash = "#" + HexFormat.of().formatHex(PasswordHash.of(requirepass));
+
     boolean hasPassword = rules.contains("nopass") || rules.get(1).startsWith("#");
     if (!hasPassword && !requirepass.isEmpty()) {
-      rules.add(1, hash); // A lone line without a password does not lock everyone out.
+      rules.add(
+          1, ruleOf(requirepass)); // A lone line without a password does not lock everyone out.
     }
-    boolean changesNothing =
-        rules.equals(withAllRights("nopass"))
-            || (!requirepass.isEmpty() && rules.equals(withAllRights(hash)));
-    return changesNothing ? Map.of() : Map.of(Login.DEFAULT_NAME, rules);
+    return Map.of(Login.DEFAULT_NAME, rules);
   }
 
-  private static List<String> withAllRights(String password) {
-    return List.of("on", password, "~*", "&*", "+@all");
+  /** Whether the only line is one that Redis' CONFIG REWRITE writes by itself. */
+  private static boolean changesNothing(Map<String, List<String>> users, String requirepass) {
+    return users.equals(defaultWithAllRights("nopass"))
+        || (!requirepass.isEmpty() && users.equals(defaultWithAllRights(ruleOf(requirepass))));
+  }
+
+  /** The rule that gives a user this password. */
+  public static String ruleOf(String requirepass) {
+    return "#" + HexFormat.of().formatHex(PasswordHash.of(requirepass));
+  }
+
+  private static Map<String, List<String>> defaultWithAllRights(String password) {
+    return Map.of(Login.DEFAULT_NAME, List.of("on", password, "~*", "&*", "+@all"));
   }
 }

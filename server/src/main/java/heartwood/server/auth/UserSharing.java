@@ -41,6 +41,7 @@ public final class UserSharing implements UserSpread {
   private final List<ClientRegistry> clients;
   private final Runnable tellPeers;
   private final Consumer<Boolean> onChange;
+  private final LastConfiguration lastConfiguration;
   private final Map<NodeId, Report> reports = new ConcurrentHashMap<>();
 
   /** The latest revision of the users that any peer has reported. */
@@ -63,7 +64,9 @@ public final class UserSharing implements UserSpread {
       Supplier<Set<NodeId>> members,
       List<ClientRegistry> clients,
       Runnable tellPeers,
-      Consumer<Boolean> onChange) {
+      Consumer<Boolean> onChange,
+      LastConfiguration lastConfiguration) {
+    this.lastConfiguration = lastConfiguration;
     this.onChange = onChange;
     this.state = state;
     this.leadership = leadership;
@@ -81,6 +84,16 @@ public final class UserSharing implements UserSpread {
   @Override
   public Map<String, List<String>> configuredUsers() {
     return configuredUsers;
+  }
+
+  @Override
+  public void onFileRead(Map<String, List<String>> users) {
+    lastConfiguration.markEdited(LastConfiguration.USER, LastConfiguration.ofUsers(users));
+  }
+
+  @Override
+  public void onFileSaved(Map<String, List<String>> users) {
+    lastConfiguration.onSaved(users);
   }
 
   public UserProgress progress() {

@@ -1,8 +1,11 @@
 package heartwood.server.config;
 
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.StandardProtocolFamily;
 import java.net.UnknownHostException;
+import java.nio.channels.ServerSocketChannel;
 import java.util.List;
 
 /**
@@ -16,6 +19,25 @@ import java.util.List;
 public record BindAddress(String host, boolean isOptional) {
   public static List<BindAddress> parse(List<String> words) {
     return words.stream().map(BindAddress::parse).toList();
+  }
+
+  /**
+   * Leaves out IPv6 addresses on a kernel without IPv6, as Redis does. If no other address is left,
+   * they stay, so that the start fails.
+   */
+  public static List<BindAddress> supported(List<String> words) {
+    List<BindAddress> all = parse(words);
+    List<BindAddress> others = all.stream().filter(each -> !each.host.contains(":")).toList();
+    return others.isEmpty() || others.equals(all) || hasIpv6() ? all : others;
+  }
+
+  public static boolean hasIpv6() {
+    try {
+      ServerSocketChannel.open(StandardProtocolFamily.INET6).close();
+      return true;
+    } catch (IOException | UnsupportedOperationException e) {
+      return false;
+    }
   }
 
   public static BindAddress parse(String word) {

@@ -6,7 +6,8 @@ import java.util.Locale;
 /** Writes the directives as text, for {@code --help} and for docs/configuration.md. */
 public final class ConfigHelp {
   /** Follows the help of a directive of {@link FirstValues}. */
-  public static final String FOUNDING_NOTE = " Only a new cluster takes it; later, use CONFIG SET.";
+  public static final String FOUNDING_NOTE =
+      " Only a new cluster or a drop-in takes it; later, use CONFIG SET.";
 
   private ConfigHelp() {}
 

@@ -41,6 +41,7 @@ import org.jspecify.annotations.Nullable;
  *   dir/RUNNING         exists while a process uses the directory, and after a crash: {@link RunningMark}
  *   dir/METERED         exists if a heap below 1 GB is enough for the log: {@link MeteredMark}
  *   dir/PASSWORD        the last password that was set while the cluster was running
+ *   dir/CONFIGURED      the users and shared settings of a drop-in's last start
  *   dir/BACKUP          when the last backup was made, and how far the archive reaches
  *   dir/IMPORTED        exists if the data began as that of a Redis here: {@link RedisFiles}
  *   dir/DUMPED          in a drop-in, which dumps and append-only files the node knows
@@ -97,7 +98,7 @@ public final class NodeData {
   public static NodeData open(ServerConfig config, Peers peers) {
     Path directory = directoryOf(config);
     try {
-      DirectoryModes.tighten(directory);
+      DirectoryModes.tighten(config);
       return Files.exists(directory.resolve("log"))
           ? DataOpening.reopenMarked(config, directory, peers)
           : DataCreation.create(config, directory);
@@ -111,7 +112,7 @@ public final class NodeData {
       ServerConfig config, NodeIdentity identity, Configuration configuration) {
     Path directory = directoryOf(config);
     try {
-      DirectoryModes.tighten(directory);
+      DirectoryModes.tighten(config);
       return DataCreation.create(config, directory, identity, configuration);
     } catch (LogException | StorageException | UncheckedIOException e) {
       throw unusable(directory, e);

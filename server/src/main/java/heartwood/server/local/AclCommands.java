@@ -55,7 +55,7 @@ final class AclCommands {
     this.logins = logins;
     this.clock = clock;
     this.log = new AclLog(config, clock);
-    this.file = new AclFile(config, table);
+    this.file = new AclFile(config, table, logins);
   }
 
   void register() {

@@ -6,6 +6,7 @@ import heartwood.server.command.CommandException;
 import heartwood.server.command.CommandTable;
 import heartwood.server.command.Connection;
 import heartwood.server.command.HeldException;
+import heartwood.server.command.acl.Logins;
 import heartwood.server.command.acl.RuleException;
 import heartwood.server.command.acl.UserLines;
 import heartwood.server.config.ConfigFile;
@@ -37,9 +38,11 @@ public final class AclFile {
 
   private final LiveConfig config;
   private final CommandTable table;
+  private final Logins logins;
   private final Executor worker = Daemons.worker("acl-file", 0);
 
-  AclFile(LiveConfig config, CommandTable table) {
+  AclFile(LiveConfig config, CommandTable table, Logins logins) {
+    this.logins = logins;
     this.config = config;
     this.table = table;
   }
@@ -69,7 +72,13 @@ public final class AclFile {
    */
   Map<String, List<String>> load(Connection connection) {
     Path file = file();
-    return await(connection, () -> read(file, table));
+    return await(
+        connection,
+        () -> {
+          Map<String, List<String>> users = read(file, table);
+          logins.spread().onFileRead(users);
+          return users;
+        });
   }
 
   /**
@@ -81,7 +90,9 @@ public final class AclFile {
     await(
         connection,
         () -> {
-          ConfigFile.replace(file, lines.get(), ISO_8859_1);
+          List<String> saved = lines.get();
+          ConfigFile.replace(file, saved, ISO_8859_1);
+          logins.spread().onFileSaved(UserLines.parse(file.toString(), saved, table));
           return file;
         });
   }

@@ -61,8 +61,11 @@ public final class ProxyCaller {
     this.replies = replies;
     this.sockets = sockets;
     this.tls = tls;
-    String first = config.get(Directives.BIND).stream().findFirst().orElse("*"); // None: no TCP.
-    InetAddress bound = BindAddress.parse(first).resolve(0).getAddress();
+    BindAddress first =
+        BindAddress.supported(config.get(Directives.BIND)).stream()
+            .findFirst()
+            .orElse(BindAddress.parse("*")); // None: no TCP.
+    InetAddress bound = first.resolve(0).getAddress();
     InetAddress loopback = bound instanceof Inet6Address ? NetUtil.LOCALHOST6 : NetUtil.LOCALHOST4;
     this.address = bound == null || bound.isAnyLocalAddress() ? loopback : bound;
     this.port = port;

@@ -23,7 +23,7 @@ public final class StandingWarnings {
   public void put(String name, Severity severity, String text, String remedy) {
     Warning warning = new Warning(name, severity, node, text, remedy);
     if (!warning.equals(byName.put(name, warning))) {
-      logger.warn("status warning name={} text=\"{} {}\"", name, text, remedy);
+      logger.warn("status warning name={} text=\"{}\" remedy=\"{}\"", name, text, remedy);
     }
   }
 

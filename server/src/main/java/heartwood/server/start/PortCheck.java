@@ -106,7 +106,7 @@ final class PortCheck {
 
   private static List<Listener> listeners(
       ServerConfig config, Directive<Integer> port, Directive<List<String>> bind) {
-    return BindAddress.parse(config.get(bind)).stream()
+    return BindAddress.supported(config.get(bind)).stream()
         .map(
             address ->
                 new Listener(port.name(), address.host(), config.get(port), address.isOptional()))

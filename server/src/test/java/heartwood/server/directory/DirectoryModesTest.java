@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import heartwood.server.ServerNode;
 import heartwood.server.config.ConfigReader;
 import heartwood.server.config.ServerConfig;
+import heartwood.server.report.StandingWarnings;
 import heartwood.testsupport.SingleNode;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -47,8 +48,8 @@ class DirectoryModesTest {
     set(data, "rwxr-xr-x");
     set(log, "rwxr-xr-x");
 
-    DirectoryModes.tighten(data);
-    DirectoryModes.tighten(top.resolve("nothing"));
+    DirectoryModes.tighten(configOf(data));
+    DirectoryModes.tighten(configOf(top.resolve("nothing")));
 
     assertThat(readableByOthers(data)).containsExactly(data, mine);
   }
@@ -58,9 +59,33 @@ class DirectoryModesTest {
     set(Files.createDirectories(data.resolve("log")), "rwxr-xr-x");
     Files.setAttribute(data, "unix:mode", 01777);
 
-    DirectoryModes.tighten(data);
+    DirectoryModes.tighten(configOf(data));
 
     assertThat(readableByOthers(data)).containsExactly(data);
+  }
+
+  @Test
+  void socketStaysReachableAfterARestartWhileTheDataIsPrivate() throws Exception {
+    set(Files.createDirectories(data), "rwxr-xr-x");
+    Path socket = data.resolve("s");
+    ServerConfig config =
+        configOf(data, "--unixsocket", socket.toString(), "--unixsocketperm", "777");
+    ServerNode.start(config, null).close();
+
+    try (ServerNode node = ServerNode.start(config, null)) {
+      assertThat(readableByOthers(data)).as("of %s", node).containsExactly(data, socket);
+    }
+
+    StandingWarnings warnings = new StandingWarnings("n1");
+    DirectoryModes.maybeWarnOfSocket(config, warnings);
+    assertThat(warnings.stream()).isEmpty();
+    set(data, "rwx------");
+    DirectoryModes.maybeWarnOfSocket(config, warnings);
+    assertThat(warnings.stream()).singleElement().asString().contains("chmod go+x");
+  }
+
+  private static ServerConfig configOf(Path directory, String... flags) throws Exception {
+    return ConfigReader.read(SingleNode.flags(directory, flags));
   }
 
   private static List<Path> readableByOthers(Path directory) throws IOException {

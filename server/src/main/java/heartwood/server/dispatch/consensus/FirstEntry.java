@@ -2,13 +2,11 @@ package heartwood.server.dispatch.consensus;
 
 import heartwood.raft.node.Proposal;
 import heartwood.raft.node.RaftNode;
-import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandTable;
+import heartwood.server.command.Login;
 import heartwood.server.command.settings.SharedSetting;
-import heartwood.server.replication.CommandHeader;
-import heartwood.server.replication.EntryFormat;
+import heartwood.server.replication.ConfigEntry;
 import heartwood.server.replication.apply.ReplicatedKeyspace;
-import java.io.ByteArrayOutputStream;
 import java.util.ArrayDeque;
 import java.util.EnumMap;
 import java.util.Map;
@@ -78,51 +76,10 @@ public final class FirstEntry {
       }
     } else if (isCaughtUp && !isProposed) {
       isProposed = true;
-      node.propose(new Entry(payload(stampMillis, seed)));
-    }
-  }
-
-  private byte[] payload(long stampMillis, long seed) {
-    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-    bytes.writeBytes(new byte[EntryFormat.HEADER_BYTES]);
-    values.forEach(
-        (setting, text) -> {
-          Arguments request = setting.request(text);
-          byte[] command =
-              new byte[CommandHeader.MIN_BYTES + (int) Arguments.encodedBytes(request)];
-          int offset = CommandHeader.put(command, 0, setting.commandIn(table).id(), 0);
-          Arguments.encode(request, command, offset);
-          bytes.writeBytes(command);
-        });
-    byte[] payload = bytes.toByteArray();
-    EntryFormat.seal(payload, 0, 0, stampMillis, seed, values.size());
-    return payload;
-  }
-
-  /** A repeat does no harm, because no other entry of this leader can lie between the two. */
-  private final class Entry implements Proposal {
-    private final byte[] payload;
-
-    Entry(byte[] payload) {
-      this.payload = payload;
-    }
-
-    @Override
-    public byte[] payload() {
-      return payload;
-    }
-
-    @Override
-    public void committed() {}
-
-    @Override
-    public void notExecuted() {
-      isProposed = false;
-    }
-
-    @Override
-    public void unknown() {
-      isProposed = false;
+      ConfigEntry entry = new ConfigEntry(Login.DEFAULT_NUMBER);
+      values.forEach((setting, text) -> entry.add(setting.commandIn(table), setting.request(text)));
+      // A repeat does no harm, because no other entry of this leader can lie between the two.
+      node.propose(entry.seal(0, stampMillis, seed, isCommitted -> isProposed &= isCommitted));
     }
   }
 }

@@ -27,13 +27,10 @@ import io.netty.channel.unix.DomainSocketAddress;
 import io.netty.channel.unix.IntegerUnixChannelOption;
 import io.netty.util.AttributeKey;
 import io.netty.util.concurrent.DefaultThreadFactory;
-import java.io.IOException;
 import java.net.Inet4Address;
 import java.net.Inet6Address;
 import java.net.InetSocketAddress;
-import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
-import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.spi.SelectorProvider;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -84,8 +81,10 @@ public record Sockets(
    * Its socket for the IPv6 wildcard also takes IPv4, so IPv4 addresses are left out beside it.
    */
   public List<BindAddress> toBind(List<String> words) {
-    List<BindAddress> all = BindAddress.parse(words);
-    if (Epoll.isAvailable() || all.stream().noneMatch(Sockets::isIpv6Wildcard) || !hasIpv6()) {
+    List<BindAddress> all = BindAddress.supported(words);
+    if (Epoll.isAvailable()
+        || all.stream().noneMatch(Sockets::isIpv6Wildcard)
+        || !BindAddress.hasIpv6()) {
       return all;
     }
     return all.stream()
@@ -96,15 +95,6 @@ public record Sockets(
 
   private static boolean isIpv6Wildcard(BindAddress address) {
     return address.resolve(0).getAddress() instanceof Inet6Address ip && ip.isAnyLocalAddress();
-  }
-
-  private static boolean hasIpv6() {
-    try {
-      ServerSocketChannel.open(StandardProtocolFamily.INET6).close();
-      return true;
-    } catch (IOException | UnsupportedOperationException e) {
-      return false;
-    }
   }
 
   /**

@@ -47,6 +47,12 @@ public interface UserSpread {
     return Map.of();
   }
 
+  /** Called before ACL LOAD logs the users of the ACL file. May block. */
+  default void onFileRead(Map<String, List<String>> users) {}
+
+  /** Called after ACL SAVE has written these users. May block. */
+  default void onFileSaved(Map<String, List<String>> users) {}
+
   /** Whether this node and all reachable members have a revision in their checkpoints. */
   boolean isConfirmed(long revision);
 }

@@ -1,0 +1,225 @@
+package heartwood.server;
+
+import static heartwood.server.auth.LastConfiguration.USER;
+import static heartwood.server.report.NodeReport.Warning.Severity.WARNING;
+
+import heartwood.raft.node.Proposal;
+import heartwood.server.auth.ConfiguredUsers;
+import heartwood.server.auth.LastConfiguration;
+import heartwood.server.command.InternalCommand;
+import heartwood.server.command.Login;
+import heartwood.server.command.acl.Logins;
+import heartwood.server.command.acl.User;
+import heartwood.server.command.acl.UserTable;
+import heartwood.server.command.acl.UserWrites;
+import heartwood.server.command.settings.SharedSetting;
+import heartwood.server.config.ConfigException;
+import heartwood.server.config.Directives;
+import heartwood.server.config.FirstValues;
+import heartwood.server.config.ServerConfig;
+import heartwood.server.replication.ConfigEntry;
+import heartwood.server.replication.apply.ReplicatedKeyspace;
+import heartwood.server.users.PasswordChange;
+import heartwood.server.version.Feature;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Lets "edit and restart" work as in Redis, while a drop-in is alone. Logs the users and shared
+ * settings whose lines have changed since the last start, before any port opens. An unchanged line
+ * does not undo later commands. Confined to the thread that starts the node.
+ */
+final class ConfigEdits {
+  private static final Logger logger = LoggerFactory.getLogger(ConfigEdits.class);
+
+  private final NodeCore core;
+  private final LastConfiguration file;
+  private final ServerConfig config;
+  private final Logins logins;
+  private final ReplicatedKeyspace state;
+
+  /** The default user may be off, or lack the rights. */
+  private final ConfigEntry entry = new ConfigEntry(User.RESCUE.number());
+
+  ConfigEdits(NodeCore core, LastConfiguration file) {
+    this.core = core;
+    this.file = file;
+    config = core.config.current();
+    logins = core.engine.logins();
+    state = core.engine.state();
+  }
+
+  /**
+   * @param configured the prepared rules of each user in the configuration
+   */
+  void apply(Map<String, List<String>> configured) throws ConfigException {
+    if (!config.isDropIn()
+        || !core.isAlone()
+        || !Feature.USERS.isIn(config.get(Directives.CLUSTER_VERSION_MAX))) {
+      file.delete();
+      return;
+    }
+    Map<String, String> last = file.read();
+    // A line that only repeats the defaults counts if it replaces another line.
+    Map<String, List<String>> users =
+        configured.isEmpty() && last != null && last.containsKey(USER + Login.DEFAULT_NAME)
+            ? ConfiguredUsers.ofLines(config, core.table)
+            : configured;
+    Map<SharedSetting, String> settings = FirstValues.given(config);
+    Map<String, String> now = LastConfiguration.ofUsers(users);
+    settings.forEach(
+        (setting, text) ->
+            now.put(setting.setting(), LastConfiguration.fingerprint(List.of(text))));
+    // After a crash, the checkpoint may have users that the log has revoked.
+    if (logins.users().table().revision() > 0
+        || !now.isEmpty()
+        || (last != null && !last.isEmpty())) {
+      core.tickUntil(
+          () ->
+              core.node.isLeader()
+                  && state.appliedTerm() == core.node.core().currentTerm()
+                  && state.applied().has(Feature.USERS));
+      if (core.hasFailed()) {
+        return; // The node stops, and says why.
+      }
+      file.markEdited("", now);
+      applyEdits(users, settings, last == null ? now : last, now);
+    }
+    if (core.hasFailed()) {
+      return;
+    }
+    if (last == null) {
+      warnOfDifferences(users, settings);
+    }
+    file.write(now);
+  }
+
+  private void applyEdits(
+      Map<String, List<String>> users,
+      Map<SharedSetting, String> settings,
+      Map<String, String> last,
+      Map<String, String> now)
+      throws ConfigException {
+    List<String> edited =
+        now.keySet().stream().filter(key -> !Objects.equals(now.get(key), last.get(key))).toList();
+    List<String> removed = last.keySet().stream().filter(key -> !now.containsKey(key)).toList();
+    long usersRevision = logins.users().table().revision();
+    maybeAddUsers(users, Set.copyOf(edited), removed);
+    boolean changesUsers = !entry.isEmpty();
+    int version = state.applied().clusterVersion();
+    Map<SharedSetting, String> changed = new TreeMap<>(settings);
+    changed
+        .keySet()
+        .removeIf(setting -> !edited.contains(setting.setting()) || !setting.isIn(version));
+    changed.forEach(
+        (setting, text) -> entry.add(setting.commandIn(core.table), setting.request(text)));
+    if (!entry.isEmpty()) {
+      commit(version);
+      if (core.hasFailed()) {
+        return;
+      }
+      List<String> refused = differing(changed);
+      if (changesUsers && logins.users().table().revision() == usersRevision) {
+        refused.add("users");
+      }
+      if (!refused.isEmpty()) {
+        throw new ConfigException(
+            "cannot apply the edited "
+                + String.join(", ", refused)
+                + ". Take the edit back. CONFIG SET or ACL LOAD then gives the reason");
+      }
+      logger.info(
+          "configuration applied edited=\"{}\" removed=\"{}\"",
+          String.join(", ", edited),
+          String.join(", ", removed));
+    }
+    warn(
+        "LineRemoved",
+        "These lines were removed from the configuration, but their values stay: ",
+        removed.stream()
+            .filter(key -> !key.startsWith(USER) || key.equals(USER + Login.DEFAULT_NAME))
+            .toList(),
+        "To change a value, add its line with the new value, and restart.");
+  }
+
+  private void maybeAddUsers(
+      Map<String, List<String>> configured, Set<String> edited, List<String> removed) {
+    UserTable table = logins.users().table();
+    Map<String, List<String>> users = new TreeMap<>();
+    table.all().forEach(user -> users.put(user.name(), user.rules()));
+    users.remove(Login.DEFAULT_NAME); // ACL LOAD keeps a default user that it is not given.
+    Map<String, List<String>> stored = Map.copyOf(users);
+    users.keySet().removeIf(name -> removed.contains(USER + name));
+    configured.forEach(
+        (name, rules) -> {
+          if (table.revision() == 0 || edited.contains(USER + name)) {
+            users.put(name, name.equals(Login.DEFAULT_NAME) ? withRequirepass(rules) : rules);
+          }
+        });
+    if (!users.equals(stored)) {
+      entry.add(
+          core.table.get(InternalCommand.LOAD_USERS), UserWrites.loadRequest(users, false, logins));
+    }
+  }
+
+  /** As at a first start, {@code nopass} does not open a node that has a {@code requirepass}. */
+  private List<String> withRequirepass(List<String> rules) {
+    PasswordChange change = logins.requirepass();
+    if (change.requirepass().isEmpty()
+        || logins.users().table().defaultUser().replacedChange() < change.number()) {
+      return rules;
+    }
+    String hash = ConfiguredUsers.ruleOf(change.requirepass());
+    return rules.stream().map(rule -> rule.equals("nopass") ? hash : rule).toList();
+  }
+
+  /** Returns when the entry has failed, or is applied. */
+  private void commit(int version) {
+    AtomicLong index = new AtomicLong(Long.MAX_VALUE);
+    Proposal proposal =
+        entry.seal(
+            version,
+            core.engine.logClock().millis(),
+            0,
+            isCommitted -> index.set(core.node.core().commitIndex()));
+    core.raftLoop.execute(() -> core.node.propose(proposal));
+    core.tickUntil(() -> state.appliedIndex() >= index.get());
+    NodeCore.await(core.threads.apply(), () -> {});
+  }
+
+  private void warnOfDifferences(
+      Map<String, List<String>> users, Map<SharedSetting, String> settings) {
+    List<String> names = differing(settings);
+    ConfiguredUsers.differing(users, logins).forEach(name -> names.add(USER + name));
+    ConfiguredUsers.unlisted(config, users, logins).forEach(name -> names.add(USER + name));
+    warn(
+        "ConfigurationDiffers",
+        "The configuration of the last start is unknown, so these differences were not applied: ",
+        names,
+        "Apply them with CONFIG SET, ACL LOAD, ACL SETUSER or ACL DELUSER. From now on, a restart applies each edit.");
+  }
+
+  private List<String> differing(Map<SharedSetting, String> settings) {
+    List<String> names = new ArrayList<>();
+    NodeCore.await(
+        core.threads.apply(),
+        () ->
+            FirstValueCheck.differing(state, settings)
+                .keySet()
+                .forEach(each -> names.add(each.setting())));
+    return names;
+  }
+
+  private void warn(String name, String text, List<String> lines, String remedy) {
+    if (!lines.isEmpty()) {
+      core.data.warnings().put(name, WARNING, text + String.join(", ", lines) + ".", remedy);
+    }
+  }
+}

@@ -1,0 +1,72 @@
+package heartwood.server.replication;
+
+import heartwood.raft.node.Proposal;
+import heartwood.server.command.Arguments;
+import heartwood.server.command.CommandSpec;
+import heartwood.server.version.Feature;
+import java.io.ByteArrayOutputStream;
+import java.util.Collections;
+import java.util.function.Consumer;
+
+/** Builds an entry whose commands come from a node's configuration. Not thread-safe. */
+public final class ConfigEntry {
+  private static final String CLIENT_NAME = "configuration";
+
+  private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+  private final int user;
+  private int count;
+
+  /**
+   * @param user the number of the user whose rights the commands have
+   */
+  public ConfigEntry(int user) {
+    this.user = user;
+    bytes.writeBytes(new byte[EntryFormat.HEADER_BYTES]);
+  }
+
+  public void add(CommandSpec spec, Arguments request) {
+    byte[] command = new byte[CommandHeader.bytes(user) + (int) Arguments.encodedBytes(request)];
+    Arguments.encode(request, command, CommandHeader.put(command, 0, spec.id(), 0, user));
+    bytes.writeBytes(command);
+    count++;
+  }
+
+  public boolean isEmpty() {
+    return count == 0;
+  }
+
+  /**
+   * Ends the entry.
+   *
+   * @param onEnd is told on the raft loop whether the entry is known to be committed
+   */
+  public Proposal seal(int version, long stampMillis, long seed, Consumer<Boolean> onEnd) {
+    boolean hasNames = Feature.AUTHORS.isIn(version);
+    if (hasNames) {
+      bytes.writeBytes(EntryNames.encode(Collections.nCopies(count, CLIENT_NAME)));
+    }
+    byte[] payload = bytes.toByteArray();
+    EntryFormat.seal(payload, hasNames ? EntryFormat.NAMES : 0, version, stampMillis, seed, count);
+    return new Proposal() {
+      @Override
+      public byte[] payload() {
+        return payload;
+      }
+
+      @Override
+      public void committed() {
+        onEnd.accept(true);
+      }
+
+      @Override
+      public void notExecuted() {
+        onEnd.accept(false);
+      }
+
+      @Override
+      public void unknown() {
+        onEnd.accept(false);
+      }
+    };
+  }
+}
