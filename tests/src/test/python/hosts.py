@@ -1,4 +1,4 @@
-"""A drop-in on hosts that lack something. It serves, or its last line names the remedy, which then is enough."""
+"""A drop-in on hosts that lack something. It serves, or names the remedy, which then is enough."""
 import os
 import shutil
 
@@ -33,13 +33,14 @@ def hosts(rig: Rig) -> None:
             return 0
 
     def start(name: str, setup: str) -> tuple[int, str]:
-        """Returns the count of the starts that have served, or 0, and the last line."""
+        """Returns the count of the starts that have served, or 0, and what the command has told its user."""
         node = Process(rig, name, "sh", "-c", f'{setup}; exec "$@"', "sh", *rig.heartwood, "redis-server", "--port", port,
                        "--dir", volume, "--bind", HOST, "::1" if "ipv6" in setup else "-::1", is_watched=False,
                        cwd=rig.directory, env=os.environ | {"LD_PRELOAD": str(library)})
         starts = rig.until("the node serves or ends", lambda: count() if node.poll() is None else -1)
         node.kill()
-        return max(starts, 0), node.log.read_text().splitlines()[-1]
+        lines = node.log.read_text().splitlines()
+        return max(starts, 0), " ".join(line for line in lines if line.startswith("heartwood: ")) or lines[-1]
 
     for number, (setup, remedy) in enumerate(HOSTS.items()):
         volume.mkdir()
