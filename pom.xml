@@ -70,9 +70,12 @@
     <test.limit>10 m</test.limit>
     <excludedGroups>nothing</excludedGroups>
     <test.long>false</test.long>
-    <test.forks>2</test.forks>
+    <!-- Each further JVM compiles the same code again. Only the largest modules gain from two. -->
+    <test.forks>1</test.forks>
     <!-- In tests most code runs for seconds only: the second compiler would take more time than it saves. -->
     <test.jvm>-XX:+UseSerialGC -XX:TieredStopAtLevel=1</test.jvm>
+    <!-- Fewer collections and page faults save a tenth of the CPU time. Only Linux knows the flag for huge pages. -->
+    <test.memory>-Xms1g -XX:MetaspaceSize=256m -XX:ReservedCodeCacheSize=240m -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages</test.memory>
     <test.stack></test.stack>
     <test.heap>1g</test.heap>
     <coverage.agent></coverage.agent>
@@ -319,7 +322,7 @@
         <configuration>
           <!-- Test classes run side by side, in processes of their own: they know nothing of each other. -->
           <forkCount>${test.forks}</forkCount>
-          <argLine>@{coverage.agent} ${jvm.opens} ${jvm.extra} ${test.jvm} ${test.stack} -Xmx${test.heap}</argLine>
+          <argLine>@{coverage.agent} ${jvm.opens} ${jvm.extra} ${test.jvm} ${test.memory} ${test.stack} -Xmx${test.heap}</argLine>
           <!-- Tests expect the C library's errors in English, and clients without the user's password. -->
           <environmentVariables>
             <LANGUAGE>en</LANGUAGE>

@@ -11,6 +11,10 @@
   <artifactId>server</artifactId>
   <description>A complete node around the engine: replication, network, configuration and wiring.</description>
 
+  <properties>
+    <test.forks>2</test.forks>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>heartwood</groupId>

@@ -11,6 +11,10 @@
   <artifactId>storage-lmdb</artifactId>
   <description>The versioned store over ordered key-value transactions, and Raft's log, in LMDB.</description>
 
+  <properties>
+    <test.forks>2</test.forks>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>heartwood</groupId>

@@ -12,8 +12,6 @@
   <description>Simulation, black-box tests with real processes and clients, architecture.</description>
 
   <properties>
-    <!-- Classes run side by side in one process, see junit-platform.properties. -->
-    <test.forks>1</test.forks>
     <test.heap>2g</test.heap>
     <build.start>${maven.build.timestamp}</build.start>
   </properties>

@@ -12,8 +12,6 @@
   <description>Everything behind the heartwood command.</description>
 
   <properties>
-    <!-- Classes run side by side in one process, see junit-platform.properties. -->
-    <test.forks>1</test.forks>
     <opentelemetry.version>1.69.1</opentelemetry.version>
     <aws.version>2.61.4</aws.version>
   </properties>

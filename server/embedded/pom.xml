@@ -15,7 +15,6 @@
   <properties>
     <!-- The extension must keep working with JUnit 5. tools/dist/checks/embedded tries JUnit 6. -->
     <junit.version>5.14.5</junit.version>
-    <test.forks>1</test.forks>
     <!-- The tests run as those of users do: without access to the JDK's internals. -->
     <jvm.opens></jvm.opens>
   </properties>

@@ -12,6 +12,10 @@
   <artifactId>engine</artifactId>
   <description>Keys, values, history, commands, scripts and rights: a deterministic function over the store.</description>
 
+  <properties>
+    <test.forks>2</test.forks>
+  </properties>
+
   <!-- The exclusions keep Netty, LMDB and Raft from the compiler. Tests and benchmarks may use them. -->
   <dependencies>
     <dependency>

@@ -12,10 +12,6 @@
   <artifactId>dist</artifactId>
   <description>heartwood dist: builds the tarball, the Debian package and the image from a checkout.</description>
 
-  <properties>
-    <test.forks>1</test.forks>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>heartwood</groupId>
