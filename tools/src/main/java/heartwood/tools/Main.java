@@ -140,8 +140,11 @@ public final class Main implements Runnable {
     }
     try {
       return (isRedis ? new RedisServerCommand(arguments) : new ServerCommand(arguments))
-          .runAsProcess(); } catch (OutOfMemoryError e) { // Also thrown at a limit on threads.
-System.err.println("heartwood: " + FileFault.describe(e)); return ExitCode.FAILED;} catch (Exception e) {
+          .runAsProcess();
+    } catch (OutOfMemoryError e) { // Also thrown at a limit on threads.
+      System.err.println("heartwood: " + FileFault.describe(e));
+      return ExitCode.FAILED;
+    } catch (Exception e) {
       return onFailure(e, new PrintWriter(System.err, true, Charset.defaultCharset()));
     }
   }

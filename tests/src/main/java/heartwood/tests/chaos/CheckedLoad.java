@@ -115,6 +115,9 @@ public abstract class CheckedLoad implements AutoCloseable {
   /** Called when that node is back. */
   protected void afterReturnOf(int node) {}
 
+  /** Checks the data between two faults, while all nodes and the clients run. */
+  protected void checkAfterFault() throws IOException {}
+
   /** Checks the data, after the faults have ended and the load was closed. */
   public void check() throws IOException {}
 

@@ -41,6 +41,9 @@ public final class FaultLoop {
       for (int turn = 0; turn < faults.size() * Integer.getInteger("rounds", 1); turn++) {
         loop.await(CheckedLoad::progress);
         loop.inject(faults.get(turn % faults.size()), turn);
+        for (CheckedLoad load : loads) {
+          load.checkAfterFault();
+        }
       }
       loop.await(CheckedLoad::progress);
     } finally {

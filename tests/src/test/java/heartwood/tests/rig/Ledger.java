@@ -8,12 +8,17 @@ import heartwood.tests.chaos.CheckedLoad;
 import heartwood.tests.chaos.LoopingClient;
 import heartwood.tests.cluster.LocalCluster;
 import heartwood.tests.cluster.RawConnection;
+import heartwood.tests.cluster.Replied;
+import heartwood.testsupport.Await;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.ReadWriteLock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 
@@ -35,6 +40,9 @@ public final class Ledger extends CheckedLoad {
   private final Set<String> seenCounts = ConcurrentHashMap.newKeySet();
   private final Random random;
 
+  /** Writers share it for a round, and a check takes it alone. */
+  private final ReadWriteLock rounds = new ReentrantReadWriteLock(true);
+
   public Ledger(LocalCluster cluster, int writerCount, long seed) {
     super(cluster, 5);
     random = new Random(seed);
@@ -42,7 +50,17 @@ public final class Ledger extends CheckedLoad {
       int writer = i;
       List<Outcome> outcomes = new ArrayList<>();
       writers.add(outcomes);
-      add(nodeOf(i), i % 2 == 1, client -> write(client, writer, outcomes));
+      add(
+          nodeOf(i),
+          i % 2 == 1,
+          client -> {
+            rounds.readLock().lock();
+            try {
+              write(client, writer, outcomes);
+            } finally {
+              rounds.readLock().unlock();
+            }
+          });
     }
   }
 
@@ -74,16 +92,38 @@ public final class Ledger extends CheckedLoad {
     return more(120 + random.nextInt(800));
   }
 
-  /** Compares all writes with the data of each member. */
+  /** A later snapshot could hide what a node has lost. */
+  @Override
+  protected void checkAfterFault() throws IOException {
+    rounds.writeLock().lock();
+    try {
+      compare();
+    } finally {
+      rounds.writeLock().unlock();
+    }
+  }
+
   @Override
   public void check() throws IOException {
-    cluster.callAgainAfter(
-        "UNCERTAIN", cluster.follower(), "INCR", "checks"); // This settles the uncertain writes.
+    compare();
     cluster.awaitEqualStates();
+  }
+
+  /** Compares all writes with the data of each member. */
+  private void compare() throws IOException {
+    // This settles the uncertain writes.
+    long checks =
+        Replied.number(cluster.callAgainAfter("UNCERTAIN", cluster.follower(), "INCR", "checks"));
     for (int node : cluster.members()) {
       try (RawConnection connection = cluster.connectRedirect(node)) {
         connection.call("READONLY");
         cluster.awaitServing(connection);
+        Await.until(
+            "node " + node + " has all writes",
+            Duration.ofMinutes(2),
+            () ->
+                connection.ask("GET", "checks") instanceof Reply.BulkString text
+                    && Long.parseLong(text.value().utf8()) >= checks);
         for (int writer = 0; writer < writers.size(); writer++) {
           int count = writers.get(writer).size();
           for (int from = 0; from < count; from += CHECKS_PER_TRIP) {
