@@ -28,6 +28,8 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -38,6 +40,11 @@ import org.slf4j.LoggerFactory;
  */
 final class ConfigEdits {
   private static final Logger logger = LoggerFactory.getLogger(ConfigEdits.class);
+
+  private static final String DEFAULT_USER = USER + Login.DEFAULT_NAME;
+
+  /** Precedes the recorded key of a difference that no start has applied. */
+  private static final String UNAPPLIED = "unapplied ";
 
   private final NodeCore core;
   private final LastConfiguration file;
@@ -67,13 +74,20 @@ final class ConfigEdits {
       return;
     }
     Map<String, String> last = file.read();
-    // A line that only repeats the defaults counts if it replaces another line.
+    Map<String, String> now =
+        LastConfiguration.ofUsers(
+            config.get(Directives.ACLFILE).isEmpty()
+                ? ConfiguredUsers.lines(config, core.table)
+                : configured);
+    // A line that only repeats the defaults counts once it is edited.
     Map<String, List<String>> users =
-        configured.isEmpty() && last != null && last.containsKey(USER + Login.DEFAULT_NAME)
+        configured.isEmpty()
+                && last != null
+                && now.containsKey(DEFAULT_USER)
+                && !Objects.equals(now.get(DEFAULT_USER), last.get(DEFAULT_USER))
             ? ConfiguredUsers.ofLines(config, core.table)
             : configured;
     Map<SharedSetting, String> settings = FirstValues.given(config);
-    Map<String, String> now = LastConfiguration.ofUsers(users);
     settings.forEach(
         (setting, text) ->
             now.put(setting.setting(), LastConfiguration.fingerprint(List.of(text))));
@@ -95,9 +109,8 @@ final class ConfigEdits {
     if (core.hasFailed()) {
       return;
     }
-    if (last == null) {
-      warnOfDifferences(users, settings);
-    }
+    warnOfDifferences(users, settings, last)
+        .forEach(key -> now.put(UNAPPLIED + key, LastConfiguration.EDITED));
     file.write(now);
   }
 
@@ -109,7 +122,10 @@ final class ConfigEdits {
       throws ConfigException {
     List<String> edited =
         now.keySet().stream().filter(key -> !Objects.equals(now.get(key), last.get(key))).toList();
-    List<String> removed = last.keySet().stream().filter(key -> !now.containsKey(key)).toList();
+    List<String> removed =
+        last.keySet().stream()
+            .filter(key -> !now.containsKey(key) && !key.startsWith(UNAPPLIED))
+            .toList();
     long usersRevision = logins.users().table().revision();
     maybeAddUsers(users, Set.copyOf(edited), removed);
     boolean changesUsers = !entry.isEmpty();
@@ -143,9 +159,7 @@ final class ConfigEdits {
     warn(
         "LineRemoved",
         "These lines were removed from the configuration, but their values stay: ",
-        removed.stream()
-            .filter(key -> !key.startsWith(USER) || key.equals(USER + Login.DEFAULT_NAME))
-            .toList(),
+        removed.stream().filter(key -> !key.startsWith(USER) || key.equals(DEFAULT_USER)).toList(),
         "To change a value, add its line with the new value, and restart.");
   }
 
@@ -160,7 +174,11 @@ final class ConfigEdits {
     configured.forEach(
         (name, rules) -> {
           if (table.revision() == 0 || edited.contains(USER + name)) {
-            users.put(name, name.equals(Login.DEFAULT_NAME) ? withRequirepass(rules) : rules);
+            users.put(
+                name,
+                name.equals(Login.DEFAULT_NAME)
+                    ? withRequirepass(rules, edited.contains(DEFAULT_USER))
+                    : rules);
           }
         });
     if (!users.equals(stored)) {
@@ -170,8 +188,12 @@ final class ConfigEdits {
   }
 
   /** As at a first start, {@code nopass} does not open a node that has a {@code requirepass}. */
-  private List<String> withRequirepass(List<String> rules) {
+  private List<String> withRequirepass(List<String> rules, boolean isEdited) {
     PasswordChange change = logins.requirepass();
+    if (!isEdited && change.number() > 0 && !change.requirepass().isEmpty()) {
+      // CONFIG SET has replaced the line's passwords. With nopass, the user follows it.
+      return Stream.concat(rules.stream(), Stream.of("nopass")).toList();
+    }
     if (change.requirepass().isEmpty()
         || logins.users().table().defaultUser().replacedChange() < change.number()) {
       return rules;
@@ -194,16 +216,21 @@ final class ConfigEdits {
     NodeCore.await(core.threads.apply(), () -> {});
   }
 
-  private void warnOfDifferences(
-      Map<String, List<String>> users, Map<SharedSetting, String> settings) {
+  /** Returns the differences that a start without a record has found, as long as they last. */
+  private List<String> warnOfDifferences(
+      Map<String, List<String>> users,
+      Map<SharedSetting, String> settings,
+      @Nullable Map<String, String> last) {
     List<String> names = differing(settings);
     ConfiguredUsers.differing(users, logins).forEach(name -> names.add(USER + name));
     ConfiguredUsers.unlisted(config, users, logins).forEach(name -> names.add(USER + name));
+    names.removeIf(name -> last != null && !last.containsKey(UNAPPLIED + name));
     warn(
         "ConfigurationDiffers",
-        "The configuration of the last start is unknown, so these differences were not applied: ",
+        "The configuration differs from the stored values, and no record shows which is newer: ",
         names,
-        "Apply them with CONFIG SET, ACL LOAD, ACL SETUSER or ACL DELUSER. From now on, a restart applies each edit.");
+        "Use CONFIG SET, ACL LOAD, ACL SETUSER or ACL DELUSER, or edit those lines. Then restart.");
+    return names;
   }
 
   private List<String> differing(Map<SharedSetting, String> settings) {

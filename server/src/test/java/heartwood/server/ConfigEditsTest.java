@@ -85,6 +85,24 @@ class ConfigEditsTest {
         .matches("-NOAUTH.*-WRONGPASS.*(\\+OK ){2}");
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"PING", "ACL SETUSER app"})
+  void lineThatRedisHasWrittenDoesNotReviveAPassword(String command) throws Exception {
+    String line = users(false, "default on >old" + ALL);
+    run(line + " --requirepass old", "AUTH old", command, "CONFIG SET requirepass new");
+
+    assertThat(run(line + " --requirepass new", "AUTH old", "AUTH new"))
+        .matches("-WRONGPASS.*(\\+OK ){2}");
+  }
+
+  @Test
+  void newLineDoesNotReopenTheDefaultUser() throws Exception {
+    String open = "default on nopass" + ALL;
+    run(users(false, open), "ACL SETUSER default >pw");
+
+    assertThat(run(users(false, open, "app on >pw"), "PING")).startsWith("-NOAUTH");
+  }
+
   @Test
   void onlyEditedSettingsChange() throws Exception {
     run(
@@ -121,6 +139,11 @@ class ConfigEditsTest {
                 "AUTH app pw"))
         .endsWith("1h +OK +OK ");
     assertThat(warnings).singleElement().asString().endsWith("history-retention, user app.");
+
+    run(users(true) + " --history-retention 3h", "ACL DELUSER app");
+    assertThat(warnings).singleElement().asString().endsWith(": user app.");
+    run(users(true) + " --history-retention 3h", "PING");
+    assertThat(warnings).isEmpty();
   }
 
   /** The flags for these users. */

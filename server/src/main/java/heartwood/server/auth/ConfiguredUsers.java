@@ -97,15 +97,20 @@ public final class ConfiguredUsers {
     }
   }
 
-  /** The users of the {@code user} lines. */
-  public static Map<String, List<String>> ofLines(ServerConfig config, CommandTable commands)
+  /** The {@code user} lines as they are written. */
+  public static Map<String, List<String>> lines(ServerConfig config, CommandTable commands)
       throws ConfigException {
-    Map<String, List<String>> users;
     try {
-      users = UserLines.parse(config.get(Directives.USER), commands);
+      return UserLines.parse(config.get(Directives.USER), commands);
     } catch (RuleException e) {
       throw new ConfigException("user: " + e.reason());
     }
+  }
+
+  /** The users of those lines. */
+  public static Map<String, List<String>> ofLines(ServerConfig config, CommandTable commands)
+      throws ConfigException {
+    Map<String, List<String>> users = lines(config, commands);
     List<String> ofDefault = users.get(Login.DEFAULT_NAME);
     if (users.size() > 1 || ofDefault == null) {
       return users;

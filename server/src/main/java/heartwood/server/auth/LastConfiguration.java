@@ -23,6 +23,7 @@ import org.slf4j.LoggerFactory;
  * <pre>
  *   fingerprint "user" name      the SHA-256 of the user's rules
  *   fingerprint setting          the SHA-256 of the value
+ *   "edited unapplied" key       a difference that was found without this file
  *   fingerprint                  of all lines above
  * </pre>
  */
@@ -33,7 +34,7 @@ public final class LastConfiguration {
   private static final Logger logger = LoggerFactory.getLogger(LastConfiguration.class);
 
   /** Differs from every fingerprint. */
-  private static final String EDITED = "edited";
+  public static final String EDITED = "edited";
 
   private final Path file;
 
