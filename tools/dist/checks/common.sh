@@ -5,6 +5,7 @@ set -euo pipefail
 work=$(mktemp -d "${TMPDIR:-/tmp}/heartwood-check.XXXXXX")
 chmod 755 "$work"
 pids=()
+kept_logs=$(cd "$(dirname "${BASH_SOURCE[0]}")/../../.." && pwd)/target/check-logs/${0##*/}-${work##*.}
 
 fail() {
   echo "FAILED: $*" >&2
@@ -21,15 +22,24 @@ undo() {
   :
 }
 
+# An ERROR in the log of a node fails the check.
 finish() {
-  local pid
+  local pid status=$?
   for pid in "${pids[@]}"; do
     kill -KILL "$pid" 2>/dev/null || true
     wait "$pid" 2>/dev/null || true
   done
   undo || true
+  if grep -rsE --include='*.log' '[0-9]{2}\.[0-9]{3} ERROR \[|"level":"ERROR","thread"' "$work" >&2; then
+    echo "FAILED: a node has logged an error" >&2
+    status=1
+  fi
+  if [ "$status" = 1 ] || [ "${CI:-}" = true ]; then
+    (mkdir -p "$kept_logs" && cd "$work" && find . -name '*.log' -type f -exec tar -czf "$kept_logs/logs.tar.gz" {} +) || true
+  fi
   chmod -R u+w "$work"
   rm -rf "$work"
+  exit "$status"
 }
 trap finish EXIT
 

@@ -170,6 +170,8 @@ def main(words: list[str]) -> int:
         has_failed |= word == "FAILED"
         results.append("\n  ".join([f"{case}: {word} in {time.monotonic() - began:.0f} s", *reasons]))
         print(results[-1], file=sys.stderr)
+        if word == "inconclusive" and os.environ.get("GITHUB_ACTIONS"):  # The job is green all the same.
+            print(f"::warning title={case}::{reasons[0]}")
     if len(results) > 1:
         print("\nAll verdicts:", *results, sep="\n", file=sys.stderr)
     return int(has_failed)

@@ -35,6 +35,7 @@ def hot_undo(rig: Rig) -> None:
         text = f"{flags}: another client waited up to {millis:.0f} ms, and {other.longest_millis:.0f} ms of CPU time"
         print(f"{text}, in {time.monotonic() - other.began:.1f} s")
         rig.verdict.expect(other.longest_millis < MAX_WAIT_MS, text)
+        rig.verdict.expect_in_time(millis < 2000, text)
         rig.verdict.target(millis < MAX_WAIT_MS, text)
     assert node.call("GET", "price") == b"10" and node.call("HGET", "totals", "sales") is None, report
     assert "added 1000" in report, report

@@ -26,4 +26,5 @@ def new_seeds(rig: Rig) -> None:
 def seeded_tests(rig: Rig) -> None:
     seed = parse_with_seed(rig).seed
     tests = sorted(file.stem for file in ROOT.glob("*/src/test/java/**/*Test.java") if "Seeds.of(" in file.read_text("utf-8"))
-    maven("tests", f"-Dtest={','.join(tests)}", "-Dsurefire.failIfNoSpecifiedTests=false", f"-Dtest.seed={seed}", "test")
+    maven("tests", f"-Dtest={','.join(tests)}", "-Dsurefire.failIfNoSpecifiedTests=false", f"-Dtest.seed={seed}",
+          "-Dtest.long=true", "test")

@@ -4,6 +4,8 @@ import io
 import os
 import re
 import resource
+import shutil
+import subprocess
 import tempfile
 import unittest
 from collections.abc import Callable
@@ -54,6 +56,14 @@ class RigTest(unittest.TestCase):
                 self.assertIn(PLANTED, self.reasons[0])
                 self.assertEqual(self.kept, [f"{PLANTED}\n"])
 
+    def test_planted_error_fails_a_check_of_the_packages(self) -> None:
+        with tempfile.TemporaryDirectory() as root:
+            (checks := Path(root, "tools/dist/checks")).mkdir(parents=True)
+            script = f'. {shutil.copy(ROOT / "tools/dist/checks/common.sh", checks)}; echo "$1" >"$work/node.log"'
+            for line, code in (PLANTED.replace("ERROR", "INFO"), 0), (PLANTED, 1):
+                self.assertEqual(subprocess.run(["bash", "-c", script, "check", line], capture_output=True).returncode, code)
+            self.assertTrue(list(Path(root).glob("target/check-logs/*/logs.tar.gz")))
+
     def test_declared_errors_and_warnings_pass(self) -> None:
         self.assertEqual(self.verdict_of(lambda rig: log(rig).allow_errors("planted", of="n1")), "passed")
         self.assertEqual(self.verdict_of(lambda rig: log(rig, PLANTED.replace("ERROR", "WARN ") + " ERROR [")), "passed")
@@ -99,6 +109,7 @@ class RigTest(unittest.TestCase):
                                      ((110, 95, 105), 3, "inconclusive"), ((100, 95, 105), 3, "inconclusive"),
                                      ((150, 95, 105), 3, "FAILED"), ((50, 95, 105), 3, "passed")]:
             self.assertEqual(compare([micros] * rounds, 1.05)[2], word, micros)
+        self.assertEqual(compare([(140, 100, 100), (140, 100, 100), (140, 75, 105)], 1.05)[2], "FAILED", "one noisy round")
 
     def test_each_case_has_a_function_and_can_be_named(self) -> None:
         for name, cases in check.CHECKS.items():

@@ -108,5 +108,5 @@ def sessions(rig: Rig) -> None:
               f" | {theirs / added:.1f} | {ours / theirs:.2f} |")
         results.append((abs(expired / added - 1), ours / theirs))
     drift, ratio = results[0]
-    rig.verdict.target(drift <= MAX_EXPIRY_DRIFT, "the state was not steady: try a lower --rate")
+    rig.verdict.expect_in_time(drift <= MAX_EXPIRY_DRIFT, "the state was not steady: try a lower --rate")
     rig.verdict.target(ratio <= 1, "Kvrocks needs less CPU time")

@@ -71,4 +71,5 @@ def standby(rig: Rig) -> None:
     learner.await_reply()
     ratio = compare_speed(voters.leader(), link, options.rounds, options.requests)
     lose_region(rig, voters, learner, link)
+    rig.verdict.expect_in_time(ratio > 0.5, "the writes wait for the learner")
     rig.verdict.target(ratio > 0.85, "the delay slows the writes down")

@@ -97,5 +97,5 @@ def steady(rig: Rig) -> None:
     if horizons[len(horizons) // 2] <= horizons[0]:
         problems.append("history did not reach its limit in the first half")
     # A shorter or slower run may end before history and the log are full.
-    is_complete = keeps_up and options.seconds >= FULL_SECONDS
+    is_complete = options.seconds >= FULL_SECONDS and (keeps_up or horizons[len(horizons) // 2] > horizons[0])
     (rig.verdict.failures if is_complete or options.targets else rig.verdict.doubts).extend(problems)

@@ -132,6 +132,7 @@ def waiting(rig: Rig) -> None:
         pipeline.xadd(stream, {"f": "v"}).xgroup_create(stream, "g", 0).xreadgroup("g", "other", {stream: ">"})
     pipeline.execute()
     print("\n| % of a core, while nothing happens | without the clients | with them | difference |\n|---|---|---|---|")
+    idle_percent(ours, [], options.seconds)  # The JIT is still at work in this round.
     baselines, added = [], {}
     for title, commands in IDLE.items():
         without, waits = idle_percent(ours, [], options.seconds), idle_percent(ours, commands, options.seconds)

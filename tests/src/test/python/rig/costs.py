@@ -68,10 +68,11 @@ class Costs:
 
 
 def compare(rounds: Sequence[Sequence[float]], max_ratio: float) -> tuple[float, float, str]:
-    """Returns the ratio, the largest noise and a verdict. A failure must exceed that noise, because a case has many rows."""
+    """Returns the ratio, the largest noise and a verdict. A failure exceeds that noise, or shows in every round."""
     ratio = statistics.median(2 * new / (old + twin) for new, old, twin, *_ in rounds)
     noises = [max(old, twin) / min(old, twin) for _, old, twin, *_ in rounds]
-    word = "FAILED" if ratio / max(noises) > max_ratio else "passed" if ratio * statistics.median(noises) <= max_ratio else ""
+    is_dearer = ratio / max(noises) > max_ratio or all(new > max_ratio * max(old, twin) for new, old, twin, *_ in rounds)
+    word = "FAILED" if is_dearer else "passed" if ratio * statistics.median(noises) <= max_ratio else ""
     return ratio, max(noises) - 1, word if word and len(rounds) >= MIN_ROUNDS else "inconclusive"
 
 

@@ -38,6 +38,9 @@ final class TracingCost {
       cluster.members().forEach(node -> cluster.control(node).node().traceTo(span -> {}));
       System.out.printf(
           "writes=%d objectsOff=%d objectsOn=%d%n", writes, whileOff, objectsFor(writes, port));
+      if (cluster.members().stream().anyMatch(node -> !cluster.errors(node).isEmpty())) {
+        throw new AssertionError("a node has logged an error:\n" + cluster.describe());
+      }
     }
     System.exit(whileOff == 0 ? 0 : 1);
   }
