@@ -7,13 +7,11 @@ then get the owner and the modes of Redis' image.
 from __future__ import annotations
 
 import contextlib
-import functools
 import json
 import os
 import resource
 import shlex
 import shutil
-import signal
 import socket
 import statistics
 import subprocess
@@ -30,6 +28,7 @@ from rig.servers import Node, retry
 PASSWORD = "a+password"
 REDIS_USER = "999:999"
 OWNERS = {"redis": REDIS_USER, "valkey": "999:1000", "root": "0:0"}
+VOLUMES = [*OWNERS, "new"]
 OPEN = {"HEARTWOOD_PROTECTED_MODE": "no"}
 MAX_HEALTH_CHECK_SECONDS = 0.5
 BULK_KEYS = 100_000
@@ -165,9 +164,9 @@ class Host:
         process.kill()
         return process.returncode, process.log.read_text()
 
-    def listens(self, port: int) -> bool:
-        with socket.socket() as probe:
-            return probe.connect_ex((self.address, port)) == 0
+    def listens(self, port: int, ipv6: str = "") -> bool:
+        with socket.socket(socket.AF_INET6 if ipv6 else socket.AF_INET) as probe:
+            return probe.connect_ex((ipv6 or self.address, port)) == 0
 
     @contextlib.contextmanager
     def running(self, volume: Path, form: Form) -> Iterator[Process]:
@@ -279,9 +278,9 @@ def check_form(rig: Rig, host: Host, name: str, form: Form, owner: str | None) -
     print(f"ok: {name}, {form.kind}: {form.command or 'no command'} {' '.join([*form.environment, *form.files])}")
 
 
-def check_forms(rig: Rig, host: Host, kind: str) -> None:
-    """Only the image changes."""
-    for number, form in enumerate(FORMS):
+def check_forms(rig: Rig, host: Host, kind: str, step: int) -> None:
+    """Only the image changes. Each kind of volume begins at another form."""
+    for number, form in list(enumerate(FORMS))[VOLUMES.index(kind) % step::step]:
         server = {"valkey": "valkey", "redis": form.server.replace("valkey", "redis 7.0")}.get(kind, form.server)
         check_form(rig, host, f"{kind}-volume-{number}", form._replace(server=server), OWNERS.get(kind))
 
@@ -298,9 +297,9 @@ def check_other_images(rig: Rig, host: Host) -> None:
     assert code == 2 and "REDIS_TLS_ENABLED" in output, output
 
 
-def first_reply(address: str, form: Form) -> str:
+def first_reply(address: str, form: Form, command: str = "DBSIZE") -> str:
     with socket.create_connection((address, form.port), BOUND_SECONDS) as client:
-        client.sendall(b"DBSIZE\r\n")
+        client.sendall(f"{command}\r\n".encode())
         return client.recv(4096).decode()
 
 
@@ -313,6 +312,7 @@ def check_addresses(rig: Rig, host: Host) -> None:
     volume, form = new_volume(rig, host, "addresses"), NO_COMMAND
 
     def admitted() -> set[str]:
+        rig.until("the port on IPv6", lambda: host.listens(form.port, "fd77::11"))
         return {address for address in private | public if not first_reply(address, form).startswith("-DENIED")}
 
     for strict in (form._replace(command="--protected-mode yes"),
@@ -373,6 +373,32 @@ def check_upgrade(rig: Rig, host: Host) -> None:
         print(f"ok: both tags have the keys after the last release's {command}")
 
 
+def check_habits(rig: Rig, host: Host) -> None:
+    """An operator revokes a password, repairs the node, and goes back to Redis."""
+    form = NO_COMMAND._replace(command="--aclfile users.acl", password=PASSWORD)
+    volume = Volume(rig, "habits", form)
+    for password in PASSWORD, "the-next":
+        (volume.path / "users.acl").write_text(f"user default on >{password} ~* &* +@all\n")
+        form = form._replace(password=password)
+        with host.running(volume.path, form) as process:
+            reply = first_reply(host.address, form, f"AUTH {PASSWORD}")
+            assert reply.startswith("+OK" if password == PASSWORD else "-WRONGPASS"), reply
+            write_keys(host.clients(form)(), password)
+            keys = keys_of(host.clients(form))
+            process.stop()
+    with volume.in_redis():
+        assert keys_of(volume.node.client) == keys, "Redis lacks the new keys"
+    print("ok: a revoked password fails at the first connection, and a stop leaves a dump for Redis")
+
+    shutil.rmtree(volume.path / "log")
+    code, output = host.to_end(volume.path, form._replace(command="recover --salvage --dir /data --yes"))
+    assert code == 0 and not run("find", volume.path, "-user", 0), output
+    with host.running(volume.path, form):
+        assert keys_of(host.clients(form)) == keys
+        assert first_reply(host.address, form).startswith("-NOAUTH")
+    print("ok: the same command starts the node after recover --salvage")
+
+
 def check_first_start(rig: Rig, host: Host) -> None:
     form = FORMS[0]
     volume = Volume(rig, "large", form, BULK_KEYS)
@@ -391,14 +417,13 @@ def check_first_start(rig: Rig, host: Host) -> None:
     with host.running(volume.path, form):
         assert keys_of(client) == volume.keys, "other keys after the kills"
         client().set("counter", "new")
+    volume.expect_untouched()
     with host.running(volume.path, form) as process:
         assert client().get("counter") == b"new", "a second start has imported again"
         client().flushall()
-        os.killpg(process.pid, signal.SIGTERM)
-        process.finish()
+        process.stop()
     with host.running(volume.path, form):
         assert client().dbsize() == 0, "a start after FLUSHALL has imported again"
-    volume.expect_untouched()
     print("ok: three kills during the first start, a second start, and one after FLUSHALL")
 
 
@@ -461,12 +486,12 @@ def check_growth(rig: Rig, hosts: list[Host]) -> None:
 
 def drop_in(rig: Rig) -> None:
     checks: dict[str, Callable[[Rig, Host], None]] = {
-        **{f"{kind}-volume": functools.partial(check_forms, kind=kind) for kind in ["new", *OWNERS]},
         "other-images": check_other_images, "addresses": check_addresses, "tools": check_tools, "upgrade": check_upgrade,
-        "first-start": check_first_start, "plain-tag": check_plain_tag, "access": check_access}
-    parts = [*checks, "growth"]
+        "habits": check_habits, "first-start": check_first_start, "plain-tag": check_plain_tag, "access": check_access}
+    parts = [*(f"{kind}-volume" for kind in VOLUMES), *checks, "growth"]
     rig.option("packages", None, "what heartwood dist --out has written; default: a new image", nargs="?")
     rig.option("--parts", parts, "what to check", choices=parts)
+    rig.option("--step", 1, "give a volume only every nth form; with 4, each form runs once", choices=[1, 2, 3, 4])
     options = rig.parse(runs_heartwood=False)
     require_linux(as_root=True)
     require("ip", "unshare", "nsenter", "chroot", "/usr/bin/redis-server")
@@ -475,12 +500,16 @@ def drop_in(rig: Rig) -> None:
             run(*rig.heartwood, "dist", "--only", "image", "--out", rig.directory, is_shown=True)
         if "upgrade" in options.parts:
             launcher_of(LAST_RELEASE)  # Its build may need the network.
-        network.run_isolated(rig, "drop-in", options.packages or rig.directory, *["--targets"] * options.targets, "--parts", *options.parts)
+        network.run_isolated(rig, "drop-in", options.packages or rig.directory, *["--targets"] * options.targets,
+                             "--step", options.step, "--parts", *options.parts)
         return
     os.umask(0o022)
     network.create_network("10.77.0.1")
     image = Image(rig, Path(options.packages))
     hosts = [Host(rig, image, number) for number in (1, 2, 3)]
+    for kind in VOLUMES:
+        if f"{kind}-volume" in options.parts:
+            check_forms(rig, hosts[0], kind, options.step)
     for part, check in checks.items():
         if part in options.parts:
             check(rig, hosts[0])
