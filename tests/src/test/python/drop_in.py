@@ -321,7 +321,8 @@ def check_addresses(rig: Rig, host: Host) -> None:
             assert admitted() == set(), strict
     with host.running(volume, form):
         assert admitted() == private
-        rig.until("the warning", lambda: "No password is in effect" in host.shell(volume, form, "heartwood status").stdout, seconds=60)
+        rig.until("the warning", lambda: "warning_NoPassword" in host.clients(form)().info("server"))
+        assert "No password is in effect" in host.shell(volume, form, "heartwood status").stdout
         host.clients(form)().config_set("requirepass", PASSWORD)
         assert admitted() == private | public
         host.clients(form._replace(password=PASSWORD))().config_set("requirepass", "")
@@ -335,13 +336,16 @@ def check_tools(rig: Rig, host: Host) -> None:
     form = NO_COMMAND
     volume = Volume(rig, "tools", form, 2500, "0:0")
     for name in "etc", "etc/passwd":
-        (volume.path / f"link-{Path(name).name}").symlink_to(f"/{name}")
+        (volume.path / f"redis-link-{Path(name).name}").symlink_to(f"/{name}")
+    (volume.path / "postgres").mkdir()
+    os.chown(volume.path / "postgres", 70, 70)
     with host.running(volume.path, form) as process:
         def output_of(line: str) -> str:
             result = host.shell(volume.path, form, line)
             assert result.returncode == 0, result
             return result.stdout
 
+        assert (volume.path / "postgres").stat().st_uid == 70, "the start has taken another service's folder"
         assert "chown" not in process.log.read_text(), "the start has tried to change the read-only target of a link"
         assert set(output_of("redis-cli --scan --pattern 'bulk:*'").split()) == {key.decode() for key in host.clients(form)().keys("bulk:*")}
         assert output_of("echo 'return {KEYS[1], ARGV[1]}' >/tmp/s && redis-cli --eval /tmp/s key , value") == "key\nvalue\n"

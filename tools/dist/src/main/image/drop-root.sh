@@ -10,10 +10,15 @@ in_folders() {
     /bitnami/redis/data /bitnami/valkey/data /var/lib/redis-stack /data; do
     folder=${folder%/}
     if [ -d "$folder" ] && [ "$(cd -P "$folder" 2>/dev/null && pwd)" = "$folder" ]; then
-      PATH=/bin find -P "$folder" "$@" || true # A read-only file does no harm, and the node reports what it cannot use.
+      # A read-only file does no harm, and the node reports what it cannot use.
+      (cd "$folder" && PATH=/bin find -P . -regextype posix-extended "$@") || true
     fi
   done
 }
+
+# A data folder, and the files of Redis and of a node in it. Other services may share the folder.
+ours='(log|state|salvage)([.-].*)?|(appendonly|redis|valkey|before-).*|[^/]*[.](rdb|aof|acl)([.].*)?|[^/]*[.](partial|ready)'
+ours="[.](/($ours|recoveries[.]txt|[A-Z]{4,}([.](copy|used|anchor))?)(/.*)?)?"
 
 # take_over TEST…: gives the files that pass the test to $owner.
 take_over() {
@@ -22,8 +27,7 @@ take_over() {
 
 case ${1:-}:" $* " in
   redis-cli:*" --rdb"*) role=download ;;
-  redis-cli:*) return 0 ;;
-  redis-server:*" -v "* | *" --version "* | *" --help "*) role=tool ;;
+  redis-cli:* | *:" redis-server -v " | *:" redis-server --version " | --version:* | *" --help ") return 0 ;;
   redis-server:* | server:*) role=server ;;
   *) role=tool ;;
 esac
@@ -37,25 +41,27 @@ if [ -n "${SKIP_DROP_PRIVS:-}" ] || [ "$(id -u)" != 0 ]; then
   return 0
 fi
 
-given_dir='' previous=''
+given_dir='' dump='' previous=''
 for word; do
   [ "$previous" != --dir ] || given_dir=$word
+  [ "$previous" != --rdb ] || dump=$word
   previous=$word
 done
 
 owner=999:999
 if [ "$role" = server ]; then
-  take_over ! -user 999
+  given_dir=${given_dir:-$PWD}
+  take_over ! -regex "$ours" -prune -o ! -user 999
 else
   # The node may be running as another user, so a tool changes only the files of root.
-  owner="$(in_folders -maxdepth 2 -type d -name log ! -user 0 -printf '%U:%G ')$owner"
+  owner="$(in_folders -maxdepth 2 -path ./log/data.mdb ! -user 0 -printf '%U:%G ')$owner"
   owner=${owner%% *}
   if [ "$role" = download ]; then
     SKIP_DROP_PRIVS=1 "$0" "$@" || exit # Backup jobs write to folders of root.
-    take_over -user 0
+    [ ! -f "$dump" ] || take_over -user 0 -type f -name "${dump##*/}"
     exit
   fi
-  take_over -user 0
+  take_over ! -regex "$ours" -prune -o -user 0
 fi
 
 as_owner="setpriv --reuid ${owner%:*} --regid ${owner#*:} --clear-groups --no-new-privs"

@@ -107,6 +107,7 @@ final class Observability {
         core.dumps == null ? core.exports : core.dumps,
         password,
         core.engine.logins(),
+        core.data.warnings(),
         core.clock);
   }
 

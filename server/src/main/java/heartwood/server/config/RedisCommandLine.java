@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The command line and the configuration of a {@code redis-server} that one node replaces. They are
@@ -28,6 +29,7 @@ public final class RedisCommandLine {
 
   private final Map<String, String> values = new HashMap<>(DEFAULTS);
   private final ServerConfig config;
+  private final @Nullable Path file;
   private final boolean skipsUnsupported;
 
   /**
@@ -48,6 +50,7 @@ public final class RedisCommandLine {
     OtherImages images = new OtherImages(arguments, environment, root);
     List<String> flags = new ArrayList<>(asFlags(images.arguments()));
     skipsUnsupported = flags.removeIf(SKIP_UNSUPPORTED::equals);
+    file = ConfigReader.fileOf(flags);
     ConfigReader.OfRedis more =
         new ConfigReader.OfRedis(images.defaults(), takePiped(flags), this::take);
     config =
@@ -144,6 +147,11 @@ public final class RedisCommandLine {
 
   private String value(String name) {
     return values.getOrDefault(name, "");
+  }
+
+  /** The configuration file, or null. */
+  public @Nullable Path file() {
+    return file;
   }
 
   public ServerConfig config() {

@@ -2,6 +2,7 @@ package heartwood.server.directory;
 
 import static heartwood.server.report.NodeReport.Warning.Severity.WARNING;
 
+import heartwood.server.config.DumpSettings;
 import heartwood.server.config.ServerConfig;
 import heartwood.storage.Directories;
 import java.io.IOException;
@@ -56,6 +57,13 @@ public final class RedisFiles {
         .toList();
   }
 
+  /** Those in a drop-in's directory that it neither imports nor writes. */
+  public static List<Path> withOtherNames(DumpSettings dump) {
+    List<Path> known =
+        List.of(dump.rdbFile(), dump.singleAppendOnlyFile(), dump.appendOnlyFolder());
+    return in(dump.directory()).stream().filter(file -> !known.contains(file)).toList();
+  }
+
   /** Warns of the files that Redis would have loaded, and of another image's unused volume. */
   public static void warnAbout(NodeData data, ServerConfig config, boolean hasKeys) {
     Path directory = data.directory();
@@ -69,10 +77,10 @@ public final class RedisFiles {
                 "If that is the service's volume, give it as dir to heartwood redis-server.");
       }
     }
-    if (hasKeys || areImported(directory) || config.isDropIn()) { // A drop-in imports, or warns.
+    if (hasKeys || areImported(directory)) {
       return;
     }
-    for (Path file : in(directory)) {
+    for (Path file : config.isDropIn() ? withOtherNames(new DumpSettings(config)) : in(directory)) {
       logger.warn(
           "node starts empty without this file of Redis, which heartwood import can load file=\"{}\"",
           file);
@@ -81,7 +89,7 @@ public final class RedisFiles {
               "RedisDataNotLoaded",
               WARNING,
               "The node has started empty beside Redis' files in " + directory + ".",
-              "Before a client writes, heartwood redis-server imports them. Later, use heartwood import.");
+              "Before a client writes, heartwood redis-server with Redis' flags imports them. Later, use heartwood import.");
     }
   }
 }

@@ -65,6 +65,13 @@ final class NodeSections {
     lines.put("sizing_processors", sizing.processors());
     lines.put("sizing_io_threads", sizing.clientLoops());
     lines.put("sizing_busy_poll_us", sizing.pollMicros());
+    // For a node without an admin port. Clients would parse a value with "=" as a list of fields.
+    node.warnings().stream()
+        .forEach(
+            each ->
+                lines.put(
+                    "warning_" + each.name(),
+                    (each.text() + " " + each.remedy()).replace('=', ' ')));
   }
 
   private int port(Connection connection) {

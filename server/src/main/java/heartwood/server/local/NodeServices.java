@@ -5,6 +5,7 @@ import heartwood.server.config.LiveConfig;
 import heartwood.server.report.ClusterView;
 import heartwood.server.report.NodeStatistics;
 import heartwood.server.report.SlowLog;
+import heartwood.server.report.StandingWarnings;
 import java.time.Clock;
 
 /**
@@ -24,6 +25,7 @@ public record NodeServices(
     Exports exports,
     SharedPassword password,
     Logins logins,
+    StandingWarnings warnings,
     Clock clock) {
   /** Returns a copy with another port's client registry. */
   public NodeServices withClients(ClientRegistry others) {
@@ -38,6 +40,7 @@ public record NodeServices(
         exports,
         password,
         logins,
+        warnings,
         clock);
   }
 }

@@ -38,6 +38,7 @@ import heartwood.server.report.RaftStatus;
 import heartwood.server.report.Repairs;
 import heartwood.server.report.SentinelView;
 import heartwood.server.report.SlowLog;
+import heartwood.server.report.StandingWarnings;
 import heartwood.server.report.TlsStatus;
 import heartwood.server.report.Topology;
 import heartwood.server.tracking.TrackingTable;
@@ -124,6 +125,7 @@ public final class FakeNode
             new NoExports(),
             this,
             logins,
+            new StandingWarnings("n1"),
             clock);
     PubSubCommands.register(table, new SubscriberRegistry(MAX_LISTENER_BYTES));
     TrackingCommands.register(

@@ -74,6 +74,20 @@ record MemberStatus(
     }
   }
 
+  /** The standing warnings of a member. Its other warnings need an admin port. */
+  static List<String> warningLines(ClientOptions options) {
+    try (RedisClient client = new RedisClient(options.withTimeout(ClusterStatus.TIMEOUT))) {
+      return Words.infoFields(Words.requireNoError(client.call("INFO", "server")))
+          .entrySet()
+          .stream()
+          .filter(field -> field.getKey().startsWith("warning_"))
+          .map(field -> "Warning: " + field.getValue())
+          .toList();
+    } catch (IOException e) {
+      return List.of(); // The table of members shows why.
+    }
+  }
+
   /** Older nodes name it only to users who may read the configuration. */
   private static String adminPort(RedisClient client) throws IOException {
     Reply info = client.call("INFO", "server");

@@ -126,6 +126,9 @@ public final class StatusCommand implements Callable<Integer> {
           .anyMatch(each -> each.name().equals("HistoryShort"))) {
         HistoryWriters.line(nodes).ifPresent(System.out::println);
       }
+      if (status.hasNoAdminPort()) {
+        nodes.forEach(node -> MemberStatus.warningLines(node).forEach(System.out::println));
+      }
       status.unknownWarningLines().forEach(System.out::println);
       if (status.hasNoAdminPort()) {
         System.out.println(AdminPorts.HINT);

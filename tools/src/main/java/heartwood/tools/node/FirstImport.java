@@ -103,13 +103,17 @@ final class FirstImport {
     ServerConfig config = redis.config();
     List<Path> foreign = new ArrayList<>(volume.files());
     foreign.addAll(new DumpFiles(redis.dumpSettings()).putBack());
-    if (foreign.isEmpty() || !ListenAddress.isAlone(config) || !UnusedData.isIn(config)) {
+    if ((foreign.isEmpty() && StrayData.find(redis, false).isEmpty())
+        || !ListenAddress.isAlone(config)
+        || !UnusedData.isIn(config)) {
       return;
     }
     try {
       Path source = volume.source(); // It may be the node's own empty export.
       if (source != null && foreign.stream().anyMatch(source::startsWith)) {
         maybeImport();
+      } else {
+        StrayData.requireNone(redis, false);
       }
     } catch (Failure e) {
       if (config.container().isRedisTag()) {
@@ -130,32 +134,10 @@ final class FirstImport {
     }
   }
 
-  /** A new node of the tag VERSION-redis must not miss data that has another name or volume. */
-  private void requireNoOtherData(boolean hasSource) throws IOException {
-    List<Path> folders = new ArrayList<>(redis.config().container().volumes());
-    folders.addAll(List.of(directory, Path.of("").toAbsolutePath()));
-    for (Path folder : folders) {
-      if (!Files.isSameFile(folder, directory)
-          && Files.exists(folder.resolve("log").resolve(DirectoryLock.FILE_NAME))) {
-        throw Failure.failed(
-            "dir is %s, but %s has a node's data. To keep that data, move it to dir or add --dir %2$s."
-                .formatted(directory, folder));
-      }
-      List<Path> files = hasSource ? List.of() : RedisFiles.in(folder);
-      if (!files.isEmpty()) {
-        throw Failure.failed(
-            "the node would start empty beside %s. To import it, give the --dir, --dbfilename or --appendfilename that Redis had. To start empty, move it away."
-                .formatted(files.get(0)));
-      }
-    }
-  }
-
   private void maybeImport() throws IOException {
     List<String> fingerprints = fingerprints();
     Path source = volume.source();
-    if (redis.config().container().isRedisTag()) {
-      requireNoOtherData(source != null);
-    }
+    StrayData.requireNone(redis, source != null);
     if (source == null) {
       return;
     }

@@ -6,6 +6,7 @@ import heartwood.server.config.ConfigException;
 import heartwood.server.config.RedisCommandLine;
 import heartwood.server.config.ServerConfig;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -49,6 +50,11 @@ public final class RedisServerCommand extends ServerCommand {
   ServerConfig read(List<String> words, Consumer<String> onRemark) throws ConfigException {
     redis = new RedisCommandLine(words, System.getenv(), onRemark);
     return redis.config();
+  }
+
+  @Override
+  @Nullable Path configFile() {
+    return requireNonNull(redis).file();
   }
 
   @Override

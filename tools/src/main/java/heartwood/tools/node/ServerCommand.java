@@ -119,7 +119,7 @@ public sealed class ServerCommand implements Callable<Integer> permits RedisServ
         systemd.waitingForPeers();
       }
     }
-    ServerNode node = start(config, ConfigReader.fileOf(arguments), beforeFailedStop);
+    ServerNode node = start(config, configFile(), beforeFailedStop);
     Signals.register(
         "HUP",
         () -> {
@@ -142,6 +142,10 @@ public sealed class ServerCommand implements Callable<Integer> permits RedisServ
   ServerConfig read(List<String> words, Consumer<String> onRemark) throws ConfigException {
     return ConfigReader.read(words, System.getenv(), onRemark)
         .withContainer(Container.find(System.getenv()));
+  }
+
+  @Nullable Path configFile() {
+    return ConfigReader.fileOf(arguments);
   }
 
   /** Runs before the node opens its directory. */

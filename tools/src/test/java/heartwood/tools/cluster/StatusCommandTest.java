@@ -14,6 +14,7 @@ import heartwood.tools.console.ExitCode;
 import heartwood.tools.console.Failure;
 import heartwood.tools.status.ClusterReports;
 import heartwood.tools.status.StatusSource;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -44,6 +45,19 @@ class StatusCommandTest {
         .isInstanceOfSatisfying(
             Failure.class, e -> assertThat(e.exitCode()).isEqualTo(ExitCode.UNHEALTHY))
         .hasMessageContaining("Use --dir DIR or -p [HOST:]PORT to name one");
+  }
+
+  @Test
+  void aStandingWarningNeedsNoAdminPort() throws Exception {
+    Files.writeString(directory.resolve("dump.rdb"), "REDIS0010");
+
+    try (ServerNode node = node()) {
+      ClientOptions address = ClientOptions.of("127.0.0.1", node.port());
+      Await.until(
+          "the warning",
+          PATIENCE,
+          () -> MemberStatus.warningLines(address).toString().contains("Redis' files"));
+    }
   }
 
   @Test

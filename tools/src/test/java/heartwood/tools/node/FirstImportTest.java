@@ -189,7 +189,7 @@ class FirstImportTest {
   @Test
   void theTagDoesNotStartEmptyBesideADumpWithAnotherName() throws Exception {
     write("cache.rdb", DUMP);
-    prepare();
+    assertThat(run("INFO server").get(0)).contains("warning_RedisDataNotLoaded");
 
     environment.put("HEARTWOOD_IMAGE", "redis");
 
