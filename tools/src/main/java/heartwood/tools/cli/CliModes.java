@@ -79,6 +79,7 @@ final class CliModes {
   boolean tryRun(RedisClient client, Escapes escapes, OutputForm form, PrintStream out)
       throws IOException {
     if (dump != null) {
+      Words.requireNoError(client.call("REPLCONF", "rdb-only", "1"));
       client.connection().send(Words.of("SYNC"));
       save(new BufferedInputStream(client.connection().rawInput()), dump);
     } else if (scans) {
