@@ -165,8 +165,11 @@ class Host:
         return process.returncode, process.log.read_text()
 
     def listens(self, port: int, ipv6: str = "") -> bool:
-        with socket.socket(socket.AF_INET6 if ipv6 else socket.AF_INET) as probe:
-            return probe.connect_ex((ipv6 or self.address, port)) == 0
+        """Only a reply counts, because a starting node binds its port briefly to see whether it is free."""
+        try:
+            return bool(first_reply(ipv6 or self.address, NO_COMMAND._replace(port=port), "PING"))
+        except ConnectionError:
+            return False
 
     @contextlib.contextmanager
     def running(self, volume: Path, form: Form) -> Iterator[Process]:

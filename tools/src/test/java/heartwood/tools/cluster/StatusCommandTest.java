@@ -49,7 +49,8 @@ class StatusCommandTest {
 
   @Test
   void aStandingWarningNeedsNoAdminPort() throws Exception {
-    Files.writeString(directory.resolve("dump.rdb"), "REDIS0010");
+    Files.writeString(
+        Files.createDirectory(directory.resolve("data")).resolve("dump.rdb"), "REDIS0010");
 
     try (ServerNode node = node()) {
       ClientOptions address = ClientOptions.of("127.0.0.1", node.port());
