@@ -15,7 +15,7 @@ import shutil
 import socket
 import statistics
 import subprocess
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from pathlib import Path
 from typing import Any, NamedTuple
 
@@ -202,20 +202,24 @@ def write_keys(client: Any, prefix: str) -> None:
     client.pipeline().incr("counter").delete(f"{prefix}:set").sadd(f"{prefix}:set", "c").execute()
 
 
+def value_of(client: Any, key: bytes) -> object:
+    readers = {b"string": client.get, b"hash": client.hgetall, b"set": client.smembers,
+               b"list": lambda key: client.lrange(key, 0, -1), b"zset": lambda key: client.zrange(key, 0, -1, withscores=True),
+               b"stream": lambda key: (client.xrange(key), client.xpending(key, "workers"))}
+    return readers[client.type(key)](key)
+
+
 def keys_of(clients: Callable[..., Any]) -> dict[object, object]:
     """Reads with plain commands, so it shares no code with the importer's own comparison."""
     found: dict[object, object] = {}
     for database in 0, 3:
         client = clients(db=database)
-        readers = {b"string": client.get, b"hash": client.hgetall, b"set": client.smembers,
-                   b"list": lambda key: client.lrange(key, 0, -1), b"zset": lambda key: client.zrange(key, 0, -1, withscores=True),
-                   b"stream": lambda key: (client.xrange(key), client.xpending(key, "workers"))}
         keys = set(client.scan_iter(count=10_000))
         bulk = sorted(key for key in keys if key.startswith(b"bulk:"))
         for first in range(0, len(bulk), 5000):
             found |= zip(bulk[first:first + 5000], client.mget(bulk[first:first + 5000]))
         for key in keys.difference(bulk):
-            found[database, key] = readers[client.type(key)](key), client.execute_command("PEXPIRETIME", key)
+            found[database, key] = value_of(client, key), client.execute_command("PEXPIRETIME", key)
     return found | {"function": clients(db=0).execute_command("FCALL", "answer", 0)}
 
 
@@ -495,7 +499,12 @@ def drop_in(rig: Rig) -> None:
     checks: dict[str, Callable[[Rig, Host], None]] = {
         "other-images": check_other_images, "addresses": check_addresses, "tools": check_tools, "upgrade": check_upgrade,
         "habits": check_habits, "first-start": check_first_start, "plain-tag": check_plain_tag, "access": check_access}
-    parts = [*(f"{kind}-volume" for kind in VOLUMES), *checks, "growth"]
+    run_parts(rig, "drop-in", checks | {
+        "growth": lambda rig, host: check_growth(rig, [host, Host(rig, host.image, 2), Host(rig, host.image, 3)])}, VOLUMES)
+
+
+def run_parts(rig: Rig, case: str, checks: Mapping[str, Callable[[Rig, Host], object]], volumes: Sequence[str] = ()) -> None:
+    parts = [*(f"{kind}-volume" for kind in volumes), *checks]
     rig.option("packages", None, "what heartwood dist --out has written; default: a new image", nargs="?")
     rig.option("--parts", parts, "what to check", choices=parts)
     rig.option("--step", 1, "give a volume only every nth form; with 4, each form runs once", choices=[1, 2, 3, 4])
@@ -505,20 +514,18 @@ def drop_in(rig: Rig) -> None:
     if not network.is_isolated():
         if not options.packages:
             run(*rig.heartwood, "dist", "--only", "image", "--out", rig.directory, is_shown=True)
-        if "upgrade" in options.parts:
+        if {"upgrade", "speed"} & set(options.parts):
             launcher_of(LAST_RELEASE)  # Its build may need the network.
-        network.run_isolated(rig, "drop-in", options.packages or rig.directory, *["--targets"] * options.targets,
+        network.run_isolated(rig, case, options.packages or rig.directory, *["--targets"] * options.targets,
                              "--step", options.step, "--parts", *options.parts)
         return
     os.umask(0o022)
     network.create_network("10.77.0.1")
     image = Image(rig, Path(options.packages))
-    hosts = [Host(rig, image, number) for number in (1, 2, 3)]
-    for kind in VOLUMES:
+    host = Host(rig, image, 1)
+    for kind in volumes:
         if f"{kind}-volume" in options.parts:
-            check_forms(rig, hosts[0], kind, options.step)
+            check_forms(rig, host, kind, options.step)
     for part, check in checks.items():
         if part in options.parts:
-            check(rig, hosts[0])
-    if "growth" in options.parts:
-        check_growth(rig, hosts)
+            check(rig, host)

@@ -1,5 +1,6 @@
 package heartwood.rdb;
 
+import java.util.Arrays;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
@@ -13,7 +14,10 @@ final class RdbOutput {
   private static final int BUFFER_BYTES = 4096;
 
   private final OutputStream stream;
-  private final byte[] buffer = new byte[BUFFER_BYTES];
+
+  /** It begins small, because most payloads are. */
+  private byte[] buffer = new byte[256];
+
   private int position;
 
   /** The checksum of the bytes before the buffer. */
@@ -26,7 +30,7 @@ final class RdbOutput {
   /** Writes the low eight bits. */
   void oneByte(long value) {
     if (position == buffer.length) {
-      drain();
+      makeSpace();
     }
     buffer[position++] = (byte) value;
   }
@@ -71,7 +75,7 @@ final class RdbOutput {
   void raw(ByteBuffer bytes) {
     for (int from = bytes.position(); from < bytes.limit(); ) {
       if (position == buffer.length) {
-        drain();
+        makeSpace();
       }
       int count = Math.min(bytes.limit() - from, buffer.length - position);
       bytes.get(from, buffer, position, count);
@@ -84,6 +88,14 @@ final class RdbOutput {
   void finish() {
     littleEndian(Crc64.update(crc, buffer, 0, position), 8);
     drain();
+  }
+
+  private void makeSpace() {
+    if (buffer.length < BUFFER_BYTES) {
+      buffer = Arrays.copyOf(buffer, BUFFER_BYTES);
+    } else {
+      drain();
+    }
   }
 
   void drain() {

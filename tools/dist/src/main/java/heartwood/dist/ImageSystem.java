@@ -2,6 +2,7 @@ package heartwood.dist;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.time.Instant;
 import heartwood.storage.Directories;
 import heartwood.tools.console.Failure;
 import java.io.IOException;
@@ -53,7 +54,7 @@ final class ImageSystem {
 
   private ImageSystem() {}
 
-  static FileTree of(FileTree installation) throws IOException {
+  static FileTree of(FileTree installation, Instant time) throws IOException {
     if (!System.getProperty("os.name").equals("Linux")) {
       throw Failure.failed("the image can only be built on Linux." + ADVICE);
     }
@@ -61,6 +62,7 @@ final class ImageSystem {
     try {
       Path runtime = scratch.resolve("java");
       link(runtime);
+      ClassArchive.addTo(runtime, installation, time);
       installation
           .below("lib/native/Linux-" + System.getProperty("os.arch"))
           .writeTo(scratch.resolve("native"));

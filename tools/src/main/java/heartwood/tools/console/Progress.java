@@ -1,5 +1,7 @@
 package heartwood.tools.console;
 
+import org.jspecify.annotations.Nullable;
+import java.util.function.Consumer;
 import java.io.PrintStream;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
@@ -20,6 +22,7 @@ public final class Progress implements AutoCloseable {
 
   private static final long TERMINAL_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
   private static final long LOG_NANOS = TimeUnit.SECONDS.toNanos(10);
+  private static final long NODE_LOG_NANOS = TimeUnit.SECONDS.toNanos(2);
   private static final String CLEAR_LINE = "\r\033[K";
   private static final String[] BYTE_UNITS = {"KB", "MB", "GB", "TB"};
 
@@ -31,6 +34,7 @@ public final class Progress implements AutoCloseable {
   private final long beganNanos;
   private long shownNanos;
   private long doneBytes;
+  private @Nullable Consumer<String> log;
   private LongFunction<String> amountText = Progress::bytesText;
 
   Progress(String label, long totalBytes, PrintStream out, boolean isTerminal, LongSupplier nanos) {
@@ -64,11 +68,20 @@ public final class Progress implements AutoCloseable {
     return progress;
   }
 
+  /** Reports to a node's log instead, and more often, because its clients are waiting. */
+  public Progress loggedBy(@Nullable Consumer<String> nodeLog) {
+    log = nodeLog;
+    return this;
+  }
+
   /** Counts bytes or keys that are done. */
   public void add(long bytes) {
     doneBytes += bytes;
     long now = nanos.getAsLong();
-    if (now - shownNanos >= (isTerminal ? TERMINAL_NANOS : LOG_NANOS)) {
+    if (log != null && now - shownNanos >= NODE_LOG_NANOS) {
+      shownNanos = now;
+      log.accept(line((now - beganNanos) / 1e9));
+    } else if (log == null && now - shownNanos >= (isTerminal ? TERMINAL_NANOS : LOG_NANOS)) {
       shownNanos = now;
       String line = line((now - beganNanos) / 1e9);
       out.print(isTerminal ? CLEAR_LINE + line : line + System.lineSeparator());

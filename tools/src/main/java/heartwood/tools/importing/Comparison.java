@@ -105,7 +105,7 @@ final class Comparison implements FileVisitor {
 
   /** Compares the keys that were visited. */
   void flush() {
-    IdentityHashMap<byte[], ValueDigest> actual = new IdentityHashMap<>();
+    IdentityHashMap<byte[], ValueDigest> actual = new IdentityHashMap<>(keys.size());
     RemoteValues.readFromCluster(
         cluster,
         database,

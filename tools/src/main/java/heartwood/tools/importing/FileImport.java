@@ -1,5 +1,6 @@
 package heartwood.tools.importing;
 
+import java.util.function.Consumer;
 import heartwood.tools.client.ClientOptions;
 import heartwood.tools.client.RetryingClient;
 import java.io.IOException;
@@ -18,10 +19,11 @@ public record FileImport(Path file, boolean loadsTruncated, boolean skipsUnsuppo
    * @param spool where a gzipped file is unpacked
    * @param out receives the report
    */
-  public void run(ClientOptions node, Path spool, PrintWriter out) throws IOException {
+  public void run(ClientOptions node, Path spool, PrintWriter out, Consumer<String> onProgress) throws IOException {
     Settings settings = Settings.ofNewImport(skipsUnsupported, spool, out);
     try (RetryingClient cluster = RetryingClient.connect(List.of(node.withName(Settings.NAME)));
         FileSource source = new FileSource(file, loadsTruncated, cluster, settings)) {
+      source.log = onProgress;
       SourceCheck check = new SourceCheck(settings, cluster);
       source.check(check);
       check.requireImportable();

@@ -1,5 +1,6 @@
 package heartwood.tools.importing;
 
+import java.util.function.Consumer;
 import heartwood.tools.client.RetryingClient;
 import heartwood.tools.client.Words;
 import heartwood.tools.console.Failure;
@@ -19,6 +20,9 @@ final class FileSource implements Source {
   private final boolean loadsTruncated;
   private final RetryingClient cluster;
   private final Settings settings;
+
+  /** Gets the progress in place of standard error. */
+  @Nullable Consumer<String> log;
 
   /** Set by the check. */
   private boolean hasCommands;
@@ -66,7 +70,7 @@ final class FileSource implements Source {
 
   @Override
   public void check(SourceCheck check) throws IOException {
-    try (Progress progress = Progress.begin("checking", totalBytes(0))) {
+    try (Progress progress = Progress.begin("checking", totalBytes(0)).loggedBy(log)) {
       for (int part = 0; part < files.size(); part++) {
         SourceFile file = files.get(part);
         boolean mayBeTruncated = loadsTruncated && part == files.size() - 1;
@@ -122,7 +126,7 @@ final class FileSource implements Source {
     } else if (!writer.mark(0).origin().equals(origin)) {
       throw Failure.failed(name() + " has changed since the import began. Use --restart.");
     }
-    try (Progress progress = Progress.begin("importing", totalBytes(writer.mark(0).part()))) {
+    try (Progress progress = Progress.begin("importing", totalBytes(writer.mark(0).part())).loggedBy(log)) {
       for (int part = writer.mark(0).part(); part < files.size(); part++) {
         copy(files.get(part), writer, unsupported, progress);
         writer.setMark(0, Mark.startOf(origin, part + 1));
@@ -162,7 +166,7 @@ final class FileSource implements Source {
 
   private void compare() throws IOException {
     Comparison comparison = new Comparison(cluster, settings);
-    try (Progress progress = Progress.begin("comparing", totalBytes(0))) {
+    try (Progress progress = Progress.begin("comparing", totalBytes(0)).loggedBy(log)) {
       for (SourceFile file : files) {
         file.readSnapshot(comparison, progress::add);
       }

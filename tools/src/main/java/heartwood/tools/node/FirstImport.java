@@ -236,14 +236,14 @@ final class FirstImport {
     ServerConfig config = redis.configForImport(staging, password);
     StringWriter report = new StringWriter();
     // An operator, or a script that waits for "ready", would take this node for the real one.
-    LogSettings.onlyWarnings();
+    LogSettings.onlyWarningsExcept(logger);
     try (ServerNode node = ServerNode.start(config, null)) {
       boolean mayBeTruncated = redis.dumpSettings().isAppendOnly() && redis.loadsTruncated();
       new FileImport(source, mayBeTruncated, redis.skipsUnsupported())
           .run(
               ClientOptions.of("127.0.0.1", node.port()).withLogin("", password),
               staging.resolve("spool"),
-              new PrintWriter(report));
+              new PrintWriter(report), line -> logger.info("import in progress text=\"{}\"", line));
     } finally {
       LogSettings.applyLevel(config);
       log(report.toString());

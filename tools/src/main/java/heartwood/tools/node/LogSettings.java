@@ -71,8 +71,9 @@ public final class LogSettings {
     audit().setLevel(Level.INFO);
   }
 
-  /** Logs only warnings until the next {@link #applyLevel}, for a node that serves no client. */
-  static void onlyWarnings() {
+  /** Other loggers log only warnings until the next {@link #applyLevel}, for a node that serves no client. */
+  static void onlyWarningsExcept(org.slf4j.Logger kept) {
+    ((Logger) kept).setLevel(root().getLevel());
     root().setLevel(Level.WARN);
     audit().setLevel(null);
   }

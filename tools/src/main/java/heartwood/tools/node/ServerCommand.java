@@ -1,5 +1,7 @@
 package heartwood.tools.node;
 
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.CompletableFuture;
 import heartwood.server.NodeControl;
 import heartwood.server.ServerNode;
 import heartwood.server.config.ConfigException;
@@ -55,6 +57,7 @@ public sealed class ServerCommand implements Callable<Integer> permits RedisServ
       """;
 
   private static final Logger logger = LoggerFactory.getLogger(ServerCommand.class);
+  private static final long END_OF_START_SECONDS = 3;
   private static final long MAX_FAILED_STOP_MILLIS = 30_000;
 
   /** Directives are not picocli options, because the server has the only list of them. */
@@ -119,7 +122,15 @@ public sealed class ServerCommand implements Callable<Integer> permits RedisServ
         systemd.waitingForPeers();
       }
     }
-    ServerNode node = start(config, configFile(), beforeFailedStop);
+    CompletableFuture<Runnable> onSignal = new CompletableFuture<>();
+    Runtime.getRuntime().addShutdownHook(new Thread(() -> runWhenKnown(onSignal), "shutdown"));
+    ServerNode node;
+    try {
+      node = start(config, configFile(), beforeFailedStop);
+    } catch (RuntimeException | Error e) {
+      onSignal.complete(() -> {});
+      throw e;
+    }
     Signals.register(
         "HUP",
         () -> {
@@ -129,14 +140,18 @@ public sealed class ServerCommand implements Callable<Integer> permits RedisServ
     ProcessFaults.offerOn(node);
     Runnable endTracing = maybeTrace(node, config);
     PidFile pidFile = new PidFile(config.get(Directives.PIDFILE));
-    Runtime.getRuntime()
-        .addShutdownHook(new Thread(() -> stop(node, pidFile, systemd, endTracing), "shutdown"));
     pidFile.write(); // Only now: a second start that fails must not replace the first one's id.
+    onSignal.complete(() -> stop(node, pidFile, systemd, endTracing));
     systemd.ready();
     NodeControl.OF_PROCESS.set(new NodeControl(node));
     HeapTrimmer.start(node::isAtRest);
     node.awaitEnd();
     return node.hasFailed() ? ExitCode.FAILED : ExitCode.OK;
+  }
+
+  /** The ports open just before the start ends, and a signal in between must stop it in order. */
+  private static void runWhenKnown(CompletableFuture<Runnable> stop) {
+    stop.completeOnTimeout(() -> {}, END_OF_START_SECONDS, TimeUnit.SECONDS).join().run();
   }
 
   ServerConfig read(List<String> words, Consumer<String> onRemark) throws ConfigException {

@@ -1,0 +1,228 @@
+"""The files that the image keeps for Redis: real servers load them, backups of them restore, and the import is quick.
+
+It uses the containers of drop_in.py. Redis runs outside them, on the same volume and with the same flags.
+"""
+from __future__ import annotations
+
+import contextlib
+import os
+import re
+import shlex
+import shutil
+import time
+from collections.abc import Iterator
+from pathlib import Path
+from typing import Any
+
+from drop_in import Form, Host, new_volume, run_parts, value_of, write_keys
+from rig import Process, Rig, peer, run
+from rig.builds import LAST_RELEASE, launcher_of
+from rig.servers import Node, attempt
+
+PUT_BACK = "rename it to"
+DOCKER_STOP_SECONDS = 10
+
+
+class Service:
+    """A volume and a command, which either Redis or the image runs."""
+
+    process: Process
+    peak_kb = 0
+
+    def __init__(self, rig: Rig, host: Host, name: str, flags: str, server: str = "redis") -> None:
+        self.rig, self.host, self.path = rig, host, new_volume(rig, host, name)
+        self.form = Form("", "", f"redis-server {flags}", "", {}, None)
+        self.redis = Node(rig, name, *shlex.split(flags))
+        program = "valkey-server" if server == "valkey" else "redis-server"
+        self.redis.program = ["/usr/bin/redis-server" if server == "debian" else peer(server, program)]
+
+    @contextlib.contextmanager
+    def in_redis(self, *program: str) -> Iterator[Any]:
+        self.redis.start(program=program)
+        self.rig.until("the other server", lambda: self.redis.accepts("DBSIZE"), seconds=600)
+        yield self.redis.client()
+        self.redis.process.stop()
+
+    def start(self) -> Any:
+        self.process = self.host.start(self.path, self.form)
+        self.rig.until("the port", self._is_up, seconds=1800)
+        return self.host.clients(self.form)()
+
+    def _is_up(self) -> bool:
+        """Also samples the memory that the kernel cannot reclaim."""
+        status = Path(f"/proc/{self.process.pid}/status").read_text()
+        self.peak_kb = max([self.peak_kb, *map(int, re.findall(r"RssAnon:\s*(\d+)", status))])
+        return self.host.listens(self.form.port)
+
+    @contextlib.contextmanager
+    def in_image(self) -> Iterator[Any]:
+        yield self.start()
+        self.process.stop()
+
+    def expect_refusal_and_load(self, name: str) -> None:
+        code, output = self.host.to_end(self.path, self.form)
+        assert code == 1 and f"/data/{name} " in output and f"{PUT_BACK} /data/LOAD" in output, output
+        (self.path / name).rename(self.path / "LOAD")
+
+    def has(self, name: str, text: bytes) -> bool:
+        return (self.path / name).exists() and text in (self.path / name).read_bytes()
+
+    def fill(self, count: int) -> None:
+        with self.in_redis() as client:
+            client.eval("for n = 1, ARGV[1] do redis.call('SET', 'bulk:' .. n, string.rep(redis.sha1hex(n), 3):sub(1, 100)) end", 0, count)
+
+
+def keys_of(client: Any) -> dict[bytes, object]:
+    """Uses only commands of Redis 6."""
+    return {key: (value_of(client, key), client.ttl(key) > 0) for key in client.keys()}
+
+
+def check_way_back(rig: Rig, host: Host) -> None:
+    cases = [(server, mode, False) for server in ("redis6", "debian", "redis", "valkey") for mode in ("no", "yes")]
+    for server, mode, is_new in [*cases, ("redis6", "no", True), ("redis", "yes", True)]:
+        service = Service(rig, host, f"{server}-{mode}-{is_new}", f"--appendonly {mode}", server)
+        if not is_new:
+            with service.in_redis() as client:
+                write_keys(client, "old")
+        with service.in_image() as client:
+            write_keys(client, "new")
+            client.delete("old:hash")
+            client.xdel("new:stream", client.xadd("new:stream", {"job": 2}))
+            if server in ("redis", "valkey"):
+                client.execute_command("HEXPIRE", "new:hash", 9999, "FIELDS", 1, "field1")
+            keys = keys_of(client)
+        with service.in_redis() as client:
+            assert keys_of(client) == keys, f"{server} has other keys"
+            assert server == "redis6" or client.xinfo_stream("new:stream")["entries-added"] == 2
+            write_keys(client, "again")
+            keys = keys_of(client)
+        if server in ("redis6", "debian") and not is_new:
+            service.expect_refusal_and_load("dump.rdb" if mode == "no" else "appendonly.aof" if server == "redis6" else "appendonlydir")
+            with service.in_image() as client:
+                assert keys_of(client) == keys, "other keys after the return"
+        print(f"ok: back to {run(*service.redis.program, '--version').split(' sha')[0]}, appendonly {mode}, new volume: {is_new}")
+
+
+def check_backups(rig: Rig, host: Host) -> None:
+    service = Service(rig, host, "backups", "--save 1 1 --dbfilename my.rdb")
+    dump = service.path / "my.rdb"
+    client = service.start()
+
+    def until_info(**wanted: object) -> None:
+        rig.until(str(wanted), lambda: wanted.items() <= client.info("persistence").items())
+
+    client.set("k", "backed-up")
+    until_info(rdb_changes_since_last_save=0, rdb_saves=1, aof_enabled=0)
+    backup = dump.read_bytes()
+    assert b"backed-up" in backup and client.info()["rdb_last_save_time"] >= int(dump.stat().st_mtime)
+    client.config_set("save", "3600 1")
+    client.flushall()
+    rig.until("the dump after FLUSHALL", lambda: not service.has("my.rdb", b"backed-up"))
+
+    client.set("secret", "to-be-erased")
+    client.bgrewriteaof()
+    until_info(aof_rewrites=1, aof_rewrite_in_progress=0, rdb_changes_since_last_save=1)
+    client.save()
+    names = "my.rdb", "dump.rdb", "appendonly.aof"
+    assert all(service.has(name, b"to-be-erased") for name in names)
+    client.delete("secret")
+    erase = host.shell(service.path, service.form, "heartwood erase -p 6379 --yes secret")
+    assert erase.returncode == 0 and not any(service.has(name, b"to-be-erased") for name in names), erase
+    print("ok: a save point, FLUSHALL, BGREWRITEAOF, SAVE and erase")
+
+    obstacle = service.path / "dump.rdb.partial"
+    (obstacle / "full").mkdir(parents=True)
+    client.bgsave()
+    until_info(rdb_last_bgsave_status="err")
+    assert client.set("k", "later")
+    rig.until("the warning", lambda: "DumpFailed" in service.process.log.read_text())
+    shutil.rmtree(obstacle)
+    dump.write_bytes(backup)
+    client.save()
+    until_info(rdb_last_bgsave_status="ok")
+    assert (service.path / "my.rdb.put-back").read_bytes() == backup
+    rig.until("the advice", lambda: f"{PUT_BACK} LOAD" in service.process.log.read_text())
+    copy = Service(rig, host, "copy", '--save "" --dbfilename my.rdb')
+    run("cp", "-r", f"{service.path}/.", copy.path)
+    (copy.path / "my.rdb").write_bytes(backup)  # As if the dump was copied first.
+    client.set("k", "unsaved")
+    attempt(lambda: client.shutdown(nosave=True))
+    service.process.finish()
+    assert service.has("my.rdb", b"later")
+    client = copy.start()
+    assert client.getset("k", "of-the-copy") == b"later"
+    attempt(lambda: client.shutdown(save=True))
+    copy.process.finish()
+    assert copy.has("my.rdb", b"of-the-copy")
+    dump.write_bytes(backup)
+    service.expect_refusal_and_load("my.rdb")
+    with service.in_image() as client:
+        assert client.get("k") == b"backed-up"
+    print("ok: a failed export, SHUTDOWN's options, a copy of the running volume, and a dump put back while running and stopped")
+
+
+def check_kills(rig: Rig, host: Host) -> None:
+    service = Service(rig, host, "kills", "--appendonly yes")
+    service.fill(20_000)
+    moments = ["dump.rdb.partial", "appendonlydir/dump.rdb.copy.partial", "appendonlydir.before-heartwood", "dump.rdb.copy.partial"]
+    for number, name in enumerate(moments, 1):
+        assert service.start().incr("starts") == number
+        service.process.is_watched = False
+        service.process.terminate()
+        rig.until(name, lambda: (service.path / name).exists() or service.process.poll() is not None, 0.0002)
+        service.process.kill()
+        for mode in "yes", "no":
+            copy = Service(rig, host, f"kill{number}-{mode}", f"--appendonly {mode}")
+            run("cp", "-r", service.path / "dump.rdb", service.path / "appendonlydir", copy.path)
+            with copy.in_redis() as client:
+                assert client.dbsize() - client.exists("starts") == 20_000
+        print(f"ok: a kill at {name}, exit code {service.process.returncode}")
+    with service.in_image() as client:
+        assert client.dbsize() == 20_001 and PUT_BACK not in service.process.log.read_text()
+
+
+def cpu_seconds(process: Process) -> float:
+    """With the JIT compiler, and with the launcher's own run of Java."""
+    fields = Path(f"/proc/{process.pid}/stat").read_text().rpartition(")")[2].split()
+    return sum(map(int, fields[11:15])) / os.sysconf("SC_CLK_TCK")
+
+
+def measure(rig: Rig, host: Host, count: int) -> float:
+    service = Service(rig, host, f"keys{count}", "")
+    service.fill(count)
+    began = time.monotonic()
+    client = service.start()
+    cpu = cpu_seconds(service.process)
+    print(f"first start with {count:,} keys: {time.monotonic() - began:.1f} s, {cpu:.1f} s of CPU time, at most {service.peak_kb >> 10} MB")
+    assert client.dbsize() == count and f"Compared {count:,} keys" in service.process.log.read_text()
+    client.set("last", "before-the-stop")
+    began, before = time.monotonic(), sum(os.times()[2:4]) + cpu_seconds(service.process)
+    service.process.stop()
+    seconds = time.monotonic() - began
+    assert service.has("dump.rdb", b"before-the-stop")
+    print(f"stop: {seconds:.1f} s, {sum(os.times()[2:4]) - before:.1f} s of CPU time;"
+          f" at that rate, {count * DOCKER_STOP_SECONDS / seconds:,.0f} keys in {DOCKER_STOP_SECONDS} s")
+    return cpu
+
+
+def check_speed(rig: Rig, host: Host) -> None:
+    cpu = measure(rig, host, 300_000)
+    service = Service(rig, host, "released", "")
+    service.fill(300_000)
+    # As in the image of 0.6.0, which has no archive of Heartwood's classes.
+    with service.in_redis("env", "HEARTWOOD_START_ARCHIVE=no", "HEARTWOOD_MEMORY=512m", *launcher_of(LAST_RELEASE), "redis-server") as client:
+        released = cpu_seconds(service.redis.process)
+        client.save()
+    print(f"the last release: {released:.1f} s of CPU time; this build takes {cpu / released:.0%} of that")
+    rig.verdict.target(cpu <= released / 3, "the first start takes more than a third of the last release's CPU time")
+    saved = (service.path / "dump.rdb").read_bytes()
+    with service.in_image() as client:
+        client.set("k", "upgraded")
+    assert service.has("dump.rdb", b"upgraded") and service.has("dump.rdb.kept", saved)
+    print("ok: the upgrade has kept the last release's dump")
+
+
+def drop_in_dump(rig: Rig) -> None:
+    run_parts(rig, "drop-in-dump", {
+        "way-back": check_way_back, "backups": check_backups, "kills": check_kills, "speed": check_speed,
+        "large": lambda rig, host: measure(rig, host, 3_000_000)})
