@@ -1,10 +1,10 @@
 package heartwood.rdb;
 
-import java.util.Arrays;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 
 /**
  * Writes the numbers and strings that {@link RdbInput} reads, and keeps the checksum. It does not

@@ -300,6 +300,11 @@ public final class DropInDumps implements Exports, AutoCloseable {
             job.cause == Cause.SAVE ? exports.parts.checkState() : checkCurrentRows);
     Staging staging = new Staging(parts, request.comingFrom(files.record.origin), progress -> {});
     long revision = state.applied().present().revision();
+    if (!state.applied().isBorn()) {
+      throw new CommandException("ERR this node has no data yet");
+    } else if (job.cause != Cause.ERASE) {
+      files.record.beforeExport(state.applied().incarnation(), revision);
+    }
     Path partial = settings.directory().resolve(NodeExports.PARTIAL_FILE);
     try (FileChannel file = PrivateFiles.open(partial, CREATE, WRITE, TRUNCATE_EXISTING)) {
       long keyCount = staging.writeTo(file);

@@ -5,6 +5,7 @@ import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
 
 import heartwood.rdb.RdbFormat;
+import heartwood.server.config.Directives;
 import heartwood.server.config.DumpSettings;
 import heartwood.server.directory.RedisFiles;
 import heartwood.server.export.DumpRecord.Kind;
@@ -90,6 +91,7 @@ public final class DumpFiles {
    */
   public void onImported(boolean isDumpCurrent) throws IOException {
     adopt();
+    record.incarnation = -1;
     record.revision = isDumpCurrent ? DumpRecord.IMPORTED : 0;
     record.write();
   }
@@ -188,10 +190,14 @@ public final class DumpFiles {
     logger.info("file kept under another name file=\"{}\" as=\"{}\"", place, kept);
   }
 
-  private static void link(Path file, Path name) throws IOException {
+  private void link(Path file, Path name) throws IOException {
     try {
       Files.createLink(name, file.toRealPath());
     } catch (FileSystemException e) { // It has another owner, or the file system has no links.
+      long freeBytes = Files.getFileStore(directory).getUsableSpace();
+      if (freeBytes - 2 * Files.size(file) < settings.config().get(Directives.DISK_MIN_FREE)) {
+        throw new IOException("the disk is too full for a copy of " + file, e);
+      }
       Files.copy(file, name);
       Directories.sync(name);
     }
@@ -265,9 +271,10 @@ public final class DumpFiles {
 
   /** Until the rename, the record has both the old and the new contents. */
   private void replace(Path place, Path file, Path draft) throws IOException {
-    if (Files.isRegularFile(file) && record.kindOf(file) != null) {
+    Path model = place.equals(folder) ? settings.manifest() : file;
+    if (Files.isRegularFile(model) && record.kindOf(model) != null) {
       // A backup job may run as another user.
-      Files.setPosixFilePermissions(draft, Files.getPosixFilePermissions(file));
+      Files.setPosixFilePermissions(draft, Files.getPosixFilePermissions(model));
     }
     Directories.sync(draft);
     record.add(Kind.OWN, file, draft);
@@ -285,6 +292,9 @@ public final class DumpFiles {
 
   void deleteDrafts() throws IOException {
     Files.deleteIfExists(directory.resolve(DRAFT));
+    Directories.list(directory).stream()
+        .filter(file -> nameOf(file).matches(DumpRecord.FILE + "\\d+\\.draft"))
+        .forEach(Directories::delete);
     Files.deleteIfExists(folder.resolve(DRAFT));
   }
 

@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
  * put back. Without this record the node keeps more files, and loses none. Confined to one thread.
  *
  * <pre>
- *   first line    the record's own modification time, {@link #revision}, {@link #origin}
+ *   first line    the record's own modification time, {@link #revision}, {@link #origin},
+ *                 {@link #incarnation}
  *   each other    a {@link Kind}, the file's modification time, {@link RedisFiles#fingerprint}
  * </pre>
  *
@@ -34,7 +35,10 @@ final class DumpRecord {
   enum Kind {
     /** This node has written the file. */
     OWN,
-    /** The import or the upgrade has found it. It must get another name before it is replaced. */
+    /**
+     * It is older than an import, an upgrade or a recovery. It must get another name before it is
+     * replaced.
+     */
     FOUND,
     /** It has that other name already. */
     KEPT
@@ -55,6 +59,9 @@ final class DumpRecord {
   /** A format of the server that the data came from. */
   RdbFormat origin = RdbFormat.REDIS_6;
 
+  /** That of the exported state; -1 if it is not known. */
+  long incarnation = -1;
+
   DumpRecord(Path directory) {
     this.directory = directory;
   }
@@ -67,6 +74,7 @@ final class DumpRecord {
       boolean isCopy = Long.parseLong(head[0]) != modifiedMillis(directory.resolve(FILE));
       revision = Long.parseLong(head[1]);
       origin = RdbFormat.valueOf(head[2]);
+      incarnation = Long.parseLong(head[3]);
       for (String each : text.subList(1, text.size())) {
         String[] words = each.split(" ", 3);
         Line line = new Line(Kind.valueOf(words[0]), Long.parseLong(words[1]), words[2]);
@@ -84,7 +92,8 @@ final class DumpRecord {
 
   void write() throws IOException {
     long millis = (System.currentTimeMillis() - 1000) | 1; // Neither cp nor tar gives this time.
-    List<String> text = new ArrayList<>(List.of(millis + " " + revision + " " + origin));
+    List<String> text =
+        new ArrayList<>(List.of(millis + " " + revision + " " + origin + " " + incarnation));
     lines.forEach(line -> text.add(line.kind + " " + line.modifiedMillis + " " + line.fingerprint));
     ConfigFile.replace(directory.resolve(FILE), text);
     Files.setLastModifiedTime(directory.resolve(FILE), FileTime.fromMillis(millis));
@@ -94,6 +103,19 @@ final class DumpRecord {
   void add(Kind kind, Path file, Path contents) throws IOException {
     String fingerprint = RedisFiles.fingerprint(directory.relativize(file), contents);
     lines.add(0, new Line(kind, modifiedMillis(contents), fingerprint));
+  }
+
+  /** After a recovery or a loss of the state, the last export may have data that the node lacks. */
+  void beforeExport(long stateIncarnation, long stateRevision) {
+    if ((incarnation != -1 && incarnation != stateIncarnation) || stateRevision < revision) {
+      lines.replaceAll(
+          line ->
+              line.kind == Kind.OWN
+                  ? new Line(Kind.FOUND, line.modifiedMillis, line.fingerprint)
+                  : line);
+      revision = 0;
+    }
+    incarnation = stateIncarnation;
   }
 
   /** Null for a file that was put back. */

@@ -85,6 +85,19 @@ class DumpFilesTest {
     assertThat(filesIn(volume).keepPutBack()).isEmpty();
   }
 
+  @Test
+  void theLastDumpBeforeARecoveryIsKept() throws IOException {
+    List<Integer> incarnations = List.of(1, 1, 2, 2);
+    for (int revision = 0; revision < incarnations.size(); revision++) {
+      DumpFiles files = filesIn(volume);
+      files.record.beforeExport(incarnations.get(revision), revision);
+      publish(files, volume.resolve("dump.rdb"), "at " + revision);
+    }
+
+    assertThat(volume.toFile().list()).containsOnly("DUMPED", "dump.rdb", "dump.rdb.kept");
+    assertThat(loaded(volume.resolve("dump.rdb.kept"))).isEqualTo(export("at 1"));
+  }
+
   private void importFrom(String place) throws IOException {
     if (place.equals("appendonlydir")) {
       Path folder = Files.createDirectory(volume.resolve(place));

@@ -66,7 +66,8 @@ public final class DistCommand implements Subcommand {
           DebianPackage.of(checkout, installation, maintainer));
     }
     if (wants(Format.IMAGE)) {
-      OciImage image = new OciImage(checkout, installation, ImageSystem.of(installation, checkout.time()));
+      OciImage image =
+          new OciImage(checkout, installation, ImageSystem.of(installation, checkout.time()));
       write(name + "-image.tar", image.archive(OciImage.Tag.SERVER));
       write(name + "-redis.tar", image.archive(OciImage.Tag.REDIS));
       write("compose.yaml", checkout.template("image/compose.yaml"));

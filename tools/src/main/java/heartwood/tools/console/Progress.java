@@ -1,12 +1,12 @@
 package heartwood.tools.console;
 
-import org.jspecify.annotations.Nullable;
-import java.util.function.Consumer;
 import java.io.PrintStream;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reports the progress of long work, and the time left. On a terminal it redraws one line; in a log

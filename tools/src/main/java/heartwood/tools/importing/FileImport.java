@@ -1,12 +1,12 @@
 package heartwood.tools.importing;
 
-import java.util.function.Consumer;
 import heartwood.tools.client.ClientOptions;
 import heartwood.tools.client.RetryingClient;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.Consumer;
 
 /**
  * Imports a file into an empty node that the caller discards after a failure. Immutable.
@@ -19,7 +19,8 @@ public record FileImport(Path file, boolean loadsTruncated, boolean skipsUnsuppo
    * @param spool where a gzipped file is unpacked
    * @param out receives the report
    */
-  public void run(ClientOptions node, Path spool, PrintWriter out, Consumer<String> onProgress) throws IOException {
+  public void run(ClientOptions node, Path spool, PrintWriter out, Consumer<String> onProgress)
+      throws IOException {
     Settings settings = Settings.ofNewImport(skipsUnsupported, spool, out);
     try (RetryingClient cluster = RetryingClient.connect(List.of(node.withName(Settings.NAME)));
         FileSource source = new FileSource(file, loadsTruncated, cluster, settings)) {

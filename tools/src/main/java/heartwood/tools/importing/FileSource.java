@@ -1,6 +1,5 @@
 package heartwood.tools.importing;
 
-import java.util.function.Consumer;
 import heartwood.tools.client.RetryingClient;
 import heartwood.tools.client.Words;
 import heartwood.tools.console.Failure;
@@ -10,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** An RDB file, an append-only file, or the files of a manifest. Confined to one thread. */
@@ -126,7 +126,8 @@ final class FileSource implements Source {
     } else if (!writer.mark(0).origin().equals(origin)) {
       throw Failure.failed(name() + " has changed since the import began. Use --restart.");
     }
-    try (Progress progress = Progress.begin("importing", totalBytes(writer.mark(0).part())).loggedBy(log)) {
+    try (Progress progress =
+        Progress.begin("importing", totalBytes(writer.mark(0).part())).loggedBy(log)) {
       for (int part = writer.mark(0).part(); part < files.size(); part++) {
         copy(files.get(part), writer, unsupported, progress);
         writer.setMark(0, Mark.startOf(origin, part + 1));

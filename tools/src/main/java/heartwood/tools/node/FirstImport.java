@@ -243,7 +243,8 @@ final class FirstImport {
           .run(
               ClientOptions.of("127.0.0.1", node.port()).withLogin("", password),
               staging.resolve("spool"),
-              new PrintWriter(report), line -> logger.info("import in progress text=\"{}\"", line));
+              new PrintWriter(report),
+              line -> logger.info("import in progress text=\"{}\"", line));
     } finally {
       LogSettings.applyLevel(config);
       log(report.toString());

@@ -71,7 +71,10 @@ public final class LogSettings {
     audit().setLevel(Level.INFO);
   }
 
-  /** Other loggers log only warnings until the next {@link #applyLevel}, for a node that serves no client. */
+  /**
+   * Other loggers log only warnings until the next {@link #applyLevel}, for a node that serves no
+   * client.
+   */
   static void onlyWarningsExcept(org.slf4j.Logger kept) {
     ((Logger) kept).setLevel(root().getLevel());
     root().setLevel(Level.WARN);
