@@ -80,6 +80,11 @@ public record DumpSettings(ServerConfig config) {
     return Map.of(FOLDER.name(), config.get(FOLDER), FILE.name(), config.get(FILE));
   }
 
+  /** Nothing is appended to the append-only file, so it gets a save point of its own. */
+  public DumpSettings forAppendOnlyFile() {
+    return new DumpSettings(config.with(SAVE, isAppendOnly() ? "60 1" : ""));
+  }
+
   public boolean hasSavePoints() {
     return !config.get(SAVE).isEmpty();
   }

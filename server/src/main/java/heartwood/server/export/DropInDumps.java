@@ -101,9 +101,11 @@ public final class DropInDumps implements Exports, AutoCloseable {
   private final Results dumps = new Results();
   private final Results rewrites = new Results();
   private final SaveSchedule schedule = new SaveSchedule(monotonicMillis());
+  private final SaveSchedule rewriteSchedule = new SaveSchedule(monotonicMillis());
   private long lastSaveMillis;
   private long tickCount;
   private boolean wasAppendOnly;
+  private boolean wasBackingUp;
   private boolean isStopping;
   private boolean isLooking;
 
@@ -138,7 +140,15 @@ public final class DropInDumps implements Exports, AutoCloseable {
         files.record.revision = revision;
       }
       if (files.record.revision != revision) {
-        schedule.assumeChange();
+        long changes = Math.max(1, revision - files.record.revision);
+        boolean isLoaded = files.record.revision == DumpRecord.LOADED;
+        schedule.assumeChanges(changes, isLoaded);
+        rewriteSchedule.assumeChanges(changes, isLoaded);
+        if (modifiedMillis > 0 && !isLoaded) { // It may have been put back with its old time.
+          logger.warn(
+              "dump is older than the data and not loaded, to restore it name it LOAD and restart file=\"{}\"",
+              settings().rdbFile());
+        }
       }
       files.deleteDrafts();
       files.record.prune();
@@ -154,7 +164,11 @@ public final class DropInDumps implements Exports, AutoCloseable {
   }
 
   private synchronized void onConfigChange() {
-    if (settings().isAppendOnly() && !wasAppendOnly && find(Cause.REWRITE) == null) {
+    // Redis' recipe for a backup sets this, waits until no rewrite runs, and copies the files.
+    boolean isBackingUp = config.inert().get("auto-aof-rewrite-percentage").equals("0");
+    boolean isWanted = !wasAppendOnly || (isBackingUp && !wasBackingUp);
+    wasBackingUp = isBackingUp;
+    if (settings().isAppendOnly() && isWanted && find(Cause.REWRITE) == null) {
       var unused = submit(new Job(Cause.REWRITE, false, true), CURRENT);
     }
     wasAppendOnly = settings().isAppendOnly();
@@ -167,6 +181,9 @@ public final class DropInDumps implements Exports, AutoCloseable {
     }
     if (schedule.isDue(settings(), counts(), monotonicMillis())) {
       var unused = submit(new Job(Cause.SAVE_POINT, true, wasAppendOnly), CURRENT);
+    } else if (rewriteSchedule.isDue(settings().forAppendOnlyFile(), counts(), monotonicMillis())) {
+      // The dump comes along, because its own save point would always fall into the pause.
+      var unused = submit(new Job(Cause.SAVE_POINT, settings().hasSavePoints(), true), CURRENT);
     } else if (++tickCount % TICKS_A_LOOK == 0) {
       isLooking = true;
       thread.execute(this::lookForPutBack);
@@ -234,7 +251,7 @@ public final class DropInDumps implements Exports, AutoCloseable {
     boolean writesDump =
         options.contains("save") || (settings().hasSavePoints() && !options.contains("nosave"));
     cancelAll();
-    if (!writesDump && !settings().isAppendOnly()) {
+    if ((!writesDump && !settings().isAppendOnly()) || !state.applied().isBorn()) {
       return;
     }
     // Docker kills after ten seconds, which should cost only the export.
@@ -253,6 +270,11 @@ public final class DropInDumps implements Exports, AutoCloseable {
         submit(new Job(Cause.STOP, writesDump, settings().isAppendOnly()), CURRENT);
     while (!result.isDone() && !hasFailed.getAsBoolean()) {
       LockSupport.parkNanos(MILLISECONDS.toNanos(5));
+    }
+    if (result.isDone() && !result.isCompletedExceptionally()) {
+      logger.info("files for Redis are current");
+    } else {
+      logger.error("files for Redis are outdated, only Heartwood has all data");
     }
   }
 
@@ -308,7 +330,13 @@ public final class DropInDumps implements Exports, AutoCloseable {
     Path partial = settings.directory().resolve(NodeExports.PARTIAL_FILE);
     try (FileChannel file = PrivateFiles.open(partial, CREATE, WRITE, TRUNCATE_EXISTING)) {
       long keyCount = staging.writeTo(file);
-      staging.requireSpace(file.size(), (places.size() - 1) * file.size());
+      try {
+        staging.requireSpace(file.size(), (places.size() - 1) * file.size());
+      } catch (CommandException full) {
+        files.publish(
+            partial, List.of(job.cause == Cause.SAVE ? settings.rdbFile() : places.get(0)));
+        throw full;
+      }
       files.publish(partial, places);
       if (job.writesDump) {
         files.record.revision = revision;
@@ -347,6 +375,7 @@ public final class DropInDumps implements Exports, AutoCloseable {
     long millis = monotonicMillis() - job.beganMillis;
     if (job.writesAppendOnly) {
       rewrites.add(millis, error);
+      rewriteSchedule.onEnded(error == null ? before : null, job.beganMillis, monotonicMillis());
     }
     if (job.writesDump) {
       dumps.add(millis, error);

@@ -91,9 +91,19 @@ public final class DumpFiles {
    */
   public void onImported(boolean isDumpCurrent) throws IOException {
     adopt();
+    Path loaded = directory.resolve(LOAD);
+    for (Path file : Files.isDirectory(loaded) ? Directories.list(loaded) : List.of(loaded)) {
+      noteOrigin(file);
+    }
+    record.disown();
     record.incarnation = -1;
-    record.revision = isDumpCurrent ? DumpRecord.IMPORTED : 0;
+    record.revision = isDumpCurrent ? DumpRecord.IMPORTED : DumpRecord.LOADED;
     record.write();
+  }
+
+  /** Whether a drop-in has run in a directory. */
+  public static boolean hasRecord(Path directory) {
+    return Files.exists(directory.resolve(DumpRecord.FILE));
   }
 
   /** All files that Redis would load, with or without {@code appendonly}. */
@@ -175,6 +185,7 @@ public final class DumpFiles {
     boolean isFolder = place.equals(folder);
     String suffix = isByHeartwood(isFolder ? settings.manifest() : place) ? ".kept" : OF_REDIS;
     Path kept = freeName(directory, nameOf(place) + (kinds.contains(null) ? PUT_BACK : suffix));
+    record.write(); // A full disk must fail here, or each attempt would add a name.
     Path draft = directory.resolve("dump.rdb.kept.partial");
     Directories.delete(draft);
     if (isFolder) {
@@ -220,12 +231,15 @@ public final class DumpFiles {
     return Files.isDirectory(folder) ? folder : settings.singleAppendOnlyFile();
   }
 
-  /** The places that have an export of this node, also under an earlier {@code dbfilename}. */
+  /**
+   * The places that have an export of this node. One under an earlier {@code dbfilename} may be a
+   * dated backup, and is left out.
+   */
   List<Path> ownPlaces() throws IOException {
     record.prune();
     return record.ownFiles().stream()
-        .filter(file -> !nameOf(file).endsWith(".manifest"))
         .map(file -> file.equals(base()) ? folder : file)
+        .filter(place -> placesOf(settings).contains(place) || place.endsWith(NodeExports.FILE))
         .toList();
   }
 

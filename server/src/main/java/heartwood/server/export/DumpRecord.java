@@ -32,6 +32,9 @@ final class DumpRecord {
   /** The {@link #revision} after an import, until the node's first start. */
   static final long IMPORTED = -1;
 
+  /** The {@link #revision} after a load, until the next export. */
+  static final long LOADED = -2;
+
   enum Kind {
     /** This node has written the file. */
     OWN,
@@ -108,14 +111,18 @@ final class DumpRecord {
   /** After a recovery or a loss of the state, the last export may have data that the node lacks. */
   void beforeExport(long stateIncarnation, long stateRevision) {
     if ((incarnation != -1 && incarnation != stateIncarnation) || stateRevision < revision) {
-      lines.replaceAll(
-          line ->
-              line.kind == Kind.OWN
-                  ? new Line(Kind.FOUND, line.modifiedMillis, line.fingerprint)
-                  : line);
+      disown();
       revision = 0;
     }
     incarnation = stateIncarnation;
+  }
+
+  void disown() {
+    lines.replaceAll(
+        line ->
+            line.kind == Kind.OWN
+                ? new Line(Kind.FOUND, line.modifiedMillis, line.fingerprint)
+                : line);
   }
 
   /** Null for a file that was put back. */

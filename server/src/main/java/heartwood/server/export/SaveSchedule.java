@@ -25,9 +25,13 @@ final class SaveSchedule {
     pauseEndMillis = nowMillis;
   }
 
-  /** Notes that the dump lacks changes from before the start. */
-  void assumeChange() {
-    saved = new Counts(-1, 0);
+  /**
+   * Notes that the file lacks changes from before the start.
+   *
+   * @param isUrgent whether to save at once, as after FLUSHALL
+   */
+  void assumeChanges(long count, boolean isUrgent) {
+    saved = new Counts(-count, isUrgent ? -1 : 0);
   }
 
   long changes(Counts now) {

@@ -137,7 +137,9 @@ final class Staging {
       if (request.format() != null) {
         throw new CommandException(String.valueOf(e.getMessage()));
       }
-      if (request.origin() == null || request.origin() == RdbFormat.REDIS_6) {
+      if (request.origin() == null
+          || request.origin() == RdbFormat.REDIS_6
+          || e.format == RdbFormat.REDIS_8_8) {
         logger.warn("data needs a format that only newer Redis loads format={}", e.format);
       }
       write(begun, file.truncate(0), e.format);

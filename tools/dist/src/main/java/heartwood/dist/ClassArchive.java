@@ -19,8 +19,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * Gives the image's runtime an archive of the classes that a node loads, which halves the work of
- * each start. A node imports one key to find them, so two builds differ in this file. Stateless.
+ * Gives the image's runtime an archive of the classes that a node loads, which shortens each start.
+ * A node imports one key to find them, so two builds differ in this file. Stateless.
  *
  * <p>Java uses the archive only if the jars have the same paths and times. The paths are relative
  * to the image's working directory, so that they are valid both here and in a container.

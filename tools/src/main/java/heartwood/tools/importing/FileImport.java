@@ -9,12 +9,14 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Imports a file into an empty node that the caller discards after a failure. Immutable.
+ * Imports a file into a node that the caller discards after a failure. Immutable.
  *
  * @param file an RDB file, an append-only file or a manifest
  * @param loadsTruncated whether to leave out an incomplete command at the end, as Redis does
+ * @param flushes whether the node may have data, which is deleted first
  */
-public record FileImport(Path file, boolean loadsTruncated, boolean skipsUnsupported) {
+public record FileImport(
+    Path file, boolean loadsTruncated, boolean skipsUnsupported, boolean flushes) {
   /**
    * @param spool where a gzipped file is unpacked
    * @param out receives the report
@@ -28,6 +30,10 @@ public record FileImport(Path file, boolean loadsTruncated, boolean skipsUnsuppo
       SourceCheck check = new SourceCheck(settings, cluster);
       source.check(check);
       check.requireImportable();
+      if (flushes) { // If one fails, the import refuses the node that is not empty.
+        cluster.call("FLUSHALL");
+        cluster.call("FUNCTION", "FLUSH");
+      }
       BatchWriter writer = BatchWriter.open(cluster, settings, source.name(), source.shardCount());
       Unsupported unsupported = new Unsupported(settings, writer);
       source.copy(writer, unsupported);

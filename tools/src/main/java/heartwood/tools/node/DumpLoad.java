@@ -51,6 +51,26 @@ final class DumpLoad {
     }
   }
 
+  /**
+   * A dump has no users and settings, and without them the node could be open to anyone. So the
+   * import replaces the keys in a copy of the old data.
+   */
+  void copyOldDataTo(Path staging) throws IOException {
+    for (String name : List.of("log", "state", "METERED")) {
+      copy(directory.resolve(name), staging.resolve(name));
+    }
+  }
+
+  private static void copy(Path from, Path to) throws IOException {
+    if (Files.exists(from)) {
+      Files.copy(from, to);
+      for (Path child : Files.isDirectory(from) ? Directories.list(from) : List.<Path>of()) {
+        copy(child, to.resolve(from.relativize(child)));
+      }
+      Directories.sync(to);
+    }
+  }
+
   void commit(Path staging) {
     Directories.rename(staging, ready);
   }

@@ -1,7 +1,9 @@
 package heartwood.tools.node;
 
 import heartwood.server.ServerNode;
+import heartwood.server.StartException;
 import heartwood.server.config.ConfigFile;
+import heartwood.server.config.Directives;
 import heartwood.server.config.ListenAddress;
 import heartwood.server.config.RedisCommandLine;
 import heartwood.server.config.ServerConfig;
@@ -10,6 +12,7 @@ import heartwood.server.export.DumpFiles;
 import heartwood.server.recovery.UnusedData;
 import heartwood.storage.Directories;
 import heartwood.storage.DirectoryLock;
+import heartwood.storage.FileFault;
 import heartwood.storage.StorageException;
 import heartwood.tools.client.ClientOptions;
 import heartwood.tools.console.Failure;
@@ -88,7 +91,13 @@ final class FirstImport {
     if (!load.isCommitted() && Files.exists(load.source())) {
       RedisVolume.require(Files.isReadable(load.source()), "read", load.source());
       load.requireNoNode();
-      importFrom(load.source(), () -> load.commit(staging));
+      try {
+        importFrom(load.source(), () -> load.commit(staging));
+      } catch (StartException | IOException e) {
+        throw Failure.failed(
+            "cannot load %s: %s\nIf the old data is damaged, or too large to copy, move log and state away. Users and settings then come only from the configuration."
+                .formatted(load.source(), FileFault.describe(e)));
+      }
     }
     if (load.isCommitted()) {
       load.requireNoNode();
@@ -136,6 +145,11 @@ final class FirstImport {
 
   private void maybeImport() throws IOException {
     List<String> fingerprints = fingerprints();
+    if (fingerprints.isEmpty()
+        && !ListenAddress.isAlone(redis.config())
+        && DumpFiles.hasRecord(directory)) {
+      return; // A member that has lost its data gets it from the others, and not from its exports.
+    }
     Path source = volume.source();
     StrayData.requireNone(redis, source != null);
     if (source == null) {
@@ -174,6 +188,7 @@ final class FirstImport {
         () -> {
           if (isLoad) {
             Directories.create(staging.resolve(DumpFiles.LOAD)); // An older marker commits nothing.
+            new DumpLoad(redis).copyOldDataTo(staging);
           }
           copy(source);
           commit.run();
@@ -234,14 +249,19 @@ final class FirstImport {
   private void copy(Path source) throws IOException {
     String password = UUID.randomUUID().toString();
     ServerConfig config = redis.configForImport(staging, password);
+    boolean hasOldData = Files.exists(staging.resolve("log"));
+    if (hasOldData) { // Its default user may be off.
+      config = config.with(Directives.RESCUE_PASSWORD, password);
+    }
     StringWriter report = new StringWriter();
     // An operator, or a script that waits for "ready", would take this node for the real one.
     LogSettings.onlyWarningsExcept(logger);
     try (ServerNode node = ServerNode.start(config, null)) {
       boolean mayBeTruncated = redis.dumpSettings().isAppendOnly() && redis.loadsTruncated();
-      new FileImport(source, mayBeTruncated, redis.skipsUnsupported())
+      new FileImport(source, mayBeTruncated, redis.skipsUnsupported(), hasOldData)
           .run(
-              ClientOptions.of("127.0.0.1", node.port()).withLogin("", password),
+              ClientOptions.of("127.0.0.1", node.port())
+                  .withLogin(hasOldData ? "rescue" : "", password),
               staging.resolve("spool"),
               new PrintWriter(report),
               line -> logger.info("import in progress text=\"{}\"", line));

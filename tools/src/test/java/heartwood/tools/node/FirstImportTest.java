@@ -107,7 +107,7 @@ class FirstImportTest {
     run("SET k good", "XADD s 1 f v", "XGROUP CREATE s g 0");
     String backup = Files.readString(directory.resolve("dump.rdb"), ISO_8859_1);
     assertThat(backup).startsWith("REDIS0009");
-    run("SET k bad");
+    run("SET k bad", "SET extra 1", "ACL SETUSER default -del");
     write(DumpFiles.LOAD, backup.replace("good", "torn"));
     assertThatThrownBy(this::prepare).hasMessageContaining("checksum");
     Files.delete(directory.resolve(DumpFiles.LOAD));
@@ -116,7 +116,8 @@ class FirstImportTest {
     assertThat(run("GET k")).containsExactly("bad");
     Files.move(directory.resolve("dump.rdb.put-back"), directory.resolve(DumpFiles.LOAD));
 
-    assertThat(run("GET k", "TYPE s")).containsExactly("good", "stream");
+    assertThat(run("GET k", "TYPE s", "TYPE extra")).containsExactly("good", "stream", "none");
+    assertThat(run("ACL DRYRUN default DEL k").get(0)).contains("no permissions");
     assertThat(directory.resolve("before-load").toFile().list()).contains("log", "state", "LOAD");
   }
 
