@@ -295,6 +295,19 @@ tests:
         exp_samples:
           - { labels: '{alertname="HeartwoodHistoryShort", severity="warning"}', value: 1 }
 
+  - name: history that fills a disk matters only if it cannot give way
+    interval: 1m
+    input_series:
+      - { series: 'up{job="heartwood", instance="a1"}', values: 1x90 }
+      - { series: 'heartwood_disk_headroom_bytes{instance="a1"}', values: 1000-10x40 }
+      - { series: 'heartwood_history_reclaimable_bytes{instance="a1"}', values: 0+10x40 }
+      - { series: 'heartwood_history_held{instance="a2"}', values: 1x40 }
+    promql_expr_test:
+      - eval_time: 35m
+        expr: count by (alertname, severity, cluster) (ALERTS{alertstate="firing"})
+        exp_samples:
+          - { labels: '{alertname="HeartwoodHistoryHeld", severity="warning"}', value: 1 }
+
   - name: backups are old, or missing beside an archive; a cluster without any is left alone
     interval: 5m
     input_series:

@@ -92,14 +92,14 @@ groups:
           summary: "{{ $labels.instance }} is below disk-min-free: as leader it refuses writes with MISCONF."
           action: "Free disk space or enlarge the disk. Deleted keys free space after history-retention or TIMELINE PURGE."
       - alert: HeartwoodDiskSpaceLow
-        expr: heartwood_disk_headroom_bytes < 0.1 * (heartwood_disk_free_bytes + heartwood_state_bytes + heartwood_raft_log_bytes)
+        expr: (heartwood_disk_headroom_bytes + heartwood_history_reclaimable_bytes or heartwood_disk_headroom_bytes) < 0.1 * (heartwood_disk_free_bytes + heartwood_state_bytes + heartwood_raft_log_bytes)
         for: 10m
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.instance }} has less than a tenth of its disk space left."
           action: "Enlarge the disk, delete keys, or lower history-max-bytes."
       - alert: HeartwoodDiskFillingUp
-        expr: predict_linear(heartwood_disk_headroom_bytes[1h], 6 * 3600) < 0
+        expr: predict_linear(heartwood_disk_headroom_bytes[1h], 6 * 3600) < 0 unless predict_linear(heartwood_disk_headroom_bytes[1h], 6 * 3600) + predict_linear(heartwood_history_reclaimable_bytes[1h], 6 * 3600) > 0
         for: 30m
         labels: { severity: warning }
         annotations:
@@ -215,10 +215,17 @@ groups:
         annotations:
           summary: "A key on {{ $labels.instance }} has the name of a change feed, so readers of that feed get no changes."
           action: "Rename or delete the keys that begin with __changes__: or __diffs__:."
+      - alert: HeartwoodHistoryHeld
+        expr: heartwood_history_held == 1
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: "A pin or history-max-bytes can keep more history than fits on {{ $labels.instance }}."
+          action: "Remove old pins, run CONFIG SET history-max-bytes auto, or enlarge the disk."
       - alert: HeartwoodHistoryShort
         expr: heartwood_history_horizon_age_seconds < 0.8 * heartwood_history_retention_seconds and increase(heartwood_history_horizon_revision[1h]) > 0
         for: 30m
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.instance }} keeps only {{ $value }} s of the past: its limit of size is reached."
-          action: "Raise history-max-bytes, or exclude keys that change all the time: INFO history names them."
+          action: "Raise history-max-bytes, enlarge the fullest disk, or exclude keys that change all the time: INFO history names them."

@@ -70,6 +70,7 @@ final class DiskUpkeep implements AutoCloseable {
             data.files()::room,
             data::logRoom,
             unwrittenBytes,
+            data::stateBytes,
             this::onDiskSpaceChange,
             keyspace::requestDurable);
     quota =
@@ -83,6 +84,7 @@ final class DiskUpkeep implements AutoCloseable {
             config::current,
             keyspace::store,
             data.files()::overlayBytes,
+            data.files()::diskBytes,
             bytes -> raftLoop.execute(() -> node.setMaxLogBytes(bytes)),
             bytes -> raftLoop.execute(() -> node.setTrimmedLogBytes(bytes)),
             state.counters().hits::sum,
@@ -138,7 +140,11 @@ final class DiskUpkeep implements AutoCloseable {
   }
 
   FreeSpace freeSpace() {
-    return new FreeSpace(space::refusal, quota::refusal, space::isTight);
+    return new FreeSpace(
+        space::refusal,
+        quota::refusal,
+        space::isTight,
+        () -> space.forState(data.files().tableBytes()));
   }
 
   /** Whether the last check of the state or the log could not read its files. */

@@ -35,7 +35,8 @@ record GossipExchange(
         clusterState.ownProgress(),
         core.watchdog.vitals(),
         core.leaderPriority(),
-        core.watchdog.links().heardPeers());
+        core.watchdog.links().heardPeers(),
+        core.engine.state().diskLimiter().offer());
   }
 
   void receive(NodeId from, PeerGossip gossip) {
@@ -43,6 +44,7 @@ record GossipExchange(
     core.engine.onGossip(from, gossip.clockMillis(), gossip.clusterVersion(), gossip.budgetBytes());
     core.priority.heard(from, gossip.leaderPriority());
     core.watchdog.links().heard(from, gossip.hears());
+    core.engine.state().diskLimiter().heard(from, gossip.history());
     sentinel.heard(from, gossip);
     users.heard(from, gossip.users());
     core.backups.heard(gossip.backups());

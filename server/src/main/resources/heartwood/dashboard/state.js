@@ -6,6 +6,8 @@ import { count, duration, size, tenths } from './words.js';
 const NONE = ['–'];
 const UNKNOWN = ['unknown'];
 
+const HISTORY_LIMITS = { disk: 'disk limit', 'history-max-bytes': 'size limit', pin: 'pinned' };
+
 /** Each function returns a value, its unit, and whether it needs attention. A node of release 0.1.0 reports no data. */
 const FIGURES = {
   'Fault tolerance': ({ health, nodes }) =>
@@ -13,7 +15,8 @@ const FIGURES = {
   Keys: ({ teller: { report: { data } } }) => (data ? [count(data.keys)] : UNKNOWN),
   'History reaches back': ({ teller: { report: { history, atMillis } } }) => {
     const oldest = history.oldestMillis ?? history.horizonMillis;
-    return oldest ? [duration(Math.max(1000, atMillis - oldest)), `limit ${duration(history.retentionMillis)}`] : NONE;
+    const limit = HISTORY_LIMITS[history.limitedBy] ?? `limit ${duration(history.retentionMillis)}`;
+    return oldest ? [duration(Math.max(1000, atMillis - oldest)), limit] : NONE;
   },
   'Free disk': ({ nodes }) => {
     const disks = nodes.filter(({ view }) => view.isLive && view.report.data).map(({ view }) => view.report.data);

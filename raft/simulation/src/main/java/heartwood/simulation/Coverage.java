@@ -79,6 +79,7 @@ public final class Coverage {
           "forward: connection replaced",
           "frozen leader: only reads",
           "half-closed: all replies",
+          "history limited by a disk",
           "history merged",
           "slow reader: held",
           "user: denied",

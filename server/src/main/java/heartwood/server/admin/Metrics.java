@@ -5,6 +5,7 @@ import heartwood.server.keyspace.settings.SharedLimit;
 import heartwood.server.report.ClusterMember.Vote;
 import heartwood.server.report.ClusterView;
 import heartwood.server.report.DurationMeter;
+import heartwood.server.report.HistorySpace;
 import heartwood.server.report.LogOutput;
 import heartwood.server.report.NodeReport;
 import heartwood.server.report.NodeReport.Warning;
@@ -366,6 +367,19 @@ final class Metrics {
         "history_bytes",
         "What history takes on disk, with deleted and replaced values",
         history.bytes());
+    HistorySpace space = history.space();
+    text.gauge(
+        "history_reclaimable_bytes",
+        "The history that would give way to new writes",
+        space.reclaimableBytes());
+    text.gauge(
+        "history_disk_limited",
+        "1 while a voter's disk limits history",
+        space.limitedBy().equals(HistorySpace.DISK) ? 1 : 0);
+    text.gauge(
+        "history_held",
+        "1 while a pin or history-max-bytes may fill the disk",
+        space.heldBy().isEmpty() ? 0 : 1);
     text.gauge("history_versions", "The number of old versions", history.versions());
     text.gauge("history_authors", "The number of different authors in history", history.authors());
     text.gauge(

@@ -20,7 +20,7 @@ public final class FirstValues {
     define(
         SharedSetting.HISTORY_MAX_BYTES,
         "BYTES",
-        "Size of history above which younger versions are dropped too; 0: no limit.");
+        "Size of history above which younger versions are dropped too; 0: no limit. Unless this is set, history also shrinks to fit the disks.");
     define(
         SharedSetting.HISTORY_MAX_VERSIONS_PER_KEY,
         "N",
@@ -63,7 +63,10 @@ public final class FirstValues {
     return values;
   }
 
-  /** The given values that need an entry, and that the releases of all members can apply. */
+  /**
+   * The given values that need an entry, and that the releases of all members can apply. For
+   * history-max-bytes, even the default differs from no value.
+   */
   public static Map<SharedSetting, String> toLog(ServerConfig config) {
     int version = config.get(Directives.CLUSTER_VERSION_MAX);
     Map<SharedSetting, String> values = given(config);
@@ -71,7 +74,8 @@ public final class FirstValues {
         .entrySet()
         .removeIf(
             each ->
-                each.getValue().equals(each.getKey().defaultText())
+                (each.getValue().equals(each.getKey().defaultText())
+                        && each.getKey() != SharedSetting.HISTORY_MAX_BYTES)
                     || !each.getKey().isIn(version));
     return values;
   }

@@ -62,7 +62,8 @@ public final class RedisCommandLine {
           "maxmemory-policy "
               + value("maxmemory-policy")
               + " has no effect: nothing is evicted, so the data can grow until the disk is full."
-              + " Give the keys an expiry");
+              + " Give the keys an expiry. Expired values stay in history, which gives way to new"
+              + " writes unless history-max-bytes or a pin is set");
     }
   }
 

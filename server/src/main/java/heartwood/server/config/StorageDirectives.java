@@ -17,7 +17,7 @@ public interface StorageDirectives {
           .live("log-max-bytes", memory(1024 * 1024, Long.MAX_VALUE), "256mb")
           .help(
               "Bytes of log that the node keeps for slow followers. A follower that lacks more needs"
-                  + " a snapshot. Unless this is set, the log grows with the overlay.");
+                  + " a snapshot. Unless this is set, the log grows with the overlay, and takes at most a 16th of the disk.");
   Directive<Long> ARCHIVE_HOLD_BYTES =
       STORAGE_GROUP
           .live("archive-hold-bytes", memory(0, Long.MAX_VALUE), "4gb")
@@ -50,7 +50,7 @@ public interface StorageDirectives {
       STORAGE_GROUP
           .atStart("overlay-max-bytes", memory(1024 * 1024, Long.MAX_VALUE), "128mb")
           .help(
-              "Maximum size of the memtable, which holds recent writes. Above this, writes wait for a checkpoint. Unless this is set, it grows with the data, to 1 GB at most. Always less than a third of the heap.");
+              "Maximum size of the memtable, which holds recent writes. Above this, writes wait for a checkpoint. Unless this is set, it grows with the data, to 1 GB or a 32nd of the disk at most. Always less than a third of the heap.");
   Directive<Integer> REPLAY_MAX_SECONDS =
       STORAGE_GROUP
           .live("replay-max-seconds", integer(0, 86_400), "15")

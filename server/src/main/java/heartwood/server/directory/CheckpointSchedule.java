@@ -27,10 +27,14 @@ public final class CheckpointSchedule {
   private final Supplier<ServerConfig> config;
   private final Supplier<VersionedStore> store;
   private final LongSupplier overlayBytes;
+  private final LongSupplier diskBytes;
   private final LongConsumer limitLog;
   private final LongConsumer trimLog;
   private final LongSupplier readCount;
   private final LongSupplier clockNanos;
+
+  /** The log that suited the disk at the last look. */
+  private volatile long affordableLogBytes = Long.MAX_VALUE;
 
   /** The store's revision at the last look, and since when it has had that one. */
   private long revision = -1;
@@ -50,6 +54,7 @@ public final class CheckpointSchedule {
 
   /**
    * @param overlayBytes the size of overlay that suits the data
+   * @param diskBytes the size of the disk, without what other files take; may block
    * @param limitLog sets the size above which the log is compacted
    * @param trimLog sets the size to which the log shrinks if no peer or archive needs its entries
    * @param readCount how many keys the clients have read
@@ -58,6 +63,7 @@ public final class CheckpointSchedule {
       Supplier<ServerConfig> config,
       Supplier<VersionedStore> store,
       LongSupplier overlayBytes,
+      LongSupplier diskBytes,
       LongConsumer limitLog,
       LongConsumer trimLog,
       LongSupplier readCount,
@@ -65,6 +71,7 @@ public final class CheckpointSchedule {
     this.config = config;
     this.store = store;
     this.overlayBytes = overlayBytes;
+    this.diskBytes = diskBytes;
     this.limitLog = limitLog;
     this.trimLog = trimLog;
     this.readCount = readCount;
@@ -78,6 +85,7 @@ public final class CheckpointSchedule {
     VersionedStore present = store.get();
     int replaySeconds = config.get().get(Directives.REPLAY_MAX_SECONDS);
     present.limitOverlays(overlayBytes.getAsLong(), TimeUnit.SECONDS.toNanos(replaySeconds));
+    affordableLogBytes = 2 * OverlaySize.maxBytesOn(diskBytes.getAsLong());
     limitLog.accept(logLimitBytes());
     boolean isIdle = isIdle(present.applied().revision());
     trimLog.accept(isIdle ? config.get().get(Directives.LOG_MAX_BYTES) : Long.MAX_VALUE);
@@ -96,7 +104,7 @@ public final class CheckpointSchedule {
     long bytes = settings.get(Directives.LOG_MAX_BYTES);
     return settings.isGiven(Directives.LOG_MAX_BYTES)
         ? bytes
-        : Math.max(bytes, store.get().overlayLimitBytes());
+        : Math.max(Math.min(bytes, affordableLogBytes), store.get().overlayLimitBytes());
   }
 
   private boolean isIdle(long presentRevision) {

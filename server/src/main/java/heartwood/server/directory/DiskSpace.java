@@ -1,6 +1,7 @@
 package heartwood.server.directory;
 
 import heartwood.server.keyspace.limit.MemoryBounds;
+import heartwood.server.replication.apply.StateSpace;
 import heartwood.server.report.NodeStatistics.Disk;
 import heartwood.storage.DiskFault;
 import heartwood.storage.FileRoom;
@@ -62,16 +63,26 @@ public final class DiskSpace {
    */
   private static final int TIGHT = 16;
 
+  /** History leaves this part of the disk free above the mark, within the two bounds. */
+  private static final int HISTORY_MARGIN = 8;
+
+  private static final long MIN_HISTORY_MARGIN_BYTES = 32 << 20;
+  private static final long MAX_HISTORY_MARGIN_BYTES = 2L << 30;
+
   private final Path directory;
   private final LongSupplier minFreeBytes;
   private final Supplier<FileRoom> stateRoom;
   private final Supplier<FileRoom> logRoom;
   private final LongSupplier unwrittenBytes;
+  private final LongSupplier stateBytes;
   private final Runnable onChange;
   private final Runnable freePages;
   private volatile @Nullable String whyLow;
   private volatile boolean isTight;
   private volatile Disk disk = new Disk(0, 0, false);
+
+  /** The result of the last check, without the size of the table. */
+  private volatile @Nullable StateSpace stateSpace;
 
   /** The free bytes at the last check. Confined to the checking thread. */
   private long lastFreeBytes = Long.MAX_VALUE;
@@ -82,6 +93,7 @@ public final class DiskSpace {
   /**
    * @param minFreeBytes the mark, or 0 for none
    * @param unwrittenBytes the bytes of the state that are in memory and not in its file
+   * @param stateBytes the size of the state's file; 0 while it is being replaced
    * @param onChange called when {@link #isLow} has changed; any thread
    * @param freePages requests a checkpoint, which frees the pages of deleted data
    */
@@ -91,6 +103,7 @@ public final class DiskSpace {
       Supplier<FileRoom> stateRoom,
       Supplier<FileRoom> logRoom,
       LongSupplier unwrittenBytes,
+      LongSupplier stateBytes,
       Runnable onChange,
       Runnable freePages) {
     this.directory = directory;
@@ -98,6 +111,7 @@ public final class DiskSpace {
     this.stateRoom = stateRoom;
     this.logRoom = logRoom;
     this.unwrittenBytes = unwrittenBytes;
+    this.stateBytes = stateBytes;
     this.onChange = onChange;
     this.freePages = freePages;
   }
@@ -117,10 +131,12 @@ public final class DiskSpace {
     FileRoom state = stateRoom.get();
     long mapBytes = Math.min(state.growableBytes(), logRoom.get().growableBytes());
     long freeBytes = Math.min(freeDiskBytes, mapBytes);
-    long roomBytes = freeBytes + state.reusableBytes() - unwrittenBytes.getAsLong();
+    long unwritten = unwrittenBytes.getAsLong();
+    long roomBytes = freeBytes + state.reusableBytes() - unwritten;
+    stateSpace = stateSpace(stateBytes.getAsLong(), freeBytes, mark);
     boolean isLow = mark > 0 && (freeBytes < reserve(mark) || roomBytes < wanted);
     isTight = freeDiskBytes < TIGHT * mark;
-    whyLow = isLow ? why(freeDiskBytes, mapBytes, state.reusableBytes(), mark) : null;
+    whyLow = isLow ? why(freeDiskBytes, mapBytes, state.reusableBytes(), unwritten, mark) : null;
     steadyRefreshes = freeBytes < lastFreeBytes ? 0 : steadyRefreshes + 1;
     lastFreeBytes = freeBytes;
     if (isLow && steadyRefreshes >= STEADY_REFRESHES && roomBytes >= mark / RESERVE) {
@@ -142,6 +158,26 @@ public final class DiskSpace {
     return Math.max(mark / RESERVE, Math.min(mark / 2, 2L * MemoryBounds.MAX_COMMAND_BYTES));
   }
 
+  private static @Nullable StateSpace stateSpace(long fileBytes, long freeBytes, long mark) {
+    long bytes = fileBytes + freeBytes;
+    if (fileBytes == 0 || bytes < 0) {
+      return null; // One of the two is unknown.
+    }
+    long margin =
+        Math.max(
+            MIN_HISTORY_MARGIN_BYTES, Math.min(MAX_HISTORY_MARGIN_BYTES, bytes / HISTORY_MARGIN));
+    long maxBytes = Math.max(0, bytes - mark) - mark / MARGIN;
+    return new StateSpace(0, maxBytes, margin, freeBytes >= reserve(mark));
+  }
+
+  /** The space for a state whose current rows take this much; null while it is unknown. */
+  public @Nullable StateSpace forState(long tableBytes) {
+    StateSpace last = stateSpace;
+    return last == null
+        ? null
+        : new StateSpace(tableBytes, last.maxBytes(), last.marginBytes(), last.hasReserve());
+  }
+
   private void tellOfChange(long freeDiskBytes, long reusableBytes) {
     String why = whyLow;
     if (why != null) {
@@ -159,7 +195,8 @@ public final class DiskSpace {
     onChange.run();
   }
 
-  private static String why(long diskBytes, long mapBytes, long reusableBytes, long mark) {
+  private static String why(
+      long diskBytes, long mapBytes, long reusableBytes, long unwrittenBytes, long mark) {
     String left =
         mapBytes < diskBytes
             ? mapBytes
@@ -169,11 +206,15 @@ public final class DiskSpace {
     return left
         + ", and "
         + reusableBytes
-        + " free in the file of the state (disk-min-free is "
+        + " free in the file of the state, of which recent writes still need "
+        + unwrittenBytes
+        + " (disk-min-free is "
         + mark
         + ", of which "
         + reserve(mark)
-        + " must be free outside that file)";
+        + " must be free outside that file; writes resume at "
+        + (mark + mark / MARGIN)
+        + ")";
   }
 
   /** The result of the last check. */

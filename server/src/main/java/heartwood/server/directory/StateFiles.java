@@ -214,8 +214,17 @@ public final class StateFiles implements AutoCloseable {
   /** The size of overlay that suits the data and the disk. */
   public long overlayBytes() {
     return overlaySize.bytesFor(
-        tables.file().bytesOf(VersionedStore.CURRENT_TABLE),
-        DiskFault.freeBytes(directory.current()));
+        tableBytes(), DiskFault.freeBytes(directory.current()), diskBytes());
+  }
+
+  /** The size of the current rows on disk. Never blocks. */
+  public long tableBytes() {
+    return tables.file().bytesOf(VersionedStore.CURRENT_TABLE);
+  }
+
+  /** The size of the disk, without what other files take. */
+  public long diskBytes() {
+    return Math.min(Long.MAX_VALUE / 2, DiskFault.freeBytes(directory.current())) + usedBytes();
   }
 
   /** Checks whether the state's file fits into memory. Called regularly. */

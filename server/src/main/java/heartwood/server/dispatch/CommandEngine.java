@@ -11,6 +11,7 @@ import heartwood.raft.node.RaftNode;
 import heartwood.server.command.ClientPause;
 import heartwood.server.command.CommandTable;
 import heartwood.server.command.acl.Logins;
+import heartwood.server.command.settings.SharedSetting;
 import heartwood.server.dispatch.blocking.BlockedClients;
 import heartwood.server.dispatch.blocking.FeedWaits;
 import heartwood.server.dispatch.blocking.ReplicationWaits;
@@ -26,6 +27,7 @@ import heartwood.server.dispatch.consensus.ReadPath;
 import heartwood.server.dispatch.consensus.SubscriberSync;
 import heartwood.server.dispatch.consensus.SweepThrottle;
 import heartwood.server.dispatch.consensus.WritePath;
+import heartwood.server.keyspace.history.DiskLimit;
 import heartwood.server.keyspace.job.JobLimits;
 import heartwood.server.keyspace.limit.KeptMemory;
 import heartwood.server.keyspace.limit.MemoryBounds;
@@ -45,6 +47,7 @@ import heartwood.server.report.NodeStatistics.Blocking;
 import heartwood.server.threads.Relay;
 import heartwood.server.tracking.TrackingTable;
 import heartwood.storage.Applied;
+import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
@@ -83,6 +86,7 @@ public final class CommandEngine {
   private final SubscriberSync subscribers;
   private final KeptMemory transactionMemory;
   private final KeptMemory blockedMemory;
+  private final boolean isHistorySizeConfigured;
 
   private volatile JobLimits jobLimits = JobLimits.DEFAULT;
 
@@ -91,6 +95,9 @@ public final class CommandEngine {
 
   /** The apply thread has been asked whether a sweep is due, and has not answered yet. */
   private boolean asksForSweep;
+
+  /** The applied index at the last {@link #measureHistory}. Confined to the apply thread. */
+  private long measuredIndex;
 
   /**
    * @param node the Raft node whose state machine is {@code local.keyspace()}
@@ -107,6 +114,8 @@ public final class CommandEngine {
     logClock = local.logClock;
     state = local.keyspace();
     DispatchSettings settings = local.settings;
+    SharedSetting size = SharedSetting.HISTORY_MAX_BYTES;
+    isHistorySizeConfigured = size.defaultText().equals(settings.firstValues().get(size));
     leaderWait = new LeaderWait(clock, settings.leaderWaitMillis());
     pause = new ClientPause(clock::monotonicNanos);
     logins = new Logins(state.users());
@@ -257,7 +266,9 @@ public final class CommandEngine {
     boolean isSweepDue = ++ticks % SWEEP_TICKS == 0 || state.sweeper().isSweepUnfinished();
     if (isSweepDue && node.isLeader() && !asksForSweep && !writes.isSweeping()) {
       asksForSweep = true;
-      threads.apply().execute(this::maybeSweep);
+      List<NodeId> others =
+          node.core().configuration().voters().stream().filter(id -> !id.equals(self)).toList();
+      threads.apply().execute(() -> maybeSweep(others));
     }
   }
 
@@ -266,18 +277,25 @@ public final class CommandEngine {
   }
 
   /** On the apply thread, so it runs after the last sweep. */
-  private void maybeSweep() {
+  private void maybeSweep(List<NodeId> otherVoters) {
+    if (measuredIndex != state.appliedIndex()) {
+      measureHistory();
+    }
+    DiskLimit limit = state.diskLimiter().wanted(otherVoters, isHistorySizeConfigured);
     boolean hasSpace = freeSpace.refusal() == null;
     boolean isTight = freeSpace.isTight().getAsBoolean();
     boolean backfills = state.sweeper().wantsBackfill() && hasSpace;
     HistoryFactor factor = state.sweeper().wantedFactor(hasSpace && !isTight);
-    boolean wantsSweep = sweepThrottle.tryBegin(isTight, backfills || factor != null);
+    boolean wantsSweep =
+        sweepThrottle.tryBegin(isTight, backfills || factor != null || limit != null);
     threads
         .raftLoop()
         .execute(
             () -> {
               asksForSweep = false;
-              if (wantsSweep && factor != null) {
+              if (wantsSweep && limit != null) {
+                writes.proposeDiskLimit(limit);
+              } else if (wantsSweep && factor != null) {
                 writes.proposeHistoryFactor(factor.percent());
               } else if (wantsSweep && backfills) {
                 writes.proposeBackfill();
@@ -287,12 +305,27 @@ public final class CommandEngine {
             });
   }
 
+  private void measureHistory() {
+    measuredIndex = state.appliedIndex();
+    if (freeSpace.ofDisk().get() == null) {
+      freeSpace.hasRefused().set(false);
+    }
+    state
+        .diskLimiter()
+        .measure(freeSpace.ofState(), freeSpace.hasRefused().get(), clock.monotonicNanos());
+  }
+
   /** To be called about once a second, on any thread. */
   public void sample() {
     logClock.refresh();
-    threads.apply().execute(state.statistics()::sample);
+    threads.apply().execute(this::sampleState);
     threads.apply().execute(state.reads()::dropExpiredCursors);
     threads.apply().execute(state.feeds().hidden()::sample);
+  }
+
+  private void sampleState() {
+    state.statistics().sample();
+    measureHistory();
   }
 
   // ---- What Raft reports ----

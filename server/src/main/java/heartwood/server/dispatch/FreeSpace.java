@@ -6,6 +6,8 @@ import heartwood.server.command.CarriedCommands;
 import heartwood.server.command.CommandSpec;
 import heartwood.server.command.OnceRequest;
 import heartwood.server.command.spec.CommandTrait;
+import heartwood.server.replication.apply.StateSpace;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -17,16 +19,25 @@ import org.jspecify.annotations.Nullable;
  * @param ofQuota the error while {@code max-data-bytes} is exceeded, else null
  * @param isTight whether there is so little room that each sweep must reach the disk before the
  *     next one starts
+ * @param ofState the space for the state; null while that is unknown
+ * @param hasRefused set when a write is refused; the engine clears it when the disk has space
  */
 public record FreeSpace(
     Supplier<@Nullable String> ofDisk,
     Supplier<@Nullable String> ofQuota,
-    BooleanSupplier isTight) {
-  /** A disk that is never full. */
-  public static final FreeSpace ENDLESS = new FreeSpace(() -> null, () -> null, () -> false);
-
+    BooleanSupplier isTight,
+    Supplier<@Nullable StateSpace> ofState,
+    AtomicBoolean hasRefused) {
   /** ONCE stores the reply, which can have an element for each argument of a delete. */
   private static final int MAX_ARGUMENTS_WITH_TOKEN = 32;
+
+  public FreeSpace(
+      Supplier<@Nullable String> ofDisk,
+      Supplier<@Nullable String> ofQuota,
+      BooleanSupplier isTight,
+      Supplier<@Nullable StateSpace> ofState) {
+    this(ofDisk, ofQuota, isTight, ofState, new AtomicBoolean());
+  }
 
   /** The error for a command that adds data; null while there is space for it. */
   @Nullable String refusal() {
@@ -37,7 +48,11 @@ public record FreeSpace(
   /** The error that refuses a write; null if it may be logged. */
   @Nullable String refusal(CommandSpec write, Request request) {
     String refusal = refusal();
-    if (refusal == null || write.mayAddData()) {
+    if (refusal == null) {
+      return null;
+    }
+    if (write.mayAddData()) {
+      hasRefused.set(true);
       return refusal;
     }
     Contents contents = new Contents();

@@ -323,6 +323,8 @@ final class StatisticsSections {
     lines.put("history_merged_bytes", history.mergedBytes());
     lines.put("history_written_bytes", history.writtenBytes());
     lines.put("history_limit_factor", String.format(Locale.ROOT, "%.2f", history.factor()));
+    lines.put("history_limited_by", history.space().limitedBy());
+    lines.put("history_capacity_bytes", history.space().capacityBytes());
     lines.put("history_authors", history.authors());
     lines.put("state_bytes", storage.stateBytes());
     lines.put("state_free_bytes", statistics.defrag().freeBytes());

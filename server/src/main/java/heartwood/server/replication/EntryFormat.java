@@ -24,6 +24,7 @@ import java.util.zip.CRC32C;
  *       names, with flag 8 only       see {@link EntryNames}
  *       or, without flags and commands: {@code SubscriberReport}…, since cluster version 6
  *       or, with flag 1 only: the factor for the size of history(4), in percent, since version 7
+ *       or, with flag 1 only: the {@code DiskLimit} of history(8), since version 8
  *
  *   command = header arguments        see {@link CommandHeader} and {@code Arguments}
  * </pre>
@@ -190,8 +191,20 @@ public final class EntryFormat {
   public static boolean setsHistoryFactor(byte[] payload) {
     return commandCount(payload) == 0
         && payload[1] == SWEEP
-        && payload.length > HEADER_BYTES
+        && payload.length == HEADER_BYTES + Integer.BYTES
         && Feature.MEASURED_HISTORY.isIn(version(payload));
+  }
+
+  /** Whether a sweep first sets how much history fits on the disks. */
+  public static boolean setsDiskLimit(byte[] payload) {
+    return commandCount(payload) == 0
+        && payload[1] == SWEEP
+        && payload.length == HEADER_BYTES + Long.BYTES
+        && Feature.DISK_LIMIT.isIn(version(payload));
+  }
+
+  public static long diskLimit(byte[] payload) {
+    return Bytes.getLong(payload, HEADER_BYTES);
   }
 
   public static int historyPercent(byte[] payload) {

@@ -2,6 +2,7 @@ package heartwood.server.replication;
 
 import heartwood.raft.node.Proposal;
 import heartwood.server.command.BlockedRetry;
+import heartwood.server.keyspace.history.DiskLimit;
 import heartwood.server.version.Feature;
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
@@ -156,6 +157,14 @@ public final class EntryProposal implements Proposal {
       int percent, int version, long stampMillis, long seed, Consumer<EntryProposal> onFate) {
     byte[] body = new byte[Integer.BYTES];
     Bytes.putInt(body, 0, percent);
+    return new EntryProposal(body, EntryFormat.SWEEP, version, stampMillis, seed, onFate);
+  }
+
+  /** Creates a sweep that first sets how much history fits on the disks. */
+  public static EntryProposal ofDiskLimit(
+      DiskLimit limit, int version, long stampMillis, long seed, Consumer<EntryProposal> onFate) {
+    byte[] body = new byte[Long.BYTES];
+    Bytes.putLong(body, 0, limit.value());
     return new EntryProposal(body, EntryFormat.SWEEP, version, stampMillis, seed, onFate);
   }
 

@@ -202,13 +202,15 @@ public record NodeReport(
    * @param horizonMillis the time of the oldest revision; 0 if the whole history is kept
    * @param retentionMillis how long history is kept
    * @param oldestMillis the time of the oldest write that can be read; 0 if there is none
+   * @param limitedBy a constant of {@link HistorySpace}; null before release 0.7.0
    */
   public record History(
       long revision,
       long horizonRevision,
       long horizonMillis,
       long retentionMillis,
-      long oldestMillis) {}
+      long oldestMillis,
+      @Nullable String limitedBy) {}
 
   /**
    * The node's data and the space for it.

@@ -226,6 +226,7 @@ public interface NodeStatistics {
       long mergedBytes,
       long writtenBytes,
       double factor,
+      HistorySpace space,
       long authors,
       long checkpointWaits,
       long checkpointWaitMillis,

@@ -301,6 +301,7 @@ public final class NodeCounters implements NodeStatistics {
         stats.mergedBytes(),
         point.writtenBytesSince(),
         point.factor().percent() / 100.0,
+        state.diskLimiter().status(),
         state.statistics().authorCount(),
         keyspace.checkpointWaits.sum(),
         TimeUnit.NANOSECONDS.toMillis(keyspace.checkpointWaitNanos.sum()),

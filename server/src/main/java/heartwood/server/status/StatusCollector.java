@@ -166,7 +166,9 @@ public final class StatusCollector implements NodeReporter {
       sampledStatus = status;
       sampledNanos = System.nanoTime();
     }
-    diskForecast = diskTrend.add(statistics.disk().headroomBytes());
+    diskForecast =
+        diskTrend.add(
+            statistics.disk().headroomBytes() + statistics.history().space().reclaimableBytes());
     warnings =
         rules.check(
             report(),
@@ -431,7 +433,8 @@ public final class StatusCollector implements NodeReporter {
         past.horizonRevision(),
         past.horizonMillis(),
         past.settings().retentionMillis(),
-        keyspace.horizon().oldestMillis());
+        keyspace.horizon().oldestMillis(),
+        past.space().limitedBy());
   }
 
   private NodeReport.Data data() {

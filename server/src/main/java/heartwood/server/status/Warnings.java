@@ -13,6 +13,7 @@ import heartwood.server.health.Problem;
 import heartwood.server.health.VoterLinks;
 import heartwood.server.keyspace.settings.SharedLimit;
 import heartwood.server.replication.LogClock;
+import heartwood.server.report.HistorySpace;
 import heartwood.server.report.LogOutput;
 import heartwood.server.report.NodeReport;
 import heartwood.server.report.NodeReport.DiskForecast;
@@ -61,6 +62,7 @@ final class Warnings {
       long dataBytes,
       long maxDataBytes,
       boolean isHistoryFull,
+      HistorySpace history,
       long leaderChanges,
       long slowSyncSeconds,
       Problem problem,
@@ -92,6 +94,7 @@ final class Warnings {
           statistics.limitCounts().dataBytes(),
           statistics.sharedLimits().get(SharedLimit.MAX_DATA_BYTES),
           maxHistoryBytes > 0 && history.writtenBytes() > 0.8 * maxHistoryBytes,
+          history.space(),
           recent.leaderChanges(),
           recent.secondsWithSyncOver(SLOW_SYNC_MILLIS),
           raft.vitals().problem(),
@@ -142,7 +145,8 @@ final class Warnings {
     Upkeep upkeep = requireNonNull(report.upkeep());
     found.clear();
     standing.stream().forEach(found::add);
-    checkSpace(report, upkeep);
+    checkSpace(report, upkeep, facts.history());
+    checkHeldHistory(report.node(), facts.history());
     checkSnapshot(report.node(), facts.repairs().obstacle());
     checkDisk(report.node(), facts);
     checkFitness(report, facts.problem());
@@ -170,7 +174,7 @@ final class Warnings {
     return found.stream().sorted(Comparator.comparing(Warning::severity)).toList();
   }
 
-  private void checkSpace(NodeReport report, Upkeep upkeep) {
+  private void checkSpace(NodeReport report, Upkeep upkeep, HistorySpace history) {
     String node = report.node();
     if (report.data().isDiskLow()) {
       warn(
@@ -183,7 +187,7 @@ final class Warnings {
       return;
     }
     long usableBytes = report.data().freeDiskBytes() + report.load().diskBytes();
-    if (upkeep.diskHeadroomBytes() < usableBytes / 10) {
+    if (upkeep.diskHeadroomBytes() + history.reclaimableBytes() < usableBytes / 10) {
       warn(
           "DiskSpaceLow",
           WARNING,
@@ -202,6 +206,26 @@ final class Warnings {
           "At this rate, the disk of " + node + " is full in " + span(trend.fullInMillis()) + ".",
           "Find what is writing: INFO history lists the busiest keys. Enlarge the disk if the"
               + " growth is wanted.");
+    }
+  }
+
+  private void checkHeldHistory(String node, HistorySpace history) {
+    if (!history.heldBy().isEmpty()) {
+      boolean isPin = history.heldBy().equals(HistorySpace.PIN);
+      warn(
+          "HistoryHeld",
+          WARNING,
+          node,
+          "The disk of "
+              + node
+              + " has "
+              + (history.capacityBytes() >> 20)
+              + " MB for history, but "
+              + (isPin ? "a pin or a rewind" : "history-max-bytes")
+              + " can keep more. Writes would then be refused.",
+          isPin
+              ? "Remove old pins, which TIMELINE PINS lists, or enlarge the disk."
+              : "Run CONFIG SET history-max-bytes auto, so that history fits the disks.");
     }
   }
 
@@ -505,13 +529,19 @@ final class Warnings {
     }
     NodeReport.History history = report.history();
     long keptMillis = report.atMillis() - history.horizonMillis();
-    if (facts.isHistoryFull() && keptMillis < 0.8 * history.retentionMillis()) {
+    boolean isOfDisk = facts.history().limitedBy().equals(HistorySpace.DISK);
+    if ((isOfDisk || facts.isHistoryFull()) && keptMillis < 0.8 * history.retentionMillis()) {
       warn(
           "HistoryShort",
           WARNING,
           null,
-          "History reaches back only " + span(keptMillis) + ", because of history-max-bytes.",
-          "Raise history-max-bytes, or exclude keys that change all the time: INFO history names them.");
+          "History reaches back only "
+              + span(keptMillis)
+              + (isOfDisk ? ", because of the disk space." : ", because of history-max-bytes."),
+          (isOfDisk
+                  ? "Enlarge the fullest disk, lower history-retention"
+                  : "Raise history-max-bytes")
+              + ", or exclude keys that change all the time: INFO history names them.");
     }
     if (facts.clusterVersion() < ClusterVersion.LATEST && lasts("version", LASTING_SECONDS)) {
       warn(

@@ -27,7 +27,7 @@ final class FakeReporter implements NodeReporter {
         new NodeReport.Log(1, lastIndex, lastIndex, lastIndex, lastIndex, 0, List.of()),
         members(),
         new NodeReport.Load(0, 0, Percentiles.NONE, Percentiles.NONE, 0, 0, 0, 0, 0, 0),
-        new NodeReport.History(1, 0, 0, 0, 0),
+        new NodeReport.History(1, 0, 0, 0, 0, "disk"),
         new NodeReport.Data(0, 0, false),
         null,
         null,

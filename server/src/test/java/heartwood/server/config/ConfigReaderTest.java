@@ -349,6 +349,7 @@ class ConfigReaderTest {
     assertThat(FirstValues.toLog(config))
         .containsOnly(
             Map.entry(SharedSetting.HISTORY_RETENTION, "168h"),
+            Map.entry(SharedSetting.HISTORY_MAX_BYTES, "10737418240"),
             Map.entry(SharedSetting.HISTORY_EXCLUDE_PATTERN, "a:* b:* c:*"),
             Map.entry(SharedSetting.MAX_DATA_BYTES, "1024"));
     assertThat(FirstValues.toLog(config.with(Directives.CLUSTER_VERSION_MAX, 2)))

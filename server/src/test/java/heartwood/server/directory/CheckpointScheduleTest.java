@@ -25,6 +25,7 @@ class CheckpointScheduleTest {
           new MemoryTables(), Keyspace.rowKinds(), 128 * MB, () -> Long.MAX_VALUE);
   private ServerConfig config = ServerConfig.defaults();
   private long overlayBytes = 128 * MB;
+  private long diskBytes = 100_000 * MB;
   private long logBytes;
   private long trimmedLogBytes;
   private long readCount;
@@ -34,6 +35,7 @@ class CheckpointScheduleTest {
           () -> config,
           () -> store,
           () -> overlayBytes,
+          () -> diskBytes,
           bytes -> logBytes = bytes,
           bytes -> trimmedLogBytes = bytes,
           () -> readCount,
@@ -42,6 +44,17 @@ class CheckpointScheduleTest {
   @AfterEach
   void close() {
     store.close();
+  }
+
+  @Test
+  void theLogShrinksWithTheDiskUnlessItsSizeIsGiven() {
+    diskBytes = 2400 * MB;
+    lookAfter(1);
+    assertThat(logBytes).isEqualTo(150 * MB);
+
+    config = config.with(Directives.LOG_MAX_BYTES, 256 * MB);
+    lookAfter(1);
+    assertThat(logBytes).isEqualTo(256 * MB);
   }
 
   @Test

@@ -24,6 +24,7 @@ class DiskSpaceTest {
           () -> state,
           () -> log,
           () -> unwritten,
+          () -> 4096,
           () -> changes++,
           () -> wishesForPages++);
 
@@ -83,7 +84,7 @@ class DiskSpaceTest {
 
     space.refresh(1000);
 
-    assertThat(space.isLow()).isTrue();
+    assertThat(space.refusal()).contains("only 1000 bytes", "still need 300", "resume at 900");
   }
 
   /** At its end every node of a cluster would stop, at about the same time. */

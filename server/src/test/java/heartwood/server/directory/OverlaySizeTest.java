@@ -28,22 +28,30 @@ class OverlaySizeTest {
       long affordable, long table, long freeDisk, long expected) {
     OverlaySize size = OverlaySize.of(ServerConfig.defaults(), affordable * MB);
 
-    assertThat(size.bytesFor(table * MB, freeDisk * MB)).isEqualTo(expected * MB);
+    assertThat(size.bytesFor(table * MB, freeDisk * MB, PLENTY)).isEqualTo(expected * MB);
+  }
+
+  @Test
+  void aSmallDiskGetsASmallOverlay() {
+    OverlaySize size = OverlaySize.of(ServerConfig.defaults(), PLENTY);
+
+    assertThat(size.bytesFor(500 * MB, 524 * MB, 1024 * MB)).isEqualTo(32 * MB);
+    assertThat(size.bytesFor(0, 0, 0)).isEqualTo(8 * MB);
   }
 
   @Test
   void aGivenSizeIsFixed() {
     ServerConfig config = ServerConfig.defaults().with(Directives.OVERLAY_MAX_BYTES, 2000 * MB);
 
-    assertThat(OverlaySize.of(config, PLENTY).bytesFor(0, 0)).isEqualTo(2000 * MB);
-    assertThat(OverlaySize.of(config, PLENTY).bytesFor(PLENTY, PLENTY)).isEqualTo(2000 * MB);
-    assertThat(OverlaySize.of(config, 300 * MB).bytesFor(0, 0)).isEqualTo(300 * MB);
+    assertThat(OverlaySize.of(config, PLENTY).bytesFor(0, 0, 0)).isEqualTo(2000 * MB);
+    assertThat(OverlaySize.of(config, PLENTY).bytesFor(PLENTY, PLENTY, 0)).isEqualTo(2000 * MB);
+    assertThat(OverlaySize.of(config, 300 * MB).bytesFor(0, 0, 0)).isEqualTo(300 * MB);
   }
 
   @Test
   void theOverlaysOfNodesThatShareAHeapDoNotGrow() {
     ServerConfig config = HeapShare.within(ServerConfig.defaults(), 1300 * MB);
 
-    assertThat(OverlaySize.of(config, PLENTY).bytesFor(PLENTY, PLENTY)).isEqualTo(128 * MB);
+    assertThat(OverlaySize.of(config, PLENTY).bytesFor(PLENTY, PLENTY, 0)).isEqualTo(128 * MB);
   }
 }

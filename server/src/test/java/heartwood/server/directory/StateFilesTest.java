@@ -142,7 +142,7 @@ class StateFilesTest {
 
   private StateFiles open() {
     return StateFiles.open(
-        directory, OPTIONS, new OverlaySize(1 << 20, 1 << 20), () -> 0, () -> Long.MAX_VALUE);
+        directory, OPTIONS, new OverlaySize(1 << 20, 1 << 20, true), () -> 0, () -> Long.MAX_VALUE);
   }
 
   /** The state of these files as its own snapshot. */

@@ -55,7 +55,7 @@ class StateScrubTest {
 
   private StateFiles open() {
     return StateFiles.open(
-        directory, OPTIONS, new OverlaySize(1 << 20, 1 << 20), () -> 0, () -> Long.MAX_VALUE);
+        directory, OPTIONS, new OverlaySize(1 << 20, 1 << 20, true), () -> 0, () -> Long.MAX_VALUE);
   }
 
   private StateScrub scrub(StateFiles files) {

@@ -42,6 +42,7 @@ import heartwood.server.pubsub.SubscriberRegistry;
 import heartwood.server.replication.CommandBatch;
 import heartwood.server.replication.EntryProposal;
 import heartwood.server.replication.apply.ReplicatedKeyspace;
+import heartwood.server.replication.apply.StateSpace;
 import heartwood.server.replication.read.Readers.Policy;
 import heartwood.server.report.CommandObserver;
 import heartwood.server.report.NodeStatistics.LongReadCounts;
@@ -138,6 +139,8 @@ final class DispatchRig implements NodeListener {
 
   /** The same, for {@code max-data-bytes}. */
   @Nullable String refusalOfQuota;
+
+  @Nullable StateSpace stateSpace;
 
   boolean allowsCrossSlot;
   boolean readsAtFollower;
@@ -254,7 +257,8 @@ final class DispatchRig implements NodeListener {
                 raftLoop::addLast, logWork::addLast, this::submitToApply, snapshotWork::addLast),
             this,
             new LeaderLease(clock, LEASE_NANOS, () -> isLeaseWanted));
-    FreeSpace space = new FreeSpace(() -> refusalOfData, () -> refusalOfQuota, () -> false);
+    FreeSpace space =
+        new FreeSpace(() -> refusalOfData, () -> refusalOfQuota, () -> false, () -> stateSpace);
     engine = new CommandEngine(local, node, space, 1);
     config = ConnectionFamilies.register(table, engine.logins(), flags);
     LoopContext.Shared shared =

@@ -2,6 +2,7 @@ package heartwood.server.dispatch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import heartwood.server.replication.apply.StateSpace;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
@@ -124,6 +125,19 @@ class PinOwnersTest {
     writeKilobytes(3000);
     assertThat(rig.ask(admin, "AT #tenants DBSIZE")).startsWith("-COMPACTED");
     assertThat(rig.ask(admin, "AT #admins DBSIZE")).isEqualTo(":1");
+  }
+
+  @Test
+  void aTenantsPinGivesWayToASmallDisk() {
+    rig.upgrade();
+    rig.stateSpace = new StateSpace(0, 0, 8 << 20, true); // It keeps the least span: 1 MB.
+    rig.ask(tenant("alice"), "TIMELINE PIN p now");
+
+    for (int i = 0; i < 5; i++) {
+      writeKilobytes(300);
+    }
+
+    assertThat(rig.ask(admin, "AT #p DBSIZE")).startsWith("-COMPACTED");
   }
 
   private void writeKilobytes(int count) {

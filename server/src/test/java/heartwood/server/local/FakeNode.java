@@ -33,6 +33,7 @@ import heartwood.server.report.BackupStatus;
 import heartwood.server.report.ClusterMember;
 import heartwood.server.report.ClusterView;
 import heartwood.server.report.CommandObserver;
+import heartwood.server.report.HistorySpace;
 import heartwood.server.report.NodeStatistics;
 import heartwood.server.report.RaftStatus;
 import heartwood.server.report.Repairs;
@@ -388,6 +389,7 @@ public final class FakeNode
         8192,
         5000,
         1.5,
+        HistorySpace.UNKNOWN,
         2,
         1,
         7,

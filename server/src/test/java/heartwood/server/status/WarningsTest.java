@@ -6,6 +6,7 @@ import heartwood.raft.message.NodeId;
 import heartwood.raft.node.SnapshotObstacle;
 import heartwood.server.health.Problem;
 import heartwood.server.health.VoterLinks;
+import heartwood.server.report.HistorySpace;
 import heartwood.server.report.LogOutput;
 import heartwood.server.report.NodeReport;
 import heartwood.server.report.NodeReport.DiskForecast;
@@ -57,6 +58,7 @@ class WarningsTest {
     boolean isFeedHidden;
     long dataBytes = 90;
     boolean isHistoryFull;
+    HistorySpace history = HistorySpace.UNKNOWN;
     long leaderChanges = 3;
     long slowSyncSeconds = 59;
     Problem problem = Problem.NONE;
@@ -89,7 +91,7 @@ class WarningsTest {
                       roundTripMillis)),
               new NodeReport.Load(
                   0, 0, Percentiles.NONE, Percentiles.NONE, 0, applyQueue, 0, 0, 800, 0),
-              new NodeReport.History(9, 5, NOW - HOUR, DAY, NOW - HOUR),
+              new NodeReport.History(9, 5, NOW - HOUR, DAY, NOW - HOUR, null),
               new NodeReport.Data(0, 200, isDiskLow),
               new NodeReport.Upkeep(
                   headroomBytes, forecast, backupMillis, archiveMillis, expiresMillis),
@@ -111,6 +113,7 @@ class WarningsTest {
               dataBytes,
               100,
               isHistoryFull,
+              history,
               leaderChanges,
               slowSyncSeconds,
               problem,
@@ -202,6 +205,10 @@ class WarningsTest {
     assertWarns("DataLimit WARNING null", node -> node.dataBytes++);
     assertWarns("DataLimit CRITICAL null", node -> node.dataBytes = 101);
     assertWarns("HistoryShort WARNING null", node -> node.isHistoryFull = true);
+    assertWarns(
+        "HistoryShort WARNING null", node -> node.history = new HistorySpace("disk", 9, 9, ""));
+    assertWarns(
+        "HistoryHeld WARNING n1", node -> node.history = new HistorySpace("pin", 9, 0, "pin"));
     assertWarns("OldClusterVersion NOTICE null", node -> node.clusterVersion--);
   }
 

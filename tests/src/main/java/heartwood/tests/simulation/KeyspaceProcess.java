@@ -24,6 +24,7 @@ import heartwood.server.dispatch.EngineThreads;
 import heartwood.server.dispatch.FreeSpace;
 import heartwood.server.dispatch.client.DispatchedClient;
 import heartwood.server.dispatch.client.InFlightCommands.Lane;
+import heartwood.server.keyspace.GarbageSize;
 import heartwood.server.keyspace.KeyEventFlags;
 import heartwood.server.keyspace.job.Jobs;
 import heartwood.server.keyspace.settings.SharedLimit;
@@ -40,8 +41,10 @@ import heartwood.server.pubsub.NotificationPublisher;
 import heartwood.server.replication.CommandBatch;
 import heartwood.server.replication.StepBudget;
 import heartwood.server.replication.apply.ReplicatedKeyspace;
+import heartwood.server.replication.apply.StateSpace;
 import heartwood.server.replication.read.Readers.Policy;
 import heartwood.server.report.CommandObserver;
+import heartwood.server.report.HistorySpace;
 import heartwood.server.report.SlowLog;
 import heartwood.server.threads.Relay;
 import heartwood.server.trace.Tracer;
@@ -187,9 +190,26 @@ final class KeyspaceProcess {
     }
   }
 
+  /** In three runs of 16, history outgrows the disks, whose free space keeps changing. */
+  private @Nullable StateSpace stateSpace() {
+    if (Math.floorMod(simulation.seed(), 16) < 13) {
+      return null;
+    }
+    if (state().diskLimiter().status().limitedBy().equals(HistorySpace.DISK)) {
+      simulation.coverage().hit("history limited by a disk");
+    }
+    long maxBytes = (64L << 10) << Math.floorMod(seed + ticks / 300, 3);
+    return new StateSpace(GarbageSize.bytes(state().store().read()), maxBytes, 48 << 10, true);
+  }
+
   /** Builds the parts that need the Raft node. */
   void attach(RaftNode raft) {
-    CommandEngine engine = new CommandEngine(local, raft, FreeSpace.ENDLESS, seed);
+    CommandEngine engine =
+        new CommandEngine(
+            local,
+            raft,
+            new FreeSpace(() -> null, () -> null, () -> false, this::stateSpace),
+            seed);
     engine.limitJobs(RewindRequests.LIMITS);
     if (Math.floorMod(simulation.seed(), 7) < 3) {
       // Budgets of one command, of a few and of a few dozen make cuts and turns common.

@@ -121,10 +121,13 @@ public final class StatusCommand implements Callable<Integer> {
       if (!status.advice().isEmpty()) {
         System.out.println(status.advice());
       }
+      if (status.isHealthy()) { // Otherwise a silent member could cost another timeout.
+        HistoryLines.reach(nodes).ifPresent(System.out::println);
+      }
       status.reports().warningLines().forEach(System.out::println);
       if (status.reports().warnings().stream()
           .anyMatch(each -> each.name().equals("HistoryShort"))) {
-        HistoryWriters.line(nodes).ifPresent(System.out::println);
+        HistoryLines.writers(nodes).ifPresent(System.out::println);
       }
       if (status.hasNoAdminPort()) {
         nodes.forEach(node -> MemberStatus.warningLines(node).forEach(System.out::println));

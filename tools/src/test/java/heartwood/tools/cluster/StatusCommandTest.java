@@ -116,6 +116,26 @@ class StatusCommandTest {
   }
 
   @Test
+  void theReachOfHistoryIsShownWithItsLimit() throws Exception {
+    try (ServerNode node = node("--history-max-bytes", "100kb")) {
+      ClientOptions user = ClientOptions.of("127.0.0.1", node.port());
+      try (RedisClient client = new RedisClient(user)) {
+        for (int i = 0; i < 200; i++) {
+          client.call("SET", "k", "v".repeat(1000));
+        }
+      }
+
+      Await.until(
+          "the line",
+          PATIENCE,
+          () ->
+              HistoryLines.reach(List.of(user))
+                  .orElse("")
+                  .endsWith("Z (limit: history-max-bytes)."));
+    }
+  }
+
+  @Test
   void theKeysThatWriteMostAreNamedOnlyToUsersWhoMayReadThem() throws Exception {
     try (ServerNode node = node("--requirepass", "secret")) {
       ClientOptions stranger = ClientOptions.of("127.0.0.1", node.port());
@@ -130,14 +150,14 @@ class StatusCommandTest {
           .hasValue("The keys that write most: private (3 MB), app:flags (1 MB).");
       assertThat(awaitWriters(stranger.withLogin("app", "x")))
           .hasValue("The keys that write most: app:flags (1 MB).");
-      assertThat(HistoryWriters.line(List.of(stranger))).isEmpty();
+      assertThat(HistoryLines.writers(List.of(stranger))).isEmpty();
     }
   }
 
   /** A node that replies later than the command waits gives no line, so this asks again. */
   private static Optional<String> awaitWriters(ClientOptions user) {
     return Await.value(
-        "the keys", PATIENCE, () -> HistoryWriters.line(List.of(user)), Optional::isPresent);
+        "the keys", PATIENCE, () -> HistoryLines.writers(List.of(user)), Optional::isPresent);
   }
 
   private static void awaitReport(ClientOptions options, String adminAddress) {

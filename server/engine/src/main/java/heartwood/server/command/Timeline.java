@@ -3,6 +3,7 @@ package heartwood.server.command;
 import heartwood.server.keyspace.BelowFloorException;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.RevisionGaps;
+import heartwood.server.keyspace.history.DiskLimit;
 import heartwood.server.keyspace.history.Pins;
 import heartwood.server.keyspace.settings.HistorySettings;
 import heartwood.server.keyspace.settings.SettingRow;
@@ -166,6 +167,10 @@ public final class Timeline {
     long keptMillis = present.context().stampMillis() - present.past().stampOf(horizon);
     if (!present.has(Feature.MEASURED_HISTORY) || keptMillis >= settings.retentionMillis()) {
       return "history-retention";
+    }
+    if (present.has(Feature.DISK_LIMIT)
+        && DiskLimit.read(present.reads()).spanBytes() < settings.maxBytes()) {
+      return "history-max-bytes and the free disk space";
     }
     // The horizon may be that of earlier settings, such as a shorter retention.
     Row row = present.reads().get(SettingRow.HISTORY.rawKey());

@@ -57,6 +57,7 @@ import org.jspecify.annotations.Nullable;
  *              42 │ 20 │ slot 2                                → see PurgedSlots
  *              42 │ 30, 31 or 32 │ …                           → see GarbageSize
  *              42 │ 33                                         → see HistoryFactor
+ *              42 │ 34                                         → see DiskLimit
  *   FLOOR      43 │ metadata key …, or 03 │ object id 8        → see Floor
  *   SCRIPT     44 │ 01 │ SHA-1 20                              → see ScriptBodies
  *              44 │ 02 │ place 4                               → see ScriptPlaces
@@ -136,6 +137,7 @@ public final class KeyLayout {
   static final byte COUNTER_GARBAGE_PLACE = 0x31;
   static final byte COUNTER_GARBAGE_ITEM = 0x32;
   private static final byte COUNTER_HISTORY_FACTOR = 0x33;
+  private static final byte COUNTER_DISK_LIMIT = 0x34;
 
   /** The kinds of the rows of {@link FieldExpiries}. No type may use them for anything else. */
   public static final byte FIELD = 2;
@@ -413,6 +415,10 @@ public final class KeyLayout {
 
   public static byte[] historyFactorKey() {
     return counterKey(COUNTER_HISTORY_FACTOR);
+  }
+
+  public static byte[] diskLimitKey() {
+    return counterKey(COUNTER_DISK_LIMIT);
   }
 
   public static byte[] purgedSlotKey(int slot) {

@@ -269,6 +269,9 @@ public enum Feature {
   /** The leader logs a factor for the size limit of history, from what history really stores. */
   MEASURED_HISTORY(7),
 
+  /** The leader logs how much history fits on the disks, unless history-max-bytes was set. */
+  DISK_LIMIT(8),
+
   /** HSCAN, SSCAN and ZSCAN return in one page what Redis would keep in a listpack. */
   SMALL_SCANS(7),
 

@@ -3,6 +3,7 @@ package heartwood.server.dispatch.consensus;
 import heartwood.raft.core.SplitMix64;
 import heartwood.raft.node.RaftNode;
 import heartwood.server.dispatch.turns.WriteQueue;
+import heartwood.server.keyspace.history.DiskLimit;
 import heartwood.server.replication.CommandBatch;
 import heartwood.server.replication.Cut;
 import heartwood.server.replication.EntryFormat;
@@ -229,6 +230,14 @@ public final class WritePath {
         propose(
             EntryProposal.ofHistoryFactor(
                 percent, clusterVersion.getAsInt(), clockMillis(), seeds.nextLong(), this::onFate));
+  }
+
+  /** Proposes a sweep that first sets how much history fits on the disks. */
+  public void proposeDiskLimit(DiskLimit limit) {
+    lastSweep =
+        propose(
+            EntryProposal.ofDiskLimit(
+                limit, clusterVersion.getAsInt(), clockMillis(), seeds.nextLong(), this::onFate));
   }
 
   /** Proposes a sweep that also does a slice of an index's backfill. */

@@ -5,6 +5,7 @@ import heartwood.raft.message.NodeId;
 import heartwood.server.health.Vitals;
 import heartwood.server.report.BackupStatus;
 import heartwood.server.report.FailedMembers;
+import heartwood.server.report.HistorySpace;
 import heartwood.server.report.NamedMaster;
 import heartwood.server.report.ReplicationProgress;
 import heartwood.server.report.ReplicationProgress.Position;
@@ -57,6 +58,7 @@ import org.jspecify.annotations.Nullable;
  *   type 41 PRIORITY  number(2)  the sender's leader-priority; missing: 0
  *   type 42 HEARS     node(4)...  the peers whose gossip reaches the sender; missing if its release
  *                     does not say it
+ *   type 43 HISTORY   spanBytes(8) writtenBytes(8)  see {@link HistorySpace.Offer}
  * </pre>
  *
  * @param clockMillis the sender's wall clock
@@ -72,6 +74,7 @@ import org.jspecify.annotations.Nullable;
  * @param progress null if the sender does not lead, or does not report it
  * @param vitals null if the sender's release has no watchdog
  * @param hears null if the sender's release does not say whom it hears
+ * @param history null if the sender has not measured its disk, or its release does not
  */
 public record PeerGossip(
     long clockMillis,
@@ -88,7 +91,8 @@ public record PeerGossip(
     @Nullable ReplicationProgress progress,
     @Nullable Vitals vitals,
     int leaderPriority,
-    @Nullable Set<NodeId> hears) {
+    @Nullable Set<NodeId> hears,
+    HistorySpace.@Nullable Offer history) {
   private static final short CLOCK = 1;
   private static final short PASSWORD = 2;
   private static final short VERSION = 3;
@@ -106,6 +110,7 @@ public record PeerGossip(
   private static final short VITALS = 40;
   private static final short PRIORITY = 41;
   private static final short HEARS = 42;
+  private static final short HISTORY = 43;
   private static final int HEAD_BYTES = 4;
   private static final int CHANGE_BYTES = 20;
   private static final int HASH_BYTES = 32;
@@ -126,6 +131,7 @@ public record PeerGossip(
                 + HASH_BYTES
                 + (vitals == null ? 0 : HEAD_BYTES + Vitals.BYTES)
                 + (hears == null ? 0 : HEAD_BYTES + Integer.BYTES * hears.size())
+                + (history == null ? 0 : HEAD_BYTES + 2 * Long.BYTES)
                 + (logMillis == 0 ? 0 : HEAD_BYTES + Long.BYTES)
                 + (backups.equals(BackupStatus.NONE) ? 0 : HEAD_BYTES + BACKUP_BYTES)
                 + (failed == null ? 0 : HEAD_BYTES + failedBytes)
@@ -149,6 +155,10 @@ public record PeerGossip(
     if (hears != null) {
       body.putShort(HEARS).putShort((short) (Integer.BYTES * hears.size()));
       hears.forEach(node -> body.putInt(node.number()));
+    }
+    if (history != null) {
+      body.putShort(HISTORY).putShort((short) (2 * Long.BYTES));
+      body.putLong(history.spanBytes()).putLong(history.writtenBytes());
     }
     if (budgetBytes != 0) {
       body.putShort(BUDGET).putShort((short) Long.BYTES).putLong(budgetBytes);
@@ -207,6 +217,7 @@ public record PeerGossip(
     ReplicationProgress progress = null;
     Vitals vitals = null;
     Set<NodeId> hears = null;
+    HistorySpace.Offer history = null;
     int sentinelPort = 0;
     int replicaPort = 0;
     int leaderPriority = 0;
@@ -232,6 +243,8 @@ public record PeerGossip(
           failed = new FailedMembers(value.getLong(), decodeNodes(value));
         } else if (type == HEARS) {
           hears = decodeNodes(value);
+        } else if (type == HISTORY) {
+          history = new HistorySpace.Offer(Math.max(1, value.getLong()), value.getLong());
         } else if (type == PROGRESS) {
           progress = decodeProgress(value);
         } else if (type == VITALS) {
@@ -273,7 +286,8 @@ public record PeerGossip(
         progress,
         vitals,
         leaderPriority,
-        hears);
+        hears,
+        history);
   }
 
   private static Set<NodeId> decodeNodes(ByteBuffer value) {

@@ -27,6 +27,7 @@ import heartwood.server.keyspace.RecentScripts;
 import heartwood.server.keyspace.RevisionGaps;
 import heartwood.server.keyspace.Rights;
 import heartwood.server.keyspace.author.Author;
+import heartwood.server.keyspace.history.DiskLimit;
 import heartwood.server.keyspace.script.ScriptBodies;
 import heartwood.server.keyspace.settings.SharedLimit;
 import heartwood.server.keyspace.statistics.KeyspaceCounters;
@@ -89,6 +90,7 @@ public final class ReplicatedKeyspace implements StateMachine {
   private final RecentScripts recentScripts;
   private final Reads reads;
   private final Sweeper sweeper;
+  private final DiskLimiter diskLimiter;
   private final KeyspaceStatistics statistics;
   private final BlockedExecution blocking;
   private final FeedReaders feeds;
@@ -154,6 +156,7 @@ public final class ReplicatedKeyspace implements StateMachine {
         new Reads(state, table, this.replies, counters, clockMillis, timeIsWanted, readers);
     this.forwardOutcomes = new ForwardOutcomes(state, reads);
     this.sweeper = new Sweeper(state, clockMillis);
+    this.diskLimiter = new DiskLimiter(state, sweeper);
     this.statistics = new KeyspaceStatistics(state, clockMillis);
     this.blocking = new BlockedExecution(state, reads, this.replies, clockMillis);
     this.feeds = new FeedReaders(state, this.replies, table, clockMillis);
@@ -169,6 +172,7 @@ public final class ReplicatedKeyspace implements StateMachine {
     state.keyspace().writer().countIn(counters.busiestKeys());
     listeners.onLoaded();
     sweeper.onLoaded();
+    diskLimiter.onLoaded();
     configuration = stored.configuration();
     digests.put(stored.index(), stored.digest());
     applied.setClusterVersion(newStore.rules());
@@ -243,6 +247,10 @@ public final class ReplicatedKeyspace implements StateMachine {
 
   public Sweeper sweeper() {
     return sweeper;
+  }
+
+  public DiskLimiter diskLimiter() {
+    return diskLimiter;
   }
 
   public KeyspaceStatistics statistics() {
@@ -445,6 +453,9 @@ public final class ReplicatedKeyspace implements StateMachine {
       setBudget(EntryFormat.budgetBytes(payload));
     } else if (EntryFormat.hasSubscribers(payload)) {
       countSubscribers(ByteBuffer.wrap(payload).position(offset));
+      offset = payload.length;
+    } else if (EntryFormat.setsDiskLimit(payload)) {
+      sweeper.setDiskLimit(new DiskLimit(EntryFormat.diskLimit(payload)));
       offset = payload.length;
     } else if (EntryFormat.setsHistoryFactor(payload)) {
       sweeper.setFactor(new HistoryFactor(EntryFormat.historyPercent(payload)));

@@ -1,15 +1,18 @@
 package heartwood.server.replication.apply;
 
+import heartwood.server.keyspace.history.DiskLimit;
 import heartwood.server.keyspace.history.Pins;
 import heartwood.server.keyspace.job.Jobs;
 import heartwood.server.keyspace.settings.HistorySettings;
+import heartwood.server.report.HistorySpace;
+import heartwood.server.version.Feature;
 import heartwood.storage.Past;
 import heartwood.storage.Store;
 
 /**
  * Moves the horizon forward. The horizon is the oldest revision that can be read. It depends only
- * on the settings, their {@link HistoryFactor}, the pins, the jobs and the stamp of an entry, so it
- * is the same on every node. Confined to the apply thread.
+ * on the settings, their {@link HistoryFactor}, the {@link DiskLimit}, the pins, the jobs and the
+ * stamp of an entry, so it is the same on every node. Confined to the apply thread.
  */
 final class Retention {
   /**
@@ -32,7 +35,63 @@ final class Retention {
 
   /** The most written bytes that history may span; 0 is no limit. */
   private long spanBytes(HistorySettings settings) {
+    return Math.min(settingSpanBytes(settings), diskSpanBytes());
+  }
+
+  private long settingSpanBytes(HistorySettings settings) {
     return HistoryFactor.read(store.read()).spanBytes(settings.maxBytes());
+  }
+
+  long diskSpanBytes() {
+    return DiskLimit.read(store.read()).spanBytes();
+  }
+
+  /** The written bytes that history spans now. */
+  long keptBytes() {
+    Past past = store.past();
+    return past.writtenBytes(store.applied().revision()) - past.writtenBytes(past.horizon());
+  }
+
+  /** What limits a history that takes this much of its capacity on this node's disk. */
+  HistorySpace status(long storedBytes, long capacityBytes) {
+    HistorySettings settings = settings();
+    long stampMillis = store.applied().stamp();
+    long spanBytes = spanBytes(settings);
+    String limitedBy = HistorySpace.RETENTION;
+    long unpinned = keeping(stampMillis - settings.retentionMillis(), spanBytes);
+    if (unpinned > Math.max(store.past().horizon(), horizonAt(settings, stampMillis))) {
+      limitedBy = HistorySpace.PIN;
+    } else if (spanBytes > 0
+        && store.past().horizon() > 0
+        && keptBytes() >= spanBytes - spanBytes / 4 - 1) {
+      limitedBy = spanBytes == diskSpanBytes() ? HistorySpace.DISK : HistorySpace.MAX_BYTES;
+    }
+    boolean isForbidden = DiskLimit.read(store.read()).isForbidden();
+    long pinnedBytes = (long) (storedBytes * pinnedShare(stampMillis));
+    String heldBy = "";
+    if (pinnedBytes > capacityBytes / 2) {
+      heldBy = HistorySpace.PIN;
+    } else if (isForbidden
+        && !settings.isOff()
+        && storedBytes > capacityBytes / 2
+        && (settings.maxBytes() == 0 || settings.maxBytes() > capacityBytes)) {
+      heldBy = HistorySpace.MAX_BYTES;
+    }
+    boolean givesWay = Feature.DISK_LIMIT.isIn(store.rules()) && !isForbidden;
+    return new HistorySpace(
+        limitedBy, capacityBytes, givesWay ? storedBytes - pinnedBytes : 0, heldBy);
+  }
+
+  /** The share of history's written bytes that jobs and the pins of administrators hold. */
+  private double pinnedShare(long stampMillis) {
+    long last = store.applied().revision();
+    long pinned = Math.min(last, Jobs.lowestPinned(store.read(), stampMillis));
+    for (Pins.Pin pin : Pins.all(store.read(), stampMillis)) {
+      pinned = pin.isOfAdmin() ? Math.min(pinned, pin.revision()) : pinned;
+    }
+    Past past = store.past();
+    double bytes = past.writtenBytes(last) - past.writtenBytes(Math.max(pinned, past.horizon()));
+    return bytes / Math.max(1, keptBytes());
   }
 
   /**
@@ -62,7 +121,7 @@ final class Retention {
   /**
    * The lowest revision that pins keep, or Long.MAX_VALUE. A pin keeps the history of all keys, so
    * only an administrator's does that without a bound. The others keep twice history-max-bytes,
-   * which leaves a rewind space for its own writes.
+   * which leaves a rewind space for its own writes, but no more than fits on the disks.
    */
   private long lowestPinned(HistorySettings settings, long stampMillis) {
     long ofAdmins = Long.MAX_VALUE;
@@ -80,7 +139,8 @@ final class Retention {
     long bound =
         keeping(
             stampMillis - settings.retentionMillis() - Pins.MAX_EXTRA_MILLIS,
-            2 * Math.min(spanBytes(settings), Long.MAX_VALUE / 2));
+            Math.min(
+                diskSpanBytes(), 2 * Math.min(settingSpanBytes(settings), Long.MAX_VALUE / 2)));
     return Math.min(ofAdmins, Math.max(ofOthers, bound));
   }
 

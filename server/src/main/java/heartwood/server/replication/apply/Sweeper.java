@@ -7,6 +7,7 @@ import heartwood.server.keyspace.ExpirySweep;
 import heartwood.server.keyspace.GarbageSize;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.Orphan;
+import heartwood.server.keyspace.history.DiskLimit;
 import heartwood.server.keyspace.job.Jobs;
 import heartwood.server.keyspace.settings.HistorySettings;
 import heartwood.server.replication.CurrentState;
@@ -14,6 +15,7 @@ import heartwood.server.search.index.Backfill;
 import heartwood.server.version.Feature;
 import heartwood.storage.Past;
 import heartwood.storage.WriteTxn;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -52,11 +54,17 @@ public final class Sweeper {
   /** By default a slice has 8,192 rows of work, which is about 700 small documents. */
   private static final int BUDGET_STEPS_A_BACKFILL_ROW = 2048;
 
+  /** To expect less history would cause a checkpoint after very few writes. */
+  private static final long MIN_EXPECTED_BYTES = 32 << 20;
+
   private final CurrentState state;
   private final LongSupplier clockMillis;
   private Retention retention;
   private volatile HistorySettings historySettings = HistorySettings.DEFAULT;
   private volatile boolean isSweepUnfinished;
+
+  /** The {@link DiskLimit} at the last sweep. It only sizes this node's runs. */
+  private long diskSpanBytes;
 
   /** A horizon at which all authors were in use, or -1. They stay so until it moves. */
   private long horizonOfAuthors = -1;
@@ -69,6 +77,7 @@ public final class Sweeper {
 
   void onLoaded() {
     retention = new Retention(state.store());
+    diskSpanBytes = retention.diskSpanBytes();
     follow(retention.settings());
     isSweepUnfinished = false;
     horizonOfAuthors = -1;
@@ -76,7 +85,13 @@ public final class Sweeper {
 
   private void follow(HistorySettings settings) {
     historySettings = settings;
-    state.store().expectHistory(settings.isOff() ? 0 : settings.maxBytes());
+    // Runs are dropped whole, and a merge copies them. Both must fit into the disk's margin.
+    long diskBytes = Math.max(MIN_EXPECTED_BYTES, diskSpanBytes / 4);
+    state.store().expectHistory(settings.isOff() ? 0 : Math.min(settings.maxBytes(), diskBytes));
+  }
+
+  Retention retention() {
+    return retention;
   }
 
   /**
@@ -102,6 +117,7 @@ public final class Sweeper {
     // Counts and cleaning at the end of an entry get a revision of their own.
     WriteTxn txn = state.store().write(state.nextRevision());
     if (isSweep) {
+      diskSpanBytes = DiskLimit.read(txn).spanBytes();
       Jobs.sweep(txn, timestampMillis);
       OnceTokens.sweep(txn, timestampMillis);
       state.keyspace().authors().sweep(txn, state.store().past(), SWEEP_ENTRY_ROWS);
@@ -158,8 +174,19 @@ public final class Sweeper {
   }
 
   void setFactor(HistoryFactor factor) {
+    write(factor::write);
+  }
+
+  void setDiskLimit(DiskLimit limit) {
+    // An operator's setting may have been logged after the leader chose this limit.
+    if (!DiskLimit.read(state.store().read()).isForbidden()) {
+      write(limit::write);
+    }
+  }
+
+  private void write(Consumer<WriteTxn> change) {
     WriteTxn txn = state.store().write(state.nextRevision());
-    factor.write(txn);
+    change.accept(txn);
     txn.commit();
     txn.close();
   }

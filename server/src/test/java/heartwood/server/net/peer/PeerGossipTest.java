@@ -10,6 +10,7 @@ import heartwood.server.health.Problem;
 import heartwood.server.health.Vitals;
 import heartwood.server.report.BackupStatus;
 import heartwood.server.report.FailedMembers;
+import heartwood.server.report.HistorySpace;
 import heartwood.server.report.NamedMaster;
 import heartwood.server.report.ReplicationProgress;
 import heartwood.server.report.ReplicationProgress.Position;
@@ -38,6 +39,7 @@ class PeerGossipTest {
           null,
           null,
           0,
+          null,
           null);
 
   @Test
@@ -58,7 +60,8 @@ class PeerGossipTest {
             null,
             null,
             0,
-            Set.of(new NodeId(2), new NodeId(5)));
+            Set.of(new NodeId(2), new NodeId(5)),
+            new HistorySpace.Offer(1L << 33, 1L << 40));
     PeerGossip neverChanged =
         new PeerGossip(
             8,
@@ -75,6 +78,7 @@ class PeerGossipTest {
             null,
             null,
             0,
+            null,
             null);
 
     assertThat(PeerGossip.decode(NEWS.encode())).isEqualTo(NEWS);
@@ -100,6 +104,7 @@ class PeerGossipTest {
             null,
             null,
             0,
+            null,
             null);
     PeerGossip twoFailed =
         new PeerGossip(
@@ -125,6 +130,7 @@ class PeerGossipTest {
                     new Position(0, 1L << 33))),
             new Vitals(Problem.STATE, true, 1L << 37, 800, 150),
             1000,
+            null,
             null);
 
     assertThat(PeerGossip.decode(allWell.encode())).isEqualTo(allWell);
@@ -161,6 +167,7 @@ class PeerGossipTest {
                 null,
                 null,
                 0,
+                null,
                 null)
             .encode()
             .remaining();

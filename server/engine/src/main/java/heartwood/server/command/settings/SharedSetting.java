@@ -11,6 +11,7 @@ import heartwood.server.command.KeyspaceCommand;
 import heartwood.server.command.once.OnceTokens;
 import heartwood.server.command.spec.AsciiWords;
 import heartwood.server.keyspace.Keyspace;
+import heartwood.server.keyspace.history.DiskLimit;
 import heartwood.server.keyspace.settings.HistorySettings;
 import heartwood.server.keyspace.settings.SharedLimit;
 import heartwood.server.version.Feature;
@@ -152,10 +153,16 @@ public enum SharedSetting {
   }
 
   private void setHistory(String text, Keyspace keyspace) {
-    HistorySettings changed = change(HistorySettings.read(keyspace.reads()), text);
+    boolean setsDiskLimit = this == HISTORY_MAX_BYTES && keyspace.has(Feature.DISK_LIMIT);
+    boolean isAuto = setsDiskLimit && text.equalsIgnoreCase("auto");
+    HistorySettings changed =
+        change(HistorySettings.read(keyspace.reads()), isAuto ? defaultText() : text);
     if (!keyspace.history().change(changed, keyspace)) {
       throw new CommandException(
           "ERR the patterns were changed too often: try again after history-retention has passed");
+    }
+    if (setsDiskLimit) {
+      (isAuto ? DiskLimit.ALLOWED : DiskLimit.FORBIDDEN).write(keyspace.writes());
     }
   }
 

@@ -1,0 +1,144 @@
+package heartwood.server.replication.apply;
+
+import heartwood.raft.message.NodeId;
+import heartwood.server.keyspace.history.DiskLimit;
+import heartwood.server.replication.CurrentState;
+import heartwood.server.report.HistorySpace;
+import heartwood.server.report.HistorySpace.Offer;
+import heartwood.server.version.Feature;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Chooses the {@link DiskLimit}: the least that any voter offers. Every node collects the offers,
+ * so a new leader has them. The last offer of a dead voter holds, because the state must fit on its
+ * disk when it returns. Confined to the apply thread, except where a method says "any thread".
+ */
+public final class DiskLimiter {
+  private static final Logger logger = LoggerFactory.getLogger(DiskLimiter.class);
+
+  private static final long LOG_PAUSE_NANOS = TimeUnit.DAYS.toNanos(1);
+
+  /** A change by less than this part of the limit is not worth an entry. */
+  private static final int LEAST_CHANGE = 64;
+
+  /** No limit is logged until history has used this part of it. */
+  private static final int LEAST_USE = 4;
+
+  /** A peer's offer, and the written bytes that the peer had not applied when it measured. */
+  private record Heard(long spanBytes, long lagBytes) {}
+
+  private final CurrentState state;
+  private final Sweeper sweeper;
+  private final Map<NodeId, Heard> heard = new ConcurrentHashMap<>();
+  private final Map<String, Long> loggedNanos = new HashMap<>();
+  private @Nullable HistoryFit fit;
+  private volatile @Nullable Offer offer;
+  private volatile HistorySpace status = HistorySpace.UNKNOWN;
+
+  DiskLimiter(CurrentState state, Sweeper sweeper) {
+    this.state = state;
+    this.sweeper = sweeper;
+  }
+
+  void onLoaded() {
+    fit = new HistoryFit(state.store(), sweeper);
+    offer = null;
+  }
+
+  /**
+   * Renews this node's offer.
+   *
+   * @param disk returns null while the space is unknown
+   * @param hasRefused whether the disk is low, and a client's write was refused for that
+   */
+  public void measure(Supplier<@Nullable StateSpace> disk, boolean hasRefused, long nowNanos) {
+    long durableIndex = state.store().durable().index(); // The sizes must not be older than this.
+    StateSpace space = state.isInitialized() ? disk.get() : null;
+    if (fit != null && space != null) {
+      state.store().refresh();
+      offer = fit.measure(space, durableIndex, hasRefused, nowNanos);
+      status = fit.status();
+      maybeLog(nowNanos);
+    }
+  }
+
+  /** A node without an admin port shows no warnings, so its log must say this too. */
+  private void maybeLog(long nowNanos) {
+    HistorySpace now = status;
+    boolean isHeld = !now.heldBy().isEmpty();
+    String cause = isHeld ? now.heldBy() : now.limitedBy();
+    Long lastNanos = loggedNanos.get(cause);
+    if (!(isHeld || cause.equals(HistorySpace.DISK))
+        || (lastNanos != null && nowNanos - lastNanos < LOG_PAUSE_NANOS)) {
+      return;
+    }
+    loggedNanos.put(cause, nowNanos);
+    if (isHeld) {
+      logger.warn(
+          "history cannot give way and may fill the disk, writes would then be refused heldBy={} capacityBytes={}",
+          cause,
+          now.capacityBytes());
+    } else {
+      logger.info(
+          "old history gives way to fit the fullest disk spanBytes={}",
+          sweeper.retention().keptBytes());
+    }
+  }
+
+  /** Null until the node has measured its state. Any thread. */
+  public @Nullable Offer offer() {
+    return offer;
+  }
+
+  /** Any thread. */
+  public HistorySpace status() {
+    return status;
+  }
+
+  /** Takes a peer's gossip. Any thread. */
+  public void heard(NodeId peer, @Nullable Offer theirs) {
+    Offer own = offer;
+    if (own != null && theirs != null) {
+      long lagBytes = Math.max(0, own.writtenBytes() - theirs.writtenBytes());
+      heard.put(peer, new Heard(theirs.spanBytes(), lagBytes));
+    }
+  }
+
+  /**
+   * The limit that this node would log as the leader; null if the present one should stay.
+   *
+   * @param isConfigured whether the node's configuration sets history-max-bytes to its default. A
+   *     cluster's first entry cannot record that, because it has version 0
+   */
+  public @Nullable DiskLimit wanted(Collection<NodeId> otherVoters, boolean isConfigured) {
+    Offer own = offer;
+    if (own == null || !state.keyspace().has(Feature.DISK_LIMIT)) {
+      return null;
+    }
+    DiskLimit present = DiskLimit.read(state.store().read());
+    if (isConfigured && present.equals(DiskLimit.UNSET)) {
+      return DiskLimit.FORBIDDEN;
+    }
+    if (present.isForbidden() || sweeper.historySettings().isOff()) {
+      return null;
+    }
+    long limit = present.spanBytes();
+    long least = own.spanBytes();
+    for (NodeId voter : otherVoters) {
+      Heard theirs = heard.getOrDefault(voter, new Heard(limit, 0));
+      // A voter that lags, or has lost its state, cannot judge the history that it lacks.
+      long excused = Math.min(limit, theirs.spanBytes + theirs.lagBytes);
+      least = Math.min(least, Math.max(theirs.spanBytes, excused));
+    }
+    boolean isNear = sweeper.retention().keptBytes() >= Math.min(least, limit) / LEAST_USE;
+    return isNear && Math.abs(least - limit) > limit / LEAST_CHANGE ? new DiskLimit(least) : null;
+  }
+}

@@ -1,0 +1,157 @@
+package heartwood.server.replication.apply;
+
+import heartwood.server.keyspace.GarbageSize;
+import heartwood.server.keyspace.history.DiskLimit;
+import heartwood.server.report.HistorySpace;
+import heartwood.server.version.Feature;
+import heartwood.storage.version.HistorySize;
+import heartwood.storage.version.VersionedStore;
+import java.util.concurrent.TimeUnit;
+
+/** Measures how much history fits on this node's disk. Confined to the apply thread. */
+final class HistoryFit {
+  /*
+   * The state may grow to a ceiling, which is usually the disk's target. Below the ceiling, the node
+   * offers the present span plus the spare bytes, so the limit is logged before writes reach it.
+   * Above the ceiling, it asks for a cut, and waits until that cut has reached the disk.
+   *
+   * If another program takes space, the target falls, but the ceiling stops at the state's size. A
+   * cut would not shrink the file, and the space may come back. From there the ceiling sinks only
+   * with new writes, or to end a lasting refusal of writes.
+   */
+
+  /** How long writes are refused before history makes up for space that others have taken. */
+  private static final long PATIENCE_NANOS = TimeUnit.MINUTES.toNanos(2);
+
+  /** An excess below this part of the margin only stops the growth of history. */
+  private static final int TOLERANCE = 4;
+
+  /** This part of the margin stays for feeds and undos, unless writes are refused. */
+  private static final int LEAST_SPAN = 8;
+
+  /** A written byte can take this many on disk, because pages may be half empty. */
+  private static final int EXPANSION = 2;
+
+  private static final int MAX_BOOST = 64;
+
+  private final VersionedStore store;
+  private final Sweeper sweeper;
+
+  /** An earlier release may have filled the disk, so the first measurement makes space at once. */
+  private boolean isUpgrading;
+
+  private long ceilingBytes = Long.MAX_VALUE;
+  private long seenWrittenBytes = Long.MAX_VALUE;
+  private long seenLimitBytes = Long.MAX_VALUE;
+
+  /**
+   * The span at which history has stopped growing. The horizon passes whole entries, so a limit
+   * that followed the present span would lose a large old entry for each small new one.
+   */
+  private long peakSpanBytes;
+
+  /** When the ceiling last left enough of the margin free. */
+  private long roomyNanos;
+
+  /** The horizon after the last cut, and the index at which it was swept; -1 until then. */
+  private long cutHorizon;
+
+  private long sweptIndex = -1;
+
+  /** The oldest writes may free little, so each further cut for one excess is twice as deep. */
+  private int boost = 1;
+
+  private boolean wantsCut;
+  private boolean wasPinned;
+  private HistorySpace status = HistorySpace.UNKNOWN;
+
+  HistoryFit(VersionedStore store, Sweeper sweeper) {
+    this.store = store;
+    this.sweeper = sweeper;
+    isUpgrading = !Feature.DISK_LIMIT.isIn(store.rules());
+    cutHorizon = store.horizon();
+  }
+
+  /** See {@link DiskLimiter#measure}. */
+  HistorySpace.Offer measure(
+      StateSpace space, long durableIndex, boolean hasRefused, long nowNanos) {
+    roomyNanos = ceilingBytes == Long.MAX_VALUE ? nowNanos : roomyNanos;
+    HistorySize size = store.historySize();
+    long historyBytes = size.storedBytes() + GarbageSize.bytes(store.read());
+    long usedBytes = space.tableBytes() + size.storedBytes();
+    long liveBytes = Math.max(0, usedBytes - historyBytes);
+    long expectedBytes = usedBytes + EXPANSION * size.pendingBytes();
+    long writtenBytes = store.past().writtenBytes(store.applied().revision());
+    long spanBytes = sweeper.retention().keptBytes();
+    DiskLimit limit = DiskLimit.read(store.read());
+    long limitBytes = limit.spanBytes();
+    status = sweeper.retention().status(historyBytes, Math.max(0, space.targetBytes() - liveBytes));
+
+    ceilingBytes -= Math.max(0, writtenBytes - seenWrittenBytes) / 2;
+    seenWrittenBytes = writtenBytes;
+    ceilingBytes = Math.max(space.targetBytes(), Math.min(ceilingBytes, expectedBytes));
+    boolean canMakeSpace = space.hasReserve() && liveBytes < space.maxBytes();
+    boolean isUrgent = maybeMakeSpace(space, canMakeSpace, hasRefused, nowNanos);
+    followLimit(limitBytes);
+
+    long excessBytes = usedBytes - ceilingBytes;
+    long leastBytes = space.marginBytes() / LEAST_SPAN;
+    boolean mayCut = historyBytes > 0 && !limit.isForbidden() && !wasPinned;
+    boolean hasSpare = expectedBytes < ceilingBytes;
+    peakSpanBytes = Math.min(limitBytes, hasSpare ? spanBytes : Math.max(peakSpanBytes, spanBytes));
+    long offered = peakSpanBytes;
+    if (excessBytes <= space.marginBytes() / TOLERANCE) {
+      boost = 1;
+      wantsCut = false;
+      offered = Math.max(offered, spanBytes + ceilingBytes - expectedBytes);
+    } else if (mayCut && (isUrgent || offered > leastBytes) && isCutDone(durableIndex)) {
+      wantsCut = true;
+      offered = (long) (spanBytes * (1 - (double) boost * excessBytes / historyBytes));
+    }
+    return new HistorySpace.Offer(Math.max(offered, isUrgent ? 1 : leastBytes), writtenBytes);
+  }
+
+  /**
+   * Lowers the ceiling to where writes are accepted. Returns whether refused ones wait for that.
+   */
+  private boolean maybeMakeSpace(
+      StateSpace space, boolean canMakeSpace, boolean hasRefused, long nowNanos) {
+    long roomyBytes = space.maxBytes() - space.marginBytes() / 2;
+    boolean isRoomy = ceilingBytes <= roomyBytes + space.marginBytes() / TOLERANCE;
+    roomyNanos = isRoomy ? nowNanos : roomyNanos;
+    boolean isDue = hasRefused && (isRoomy || nowNanos - roomyNanos >= PATIENCE_NANOS);
+    boolean isUpgraded = isUpgrading && Feature.DISK_LIMIT.isIn(store.rules());
+    isUpgrading &= !isUpgraded;
+    if (canMakeSpace && (isDue || isUpgraded)) {
+      ceilingBytes = Math.min(ceilingBytes, roomyBytes);
+    }
+    return canMakeSpace && isDue;
+  }
+
+  private void followLimit(long limitBytes) {
+    // The end of a pin is a cut too.
+    boolean isPinned = status.limitedBy().equals(HistorySpace.PIN);
+    if (limitBytes < seenLimitBytes || wasPinned) {
+      cutHorizon = store.horizon();
+      sweptIndex = -1;
+      boost = wantsCut ? Math.min(MAX_BOOST, 2 * boost) : boost;
+      wantsCut = false;
+    }
+    seenLimitBytes = limitBytes;
+    wasPinned = isPinned;
+  }
+
+  /** Until the last cut is swept and checkpointed, the state's size would call for it again. */
+  private boolean isCutDone(long durableIndex) {
+    if (sweptIndex < 0 && sweeper.hasSwept(cutHorizon)) {
+      sweptIndex = store.applied().index();
+      store.requestCheckpoint();
+    }
+    return sweptIndex >= 0 && durableIndex >= sweptIndex;
+  }
+
+  /** The result of the last measurement. */
+  HistorySpace status() {
+    return status;
+  }
+}

@@ -1,0 +1,26 @@
+package heartwood.server.report;
+
+/**
+ * What limits history, and how it fits on this node's disk. Immutable.
+ *
+ * @param capacityBytes the disk space that the current data and the reserves leave for history
+ * @param reclaimableBytes the history that would give way to new writes
+ * @param heldBy what will keep history beyond that capacity, once half of it is used; else empty
+ */
+public record HistorySpace(
+    String limitedBy, long capacityBytes, long reclaimableBytes, String heldBy) {
+  public static final String RETENTION = "history-retention";
+  public static final String MAX_BYTES = "history-max-bytes";
+  public static final String DISK = "disk";
+  public static final String PIN = "pin";
+
+  public static final HistorySpace UNKNOWN = new HistorySpace(RETENTION, 0, 0, "");
+
+  /**
+   * How much history a node can keep. It gossips this.
+   *
+   * @param spanBytes in written bytes; above 0
+   * @param writtenBytes all that the node had applied when it measured
+   */
+  public record Offer(long spanBytes, long writtenBytes) {}
+}

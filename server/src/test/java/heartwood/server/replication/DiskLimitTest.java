@@ -1,0 +1,222 @@
+package heartwood.server.replication;
+
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import heartwood.raft.message.NodeId;
+import heartwood.server.keyspace.GarbageSize;
+import heartwood.server.keyspace.history.DiskLimit;
+import heartwood.server.replication.apply.DiskLimiter;
+import heartwood.server.replication.apply.StateSpace;
+import heartwood.server.report.HistorySpace.Offer;
+import heartwood.server.version.ClusterVersion;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** How history gives way to writes. The replica acts as a leader does, and the disk is a number. */
+class DiskLimitTest {
+  private static final String VALUE = "v".repeat(20_000);
+  private static final long DISK = 100L * VALUE.length();
+  private static final NodeId PEER = new NodeId(2);
+
+  private final Replica replica = new Replica();
+  private final DiskLimiter limiter = replica.state.diskLimiter();
+  private int version = ClusterVersion.LATEST;
+  private long nowMillis = 1_700_000_000_000L;
+  private long maxBytes = DISK;
+  private long liveBytes;
+  private boolean hasReserve = true;
+  private boolean hasRefused;
+  private boolean isConfigured;
+  private List<NodeId> otherVoters = List.of();
+
+  @Test
+  void historyFitsTheDiskAndGrowsWithIt() {
+    overwrite(150);
+    assertThat(historyBytes()).isBetween(DISK * 3 / 4, DISK);
+    assertThat(limiter.status().limitedBy()).isEqualTo("disk");
+    assertThat(write("REWIND k TO @2")).contains("COMPACTED", "the free disk space");
+
+    maxBytes = 2 * DISK;
+    overwrite(120);
+    assertThat(historyBytes()).isBetween(DISK * 3 / 2, 2 * DISK);
+  }
+
+  @Test
+  void currentDataDisplacesHistory() {
+    overwrite(100);
+
+    for (int i = 0; i < 70; i++) {
+      liveBytes += VALUE.length();
+      write("SET k" + i + " " + VALUE);
+      assertThat(liveBytes + historyBytes()).isLessThan(DISK);
+    }
+    assertThat(historyBytes()).isGreaterThan(DISK / 20);
+  }
+
+  @Test
+  void anotherProgramCostsOnlyAboutWhatNewWritesAdd() {
+    overwrite(100);
+    long before = historyBytes();
+
+    maxBytes = -DISK;
+    pass(600);
+    assertThat(historyBytes()).isEqualTo(before);
+
+    overwrite(10);
+    assertThat(historyBytes()).isBetween(before - 10L * VALUE.length(), before);
+  }
+
+  @Test
+  void smallWritesDoNotEachCostALargeOldOne() {
+    overwrite(30);
+    long before = historyBytes();
+
+    maxBytes = -DISK;
+    for (int i = 0; i < 50; i++) {
+      write("SET small " + "v".repeat(400));
+    }
+
+    assertThat(historyBytes()).isGreaterThan(before * 9 / 10);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aLastingRefusalCutsHistoryOnlyIfThatEndsIt(boolean wouldHelp) {
+    overwrite(100);
+    long before = historyBytes();
+
+    maxBytes = DISK / 2;
+    hasRefused = true;
+    hasReserve = wouldHelp;
+    pass(100);
+    assertThat(historyBytes()).isEqualTo(before);
+
+    pass(60);
+    assertThat(historyBytes())
+        .isBetween(wouldHelp ? DISK / 3 : before, wouldHelp ? maxBytes : before);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"10gb", "9gb"})
+  void anUpgradeMakesSpaceUnlessTheLimitDiffersFromTheDefault(String limit) {
+    version = 7;
+    write("TIMELINE SET history-max-bytes " + limit);
+    overwrite(110);
+    assertThat(historyBytes()).isGreaterThan(DISK);
+
+    version = ClusterVersion.LATEST;
+    write("DEL none");
+    pass(30);
+
+    assertThat(historyBytes()).isGreaterThan(DISK / 2);
+    assertThat(historyBytes() < DISK).isEqualTo(limit.equals("10gb"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"10gb", "0", "configured", "pin"})
+  void aSettingOrAPinHoldsWithAnEarlyWarningUntilItEnds(String holder) {
+    boolean isPin = holder.equals("pin");
+    isConfigured = holder.equals("configured");
+    overwrite(1);
+    if (!isConfigured) {
+      write(isPin ? "TIMELINE PIN p now" : "TIMELINE SET history-max-bytes " + holder);
+    }
+    overwrite(60);
+    assertThat(limiter.status().heldBy()).isEqualTo(isPin ? "pin" : "history-max-bytes");
+    overwrite(60);
+    assertThat(historyBytes()).isGreaterThan(119L * VALUE.length());
+
+    write(isPin ? "TIMELINE UNPIN p" : "TIMELINE SET history-max-bytes auto");
+    pass(30);
+
+    assertThat(historyBytes()).isBetween(DISK * 3 / 4, DISK);
+    assertThat(limiter.status().heldBy()).isEmpty();
+  }
+
+  @Test
+  void aLimitThatWasChosenBeforeASettingDoesNotUndoIt() {
+    overwrite(5);
+    write("TIMELINE SET history-max-bytes 10gb");
+
+    lead(EntryProposal.ofDiskLimit(new DiskLimit(1), version, ++nowMillis, 42, fate -> {}));
+
+    assertThat(replica.store.horizon()).isZero();
+  }
+
+  @Test
+  void theLeastOfferHoldsUntilItsVoterIsRemoved() {
+    otherVoters = List.of(PEER);
+    overwrite(1);
+    limiter.heard(PEER, new Offer(DISK / 4, 0));
+    overwrite(60);
+    assertThat(historyBytes()).isBetween(DISK / 5, DISK / 3);
+
+    otherVoters = List.of();
+    overwrite(30);
+    assertThat(historyBytes()).isGreaterThan(DISK / 2);
+  }
+
+  @Test
+  void anUnheardVoterRaisesNothingAndAnEmptyOneCutsNothing() {
+    overwrite(100);
+    otherVoters = List.of(PEER);
+    maxBytes = 2 * DISK;
+    overwrite(30);
+
+    limiter.heard(PEER, new Offer(1, 0));
+    pass(30);
+
+    assertThat(historyBytes()).isBetween(DISK * 3 / 4, DISK);
+  }
+
+  private void overwrite(int count) {
+    for (int i = 0; i < count; i++) {
+      write("SET k " + VALUE);
+    }
+  }
+
+  private String write(String command) {
+    List<CommandBatch> batches = List.of(replica.batch("a " + command));
+    lead(new EntryProposal(batches, 0, version, ++nowMillis, 42, fate -> {}));
+    sweep();
+    return replica.answers.get(replica.answers.size() - 1);
+  }
+
+  private void pass(int seconds) {
+    for (int i = 0; i < seconds; i += 10) {
+      nowMillis += 10_000;
+      sweep();
+    }
+  }
+
+  /** Logs what a leader would, until it wants nothing more. */
+  private void sweep() {
+    for (int count = 0; count < 100; count++) {
+      replica.clockMillis = ++nowMillis;
+      long tableBytes = liveBytes + GarbageSize.bytes(replica.store.read());
+      StateSpace space = new StateSpace(tableBytes, maxBytes, DISK / 8, hasReserve);
+      limiter.measure(() -> space, hasRefused, MILLISECONDS.toNanos(nowMillis));
+      DiskLimit limit = limiter.wanted(otherVoters, isConfigured);
+      if (limit != null) {
+        lead(EntryProposal.ofDiskLimit(limit, version, nowMillis, 42, fate -> {}));
+      } else if (replica.state.sweeper().wantsSweep()) {
+        lead(new EntryProposal(List.of(), EntryFormat.SWEEP, version, nowMillis, 42, fate -> {}));
+      } else {
+        return;
+      }
+    }
+    throw new AssertionError("the leader never stops logging");
+  }
+
+  private void lead(EntryProposal entry) {
+    replica.lead(entry);
+    replica.store.checkpoint();
+  }
+
+  private long historyBytes() {
+    return GarbageSize.bytes(replica.store.read()) + replica.store.historySize().storedBytes();
+  }
+}

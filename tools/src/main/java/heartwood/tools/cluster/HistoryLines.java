@@ -1,0 +1,75 @@
+package heartwood.tools.cluster;
+
+import heartwood.tools.client.ClientOptions;
+import heartwood.tools.client.RedisClient;
+import heartwood.tools.client.Words;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Says how far history reaches, and which keys use it up. A node's status names no keys, because
+ * not everyone who sees it may read the data. So this asks for INFO as the user, which lists only
+ * the keys that the user may read. Stateless.
+ */
+final class HistoryLines {
+  private static final int SHOWN_KEYS = 5;
+  private static final Pattern KEY = Pattern.compile("db=(\\d+),key=(.*),written_bytes=(\\d+)");
+
+  private HistoryLines() {}
+
+  /** A line from the first node that names any key. Every node applies all writes. */
+  static Optional<String> writers(List<ClientOptions> nodes) {
+    return nodes.stream()
+        .map(HistoryLines::keysOf)
+        .filter(keys -> !keys.isEmpty())
+        .findFirst()
+        .map(keys -> "The keys that write most: " + String.join(", ", keys) + ".");
+  }
+
+  private static List<String> keysOf(ClientOptions node) {
+    return ask(node).values().stream()
+        .map(KEY::matcher)
+        .filter(Matcher::matches)
+        .limit(SHOWN_KEYS)
+        .map(HistoryLines::describe)
+        .toList();
+  }
+
+  /** How far history reaches, and why. Empty until a limit has dropped some of it. */
+  static Optional<String> reach(List<ClientOptions> nodes) {
+    for (ClientOptions node : nodes) {
+      Map<String, String> info = ask(node);
+      String limit = info.get("history_limited_by");
+      if (limit != null) {
+        long seconds = Long.parseLong(info.getOrDefault("history_horizon_time_ms", "0")) / 1000;
+        String line =
+            "History reaches back to "
+                + Instant.ofEpochSecond(seconds)
+                + " (limit: "
+                + limit
+                + ").";
+        return seconds == 0 ? Optional.empty() : Optional.of(line);
+      }
+    }
+    return Optional.empty();
+  }
+
+  private static Map<String, String> ask(ClientOptions node) {
+    try (RedisClient client = new RedisClient(node.withTimeout(ClusterStatus.TIMEOUT))) {
+      return Words.infoFields(client.call("INFO", "history"));
+    } catch (IOException e) {
+      return Map.of(); // The table of members shows why.
+    }
+  }
+
+  private static String describe(Matcher key) {
+    long megabytes = Math.max(1, Long.parseLong(key.group(3)) >> 20);
+    String database = key.group(1).equals("0") ? "" : " in database " + key.group(1);
+    return key.group(2) + database + " (" + megabytes + " MB)";
+  }
+}
