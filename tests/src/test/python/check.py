@@ -36,6 +36,7 @@ CHECKS = {
     "disks": {
         "power-loss": ("power_loss", "nodes and tools lose all that they have not synced; needs root"),
         "damage": ("damage", "seeded faults in the files of one node, which the cluster must repair"),
+        "damage-alone": ("damage", "such faults in a node without peers, and copies of a running one"),
         "full-disk": ("full_disk", "snapshots and a backup under load, on disks that are three quarters full; needs root"),
         "small-disk": ("small_disk", "history gives way to writes on a disk of 1 GB, but not to another program; needs root"),
         "shared-faults": ("shared_faults", "slow disks and passing faults on all nodes at once, and restored volumes; needs root"),

@@ -13,6 +13,7 @@ from pathlib import Path
 from typing import Any
 
 from rig import Failed, Rig, run
+from rig.builds import maven
 from rig.cluster import three_members
 from rig.servers import Member, Server
 
@@ -209,3 +210,12 @@ def damage(rig: Rig) -> None:
                 print(f"seed {seed}, round {number}", end=": ")
                 trial.round(options)
             trial.finish()
+
+
+def damage_alone(rig: Rig) -> None:
+    rig.option("--seed", 1, "of the first node")
+    rig.option("--faults", 200, "ten for each node")
+    rig.option("--copies", 50, "file by file, under writes")
+    options = rig.parse(runs_heartwood=False)
+    maven("tests", "-Dtest=LoneDamageTest,LiveCopyTest", "-Dsurefire.failIfNoSpecifiedTests=false", "-Dtest.limit=1 h",
+          f"-Dtest.seed={options.seed}", f"-Ddamage.faults={options.faults}", f"-Ddamage.copies={options.copies}", "test")

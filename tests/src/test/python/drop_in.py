@@ -495,8 +495,49 @@ def check_growth(rig: Rig, hosts: list[Host]) -> None:
     print("ok: the node has grown into a cluster, which outlives it")
 
 
+def check_salvage(rig: Rig, host: Host) -> None:
+    """A tar of the running volume starts. Root salvages a flipped bit through the entry point, and is killed twice."""
+    form = NO_COMMAND._replace(command="redis-server --log-max-bytes 1mb --overlay-max-bytes 1mb")
+    source, volume, client = rig.directory / "live", rig.directory / "untarred", host.clients(form)()
+    source.mkdir()
+    volume.mkdir()
+    with host.running(source, form):
+        client.set("bad", "a-value-that-rots")
+        for number in range(100):
+            client.set(f"filler{number}", os.urandom(50_000))
+        write_keys(client, "kept")
+        rig.until("a compacted log", lambda: client.info("raft")["raft_first_log_index"] > 10)
+        client.execute_command("ACL", "SETUSER", "checkpoint")
+        expected = keys_of(host.clients(form))
+        run("sh", "-c", 'tar -cf - -C "$0" --exclude "SYNCED-*" . | tar -xf - -C "$1"', source, volume)
+        mark = (source / "log/SYNCED-0").read_bytes()
+        for _ in range(2):
+            client.set("too-late", 1)
+            mark = rig.until("a later sync mark", lambda: (now := (source / "log/SYNCED-0").read_bytes()) != mark and now)
+        run("cp", "-p", *source.glob("log/SYNCED-*"), volume / "log")
+    with host.running(volume, form) as process:
+        assert keys_of(host.clients(form)) == expected
+        rig.until("the standing warning", lambda: "name=Salvaged" in process.log.read_text())
+    state = next(volume.glob("state/*/data.mdb"))
+    state.write_bytes(state.read_bytes().replace(b"that-rots", b"that-rotr"))
+    (volume / "RUNNING").write_text("1 failed")  # In place of a scrub.
+    code, log = host.to_end(volume, form)
+    command = log.splitlines()[-1].partition("run: heartwood ")[2]
+    assert code == 1 and command == "recover --salvage --dir /data" and "other node" not in log, log
+    for step in "copying the intact rows", "Type yes":
+        process = host.start(volume, form._replace(command=command))
+        rig.until(step, lambda: step in process.log.read_text())
+        process.kill()
+    code, log = host.to_end(volume, form._replace(command=command + " --yes"))
+    assert code == 0 and '"bad" in database 0' in log, log
+    assert {path.stat().st_uid for path in volume.rglob("*")} == {999}
+    with host.running(volume, form):
+        assert host.clients(form)().set("bad", "a-value-that-rots", nx=True) and keys_of(host.clients(form)) == expected
+
+
 def drop_in(rig: Rig) -> None:
     checks: dict[str, Callable[[Rig, Host], None]] = {
+        "salvage": check_salvage,
         "other-images": check_other_images, "addresses": check_addresses, "tools": check_tools, "upgrade": check_upgrade,
         "habits": check_habits, "first-start": check_first_start, "plain-tag": check_plain_tag, "access": check_access}
     run_parts(rig, "drop-in", checks | {

@@ -157,6 +157,10 @@ public final class ServerNode implements AutoCloseable {
         node.hasFailed |= isDamaged;
         node.closeNow();
       }
+      String advice = data.adviceFor(e, data.configuration().members().size() == 1);
+      if (!advice.isEmpty()) {
+        throw new StartException(FileFault.describe(e) + "." + advice, e);
+      }
       throw e;
     }
   }
@@ -490,10 +494,11 @@ public final class ServerNode implements AutoCloseable {
         data.condemnState(String.valueOf(failure.getMessage()));
       }
       String disk = DiskFault.describe(data.directory(), failure);
-      if (disk != null) {
-        whyFailed = disk;
-      }
+      whyFailed =
+          (disk == null ? FileFault.describe(failure) : disk)
+              + data.adviceFor(failure, core.otherMembers().isEmpty());
       data.noteDamage(failure);
+
     } finally {
       close();
     }

@@ -40,8 +40,7 @@ public final class DiskFault {
             + directory
             + " is damaged: "
             + said
-            + ". The node no longer serves it. The writes that this node acknowledged are still in"
-            + " its log and on the other nodes.";
+            + ". The node no longer serves it.";
       }
       boolean isFull = saysFull(said) || isOwnFull(cause);
       if (isFull || (saysBroken(said) && freeBytes(directory) < NO_ROOM_BYTES)) {
@@ -59,7 +58,7 @@ public final class DiskFault {
             + room
             + "). Check the system log for errors of this device, and check the data with heartwood"
             + " verify before you start the node again. If the data is lost, remove the node and"
-            + " add a new one.";
+            + " add a new one, or salvage a single node with heartwood recover --salvage.";
       }
     }
     return null;

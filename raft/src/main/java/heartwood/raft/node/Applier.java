@@ -49,6 +49,11 @@ final class Applier {
   /** Whether a newly installed snapshot may have made waiting reads ready. */
   private boolean mayHaveReadyReads;
 
+  /**
+   * The last entry that the state machine has applied since the start. The apply thread sets it.
+   */
+  private volatile long passedIndex;
+
   /** How long entries have been blocked. */
   private int blockedTicks;
 
@@ -103,6 +108,10 @@ final class Applier {
         blocked.put(fromIndex, new Range(fromIndex, range.toIndex, range.own));
       }
     }
+  }
+
+  boolean hasApplied(long index) {
+    return index <= passedIndex;
   }
 
   boolean isStateLost() {
@@ -312,9 +321,11 @@ final class Applier {
   private void apply(LogEntry entry, @Nullable Proposal own) {
     if (own != null && reportsInFlight > 0) {
       stateMachine.apply(entry, null);
+      passedIndex = entry.index();
       reportViaLoop(own::unknown);
     } else {
       stateMachine.apply(entry, own);
+      passedIndex = entry.index();
     }
   }
 

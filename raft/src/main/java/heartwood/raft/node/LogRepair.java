@@ -130,7 +130,10 @@ final class LogRepair {
       scan();
     } else if (++ticksSinceAsked >= RETRY_TICKS) {
       ticksSinceAsked = 0;
-      if (!node.forgetLog(damaged.first())) {
+      // A node alone waits for the checkpoint, because a stop would lose what the entry did.
+      boolean mayWait =
+          node.core().configuration().members().size() == 1 && node.hasApplied(damaged.first());
+      if (!node.forgetLog(damaged.first()) && !mayWait) {
         ask();
         if (++failedRounds > MAX_FAILED_ROUNDS) {
           node.requestSnapshot(damaged.first());
@@ -163,10 +166,7 @@ final class LogRepair {
     if (!hasAsked) {
       node.fail(
           new LogException.Corrupt(
-              "entry "
-                  + fromIndex
-                  + " of the log is damaged, and there is no other member to get it from."
-                  + " Restore a backup, or keep the entries before it with heartwood recover --salvage",
+              "entry " + fromIndex + " of the log is damaged, and this node has the only copy",
               fromIndex));
     }
   }

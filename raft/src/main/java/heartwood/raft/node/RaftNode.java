@@ -656,6 +656,10 @@ public final class RaftNode {
     return compaction.forget(index);
   }
 
+  boolean hasApplied(long index) {
+    return applier.hasApplied(index);
+  }
+
   /** Whether this node needs a snapshot taken at this index. */
   boolean wantsSnapshot(long index) {
     if (applier.isStateLost()) {

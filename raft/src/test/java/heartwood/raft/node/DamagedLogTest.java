@@ -182,8 +182,24 @@ class DamagedLogTest {
 
     assertThat(alone.failure)
         .isInstanceOf(LogException.Corrupt.class)
-        .hasMessageContaining(
-            "entry 5 of the log is damaged, and there is no other member to get it from");
+        .hasMessageContaining("entry 5 of the log is damaged, and this node has the only copy");
+  }
+
+  @Test
+  void aNodeWithoutOtherMembersCheckpointsADamagedEntryThatItHasApplied() {
+    RigCluster cluster = new RigCluster(1);
+    RigCluster.Each alone = cluster.leader();
+    for (int i = 0; i < ENTRIES; i++) {
+      cluster.write(10);
+    }
+    alone.log.rot(5);
+
+    alone.node().foundDamage(new LogException.Corrupt("rot", 5));
+    cluster.tick(200);
+
+    assertThat(alone.failure).isNull();
+    assertThat(alone.log.baseIndex()).isEqualTo(5);
+    assertThat(alone.node().core().isLeader()).isTrue();
   }
 
   @Test

@@ -46,7 +46,10 @@ final class DataCreation {
     } else if (RedisFiles.areImported(directory)) {
       throw new UnusableDirectoryException(
           "dir %s: the node's data is missing, and Redis' files lack all writes since their import. If an import was interrupted, start heartwood redis-server again. Otherwise restore a backup into another directory, or delete %s to import Redis' files again."
-              .formatted(directory, RedisFiles.IMPORTED));
+                  .formatted(directory, RedisFiles.IMPORTED)
+              + (Files.exists(directory.resolve("state"))
+                  ? " " + SalvageMarks.advice(directory)
+                  : ""));
     } else if (ClusterIds.expected(config).isPresent()) {
       throw new UnusableDirectoryException(
           "dir "

@@ -46,9 +46,10 @@ import org.slf4j.LoggerFactory;
  *   state condemned            refuse                                 refuse
  * </pre>
  *
- * <p>{@link NodeData#noteDamage} leaves the marks for the next start. Raft's {@code LogRepair}
- * replaces single entries while the node runs, and {@link FileWatch} looks after what was put
- * aside. A supervisor repeats a refused start, so the node returns when the cause has passed.
+ * <p>After a refusal, {@code SelfRepair} may rebuild the state of a node without peers. {@link
+ * NodeData#noteDamage} leaves the marks for the next start. Raft's {@code LogRepair} replaces
+ * single entries while the node runs, and {@link FileWatch} looks after what was put aside. A
+ * supervisor repeats a refused start, so the node returns when the cause has passed.
  */
 final class DataOpening {
   private static final Logger logger = LoggerFactory.getLogger(DataOpening.class);
@@ -121,6 +122,16 @@ final class DataOpening {
     if (salvage == null || !salvage.isRepairable()) {
       if (DiskFault.mayPass(damage)) {
         throw damage;
+      }
+      if (membersInState(config, directory).members().size() == 1) {
+        throw new UnusableDirectoryException(
+            "dir "
+                + directory
+                + ": the log cannot be read ("
+                + damage.getMessage()
+                + "). Acknowledged writes may be missing, so the node does not start. "
+                + SalvageMarks.advice(directory),
+            damage);
       }
       throw new UnusableDirectoryException(
           "dir "
@@ -232,10 +243,7 @@ final class DataOpening {
               + ": the state cannot be used ("
               + damage.getMessage()
               + "), so the node does not start. The log and the votes are sound. "
-              + (isReplaceable
-                  ? replacement(config)
-                  : "There is no other node to get it from: look for damage with heartwood verify,"
-                      + " and restore a backup."),
+              + (isReplaceable ? replacement(config) : SalvageMarks.advice(directory)),
           damage);
     } catch (RuntimeException e) {
       if (files != null) {

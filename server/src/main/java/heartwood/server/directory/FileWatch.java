@@ -28,6 +28,7 @@ public final class FileWatch {
   private boolean wasInDoubt;
   private boolean mayHaveLogAside = true;
   private boolean mayHaveStateAside;
+  private boolean mayHaveOldFiles = true;
   private long waitingSinceNanos = System.nanoTime();
 
   /**
@@ -48,6 +49,8 @@ public final class FileWatch {
   /** Called regularly. Blocks on the disk. */
   public void step() {
     checkLog();
+    mayHaveOldFiles =
+        mayHaveOldFiles && SalvageMarks.updateWarning(data.directory(), data.warnings());
     if (mayHaveLogAside
         && (data.log().suspectTerm() == 0
             || (needsSpace.getAsBoolean() && hasLeader.getAsBoolean()))) {

@@ -45,6 +45,8 @@ import org.jspecify.annotations.Nullable;
  *   dir/BACKUP          when the last backup was made, and how far the archive reaches
  *   dir/IMPORTED        exists if the data began as that of a Redis here: {@link RedisFiles}
  *   dir/DUMPED          in a drop-in, which dumps and append-only files the node knows
+ *   dir/ORIGIN          identifies the files of a drop-in, to recognize a copy
+ *   dir/before-salvage-N  the old files of a salvage: {@link SalvageMarks}
  *   dir/FOUNDING        exists only while the node founds a cluster: {@link FoundingFile}
  * </pre>
  *
@@ -131,6 +133,10 @@ public final class NodeData {
    */
   public static void requireAvailable(ServerConfig config) {
     Path directory = directoryOf(config);
+    if (Files.exists(directory.resolve(SalvageMarks.READY))) {
+      throw new UnusableDirectoryException(
+          "dir " + directory + ": a salvage was interrupted. " + SalvageMarks.advice(directory));
+    }
     try {
       if (Files.exists(directory.resolve("log"))) {
         DirectoryLock.acquire(directory.resolve("log")).close();
@@ -277,6 +283,22 @@ public final class NodeData {
     return false;
   }
 
+  /**
+   * What the operator of a node without peers can do about damage, after a space. Otherwise empty.
+   */
+  public String adviceFor(Throwable failure, boolean isAlone) {
+    for (Throwable cause = failure; isAlone && cause != null; cause = cause.getCause()) {
+      if (cause instanceof StorageException.Corrupt) {
+        return " The next start rebuilds the state if that loses nothing. "
+            + SalvageMarks.advice(directory);
+      }
+      if (cause instanceof LogException.Corrupt) {
+        return " " + SalvageMarks.advice(directory);
+      }
+    }
+    return "";
+  }
+
   public StateFiles files() {
     return files;
   }
@@ -309,6 +331,7 @@ public final class NodeData {
       present.discardReceived();
     }
     LogCopy.discard(directory.resolve("log"));
+    SalvageMarks.leftovers(directory).forEach(Directories::delete);
     Directories.list(directory).stream()
         .filter(child -> String.valueOf(child.getFileName()).matches(RECOVERY_LOGS))
         .forEach(Directories::delete);

@@ -145,7 +145,8 @@ public final class StateFiles implements AutoCloseable {
               + (index == Applied.LOST
                   ? " belongs to a node that had lost its state"
                   : " holds the state of index " + index)
-              + ", but its log is missing. If this is the only node, restore a backup. Otherwise replace the node, with an empty directory.");
+              + ", but its log is missing. In a cluster, replace the node, with an empty directory. If this is the only node, restore a backup, or salvage it. "
+              + SalvageMarks.advice(path.resolveSibling("")));
     }
   }
 
@@ -169,7 +170,7 @@ public final class StateFiles implements AutoCloseable {
    *
    * @throws StorageException.Corrupt if it is damaged
    */
-  static void readThrough(Path path, LmdbOptions options) {
+  public static void readThrough(Path path, LmdbOptions options) {
     try (StateDirectory directory = StateDirectory.open(path, options)) {
       if (directory.damage().isPresent()) {
         return; // It will not be opened.

@@ -2,6 +2,7 @@ package heartwood.server.recovery;
 
 import heartwood.raft.log.HardState;
 import heartwood.raft.log.LogBatch;
+import heartwood.raft.log.NodeIdentity;
 import heartwood.raft.message.ConfigurationCodec;
 import heartwood.raft.message.EntryKind;
 import heartwood.server.StartException;
@@ -162,7 +163,7 @@ public final class Restore implements AutoCloseable {
     }
     restored.store().checkpoint();
     MeteredMark.update(files.work(), restored.store());
-    writeLog(restored.applied());
+    writeLog(files.work(), cluster.identity(), restored.applied(), config);
     closeStore();
     Directories.sync(directory.dataFile());
     Directories.sync(directory.current());
@@ -210,7 +211,7 @@ public final class Restore implements AutoCloseable {
         load(restored.store()).importMode().isOn());
   }
 
-  private static Keyspace load(VersionedStore store) {
+  static Keyspace load(VersionedStore store) {
     Keyspace keyspace = new Keyspace(DataTypes.ALL);
     keyspace.load(store);
     return keyspace;
@@ -250,10 +251,10 @@ public final class Restore implements AutoCloseable {
   }
 
   /** The log begins after the state, so nodes that join get a snapshot. */
-  private void writeLog(Applied applied) {
+  static void writeLog(
+      Path directory, NodeIdentity identity, Applied applied, ServerConfig config) {
     try (LmdbLogStore log =
-        LmdbLogStore.create(
-            files.work().resolve("log"), cluster.identity(), NodeData.logOptions(config))) {
+        LmdbLogStore.create(directory.resolve("log"), identity, NodeData.logOptions(config))) {
       log.reset(applied.index(), applied.term());
       log.write(new LogBatch(List.of(), new HardState(applied.term(), null, applied.index())));
     }

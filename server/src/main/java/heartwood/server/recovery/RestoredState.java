@@ -7,6 +7,7 @@ import heartwood.server.command.Moment;
 import heartwood.server.command.Timeline;
 import heartwood.server.config.LiveConfig;
 import heartwood.server.config.ServerConfig;
+import heartwood.server.keyspace.CommandContext;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.RevisionGaps;
 import heartwood.server.keyspace.limit.HeapTooSmallException;
@@ -23,6 +24,7 @@ import heartwood.storage.version.VersionedStore;
 import java.time.Clock;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -210,5 +212,20 @@ public final class RestoredState {
 
   VersionedStore store() {
     return store;
+  }
+
+  /** Writes one revision, as an entry of its own. */
+  void write(Consumer<Keyspace> change) {
+    Applied at = store.applied();
+    long revision = at.revision() + 1;
+    Keyspace keyspace = new Keyspace(DataTypes.ALL);
+    keyspace.load(store);
+    keyspace.begin(store.write(revision), new CommandContext(at.stamp(), 0, revision));
+    change.accept(keyspace);
+    keyspace.commit();
+    store.applied(
+        new Applied(
+            at.index() + 1, at.term(), revision, at.stamp(), store.digest(), at.configuration()));
+    replay.reload();
   }
 }

@@ -5,18 +5,14 @@ import heartwood.server.StartException;
 import heartwood.server.command.Timeline;
 import heartwood.server.command.once.OnceExecutor;
 import heartwood.server.command.once.OnceTokens;
-import heartwood.server.keyspace.CommandContext;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.history.Pins;
 import heartwood.server.keyspace.job.Jobs;
 import heartwood.server.replication.EntryFormat;
-import heartwood.server.types.DataTypes;
 import heartwood.server.version.Feature;
-import heartwood.storage.Applied;
 import heartwood.storage.version.StampReset;
 import heartwood.storage.version.VersionedStore;
 import java.util.List;
-import java.util.function.Consumer;
 
 /**
  * Prepares a state for an earlier log time. Confined to one thread.
@@ -66,10 +62,10 @@ final class TimeReset {
     }
     sweep(); // A key that has expired but is still stored would come back.
     while (Jobs.hasAbandoned(store.read(), Long.MAX_VALUE)) {
-      write(keyspace -> Jobs.sweep(keyspace.writes(), Long.MAX_VALUE));
+      state.write(keyspace -> Jobs.sweep(keyspace.writes(), Long.MAX_VALUE));
     }
-    write(this::dropPins);
-    write(keyspace -> lowerTokenFloor(keyspace, nowMillis));
+    state.write(this::dropPins);
+    state.write(keyspace -> lowerTokenFloor(keyspace, nowMillis));
     store.raiseHorizon(Long.MAX_VALUE);
     sweep(); // The authors of the dropped history have leases in the old time.
     report.addAll(FutureTimestamps.find(store, nowMillis));
@@ -105,20 +101,5 @@ final class TimeReset {
               + ". Later tokens that stay stored: "
               + OnceTokens.count(keyspace.reads()));
     }
-  }
-
-  /** Writes one revision, as an entry of its own. */
-  private void write(Consumer<Keyspace> change) {
-    Applied at = store.applied();
-    long revision = at.revision() + 1;
-    Keyspace keyspace = new Keyspace(DataTypes.ALL);
-    keyspace.load(store);
-    keyspace.begin(store.write(revision), new CommandContext(at.stamp(), 0, revision));
-    change.accept(keyspace);
-    keyspace.commit();
-    store.applied(
-        new Applied(
-            at.index() + 1, at.term(), revision, at.stamp(), store.digest(), at.configuration()));
-    state.replay().reload();
   }
 }

@@ -257,8 +257,7 @@ final class Warnings {
           CRITICAL,
           node,
           node + " has found damaged or missing data in " + repairs.disk() + ".",
-          "Read its log, and replace the disk if it is faulty. The node repairs its data from"
-              + " the others.");
+          "Read its log, and replace the disk if it is faulty. The node repairs what it can.");
     }
   }
 

@@ -44,6 +44,10 @@ final class StoredSums {
       return null;
     }
     new RowChecksum().require(meta, key(), row);
+    return decode(row);
+  }
+
+  static StoredSums decode(ByteBuffer row) {
     ByteBuffer value = RowChecksum.valueOf(row);
     StoredSums found = new StoredSums(List.of());
     found.commits = value.getLong();

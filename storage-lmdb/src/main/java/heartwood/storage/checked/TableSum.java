@@ -61,6 +61,10 @@ final class TableSum {
     }
   }
 
+  boolean hasSameRows(TableSum other) {
+    return count == other.count && sum == other.sum;
+  }
+
   void onClear() {
     count = 0;
     sum = 0;

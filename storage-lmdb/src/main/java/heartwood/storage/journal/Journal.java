@@ -2,6 +2,7 @@ package heartwood.storage.journal;
 
 import heartwood.storage.StorageException;
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -217,7 +218,7 @@ public final class Journal implements AutoCloseable {
         .putInt(0, MAGIC)
         .putInt(4, bodyBytes)
         .putLong(8, sequence)
-        .putInt(16, crc(sequence, bodyBytes, record.duplicate().position(HEADER_BYTES)))
+        .putInt(16, crc(owner, sequence, bodyBytes, record.duplicate().position(HEADER_BYTES)))
         .putInt(20, 0);
     int writtenBytes = Math.toIntExact(writtenBytes(bodyBytes));
     writer.write(position, record.limit(), writtenBytes);
@@ -327,6 +328,57 @@ public final class Journal implements AutoCloseable {
     } catch (IOException e) {
       throw JournalFiles.unreadable("journal: file " + scanned, e);
     }
+    forEachRecord(
+        bytes,
+        scanned,
+        owner,
+        (sequence, place, body) -> {
+          if (sequence > safeSequence) {
+            found.add(new Found(sequence, body));
+          }
+        });
+  }
+
+  /** Receives a complete record, and the place of its body. */
+  public interface RecordVisitor {
+    void visit(long sequence, JournalPlace place, ByteBuffer body);
+  }
+
+  /**
+   * Visits every complete record of a damaged journal, of any age and in no order. Changes nothing.
+   */
+  public static void forEachIntact(Path directory, long owner, RecordVisitor visitor)
+      throws IOException {
+    for (int number : JournalFiles.numbersIn(directory)) {
+      forEachRecord(JournalFiles.readablePages(directory, number), number, owner, visitor);
+    }
+  }
+
+  /** Reads a body that {@link #forEachIntact} has found. */
+  public static ByteBuffer read(Path directory, JournalPlace place) {
+    try (RandomAccessFile file =
+        new RandomAccessFile(JournalFiles.path(directory, place.file()).toFile(), "r")) {
+      byte[] body = new byte[place.length()];
+      file.seek(place.position());
+      file.readFully(body);
+      return ByteBuffer.wrap(body);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** Whether {@link #open} finds no file missing, short or foreign. */
+  public static boolean hasAllFiles(Path directory, long owner) {
+    try {
+      open(directory, owner).close();
+      return true;
+    } catch (StorageException.Corrupt e) {
+      return false;
+    }
+  }
+
+  private static void forEachRecord(
+      ByteBuffer bytes, int number, long owner, RecordVisitor visitor) {
     int at = BLOCK_BYTES;
     while (at + HEADER_BYTES <= bytes.limit()) {
       int bodyBytes = bytes.getInt(at + 4);
@@ -334,23 +386,23 @@ public final class Journal implements AutoCloseable {
           bytes.getInt(at) == MAGIC
               && bodyBytes >= 0
               && bodyBytes <= bytes.limit() - at - HEADER_BYTES
-              && isWhole(bytes, at, bodyBytes);
-      if (isWhole && bytes.getLong(at + 8) > safeSequence) {
-        found.add(
-            new Found(
-                bytes.getLong(at + 8),
-                bytes.slice(at + HEADER_BYTES, bodyBytes).asReadOnlyBuffer()));
+              && isWhole(owner, bytes, at, bodyBytes);
+      if (isWhole) {
+        visitor.visit(
+            bytes.getLong(at + 8),
+            new JournalPlace(number, at + HEADER_BYTES, bodyBytes),
+            bytes.slice(at + HEADER_BYTES, bodyBytes).asReadOnlyBuffer());
       }
       at += isWhole ? (int) sizeOf(bodyBytes, BLOCK_BYTES) : BLOCK_BYTES;
     }
   }
 
-  private boolean isWhole(ByteBuffer bytes, int at, int bodyBytes) {
+  private static boolean isWhole(long owner, ByteBuffer bytes, int at, int bodyBytes) {
     ByteBuffer body = bytes.slice(at + HEADER_BYTES, bodyBytes);
-    return bytes.getInt(at + 16) == crc(bytes.getLong(at + 8), bodyBytes, body);
+    return bytes.getInt(at + 16) == crc(owner, bytes.getLong(at + 8), bodyBytes, body);
   }
 
-  private int crc(long sequence, int bodyBytes, ByteBuffer body) {
+  private static int crc(long owner, long sequence, int bodyBytes, ByteBuffer body) {
     CRC32C crc = new CRC32C();
     crc.update(
         ByteBuffer.allocate(20).putLong(0, owner).putLong(8, sequence).putInt(16, bodyBytes));

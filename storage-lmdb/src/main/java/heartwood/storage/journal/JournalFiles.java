@@ -14,6 +14,7 @@ import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
@@ -293,7 +294,32 @@ final class JournalFiles {
     return FileChannel.open(path(directory, number), StandardOpenOption.READ);
   }
 
-  private static Path path(Path directory, int number) {
+  static List<Integer> numbersIn(Path directory) {
+    return Directories.list(directory).stream()
+        .map(path -> path.getFileName().toString())
+        .filter(NAME.asMatchPredicate())
+        .map(name -> Integer.parseInt(name.substring(PREFIX.length())))
+        .toList();
+  }
+
+  /** A whole file, with zeros for the pages that cannot be read. */
+  static ByteBuffer readablePages(Path directory, int number) throws IOException {
+    try (FileChannel file = FileChannel.open(path(directory, number))) {
+      ByteBuffer bytes = ByteBuffer.allocate(Math.toIntExact(file.size()));
+      for (int at = 0; at < bytes.limit(); at += PAGE_BYTES) {
+        try {
+          file.read(bytes.slice(at, Math.min(PAGE_BYTES, bytes.limit() - at)), at);
+        } catch (IOException e) {
+          if (!isDamage(e)) {
+            throw e;
+          }
+        }
+      }
+      return bytes;
+    }
+  }
+
+  static Path path(Path directory, int number) {
     return directory.resolve(PREFIX + number);
   }
 }

@@ -15,7 +15,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.Deque;
+import java.util.List;
+import java.util.function.LongConsumer;
 
 /**
  * Checks LMDB's data file before LMDB maps it. LMDB reads through the map. There, a page beyond the
@@ -137,6 +141,24 @@ final class DataFileCheck {
         hasPageSize(second) && (!hasFirst || txnOf(second) > txnOf(first)) ? second : first);
   }
 
+  /** The meta pages that can be read, the newest first. Learns or assumes the page size. */
+  List<ByteBuffer> intactMetas() {
+    List<ByteBuffer> metas = new ArrayList<>();
+    pageBytes = USUAL_PAGE_BYTES;
+    for (int number = 0; number < 2; number++) {
+      try {
+        ByteBuffer meta = read((long) number * pageBytes, META_END);
+        if (hasPageSize(meta)) {
+          metas.add(adopt(meta));
+        }
+      } catch (IOException unreadable) {
+        // The other one may do.
+      }
+    }
+    metas.sort(Comparator.comparingLong(DataFileCheck::txnOf).reversed());
+    return metas;
+  }
+
   private static boolean hasPageSize(ByteBuffer meta) {
     int bytes = isMeta(meta) ? meta.getInt(META_TABLES) : 0;
     return bytes >= META_END && Integer.bitCount(bytes) == 1;
@@ -179,13 +201,20 @@ final class DataFileCheck {
    * @return the count, which is too low if the table itself is damaged
    */
   long freePagesFrom(long firstPage, ByteBuffer meta, long beforeTxn) throws IOException {
-    long free = 0;
+    long[] free = {0};
+    return forEachFreePage(meta, beforeTxn, number -> free[0] += number >= firstPage ? 1 : 0)
+        ? free[0]
+        : -1;
+  }
+
+  /** Returns false if the table of free pages is damaged. */
+  boolean forEachFreePage(ByteBuffer meta, long beforeTxn, LongConsumer action) throws IOException {
     Deque<Long> table = new ArrayDeque<>();
     table.push(meta.getLong(META_TABLES + TABLE_BYTES - 8));
     try {
       for (long seen = 0; !table.isEmpty(); seen++) {
         if (seen + table.size() > pageCount()) {
-          return -1; // Its pages refer to each other in a loop.
+          return false; // Its pages refer to each other in a loop.
         }
         long number = table.pop();
         ByteBuffer page = read(Math.max(0, number) * pageBytes, number < 0 ? 0 : pageBytes);
@@ -195,22 +224,17 @@ final class DataFileCheck {
           if ((page.getShort(10) & BRANCH) != 0) {
             table.push(childOf(page, node));
           } else if (page.getLong(node + 8) < beforeTxn) {
-            free += freePagesFrom(firstPage, valueOf(page, node));
+            LongBuffer list = valueOf(page, node);
+            for (long left = list.get(); left > 0; left--) {
+              action.accept(list.get());
+            }
           }
         }
       }
     } catch (IndexOutOfBoundsException | BufferUnderflowException | IllegalArgumentException e) {
-      return -1; // The caller will check page by page.
+      return false; // The caller will check page by page.
     }
-    return free;
-  }
-
-  private static long freePagesFrom(long firstPage, LongBuffer list) {
-    long free = 0;
-    for (long left = list.get(); left > 0; left--) {
-      free += list.get() >= firstPage ? 1 : 0;
-    }
-    return free;
+    return true;
   }
 
   private LongBuffer valueOf(ByteBuffer page, int node) throws IOException {

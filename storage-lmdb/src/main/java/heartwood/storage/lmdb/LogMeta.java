@@ -64,7 +64,10 @@ final class LogMeta {
   }
 
   NodeIdentity identity(Txn<ByteBuffer> txn) {
-    ByteBuffer row = require(get(txn, "identity"), "identity");
+    return identityOf(require(get(txn, "identity"), "identity"));
+  }
+
+  static NodeIdentity identityOf(ByteBuffer row) {
     return new NodeIdentity(row.getLong(), new NodeId(row.getInt()), row.getLong());
   }
 

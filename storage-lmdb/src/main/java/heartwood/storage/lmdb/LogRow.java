@@ -10,6 +10,7 @@ import heartwood.storage.journal.JournalReader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The format of an entry in the table {@code log-<group>}, under its index (8 bytes, big endian).
@@ -86,7 +87,7 @@ final class LogRow {
   }
 
   /** Checks everything except whether the chain continues that of the previous entry. */
-  static LogEntry decode(long index, ByteBuffer row, JournalReader journal) {
+  static LogEntry decode(long index, ByteBuffer row, @Nullable JournalReader journal) {
     if (row.remaining() < HEADER_BYTES) {
       throw corrupt(index, row.remaining() + " bytes (expected: 24 or more)");
     }
@@ -106,7 +107,7 @@ final class LogRow {
     return new LogEntry(index, term, EntryKind.of(kind), payload);
   }
 
-  private static byte[] payload(long index, ByteBuffer row, JournalReader journal) {
+  private static byte[] payload(long index, ByteBuffer row, @Nullable JournalReader journal) {
     int at = row.position() + HEADER_BYTES;
     if (row.get(row.position()) == COPIED) {
       byte[] payload = new byte[row.remaining() - HEADER_BYTES];
@@ -115,6 +116,9 @@ final class LogRow {
     }
     if (row.remaining() != HEADER_BYTES + PLACE_BYTES) {
       throw corrupt(index, row.remaining() + " bytes (expected: 36)");
+    }
+    if (journal == null) {
+      throw corrupt(index, "its payload is in the journal");
     }
     try {
       return journal.read(new JournalPlace(row.getInt(at), row.getInt(at + 4), row.getInt(at + 8)));

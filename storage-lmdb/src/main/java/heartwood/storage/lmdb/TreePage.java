@@ -34,7 +34,7 @@ final class TreePage {
   }
 
   /** LMDB leaves no gaps between the nodes, so a lost or resized node shows. */
-  private boolean isFilledExactly(boolean isLeaf) {
+  boolean isFilledExactly(boolean isLeaf) {
     int lower = unsigned(12);
     int upper = unsigned(14);
     if (nodeCount() < 1 || lower % 2 != 0 || lower > upper || upper > page.limit()) {
@@ -69,6 +69,19 @@ final class TreePage {
       former = key;
     }
     return high == null || Arrays.compareUnsigned(former, high) < 0;
+  }
+
+  long number() {
+    return page.getLong(0);
+  }
+
+  boolean isOverflow() {
+    return unsigned(10) == PageCheck.OVERFLOW;
+  }
+
+  /** Also true if one bit of a leaf's flags has flipped. */
+  boolean mayBeLeaf() {
+    return Integer.bitCount(unsigned(10) ^ LEAF) <= 1;
   }
 
   int nodeCount() {

@@ -108,7 +108,7 @@ public final class StateDirectory implements AutoCloseable {
     }
   }
 
-  private static void requireNotCondemned(Path directory) {
+  static void requireNotCondemned(Path directory) {
     Path condemned = directory.resolve(CONDEMNED);
     try {
       if (!Files.notExists(condemned)) {
@@ -630,7 +630,7 @@ public final class StateDirectory implements AutoCloseable {
     Directories.sync(file);
   }
 
-  private static String readPointer(Path directory) {
+  static String readPointer(Path directory) {
     Path pointer = directory.resolve(POINTER);
     if (!Files.exists(pointer)) {
       throw new StorageException.WrongDirectory(directory + ": contains no state");

@@ -5,9 +5,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 import heartwood.server.ServerNode;
 import heartwood.server.config.ConfigException;
 import heartwood.server.config.ConfigReader;
+import heartwood.server.keyspace.KeyLayout;
 import heartwood.server.version.ClusterVersion;
+import heartwood.storage.Directories;
+import heartwood.storage.Table;
+import heartwood.storage.TableCursor;
+import heartwood.storage.TablesReader;
+import heartwood.storage.lmdb.LmdbLogStore;
+import heartwood.storage.lmdb.LmdbOptions;
+import heartwood.storage.lmdb.LmdbTables;
+import heartwood.storage.snapshot.RowBatches;
+import heartwood.storage.version.VersionedStore;
 import heartwood.tests.cluster.FreePorts;
 import heartwood.tests.cluster.RawConnection;
+import heartwood.tests.cluster.Replied;
 import heartwood.tests.docs.DocPages;
 import heartwood.tests.rig.Dialogue;
 import heartwood.tests.rig.SteadyFlags;
@@ -15,6 +26,7 @@ import heartwood.testsupport.Await;
 import heartwood.tools.Main;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -86,6 +98,49 @@ class ReleasedDataTest {
   void everyBackupOpensWhole(String format, long startMillis) throws Exception {
     run("restore", backupOf(format), "--dir", directory.toString());
     requireAnswers(format, startMillis);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"format-3, 1798230951000", "format-6, 1800000300000", "format-10, 1800000300000"})
+  void releasedFormatIsRebuiltAndSalvaged(String format, long startMillis) throws Exception {
+    unpack(format);
+    Directories.delete(directory.resolve("state"));
+    run("recover", "--salvage", "--dir", directory.toString(), "--yes");
+    List<String> keys = keysAt(startMillis);
+    requireAnswers(format, startMillis);
+
+    Directories.delete(directory);
+    unpack(format);
+    Path state = directory.resolve("state/state-0");
+    try (LmdbTables tables = LmdbTables.open(state, LmdbOptions.forState());
+        LmdbLogStore log = LmdbLogStore.open(directory.resolve("log"), LmdbOptions.forLog())) {
+      log.compact(VersionedStore.appliedOf(tables).index());
+      byte[] element;
+      Table current = tables.open(VersionedStore.CURRENT_TABLE);
+      try (TablesReader reader = tables.read();
+          TableCursor rows = reader.cursor(current)) {
+        assertThat(rows.seek(ByteBuffer.wrap(KeyLayout.objectPosition(0)))).isTrue();
+        element = KeyLayout.bytes(rows.key());
+      }
+      for (int commit = 0; commit < 2; commit++) {
+        try (RowBatches rows = new RowBatches(tables, VersionedStore.CURRENT_TABLE, false)) {
+          rows.write(element, ByteBuffer.allocate(20)); // Without a checksum.
+        }
+      }
+    }
+    run("recover", "--salvage", "--dir", directory.toString(), "--yes");
+    Path file = directory.resolve("before-salvage-1/REPORT.txt");
+    String report = Files.readString(file);
+    List<String> kept = keysAt(startMillis);
+    assertThat(kept).hasSizeGreaterThan(keys.size() / 2);
+    assertThat(keys).allMatch(key -> kept.contains(key) || report.contains('"' + key + '"'));
+  }
+
+  private List<String> keysAt(long startMillis) throws Exception {
+    try (RunningNode node = new RunningNode(directory, clockFrom(startMillis));
+        RawConnection client = RawConnection.open(node.port, BOUND)) {
+      return Replied.texts(client.call("KEYS", "*"));
+    }
   }
 
   private void requireAnswers(String format, long startMillis) throws Exception {

@@ -1,5 +1,6 @@
 package heartwood.tools.cluster;
 
+import heartwood.raft.log.LogException;
 import heartwood.server.StartException;
 import heartwood.server.config.ConfigException;
 import heartwood.server.config.ConfigReader;
@@ -9,6 +10,9 @@ import heartwood.server.config.ServerConfig;
 import heartwood.server.directory.NodeData;
 import heartwood.server.recovery.OtherPeers;
 import heartwood.server.recovery.Recovery;
+import heartwood.server.recovery.Salvage;
+import heartwood.storage.FileFault;
+import heartwood.storage.StorageException;
 import heartwood.tools.console.ExitCode;
 import heartwood.tools.console.Failure;
 import heartwood.tools.console.ShellWord;
@@ -17,6 +21,7 @@ import java.io.IOException;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -36,6 +41,7 @@ import picocli.CommandLine.Parameters;
     mixinStandardHelpOptions = true,
     footer = {
       "",
+      "For a node without peers, use --salvage, --reset-time or --skip-entry with --dir or CONFIG.",
       "For a cluster on this machine, use --dir and --node.",
       "Otherwise use the node's CONFIG file, or its HEARTWOOD_ variables, and --new-cluster-id.",
       "Stop all nodes of the cluster first. Choose the surviving node with the longest log.",
@@ -44,9 +50,12 @@ import picocli.CommandLine.Parameters;
     })
 public final class RecoverCommand implements Callable<Integer> {
   private static final String USAGE =
-      "either --dir DIR --node N, or CONFIG --new-cluster-id NAME [--if-needed]";
+      "either --dir DIR --node N, or CONFIG --new-cluster-id NAME [--if-needed], or --salvage --dir DIR";
 
-  @Option(names = "--dir", paramLabel = "DIR", description = "The directory of a local cluster.")
+  @Option(
+      names = "--dir",
+      paramLabel = "DIR",
+      description = "The directory of a local cluster, or of a single node.")
   private @Nullable Path directory;
 
   @Option(names = "--node", paramLabel = "N", description = "The surviving node.")
@@ -63,7 +72,7 @@ public final class RecoverCommand implements Callable<Integer> {
 
   @Option(
       names = "--salvage",
-      description = "Accept a damaged log. The writes after the damage are lost.")
+      description = "Keep what is intact of a damaged log, or of a single node's damaged state.")
   private boolean maySalvage;
 
   @Option(
@@ -104,7 +113,7 @@ public final class RecoverCommand implements Callable<Integer> {
   }
 
   @Override
-  public Integer call() throws InterruptedException {
+  public Integer call() throws IOException, InterruptedException {
     Path local = directory;
     Path file = configFile;
     String name = newClusterId;
@@ -113,6 +122,11 @@ public final class RecoverCommand implements Callable<Integer> {
         recoverLocal(ClusterFiles.open(local), name);
       } else if (local == null && name != null) {
         recoverConfigured(file, name);
+      } else if (name == null
+          && number == 0
+          && !isConditional
+          && (maySalvage || resetsTime || !skippedIndexes.isEmpty())) {
+        salvage();
       } else {
         throw Failure.usage(USAGE);
       }
@@ -121,6 +135,41 @@ public final class RecoverCommand implements Callable<Integer> {
       throw Failure.usage(e.reason());
     } catch (StartException e) {
       throw Failure.failed(String.valueOf(e.getMessage()));
+    }
+  }
+
+  private void salvage() throws ConfigException, IOException {
+    List<String> arguments = new ArrayList<>();
+    if (configFile != null) {
+      arguments.add(configFile.toString());
+    }
+    if (directory != null) {
+      arguments.addAll(List.of("--dir", directory.toString()));
+    }
+    ServerConfig config = ConfigReader.read(arguments, System.getenv(), remark -> {});
+    if (configFile == null && !config.isGiven(Directives.DIR)) {
+      throw Failure.usage(USAGE);
+    }
+    try {
+      Path kept = Salvage.maybeFinish(config);
+      if (kept == null) {
+        Salvage salvage = new Salvage(config, System.err::println);
+        try (salvage) {
+          salvage
+              .prepare(new Recovery.Options(maySalvage, skippedIndexes, resetsTime))
+              .forEach(System.out::println);
+          if (!isSure && !confirms("yes", "yes")) {
+            throw Failure.failed("cancelled. Nothing was changed. Without a terminal, add --yes.");
+          }
+          kept = salvage.commit();
+        }
+      }
+      System.out.println(
+          "Done. Start the node as before. The old files, and the full report of any loss, are in "
+              + kept
+              + ".");
+    } catch (LogException | StorageException e) {
+      throw Failure.failed(FileFault.describe(e));
     }
   }
 
@@ -203,15 +252,15 @@ public final class RecoverCommand implements Callable<Integer> {
       throw Failure.usage("--new-cluster-id " + name + " is the name of the old cluster");
     }
     recovery.plan(name).forEach(System.out::println);
-    if (!isSure && !confirms(name)) {
+    if (!isSure && !confirms("the name of the new cluster", name)) {
       throw Failure.failed("cancelled. Nothing was changed.");
     }
     recovery.carryOut(name).forEach(System.out::println);
     return name;
   }
 
-  private boolean confirms(String name) {
-    System.out.print("Type the name of the new cluster to continue: ");
+  private boolean confirms(String what, String name) {
+    System.out.print("Type " + what + " to continue: ");
     System.out.flush();
     try {
       return name.equals(answers.readLine());

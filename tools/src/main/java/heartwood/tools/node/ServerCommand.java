@@ -11,6 +11,7 @@ import heartwood.server.config.ListenAddress;
 import heartwood.server.config.ServerConfig;
 import heartwood.server.config.Sizing;
 import heartwood.server.directory.NodeData;
+import heartwood.server.recovery.SelfRepair;
 import heartwood.server.start.StartCheck;
 import heartwood.tools.cluster.ProcessFaults;
 import heartwood.tools.console.ExitCode;
@@ -109,6 +110,7 @@ public sealed class ServerCommand implements Callable<Integer> permits RedisServ
     remarks.forEach(remark -> logger.warn("configuration warning text=\"{}\"", remark));
     Sizing.of(config).log();
     try {
+      SelfRepair.finishInterrupted(config);
       prepareData();
     } finally {
       LogSettings.flush(); // The reason for a failure must come after the log lines.
@@ -185,7 +187,10 @@ public sealed class ServerCommand implements Callable<Integer> permits RedisServ
       ServerConfig config, @Nullable Path configFile, Runnable beforeFailedStop) {
     LogSettings.apply(config);
     try {
-      ServerNode node = ServerNode.start(config, configFile, Clock.systemUTC(), beforeFailedStop);
+      ServerNode node =
+          SelfRepair.start(
+              config,
+              () -> ServerNode.start(config, configFile, Clock.systemUTC(), beforeFailedStop));
       node.onConfigChange(LogSettings::applyLevel);
       return node;
     } finally {

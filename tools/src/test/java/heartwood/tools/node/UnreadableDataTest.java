@@ -45,8 +45,7 @@ class UnreadableDataTest {
     assertThatThrownBy(() -> ServerNode.start(config, null))
         .isInstanceOf(StartException.class)
         .hasMessageContaining("the log cannot be read")
-        .hasMessageContaining("heartwood cluster remove 1")
-        .hasMessageContaining("heartwood recover");
+        .hasMessageEndingWith("heartwood recover --salvage --dir " + directory);
 
     assertThat(Files.readAllBytes(file)).isEqualTo(ruined);
   }

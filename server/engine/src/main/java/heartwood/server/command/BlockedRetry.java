@@ -107,6 +107,16 @@ public final class BlockedRetry {
     return request.slice(1).getLong();
   }
 
+  /** Finds the command in a request that is no fence. */
+  public static CarriedCommands carried(CommandTable table) {
+    return (request, visitor) -> {
+      ByteBuffer head = request.slice(1).slice().position(HEAD_BYTES - 2 * Short.BYTES);
+      Arguments args = new Arguments();
+      args.decode(request.array(), request.offset(1) + HEAD_BYTES);
+      visitor.command(table.requireId(head.getChar()), args, head.getChar());
+    };
+  }
+
   /** Called at the start of each log entry. */
   public void beginEntry() {
     served.clear();

@@ -17,10 +17,10 @@ public final class ExpiryIndex {
   /** Hashes by the time when their first field expires. */
   static final ExpiryIndex FIELDS = new ExpiryIndex(KeyLayout.FIELDS);
 
-  private static final byte[] FORMAT = {1};
+  static final byte[] FORMAT = {1};
 
   /** A key without an expiry of its own, which expires with its last field. */
-  private static final byte[] FORMAT_BY_FIELDS = {1, 1};
+  static final byte[] FORMAT_BY_FIELDS = {1, 1};
 
   private final byte table;
 

@@ -105,6 +105,7 @@ public final class Keyspace {
   private @Nullable AuthorTable authors;
 
   private CallListener calls = CallListener.NONE;
+  private @Nullable ReadObserver observer;
   private IntSupplier clusterVersion = () -> 0;
   private CommandContext context = new CommandContext(0, 0, 0);
   private int foundCount;
@@ -482,6 +483,24 @@ public final class Keyspace {
 
   // Keys.
 
+  /** Sees on which keys a command depends. */
+  public interface ReadObserver {
+    void onLookup(int database, byte[] key, byte[] rawKey);
+
+    /** The command scans or counts the keys, or reads history. */
+    void onWideRead();
+  }
+
+  public void observe(ReadObserver newObserver) {
+    observer = newObserver;
+  }
+
+  void onWideRead() {
+    if (observer != null) {
+      observer.onWideRead();
+    }
+  }
+
   /** Finds a key of the selected database. */
   public KeyEntry find(byte[] key) {
     return find(databases.counts(), key);
@@ -502,6 +521,9 @@ public final class Keyspace {
     writer.flush();
     byte[] rawKey = layout().metadataKey(counts.namespace, key);
     writer.recorder().onFind(rawKey);
+    if (observer != null) {
+      observer.onLookup(databases.numberOf(counts), key, rawKey);
+    }
     KeyEntry entry = new KeyEntry(key, rawKey, counts);
     Row row = reads().get(rawKey);
     if (guard != null) {
@@ -533,6 +555,7 @@ public final class Keyspace {
 
   /** Walks over the keys of the selected database. */
   public KeyScan scan() {
+    onWideRead();
     writer.flush();
     return new KeyScan(this, databases.counts().namespace);
   }
@@ -581,6 +604,7 @@ public final class Keyspace {
    * @param stampMillis hides keys and fields that have expired by this time; 0 hides none
    */
   public Keyspace at(long revision, long stampMillis) {
+    onWideRead();
     ReadTxn view = past().at(revision);
     Keyspace then = new Keyspace(types);
     then.budget.copyLimitsOf(budget);

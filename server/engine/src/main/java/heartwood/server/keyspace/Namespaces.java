@@ -29,7 +29,7 @@ public final class Namespaces {
   private static final byte FORMAT = 1;
 
   /** Lower numbers are reserved: each database begins with its own number as its namespace. */
-  private static final int FIRST_NEW_NAMESPACE = 1 << 16;
+  static final int FIRST_NEW_NAMESPACE = 1 << 16;
 
   /** The namespace of each database. */
   private int[] ofDatabases;
@@ -220,7 +220,7 @@ public final class Namespaces {
     txn.put(KeyLayout.metaKey(KeyLayout.META_DATABASE, database), row(namespace));
   }
 
-  private static byte[] row(int namespace) {
+  static byte[] row(int namespace) {
     byte[] row = new byte[5];
     row[0] = FORMAT;
     KeyLayout.putInt(row, 1, namespace);

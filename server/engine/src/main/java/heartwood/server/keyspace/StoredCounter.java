@@ -66,10 +66,14 @@ final class StoredCounter {
     if (now == stored) {
       return;
     }
+    txn.put(KeyLayout.counterKey(counter), encode(now));
+    stored = now;
+  }
+
+  static byte[] encode(long value) {
     byte[] row = new byte[9];
     row[0] = FORMAT;
-    KeyLayout.putLong(row, 1, now);
-    txn.put(KeyLayout.counterKey(counter), row);
-    stored = now;
+    KeyLayout.putLong(row, 1, value);
+    return row;
   }
 }

@@ -3,7 +3,10 @@ package heartwood.server.replication.apply;
 import heartwood.raft.message.LogEntry;
 import heartwood.resp.ReplySink;
 import heartwood.resp.RespVersion;
+import heartwood.server.command.Arguments;
+import heartwood.server.command.CommandSpec;
 import heartwood.server.command.CommandTable;
+import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.statistics.KeyspaceCounters;
 import heartwood.server.replication.Client;
 import heartwood.server.replication.DeferredReply;
@@ -48,6 +51,16 @@ public final class Replay {
   /** Writes each reply to the sink of its command's protocol. By default replies are discarded. */
   public void captureReplies(ReplySink resp2, ReplySink resp3) {
     state.captureReplies(resp2, resp3);
+  }
+
+  /** Sees each logged command, after what it has read. */
+  public interface Observer extends Keyspace.ReadObserver {
+    void onCommandEnd(CommandSpec spec, Arguments arguments, int database);
+  }
+
+  /** Holds until the next {@link #reload}. */
+  public void observe(Observer observer) {
+    state.observe(observer);
   }
 
   /** The entry for which {@link #apply} has thrown, unless the disk was the cause. */

@@ -129,6 +129,7 @@ public final class ReplicatedKeyspace implements StateMachine {
   private @Nullable CommandSpec running;
 
   private volatile @Nullable FailedEntry failedEntry;
+  private Replay.@Nullable Observer replayObserver;
 
   /** No command gets a later revision: see {@link #applyUpTo}. */
   private long lastRevision = Long.MAX_VALUE;
@@ -375,6 +376,11 @@ public final class ReplicatedKeyspace implements StateMachine {
    */
   private LongSupplier replayClock() {
     return state.store().preloader().isPossible() ? CPU_CLOCK : System::nanoTime;
+  }
+
+  void observe(Replay.Observer observer) {
+    replayObserver = observer;
+    state.keyspace().observe(observer);
   }
 
   /** See {@link Replay#captureReplies}. */
@@ -653,6 +659,9 @@ public final class ReplicatedKeyspace implements StateMachine {
             state.store().write(revision, spec.id()),
             new CommandContext(state.stampMillis(), seed, revision).as(rights).by(author),
             kept == null ? sink : kept);
+    if (replayObserver != null) {
+      replayObserver.onCommandEnd(spec, arguments, CommandHeader.database(payload, offset));
+    }
     boolean wasCut = isCut();
     totalSteps += state.keyspace().chargeSteps();
     if (isCut() && !wasCut) {

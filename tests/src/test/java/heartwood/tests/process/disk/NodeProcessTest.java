@@ -77,6 +77,7 @@ class NodeProcessTest {
     try (LocalCluster cluster = ClusterLayout.of(1).asProcesses().start()) {
       write(cluster, 1);
       cluster.stop(1);
+      LoneNode.compactLog(cluster.directory(1));
       Path file = stateFile(cluster, 1);
       cutInHalf(file);
       long left = Files.size(file);
@@ -85,7 +86,7 @@ class NodeProcessTest {
 
       assertThat(cluster.awaitExit(1)).isEqualTo(1); // No signal.
       assertThat(cluster.log(1))
-          .contains("the file was cut short", "There is no other node to get it from");
+          .contains("the file was cut short", "heartwood recover --salvage --dir");
       assertThat(file).hasSize(left);
     }
   }

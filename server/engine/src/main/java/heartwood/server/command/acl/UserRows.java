@@ -37,7 +37,7 @@ final class UserRows {
   private UserRows() {}
 
   static Head head(ReadTxn txn) {
-    Row row = txn.get(new byte[] {KeyLayout.USER, HEAD});
+    Row row = txn.get(headKey());
     if (row == null) {
       return Head.UNCHANGED;
     }
@@ -81,13 +81,22 @@ final class UserRows {
 
   /** Records that the current revision has changed the users. */
   static void markChanged(Keyspace keyspace, int nextNumber) {
-    ByteBuffer head = ByteBuffer.allocate(1 + Long.BYTES + Integer.BYTES);
-    head.put(FORMAT).putLong(keyspace.context().revision()).putInt(nextNumber);
-    keyspace.writer().putRow(new byte[] {KeyLayout.USER, HEAD}, head.array());
+    keyspace
+        .writer()
+        .putRow(headKey(), encode(new Head(keyspace.context().revision(), nextNumber)));
+  }
+
+  static byte[] headKey() {
+    return new byte[] {KeyLayout.USER, HEAD};
+  }
+
+  static byte[] encode(Head head) {
+    ByteBuffer row = ByteBuffer.allocate(1 + Long.BYTES + Integer.BYTES);
+    return row.put(FORMAT).putLong(head.revision()).putInt(head.nextNumber()).array();
   }
 
   /** A zero byte ends the name, so no raw key is the beginning of another. */
-  private static byte[] keyOf(String name) {
+  static byte[] keyOf(String name) {
     byte[] bytes = name.getBytes(UTF_8);
     return ByteBuffer.allocate(NAME_OFFSET + bytes.length + 1)
         .put(KeyLayout.USER)

@@ -3,8 +3,10 @@ package heartwood.server.search.index;
 import heartwood.server.keyspace.KeyIndexes;
 import heartwood.server.keyspace.KeyLayout;
 import heartwood.server.keyspace.Keyspace;
+import heartwood.server.keyspace.LostRows;
 import heartwood.server.keyspace.MetadataRow;
 import heartwood.storage.Cursor;
+import heartwood.storage.Store;
 import java.util.Comparator;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -27,6 +29,15 @@ public final class Backfill {
 
   public Backfill(Keyspace keyspace) {
     this.keyspace = keyspace;
+  }
+
+  /** Makes all indexes begin again, after a repair has deleted their rows. */
+  public static void restartAll(Store store, LostRows.Editor editor) {
+    for (Index index : Catalog.readAll(store.read())) {
+      byte[] start = KeyLayout.directoryPosition(index.namespace(), 0, 0);
+      editor.write(
+          IndexLayout.of(index, IndexLayout.HEAD), new IndexSummary(0, 0, 0, 1, start).encode());
+    }
   }
 
   /** Whether {@link #run} has work. */

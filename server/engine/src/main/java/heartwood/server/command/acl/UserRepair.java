@@ -1,0 +1,45 @@
+package heartwood.server.command.acl;
+
+import heartwood.server.command.Login;
+import heartwood.server.keyspace.Keyspace;
+import heartwood.server.keyspace.LostRows;
+import heartwood.storage.ReadTxn;
+import java.util.List;
+
+/** Makes sure that lost or outdated rows of users open no access. Stateless. */
+public final class UserRepair {
+  /** Leaves out the numbers of lost users, because logged commands still carry them. */
+  private static final int SKIPPED_NUMBERS = 1 << 20;
+
+  private UserRepair() {}
+
+  /** Without its row, the default user would have all rights and no password of its own. */
+  public static boolean mayLackDefault(LostRows lost) {
+    return lost.covers(UserRows.keyOf(Login.DEFAULT_NAME));
+  }
+
+  /** Without the head, a node would ignore all stored users. */
+  public static void restoreHead(ReadTxn rows, long revision, LostRows.Editor editor) {
+    int last =
+        UserRows.all(rows).entrySet().stream()
+            .mapToInt(row -> UserFormat.decode(row.getKey(), row.getValue()).number())
+            .max()
+            .orElse(0);
+    UserRows.Head head = UserRows.head(rows);
+    editor.write(
+        UserRows.headKey(),
+        UserRows.encode(
+            new UserRows.Head(
+                revision, head.revision() > 0 ? head.nextNumber() : last + SKIPPED_NUMBERS)));
+  }
+
+  /** Turns the default user off, or all users. */
+  public static void turnOff(Keyspace keyspace, boolean isForAll) {
+    for (User user : UserTable.of(keyspace.reads()).all()) {
+      if (isForAll || user.number() == Login.DEFAULT_NUMBER) {
+        UserRows.put(keyspace, user.name(), UserFormat.encode(user.with(List.of("off"))));
+      }
+    }
+    UserRows.markChanged(keyspace, UserRows.head(keyspace).nextNumber());
+  }
+}

@@ -1,0 +1,173 @@
+package heartwood.server.recovery;
+
+import static java.util.Objects.requireNonNull;
+
+import heartwood.raft.log.NodeIdentity;
+import heartwood.raft.message.Configuration;
+import heartwood.raft.message.ConfigurationCodec;
+import heartwood.raft.message.EntryKind;
+import heartwood.raft.message.Member;
+import heartwood.server.config.Directives;
+import heartwood.server.config.ServerConfig;
+import heartwood.server.directory.NodeData;
+import heartwood.storage.Applied;
+import heartwood.storage.StorageException;
+import heartwood.storage.lmdb.FileRemains;
+import heartwood.storage.lmdb.IntactEntries;
+import heartwood.storage.snapshot.StateRemains;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads the damaged files of a node, and finds the best state to replay its log on. Confined to one
+ * thread.
+ */
+final class SalvageSource {
+  final IntactEntries log;
+  private final @Nullable FileRemains file;
+
+  /** Null if the replay begins with the log's first entry. */
+  private @Nullable StateRemains state;
+
+  private @Nullable Configuration members;
+  private long membersIndex = -1;
+  private long lastIndex;
+  private long logBytes;
+
+  /** The log has all entries after this one, up to {@link #lastIndex}. */
+  private long lastMissingIndex;
+
+  /** Null if it cannot be read. */
+  private @Nullable Applied lastCheckpoint;
+
+  SalvageSource(IntactEntries log, @Nullable FileRemains file, Consumer<String> progress) {
+    this.log = log;
+    this.file = file;
+    lastIndex = log.baseIndex();
+    lastMissingIndex = lastIndex;
+    log.forEach(
+        entry -> {
+          lastMissingIndex = entry.index() == lastIndex + 1 ? lastMissingIndex : entry.index() - 1;
+          lastIndex = entry.index();
+          logBytes += entry.payload().length;
+          if (entry.kind() == EntryKind.CONFIGURATION) {
+            noteMembers(entry.index(), entry.payload());
+          }
+        });
+    progress.accept("reading the state");
+    List<FileRemains.Commit> commits = file == null ? List.of() : file.commits();
+    for (int i = 0; i < commits.size() && (state == null || !state.isComplete()); i++) {
+      try {
+        consider(new StateRemains(commits.get(i), progress), i == 0 && commits.size() > 1);
+      } catch (StorageException.Corrupt e) {
+        progress.accept("state: a commit cannot be used: " + e.getMessage());
+      }
+    }
+    if (state != null && !state.isComplete() && hasEntries(0, state.applied().index())) {
+      state = null;
+    }
+  }
+
+  private void consider(StateRemains found, boolean isLastCommit) {
+    Applied applied = found.applied();
+    if (applied.isLost()) {
+      return;
+    }
+    noteMembers(applied.index(), applied.configuration());
+    lastCheckpoint = isLastCommit ? applied : lastCheckpoint;
+    if (state == null
+        || (cost(found) < cost(state)
+            && (applied.index() >= state.applied().index()
+                || hasEntries(applied.index(), state.applied().index())))) {
+      state = found;
+    }
+  }
+
+  private static long cost(StateRemains state) {
+    return state.isComplete() ? -1 : state.mayBeStale() ? Long.MAX_VALUE - 1 : state.lostRowCount();
+  }
+
+  private void noteMembers(long index, byte[] configuration) {
+    if (index > membersIndex) {
+      membersIndex = index;
+      members = ConfigurationCodec.decode(configuration);
+    }
+  }
+
+  private boolean hasEntries(long afterIndex, long toIndex) {
+    return lastMissingIndex <= afterIndex && lastIndex >= toIndex;
+  }
+
+  /** The membership, if the files prove that the node is its only member. Otherwise null. */
+  @Nullable Configuration soleMember(ServerConfig config) {
+    NodeIdentity identity = log.identity();
+    if (log.isRepairable()) {
+      return null;
+    } else if (members != null) {
+      boolean mayHaveGrown = log.hasMetPeers() && (hasGap() || log.lostEndRecords() != 0);
+      return !mayHaveGrown
+              && members.members().size() == 1
+              && (identity == null || members.member(identity.nodeId()) != null)
+          ? members
+          : null;
+    } else if (identity == null || lastIndex == 0 || !log.hasNeverMetPeers()) {
+      return null;
+    }
+    // Only a leader writes entries, and this node has become one without any other vote.
+    Member told = NodeData.addressOf(config, identity.nodeId());
+    return Configuration.of(
+        List.of(
+            told != null
+                ? told
+                : NodeData.placeholder(
+                    config.with(Directives.NODE_ID, identity.nodeId().number()))));
+  }
+
+  @Nullable StateRemains state() {
+    return state;
+  }
+
+  long stateIndex() {
+    return state == null ? 0 : state.applied().index();
+  }
+
+  long lastIndex() {
+    return lastIndex;
+  }
+
+  boolean losesRows() {
+    return state != null && !state.isComplete();
+  }
+
+  /** Whether entries that the replay needs are missing, apart from the end of the journal. */
+  boolean hasGap() {
+    return lastMissingIndex > stateIndex()
+        || Math.max(lastIndex, stateIndex()) < log.minLastIndex();
+  }
+
+  /** A change of the users is acknowledged only when a checkpoint has it. */
+  boolean includesLastCheckpoint() {
+    return lastCheckpoint != null && lastCheckpoint.index() >= log.baseIndex();
+  }
+
+  /** Whether a replay has reached the last checkpoint with another result. */
+  boolean contradicts(Applied replayed) {
+    return lastCheckpoint != null
+        && lastCheckpoint.index() == replayed.index()
+        && lastCheckpoint.digest() != replayed.digest();
+  }
+
+  /** About the size of the new state. */
+  long estimatedBytes() {
+    double replayedShare =
+        (double) Math.max(0, lastIndex - stateIndex()) / Math.max(1, lastIndex - log.baseIndex());
+    return (long)
+        (1.25 * ((state == null ? 0 : state.bytes()) + Math.min(1, replayedShare) * logBytes));
+  }
+
+  /** See {@link StateRemains#anyVersion}. */
+  byte @Nullable [] anyVersion(byte[] rawKey) {
+    return StateRemains.anyVersion(requireNonNull(file), rawKey);
+  }
+}

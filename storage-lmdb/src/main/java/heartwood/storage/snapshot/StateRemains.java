@@ -1,0 +1,282 @@
+package heartwood.storage.snapshot;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
+
+import heartwood.storage.Applied;
+import heartwood.storage.Directories;
+import heartwood.storage.Hole;
+import heartwood.storage.Table;
+import heartwood.storage.Tables;
+import heartwood.storage.TablesWriter;
+import heartwood.storage.checked.TableProof;
+import heartwood.storage.lmdb.FileRemains;
+import heartwood.storage.memory.MemoryTables;
+import heartwood.storage.version.StampReset;
+import heartwood.storage.version.VersionedStore;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What one commit of a damaged state still holds. Its constructor reads all of it. Confined to one
+ * thread.
+ */
+public final class StateRemains {
+  private static final String META = "meta";
+  private static final String RUNS = "runs";
+  private static final String CURRENT = VersionedStore.CURRENT_TABLE;
+  private static final int ROWS_PER_REPORT = 1_000_000;
+
+  private final FileRemains.Commit commit;
+  private final Consumer<String> progress;
+  private final Map<String, ByteBuffer> meta = new TreeMap<>();
+  private final Map<String, Survey> tables = new TreeMap<>();
+  private final Applied applied;
+  private boolean hasUnfinishedRun;
+
+  /**
+   * @throws StorageException.Corrupt if the commit does not say which entries it includes
+   */
+  public StateRemains(FileRemains.Commit commit, Consumer<String> progress) {
+    this.commit = commit;
+    this.progress = progress;
+    // These rows have a second checksum, which confirms a correction.
+    commit.walk(META, (Rows) (key, row, wasCorrected) -> meta.put(new String(key, UTF_8), row));
+    try (Tables scratch = new MemoryTables()) {
+      copyMeta(scratch, false);
+      applied = VersionedStore.appliedOf(scratch);
+    }
+    ByteBuffer sums = meta.get(TableProof.SUMS);
+    for (String name : sums == null ? commit.names() : TableProof.tablesIn(sums)) {
+      Survey walked = new Survey(name, false);
+      Survey searched =
+          !walked.holes.isEmpty() && walked.proof.hasSum() && !walked.proof.holds()
+              ? new Survey(name, true)
+              : walked;
+      tables.put(name, searched.proof.holds() ? searched : walked);
+    }
+    tables.computeIfAbsent(CURRENT, name -> new Survey(name, false));
+  }
+
+  /** The folder with the state's file, also if the pointer to it is lost. */
+  public static Path folderIn(Path directory) {
+    StateDirectory.requireNotCondemned(directory);
+    List<Path> folders =
+        Directories.list(directory).stream()
+            .filter(child -> String.valueOf(child.getFileName()).startsWith("state-"))
+            .toList();
+    return folders.size() == 1
+        ? folders.get(0)
+        : folders.isEmpty() ? directory : directory.resolve(StateDirectory.readPointer(directory));
+  }
+
+  /**
+   * The value of a row that hardly ever changes, from any page of the file. Null if none has it.
+   */
+  public static byte @Nullable [] anyVersion(FileRemains file, byte[] wanted) {
+    TreeMap<Long, byte[]> byRevision = new TreeMap<>();
+    file.scanAll(
+        (Rows)
+            (key, row, wasCorrected) -> {
+              if (Arrays.equals(key, wanted) && row.limit() > Long.BYTES + Integer.BYTES) {
+                byte[] value = new byte[row.limit() - Long.BYTES - Integer.BYTES];
+                row.get(Long.BYTES, value);
+                byRevision.put(row.getLong(0), value);
+              }
+            });
+    return byRevision.isEmpty() ? null : byRevision.lastEntry().getValue();
+  }
+
+  public Applied applied() {
+    return applied;
+  }
+
+  /** Whether no row of any table is lost. */
+  public boolean isComplete() {
+    return (commit.hasAllNames() || meta.containsKey(TableProof.SUMS))
+        && tables.values().stream().allMatch(Survey::isComplete);
+  }
+
+  private Survey current() {
+    return requireNonNull(tables.get(CURRENT));
+  }
+
+  /** Where current rows may be lost. The holes do not overlap. */
+  public List<Hole> holes() {
+    return current().lost();
+  }
+
+  /** About how many current rows are lost. */
+  public long lostRowCount() {
+    return commit.names().contains(CURRENT)
+        ? Math.max(
+            holes().size(), current().isProven() ? 0 : commit.rowCount(CURRENT) - current().count)
+        : Long.MAX_VALUE;
+  }
+
+  /** Whether any current row may be outdated or missing, also outside the holes. */
+  public boolean mayBeStale() {
+    Survey undo = tables.get("undo");
+    return (undo != null && !undo.isComplete())
+        || (!current().isProven() && (current().holes.isEmpty() || current().hasStalePage));
+  }
+
+  /**
+   * Whether the sum, or in an old format the count, confirms the current rows outside the holes.
+   */
+  public boolean isProven() {
+    return current().isProven();
+  }
+
+  /** Copies the intact current rows, and those other tables that are complete. */
+  public void copyTo(Tables target) {
+    tables.forEach(
+        (name, survey) -> {
+          if (isCopied(survey)) {
+            try (RowBatches batches = new RowBatches(target, name, true)) {
+              survey.read(
+                  (key, row, wasCorrected) -> {
+                    // The list of runs must not name those that are left out.
+                    if (!wasCorrected
+                        && (!name.equals(RUNS) || isComplete() || namesUnfinishedRun(key))) {
+                      batches.write(key, row);
+                      report("copied", name, batches.count());
+                    }
+                  });
+            }
+          }
+        });
+    copyMeta(target, isComplete()); // Without sums, the next checkpoint begins new ones.
+  }
+
+  /** History that will be dropped is needed only to roll a checkpoint back. */
+  private boolean isCopied(Survey table) {
+    boolean isNeeded = !table.name.startsWith("history-") || hasUnfinishedRun || isComplete();
+    return table.name.equals(CURRENT)
+        || (!table.name.equals(META) && table.isComplete() && isNeeded);
+  }
+
+  /** The size of the rows that {@link #copyTo} writes. */
+  public long bytes() {
+    return tables.values().stream().filter(this::isCopied).mapToLong(table -> table.bytes).sum();
+  }
+
+  private static boolean namesUnfinishedRun(byte[] key) {
+    return new String(key, UTF_8).equals("unfinished");
+  }
+
+  private void copyMeta(Tables target, boolean withSums) {
+    tables.keySet().stream().filter(name -> withSums).forEach(target::open);
+    try (RowBatches batches = new RowBatches(target, META, false)) {
+      meta.forEach(
+          (name, row) -> {
+            if (withSums || !name.equals(TableProof.SUMS)) {
+              batches.write(name.getBytes(UTF_8), row);
+            }
+          });
+    }
+  }
+
+  /** Makes the history of a copy begin at its last revision. No store may have the tables open. */
+  public void dropHistory(Tables copy) {
+    List<Table> history =
+        copy.names().stream()
+            .filter(name -> !name.equals(META) && !name.equals(CURRENT))
+            .map(copy::open)
+            .toList();
+    try (TablesWriter writer = copy.write()) {
+      history.forEach(writer::clear);
+      writer.commit();
+    }
+    StampReset.run(copy, applied.stamp());
+  }
+
+  private void report(String verb, String table, long rows) {
+    if (rows % ROWS_PER_REPORT == 0) {
+      progress.accept(
+          "state: " + rows + " of " + commit.rowCount(table) + " rows of " + table + " " + verb);
+    }
+  }
+
+  private interface Rows extends FileRemains.Visitor {
+    @Override
+    default boolean isIntact(byte[] key, ByteBuffer row) {
+      return TableProof.isIntact(key, row);
+    }
+
+    @Override
+    default boolean tryCorrect(byte[] key, ByteBuffer row) {
+      return TableProof.tryCorrect(key, row);
+    }
+  }
+
+  /** One pass over a table. A corrected row counts as lost: the correction only shows its key. */
+  private final class Survey implements Rows {
+    final String name;
+    final boolean isSearched;
+    final TableProof proof;
+    final List<Hole> holes = new ArrayList<>();
+    final List<Hole> corrected = new ArrayList<>();
+    long count;
+    long bytes;
+    boolean hasStalePage;
+
+    Survey(String name, boolean isSearched) {
+      this.name = name;
+      this.isSearched = isSearched;
+      proof = new TableProof(name, meta.get(TableProof.SUMS));
+      read(this);
+    }
+
+    void read(Rows rows) {
+      if (isSearched) {
+        commit.search(name, rows);
+      } else {
+        commit.walk(name, rows);
+      }
+    }
+
+    boolean isProven() {
+      return proof.hasSum() ? proof.holds() : holes.isEmpty() && count == commit.rowCount(name);
+    }
+
+    boolean isComplete() {
+      return isProven() && (name.equals(META) ? count == meta.size() : corrected.isEmpty());
+    }
+
+    List<Hole> lost() {
+      return isProven() ? corrected : Stream.concat(holes.stream(), corrected.stream()).toList();
+    }
+
+    @Override
+    public void onRow(byte[] key, ByteBuffer row, boolean wasCorrected) {
+      proof.add(key, row);
+      bytes += key.length + row.remaining();
+      hasUnfinishedRun |= name.equals(RUNS) && namesUnfinishedRun(key);
+      report("read", name, ++count);
+      if (wasCorrected) {
+        corrected.add(Hole.of(key));
+      }
+    }
+
+    @Override
+    public void onHole(Hole hole) {
+      if (Arrays.compareUnsigned(hole.from(), hole.to()) < 0) {
+        holes.add(hole);
+      }
+    }
+
+    @Override
+    public void onStalePage() {
+      hasStalePage = true;
+    }
+  }
+}

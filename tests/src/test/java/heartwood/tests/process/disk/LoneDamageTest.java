@@ -1,0 +1,258 @@
+package heartwood.tests.process.disk;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import heartwood.server.StartException;
+import heartwood.storage.Directories;
+import heartwood.tests.cluster.Replied;
+import heartwood.testsupport.Sizes;
+import heartwood.testsupport.TestLog;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Seeded faults in the files of a node without peers. Each key must be right, named or counted. */
+@Tag("slow")
+class LoneDamageTest {
+  private static final int PAGE = 4096;
+  private static final int FAULTS_A_NODE = 10;
+  private static final List<String> FAULTS =
+      List.of(
+          "bit",
+          "bit",
+          "bit",
+          "header-bit",
+          "branch-bit",
+          "count-bit",
+          "zeroed-page",
+          "other-page",
+          "older-page",
+          "truncated",
+          "deleted");
+
+  private final Map<String, Integer> outcomes = new TreeMap<>();
+  private long keyCount;
+  private long rightCount;
+
+  @Test
+  void everyKeyIsRightNamedOrCounted(@TempDir Path root) throws Exception {
+    TestLog.current().allowErrors("node failed, stopping", "node stopped after a failure");
+    int left = Sizes.of("damage.faults", 4, 20);
+    for (long seed = Long.getLong("test.seed", 1); left > 0; seed++) {
+      Random random = new Random(seed);
+      Path home = root.resolve("seed-" + seed);
+      TokenModel model = fill(home, random, seed % 4 != 0, seed % 3 == 0);
+      for (int i = 0; i < FAULTS_A_NODE && left-- > 0; i++) {
+        Path directory = home.resolve("damaged");
+        LoneNode.copy(home.resolve("sound"), directory);
+        Files.delete(directory.resolve("ORIGIN")); // This is damage in place.
+        Files.writeString(directory.resolve("RUNNING"), "1 failed"); // In place of a scrub.
+        String fault = "seed " + seed + ": " + harm(directory, home.resolve("older"), random);
+        try {
+          outcomes.merge(recover(directory, model, fault), 1, Integer::sum);
+        } catch (Exception | AssertionError e) {
+          throw new AssertionError(fault, e);
+        }
+        Directories.delete(directory);
+      }
+      Directories.delete(home);
+    }
+    assertThat(10 * rightCount).isGreaterThanOrEqualTo(8 * keyCount);
+    System.out.printf(
+        "outcomes: %s; right after a salvage with losses: %d of %d keys%n",
+        outcomes, rightCount, keyCount);
+  }
+
+  private static TokenModel fill(
+      Path home, Random random, boolean compactsLog, boolean stopsInOrder) throws Exception {
+    Path directory = home.resolve("sound");
+    TokenModel model = new TokenModel(random);
+    try (LoneNode node = new LoneNode(directory)) {
+      node.run(
+          "ACL SETUSER default >revoked",
+          "SET flushed 1",
+          random.nextBoolean() ? "FLUSHALL" : "DEL flushed",
+          "FT.CREATE all PREFIX 1 hash: SCHEMA f TAG");
+      for (int i = 0; i < 4; i++) {
+        model.write(node, i == 0 ? 3000 : 100);
+        node.checkpoint();
+      }
+      LoneNode.copy(directory.resolve("state"), home.resolve("older/state"));
+      LoneNode.copy(directory.resolve("log"), home.resolve("older/log"));
+      model.write(node, 100);
+      node.run("ACL SETUSER default resetpass >secret");
+      node.node.close();
+    }
+    if (compactsLog) {
+      LoneNode.compactLog(directory);
+    }
+    try (LoneNode node = new LoneNode(directory).logIn()) {
+      for (int i = 0; i < 100; i++) {
+        model.write(node, 1);
+      }
+      if (stopsInOrder) {
+        node.node.close();
+      }
+    }
+    return model;
+  }
+
+  private static String harm(Path directory, Path older, Random random) throws IOException {
+    while (true) {
+      String part =
+          List.of("state-", "state-", "state-", "state-", "log/data", "journal", "")
+              .get(random.nextInt(7));
+      List<Path> files =
+          LoneNode.filesOf(directory).stream()
+              .filter(file -> file.toString().contains(part))
+              .toList();
+      Path file = files.get(random.nextInt(files.size()));
+      String fault = FAULTS.get(random.nextInt(FAULTS.size()));
+      if (fault.equals("deleted")) {
+        Path gone = random.nextBoolean() ? file : file.getName(0);
+        Directories.delete(directory.resolve(gone));
+        return gone + " deleted";
+      }
+      byte[] now = Files.readAllBytes(directory.resolve(file));
+      byte[] then =
+          Arrays.copyOf(
+              Files.exists(older.resolve(file)) ? Files.readAllBytes(older.resolve(file)) : now,
+              now.length);
+      byte[] unwanted = fault.equals("older-page") ? then : new byte[now.length];
+      int[] pages =
+          IntStream.iterate(0, at -> at + 16 <= now.length, at -> at + PAGE)
+              .filter(
+                  at ->
+                      !Arrays.equals(
+                          now,
+                          at,
+                          Math.min(at + PAGE, now.length),
+                          unwanted,
+                          at,
+                          Math.min(at + PAGE, now.length)))
+              .filter(at -> !fault.equals("branch-bit") || now[at + 10] == 1)
+              .toArray();
+      if (pages.length == 0) {
+        continue;
+      }
+      int at = pages[random.nextInt(pages.length)];
+      int length = Math.min(PAGE, now.length - at);
+      int[] used = IntStream.range(at, at + length).filter(i -> now[i] != 0).toArray();
+      byte bit = (byte) (1 << random.nextInt(8));
+      switch (fault) {
+        case "bit", "branch-bit" -> now[used[random.nextInt(used.length)]] ^= bit;
+        case "header-bit" -> now[at + random.nextInt(16)] ^= bit;
+        case "count-bit" -> now[at + 12] ^= bit;
+        case "other-page" ->
+            System.arraycopy(
+                now,
+                Math.min(now.length - length, pages[random.nextInt(pages.length)]),
+                now,
+                at,
+                length);
+        default -> System.arraycopy(unwanted, at, now, at, length);
+      }
+      Files.write(
+          directory.resolve(file), fault.equals("truncated") ? Arrays.copyOf(now, at) : now);
+      return file + " " + fault + " at " + at;
+    }
+  }
+
+  private String recover(Path directory, TokenModel model, String fault) throws Exception {
+    try (LoneNode node = new LoneNode(directory).logIn()) {
+      assertThat(differences(model.values(), TokenModel.read(node))).isEmpty();
+      assertThat(directory.resolve("before-salvage-1")).doesNotExist();
+      return Files.exists(directory.resolve("before-rebuild")) ? "rebuilt itself" : "harmless";
+    } catch (StartException refusal) {
+      assertThat(refusal)
+          .hasMessageEndingWith("heartwood recover --salvage --dir " + directory)
+          .hasMessageNotContaining("other node");
+    }
+    String report;
+    try {
+      report = LoneNode.salvage(directory);
+    } catch (StartException e) {
+      assertThat(e).hasMessageStartingWith("nothing can be salvaged");
+      assertThat(fault).contains(" state");
+      assertThat(outcomes.getOrDefault("beyond salvage", 0))
+          .isLessThan(3 + outcomes.values().stream().mapToInt(count -> count).sum() / 10);
+      System.out.println(fault + ": " + e.getMessage());
+      return "beyond salvage";
+    }
+    try (LoneNode node = new LoneNode(directory).logIn()) {
+      String outcome = judge(node, model, report);
+      node.run("SET later 1");
+      return outcome;
+    }
+  }
+
+  private String judge(LoneNode node, TokenModel model, String report) throws IOException {
+    Map<String, List<String>> found = TokenModel.read(node);
+    List<String> wrong = differences(model.values(), found);
+    long missing =
+        count(
+            report,
+            report.contains("count of the keys is lost")
+                ? "(\\d+) rows of the state"
+                : "(\\d+) keys are lost");
+    long outdated =
+        report.contains("Any entries")
+            ? Long.MAX_VALUE
+            : 2 * count(report, "(\\d+) (?:entries|records) of the log");
+    for (String key : wrong) {
+      boolean isNamed = report.contains(" 0 \"" + key + "\"\n");
+      boolean isEarlier =
+          model.moments.stream()
+              .anyMatch(moment -> Objects.equals(moment.get(key), found.get(key)));
+      assertThat(
+              isNamed
+                  || (!found.containsKey(key) && missing-- > 0)
+                  || (isEarlier && outdated-- > 0))
+          .as("%s in%n%s", key, report)
+          .isTrue();
+    }
+    if (!report.contains("Search indexes")) {
+      assertThat(Replied.number(Replied.elements(node.run("FT.SEARCH all * LIMIT 0 0")).get(0)))
+          .isEqualTo(found.keySet().stream().filter(key -> key.startsWith("hash:")).count());
+    }
+    if (!report.contains("ALL keys")) {
+      assertThat(found.keySet().stream().filter(key -> report.contains('"' + key + '"')).count())
+          .isLessThanOrEqualTo(model.values().size() / 2);
+    }
+    if (!wrong.isEmpty()) {
+      keyCount += model.values().size();
+      rightCount += model.values().keySet().stream().filter(key -> !wrong.contains(key)).count();
+    }
+    return report.contains("ALL keys")
+        ? "salvaged, all in doubt"
+        : wrong.isEmpty() ? "salvaged all keys" : "salvaged with losses";
+  }
+
+  private static long count(String report, String pattern) {
+    return Pattern.compile(pattern)
+        .matcher(report)
+        .results()
+        .mapToLong(match -> Long.parseLong(match.group(1)))
+        .sum();
+  }
+
+  private static List<String> differences(
+      Map<String, List<String>> expected, Map<String, List<String>> found) {
+    return Stream.concat(expected.keySet().stream(), found.keySet().stream())
+        .distinct()
+        .filter(key -> !Objects.equals(expected.get(key), found.get(key)))
+        .toList();
+  }
+}

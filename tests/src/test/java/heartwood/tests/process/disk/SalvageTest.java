@@ -1,0 +1,306 @@
+package heartwood.tests.process.disk;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import heartwood.server.ServerNode;
+import heartwood.server.keyspace.KeyLayout;
+import heartwood.server.keyspace.Keyspace;
+import heartwood.server.types.DataTypes;
+import heartwood.storage.Applied;
+import heartwood.storage.Directories;
+import heartwood.storage.WriteTxn;
+import heartwood.storage.lmdb.FileRemains;
+import heartwood.storage.lmdb.LmdbOptions;
+import heartwood.storage.lmdb.LmdbTables;
+import heartwood.storage.snapshot.RowBatches;
+import heartwood.storage.version.VersionedStore;
+import heartwood.tests.cluster.LocalCluster;
+import heartwood.tests.cluster.RawConnection;
+import heartwood.tests.cluster.Replied;
+import heartwood.testsupport.TestLog;
+import heartwood.tools.Main;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What a node without peers repairs by itself, and what heartwood recover keeps of the rest. */
+@Tag("slow")
+class SalvageTest {
+  private static final String STATE = "state/state-0/data.mdb";
+
+  private final Path directory;
+
+  SalvageTest(@TempDir Path root) {
+    directory = root.resolve("data");
+  }
+
+  @Test
+  void stateIsRebuiltFromACompleteLogWithItsHistory() throws Exception {
+    TestLog.current()
+        .allowErrors("node failed, stopping", "heartwood recover --salvage --dir " + directory);
+    stopAfter(
+        "SET a first", "TIMELINE PIN early now", "SET a rotting", "ACL SETUSER default >secret");
+    flip(STATE, "rotting");
+    try (LoneNode node = new LoneNode(directory).logIn()) {
+      node.client.send("GET", "a");
+      node.client.flush();
+      node.node.awaitEnd();
+    }
+
+    for (int round = 0; round < 2; round++) {
+      try (LoneNode node = new LoneNode(directory).logIn()) {
+        assertThat(Replied.text(node.run("GET a"))).isEqualTo("rotting");
+        assertThat(Replied.text(node.run("AT #early GET a"))).isEqualTo("first");
+      }
+      Directories.delete(directory.resolve("state"));
+    }
+  }
+
+  @Test
+  void keyWithADamagedRowIsDroppedWholeAndItsReadersAreNamed() throws Exception {
+    stopAfter(
+        "HSET big a rotting" + "x".repeat(5000) + " b 1",
+        "SET other 1",
+        "RPUSH queue rotting",
+        "SAVE");
+    LoneNode.compactLog(directory);
+    long revision;
+    try (LoneNode node = new LoneNode(directory)) {
+      node.run(
+          "COPY big twin",
+          "MULTI",
+          "RENAME twin heir",
+          "EXEC",
+          "BLMOVE queue done LEFT LEFT 1",
+          "INCR other");
+      revision = Replied.lastRevision(node.client);
+    }
+    flip(STATE, "rotting");
+
+    assertThat(LoneNode.salvage(directory))
+        .contains("lost 0 \"big\"", "doubt 0 \"heir\"", "doubt 0 \"done\"")
+        .doesNotContain("\"other\"");
+    assertThat(directory.resolve("before-salvage-1/dumps/dump.rdb")).exists();
+    try (LoneNode node = new LoneNode(directory)) {
+      assertThat(Replied.texts(node.run("KEYS *"))).containsExactly("other");
+      assertThat(Replied.text(node.run("GET other"))).isEqualTo("2");
+      assertThat(Replied.lastRevision(node.client)).isGreaterThan(revision + 1_000_000);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"F\2default\0", "F\1\0\0\0\0"}) // The user's row, and the head of all users.
+  void lostRowOfTheUsersOpensNothing(String row) throws Exception {
+    stopAfter("SET a 1", "ACL SETUSER app on >own ~* +get", "ACL SETUSER default >secret");
+    LoneNode.compactLog(directory);
+    flip(STATE, row);
+
+    assertThat(LoneNode.salvage(directory)).contains("Users may be missing");
+    try (LoneNode node = new LoneNode(directory).logIn()) {
+      node.run("ACL SETUSER default on >new", "AUTH new", "AUTH app own", "GET a");
+    }
+  }
+
+  @Test
+  void lostEndOfTheLogNeedsTheCommandExceptInACopy() throws Exception {
+    try (LoneNode node = new LoneNode(directory)) {
+      node.run("SET a kept", "SET a rotting");
+    }
+    Path copy = directory.resolveSibling("copy");
+    for (String journal : List.of("log/journal-0", "log/journal-1")) {
+      byte[] bytes = Files.readAllBytes(directory.resolve(journal));
+      int at = new String(bytes, ISO_8859_1).indexOf("rotting");
+      Arrays.fill(bytes, at < 0 ? bytes.length : at, bytes.length, (byte) 0);
+      Files.write(directory.resolve(journal), bytes);
+    }
+    LoneNode.copy(directory, copy);
+    Path remounted = Files.move(directory, directory.resolveSibling("remounted"));
+    for (Path file : LoneNode.filesOf(remounted)) { // As the entry point of a container may do.
+      Files.setOwner(remounted.resolve(file), Files.getOwner(remounted));
+      Files.setLastModifiedTime(remounted.resolve(file), FileTime.from(Instant.now()));
+    }
+
+    assertThatThrownBy(() -> new LoneNode(remounted))
+        .hasMessageEndingWith("--salvage --dir " + remounted);
+    try (LoneNode node = new LoneNode(copy)) {
+      assertThat(Replied.text(node.run("GET a"))).isEqualTo("kept");
+    }
+  }
+
+  @Test
+  void outdatedRowIsNeitherServedSilentlyNorLetsAnyoneIn() throws Exception {
+    stopAfter("SET a old", "ACL SETUSER default >revoked");
+    Map<ByteBuffer, ByteBuffer> older = new HashMap<>();
+    try (FileRemains file =
+        requireNonNull(FileRemains.open(directory.resolve(STATE).getParent()))) {
+      file.commits()
+          .get(0)
+          .walk("current", (key, row, wasCorrected) -> older.put(ByteBuffer.wrap(key), row));
+    }
+    stopAfter("AUTH revoked", "SET a new", "ACL SETUSER default resetpass >secret");
+    LoneNode.compactLog(directory);
+    try (LmdbTables tables =
+        LmdbTables.open(directory.resolve(STATE).getParent(), LmdbOptions.forState())) {
+      for (int commit = 0; commit < 2; commit++) {
+        try (RowBatches rows = new RowBatches(tables, "current", false)) {
+          older.forEach((key, row) -> rows.write(KeyLayout.bytes(key), row));
+        }
+      }
+    }
+
+    assertThat(LoneNode.salvage(directory)).contains("ALL keys are in doubt", "lost 0 \"a\"");
+    try (LoneNode node = new LoneNode(directory).logIn()) {
+      assertThat(Replied.number(node.run("DBSIZE"))).isZero();
+    }
+  }
+
+  @Test
+  void interruptedCheckpointOfADamagedStateIsRolledBack() throws Exception {
+    stopAfter("EVAL for\ti=1,100\tdo\tredis.call('SET',i,i)end 0", "SET bad rotting");
+    LoneNode.compactLog(directory);
+    LmdbTables tables =
+        LmdbTables.open(directory.resolve(STATE).getParent(), LmdbOptions.forState());
+    try (VersionedStore store =
+        VersionedStore.openStepped(tables, Keyspace.rowKinds(), 1 << 24, () -> Long.MAX_VALUE)) {
+      Applied at = store.applied();
+      Keyspace keyspace = new Keyspace(DataTypes.ALL);
+      keyspace.load(store);
+      try (WriteTxn txn = store.write(at.revision() + 1)) {
+        IntStream.rangeClosed(1, 100)
+            .forEach(
+                i -> txn.delete(keyspace.layout().metadataKey(0, ("" + i).getBytes(ISO_8859_1))));
+        txn.commit();
+      }
+      store.requestCheckpoint();
+      store.applied(
+          new Applied(
+              at.index() + 1,
+              at.term(),
+              at.revision() + 1,
+              at.stamp(),
+              store.digest(),
+              at.configuration()));
+      assertThat(store.maybeCheckpoint()).isTrue();
+      assertThat(store.isCheckpointPending()).isTrue();
+    }
+    flip(STATE, "rotting");
+
+    assertThat(LoneNode.salvage(directory)).startsWith("100 keys are kept").doesNotContain("doubt");
+  }
+
+  @Test
+  void eraseDeletesTheKeptFiles() throws Exception {
+    stopAfter("SET a private", "DEL a", "SET b 1");
+    Directories.delete(directory.resolve("log"));
+    assertThat(heartwood("recover", "--salvage", "--dir", directory, "--yes")).isZero();
+    assertThat(directory.resolve("before-salvage-1").resolve(STATE)).exists();
+
+    try (LoneNode node = new LoneNode(directory)) {
+      assertThat(heartwood("recover", "--salvage", "--dir", directory, "--yes"))
+          .as("while it runs")
+          .isOne();
+      assertThat(heartwood("erase", "-p", node.node.port(), "--match", "a", "--yes")).isZero();
+    }
+    assertThat(directory.resolve("before-salvage-1")).doesNotExist();
+  }
+
+  @Test
+  void salvageThatEndedBetweenItsRenamesIsFinished() throws Exception {
+    stopAfter("SET a 1");
+    Files.delete(directory.resolve("log/data.mdb"));
+    LoneNode.salvage(directory);
+    List<String> undone =
+        List.of(
+            "before-salvage-1 salvage.ready",
+            "log salvage.ready/new/log",
+            "salvage.ready/log log",
+            "state salvage.ready/new/state",
+            "salvage.ready/state state");
+
+    for (int steps = 1; steps <= undone.size(); steps++) {
+      for (String rename : undone.subList(0, steps)) {
+        Path to = directory.resolve(rename.split(" ", 2)[1]);
+        Files.createDirectories(to.getParent());
+        Files.move(directory.resolve(rename.split(" ", 2)[0]), to);
+      }
+      try (LoneNode node = new LoneNode(directory)) {
+        assertThat(Replied.number(node.run("INCR a"))).isEqualTo(1 + steps);
+      }
+    }
+  }
+
+  @Test
+  void timeIsResetWithoutANewName() throws Exception {
+    Clock ahead = Clock.offset(Clock.systemUTC(), Duration.ofHours(2));
+    try (ServerNode node =
+            ServerNode.start(LoneNode.config(directory, "--cluster-id", "named"), null, ahead);
+        RawConnection client = RawConnection.open(node.port(), LoneNode.BOUND)) {
+      client.call("SET", "a", "1");
+    }
+
+    assertThat(heartwood("recover", "--reset-time", "--dir", directory, "--yes")).isZero();
+    try (LoneNode node = new LoneNode(directory, "--cluster-id", "named")) {
+      assertThat(
+              Replied.number(
+                  node.run(
+                      "SET b 1 EXAT " + (Instant.now().getEpochSecond() + 3600), "EXISTS a b")))
+          .isEqualTo(2);
+    }
+  }
+
+  @Test
+  void memberOfAClusterIsNotSalvagedAlone() {
+    try (LocalCluster cluster = LocalCluster.of(2)) {
+      cluster.killAll();
+      Directories.delete(cluster.directory(1).resolve("state"));
+      Directories.delete(cluster.directory(2).resolve("log"));
+
+      for (int node : cluster.members()) {
+        assertThatThrownBy(() -> LoneNode.salvage(cluster.directory(node)))
+            .hasMessageContaining("--new-cluster-id");
+      }
+    }
+  }
+
+  private void stopAfter(String... commands) throws Exception {
+    try (LoneNode node = new LoneNode(directory)) {
+      node.run(commands);
+      node.node.close();
+    }
+  }
+
+  /** Flips a bit wherever a text stands in a file. */
+  private void flip(String file, String text) throws IOException {
+    String bytes = Files.readString(directory.resolve(file), ISO_8859_1);
+    assertThat(bytes.indexOf(text)).isPositive();
+    Files.writeString(
+        directory.resolve(file),
+        bytes.replace(text, (char) (text.charAt(0) ^ 1) + text.substring(1)),
+        ISO_8859_1);
+  }
+
+  private static int heartwood(Object... words) {
+    return Main.commandLine(List.of())
+        .execute(Stream.of(words).map(String::valueOf).toArray(String[]::new));
+  }
+}
