@@ -90,21 +90,21 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "{{ $labels.instance }} is below disk-min-free: as leader it refuses writes with MISCONF."
-          action: "Free disk space or enlarge the disk. Deleted keys free space after history-retention or TIMELINE PURGE."
+          action: "Free disk space or enlarge the disk. Run heartwood usage to see which keys take the space, and heartwood erase --delete to remove unwanted ones."
       - alert: HeartwoodDiskSpaceLow
         expr: (heartwood_disk_headroom_bytes + heartwood_history_reclaimable_bytes or heartwood_disk_headroom_bytes) < 0.1 * (heartwood_disk_free_bytes + heartwood_state_bytes + heartwood_raft_log_bytes)
         for: 10m
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.instance }} has less than a tenth of its disk space left."
-          action: "Enlarge the disk, delete keys, or lower history-max-bytes."
+          action: "Run heartwood usage to see which keys take the space, and heartwood erase --delete to remove unwanted ones. Or enlarge the disk, or lower history-max-bytes."
       - alert: HeartwoodDiskFillingUp
         expr: predict_linear(heartwood_disk_headroom_bytes[1h], 6 * 3600) < 0 unless predict_linear(heartwood_disk_headroom_bytes[1h], 6 * 3600) + predict_linear(heartwood_history_reclaimable_bytes[1h], 6 * 3600) > 0
         for: 30m
         labels: { severity: warning }
         annotations:
           summary: "At this rate, {{ $labels.instance }} runs out of disk space within six hours."
-          action: "Find what is writing: INFO history lists the busiest keys. Enlarge the disk if the growth is wanted."
+          action: "Run heartwood usage to see which keys take the space, and heartwood erase --delete to remove unwanted ones. Enlarge the disk if the growth is wanted."
       - alert: HeartwoodFollowerBehind
         expr: heartwood_raft_peer_lag_entries > 10000
         for: 10m

@@ -37,6 +37,7 @@ final class DiskUpkeep implements AutoCloseable {
   final StateDefrag defrag;
   final Erasure erasure;
   final Repairs repairs;
+  volatile long logFileBytes;
 
   private final LiveConfig config;
   private final NodeData data;
@@ -112,6 +113,7 @@ final class DiskUpkeep implements AutoCloseable {
     tasks.repeatMeasurement("defrag-progress", defrag::refresh);
     tasks.repeatMeasurement("preload", data.files()::refresh);
     tasks.repeatFileCheck("log-scrub", newLogScrub()::step);
+    tasks.repeatFileCheck("log-size", () -> logFileBytes = data.logFileBytes());
     tasks.repeatFileCheck("file-watch", newFileWatch()::step);
     scrub.start(data::noteSound); // It paces itself, on its own thread.
   }

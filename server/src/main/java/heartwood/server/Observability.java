@@ -49,6 +49,7 @@ final class Observability {
             core.data::stateBytes,
             core.disk.quota::dataBytes,
             core.disk.checkpoints::logLimitBytes,
+            () -> core.disk.logFileBytes,
             core.disk.space::disk,
             core.disk.scrub::present,
             core.disk.repairs,

@@ -185,6 +185,9 @@ async function warningOf(name, words) {
   if (name === 'FLUSHDB' || name === 'FLUSHALL') {
     return `this deletes every key of ${name === 'FLUSHDB' ? `database ${selectedDatabase()}` : 'all databases'}`;
   }
+  if (name === 'TIMELINE' && words[1]?.toUpperCase() === 'PURGE' && words[2]?.includes('*')) {
+    return 'TIMELINE PURGE takes one key. For a pattern, run heartwood erase --match';
+  }
   const moment = words.findLast((_, i) => i > 2 && words[i - 1].toUpperCase() === 'TO');
   if (name !== 'REWIND' || !moment || /^[@~]/.test(moment) || words.at(-1).toUpperCase() === 'DRYRUN') {
     return null;

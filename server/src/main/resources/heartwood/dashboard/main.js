@@ -1,12 +1,13 @@
 // The dashboard. It listens to every node (cluster.js), combines their reports
 // (picture.js), and has each part of the page draw its share of it. Its screens (overview,
-// activity and Raft) are one document, so that all outlive the node that served it.
+// activity, disk and Raft) are one document, so that all outlive the node that served it.
 
 import { Activity } from './activity/screen.js';
 import { originOf } from './addresses.js';
 import { Charts } from './charts.js';
 import { Cluster } from './cluster.js';
 import { CommandBar } from './commandbar.js';
+import { Disk, showsDisk } from './disk/screen.js';
 import { Events, eventsOf } from './events.js';
 import { Faults } from './faults.js';
 import { FlushNotice } from './flushes.js';
@@ -30,7 +31,7 @@ const $ = id => document.getElementById(id);
 
 const showsRaft = () => ['#raft', '#cluster'].includes(location.hash);
 const showsActivity = () => location.hash === '#activity';
-const showsOverview = () => !showsRaft() && !showsActivity();
+const showsOverview = () => !showsRaft() && !showsActivity() && !showsDisk();
 
 const cluster = new Cluster({
   onChange: () => { isChanged = true; },
@@ -41,6 +42,7 @@ const cluster = new Cluster({
 const login = new Login(false, () => cluster.needsToken && cluster.open());
 const overview = new Overview();
 const activity = new Activity(cluster);
+const disk = new Disk(cluster);
 const flushNotice = new FlushNotice();
 const state = new State($('title'), $('why'), $('todo'), $('figures'));
 const lanes = new Lanes($('lanes'), $('axis'), $('scale'), (first, last) => way.choose(first, last));
@@ -86,11 +88,13 @@ function drawPicture(picture) {
   set($('to-data'), { href: dataPage });
   flushNotice.draw(live.map(({ view }) => view.report), dataPage);
   $('busy').hidden = !showsActivity() || picture.nodes.length === 0;
+  $('space').hidden = !showsDisk() || picture.nodes.length === 0;
   $('overview').hidden = !showsOverview() || picture.nodes.length === 0;
   $('cluster').hidden = !showsRaft() || picture.nodes.length === 0;
   $('time').hidden = $('figures').hidden = picture.nodes.length === 0;
   set($('to-overview'), { 'aria-current': showsOverview() ? 'page' : null });
   set($('to-activity'), { 'aria-current': showsActivity() ? 'page' : null });
+  set($('to-disk'), { 'aria-current': showsDisk() ? 'page' : null });
   set($('to-raft'), { 'aria-current': showsRaft() ? 'page' : null });
   if (showsRaft()) {
     ring.draw(picture);
@@ -99,6 +103,8 @@ function drawPicture(picture) {
     way.draw(cluster);
   } else if (showsActivity()) {
     activity.draw(picture);
+  } else if (!$('space').hidden) {
+    disk.draw();
   } else {
     overview.draw(picture);
   }

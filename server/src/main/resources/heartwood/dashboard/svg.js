@@ -37,7 +37,7 @@ export function say(element, text) {
 }
 
 // A subcommand with its flags, a command, or a setting. Nodes send their advice as plain text.
-const CODE = /\b(heartwood [a-z]+(?: --[a-z-]+(?: \w+(?:\.\w+)*)?)*|INFO [a-z]+|[A-Z]{4,}(?: [A-Z]{3,})+(?: \d+)?|[a-z]+(?:-[a-z]+)+)\b/;
+const CODE = /\b(heartwood [a-z]+(?: --[a-z-]+(?: (?!to )\w+(?:\.\w+)*)?)*|INFO [a-z]+|[A-Z]{4,}(?: [A-Z]{3,})+(?: \d+)?|[a-z]+(?:-[a-z]+)+)\b/;
 
 /** Like say, but sets the commands and settings in the text as code. */
 export function advise(element, text) {

@@ -31,6 +31,8 @@ export function size(bytes) {
   return [tenths(bytes / 1024 ** (power + 2)), units[power]];
 }
 
+export const bytes = number => (number < 2 ** 20 ? `${tenths(number / 1024)} KB` : size(number).join(' '));
+
 /** "n1", "n1 and n2", "n1, n2 and n3". */
 export const list = names => names.join(', ').replace(/, (\w+)$/, ' and $1');
 

@@ -84,6 +84,16 @@ public interface Past {
   }
 
   /**
+   * The keys {@code from <= key < to} that may have old versions, in their order and without
+   * values. A key may be repeated, and nodes differ. Close it before the next write.
+   *
+   * @throws UnsupportedOperationException unless the implementation overrides this method
+   */
+  default Cursor changedKeys(byte[] from, byte[] to) {
+    throw new UnsupportedOperationException("this history cannot list its keys");
+  }
+
+  /**
    * About how many rows a scan of {@code from <= key < to} at a revision passes, up to {@code max}.
    * That includes rows of other revisions, so it differs between nodes. 0 if it is unknown.
    */
@@ -106,6 +116,11 @@ public interface Past {
 
     /** Read-only, big endian; valid until the next move. */
     ByteBuffer value();
+
+    /** About the bytes that an old version takes. A checkpoint compresses it, so nodes differ. */
+    default int storedBytes() {
+      return value().remaining();
+    }
 
     @Override
     void close();

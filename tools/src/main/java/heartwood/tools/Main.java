@@ -24,6 +24,7 @@ import heartwood.tools.export.ExportCommand;
 import heartwood.tools.history.ChangesCommand;
 import heartwood.tools.history.EraseCommand;
 import heartwood.tools.history.RewindCommand;
+import heartwood.tools.history.UsageCommand;
 import heartwood.tools.importing.ImportCommand;
 import heartwood.tools.init.InitCommand;
 import heartwood.tools.node.DemoCommand;
@@ -71,6 +72,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
       CertsCommand.class,
       RewindCommand.class,
       ChangesCommand.class,
+      UsageCommand.class,
       EraseCommand.class,
       DefragCommand.class,
       RecoverCommand.class

@@ -242,7 +242,7 @@ public final class DiskSpace {
         : "MISCONF The leader has only "
             + why
             + ". Commands that may add data are disabled and were not executed; deletes and reads"
-            + " still work. Deleted data frees room after history-retention; TIMELINE PURGE, or a"
-            + " shorter history-retention, frees it sooner. Deletes do not shrink the file of the state.";
+            + " still work. Free disk space, or shorten history-retention. Or run heartwood usage to see"
+            + " which keys take the space, and heartwood erase --delete to remove unwanted ones.";
   }
 }

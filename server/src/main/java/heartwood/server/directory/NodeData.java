@@ -22,10 +22,12 @@ import heartwood.storage.StorageException;
 import heartwood.storage.lmdb.LmdbLogStore;
 import heartwood.storage.lmdb.LmdbOptions;
 import heartwood.storage.version.VersionedStore;
+import java.io.File;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.zip.CRC32C;
@@ -217,6 +219,19 @@ public final class NodeData {
   /** Marks the state as wrong. No process of this node will open it again. */
   public void condemnState(String why) {
     files.condemn(why);
+  }
+
+  /** The size of the log's files, which keep space for more entries. May block. */
+  public long logFileBytes() {
+    return bytesOf(directory().resolve("log").toFile());
+  }
+
+  /** A file that is deleted meanwhile counts as empty. */
+  private static long bytesOf(File file) {
+    File[] children = file.listFiles();
+    return children == null
+        ? file.length()
+        : Arrays.stream(children).mapToLong(NodeData::bytesOf).sum();
   }
 
   /** The used bytes in the state's file. */

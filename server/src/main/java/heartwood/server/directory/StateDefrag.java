@@ -29,6 +29,7 @@ public final class StateDefrag implements AutoCloseable {
   public static final String STOPPING = "the node is stopping";
 
   private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+  private static final long LARGE_GAIN_BYTES = 64 << 20;
 
   /** Work around a defragmentation, on its thread. */
   interface Job {
@@ -96,9 +97,7 @@ public final class StateDefrag implements AutoCloseable {
       job.beforeCopy(progress);
       logger.info("defragmentation started node={} stateBytes={}", node, files.usedBytes());
       checkpoint(progress);
-      // The log cannot be compacted during the copy, and a follower cannot refuse writes.
-      long reservedBytes = minFreeBytes.getAsLong() + store.get().overlayLimitBytes();
-      freedBytes = files.defragment(reservedBytes, progress);
+      freedBytes = copy(progress);
       await(files::closeFormerFiles, progress);
       refresh();
       job.afterCopy(progress);
@@ -118,6 +117,27 @@ public final class StateDefrag implements AutoCloseable {
     }
     end(freedBytes, error);
     job.onEnd(error.isEmpty() ? null : error);
+  }
+
+  private long copy(DefragProgress progress) {
+    // The log cannot be compacted during the copy, and a follower cannot refuse writes.
+    long reservedBytes = minFreeBytes.getAsLong() + store.get().overlayLimitBytes();
+    long reusableBytes = files.room().reusableBytes();
+    if (reusableBytes >= LARGE_GAIN_BYTES) {
+      // This is the way out of a full disk, and a small copy ends before much is written.
+      reservedBytes = Math.min(reservedBytes, files.usedBytes() - reusableBytes);
+    }
+    try {
+      return files.defragment(reservedBytes, progress);
+    } catch (StorageException.Full full) {
+      throw new StorageException.Full(
+          full.getMessage()
+              + ". A copy of the state does not fit. New writes still reuse its "
+              + reusableBytes
+              + " bytes of free pages. To make the copy smaller, find large keys with heartwood"
+              + " usage, and remove them with heartwood erase --delete",
+          full.getCause());
+    }
   }
 
   /** Frees the pages of recent deletes, and empties the overlay for the writes during the copy. */

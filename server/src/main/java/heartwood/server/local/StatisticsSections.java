@@ -30,6 +30,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 
 /**
  * The sections of INFO with counters. Counters of Redis that do not apply here are 0 if tools need
@@ -328,23 +329,41 @@ final class StatisticsSections {
     lines.put("history_authors", history.authors());
     lines.put("state_bytes", storage.stateBytes());
     lines.put("state_free_bytes", statistics.defrag().freeBytes());
+    lines.put("disk_free_bytes", statistics.disk().freeBytes());
     lines.put("data_bytes", statistics.limitCounts().dataBytes());
     lines.put("max_data_bytes", statistics.sharedLimits().get(SharedLimit.MAX_DATA_BYTES));
     lines.put("checkpoint_waits", history.checkpointWaits());
     lines.put("checkpoint_wait_ms", history.checkpointWaitMillis());
     lines.put("overlay_limit_bytes", storage.overlayLimitBytes());
+    lines.put("log_file_bytes", storage.logFileBytes());
     lines.put("log_limit_bytes", storage.logLimitBytes());
     lines.put("replay_estimate_ms", storage.replayMillis());
     Rights rights = users.rightsOf(connection.userNumber(), null);
+    Arguments info = Arguments.of("info");
+    putBusiest(lines, "key", history.busiestKeys(), key -> rights.mayRead(info, key));
+    putBusiest(
+        lines,
+        "prefix",
+        history.busiestPrefixes(),
+        prefix -> rights.mayUsePrefixes(info, List.of(prefix), false));
+  }
+
+  private static void putBusiest(
+      InfoLines lines, String kind, List<BusiestKeys.Key> all, Predicate<byte[]> mayRead) {
     List<BusiestKeys.Key> readable =
-        history.busiestKeys().stream()
-            .filter(key -> rights.mayRead(Arguments.of("info"), key.beginning()))
-            .toList();
+        all.stream().filter(key -> mayRead.test(key.beginning())).toList();
     for (int i = 0; i < readable.size(); i++) {
       BusiestKeys.Key key = readable.get(i);
       lines.put(
-          "history_top_key" + i,
-          "db=" + key.database() + ",key=" + key.name() + ",written_bytes=" + key.writtenBytes());
+          "history_top_" + kind + i,
+          "db="
+              + key.database()
+              + ","
+              + kind
+              + "="
+              + key.name()
+              + ",written_bytes="
+              + key.writtenBytes());
     }
   }
 

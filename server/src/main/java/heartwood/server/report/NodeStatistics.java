@@ -162,6 +162,7 @@ public interface NodeStatistics {
       long revision,
       long overlayLimitBytes,
       long logLimitBytes,
+      long logFileBytes,
       long replayMillis) {}
 
   /**
@@ -231,7 +232,8 @@ public interface NodeStatistics {
       long checkpointWaits,
       long checkpointWaitMillis,
       HistorySettings settings,
-      List<BusiestKeys.Key> busiestKeys) {}
+      List<BusiestKeys.Key> busiestKeys,
+      List<BusiestKeys.Key> busiestPrefixes) {}
 
   /**
    * The regular check of all rows of the state.

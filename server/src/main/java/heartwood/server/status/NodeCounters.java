@@ -55,6 +55,7 @@ public final class NodeCounters implements NodeStatistics {
   private final LongSupplier stateBytes;
   private final LongSupplier dataBytes;
   private final LongSupplier logLimitBytes;
+  private final LongSupplier logFileBytes;
   private final Supplier<Disk> disk;
   private final Supplier<Scrub> scrub;
   private final Repairs repairs;
@@ -79,6 +80,7 @@ public final class NodeCounters implements NodeStatistics {
       LongSupplier stateBytes,
       LongSupplier dataBytes,
       LongSupplier logLimitBytes,
+      LongSupplier logFileBytes,
       Supplier<Disk> disk,
       Supplier<Scrub> scrub,
       Repairs repairs,
@@ -89,6 +91,7 @@ public final class NodeCounters implements NodeStatistics {
     this.stateBytes = stateBytes;
     this.dataBytes = dataBytes;
     this.logLimitBytes = logLimitBytes;
+    this.logFileBytes = logFileBytes;
     this.disk = disk;
     this.scrub = scrub;
     this.repairs = repairs;
@@ -254,6 +257,7 @@ public final class NodeCounters implements NodeStatistics {
         present.applied().revision(),
         present.overlayLimitBytes(),
         logLimitBytes.getAsLong(),
+        logFileBytes.getAsLong(),
         TimeUnit.NANOSECONDS.toMillis(present.replayNanos()));
   }
 
@@ -306,7 +310,8 @@ public final class NodeCounters implements NodeStatistics {
         keyspace.checkpointWaits.sum(),
         TimeUnit.NANOSECONDS.toMillis(keyspace.checkpointWaitNanos.sum()),
         state.sweeper().historySettings(),
-        keyspace.busiestKeys().top());
+        keyspace.busiestKeys().top(),
+        keyspace.busiestKeys().topPrefixes());
   }
 
   @Override

@@ -106,6 +106,9 @@ final class Warnings {
     }
   }
 
+  private static final String FIND_AND_FREE =
+      "Run heartwood usage to see which keys take the space, and heartwood erase --delete to remove unwanted ones.";
+
   private static final int SLOW_SYNC_MILLIS = 500;
 
   /** A shorter round trip needs no other timeouts. */
@@ -182,8 +185,7 @@ final class Warnings {
           CRITICAL,
           node,
           "The disk of " + node + " is full. If it leads, it refuses to add data.",
-          "Free disk space or enlarge the disk. Deleted keys free space after history-retention"
-              + " or TIMELINE PURGE.");
+          "Free disk space or enlarge the disk. " + FIND_AND_FREE);
       return;
     }
     long usableBytes = report.data().freeDiskBytes() + report.load().diskBytes();
@@ -193,7 +195,7 @@ final class Warnings {
           WARNING,
           node,
           node + " has less than a tenth of its disk space left.",
-          "Enlarge the disk, delete keys, or lower history-max-bytes.");
+          FIND_AND_FREE + " Or enlarge the disk, or lower history-max-bytes.");
     }
     // A short trend may be one import. The trend of a whole day gives a week's notice.
     DiskForecast trend = upkeep.diskForecast();
@@ -204,8 +206,7 @@ final class Warnings {
           trend.isFullWithin(DiskTrend.URGENT_MILLIS) ? CRITICAL : WARNING,
           node,
           "At this rate, the disk of " + node + " is full in " + span(trend.fullInMillis()) + ".",
-          "Find what is writing: INFO history lists the busiest keys. Enlarge the disk if the"
-              + " growth is wanted.");
+          FIND_AND_FREE + " Enlarge the disk if the growth is wanted.");
     }
   }
 
@@ -524,7 +525,7 @@ final class Warnings {
           isReached
               ? "The data has reached max-data-bytes, so commands that add data are refused."
               : "The data takes more than 90 % of max-data-bytes.",
-          "Delete keys, or raise max-data-bytes.");
+          FIND_AND_FREE + " Or raise max-data-bytes.");
     }
     NodeReport.History history = report.history();
     long keptMillis = report.atMillis() - history.horizonMillis();

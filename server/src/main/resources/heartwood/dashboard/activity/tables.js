@@ -2,10 +2,9 @@
 
 import { quoted } from '../bytes.js';
 import { timeOf } from '../data/elements.js';
-import { count, size, tenths } from '../words.js';
+import { bytes, count, tenths } from '../words.js';
 
 const millis = micros => `${micros < 1000 ? (micros / 1000).toFixed(2) : tenths(micros / 1000)} ms`;
-const bytes = number => (number < 2 ** 20 ? `${tenths(number / 1024)} KB` : size(number).join(' '));
 const rate = calls => (calls > 0 && calls < 10 ? tenths(calls) : count(calls));
 const timedOn = ({ node, isLeader }) => `on ${node}, ${isLeader ? 'the leader' : 'including waits for the leader'}`;
 const clientOf = ({ name, address }) => name || address;

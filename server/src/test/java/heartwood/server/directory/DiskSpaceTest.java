@@ -33,7 +33,7 @@ class DiskSpaceTest {
     space.refresh(700);
     assertThat(space.refusal())
         .startsWith("MISCONF The leader has only 700 bytes free on the disk, and 0 free in")
-        .contains("TIMELINE PURGE", "history-retention");
+        .contains("heartwood usage", "heartwood erase --delete", "history-retention");
 
     state = new FileRoom(150, PLENTY);
     space.refresh(700);

@@ -345,7 +345,8 @@ public final class FakeNode
 
   @Override
   public Storage storage() {
-    return new Storage(false, false, NOW_MILLIS - 3000, 17, 9, 65_536, 321, 1 << 27, 1 << 28, 40);
+    return new Storage(
+        false, false, NOW_MILLIS - 3000, 17, 9, 65_536, 321, 1 << 27, 1 << 28, 1 << 26, 40);
   }
 
   @Override
@@ -394,7 +395,8 @@ public final class FakeNode
         1,
         7,
         HistorySettings.DEFAULT,
-        List.of(new BusiestKeys.Key(2, "queue:mail", 65_536)));
+        List.of(new BusiestKeys.Key(2, "queue:mail", 65_536)),
+        List.of(new BusiestKeys.Key(2, "queue:", 98_304)));
   }
 
   @Override

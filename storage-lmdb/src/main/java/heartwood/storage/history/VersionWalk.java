@@ -72,6 +72,10 @@ public final class VersionWalk implements AutoCloseable {
     return requireOn().died();
   }
 
+  public int storedBytes() {
+    return requireOn().storedBytes();
+  }
+
   /** Read-only; valid until the next move. */
   public ByteBuffer value() {
     return requireOn().value();

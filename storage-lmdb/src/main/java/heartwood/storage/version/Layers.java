@@ -216,9 +216,15 @@ final class Layers {
    * come twice. The cursor has no values.
    */
   Cursor scanKeys(byte[] from, byte[] to, long since) {
+    return scanKeys(from, to, since, true);
+  }
+
+  Cursor scanKeys(byte[] from, byte[] to, long since, boolean withCurrentTable) {
     List<RowSource> sources = new ArrayList<>();
     addOverlays(sources, overlay -> overlay.historyCursor(revision));
-    sources.add(new TableSource(reader.cursor(current), revision));
+    if (withCurrentTable) {
+      sources.add(new TableSource(reader.cursor(current), revision));
+    }
     runs.walks(since).forEach(walk -> sources.add(new RunSource(walk)));
     sources.replaceAll(KeySource::new);
     return merge(sources, from, to, true);

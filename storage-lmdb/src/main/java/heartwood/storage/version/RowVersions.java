@@ -44,6 +44,9 @@ final class RowVersions implements Past.Versions {
   private long died;
   private @Nullable ByteBuffer value;
 
+  /** What the version takes in its run; 0 in the layers above. */
+  private int runBytes;
+
   RowVersions(Layers layers, byte[] key, long from, long to) {
     this.layers = layers;
     this.key = key;
@@ -130,6 +133,7 @@ final class RowVersions implements Past.Versions {
     if (present.born() >= passed) {
       return false;
     }
+    runBytes = present.storedBytes();
     show(present.born(), present.died(), present.value());
     return true;
   }
@@ -156,6 +160,11 @@ final class RowVersions implements Past.Versions {
       throw new IllegalStateException("the walk is not positioned on a version");
     }
     return layers.reported(value);
+  }
+
+  @Override
+  public int storedBytes() {
+    return runBytes > 0 ? runBytes : key.length + value().remaining();
   }
 
   @Override

@@ -154,6 +154,11 @@ final class StorePast implements Past {
   }
 
   @Override
+  public Cursor changedKeys(byte[] from, byte[] to) {
+    return layers.scanKeys(from, to, horizon(), false);
+  }
+
+  @Override
   public int scanCost(byte[] from, byte[] to, long revision, int max) {
     int count = 0;
     try (Cursor rows = layers.scanKeys(from, to, revision)) {

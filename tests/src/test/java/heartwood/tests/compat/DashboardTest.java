@@ -98,6 +98,36 @@ class DashboardTest {
     }
   }
 
+  @Test
+  void diskScreenOfAFollowerShowsThePrefixesThatItsUserMayRead() {
+    cluster.awaitVersion();
+    String fill =
+        "for i = 1, 300 do redis.call('MSET', 'app:thumb:' .. i, ('x'):rep(9000), 'app:user:' .. i,"
+            + " 1, '<b>\\255*:' .. i, 1) end";
+    cluster.call(1, "EVAL", "redis.call('SELECT', 7) " + fill, "0");
+    cluster.call(1, "FLUSHALL");
+    cluster.call(1, "EVAL", fill, "0");
+    cluster.call(1, "ACL", "SETUSER", "some", "on", ">pw", "+info", "+@history", "~app:user:*");
+    int follower = cluster.follower();
+    try (Browser browser = openPageOf(follower)) {
+      browser.awaitText("#title", "Healthy");
+      browser.click("#to-disk");
+
+      browser.awaitText("#disk-status", "The files of n" + follower);
+      assertThat(browser.text("#prefixes"))
+          .containsSubsequence("900 keys", "app:*", "app:thumb:*", "app:user:*", "<b>\\xff\\x2a:*")
+          .containsSubsequence("Database 7", "900 deleted");
+
+      browser.enter("#line", "TIMELINE PURGE app:*");
+      browser.awaitText("#reply", "takes one key");
+      browser.enter("#line", "AUTH some pw");
+
+      browser.awaitText("#disk-status", "Unknown from database 1 on. NOPERM");
+      assertThat(browser.text("#prefixes")).contains("app:user:*").doesNotContain("thumb");
+      assertThat(browser.errors()).isEmpty();
+    }
+  }
+
   private Browser openPageOf(int node) {
     return Browser.open("http://127.0.0.1:" + cluster.address(node).adminPort() + "/#raft");
   }

@@ -71,6 +71,7 @@ class ToolRightsTest extends MigrationRig {
     "archive, --once --to FILE, saved",
     "defrag, --cluster, freed",
     "erase, --all --match k --yes, in no node",
+    "usage, --match k, These estimates",
     "status, --json, ''"
   })
   void subcommandNeedsExactlyItsRules(String name, String options, String result)
@@ -84,7 +85,7 @@ class ToolRightsTest extends MigrationRig {
     assertThat(directory).isEmptyDirectory();
 
     List<String> rules = new ArrayList<>(rulesOf(name));
-    if (name.equals("changes")) {
+    if (name.equals("changes") || name.equals("usage")) {
       rules.add("%R~k"); // The user's keys are a filter for it.
     }
     assertThat(runWith(heartwood, rules, name, line).expect(0))

@@ -38,8 +38,14 @@ final class HistoryViews {
     };
   }
 
-  /** The warning for a REWIND to a time at which the database was empty; otherwise null. */
+  /** The warning for a purge of a pattern, or a REWIND to an empty database; otherwise null. */
   @Nullable String warning(List<byte[]> words) throws IOException {
+    if (words.size() > 2
+        && word(words, 0).equals("timeline")
+        && word(words, 1).equals("purge")
+        && word(words, 2).contains("*")) {
+      return "WARNING: TIMELINE PURGE takes one key. For a pattern, run heartwood erase --match.";
+    }
     int to = words.size() - 2;
     while (to > 1 && !word(words, to).equals("to")) {
       to--;

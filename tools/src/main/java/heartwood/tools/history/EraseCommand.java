@@ -34,9 +34,10 @@ import picocli.CommandLine.Spec;
     description = "Removes the old values of keys from the history, and from every node's files.",
     footer = {
       "",
-      "It keeps current values, so delete or change those first.",
+      "Without --delete, it keeps current values.",
       "Example: heartwood erase -p 6379 user:42 cart:42",
-      "Example: heartwood erase -p 6379 --match '*:42' --all"
+      "Example: heartwood erase -p 6379 --match '*:42' --all",
+      "Example: heartwood erase -p 6379 --match 'thumb:*' --delete"
     })
 public final class EraseCommand implements Callable<Integer> {
   @Mixin private TargetOptions connect = new TargetOptions.WithDir();
@@ -55,6 +56,9 @@ public final class EraseCommand implements Callable<Integer> {
 
   @Option(names = "--all", description = "Look in all databases.")
   private boolean isAll;
+
+  @Option(names = "--delete", description = "Also delete the current values, and free their space.")
+  private boolean deletes;
 
   @Mixin private Escapes escapes = new Escapes();
 
@@ -83,9 +87,11 @@ public final class EraseCommand implements Callable<Integer> {
         new Purge(
             databases,
             keys.stream().map(escapes::word).toList(),
-            pattern == null ? null : escapes.pattern(pattern));
+            pattern == null ? null : escapes.pattern(pattern),
+            deletes);
     List<ClientOptions> nodes = connect.all();
-    ToolRights.ERASE.in(databases.get(databases.size() - 1)).require(nodes);
+    ToolRights rights = deletes ? ToolRights.ERASE.and("DEL key", "INFO") : ToolRights.ERASE;
+    rights.in(databases.get(databases.size() - 1)).require(nodes);
     PrintWriter out = requireNonNull(spec).commandLine().getOut();
     try (RetryingClient cluster = RetryingClient.connectToCluster(nodes)) {
       Purge.requireSupport(cluster);
@@ -107,6 +113,9 @@ public final class EraseCommand implements Callable<Integer> {
             "nothing was erased." + (Terminals.isInput() ? "" : " Without a terminal, add --yes."));
       }
       Purge.Count purged = purge.run(cluster);
+      if (deletes) {
+        out.println("Deleted " + Tally.keys(purged.deletedCount) + ".");
+      }
       out.println("Purged the history of " + Tally.keys(purged.keyCount) + ".");
       out.flush();
       Map<String, String> left = files.run();
@@ -117,6 +126,10 @@ public final class EraseCommand implements Callable<Integer> {
   }
 
   private List<Integer> databases() {
+    return databases(database, isAll);
+  }
+
+  static List<Integer> databases(@Nullable Integer database, boolean isAll) {
     if (isAll && database != null) {
       throw Failure.usage("give either --db or --all");
     } else if (database != null && !Selection.ALL_DATABASES.contains(database)) {
@@ -127,7 +140,11 @@ public final class EraseCommand implements Callable<Integer> {
 
   private void preview(Purge.Count found, int nodeCount, List<String> silent, PrintWriter out) {
     out.println("This removes the history of " + Tally.keys(found.keyCount) + found.examples());
-    if (found.existingCount > 0) {
+    if (deletes) {
+      out.println("It also DELETES the current values of " + found.existing());
+      out.println(
+          "New writes can reuse their space. The files shrink if a copy of the rest fits on the disk.");
+    } else if (found.existingCount > 0) {
       out.println("Current values stay. They exist in " + found.existing());
     }
     out.println(

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -22,10 +23,13 @@ import org.jspecify.annotations.Nullable;
  * twice. Immutable.
  *
  * @param pattern null if only the named keys count
+ * @param deletes whether each key is deleted before its purge. It stays listed in between
  */
-record Purge(List<Integer> databases, List<byte[]> named, byte @Nullable [] pattern) {
+record Purge(
+    List<Integer> databases, List<byte[]> named, byte @Nullable [] pattern, boolean deletes) {
   private static final int PAGE_SIZE = 1000;
   private static final int MAX_SHOWN = 10;
+  private static final long LOW_SPACE_BYTES = 128 << 20;
 
   /** A name is listed again for each flush. Beyond so many keys, the count may be too high. */
   private static final int MAX_REMEMBERED = 100_000;
@@ -34,6 +38,7 @@ record Purge(List<Integer> databases, List<byte[]> named, byte @Nullable [] patt
   static final class Count {
     long keyCount;
     long existingCount;
+    long deletedCount;
     boolean hasMatch;
 
     /** The named keys that have neither a value nor a history in any of the databases. */
@@ -89,6 +94,7 @@ record Purge(List<Integer> databases, List<byte[]> named, byte @Nullable [] patt
 
   private Count pass(RetryingClient cluster, boolean purges) {
     Count count = new Count();
+    long minSpaceBytes = purges && deletes ? Math.min(LOW_SPACE_BYTES, spaceBytes(cluster) / 2) : 0;
     named.forEach(key -> count.unknown.add(KeyText.quoteWhole(key)));
     try (Progress progress =
         Progress.beginKeys(purges ? "purging" : "searching", Progress.UNKNOWN)) {
@@ -96,7 +102,7 @@ record Purge(List<Integer> databases, List<byte[]> named, byte @Nullable [] patt
         List<byte[]> keys = known(cluster, database);
         keys.forEach(key -> count.unknown.remove(KeyText.quoteWhole(key)));
         if (purges) {
-          purge(cluster, database, named); // History may not show all that is stored.
+          purge(cluster, database, named, count); // History may not show all that is stored.
         }
         String cursor = pattern == null ? null : "0";
         while (true) {
@@ -110,12 +116,33 @@ record Purge(List<Integer> databases, List<byte[]> named, byte @Nullable [] patt
           cursor = page.next;
           count.hasMatch |= !keys.isEmpty();
           if (purges) {
-            purge(cluster, database, keys);
+            requireSpace(cluster, minSpaceBytes, count);
+            purge(cluster, database, keys, count);
           }
         }
       }
     }
     return count;
+  }
+
+  /** The record of a purge can be larger than a tiny key, and a full disk would stop the node. */
+  private static void requireSpace(RetryingClient cluster, long minBytes, Count count) {
+    if (minBytes > 0 && spaceBytes(cluster) < minBytes) {
+      throw Failure.failed(
+          "stopped after deleting "
+              + Tally.keys(count.deletedCount)
+              + ", because the disk is filling up. Each purge leaves a record until"
+              + " history-retention has passed. Lower that or free disk space, and erase again");
+    }
+  }
+
+  /** An older node does not report its free space. */
+  private static long spaceBytes(RetryingClient cluster) {
+    Map<String, String> info = cluster.info("history");
+    String free = info.get("disk_free_bytes");
+    return free == null
+        ? Long.MAX_VALUE
+        : Long.parseLong(free) + Long.parseLong(info.getOrDefault("state_free_bytes", "0"));
   }
 
   /** The databases that were not chosen, and in which the pattern matches a key. */
@@ -168,7 +195,13 @@ record Purge(List<Integer> databases, List<byte[]> named, byte @Nullable [] patt
         .toList();
   }
 
-  private static void purge(RetryingClient cluster, int database, List<byte[]> keys) {
+  private void purge(RetryingClient cluster, int database, List<byte[]> keys, Count count) {
+    if (deletes) {
+      for (Reply reply :
+          cluster.callAll(database, keys.stream().map(key -> Words.of("DEL", key)).toList())) {
+        count.deletedCount += Words.number(RewindCommand.require(reply, "DEL"));
+      }
+    }
     List<Reply> replies =
         cluster.callAll(
             database, keys.stream().map(key -> Words.of("TIMELINE", "PURGE", key)).toList());

@@ -16,7 +16,8 @@ class DefragCommandTest {
     try (TestNode node = new TestNode(directory)) {
       node.run("SET a 1", "CONFIG SET disk-min-free 1000000gb");
 
-      assertThat(ToolRun.failing("defrag", "-p", node.port())).contains("bytes free (expected: ");
+      assertThat(ToolRun.failing("defrag", "-p", node.port()))
+          .contains("bytes free (expected: ", "heartwood erase --delete");
     }
   }
 

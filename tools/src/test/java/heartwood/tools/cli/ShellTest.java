@@ -50,6 +50,7 @@ class ShellTest {
           .doesNotContain("VALUE");
       assertThat(shown(client, OutputForm.LABELLED, "HISTORY none")).isEqualTo("(empty array)\n");
       assertThat(shown(client, OutputForm.PRETTY, "HISTORY k")).startsWith("1) 1) (integer) ");
+      assertThat(shown(client, OutputForm.LABELLED, "TIMELINE PURGE k*")).contains("erase --match");
 
       shown(client, OutputForm.LABELLED, "CLIENT SETNAME billing-v2");
       try (RedisClient reconnected = new RedisClient(client.options())) {

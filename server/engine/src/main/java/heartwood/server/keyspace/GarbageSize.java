@@ -153,8 +153,11 @@ public final class GarbageSize {
   }
 
   private static long storedBytes(Cursor row) {
-    long keyBytes = row.key().remaining();
-    long restBytes = (long) row.value().remaining() + ROW_OVERHEAD_BYTES;
+    return storedBytes(row.key().remaining(), row.value().remaining());
+  }
+
+  static long storedBytes(int keyBytes, int valueBytes) {
+    long restBytes = (long) valueBytes + ROW_OVERHEAD_BYTES;
     boolean hasOwnPages = keyBytes + restBytes > PAGE_BYTES / 2;
     return keyBytes + (hasOwnPages ? (restBytes / PAGE_BYTES + 1) * PAGE_BYTES : restBytes);
   }

@@ -165,11 +165,20 @@ final class MapPast implements Past {
     return new ListedVersions(seen.iterator());
   }
 
-  @Override
-  public List<byte[]> keys(byte[] from, byte[] to, long first, long last, int max) {
+  private NavigableMap<byte[], Write> lastWrites() {
     NavigableMap<byte[], Write> rows = new TreeMap<>(Arrays::compareUnsigned);
     writes.forEach(write -> rows.put(write.key, write));
-    return rows.subMap(from, to).keySet().stream()
+    return rows;
+  }
+
+  @Override
+  public Cursor changedKeys(byte[] from, byte[] to) {
+    return new PastView(lastWrites()).scan(from, to);
+  }
+
+  @Override
+  public List<byte[]> keys(byte[] from, byte[] to, long first, long last, int max) {
+    return lastWrites().subMap(from, to).keySet().stream()
         .filter(key -> versions(key, first, last).next())
         .limit(max)
         .toList();

@@ -4,12 +4,15 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import heartwood.storage.Hash64;
 import java.net.URLDecoder;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * Estimates which keys write the most bytes, and so use up the history. Each node has its own
@@ -28,6 +31,7 @@ public final class BusiestKeys {
   private static final int MAX_KEYS = 64;
   private static final int REPORTED_KEYS = 10;
   private static final int MAX_NAME_BYTES = 128;
+  private static final Pattern PREFIX = Pattern.compile("[^:]*+:(?:\\D*:)?|\\D+");
 
   /**
    * A key and about how many bytes it has written. Immutable.
@@ -55,7 +59,8 @@ public final class BusiestKeys {
     }
   }
 
-  private final Map<Name, Tally> tallies = new HashMap<>();
+  private final Map<Name, Tally> ofKeys = new HashMap<>();
+  private final Map<Name, Tally> ofPrefixes = new HashMap<>();
   private long bytesUntilSample = MEAN_SAMPLE_BYTES;
   private long drawCount;
 
@@ -66,15 +71,25 @@ public final class BusiestKeys {
   }
 
   public synchronized void sample(int database, byte[] key) {
-    Tally tally = tallyOf(new Name(database, printable(key)));
+    Tally tally = tallyOf(ofKeys, new Name(database, printable(key)));
+    Tally prefix = tallyOf(ofPrefixes, new Name(database, printable(prefixOf(key))));
     while (bytesUntilSample < 0) {
       tally.samples++;
       tally.weight++;
+      prefix.samples++;
+      prefix.weight++;
       bytesUntilSample += Math.floorMod(Hash64.mix(1, ++drawCount), 2 * MEAN_SAMPLE_BYTES);
     }
   }
 
-  private Tally tallyOf(Name name) {
+  /** Up to the last colon before an id; without a colon, up to the first digit. */
+  private static byte[] prefixOf(byte[] key) {
+    Matcher prefix =
+        PREFIX.matcher(new String(key, 0, Math.min(key.length, MAX_NAME_BYTES), ISO_8859_1));
+    return Arrays.copyOf(key, prefix.lookingAt() ? prefix.end() : 0);
+  }
+
+  private static Tally tallyOf(Map<Name, Tally> tallies, Name name) {
     Tally tally = tallies.get(name);
     if (tally == null) {
       tally = new Tally(name);
@@ -106,6 +121,15 @@ public final class BusiestKeys {
    * chance.
    */
   public synchronized List<Key> top() {
+    return topOf(ofKeys);
+  }
+
+  /** Likewise for prefixes, which show growth through many small keys. */
+  public synchronized List<Key> topPrefixes() {
+    return topOf(ofPrefixes);
+  }
+
+  private static List<Key> topOf(Map<Name, Tally> tallies) {
     return tallies.values().stream()
         .filter(each -> each.samples > 1)
         .map(each -> new Key(each.name.database, each.name.text, each.samples * MEAN_SAMPLE_BYTES))
@@ -115,6 +139,7 @@ public final class BusiestKeys {
   }
 
   public synchronized void reset() {
-    tallies.clear();
+    ofKeys.clear();
+    ofPrefixes.clear();
   }
 }

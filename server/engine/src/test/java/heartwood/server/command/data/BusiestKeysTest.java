@@ -28,6 +28,8 @@ class BusiestKeysTest {
     }
 
     assertThat(keys.top()).extracting(BusiestKeys.Key::name).startsWith("busiest", "busy");
+    assertThat(keys.topPrefixes())
+        .anyMatch(each -> each.name().equals("once") && each.writtenBytes() > 2_400_000);
     assertThat(keys.top().get(0).database()).isEqualTo(3);
     assertThat(keys.top().get(0).writtenBytes()).isBetween(5_000_000L, 7_500_000L);
   }

@@ -10,19 +10,22 @@ import heartwood.server.command.Timeline;
 import heartwood.server.keyspace.KeyLayout;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.Orphan;
+import heartwood.server.keyspace.UsageScan;
 import heartwood.server.keyspace.history.HistoryPurge;
 import heartwood.server.keyspace.history.KeyHistory;
 import heartwood.server.keyspace.history.StoredNames;
 import heartwood.server.keyspace.name.GlobPattern;
 import heartwood.server.version.Feature;
+import heartwood.storage.Store;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * TIMELINE PURGE: removes the history of a key, for example when a person's data must be deleted.
- * TIMELINE KEYS finds such keys.
+ * TIMELINE KEYS and TIMELINE USAGE find such keys.
  */
 public final class PurgeCommand {
   private static final Set<String> RENAMES = Set.of("rename", "renamenx", "move");
@@ -40,47 +43,89 @@ public final class PurgeCommand {
   public static void register(CommandTable table) {
     table.write("timeline|purge", new PurgeCommand(table)::purge);
     table.read("timeline|keys", PurgeCommand::keys);
+    table.read("timeline|usage", PurgeCommand::usage);
   }
 
   /** TIMELINE KEYS pattern [CURSOR cursor] [COUNT count]: replies like SCAN. */
   private static void keys(Arguments args, Keyspace keyspace, ReplySink reply) {
-    GlobPattern pattern = new GlobPattern(args.bytes(2));
-    byte[] cursor = {};
-    long count = DEFAULT_COUNT;
-    for (int i = 3; i < args.count(); i += 2) {
-      if (i + 1 < args.count() && args.is(i, "cursor")) {
-        cursor = cursorIn(args, i + 1);
-      } else if (i + 1 < args.count() && args.is(i, "count")) {
-        count = HistoryCommand.requireCount(args, i + 1, MAX_COUNT);
-      } else {
-        throw Errors.syntax();
-      }
-    }
-
-    keyspace.budget().willVisit(ROWS_A_NAME * count);
+    Page page = new Page(args, keyspace, DEFAULT_COUNT, 1, KeyLayout.DIRECTORY_HEAD);
+    keyspace.budget().willVisit(ROWS_A_NAME * page.count);
     List<byte[]> keys = new ArrayList<>();
     byte[] next =
         new StoredNames(keyspace)
             .page(
-                cursor,
-                (int) count,
+                page.cursor,
+                (int) page.count,
                 key -> {
-                  if (pattern.matches(key, keyspace.budget())
-                      && keyspace.rights().mayRead(args, key)) {
+                  if (page.isWanted.test(key)) {
                     keys.add(key);
                   }
                 });
-    reply.array(2);
-    reply.bulk(next.length == 0 ? "0" : HexFormat.of().formatHex(next));
-    reply.array(keys.size());
+    beginPage(next, keys.size(), reply);
     keys.forEach(reply::bulk);
   }
 
-  private static byte[] cursorIn(Arguments args, int argument) {
+  /** TIMELINE USAGE pattern [CURSOR cursor] [COUNT count]: replies with a cursor and groups. */
+  private static void usage(Arguments args, Keyspace keyspace, ReplySink reply) {
+    int minBytes = UsageScan.MIN_CURSOR_BYTES;
+    Page page = new Page(args, keyspace, MAX_COUNT, minBytes, minBytes + Store.MAX_KEY_BYTES);
+    keyspace.budget().willVisit(MAX_COUNT); // So every page runs on a reader thread.
+    PrefixGroups prefixes = new PrefixGroups();
+    byte[] next =
+        new UsageScan(keyspace, page.isWanted, prefixes::add).page(page.cursor, page.count);
+    List<UsageScan.Usage> groups = prefixes.finish();
+    beginPage(next, groups.size(), reply);
+    for (UsageScan.Usage group : groups) {
+      reply.array(6);
+      reply.bulk(group.name);
+      reply.integer(group.keyCount);
+      reply.integer(group.bytes);
+      reply.integer(group.deletedCount);
+      reply.integer(group.historyBytes);
+      reply.integer(group.isKey ? 1 : 0);
+    }
+  }
+
+  private static void beginPage(byte[] next, int count, ReplySink reply) {
+    reply.array(2);
+    reply.bulk(next.length == 0 ? "0" : HexFormat.of().formatHex(next));
+    reply.array(count);
+  }
+
+  /** The arguments of KEYS and USAGE. */
+  private static final class Page {
+    final Predicate<byte[]> isWanted;
+    byte[] cursor = {};
+    long count;
+
+    Page(
+        Arguments args,
+        Keyspace keyspace,
+        int defaultCount,
+        int minCursorBytes,
+        int maxCursorBytes) {
+      GlobPattern pattern = new GlobPattern(args.bytes(2));
+      isWanted =
+          key -> pattern.matches(key, keyspace.budget()) && keyspace.rights().mayRead(args, key);
+      count = defaultCount;
+      for (int i = 3; i < args.count(); i += 2) {
+        if (i + 1 < args.count() && args.is(i, "cursor")) {
+          cursor = cursorIn(args, i + 1, minCursorBytes, maxCursorBytes);
+        } else if (i + 1 < args.count() && args.is(i, "count")) {
+          count = HistoryCommand.requireCount(args, i + 1, MAX_COUNT);
+        } else {
+          throw Errors.syntax();
+        }
+      }
+    }
+  }
+
+  private static byte[] cursorIn(Arguments args, int argument, int minBytes, int maxBytes) {
     if (args.is(argument, "0")) {
       return new byte[0];
-    } else if (args.length(argument) > 2 * KeyLayout.DIRECTORY_HEAD
-        || !args.text(argument).matches("([0-9a-f]{2})+")) {
+    } else if (args.length(argument) < 2 * minBytes
+        || args.length(argument) > 2 * maxBytes
+        || !args.text(argument).matches("([0-9a-f]{2})++")) {
       throw new CommandException(Errors.INVALID_CURSOR);
     }
     return HexFormat.of().parseHex(args.text(argument));

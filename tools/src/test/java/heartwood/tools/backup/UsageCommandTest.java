@@ -1,0 +1,81 @@
+package heartwood.tools.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import heartwood.server.version.ClusterVersion;
+import java.nio.file.Path;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** From {@code heartwood usage} to {@code heartwood erase --delete}. */
+@NullMarked
+@Tag("slow")
+class UsageCommandTest {
+  private static final String FILL =
+      """
+      for i = 1, 300 do
+        redis.call('MSET', 'app:thumb:' .. i, ('x'):rep(900), 'app:user:' .. i .. ':name', 'x')
+        redis.call('SET', 'img' .. redis.sha1hex(i), ('x'):rep(400))
+        redis.call('SET', '*\\27\\255\\39:' .. i, ('x'):rep(100))
+        redis.call('HSET', 'app:huge', i, ('x'):rep(300))
+      end
+      """;
+  private static final String BINARY = "\\x2a\\x1b\\xff\\x27:*";
+
+  @Test
+  void aShownPatternDeletesItsKeysAndNoOthers(@TempDir Path directory) throws Exception {
+    try (TestNode node = new TestNode(directory)) {
+      TestNode.await(
+          "the version", () -> node.info("raft_cluster_version") == ClusterVersion.LATEST);
+      node.call("EVAL", FILL, "0");
+      node.run("SELECT 9", "SET gone 1", "FLUSHDB", "SELECT 0");
+      node.run("ACL SETUSER some on >pw +info +select +@history %R~img* %W~*");
+      node.run("ACL SETUSER current on >pw +info +select +@read ~*");
+      String usage = "usage -p " + node.port();
+      String erase = "erase -p " + node.port() + " --escaped --match " + BINARY;
+
+      assertThat(rows(usage))
+          .containsExactly(
+              "0 1201 0 *",
+              "0 601 0 app:*",
+              "0 300 0 app:thumb:*",
+              "0 1 0 app:huge",
+              "0 300 0 app:user:*",
+              "0 300 0 img*",
+              "0 300 0 " + BINARY,
+              "9 0 1 *",
+              "9 0 1 gone");
+      assertThat(rows(usage + " --user some -a pw")).containsExactly("0 300 0 *", "0 300 0 img*");
+      assertThat(ToolRun.failing((Object[]) (usage + " --user current -a pw").split(" ")))
+          .contains("+timeline|usage");
+
+      assertThat(run(erase + " --delete --dry-run")).contains("DELETES the current values of 300");
+      assertThat(run(erase + " --yes")).contains("Current values stay");
+      node.call("EVAL", "redis.call('DEL', '*\\27\\255\\39:1')", "0"); // as a stopped run leaves it
+      assertThat(run(erase + " --delete --yes"))
+          .contains("Deleted 299 keys", "Purged the history of 300");
+      assertThat(rows(usage + " --db 0")).startsWith("0 901 0 *").hasSize(6);
+
+      assertThat(node.call("INFO", "history"))
+          .contains("history_top_prefix0:db=0,prefix=app:thumb:,");
+      node.run("AUTH some pw");
+      assertThat(node.call("INFO", "history")).doesNotContain("app:");
+    }
+  }
+
+  private static String run(String line) {
+    return ToolRun.succeeding((Object[]) line.split(" "));
+  }
+
+  /** The rows of the table, without their sizes. */
+  private static List<String> rows(String line) {
+    return run(line)
+        .lines()
+        .filter(row -> row.matches(" \\d .*"))
+        .map(row -> row.replaceAll("[\\d.]+ (bytes|.i?B)", "").strip().replaceAll(" +", " "))
+        .toList();
+  }
+}
