@@ -97,7 +97,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.instance }} has less than a tenth of its disk space left."
-          action: "Run heartwood usage to see which keys take the space, and heartwood erase --delete to remove unwanted ones. Or enlarge the disk, or lower history-max-bytes."
+          action: "Run heartwood usage to see which keys take the space, and heartwood erase --delete to remove unwanted ones. Or enlarge the disk, or shorten history-retention."
       - alert: HeartwoodDiskFillingUp
         expr: predict_linear(heartwood_disk_headroom_bytes[1h], 6 * 3600) < 0 unless predict_linear(heartwood_disk_headroom_bytes[1h], 6 * 3600) + predict_linear(heartwood_history_reclaimable_bytes[1h], 6 * 3600) > 0
         for: 30m
@@ -228,4 +228,4 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.instance }} keeps only {{ $value }} s of the past: its limit of size is reached."
-          action: "Raise history-max-bytes, enlarge the fullest disk, or exclude keys that change all the time: INFO history names them."
+          action: "Enlarge the fullest disk, or raise history-max-bytes if history_limited_by names it. Or exclude keys that change all the time: INFO history names them."

@@ -4,6 +4,7 @@ import heartwood.server.command.settings.SharedSetting;
 import heartwood.server.config.FirstValues;
 import heartwood.server.config.ServerConfig;
 import heartwood.server.dispatch.CommandEngine;
+import heartwood.server.keyspace.history.DiskLimit;
 import heartwood.server.keyspace.settings.HistorySettings;
 import heartwood.server.replication.apply.ReplicatedKeyspace;
 import java.util.Map;
@@ -52,6 +53,14 @@ final class FirstValueCheck {
     HistorySettings history = HistorySettings.read(state.store().read());
     Map<SharedSetting, String> shared = new TreeMap<>(given);
     shared.replaceAll((setting, text) -> setting.text(history, state.applied().sharedLimits()));
+    DiskLimit limit = DiskLimit.read(state.store().read());
+    SharedSetting size = SharedSetting.HISTORY_MAX_BYTES;
+    // While nothing is logged, the default size in the leader's configuration still counts.
+    if (limit.equals(DiskLimit.UNSET)
+        ? size.isAuto(given.getOrDefault(size, ""))
+        : !limit.isForbidden()) {
+      shared.replace(size, SharedSetting.AUTO);
+    }
     given.forEach(shared::remove);
     return shared;
   }

@@ -4,6 +4,7 @@ import static heartwood.server.FirstValuesTest.send;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.server.config.ConfigReader;
+import heartwood.server.keyspace.history.DiskLimit;
 import heartwood.testsupport.SingleNode;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -101,6 +102,19 @@ class ConfigEditsTest {
     run(users(false, open), "ACL SETUSER default >pw");
 
     assertThat(run(users(false, open, "app on >pw"), "PING")).startsWith("-NOAUTH");
+  }
+
+  @Test
+  void historyMaxBytesIsSetAndTakenBackByItsLine() throws Exception {
+    for (String value : List.of("auto", "10gb", "AUTO")) {
+      try (ServerNode node = start("--history-max-bytes " + value)) {
+        NodeCore.await(
+            node.core().threads.apply(),
+            () ->
+                assertThat(DiskLimit.read(node.core().engine.state().store().read()).isForbidden())
+                    .isEqualTo(value.equals("10gb")));
+      }
+    }
   }
 
   @Test

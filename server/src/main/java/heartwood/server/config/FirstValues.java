@@ -76,6 +76,7 @@ public final class FirstValues {
             each ->
                 (each.getValue().equals(each.getKey().defaultText())
                         && each.getKey() != SharedSetting.HISTORY_MAX_BYTES)
+                    || each.getKey().isAuto(each.getValue())
                     || !each.getKey().isIn(version));
     return values;
   }

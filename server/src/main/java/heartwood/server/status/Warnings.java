@@ -195,7 +195,7 @@ final class Warnings {
           WARNING,
           node,
           node + " has less than a tenth of its disk space left.",
-          FIND_AND_FREE + " Or enlarge the disk, or lower history-max-bytes.");
+          FIND_AND_FREE + " Or enlarge the disk, or shorten history-retention.");
     }
     // A short trend may be one import. The trend of a whole day gives a week's notice.
     DiskForecast trend = upkeep.diskForecast();

@@ -4,6 +4,8 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.raft.message.NodeId;
+import heartwood.server.command.Arguments;
+import heartwood.server.command.InternalCommand;
 import heartwood.server.keyspace.GarbageSize;
 import heartwood.server.keyspace.history.DiskLimit;
 import heartwood.server.replication.apply.DiskLimiter;
@@ -11,6 +13,7 @@ import heartwood.server.replication.apply.StateSpace;
 import heartwood.server.report.HistorySpace.Offer;
 import heartwood.server.version.ClusterVersion;
 import java.util.List;
+import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -26,6 +29,7 @@ class DiskLimitTest {
   private int version = ClusterVersion.LATEST;
   private long nowMillis = 1_700_000_000_000L;
   private long maxBytes = DISK;
+  private long marginBytes = DISK / 8;
   private long liveBytes;
   private boolean hasReserve = true;
   private boolean hasRefused;
@@ -64,6 +68,7 @@ class DiskLimitTest {
     maxBytes = -DISK;
     pass(600);
     assertThat(historyBytes()).isEqualTo(before);
+    assertThat(limiter.status().reclaimableBytes()).as("must not hide a warning").isZero();
 
     overwrite(10);
     assertThat(historyBytes()).isBetween(before - 10L * VALUE.length(), before);
@@ -172,6 +177,49 @@ class DiskLimitTest {
     assertThat(historyBytes()).isBetween(DISK * 3 / 4, DISK);
   }
 
+  @Test
+  void aTenantsPinDoesNotKeepAnUpgradedDiskFull() {
+    version = 7;
+    write("TIMELINE SET history-retention 1s");
+    pinAsATenant();
+    overwrite(110);
+    pass(10);
+    assertThat(historyBytes()).isGreaterThan(DISK);
+
+    version = ClusterVersion.LATEST;
+    write("SET small v");
+    pass(30);
+
+    assertThat(historyBytes()).isBetween(DISK / 2, DISK);
+  }
+
+  @Test
+  void aLargeDiskCutsOnlyWhatARefusalNeeds() {
+    overwrite(50);
+    long before = historyBytes();
+
+    marginBytes = 2L << 30;
+    maxBytes = 200 << 20;
+    hasRefused = true;
+    pass(300);
+
+    assertThat(historyBytes()).isEqualTo(before);
+  }
+
+  private void pinAsATenant() {
+    ConfigEntry user = new ConfigEntry(0);
+    user.add(
+        Replica.DATA.get(InternalCommand.SET_USER),
+        Arguments.of("acl", "setuser", "tenant", "", "on", "~*", "+@all", "-@admin"));
+    ConfigEntry pin = new ConfigEntry(1);
+    pin.add(
+        Objects.requireNonNull(Replica.DATA.named("timeline|pin")),
+        Arguments.of("TIMELINE", "PIN", "p", "now"));
+    for (ConfigEntry entry : List.of(user, pin)) {
+      replica.apply(entry.seal(version, ++nowMillis, 42, isCommitted -> {}).payload(), null);
+    }
+  }
+
   private void overwrite(int count) {
     for (int i = 0; i < count; i++) {
       write("SET k " + VALUE);
@@ -197,7 +245,7 @@ class DiskLimitTest {
     for (int count = 0; count < 100; count++) {
       replica.clockMillis = ++nowMillis;
       long tableBytes = liveBytes + GarbageSize.bytes(replica.store.read());
-      StateSpace space = new StateSpace(tableBytes, maxBytes, DISK / 8, hasReserve);
+      StateSpace space = new StateSpace(tableBytes, maxBytes, marginBytes, hasReserve);
       limiter.measure(() -> space, hasRefused, MILLISECONDS.toNanos(nowMillis));
       DiskLimit limit = limiter.wanted(otherVoters, isConfigured);
       if (limit != null) {

@@ -34,6 +34,9 @@ final class HistoryFit {
 
   private static final int MAX_BOOST = 64;
 
+  /** A cut that ends a refusal restores no larger margin, because its cause may pass. */
+  private static final long MAX_RESTORED_BYTES = 256 << 20;
+
   private final VersionedStore store;
   private final Sweeper sweeper;
 
@@ -85,7 +88,13 @@ final class HistoryFit {
     long spanBytes = sweeper.retention().keptBytes();
     DiskLimit limit = DiskLimit.read(store.read());
     long limitBytes = limit.spanBytes();
-    status = sweeper.retention().status(historyBytes, Math.max(0, space.targetBytes() - liveBytes));
+    status =
+        sweeper
+            .retention()
+            .status(
+                historyBytes,
+                Math.max(0, space.targetBytes() - liveBytes),
+                usedBytes > space.maxBytes() - space.marginBytes() / 2);
 
     ceilingBytes -= Math.max(0, writtenBytes - seenWrittenBytes) / 2;
     seenWrittenBytes = writtenBytes;
@@ -100,7 +109,9 @@ final class HistoryFit {
     boolean hasSpare = expectedBytes < ceilingBytes;
     peakSpanBytes = Math.min(limitBytes, hasSpare ? spanBytes : Math.max(peakSpanBytes, spanBytes));
     long offered = peakSpanBytes;
-    if (excessBytes <= space.marginBytes() / TOLERANCE) {
+    long marginBytes =
+        ceilingBytes > space.targetBytes() ? restoredMargin(space) : space.marginBytes();
+    if (excessBytes <= marginBytes / TOLERANCE) {
       boost = 1;
       wantsCut = false;
       offered = Math.max(offered, spanBytes + ceilingBytes - expectedBytes);
@@ -116,8 +127,8 @@ final class HistoryFit {
    */
   private boolean maybeMakeSpace(
       StateSpace space, boolean canMakeSpace, boolean hasRefused, long nowNanos) {
-    long roomyBytes = space.maxBytes() - space.marginBytes() / 2;
-    boolean isRoomy = ceilingBytes <= roomyBytes + space.marginBytes() / TOLERANCE;
+    long roomyBytes = space.maxBytes() - restoredMargin(space) / 2;
+    boolean isRoomy = ceilingBytes <= roomyBytes + restoredMargin(space) / TOLERANCE;
     roomyNanos = isRoomy ? nowNanos : roomyNanos;
     boolean isDue = hasRefused && (isRoomy || nowNanos - roomyNanos >= PATIENCE_NANOS);
     boolean isUpgraded = isUpgrading && Feature.DISK_LIMIT.isIn(store.rules());
@@ -128,9 +139,13 @@ final class HistoryFit {
     return canMakeSpace && isDue;
   }
 
+  private static long restoredMargin(StateSpace space) {
+    return Math.min(MAX_RESTORED_BYTES, space.marginBytes());
+  }
+
   private void followLimit(long limitBytes) {
     // The end of a pin is a cut too.
-    boolean isPinned = status.limitedBy().equals(HistorySpace.PIN);
+    boolean isPinned = status.limitedBy().equals(HistorySpace.PIN) && sweeper.retention().isHeld();
     if (limitBytes < seenLimitBytes || wasPinned) {
       cutHorizon = store.horizon();
       sweptIndex = -1;

@@ -52,8 +52,13 @@ final class Retention {
     return past.writtenBytes(store.applied().revision()) - past.writtenBytes(past.horizon());
   }
 
-  /** What limits a history that takes this much of its capacity on this node's disk. */
-  HistorySpace status(long storedBytes, long capacityBytes) {
+  /**
+   * What limits a history that takes this much of its capacity on this node's disk.
+   *
+   * @param isOverfull whether the disk fills up although history should give way. It does not for
+   *     another program, or for a learner
+   */
+  HistorySpace status(long storedBytes, long capacityBytes, boolean isOverfull) {
     HistorySettings settings = settings();
     long stampMillis = store.applied().stamp();
     long spanBytes = spanBytes(settings);
@@ -62,7 +67,8 @@ final class Retention {
     if (unpinned > Math.max(store.past().horizon(), horizonAt(settings, stampMillis))) {
       limitedBy = HistorySpace.PIN;
     } else if (spanBytes > 0
-        && store.past().horizon() > 0
+        && store.past().horizon()
+            > store.past().revisionAt(stampMillis - settings.retentionMillis())
         && keptBytes() >= spanBytes - spanBytes / 4 - 1) {
       limitedBy = spanBytes == diskSpanBytes() ? HistorySpace.DISK : HistorySpace.MAX_BYTES;
     }
@@ -77,18 +83,28 @@ final class Retention {
         && (settings.maxBytes() == 0 || settings.maxBytes() > capacityBytes)) {
       heldBy = HistorySpace.MAX_BYTES;
     }
-    boolean givesWay = Feature.DISK_LIMIT.isIn(store.rules()) && !isForbidden;
+    boolean givesWay = Feature.DISK_LIMIT.isIn(store.rules()) && !isForbidden && !isOverfull;
     return new HistorySpace(
         limitedBy, capacityBytes, givesWay ? storedBytes - pinnedBytes : 0, heldBy);
+  }
+
+  /** Whether a job or the pin of an administrator is at the horizon. Other pins give way. */
+  boolean isHeld() {
+    return endOfEntry(store.past(), lowestHeld(store.applied().stamp())) <= store.past().horizon();
+  }
+
+  private long lowestHeld(long stampMillis) {
+    long pinned = Jobs.lowestPinned(store.read(), stampMillis);
+    for (Pins.Pin pin : Pins.all(store.read(), stampMillis)) {
+      pinned = pin.isOfAdmin() ? Math.min(pinned, pin.revision()) : pinned;
+    }
+    return pinned;
   }
 
   /** The share of history's written bytes that jobs and the pins of administrators hold. */
   private double pinnedShare(long stampMillis) {
     long last = store.applied().revision();
-    long pinned = Math.min(last, Jobs.lowestPinned(store.read(), stampMillis));
-    for (Pins.Pin pin : Pins.all(store.read(), stampMillis)) {
-      pinned = pin.isOfAdmin() ? Math.min(pinned, pin.revision()) : pinned;
-    }
+    long pinned = Math.min(last, lowestHeld(stampMillis));
     Past past = store.past();
     double bytes = past.writtenBytes(last) - past.writtenBytes(Math.max(pinned, past.horizon()));
     return bytes / Math.max(1, keptBytes());

@@ -40,6 +40,9 @@ public enum SharedSetting {
   /** Its directive holds until the first CONFIG SET, and then follows the shared value. */
   NOTIFY_KEYSPACE_EVENTS(InternalCommand.SET_KEY_EVENTS, null);
 
+  /** The value of history-max-bytes that stands for "not set". */
+  public static final String AUTO = "auto";
+
   private final String setting = name().toLowerCase(Locale.ROOT).replace('_', '-');
 
   /** Null for the settings of history, whose command is TIMELINE SET. */
@@ -97,9 +100,16 @@ public enum SharedSetting {
    * @throws CommandException if the value is invalid
    */
   public String normalize(String value) {
+    if (isAuto(value)) {
+      return AUTO;
+    }
     return limit == null
         ? text(change(HistorySettings.DEFAULT, value), SharedLimit.Values.DEFAULT)
         : limitText(limitValue(limit, request(value)));
+  }
+
+  public boolean isAuto(String value) {
+    return this == HISTORY_MAX_BYTES && value.equalsIgnoreCase(AUTO);
   }
 
   private String limitText(long value) {
@@ -154,7 +164,7 @@ public enum SharedSetting {
 
   private void setHistory(String text, Keyspace keyspace) {
     boolean setsDiskLimit = this == HISTORY_MAX_BYTES && keyspace.has(Feature.DISK_LIMIT);
-    boolean isAuto = setsDiskLimit && text.equalsIgnoreCase("auto");
+    boolean isAuto = setsDiskLimit && isAuto(text);
     HistorySettings changed =
         change(HistorySettings.read(keyspace.reads()), isAuto ? defaultText() : text);
     if (!keyspace.history().change(changed, keyspace)) {
