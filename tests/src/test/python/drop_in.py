@@ -93,7 +93,7 @@ FORMS = [
     Form("redis 7.0", "aof", """/bin/sh -c 'exec redis-server --appendonly yes --requirepass "$(cat /run/secrets/redis)"'""",
          'redis-cli -a "$(cat /run/secrets/redis)" ping | grep -q PONG && echo PONG'),
     Form("valkey", "aof", f"/etc/redis/redis.conf --user app on >{PASSWORD} ~* +@all", f"redis-cli --user app -a {PASSWORD} -r 1 ping"),
-    Form("redis 8.8", "rdb", "", "timeout 60 redis-cli ping | sed -n 1p", {}, None),
+    Form("redis 8.8", "rdb", "", "timeout 60 redis-cli ping | sed -n 1p | grep PONG", {}, None),
     Form("valkey", "rdb", "", PING, {"VALKEY_EXTRA_FLAGS": f"--requirepass {PASSWORD} --log-format legacy"}),
 ]
 NO_COMMAND = FORMS[-2]
