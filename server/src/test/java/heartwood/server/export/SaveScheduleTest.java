@@ -39,6 +39,17 @@ class SaveScheduleTest {
     assertThat(dueSecond("1 1", 1, 0)).isEqualTo(6);
   }
 
+  @Test
+  void theAppendOnlyFileFollowsWithoutSavePoints() {
+    ServerConfig config = ServerConfig.defaults().with(Directives.SAVE, "");
+    for (String mode : new String[] {"yes", "no"}) {
+      DumpSettings settings = new DumpSettings(config.with(Directives.APPENDONLY, mode));
+
+      assertThat(schedule.isDue(settings.forAppendOnlyFile(), new Counts(1, 0), 60_000))
+          .isEqualTo(mode.equals("yes"));
+    }
+  }
+
   private long dueSecond(String points, long changes, long flushes) {
     DumpSettings settings = new DumpSettings(ServerConfig.defaults().with(Directives.SAVE, points));
     return LongStream.range(0, 1000)

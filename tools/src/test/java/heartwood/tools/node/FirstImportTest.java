@@ -122,6 +122,19 @@ class FirstImportTest {
   }
 
   @Test
+  void redisRecipesForTheAppendOnlyFileBeginARewrite() throws Exception {
+    List<String> replies =
+        run(
+            "CONFIG SET appendonly yes",
+            "SAVE",
+            "CONFIG SET auto-aof-rewrite-percentage 0",
+            "SAVE",
+            "INFO persistence");
+
+    assertThat(replies.get(4)).contains("aof_enabled:1", "rdb_saves:2", "aof_rewrites:4");
+  }
+
+  @Test
   void aLoadContinuesAfterACrashAtEachMove() throws Exception {
     List<String> moves =
         List.of(
