@@ -83,7 +83,7 @@ public final class Salvage implements AutoCloseable {
     files = new SalvageFiles(directory);
     opened.add(files);
     try {
-      isCopy = Origin.isCopy(directory);
+      isCopy = FileIdentity.isCopy(directory);
       FileRemains file = null;
       if (Files.exists(state)) {
         opened.add(DirectoryLock.acquire(state));
@@ -101,7 +101,7 @@ public final class Salvage implements AutoCloseable {
       opened.add(entries);
       source = new SalvageSource(entries, file, progress);
       if (!isCopy) {
-        Origin.forget(directory); // The damage is in place, and stays so in a later copy.
+        FileIdentity.forget(directory); // The damage is in place, and stays so in a later copy.
       }
     } catch (IOException | RuntimeException e) {
       close();

@@ -126,7 +126,7 @@ final class SalvageFiles implements AutoCloseable {
     }
     DirectoryLock lock = DirectoryLock.acquire(ready);
     try (lock) {
-      Origin.forget(directory);
+      FileIdentity.forget(directory);
       for (String name : PARTS) {
         Path fresh = ready.resolve(NEW).resolve(name);
         if (Files.exists(fresh)) {

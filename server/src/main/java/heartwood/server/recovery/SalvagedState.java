@@ -160,6 +160,9 @@ final class SalvagedState {
     if (source.losesRows()) {
       state.replay().observe(doubts);
     }
+    if (source.stateIndex() < source.log.baseIndex()) {
+      report.onAllInDoubt("the state is older than the beginning of the log");
+    }
     progress.accept("replaying the log");
     source.log.forEach(
         entry -> {

@@ -63,17 +63,19 @@ public final class SelfRepair {
     ServerNode.requireStartable(config);
     Path directory = NodeData.directoryOf(config);
     try {
-      if (NodeData.exists(config) && Origin.mayBeCopy(directory, config.isDropIn())) {
+      if (NodeData.exists(config) && FileIdentity.mayBeCopy(directory, config.isDropIn())) {
         logger.info("data may be a copy, checking the whole log and state dir={}", directory);
-        if (!Origin.isRecorded(directory)) {
-          Origin.record(directory); // A probe that kills a long check must not do so for ever.
+        if (!FileIdentity.isRecorded(directory)) {
+          FileIdentity.record(
+              directory); // A probe that kills a long check must not do so for ever.
         }
-        RuntimeException damage = findDamage(config, Origin.isCopy(directory));
+        RuntimeException damage = findDamage(config, FileIdentity.isCopy(directory));
         if (damage != null) {
           tryRepair(config, damage);
         }
       }
-      Origin.forget(directory); // Any further damage is damage in place, also in a later copy.
+      FileIdentity.forget(
+          directory); // Any further damage is damage in place, also in a later copy.
     } catch (LogException | StorageException | UncheckedIOException e) {
       throw new RecoveryFiles(directory).explain(e);
     }
@@ -91,7 +93,7 @@ public final class SelfRepair {
       node = start.get();
     }
     if (config.isDropIn()) {
-      Origin.record(directory);
+      FileIdentity.record(directory);
     }
     return node;
   }
@@ -130,7 +132,7 @@ public final class SelfRepair {
       return false;
     }
     Path directory = NodeData.directoryOf(config);
-    boolean isCopy = Origin.isCopy(directory);
+    boolean isCopy = FileIdentity.isCopy(directory);
     String reason;
     try (Salvage salvage =
         new Salvage(config, step -> logger.info("repair in progress step=\"{}\"", step))) {

@@ -52,7 +52,7 @@ public final class FileRemains implements AutoCloseable {
 
     default void onHole(Hole hole) {}
 
-    /** A page has the content of another time, so the disk has lost a write. */
+    /** A page may have the content of another time, as after a lost write. */
     default void onStalePage() {}
   }
 
@@ -210,7 +210,12 @@ public final class FileRemains implements AutoCloseable {
                 i + 1 < page.nodeCount() ? page.key(i + 1) : range.to());
         walkPage(page.child(i), level + 1, part, seen, visitor);
       }
-    } else if (page.number() == number) {
+    } else if (page.number() == number
+        || (page.isSound(page.number(), true, range.from(), range.to())
+            && Long.bitCount(page.number() ^ number) == 1)) {
+      if (page.number() != number) {
+        visitor.onStalePage(); // Unless the table's sum proves that only this bit has flipped.
+      }
       walkLeaf(page, range, visitor);
     } else {
       visitor.onHole(range); // It may be an older version of the right page.

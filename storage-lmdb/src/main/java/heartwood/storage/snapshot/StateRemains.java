@@ -245,7 +245,9 @@ public final class StateRemains {
     }
 
     boolean isProven() {
-      return proof.hasSum() ? proof.holds() : holes.isEmpty() && count == commit.rowCount(name);
+      return proof.hasSum()
+          ? proof.holds()
+          : holes.isEmpty() && !hasStalePage && count == commit.rowCount(name);
     }
 
     boolean isComplete() {

@@ -27,12 +27,12 @@ import org.slf4j.LoggerFactory;
  * file systems also with a remount. So only both together prove a copy. Devices and paths do not
  * count, because they change with a reboot or a new container.
  */
-final class Origin {
-  private static final Logger logger = LoggerFactory.getLogger(Origin.class);
+final class FileIdentity {
+  private static final Logger logger = LoggerFactory.getLogger(FileIdentity.class);
   private static final String FILE = "ORIGIN";
   private static final String ANCHOR = "ORIGIN.anchor";
 
-  private Origin() {}
+  private FileIdentity() {}
 
   /** A failure is only logged, because the node works without the record. */
   static void record(Path directory) {
