@@ -505,6 +505,7 @@ def check_salvage(rig: Rig, host: Host) -> None:
         client.set("bad", "a-value-that-rots")
         for number in range(100):
             client.set(f"filler{number}", os.urandom(50_000))
+        client.execute_command("FUNCTION", "LOAD", "#!lua name=kept\nredis.register_function('answer', function() return 1 end)")
         write_keys(client, "kept")
         rig.until("a compacted log", lambda: client.info("raft")["raft_first_log_index"] > 10)
         client.execute_command("ACL", "SETUSER", "checkpoint")
