@@ -25,7 +25,7 @@ final class TokenModel {
   private static final List<Type> TYPES =
       List.of(
           new Type("string", "APPEND %s %s", "GET %s"),
-          new Type("hash", "HSET %s %s v", "HKEYS %s"),
+          new Type("hash", "HSET %s %s %2$s", "HVALS %s"),
           new Type("fields", "HSETEX %s EX 90000 FIELDS 1 %s v", "HKEYS %s"),
           new Type("list", "RPUSH %s %s", "LRANGE %s 0 -1"),
           new Type("set", "SADD %s %s", "SMEMBERS %s"),
@@ -109,8 +109,9 @@ final class TokenModel {
       found.put(
           key,
           Stream.concat(
-                  tokens, Replied.number(replies.next()) > 0 ? Stream.of(EXPIRES) : Stream.empty())
-              .sorted()
+                  Replied.number(replies.next()) > 0 ? Stream.of(EXPIRES) : Stream.empty(),
+                  // Tokens are added in ascending order, which these types must keep.
+                  key.matches("(string|list|zset|stream|json):.*") ? tokens : tokens.sorted())
               .toList());
     }
     return found;
