@@ -18,6 +18,7 @@ import heartwood.server.status.StatusCollector;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.BiConsumer;
+import java.util.stream.Stream;
 
 /**
  * What a node reports about itself: INFO and its relatives, metrics, the dashboard. Thread-safe.
@@ -108,7 +109,11 @@ final class Observability {
         core.dumps == null ? core.exports : core.dumps,
         password,
         core.engine.logins(),
-        core.data.warnings(),
+        () ->
+            Stream.concat(
+                    core.data.warnings().stream(),
+                    adminPort() == 0 ? status.urgentWarnings() : Stream.empty())
+                .distinct(),
         core.clock);
   }
 

@@ -3,6 +3,7 @@ package heartwood.server.admin;
 import heartwood.server.command.acl.Logins;
 import heartwood.server.config.BindAddress;
 import heartwood.server.config.Directives;
+import heartwood.server.config.ListenAddress;
 import heartwood.server.config.LiveConfig;
 import heartwood.server.config.ServerConfig;
 import heartwood.server.config.TlsDirectives;
@@ -104,6 +105,10 @@ public final class AdminServer implements AutoCloseable {
     if (wanted == 0) {
       logger.info(
           "no dashboard or metrics, start with --admin-port 7301 to get them node={}", node);
+      if (ListenAddress.isAlone(config)) { // INFO shows its warnings.
+        loops = sockets.group(node + "-admin", 1);
+        beginSampling(loops);
+      }
       return;
     }
     EventLoopGroup group = sockets.group(node + "-admin", 1);
@@ -126,6 +131,10 @@ public final class AdminServer implements AutoCloseable {
             bound.cause().getMessage());
       }
     }
+    beginSampling(group);
+  }
+
+  private void beginSampling(EventLoopGroup group) {
     group.scheduleAtFixedRate(this::sample, SAMPLE_MILLIS, SAMPLE_MILLIS, TimeUnit.MILLISECONDS);
   }
 

@@ -66,7 +66,8 @@ final class NodeSections {
     lines.put("sizing_io_threads", sizing.clientLoops());
     lines.put("sizing_busy_poll_us", sizing.pollMicros());
     // For a node without an admin port. Clients would parse a value with "=" as a list of fields.
-    node.warnings().stream()
+    node.warnings()
+        .get()
         .forEach(
             each ->
                 lines.put(

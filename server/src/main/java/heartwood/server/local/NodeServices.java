@@ -3,10 +3,12 @@ package heartwood.server.local;
 import heartwood.server.command.acl.Logins;
 import heartwood.server.config.LiveConfig;
 import heartwood.server.report.ClusterView;
+import heartwood.server.report.NodeReport.Warning;
 import heartwood.server.report.NodeStatistics;
 import heartwood.server.report.SlowLog;
-import heartwood.server.report.StandingWarnings;
 import java.time.Clock;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * The parts of the node that its commands need. All parts are thread-safe.
@@ -25,7 +27,7 @@ public record NodeServices(
     Exports exports,
     SharedPassword password,
     Logins logins,
-    StandingWarnings warnings,
+    Supplier<Stream<Warning>> warnings,
     Clock clock) {
   /** Returns a copy with another port's client registry. */
   public NodeServices withClients(ClientRegistry others) {

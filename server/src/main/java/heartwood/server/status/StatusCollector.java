@@ -41,6 +41,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntSupplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Collects the data for the admin port from the running parts of the node. Thread-safe. */
@@ -129,6 +130,13 @@ public final class StatusCollector implements NodeReporter {
     leadership.onChange(this::onLeadership);
     faults.onFault(events::onFault);
     statistics.repairs().onEvent(text -> events.add("repair", text));
+  }
+
+  /** The warnings of the last sample, without notices. Any thread. */
+  public Stream<NodeReport.Warning> urgentWarnings() {
+    return Stream.ofNullable(warnings)
+        .flatMap(List::stream)
+        .filter(each -> each.severity() != NodeReport.Warning.Severity.NOTICE);
   }
 
   /** Adds an event about the password. Any thread. */

@@ -39,7 +39,6 @@ import heartwood.server.report.RaftStatus;
 import heartwood.server.report.Repairs;
 import heartwood.server.report.SentinelView;
 import heartwood.server.report.SlowLog;
-import heartwood.server.report.StandingWarnings;
 import heartwood.server.report.TlsStatus;
 import heartwood.server.report.Topology;
 import heartwood.server.tracking.TrackingTable;
@@ -54,6 +53,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -126,7 +126,7 @@ public final class FakeNode
             new NoExports(),
             this,
             logins,
-            new StandingWarnings("n1"),
+            Stream::empty,
             clock);
     PubSubCommands.register(table, new SubscriberRegistry(MAX_LISTENER_BYTES));
     TrackingCommands.register(

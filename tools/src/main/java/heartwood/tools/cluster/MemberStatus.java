@@ -74,7 +74,7 @@ record MemberStatus(
     }
   }
 
-  /** The standing warnings of a member. Its other warnings need an admin port. */
+  /** The warnings of a node alone. A member of a cluster gives only its standing ones. */
   static List<String> warningLines(ClientOptions options) {
     try (RedisClient client = new RedisClient(options.withTimeout(ClusterStatus.TIMEOUT))) {
       return Words.infoFields(Words.requireNoError(client.call("INFO", "server")))
