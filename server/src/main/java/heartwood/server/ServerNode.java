@@ -88,6 +88,7 @@ public final class ServerNode implements AutoCloseable {
   private volatile boolean hasFailed;
   private volatile String whyFailed = "";
   private volatile Set<String> shutdownOptions;
+  private volatile boolean hasShutdownSaveFailed;
   private boolean isClosed;
 
   /**
@@ -410,6 +411,11 @@ public final class ServerNode implements AutoCloseable {
     return hasFailed;
   }
 
+  /** Whether the node has stopped without the dump that SHUTDOWN SAVE asked for. */
+  public boolean hasShutdownSaveFailed() {
+    return hasShutdownSaveFailed;
+  }
+
   /** Whether the node has been idle for a while, and its last checkpoint has all writes. */
   public boolean isAtRest() {
     return core.engine.state().store().isAtRest();
@@ -446,8 +452,8 @@ public final class ServerNode implements AutoCloseable {
         logger.warn("leadership transfer before stopping failed node={}", data.identity().nodeId());
       }
       core.network.finish(FINISH_MILLIS);
-      if (core.dumps != null) {
-        core.dumps.beforeStop(shutdownOptions, this::hasFailed);
+      if (core.dumps != null && !core.dumps.beforeStop(shutdownOptions, this::hasFailed)) {
+        hasShutdownSaveFailed = isShutdownRequested.get() && shutdownOptions.contains("save");
       }
     }
     closeNow();

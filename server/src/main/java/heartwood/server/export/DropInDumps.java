@@ -2,10 +2,12 @@ package heartwood.server.export;
 
 import static heartwood.server.report.NodeReport.Warning.Severity.WARNING;
 import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.TRUNCATE_EXISTING;
 import static java.nio.file.StandardOpenOption.WRITE;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
+import heartwood.rdb.RdbFormat;
 import heartwood.server.command.CommandException;
 import heartwood.server.command.Connection;
 import heartwood.server.command.Moment;
@@ -20,11 +22,13 @@ import heartwood.storage.FileFault;
 import heartwood.storage.PrivateFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -48,6 +52,7 @@ public final class DropInDumps implements Exports, AutoCloseable {
 
   private static final String FAILED = "DumpFailed";
   private static final String NOT_LOADED = "DumpNotLoaded";
+  private static final String TOO_NEW = "DumpTooNew";
   private static final Request CURRENT = Request.ofCurrent(new Moment.Resolved(0, 0), true);
   private static final int TICKS_A_LOOK = 10;
   private static final long CHECKPOINT_MILLIS = 30_000;
@@ -66,6 +71,8 @@ public final class DropInDumps implements Exports, AutoCloseable {
     final boolean writesAppendOnly;
     final long beganMillis = monotonicMillis();
     volatile boolean isCancelled;
+    boolean skipsCurrent;
+    @Nullable String appendOnlyError;
 
     Job(Cause cause, boolean writesDump, boolean writesAppendOnly) {
       this.cause = cause;
@@ -95,6 +102,9 @@ public final class DropInDumps implements Exports, AutoCloseable {
   private final Consumer<Runnable> checkCurrentRows;
   private final ExecutorService thread =
       Executors.newSingleThreadExecutor(work -> new ScriptThread(work, "save"));
+
+  /** The last log entry that each place is known to have. Confined to {@link #thread}. */
+  private final Map<Path, Long> exportedIndexes = new HashMap<>();
 
   // Guarded by this.
   private final List<Job> jobs = new ArrayList<>();
@@ -151,6 +161,7 @@ public final class DropInDumps implements Exports, AutoCloseable {
         }
       }
       files.deleteDrafts();
+      files.keepDumpIfTouched(revision);
       files.record.prune();
       files.record.write();
     } catch (IOException | UncheckedIOException e) { // A full disk must not stop the start.
@@ -197,7 +208,17 @@ public final class DropInDumps implements Exports, AutoCloseable {
 
   private void lookForPutBack() {
     try {
-      List<Path> found = new DumpFiles(settings()).keepPutBack();
+      DumpFiles files = new DumpFiles(settings());
+      List<Path> found = files.keepPutBack();
+      if (files.hasTooNewExport()) {
+        warnings.put(
+            TOO_NEW,
+            WARNING,
+            "The files for Redis need a newer server than the one that this volume came from.",
+            "To go back, use a newer server, or remove what the old one lacks, such as functions or expiring fields.");
+      } else {
+        warnings.remove(TOO_NEW);
+      }
       if (found.isEmpty()) {
         warnings.remove(NOT_LOADED);
       } else {
@@ -245,14 +266,14 @@ public final class DropInDumps implements Exports, AutoCloseable {
 
   /**
    * Writes what Redis would have after a SHUTDOWN with these options. To be called when clients can
-   * no longer write. Blocks.
+   * no longer write. Blocks. Returns false if the export has failed.
    */
-  public void beforeStop(Set<String> options, BooleanSupplier hasFailed) {
+  public boolean beforeStop(Set<String> options, BooleanSupplier hasFailed) {
     boolean writesDump =
         options.contains("save") || (settings().hasSavePoints() && !options.contains("nosave"));
     cancelAll();
     if ((!writesDump && !settings().isAppendOnly()) || !state.applied().isBorn()) {
-      return;
+      return true;
     }
     // Docker kills after ten seconds, which should cost only the export.
     long index = state.store().applied().index();
@@ -266,16 +287,18 @@ public final class DropInDumps implements Exports, AutoCloseable {
       LockSupport.parkNanos(MILLISECONDS.toNanos(5));
     }
     logger.info("saving the data for Redis before the stop");
-    CompletableFuture<Void> result =
-        submit(new Job(Cause.STOP, writesDump, settings().isAppendOnly()), CURRENT);
+    Job job = new Job(Cause.STOP, writesDump, settings().isAppendOnly());
+    job.skipsCurrent = !options.contains("save");
+    CompletableFuture<Void> result = submit(job, CURRENT);
     while (!result.isDone() && !hasFailed.getAsBoolean()) {
       LockSupport.parkNanos(MILLISECONDS.toNanos(5));
     }
     if (result.isDone() && !result.isCompletedExceptionally()) {
       logger.info("files for Redis are current");
-    } else {
-      logger.error("files for Redis are outdated, only Heartwood has all data");
+      return true;
     }
+    logger.error("files for Redis are outdated, only Heartwood has all data");
+    return false;
   }
 
   private synchronized void cancelAll() {
@@ -312,7 +335,19 @@ public final class DropInDumps implements Exports, AutoCloseable {
   private void write(Job job, Request request) throws IOException, InterruptedException {
     DumpSettings settings = settings();
     DumpFiles files = new DumpFiles(settings);
-    List<Path> places = placesFor(job, settings, files);
+    long index = state.store().applied().index();
+    long revision = state.applied().present().revision();
+    if (job.cause == Cause.STOP) {
+      files.keepDumpIfTouched(revision);
+    }
+    List<Path> places = new ArrayList<>();
+    for (Path place : placesFor(job, settings, files)) {
+      if (!job.skipsCurrent
+          || exportedIndexes.getOrDefault(place, -1L) != index
+          || !files.isIntact(place)) {
+        places.add(place);
+      }
+    }
     if (places.isEmpty()) {
       return;
     }
@@ -320,21 +355,20 @@ public final class DropInDumps implements Exports, AutoCloseable {
         exports.parts.with(
             () -> job.isCancelled,
             job.cause == Cause.SAVE ? exports.parts.checkState() : checkCurrentRows);
-    Staging staging = new Staging(parts, request.comingFrom(files.record.origin), progress -> {});
-    long revision = state.applied().present().revision();
+    RdbFormat origin = files.chooseOrigin(job.cause == Cause.SAVE);
+    Staging staging = new Staging(parts, request.comingFrom(origin), progress -> {});
     if (!state.applied().isBorn()) {
       throw new CommandException("ERR this node has no data yet");
     } else if (job.cause != Cause.ERASE) {
       files.record.beforeExport(state.applied().incarnation(), revision);
     }
     Path partial = settings.directory().resolve(NodeExports.PARTIAL_FILE);
-    try (FileChannel file = PrivateFiles.open(partial, CREATE, WRITE, TRUNCATE_EXISTING)) {
+    try (FileChannel file = PrivateFiles.open(partial, CREATE, READ, WRITE, TRUNCATE_EXISTING)) {
       long keyCount = staging.writeTo(file);
       try {
         staging.requireSpace(file.size(), (places.size() - 1) * file.size());
       } catch (CommandException full) {
-        files.publish(
-            partial, List.of(job.cause == Cause.SAVE ? settings.rdbFile() : places.get(0)));
+        files.publish(partial, List.of(places.get(0)));
         throw full;
       }
       files.publish(partial, places);
@@ -342,7 +376,23 @@ public final class DropInDumps implements Exports, AutoCloseable {
         files.record.revision = revision;
         files.record.write();
       }
+      if (job.cause == Cause.SAVE && job.writesAppendOnly) {
+        job.appendOnlyError =
+            exports.errorOf(
+                "rewrite",
+                () -> {
+                  staging.requireSpace(file.size(), file.size());
+                  try (FileChannel copy =
+                      PrivateFiles.open(partial, CREATE, WRITE, TRUNCATE_EXISTING)) {
+                    Channels.newInputStream(file.position(0))
+                        .transferTo(Channels.newOutputStream(copy));
+                  }
+                  files.publish(partial, List.of(files.appendOnlyPlace()));
+                  places.add(files.appendOnlyPlace());
+                });
+      }
       for (Path place : places) {
+        exportedIndexes.put(place, index);
         logger.info(
             "data saved file={} keys={} bytes={}", place.getFileName(), keyCount, file.size());
       }
@@ -355,7 +405,7 @@ public final class DropInDumps implements Exports, AutoCloseable {
   private static List<Path> placesFor(Job job, DumpSettings settings, DumpFiles files)
       throws IOException {
     List<Path> places = new ArrayList<>(job.cause == Cause.ERASE ? files.ownPlaces() : List.of());
-    if (job.writesAppendOnly) {
+    if (job.writesAppendOnly && job.cause != Cause.SAVE) { // SAVE succeeds without that copy.
       places.add(files.appendOnlyPlace());
     }
     if (job.writesDump) {
@@ -374,8 +424,9 @@ public final class DropInDumps implements Exports, AutoCloseable {
     }
     long millis = monotonicMillis() - job.beganMillis;
     if (job.writesAppendOnly) {
-      rewrites.add(millis, error);
-      rewriteSchedule.onEnded(error == null ? before : null, job.beganMillis, monotonicMillis());
+      rewrites.add(millis, error != null ? error : job.appendOnlyError);
+      rewriteSchedule.onEnded(
+          rewrites.error == null ? before : null, job.beganMillis, monotonicMillis());
     }
     if (job.writesDump) {
       dumps.add(millis, error);

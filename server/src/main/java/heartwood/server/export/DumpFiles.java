@@ -16,6 +16,7 @@ import java.io.InputStream;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -40,6 +41,7 @@ public final class DumpFiles {
   private static final String DRAFT = "dump.rdb.copy.partial";
   private static final String BASE = ".heartwood.base.rdb";
   private static final int HEAD_BYTES = 1024;
+  private static final int REDIS_6_VERSION = 9;
 
   private final DumpSettings settings;
   private final Path directory;
@@ -81,6 +83,61 @@ public final class DumpFiles {
       record.origin = RdbFormat.VALKEY;
     } else if (head.matches("(?s)REDIS00[1-9].{3}redis-ver.*")) {
       record.origin = RdbFormat.REDIS;
+    }
+    if (!head.contains(RdbExport.MARK)) {
+      boolean isOldLog = !head.isEmpty() && file.equals(settings.singleAppendOnlyFile());
+      record.originVersion =
+          Math.max(record.originVersion, Math.max(versionOf(head), isOldLog ? REDIS_6_VERSION : 0));
+    }
+  }
+
+  /** 0 if the file is no dump. */
+  private static int versionOf(String head) {
+    return head.matches("(?s)(REDIS0|VALKEY)\\d{3}.*") ? Integer.parseInt(head, 6, 9, 10) : 0;
+  }
+
+  /** From its first SAVE on, a volume keeps the counters of streams, unless it is from Redis 6. */
+  RdbFormat chooseOrigin(boolean isSave) {
+    if (isSave && record.origin == RdbFormat.REDIS_6) {
+      record.origin = RdbFormat.REDIS;
+    }
+    boolean isOld = record.originVersion > 0 && record.originVersion <= REDIS_6_VERSION;
+    return isOld ? RdbFormat.REDIS_6 : record.origin;
+  }
+
+  /** Whether an export has a later format than the server that the data came from. */
+  boolean hasTooNewExport() throws IOException {
+    for (Path file : record.originVersion == 0 ? List.<Path>of() : filesOf(settings)) {
+      if (record.kindOf(file) == Kind.OWN && versionOf(headOf(file)) > record.originVersion) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** Whether a place has this node's last export to it, and nothing else. */
+  boolean isIntact(Path place) throws IOException {
+    return kindsIn(place)
+        .equals(place.equals(folder) ? List.of(Kind.OWN, Kind.OWN) : List.of(Kind.OWN));
+  }
+
+  /**
+   * Keeps the latest dump if it was put back with its old time, and the data has moved on. A chmod
+   * looks the same, so this is only for starts and stops: a backup job must not fill the disk.
+   */
+  void keepDumpIfTouched(long revision) throws IOException {
+    Path dump = settings.rdbFile();
+    Kind kind = record.kindOf(dump);
+    if (kind != null) {
+      long known = record.dumpChanged;
+      record.noteDump(dump);
+      if (kind == Kind.OWN
+          && known != 0
+          && known != record.dumpChanged
+          && revision != record.revision) {
+        keep(dump, true);
+      }
+      record.write();
     }
   }
 
@@ -178,13 +235,16 @@ public final class DumpFiles {
 
   private void maybeKeep(Path place) throws IOException {
     List<Kind> kinds = kindsIn(place);
-    if (!kinds.contains(null) && !kinds.contains(Kind.FOUND)) {
-      return;
+    if (kinds.contains(null) || kinds.contains(Kind.FOUND)) {
+      keep(place, kinds.contains(null));
     }
+  }
+
+  private void keep(Path place, boolean isPutBack) throws IOException {
     List<Path> files = filesIn(place, settings);
     boolean isFolder = place.equals(folder);
     String suffix = isByHeartwood(isFolder ? settings.manifest() : place) ? ".kept" : OF_REDIS;
-    Path kept = freeName(directory, nameOf(place) + (kinds.contains(null) ? PUT_BACK : suffix));
+    Path kept = freeName(directory, nameOf(place) + (isPutBack ? PUT_BACK : suffix));
     record.write(); // A full disk must fail here, or each attempt would add a name.
     Path draft = directory.resolve("dump.rdb.kept.partial");
     Directories.delete(draft);
@@ -285,10 +345,16 @@ public final class DumpFiles {
 
   /** Until the rename, the record has both the old and the new contents. */
   private void replace(Path place, Path file, Path draft) throws IOException {
+    boolean isDump = file.equals(settings.rdbFile());
     Path model = place.equals(folder) ? settings.manifest() : file;
     if (Files.isRegularFile(model) && record.kindOf(model) != null) {
       // A backup job may run as another user.
       Files.setPosixFilePermissions(draft, Files.getPosixFilePermissions(model));
+    } else if (isDump) {
+      Files.setPosixFilePermissions(draft, PosixFilePermissions.fromString(record.dumpMode));
+    }
+    if (isDump) {
+      record.dumpChanged = 0; // The rename changes it.
     }
     Directories.sync(draft);
     record.add(Kind.OWN, file, draft);
@@ -296,6 +362,9 @@ public final class DumpFiles {
     afterStep.run();
     maybeKeep(place);
     rename(draft, file);
+    if (isDump) {
+      record.noteDump(file);
+    }
   }
 
   private void rename(Path from, Path to) {

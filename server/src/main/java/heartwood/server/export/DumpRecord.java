@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -19,7 +20,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  *   first line    the record's own modification time, {@link #revision}, {@link #origin},
- *                 {@link #incarnation}
+ *                 {@link #incarnation}, {@link #originVersion}, {@link #dumpMode},
+ *                 {@link #dumpChanged}
  *   each other    a {@link Kind}, the file's modification time, {@link RedisFiles#fingerprint}
  * </pre>
  *
@@ -65,6 +67,15 @@ final class DumpRecord {
   /** That of the exported state; -1 if it is not known. */
   long incarnation = -1;
 
+  /** The RDB version of the server that the data came from; 0 for a new volume. */
+  int originVersion;
+
+  /** The dump's last known permissions. */
+  String dumpMode = "rw-------";
+
+  /** The dump's last known ctime, which no copy can keep; 0 if it is not known. */
+  long dumpChanged;
+
   DumpRecord(Path directory) {
     this.directory = directory;
   }
@@ -78,6 +89,9 @@ final class DumpRecord {
       revision = Long.parseLong(head[1]);
       origin = RdbFormat.valueOf(head[2]);
       incarnation = Long.parseLong(head[3]);
+      originVersion = Integer.parseInt(head[4]);
+      dumpMode = PosixFilePermissions.toString(PosixFilePermissions.fromString(head[5]));
+      dumpChanged = isCopy ? 0 : Long.parseLong(head[6]);
       for (String each : text.subList(1, text.size())) {
         String[] words = each.split(" ", 3);
         Line line = new Line(Kind.valueOf(words[0]), Long.parseLong(words[1]), words[2]);
@@ -95,8 +109,11 @@ final class DumpRecord {
 
   void write() throws IOException {
     long millis = (System.currentTimeMillis() - 1000) | 1; // Neither cp nor tar gives this time.
-    List<String> text =
-        new ArrayList<>(List.of(millis + " " + revision + " " + origin + " " + incarnation));
+    List<String> text = new ArrayList<>();
+    text.add(
+        "%s %s %s %s %s %s %s"
+            .formatted(
+                millis, revision, origin, incarnation, originVersion, dumpMode, dumpChanged));
     lines.forEach(line -> text.add(line.kind + " " + line.modifiedMillis + " " + line.fingerprint));
     ConfigFile.replace(directory.resolve(FILE), text);
     Files.setLastModifiedTime(directory.resolve(FILE), FileTime.fromMillis(millis));
@@ -115,6 +132,11 @@ final class DumpRecord {
       revision = 0;
     }
     incarnation = stateIncarnation;
+  }
+
+  void noteDump(Path dump) throws IOException {
+    dumpMode = PosixFilePermissions.toString(Files.getPosixFilePermissions(dump));
+    dumpChanged = ((FileTime) Files.getAttribute(dump, "unix:ctime")).toMillis();
   }
 
   void disown() {

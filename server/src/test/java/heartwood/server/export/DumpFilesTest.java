@@ -98,6 +98,24 @@ class DumpFilesTest {
     assertThat(loaded(volume.resolve("dump.rdb.kept"))).isEqualTo(export("at 1"));
   }
 
+  @Test
+  void anEraseLeavesADumpUnderAnEarlierName() throws IOException {
+    publish(filesIn(volume), volume.resolve("monday.rdb"), "monday");
+    publish(filesIn(volume), volume.resolve("dump.rdb"), "friday");
+
+    assertThat(filesIn(volume).ownPlaces()).containsExactly(volume.resolve("dump.rdb"));
+  }
+
+  @Test
+  void theLastDumpBeforeALoadIsKept() throws IOException {
+    publish(filesIn(volume), volume.resolve("dump.rdb"), "today");
+
+    filesIn(volume).onImported(false);
+    publish(filesIn(volume), volume.resolve("dump.rdb"), "last week");
+
+    assertThat(loaded(volume.resolve("dump.rdb.kept"))).isEqualTo(export("today"));
+  }
+
   private void importFrom(String place) throws IOException {
     if (place.equals("appendonlydir")) {
       Path folder = Files.createDirectory(volume.resolve(place));

@@ -1,6 +1,10 @@
 package heartwood.tools.node;
 
+import heartwood.raft.log.LogException;
+import heartwood.raft.message.MalformedException;
 import heartwood.server.config.RedisCommandLine;
+import heartwood.server.directory.NodeData;
+import heartwood.server.directory.UnusableDirectoryException;
 import heartwood.server.export.DumpFiles;
 import heartwood.storage.Directories;
 import heartwood.storage.DirectoryLock;
@@ -58,6 +62,24 @@ final class DumpLoad {
   void copyOldDataTo(Path staging) throws IOException {
     for (String name : List.of("log", "state", "METERED")) {
       copy(directory.resolve(name), staging.resolve(name));
+    }
+    if (Files.exists(staging.resolve("log")) && hasPeers(staging)) {
+      throw Failure.failed(
+          "only a single node can load %s, but this node's data belongs to a cluster with other members. Move the file away, and use heartwood import."
+              .formatted(source()));
+    }
+  }
+
+  private boolean hasPeers(Path staging) {
+    try {
+      NodeData data = NodeData.open(redis.configForImport(staging, ""));
+      try {
+        return data.configuration().members().size() > 1;
+      } finally {
+        data.close();
+      }
+    } catch (LogException | StorageException | MalformedException | UnusableDirectoryException e) {
+      return false; // The import reports it.
     }
   }
 

@@ -188,6 +188,8 @@ final class FirstImport {
         () -> {
           if (isLoad) {
             Directories.create(staging.resolve(DumpFiles.LOAD)); // An older marker commits nothing.
+          }
+          if (isLoad || Files.exists(directory.resolve("log"))) { // Unused data has settings too.
             new DumpLoad(redis).copyOldDataTo(staging);
           }
           copy(source);

@@ -1,19 +1,26 @@
 package heartwood.tools.node;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.file.StandardCopyOption.COPY_ATTRIBUTES;
+import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import heartwood.resp.Reply;
 import heartwood.server.ServerNode;
 import heartwood.server.config.ConfigException;
 import heartwood.server.config.ConfigReader;
 import heartwood.server.config.Directives;
 import heartwood.server.config.RedisCommandLine;
 import heartwood.server.config.ServerConfig;
+import heartwood.server.directory.NodeData;
 import heartwood.server.export.DumpFiles;
+import heartwood.server.net.socket.LoopbackPorts;
 import heartwood.storage.Directories;
 import heartwood.storage.DirectoryLock;
+import heartwood.testsupport.Await;
 import heartwood.testsupport.SingleNode;
+import heartwood.testsupport.TestLog;
 import heartwood.tools.client.ClientOptions;
 import heartwood.tools.client.RedisClient;
 import heartwood.tools.client.Words;
@@ -21,6 +28,7 @@ import heartwood.tools.console.Failure;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -233,6 +241,136 @@ class FirstImportTest {
     assertThat(directory.resolve(FirstImport.STAGING + "/log/in-use")).exists();
   }
 
+  @Test
+  void aNewVolumeKeepsTheCountersOfStreamsFromItsFirstSave() throws Exception {
+    run("XADD s 1 f v", "XTRIM s MAXLEN 0", "SAVE", "SET k v");
+
+    assertThat(directory.resolve("dump.rdb")).content(ISO_8859_1).startsWith("REDIS0010");
+  }
+
+  @Test
+  void aVolumeOfRedis6GetsItsFormatOrAWarning() throws Exception {
+    write("dump.rdb", DUMP);
+    assertThat(run("XADD s 1 f v", "SAVE", "INFO server").get(2)).doesNotContain("DumpTooNew");
+    assertThat(directory.resolve("dump.rdb")).content(ISO_8859_1).startsWith("REDIS0009");
+
+    run("HSETEX h EX 9999 FIELDS 1 f v");
+
+    assertThat(run("INFO server").get(0)).contains("warning_DumpTooNew");
+  }
+
+  @Test
+  void saveSucceedsWithoutItsAppendOnlyCopy() throws Exception {
+    write("appendonlydir/appendonly.aof.heartwood.base.rdb/obstacle", "");
+
+    List<String> replies =
+        run("CONFIG SET appendonly yes", "SAVE", "INFO", "CONFIG SET appendonly no");
+
+    assertThat(replies.get(1)).isEqualTo("OK");
+    assertThat(replies.get(2))
+        .contains("rdb_last_bgsave_status:ok", "aof_last_bgrewrite_status:err", "DumpFailed");
+  }
+
+  @Test
+  void theLatestDumpIsKeptWhenPutBackWithItsTime() throws Exception {
+    environment.put("HEARTWOOD_IMAGE", "redis");
+    run("CONFIG SET save ", "SET k good", "SAVE", "FLUSHALL");
+    Path backup =
+        Files.copy(directory.resolve("dump.rdb"), directory.resolve("b"), COPY_ATTRIBUTES);
+    Files.move(backup, directory.resolve("dump.rdb"), REPLACE_EXISTING);
+
+    assertThat(run("INFO server").get(0)).contains("warning_DumpNotLoaded");
+    assertThat(directory.resolve("dump.rdb.put-back")).content(ISO_8859_1).contains("good");
+  }
+
+  @Test
+  void aLoadIsExportedAtOnceWithTheOldMode() throws Exception {
+    Path dump = directory.resolve("dump.rdb");
+    var mode = PosixFilePermissions.fromString("rw-r-----");
+    run("SET k v");
+    Files.setPosixFilePermissions(dump, mode);
+    run();
+    Files.move(dump, directory.resolve(DumpFiles.LOAD));
+
+    ServerNode node = ServerNode.start(prepare(), null);
+    try (node) {
+      Await.until("the dump", Duration.ofMinutes(1), () -> Files.exists(dump));
+    }
+
+    assertThat(Files.getPosixFilePermissions(dump)).isEqualTo(mode);
+  }
+
+  @Test
+  void aLateImportKeepsTheSettingsOfClients() throws Exception {
+    run("CONFIG SET history-exclude-pattern secret:*");
+    write("dump.rdb", DUMP);
+
+    assertThat(run("GET k", "CONFIG GET history-exclude-pattern").toString())
+        .contains("dump", "secret:*");
+  }
+
+  @Test
+  void aLoadRefusesTheDataOfAMember() throws Exception {
+    List<String> flags =
+        SingleNode.flags(
+            directory,
+            "--cluster-bootstrap",
+            "yes",
+            "--cluster-id",
+            "c",
+            "--node-id",
+            "1",
+            "--cluster-members");
+    flags.subList(0, 2).clear(); // The members have the port.
+    for (int id = 1; id <= 2; id++) {
+      flags.add(
+          "%d@127.0.0.1:%d:%d:0:0".formatted(id, LoopbackPorts.reserve(), LoopbackPorts.reserve()));
+    }
+    NodeData.open(ConfigReader.read(flags)).close();
+    write(DumpFiles.LOAD, DUMP);
+
+    assertThatThrownBy(this::prepare).hasMessageContaining("other members");
+  }
+
+  @Test
+  void aShutdownSaveWithoutItsDumpIsAFailure() throws Exception {
+    TestLog.current().allowErrors("files for Redis are outdated");
+    try (ServerNode node =
+            ServerNode.start(prepare().with(Directives.BIND, List.of("127.0.0.1")), null);
+        RedisClient client = clientOf(node)) {
+      client.call("SET", "k", "v");
+      write("dump.rdb.partial/obstacle", "");
+
+      assertThatThrownBy(() -> client.call("SHUTDOWN", "SAVE")).isInstanceOf(IOException.class);
+      node.awaitEnd();
+
+      assertThat(node.hasShutdownSaveFailed()).isTrue();
+    }
+  }
+
+  @Test
+  void aStopSkipsACurrentDump() throws Exception {
+    Path dump = directory.resolve("dump.rdb");
+    boolean isSkipped = false;
+    for (int i = 0; i < 3 && !isSkipped; i++) { // The node may log an entry of its own after SAVE.
+      Path saved = directory.resolve("saved-" + i);
+      try (ServerNode node =
+              ServerNode.start(prepare().with(Directives.BIND, List.of("127.0.0.1")), null);
+          RedisClient client = clientOf(node)) {
+        client.call("SAVE");
+        Files.createLink(saved, dump);
+      }
+      isSkipped = Files.isSameFile(saved, dump);
+    }
+
+    assertThat(isSkipped).isTrue();
+  }
+
+  private static RedisClient clientOf(ServerNode node) {
+    return new RedisClient(
+        ClientOptions.of("127.0.0.1", node.port()).withTimeout(Duration.ofMinutes(2)));
+  }
+
   private void write(String name, String bytes) throws IOException {
     Files.createDirectories(directory.resolve(name).resolveSibling(""));
     Files.writeString(directory.resolve(name), bytes, ISO_8859_1);
@@ -251,11 +389,11 @@ class FirstImportTest {
     ServerConfig config = prepare().with(Directives.BIND, List.of("127.0.0.1"));
     List<String> replies = new ArrayList<>();
     try (ServerNode node = ServerNode.start(config, null);
-        RedisClient client =
-            new RedisClient(
-                ClientOptions.of("127.0.0.1", node.port()).withTimeout(Duration.ofMinutes(2)))) {
+        RedisClient client = clientOf(node)) {
       for (String command : commands) {
-        replies.add(Words.textOrEmpty(client.call(command.split(" ", -1))));
+        Reply reply = client.call(command.split(" ", -1));
+        replies.add(
+            Words.textOrEmpty(command.startsWith("CONFIG GET") ? Words.list(reply).get(1) : reply));
       }
     }
     return replies;
