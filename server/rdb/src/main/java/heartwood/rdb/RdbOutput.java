@@ -87,7 +87,7 @@ final class RdbOutput {
   /** Writes the checksum, and passes all bytes to the stream. */
   void finish() {
     littleEndian(Crc64.update(crc, buffer, 0, position), 8);
-    drain();
+    writeBuffer();
   }
 
   private void makeSpace() {
@@ -100,6 +100,10 @@ final class RdbOutput {
 
   void drain() {
     crc = Crc64.update(crc, buffer, 0, position);
+    writeBuffer();
+  }
+
+  private void writeBuffer() {
     try {
       stream.write(buffer, 0, position);
     } catch (IOException e) {
