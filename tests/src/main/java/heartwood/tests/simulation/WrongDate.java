@@ -24,6 +24,9 @@ final class WrongDate {
   /** The processes that knew the right date, or have heard from one that did. */
   private final Set<KeyspaceProcess> informed = new HashSet<>();
 
+  /** The only members. No run outlasts the ten minutes in which they accept any date. */
+  private final Set<KeyspaceProcess> alone = new HashSet<>();
+
   private boolean hadColdStart;
 
   WrongDate(Simulation simulation) {
@@ -59,6 +62,13 @@ final class WrongDate {
 
   /** To be called whenever a process may have learned the clocks of a majority. */
   void classify(KeyspaceProcess process) {
+    hadColdStart |= hasBegun() && !alone.isEmpty();
+    if (aheadMillis() > 0 || !hasBegun()) {
+      alone.remove(process);
+      if (process.raft().core().configuration().members().size() == 1) {
+        alone.add(process);
+      }
+    }
     if (informed.contains(process) || process.engine().logClock().establishedMillis() == 0) {
       return;
     }
@@ -70,7 +80,7 @@ final class WrongDate {
   }
 
   void onApplied(SimNode node, long stampMillis) {
-    if (hasBegun() && !hadColdStart) {
+    if (hasBegun() && !hadColdStart && alone.isEmpty()) {
       simulation.coverage().hit("wrong date: entry checked");
       require(
           stampMillis < node.clockMillis() + YEAR_MILLIS / 2,
