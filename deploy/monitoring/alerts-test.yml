@@ -372,3 +372,36 @@ tests:
         exp_samples:
           - { labels: '{alertname="HeartwoodCertificateExpiring", instance="a1"}', value: 1 }
           - { labels: '{alertname="HeartwoodTlsReloadFailed", instance="a3"}', value: 1 }
+
+  - name: latency, errors and crashes are warnings, but redirects, rare errors and a planned restart are not
+    interval: 1m
+    input_series:
+      - { series: 'heartwood_write_duration_seconds_bucket{le="0.01", instance="a1"}', values: 0+50x30 }
+      - { series: 'heartwood_write_duration_seconds_bucket{le="1", instance="a1"}', values: 0+100x30 }
+      - { series: 'heartwood_write_duration_seconds_bucket{le="+Inf", instance="a1"}', values: 0+100x30 }
+      - { series: 'heartwood_command_duration_seconds_bucket{le="0.01", instance="a2"}', values: 0+50x30 }
+      - { series: 'heartwood_command_duration_seconds_bucket{le="1", instance="a2"}', values: 0+100x30 }
+      - { series: 'heartwood_command_duration_seconds_bucket{le="+Inf", instance="a2"}', values: 0+100x30 }
+      - { series: 'heartwood_command_duration_seconds_bucket{le="0.01", instance="a3"}', values: 0+100x30 }
+      - { series: 'heartwood_command_duration_seconds_bucket{le="1", instance="a3"}', values: 0+100x30 }
+      - { series: 'heartwood_command_duration_seconds_bucket{le="+Inf", instance="a3"}', values: 0+100x30 }
+      - { series: 'heartwood_errors_total{error="ERR", instance="a1"}', values: 0+6000x30 }
+      - { series: 'heartwood_errors_total{error="OOM", instance="a2"}', values: 0+1x30 }
+      - { series: 'heartwood_errors_total{error="MOVED", instance="a3"}', values: 0+6000x30 }
+      - { series: 'heartwood_errors_total{error="ERR", instance="a3"}', values: 0+600x30 }
+      - { series: 'heartwood_command_duration_seconds_count{instance="a1"}', values: 0+60000x30 }
+      - { series: 'heartwood_command_duration_seconds_count{instance="a3"}', values: 0+60000x30 }
+      - { series: 'process_start_time_seconds{job="heartwood", instance="a1"}', values: 0+60x30 }
+      - { series: 'process_start_time_seconds{job="heartwood", instance="a2"}', values: 0x10 600x20 }
+      - { series: 'process_start_time_seconds{job="heartwood", instance="a3"}', values: 0x10 600x20 }
+      - { series: 'heartwood_started_after_crash{job="heartwood", instance="a2"}', values: 0x10 1x20 }
+    promql_expr_test:
+      - eval_time: 20m
+        expr: count by (alertname, instance) (ALERTS{alertstate="firing", instance=~"a."})
+        exp_samples:
+          - { labels: '{alertname="HeartwoodHighLatency", instance="a1"}', value: 1 }
+          - { labels: '{alertname="HeartwoodHighLatency", instance="a2"}', value: 1 }
+          - { labels: '{alertname="HeartwoodErrorReplies", instance="a1"}', value: 1 }
+          - { labels: '{alertname="HeartwoodErrorReplies", instance="a2"}', value: 1 }
+          - { labels: '{alertname="HeartwoodRestarted", instance="a1"}', value: 1 }
+          - { labels: '{alertname="HeartwoodRestarted", instance="a2"}', value: 1 }

@@ -21,7 +21,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "Cluster {{ $labels.cluster }} has no leader: writes wait."
-          action: "Start the nodes that are down, or mend the network between them. RAFT EXPLAIN on any node names them."
+          action: "Start the nodes that are down, or repair the network between them. RAFT EXPLAIN on any node names them."
       - alert: HeartwoodNodeDown
         expr: up{job="heartwood"} == 0
         for: 3m
@@ -43,6 +43,32 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} saw {{ $value }} changes of the leader in 15 minutes."
           action: "Look for slow disks and lost packets; raise election-timeout-ms if the network is slow."
+      - alert: HeartwoodRestarted
+        expr: changes(process_start_time_seconds{job="heartwood"}[30m]) >= 3 or (heartwood_started_after_crash == 1 and time() - process_start_time_seconds < 1800)
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} has crashed, or has restarted three times in 30 minutes."
+          action: "Read its log before the start. If that has no ERROR, look for a kill for lack of memory with journalctl -k."
+      - alert: HeartwoodHighLatency
+        expr: >-
+          histogram_quantile(0.99, sum by (instance, le) (rate(heartwood_write_duration_seconds_bucket[5m]))) > 0.5
+          or histogram_quantile(0.99, sum by (instance, le) (rate(heartwood_command_duration_seconds_bucket[5m]))) > 0.1
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: "One in a hundred commands or writes on {{ $labels.instance }} takes {{ $value }} s."
+          action: "The dashboard's events and the log's stall lines name the command and its client. Throttle its user with user-rate-limit."
+      # Client libraries get the excluded errors in normal operation.
+      - alert: HeartwoodErrorReplies
+        expr: >-
+          sum by (instance, error) (rate(heartwood_errors_total{error!~"MOVED|ASK|NOSCRIPT|BUSYGROUP"}[5m])) > 1
+          > on (instance) group_left () 0.05 * sum by (instance) (rate(heartwood_command_duration_seconds_count[5m]))
+          or sum by (instance, error) (rate(heartwood_errors_total{error=~"MISCONF|OOM"}[5m])) > 0
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} answers {{ $value }} commands a second with {{ $labels.error }}."
+          action: "Look up the error in the manual. INFO commandstats shows which commands fail."
       - alert: HeartwoodSlowDisk
         expr: histogram_quantile(0.99, rate(heartwood_raft_fsync_duration_seconds_bucket[5m])) > 0.5
         for: 10m
@@ -56,7 +82,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "The disk of {{ $labels.instance }} has not done a write for {{ $value }} s."
-          action: "Look at the disk; the node leads no more until it works."
+          action: "Check the disk. The node does not lead until the disk works."
       - alert: HeartwoodLinkBroken
         expr: heartwood_raft_broken_links > 0
         for: 2m
@@ -69,7 +95,7 @@ groups:
         for: 2m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.instance }} limps, or lacks data or a link, so it is neither ready nor spare."
+          summary: "{{ $labels.instance }} has a stalled disk or thread, or lacks data or a link, so it is neither ready nor spare."
           action: "Run heartwood status for the cause. Stop no other node meanwhile."
       - alert: HeartwoodLogOutputStalled
         expr: heartwood_log_output_wait_seconds > 3
@@ -164,7 +190,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "{{ $labels.instance }} has found damaged data on its disk."
-          action: "Replace the disk. The node mends itself from the others."
+          action: "Replace the disk. The node repairs itself from the others."
       # A cluster that has never had a backup or an archive gets no alert. An archive is of no use
       # without a base backup, which may take a while at first.
       - alert: HeartwoodBackupOld

@@ -68,6 +68,10 @@ final class Observability {
             core.data.warnings(),
             network.clients()::count,
             this::adminPort);
+    core.observer.incidents().attachTo(name, status::onEvent);
+    if (core.data.wasInterrupted()) {
+      core.observer.incidents().onStartAfterCrash();
+    }
     ProxyCaller caller =
         new ProxyCaller(core.sockets, network.tls(), config, network::plainPort, core.replies);
     admin =
@@ -121,6 +125,7 @@ final class Observability {
   void sample() {
     counters.sample();
     core.engine.sample();
+    core.observer.incidents().tick();
     if (core.dumps != null) {
       core.dumps.tick();
     }

@@ -245,7 +245,7 @@ public final class ServerNode implements AutoCloseable {
   private void open() {
     password.attachTo(
         () -> core.engine.logins().users().table().defaultUser().replacedChange(),
-        observability.status::onPasswordEvent);
+        text -> observability.status.onEvent("password", text));
 
     OpenAccess access;
     try {
@@ -504,6 +504,7 @@ public final class ServerNode implements AutoCloseable {
           (disk == null ? FileFault.describe(failure) : disk)
               + data.adviceFor(failure, core.otherMembers().isEmpty());
       data.noteDamage(failure);
+      core.observer.incidents().onFailure();
 
     } finally {
       close();
@@ -529,6 +530,7 @@ public final class ServerNode implements AutoCloseable {
   }
 
   private void stopParts() {
+    core.observer.incidents().onStop();
     timers.forEach(timer -> timer.cancel(false));
     password.close();
     observability.admin.close();

@@ -327,6 +327,10 @@ final class Metrics {
         "started_without_state",
         "1 if this process found its state damaged or missing",
         statistics.startedWithoutState() ? 1 : 0);
+    text.gauge(
+        "started_after_crash",
+        "1 if the previous process crashed or was killed",
+        statistics.startedAfterCrash() ? 1 : 0);
     text.gauge("revision", "The newest revision", storage.revision());
     text.gauge(
         "overlay_bytes",

@@ -34,7 +34,7 @@ public final class ConfigReader {
   static final Set<String> PATHS = Set.of("FILE", "DIR", "PATH");
 
   /** Directives whose values are secret and must not appear in messages. */
-  private static final Set<String> SECRETS =
+  public static final Set<String> SECRETS =
       Set.of(
           "requirepass",
           "admin-token",

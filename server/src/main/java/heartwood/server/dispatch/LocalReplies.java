@@ -133,7 +133,7 @@ public final class LocalReplies {
     if (forwarded.awaitsReplies()) {
       return Outcome.AWAITS_REPLIES;
     }
-    observer.rejected(spec, ErrorReplies.NOT_EXECUTED);
+    observer.returned(spec, ErrorReplies.NOT_EXECUTED);
     forwarded.write(NoResult.NOT_EXECUTED, 1);
     return Outcome.TAKEN;
   }

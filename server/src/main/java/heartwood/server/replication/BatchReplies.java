@@ -142,7 +142,7 @@ public final class BatchReplies {
 
   /** Answers an operation that only the leader may run, after this node has lost its leadership. */
   public void notExecuted(CommandBatch batch, int operation) {
-    observer.rejected(batch.spec(operation), NoResult.NOT_EXECUTED.error());
+    observer.returned(batch.spec(operation), NoResult.NOT_EXECUTED.error());
     if (batch.isSilent(operation)) {
       replies.none(batch.client(operation));
     } else {

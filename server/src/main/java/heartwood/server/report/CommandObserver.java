@@ -5,6 +5,7 @@ import heartwood.server.command.Arguments;
 import heartwood.server.command.Caller;
 import heartwood.server.command.CarriedCommands;
 import heartwood.server.command.CommandSpec;
+import heartwood.server.command.spec.CommandTrait;
 import heartwood.server.report.NodeStatistics.CommandStatistics;
 import java.util.Iterator;
 import java.util.List;
@@ -47,12 +48,14 @@ public final class CommandObserver {
   private final SlowLog slowLog;
   private final Monitors monitors;
   private final LatencyEvents latency;
+  private final Incidents incidents;
   private volatile @Nullable HotKeys hotKeys;
 
   public CommandObserver(SlowLog slowLog) {
     this.slowLog = slowLog;
     this.monitors = new Monitors(slowLog.clock());
-    this.latency = new LatencyEvents(slowLog.clock());
+    this.incidents = new Incidents(slowLog.clock());
+    this.latency = new LatencyEvents(slowLog.clock(), incidents.stalls);
   }
 
   /**
@@ -156,12 +159,40 @@ public final class CommandObserver {
     if (measurement != null && origin != Origin.SCRIPT && measurement.isActive()) {
       measurement.ran(spec, args, nanos, replyBytes); // A script's cost goes to its declared keys.
     }
-    AuditLog.ran(spec, args, caller, error, revision);
+    if (spec.isAudited() || error != null || nanos >= Stalls.SLOW_NANOS) {
+      observeUnusual(spec, args, caller, nanos, error, revision, origin);
+    }
     if (monitors.isAny() && origin != Origin.HISTORY) {
       boolean isTopLevel = origin == Origin.CLIENT || origin == Origin.FORWARDED;
       if (!isTopLevel || !spec.mayWait(args)) { // Otherwise blocked() has shown it.
         monitors.show(spec, args, database, origin == Origin.SCRIPT ? "lua" : caller.address());
       }
+    }
+  }
+
+  private void observeUnusual(
+      CommandSpec spec,
+      Arguments args,
+      Caller caller,
+      long nanos,
+      @Nullable String error,
+      long revision,
+      Origin origin) {
+    if (spec.isAudited()) {
+      AuditLog.ran(spec, args, caller, error, revision);
+    }
+    if (origin.isForwarded()) {
+      return; // The leader reports it. Here, the victims of a stall are as slow as its cause.
+    }
+    if (spec.isAudited() && (error == null || error.equals("UNCERTAIN"))) {
+      incidents.audit.maybeAddEvent(spec, args, caller);
+    }
+    if (nanos >= Stalls.SLOW_NANOS && origin != Origin.SCRIPT) {
+      incidents.stalls.onSlowCommand(spec, caller, nanos);
+    }
+    // A script can return any error.
+    if (error != null && spec.isWrite() && !spec.has(CommandTrait.RUNS_SCRIPT)) {
+      incidents.refusals.onError(error);
     }
   }
 
@@ -171,10 +202,22 @@ public final class CommandObserver {
    * @param spec its command; null if it is unknown
    */
   public void rejected(@Nullable CommandSpec spec, String message) {
+    if (spec == null || spec.isWrite() || spec.name().equals("exec")) {
+      incidents.refusals.onError(ErrorCounts.wordOf(message));
+    }
+    returned(spec, message);
+  }
+
+  /** Like {@link #rejected}, for a request that its node may send to the next leader. */
+  public void returned(@Nullable CommandSpec spec, String message) {
     executed.error(ErrorCounts.wordOf(message));
     if (spec != null) {
       executed.rejected(spec);
     }
+  }
+
+  public Incidents incidents() {
+    return incidents;
   }
 
   public LatencyEvents latency() {

@@ -57,11 +57,13 @@ public final class LatencyEvents {
   }
 
   private final Clock clock;
+  private final Stalls stalls;
   private final Map<Event, ArrayDeque<Sample>> samples = new EnumMap<>(Event.class);
   private final Map<Event, Long> maxMillis = new EnumMap<>(Event.class);
   private volatile long thresholdNanos = Long.MAX_VALUE;
 
-  LatencyEvents(Clock clock) {
+  LatencyEvents(Clock clock, Stalls stalls) {
+    this.stalls = stalls;
     this.clock = clock;
   }
 
@@ -82,6 +84,7 @@ public final class LatencyEvents {
 
   /** Stores a duration if it reaches the threshold. */
   public void record(Event event, long nanos) {
+    stalls.onDuration(event, nanos);
     if (nanos >= thresholdNanos) {
       add(event, TimeUnit.NANOSECONDS.toMillis(nanos));
     }

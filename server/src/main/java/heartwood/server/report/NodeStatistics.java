@@ -22,6 +22,8 @@ public interface NodeStatistics {
   /** Whether this process found its state damaged or missing, and so began without one. */
   boolean startedWithoutState();
 
+  boolean startedAfterCrash();
+
   History history();
 
   SharedLimit.Values sharedLimits();

@@ -2,7 +2,10 @@ package heartwood.server.report;
 
 import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandSpec;
+import heartwood.server.command.settings.SharedSetting;
 import heartwood.server.command.spec.CommandTrait;
+import heartwood.server.config.ConfigReader;
+import heartwood.server.config.Directives;
 import java.util.Map;
 import java.util.regex.Pattern;
 
@@ -11,6 +14,13 @@ public final class Secrets {
   private static final Pattern HASH = Pattern.compile("[0-9a-f]{64}");
 
   private Secrets() {}
+
+  /** Whether the value of a setting may hold a password or a part of a key. */
+  public static boolean isPrivateSetting(String name) {
+    return ConfigReader.SECRETS.contains(name)
+        || name.equals(SharedSetting.HISTORY_EXCLUDE_PATTERN.setting())
+        || name.equals(Directives.TRACE_OTLP_ENDPOINT.name());
+  }
 
   public static boolean isSecret(CommandSpec command, Arguments args, int argument) {
     if (command.has(CommandTrait.HAS_RULES)) {

@@ -267,6 +267,11 @@ public final class NodeCounters implements NodeStatistics {
   }
 
   @Override
+  public boolean startedAfterCrash() {
+    return commands.incidents().startedAfterCrash();
+  }
+
+  @Override
   public boolean startedWithoutState() {
     return startedWithoutState;
   }

@@ -139,9 +139,9 @@ public final class StatusCollector implements NodeReporter {
         .filter(each -> each.severity() != NodeReport.Warning.Severity.NOTICE);
   }
 
-  /** Adds an event about the password. Any thread. */
-  public void onPasswordEvent(String text) {
-    events.add("password", text);
+  /** Adds an event. Any thread. */
+  public void onEvent(String kind, String text) {
+    events.add(kind, text);
   }
 
   private double roundTripMillis(NodeId peer) {

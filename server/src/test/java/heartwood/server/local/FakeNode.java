@@ -360,6 +360,11 @@ public final class FakeNode
   }
 
   @Override
+  public boolean startedAfterCrash() {
+    return false;
+  }
+
+  @Override
   public boolean startedWithoutState() {
     return false;
   }

@@ -8,10 +8,16 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import heartwood.server.command.Arguments;
 import heartwood.server.command.Caller;
+import heartwood.server.command.CommandTable;
+import heartwood.server.command.InternalCommand;
+import heartwood.server.command.spec.AclCategory;
+import heartwood.server.command.spec.CommandFlag;
+import heartwood.server.config.ConfigReader;
 import heartwood.server.local.FakeNode;
 import java.time.Clock;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -84,6 +90,52 @@ class AuditLogTest {
                 line("RAFT REMOVE n2", null),
                 line("RESTORE k 0 (redacted) REPLACE", null),
                 line("RESTORE-ASKING k 0 (redacted)", "ERR")));
+  }
+
+  @Test
+  void everyAdministrativeCommandIsAuditedUnlessToolsPollIt() throws Exception {
+    CommandTable table = new FakeNode().table;
+    String polled =
+        "sentinel.*|hotkeys.*|replconf|role|lastsave|.*\\|(get|list|len|status|keys)"
+            + "|cluster.(count-failure-reports|replicas|slaves)|client.no-evict|import.(apply|read)"
+            + "|acl.(dryrun|getuser|log|users)|latency.(?!reset).*"
+            + "|raft.(applied|archived|copy|erase|explain|members|read.*|report)";
+
+    Stream.concat(
+            table.describedNames().stream().map(table::named).filter(Objects::nonNull),
+            Stream.of(InternalCommand.values()).map(table::get))
+        .filter(
+            each ->
+                each.isIn(AclCategory.ADMIN)
+                    || each.has(CommandFlag.ADMIN)
+                    || each.name().matches(".*\\|(flush|kill)"))
+        .forEach(
+            each ->
+                assertThat(each.isAudited())
+                    .as(each.name())
+                    .isNotEqualTo(each.name().matches(polled)));
+  }
+
+  @Test
+  void noLineHasAPasswordOrALibrary() throws Exception {
+    CommandTable table = new FakeNode().table;
+    Runner runner =
+        (error, name, words) ->
+            AuditLog.ran(
+                Objects.requireNonNull(table.named(name)), Arguments.of(words), CALLER, error, 0);
+
+    ConfigReader.SECRETS.forEach(
+        name -> runner.ran(null, "config|set", "CONFIG", "SET", "timeout", "1", name, "marker"));
+    runner.ran("ERR", "config|set", "CONFIG", "SET", "requirpass", "marker");
+    runner.ran("ERR", "config|set", "CONFIG", "SET", "requirepass=marker", "x");
+    runner.ran("ERR", "acl|setuser", "ACL", "SETUSER", "ada", ">marker");
+    runner.ran(null, "function|load", "FUNCTION", "LOAD", "REPLACE", "marker");
+    runner.ran(null, "function|restore", "FUNCTION", "RESTORE", "marker", "FLUSH");
+
+    assertThat(lines.list)
+        .extracting(ILoggingEvent::getFormattedMessage)
+        .hasSize(ConfigReader.SECRETS.size() + 5)
+        .noneMatch(line -> line.contains("marker"));
   }
 
   private static String line(String command, @Nullable String error) {

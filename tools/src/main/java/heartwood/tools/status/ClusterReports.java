@@ -115,6 +115,9 @@ public record ClusterReports(long atMillis, List<NodeSight> nodes) {
           && first.firstRevision() <= second.revision()
           && second.firstRevision() <= first.revision();
     }
+    if (List.of("stall", "admin", "refused", "crash").contains(one.kind())) {
+      return false; // Only one node reports these.
+    }
     // A term has one leader, but a node that was away learns of it late.
     return one.kind().equals("elected")
         ? before(one, ',').equals(before(later, ','))

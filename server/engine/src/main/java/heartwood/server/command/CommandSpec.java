@@ -2,7 +2,6 @@ package heartwood.server.command;
 
 import heartwood.resp.ReplySink;
 import heartwood.resp.Request;
-import heartwood.server.command.CommandAction.ChangeMembers;
 import heartwood.server.command.CommandAction.Family;
 import heartwood.server.command.CommandAction.OnConnection;
 import heartwood.server.command.CommandAction.OnKeyspace;
@@ -69,12 +68,10 @@ public final class CommandSpec {
     this.isQuick =
         action instanceof OnKeyspace && (isWrite ? has(CommandTrait.QUICK) : has(CommandFlag.FAST));
     this.isAudited =
-        action instanceof ChangeMembers
-            || (action instanceof Write
-                && !has(CommandTrait.NOT_AUDITED)
-                && (facts.categories().contains(AclCategory.HISTORY)
-                    || has(CommandTrait.HAS_RULES)
-                    || facts.categories().contains(AclCategory.DANGEROUS)));
+        !has(CommandTrait.NOT_AUDITED)
+            && (isAdministrative()
+                || (action instanceof Write
+                    && (isIn(AclCategory.HISTORY) || isIn(AclCategory.DANGEROUS))));
   }
 
   /** The number of the command in the log: 1..64999. It never changes. */
@@ -163,6 +160,12 @@ public final class CommandSpec {
   /** Whether the audit log records the command. */
   public boolean isAudited() {
     return isAudited;
+  }
+
+  /** Whether the command manages the node or the cluster. */
+  public boolean isAdministrative() {
+    return has(CommandTrait.ADMINISTRATIVE)
+        || (has(CommandFlag.ADMIN) && !has(CommandFlag.READONLY));
   }
 
   public boolean isIn(AclCategory category) {

@@ -3,6 +3,7 @@ package heartwood.server.dispatch.consensus;
 import heartwood.raft.message.Member;
 import heartwood.resp.ReplySink;
 import heartwood.server.command.Arguments;
+import heartwood.server.command.CommandSpec;
 import heartwood.server.command.spec.KeyPositions;
 import heartwood.server.dispatch.client.DispatchedClient;
 import heartwood.server.dispatch.client.ErrorReplies;
@@ -174,7 +175,7 @@ public final class BatchCompletion {
 
   /** This node no longer leads, so it has not begun the request. */
   void notExecuted(RaftLoopRequest ask) {
-    observer.rejected(ask.spec(), ErrorReplies.NOT_EXECUTED);
+    observer.returned(ask.spec(), ErrorReplies.NOT_EXECUTED);
     end(ask.client(), ask.isSilent(), NoResult.NOT_EXECUTED);
     replies.flush();
   }
@@ -190,7 +191,7 @@ public final class BatchCompletion {
       observeBegun(batch, i, ErrorReplies.UNCERTAIN);
       end(batch.client(i), batch.isSilent(i), NoResult.UNCERTAIN);
     } else if (!tryRefuse(batch, i, null)) {
-      observeRejected(batch, i, ErrorReplies.NOT_EXECUTED);
+      observer.returned(countedSpec(batch, i), ErrorReplies.NOT_EXECUTED);
       end(batch.client(i), batch.isSilent(i), NoResult.NOT_EXECUTED);
     }
   }
@@ -208,14 +209,14 @@ public final class BatchCompletion {
   private boolean tryRefuse(CommandBatch batch, int i, @Nullable String nowhere) {
     String error = whereElse(batch, i, nowhere);
     if (error != null) {
-      observeRejected(batch, i, error);
+      observer.rejected(countedSpec(batch, i), error);
       fail(batch, i, error);
     }
     return error != null;
   }
 
-  private void observeRejected(CommandBatch batch, int i, String error) {
-    observer.rejected(batch.spec(i).isOnlyCarrier() ? null : batch.spec(i), error);
+  private static @Nullable CommandSpec countedSpec(CommandBatch batch, int i) {
+    return batch.spec(i).isOnlyCarrier() ? null : batch.spec(i);
   }
 
   /** Observes a failed write that may have run. */

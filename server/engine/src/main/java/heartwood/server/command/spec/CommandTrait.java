@@ -23,8 +23,10 @@ public enum CommandTrait {
   REWRITES,
   /** A write that the leader logs as a job, in slices. */
   SLICED,
-  /** A dangerous write that is too frequent for the audit log. */
+  /** Tools poll or repeat it, so it would flood the audit log. */
   NOT_AUDITED,
+  /** Affects all users, although Redis shows it without the flag {@code admin}. */
+  ADMINISTRATIVE,
   /** A logged command that is no write in Redis, so CLIENT PAUSE WRITE does not hold it. */
   NOT_PAUSED,
 

@@ -1,0 +1,141 @@
+package heartwood.server.report;
+
+import heartwood.server.command.Caller;
+import heartwood.server.command.CommandSpec;
+import heartwood.server.command.spec.CommandFlag;
+import heartwood.server.report.Incidents.Sender;
+import heartwood.server.report.LatencyEvents.Event;
+import java.util.EnumMap;
+import java.util.Locale;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Reports one long command, many slow ones, a slow fsync, and a pause of the raft loop. The first
+ * stall of a minute is reported at once, because a crash may follow. So is one that is twice as
+ * long as the last reported one. The others are summed up at the minute's end. Thread-safe.
+ */
+final class Stalls {
+  private static final Logger logger = LoggerFactory.getLogger(Stalls.class);
+
+  /** A shorter command does not count. */
+  static final long SLOW_NANOS = 10_000_000;
+
+  private static final long STALL_MILLIS = 500;
+
+  /** Slow commands are a stall once they have taken a tenth of a minute. */
+  private static final long STALL_TOTAL_MILLIS = 6000;
+
+  private static final Sender NO_CLIENT = new Sender("", "", "");
+
+  private record Stall(long millis, String what, Sender sender) {}
+
+  /** The minute of one cause. The count, total and longest are of what is not reported yet. */
+  private static final class Period {
+    long beginMillis;
+    long lastEndMillis;
+    long reportedMillis;
+    long count;
+    long totalMillis;
+    @Nullable Stall longest;
+  }
+
+  private final Incidents incidents;
+  private final Map<Event, Period> periods = new EnumMap<>(Event.class);
+
+  Stalls(Incidents incidents) {
+    this.incidents = incidents;
+  }
+
+  void onSlowCommand(CommandSpec command, Caller caller, long nanos) {
+    // EXEC has this flag too, but it may consist of very many quick commands.
+    if (!command.has(CommandFlag.SKIP_SLOWLOG) || command.carried() != null) {
+      add(Event.COMMAND, new Stall(nanos / 1_000_000, AuditLog.nameOf(command), Sender.of(caller)));
+    }
+  }
+
+  /** A slow commit or apply is not reported, because it mostly follows from the other causes. */
+  void onDuration(Event cause, long nanos) {
+    if (nanos >= STALL_MILLIS * 1_000_000
+        && (cause == Event.LOG_FSYNC || cause == Event.RAFT_LOOP_STALL)) {
+      String what = cause == Event.LOG_FSYNC ? "a write to its disk" : "a pause of its main thread";
+      add(cause, new Stall(nanos / 1_000_000, what, NO_CLIENT));
+    }
+  }
+
+  private synchronized void add(Event cause, Stall stall) {
+    tick();
+    long now = incidents.nowMillis();
+    Period period = periods.get(cause);
+    if (period == null) {
+      period = new Period();
+      period.beginMillis = now;
+      periods.put(cause, period);
+    }
+    period.count++;
+    // Durations overlap, for example those of EXEC and its commands.
+    period.totalMillis += Math.min(stall.millis, Math.abs(now - period.lastEndMillis));
+    period.lastEndMillis = now;
+    if (period.longest == null || stall.millis > period.longest.millis) {
+      period.longest = stall;
+    }
+    if (period.reportedMillis == 0
+        || stall.millis >= Math.max(STALL_MILLIS, 2 * period.reportedMillis)) {
+      maybeReport(cause, period);
+    }
+  }
+
+  synchronized void tick() {
+    if (periods.isEmpty()) {
+      return;
+    }
+    for (Event cause : Event.values()) {
+      Period period = periods.get(cause);
+      if (period != null && incidents.hasEnded(period.beginMillis)) {
+        maybeReport(cause, period);
+        periods.remove(cause);
+      }
+    }
+  }
+
+  private void maybeReport(Event cause, Period period) {
+    Stall longest = period.longest;
+    if (longest == null
+        || (longest.millis < STALL_MILLIS && period.totalMillis < STALL_TOTAL_MILLIS)) {
+      return;
+    }
+    boolean isCommand = cause == Event.COMMAND;
+    long totalMillis = Math.max(period.totalMillis, longest.millis);
+    logger.info(
+        "stall node={} cause={} durationMs={} command=\"{}\" client={} name=\"{}\" user={} count={} totalMs={}",
+        incidents.node(),
+        cause.word(),
+        longest.millis,
+        isCommand ? longest.what : null,
+        isCommand ? longest.sender.address() : null,
+        isCommand ? longest.sender.name() : null,
+        isCommand ? longest.sender.user() : null,
+        period.count,
+        totalMillis);
+    String text =
+        String.format(Locale.ROOT, "stalled: %s took %,d ms", longest.what, longest.millis);
+    if (isCommand) {
+      text += " (" + longest.sender.describe() + ")";
+    }
+    if (totalMillis - longest.millis >= STALL_MILLIS) {
+      text +=
+          String.format(
+              Locale.ROOT,
+              ", the longest of %,d that took %,d ms of the last minute",
+              period.count,
+              totalMillis);
+    }
+    incidents.add("stall", text);
+    period.reportedMillis = longest.millis;
+    period.count = 0;
+    period.totalMillis = 0;
+    period.longest = null;
+  }
+}

@@ -1,0 +1,169 @@
+package heartwood.server.report;
+
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
+import heartwood.server.command.Arguments;
+import heartwood.server.command.Caller;
+import heartwood.server.command.CommandTable;
+import heartwood.server.config.LiveConfig;
+import heartwood.server.config.ServerConfig;
+import heartwood.server.local.FakeNode;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
+
+class IncidentsTest {
+  private static final String BY = " (user ada, client job at 127.0.0.1:1)";
+
+  private record Client(String address, String name, String user) implements Caller {}
+
+  private final CommandTable table = new FakeNode().table;
+  private final Logger logger = (Logger) LoggerFactory.getLogger(Stalls.class);
+  private final ListAppender<ILoggingEvent> lines = new ListAppender<>();
+  private final List<String> events = new ArrayList<>();
+  private Caller caller = new Client("127.0.0.1:1", "job", "ada");
+  private long nowMillis = 1_000_000;
+  private final InstantSource time = () -> Instant.ofEpochMilli(nowMillis);
+  private final CommandObserver observer =
+      new CommandObserver(
+          new SlowLog(
+              new LiveConfig(ServerConfig.defaults(), null), time.withZone(ZoneOffset.UTC)));
+
+  IncidentsTest() throws Exception {}
+
+  @BeforeEach
+  void listen() {
+    observer.incidents().attachTo("n1", (kind, text) -> events.add(text));
+    lines.start();
+    logger.setLevel(Level.INFO);
+    logger.addAppender(lines);
+  }
+
+  @AfterEach
+  void stopListening() {
+    logger.detachAppender(lines);
+    logger.setLevel(null);
+  }
+
+  @Test
+  void firstStallAndAWorseOneAreReportedAtOnceAndTheOthersAfterAMinute() {
+    for (int millis : new int[] {600, 3900, 700, 900, 800}) {
+      run("eval", millis, null, "body");
+    }
+    assertThat(events).hasSize(2);
+
+    passAMinute();
+    passAMinute();
+
+    assertThat(events)
+        .containsExactly(
+            "n1 stalled: EVAL took 600 ms" + BY,
+            "n1 stalled: EVAL took 3,900 ms" + BY,
+            "n1 stalled: EVAL took 900 ms"
+                + BY
+                + ", the longest of 3 that took 2,400 ms of the last minute");
+  }
+
+  @Test
+  void slowCommandsAreAStallOnlyIfTheyTakeATenthOfTheTime() {
+    run("keys", 400, null, "*");
+    passAMinute();
+    assertThat(events).isEmpty();
+
+    for (int i = 0; i < 3000; i++) {
+      run("keys", 20, null, "*");
+    }
+    passAMinute();
+
+    assertThat(events).hasSize(2).allMatch(text -> text.contains("KEYS took 20 ms" + BY));
+  }
+
+  @Test
+  void slowFsyncIsAStallWithoutTheLatencyMonitor() {
+    observer.latency().record(LatencyEvents.Event.LOG_FSYNC, 2_000_000_000);
+
+    assertThat(events).containsExactly("n1 stalled: a write to its disk took 2,000 ms");
+  }
+
+  @Test
+  void oddNamesStayShortText() {
+    caller = new Client("127.0.0.1:1", "<b>{}%s\"" + "x".repeat(9999), "a\n\u009b");
+
+    run("eval", 600, null, "body");
+
+    assertThat(List.of(events.get(0), lines.list.get(0).getFormattedMessage()))
+        .allSatisfy(
+            text -> assertThat(text).matches("[ -~]{1,250}").contains("EVAL", "<b>{}%s\"", "a??"));
+  }
+
+  @Test
+  void periodOfRefusedWritesHasOneBeginningAndOneEnd() {
+    run("eval", 0, "OOM", "forged");
+    run("set", 0, "WRONGTYPE", "k");
+    observer.rejected(table.named("get"), "CLUSTERDOWN a read");
+    observer.returned(table.named("set"), "CLUSTERDOWN will be sent again");
+    for (int i = 0; i < 1000; i++) {
+      observer.rejected(table.named("set"), "MISCONF full");
+      nowMillis += 1000;
+      observer.incidents().tick();
+    }
+
+    observer.incidents().onStop();
+
+    assertThat(events)
+        .containsExactly(
+            "n1 began to refuse writes with MISCONF: the disk is nearly full",
+            "n1 refused 1,000 writes with MISCONF within 1,000 s, and none since");
+  }
+
+  @Test
+  void floodOfOneCommandHidesNoOther() {
+    for (int i = 0; i < 100; i++) {
+      run("script|flush", 0, null, "SYNC");
+    }
+    run("config|set", 0, "ERR", "maxclients 0");
+    run("config|set", 0, null, "maxclients 50 REQUIREPASS 1234");
+    passAMinute();
+
+    assertThat(events)
+        .hasSize(12)
+        .endsWith(
+            "n1 ran CONFIG SET maxclients 50, requirepass" + BY,
+            "n1 ran SCRIPT FLUSH 100 times in a minute. Its log has each call");
+  }
+
+  @Test
+  void noEventOfAnyCommandHasItsArguments() {
+    for (String name : table.describedNames()) {
+      if (table.named(name) != null) {
+        run(name, 600, null, "marker marker marker marker");
+        passAMinute();
+      }
+    }
+
+    assertThat(events).hasSizeGreaterThan(400).noneMatch(text -> text.contains("marker"));
+  }
+
+  private void run(String name, long millis, @Nullable String error, String words) {
+    nowMillis += millis;
+    Arguments args = Arguments.of((name + " " + words).split("[| ]", -1));
+    observer.ran(requireNonNull(table.named(name)), args, caller, 0, millis * 1_000_000, error, 0);
+  }
+
+  private void passAMinute() {
+    nowMillis += 60_000;
+    observer.incidents().tick();
+  }
+}
