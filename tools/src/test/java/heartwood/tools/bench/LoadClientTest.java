@@ -7,9 +7,11 @@ import heartwood.tools.client.ClientOptions;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
+import io.netty.util.ReferenceCountUtil;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 class LoadClientTest {
@@ -22,10 +24,17 @@ class LoadClientTest {
   private final RandomRequestParts draw =
       new RandomRequestParts(1, random -> 7, 3, Duration.ofSeconds(1));
 
+  private final EmbeddedChannel channel = new EmbeddedChannel();
+
+  @AfterEach
+  void releaseBuffers() {
+    channel.finishAndReleaseAll();
+  }
+
   @Test
   void closedLoopSendsTheNextBatchAfterAllReplies() {
     tally.measure(now - HOUR, now + HOUR);
-    EmbeddedChannel channel = new EmbeddedChannel(client("", 2, 0, now));
+    connect(client("", 2, 0, now));
     String two = "*2\r\n$3\r\nGET\r\n$22\r\nbench:key:000000000007\r\n".repeat(2);
     assertThat(sent(channel)).isEqualTo(two);
 
@@ -40,7 +49,7 @@ class LoadClientTest {
   @Test
   void inAnOpenLoopLatencyCountsFromWhenARequestWasDue() {
     tally.measure(now - HOUR, now + HOUR);
-    EmbeddedChannel channel = new EmbeddedChannel(client("", 1, SECOND, now - 60 * SECOND));
+    connect(client("", 1, SECOND, now - 60 * SECOND));
 
     channel.writeInbound(reply("$-1\r\n"));
     channel.writeInbound(reply("$-1\r\n"));
@@ -52,7 +61,7 @@ class LoadClientTest {
   @Test
   void aStallThatOutlastsTheMeasurementIsNotHidden() {
     tally.measure(now - HOUR, now + HOUR);
-    EmbeddedChannel channel = new EmbeddedChannel(client("", 1, SECOND, now - 60 * SECOND));
+    connect(client("", 1, SECOND, now - 60 * SECOND));
     tally.measure(now - HOUR, now);
 
     channel.writeInbound(reply("$-1\r\n"));
@@ -64,7 +73,7 @@ class LoadClientTest {
   @Test
   void errorReplyIsNotCountedAsAResult() {
     tally.measure(now - HOUR, now + HOUR);
-    EmbeddedChannel channel = new EmbeddedChannel(client("secret", 1, 0, now));
+    connect(client("secret", 1, 0, now));
     assertThat(sent(channel)).isEqualTo("*2\r\n$4\r\nAUTH\r\n$6\r\nsecret\r\n");
 
     channel.writeInbound(reply("+OK\r\n"));
@@ -73,6 +82,10 @@ class LoadClientTest {
     assertThat(tally.latencies().getTotalCount()).isZero();
     assertThat(tally.errors()).isOne();
     assertThat(tally.firstError()).isEqualTo("CLUSTERDOWN no leader");
+  }
+
+  private void connect(LoadClient client) {
+    channel.pipeline().addLast(client).fireChannelActive();
   }
 
   private LoadClient client(String password, int pipeline, long interval, long first) {
@@ -91,6 +104,8 @@ class LoadClientTest {
 
   private static String sent(EmbeddedChannel channel) {
     ByteBuf bytes = channel.readOutbound();
-    return bytes == null ? "" : bytes.toString(US_ASCII);
+    String text = bytes == null ? "" : bytes.toString(US_ASCII);
+    ReferenceCountUtil.release(bytes);
+    return text;
   }
 }
