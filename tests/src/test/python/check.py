@@ -103,6 +103,7 @@ CHECKS = {
         "helm-pods": ("packages", "the chart's pods under load; needs root"),
     },
     "reports": {
+        "one-node": ("one_node", "rate and CPU time of common commands on one node, beside Redis and the last release"),
         "speed": ("speed", "throughput of three nodes beside Redis and etcd"),
         "failover": ("failover", "the pause and the lost writes after kill -9 of the leader, beside etcd and Sentinel"),
         "zones": ("zones", "latency in round trips between distant nodes, beside etcd"),

@@ -31,6 +31,14 @@ public interface TableCursor extends AutoCloseable {
    */
   default void readAhead(long bytes, int bytesOfEach) {}
 
+  /**
+   * Copies some of the rows that follow the present one, if that is cheaper than moving to each.
+   * May return none at any time. The cursor must be on a row, and stays there.
+   */
+  default RowBatch peek() {
+    return RowBatch.EMPTY;
+  }
+
   ByteBuffer key();
 
   ByteBuffer value();

@@ -1,8 +1,10 @@
 package heartwood.storage.checked;
 
+import heartwood.storage.RowBatch;
 import heartwood.storage.Table;
 import heartwood.storage.TableCursor;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -80,6 +82,22 @@ final class CheckedCursor implements TableCursor {
     moved();
     order.onJump();
     cursor.readAhead(bytes, bytesOfEach);
+  }
+
+  /** Ends before a damaged row, so that only a caller who moves to that row fails. */
+  @Override
+  public RowBatch peek() {
+    byte[] present = KeyOrder.copyOf(key());
+    RowBatch rows = cursor.peek();
+    int sound = 0;
+    while (sound < rows.count()
+        && checksum.holds(rows, sound)
+        && (sound == 0
+            ? Arrays.compareUnsigned(present, rows.key(0)) < 0
+            : rows.ascendsAt(sound))) {
+      sound++;
+    }
+    return rows.cut(sound, RowChecksum.BYTES);
   }
 
   @Override

@@ -1,6 +1,7 @@
 package heartwood.storage.checked;
 
 import heartwood.storage.Hash64;
+import heartwood.storage.RowBatch;
 import heartwood.storage.StorageException;
 import heartwood.storage.Table;
 import java.nio.ByteBuffer;
@@ -43,6 +44,10 @@ final class RowChecksum {
     crc.update(row.limit(end));
     row.limit(limit).position(from);
     return row.getInt(end) == (int) crc.getValue();
+  }
+
+  boolean holds(RowBatch rows, int row) {
+    return rows.endsWith(row, crc);
   }
 
   private void addFirst(ByteBuffer key) {

@@ -1,7 +1,10 @@
 package heartwood.storage.lmdb;
 
+import com.kenai.jffi.MemoryIO;
+import heartwood.storage.RowBatch;
 import heartwood.storage.TableCursor;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.util.function.Consumer;
 import org.lmdbjava.Cursor;
 import org.lmdbjava.GetOp;
@@ -12,13 +15,20 @@ final class LmdbCursor implements TableCursor {
   private final Cursor<ByteBuffer> cursor;
   private final KeyBuffer keyBuffer;
   private final Consumer<Cursor<ByteBuffer>> onClose;
+  private final int pageBytes;
   private boolean isClosed;
 
   /**
    * @param keyBuffer shared with the transaction; LMDB reads it only during a move
+   * @param pageBytes 0 unless all pages lie in the map, at multiples of their size
    * @param onClose gets LMDB's cursor back, to close or reuse it
    */
-  LmdbCursor(Cursor<ByteBuffer> cursor, KeyBuffer keyBuffer, Consumer<Cursor<ByteBuffer>> onClose) {
+  LmdbCursor(
+      Cursor<ByteBuffer> cursor,
+      KeyBuffer keyBuffer,
+      int pageBytes,
+      Consumer<Cursor<ByteBuffer>> onClose) {
+    this.pageBytes = pageBytes;
     this.cursor = cursor;
     this.keyBuffer = keyBuffer;
     this.onClose = onClose;
@@ -65,6 +75,19 @@ final class LmdbCursor implements TableCursor {
       left -= cursor.key().remaining() + cursor.val().remaining();
     } while (left > 0 && next());
     pages.flush();
+  }
+
+  /** Copies the present leaf, which saves a native call and two buffers for each of its rows. */
+  @Override
+  public RowBatch peek() {
+    if (pageBytes == 0) {
+      return RowBatch.EMPTY;
+    }
+    long key = ReadAhead.addressOf(cursor.key());
+    byte[] page = new byte[pageBytes];
+    MemoryIO.getInstance().getByteArray(key & -pageBytes, page, 0, pageBytes);
+    return new TreePage(ByteBuffer.wrap(page).order(ByteOrder.nativeOrder()), false)
+        .rowsAfter((int) (key & (pageBytes - 1)));
   }
 
   @Override

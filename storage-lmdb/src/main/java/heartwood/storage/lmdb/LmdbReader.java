@@ -16,12 +16,13 @@ import org.lmdbjava.Txn;
 /** A read transaction. Confined to one thread at a time. */
 final class LmdbReader implements TablesReader {
   /** The native memory of a reader, which the next one can use again. */
-  record Parts(Txn<ByteBuffer> txn, KeyBuffer keyBuffer) {}
+  record Parts(Txn<ByteBuffer> txn, KeyBuffer keyBuffer, int pageBytes) {}
 
   private final LmdbEnvironment env;
   private final Txn<ByteBuffer> txn;
   private final Consumer<Parts> onClose;
   private final KeyBuffer keyBuffer;
+  private final int pageBytes;
 
   /** Created with the reader, so that the first hint does not have to load the C library. */
   private final ReadAhead pages = new ReadAhead();
@@ -39,6 +40,7 @@ final class LmdbReader implements TablesReader {
     this.env = env;
     this.txn = parts.txn();
     this.keyBuffer = parts.keyBuffer();
+    this.pageBytes = parts.pageBytes();
     this.onClose = onClose;
   }
 
@@ -91,7 +93,9 @@ final class LmdbReader implements TablesReader {
     } else {
       cursor = ((LmdbTables.LmdbTable) table).dbi().openCursor(txn());
     }
-    return new LmdbCursor(cursor, keyBuffer, returned -> keep(table, returned));
+    // The pages of a file from another system may not be aligned here.
+    int alignedBytes = pageBytes <= pages.pageBytes() ? pageBytes : 0;
+    return new LmdbCursor(cursor, keyBuffer, alignedBytes, returned -> keep(table, returned));
   }
 
   private void keep(Table table, Cursor<ByteBuffer> returned) {
@@ -146,7 +150,7 @@ final class LmdbReader implements TablesReader {
     if (!isClosed) {
       isClosed = true;
       dropIdleCursor();
-      onClose.accept(new Parts(txn, keyBuffer));
+      onClose.accept(new Parts(txn, keyBuffer, pageBytes));
     }
   }
 

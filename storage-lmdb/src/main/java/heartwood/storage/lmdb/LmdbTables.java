@@ -104,7 +104,8 @@ public final class LmdbTables implements Tables {
   private LmdbReader.Parts beginReading() {
     LmdbReader.Parts idle = idleReaders.poll();
     if (idle == null) {
-      return new LmdbReader.Parts(environment.readTxn(), new KeyBuffer());
+      int pageBytes = environment.env().stat().pageSize;
+      return new LmdbReader.Parts(environment.readTxn(), new KeyBuffer(), pageBytes);
     }
     idle.txn().renew();
     return idle;

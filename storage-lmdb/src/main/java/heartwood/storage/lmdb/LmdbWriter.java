@@ -57,7 +57,7 @@ final class LmdbWriter implements TablesWriter {
   public TableCursor cursor(Table table) {
     requireOpen();
     return new LmdbCursor(
-        ((LmdbTables.LmdbTable) table).dbi().openCursor(txn), keyBuffer, Cursor::close);
+        ((LmdbTables.LmdbTable) table).dbi().openCursor(txn), keyBuffer, 0, Cursor::close);
   }
 
   @Override

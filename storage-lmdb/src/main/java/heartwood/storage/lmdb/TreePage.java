@@ -1,5 +1,6 @@
 package heartwood.storage.lmdb;
 
+import heartwood.storage.RowBatch;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
@@ -115,6 +116,39 @@ final class TreePage {
   ByteBuffer value(int i) {
     return page.slice(node(i) + NODE_HEADER_BYTES + keyBytes(i), storedBytes(i))
         .order(page.order());
+  }
+
+  /**
+   * The rows of a leaf on the heap that follow a key, up to the first large value. The page may be
+   * damaged: the caller must check each row.
+   */
+  RowBatch rowsAfter(int keyOffset) {
+    int nodes = nodeCount();
+    if (unsigned(10) != LEAF || nodes < 1 || unsigned(12) > page.limit()) {
+      return RowBatch.EMPTY;
+    }
+    int first = 1;
+    while (first < nodes && node(first - 1) + NODE_HEADER_BYTES != keyOffset) {
+      first++;
+    }
+    int[] offsets = new int[3 * (nodes - first)];
+    int count = 0;
+    for (int i = first; i < nodes; i++) {
+      int key = node(i) + NODE_HEADER_BYTES;
+      if (key > page.limit() || flags(i) != 0) {
+        break;
+      }
+      int value = key + keyBytes(i);
+      long end = value + Integer.toUnsignedLong(valueBytes(i));
+      if (end > page.limit()) {
+        break;
+      }
+      offsets[3 * count] = key;
+      offsets[3 * count + 1] = value;
+      offsets[3 * count + 2] = (int) end;
+      count++;
+    }
+    return new RowBatch(page.array(), offsets, count);
   }
 
   /** Rewrites each reference to another page. */

@@ -83,7 +83,7 @@ final class CheckpointWriter implements AutoCloseable {
   private final boolean isSliced;
 
   private final OverlayCursor rows;
-  private final Prefetch prefetch = new Prefetch();
+  private final Prefetch prefetch = new Prefetch(Prefetch.ROWS);
   private final NewRows newRows;
   private boolean isOnRow;
   private int rowsWritten;

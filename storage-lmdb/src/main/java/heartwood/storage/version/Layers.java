@@ -316,10 +316,21 @@ final class Layers {
    */
   void adoptCheckpoint(long maxKeptBytes) {
     renew();
+    if (repeated != null) {
+      repeated.clear(); // Until now, the sealed overlay has hidden each row that has changed.
+    }
     written = sealed != null && sealed.bytes() <= maxKeptBytes ? sealed : null;
     sealed = null;
     if (written != null && written.hasOversizedValue()) {
       clearWritten(); // Keeping its rows would cost extra memory.
+    }
+  }
+
+  /** Lets the cache of rows use what the second overlay leaves of its memory. */
+  void limitCache(long overlayBytes) {
+    Overlay second = sealed != null ? sealed : written != null ? written : spare;
+    if (repeated != null) {
+      repeated.limit(overlayBytes - (second == null ? 0 : second.heldBytes()));
     }
   }
 
@@ -355,9 +366,7 @@ final class Layers {
     requireNoCursor();
     runs.close();
     reader.renew();
-    if (repeated != null) {
-      repeated.clear();
-    }
+
     runs = runTables.reader(reader);
     tablesRevision = MetaRows.applied(reader, meta).revision();
   }

@@ -1,7 +1,10 @@
 package heartwood.storage.version;
 
 import heartwood.storage.Cursor;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongConsumer;
@@ -27,13 +30,18 @@ final class MergeCursor implements Cursor {
    * returns a row, or when a higher layer makes it pass rows that the layer has not looked at.
    */
 
+  /** Most scans end sooner, and would prefetch in vain. */
+  private static final int MOVES_BEFORE_PREFETCH = 4;
+
+  private static final VarHandle LONG =
+      MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
+
   /** The layers that still have rows, from the uppermost down. */
   private final List<Layer> layers = new ArrayList<>(4);
 
   private final byte[] from;
   private final byte[] to;
-  private final ByteBuffer fromBound;
-  private final ByteBuffer toBound;
+
   private final boolean isForward;
   private final LongConsumer onClose;
   private boolean isStarted;
@@ -43,7 +51,8 @@ final class MergeCursor implements Cursor {
   /** A layer and its present key, which is kept because asking the source again is expensive. */
   private static final class Layer {
     final RowSource source;
-    ByteBuffer key = ByteBuffer.allocate(0);
+    byte[] key = {};
+    int movesUntilPrefetch = MOVES_BEFORE_PREFETCH;
 
     /** Null until a tombstone of the layer shadows a lower row. */
     @Nullable TombstoneRun run;
@@ -64,8 +73,7 @@ final class MergeCursor implements Cursor {
     sources.forEach(source -> layers.add(new Layer(source)));
     this.from = from;
     this.to = to;
-    this.fromBound = ByteBuffer.wrap(from);
-    this.toBound = ByteBuffer.wrap(to);
+
     this.isForward = isForward;
     this.onClose = onClose;
   }
@@ -101,14 +109,14 @@ final class MergeCursor implements Cursor {
     int at = layers.indexOf(layer);
     Layer below = first(at + 1);
     if (below == null || compare(below.key, layer.key) != 0) {
-      stand(at, cursor.skipTombstones(below == null ? null : bytesOf(below.key), isForward));
+      stand(at, cursor.skipTombstones(below == null ? null : below.key, isForward));
       return;
     }
     finishRuns(at + 1);
     if (layer.run == null) {
       layer.run = cursor.newRun();
     }
-    ByteBuffer farthest = layer.run.extend(layer.key, isForward);
+    byte[] farthest = bytesOf(layer.run.extend(cursor.key(), isForward));
     for (int i = layers.size() - 1; i > at; i--) {
       movePast(i, farthest);
     }
@@ -116,12 +124,11 @@ final class MergeCursor implements Cursor {
   }
 
   /** Moves a layer to its first row beyond a key, unless it is there already. */
-  private void movePast(int at, ByteBuffer key) {
+  private void movePast(int at, byte[] key) {
     Layer layer = layers.get(at);
     boolean isOn = true;
     if (isBefore(layer.key, key)) {
-      byte[] bytes = bytesOf(key);
-      isOn = stand(at, isForward ? layer.source.seek(bytes) : layer.source.seekBefore(bytes));
+      isOn = stand(at, isForward ? layer.source.seek(key) : layer.source.seekBefore(key));
     }
     while (isOn && compare(layer.key, key) == 0) {
       isOn = move(at);
@@ -156,7 +163,7 @@ final class MergeCursor implements Cursor {
   }
 
   /** Whether the scan reaches one key before another. */
-  private boolean isBefore(ByteBuffer key, ByteBuffer other) {
+  private boolean isBefore(byte[] key, byte[] other) {
     int order = compare(key, other);
     return isForward ? order < 0 : order > 0;
   }
@@ -166,20 +173,25 @@ final class MergeCursor implements Cursor {
    * happens while a checkpoint is in the tables but the sealed overlay is still in use.
    */
   private void pass(Layer passed) {
-    ByteBuffer key = passed.key;
-    // The key's buffer becomes invalid when its own source moves, so that source moves last.
+    byte[] key = passed.key;
     for (int i = layers.size() - 1; i >= 0; i--) {
       Layer layer = layers.get(i);
       boolean isOn = layer != passed;
+      if (!isOn) {
+        move(i);
+      }
       while (isOn && compare(layer.key, key) == 0) {
         isOn = move(i);
       }
     }
-    move(layers.indexOf(passed));
   }
 
   private boolean move(int at) {
-    RowSource source = layers.get(at).source;
+    Layer layer = layers.get(at);
+    RowSource source = layer.source;
+    if (isForward && --layer.movesUntilPrefetch == 0) {
+      layer.movesUntilPrefetch = source.prefetch();
+    }
     return stand(at, isForward ? source.next() : source.previous());
   }
 
@@ -188,10 +200,10 @@ final class MergeCursor implements Cursor {
     steps++;
     Layer layer = layers.get(at);
     if (isOnRow) {
-      layer.key = layer.source.key();
+      layer.key = layer.source.keyBytes();
       if (isForward
-          ? to.length == 0 || compare(layer.key, toBound) < 0
-          : from.length == 0 || compare(layer.key, fromBound) >= 0) {
+          ? to.length == 0 || compare(layer.key, to) < 0
+          : from.length == 0 || compare(layer.key, from) >= 0) {
         return true;
       }
     }
@@ -205,6 +217,23 @@ final class MergeCursor implements Cursor {
     byte[] bytes = new byte[key.remaining()];
     key.get(key.position(), bytes);
     return bytes;
+  }
+
+  /** Most keys differ within their first words, where this loop is faster than the JDK's. */
+  private static int compare(byte[] a, byte[] b) {
+    int common = Math.min(a.length, b.length);
+    int at = 0;
+    for (; at + Long.BYTES <= common; at += Long.BYTES) {
+      long ofA = (long) LONG.get(a, at);
+      long ofB = (long) LONG.get(b, at);
+      if (ofA != ofB) {
+        return Long.compareUnsigned(ofA, ofB);
+      }
+    }
+    while (at < common && a[at] == b[at]) {
+      at++;
+    }
+    return at < common ? Byte.compareUnsigned(a[at], b[at]) : a.length - b.length;
   }
 
   /** Compares keys as unsigned bytes. */
@@ -221,7 +250,7 @@ final class MergeCursor implements Cursor {
 
   @Override
   public ByteBuffer key() {
-    return onRow().key;
+    return ByteBuffer.wrap(onRow().key).asReadOnlyBuffer();
   }
 
   @Override

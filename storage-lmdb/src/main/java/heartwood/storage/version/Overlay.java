@@ -297,7 +297,7 @@ final class Overlay implements HashIndex.KeyCheck, OrderedIndex.KeyOrder {
     }
   }
 
-  /** The addresses of a row's key (upper half) and newest version. The overlay must be sealed. */
+  /** The addresses of a row's key (upper half) and newest version. No thread may be writing. */
   long head(int row) {
     return heads[row];
   }

@@ -1,6 +1,7 @@
 package heartwood.storage.version;
 
 import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Iterates over an overlay at a revision, even while it is being written. Rows newer than the
@@ -9,9 +10,12 @@ import java.nio.ByteBuffer;
  * <p>Confined to one thread, which may differ from the overlay's writer.
  */
 final class OverlayCursor extends IndexCursor {
+  private static final int PREFETCHED_ROWS = 24;
+
   private final Overlay overlay;
   private final long sinceRevision;
   private int version;
+  private @Nullable Prefetch prefetch;
 
   /**
    * @param sinceRevision see {@link TombstoneRun}
@@ -35,6 +39,18 @@ final class OverlayCursor extends IndexCursor {
   @Override
   TombstoneRun newRun() {
     return new TombstoneRun(overlay.shadowed(), revision(), sinceRevision);
+  }
+
+  @Override
+  public int prefetch() {
+    if (revision() != Long.MAX_VALUE) {
+      return Integer.MAX_VALUE; // The overlay may be changing.
+    }
+    if (prefetch == null) {
+      prefetch = new Prefetch(PREFETCHED_ROWS);
+    }
+    prefetch.newestVersions(overlay, this);
+    return PREFETCHED_ROWS;
   }
 
   @Override

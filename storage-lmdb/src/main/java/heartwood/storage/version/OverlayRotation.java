@@ -91,6 +91,7 @@ final class OverlayRotation {
     this.appliedIndex = appliedIndex;
     this.limits = new OverlayLimits(overlayLimitBytes, OverlayLimits.UNLIMITED);
     this.wantedLimits = limits;
+    layers.limitCache(limits.bytes() / 2);
     this.view = new View(layers.active(), null);
     this.checkpointThread = ownThread ? new CheckpointThread(driver, this::isBehind) : null;
   }
@@ -142,6 +143,7 @@ final class OverlayRotation {
     if (view.checkpoint == null && !limits.equals(wantedLimits)) {
       limits = wantedLimits.atLeast(limits.bytes());
     }
+    layers.limitCache(limits.bytes() / 2);
   }
 
   void awaitCheckpoint() {
@@ -180,6 +182,7 @@ final class OverlayRotation {
         requestCheckpoint();
       }
     }
+    layers.limitCache(limits.bytes() / 2);
   }
 
   void setRunShare(double share) {

@@ -1,7 +1,7 @@
 package heartwood.storage.version;
 
 /**
- * Brings rows of a sealed overlay into the processor's cache before they are needed. It changes no
+ * Brings rows of an overlay into the processor's cache before they are needed. It changes no
  * result.
  *
  * <p>An overlay is much larger than that cache, and reaching a row takes several reads that depend
@@ -9,7 +9,7 @@ package heartwood.storage.version;
  * rows in one short loop, so the waits overlap (Chen et al., "Improving hash join performance
  * through prefetching", 2004). Java has no instruction for this, so the bytes are really read.
  *
- * <p>Confined to the checkpoint thread.
+ * <p>Confined to one thread. The overlay must be sealed, unless that thread is its writer.
  */
 final class Prefetch {
   /** The number of rows fetched together. They must still be in the cache when they are used. */
@@ -23,19 +23,32 @@ final class Prefetch {
    */
   private static final int MAX_DEPTH = 32;
 
-  private final int[] rows = new int[ROWS];
-  private final int[] keys = new int[ROWS];
-  private final int[] versions = new int[ROWS];
+  private final int[] rows;
+  private final int[] keys;
+  private final int[] versions;
   private int count;
 
   /** Keeps the compiler from removing the reads. */
   @SuppressWarnings("unused")
   private int sum;
 
+  Prefetch(int rowCount) {
+    rows = new int[rowCount];
+    keys = new int[rowCount];
+    versions = new int[rowCount];
+  }
+
+  /** Prefetches what a scan reads, starting at its cursor. The cursor does not move. */
+  void newestVersions(Overlay overlay, OverlayCursor from) {
+    count = from.peekRows(rows);
+    fetchKeys(overlay);
+    read(overlay, versions, CACHE_LINE_BYTES / 2);
+  }
+
   /** Prefetches the keys of the changes, starting at a position in the overlay's log. */
   void changedKeys(Overlay overlay, int fromChange) {
     OverlayLog log = overlay.log();
-    count = Math.min(ROWS, log.changeCount() - fromChange);
+    count = Math.min(rows.length, log.changeCount() - fromChange);
     for (int i = 0; i < count; i++) {
       rows[i] = log.changeRow(fromChange + i);
     }

@@ -1,39 +1,54 @@
 package heartwood.storage.version;
 
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Caches the small rows of a table that are read repeatedly, and the absence of such rows. Every
- * entry reads settings, scripts check the same keys for each job, and the commands of a sorted set
- * pass the same inner nodes. No overlay has these rows, because they seldom change.
+ * Caches the small rows of a table that are read repeatedly, and the absence of such rows. No
+ * overlay has these rows, because they seldom change. A lookup here waits for memory twice, and one
+ * in the table about ten times.
  *
- * <p>A key has one slot, chosen by its hash. It is cached when it comes to that slot twice in a
- * row, so keys that are read once cost no copy. Confined to one thread.
+ * <p>A row is cached at its second read, so few keys that are read once cost a copy. The row is
+ * copied, because a mapped page may be evicted and come back damaged. A full cache is emptied.
+ * Confined to one thread.
  */
-final class RepeatedRows {
+final class RepeatedRows implements HashIndex.KeyCheck {
+  // A piece of the slabs:  key's length(2)  row's length(2), or ABSENT  key ...  row ...
+  private static final int HEADER_BYTES = 4;
+  private static final short ABSENT = -1;
+  private static final VarHandle SHORT =
+      MethodHandles.byteArrayViewVarHandle(short[].class, ByteOrder.LITTLE_ENDIAN);
+
   private static final int MAX_ROW_BYTES = 2048;
+  private static final long MIN_BYTES = 2 << 20;
+  private static final long MAX_BYTES = 32 << 20;
+  private static final int FIRST_ROWS = 256;
+  private static final int SEEN_BITS = 1 << 20;
 
-  /** The cache is emptied when it has copied this much. */
-  private static final int MAX_BYTES = 2 << 20;
-
-  private static final int SLOTS = 4096;
-
-  /** The row is a copy, because a mapped page may be evicted and come back damaged. */
-  @SuppressWarnings("ArrayRecordComponent") // Never compared or exposed.
-  private record Cached(byte[] key, @Nullable ByteBuffer row) {}
+  /** A first read is remembered for one miss for this many bytes of the limit. */
+  private static final int BYTES_A_MISS = 256;
 
   private final Function<byte[], @Nullable ByteBuffer> table;
-  private final @Nullable Cached[] slots = new Cached[SLOTS];
 
-  /**
-   * For each slot, the upper halves of two hashes: of the cached key, and of the last other one.
-   */
-  private final int[] hashes = new int[2 * SLOTS];
+  /** A bit for the hash of each recent miss. At most an eighth of them are set. */
+  private final BitSet seen = new BitSet(SEEN_BITS);
 
-  private int copiedBytes;
+  private int seenCount;
+  private long maxBytes = MIN_BYTES;
+
+  /** Never reused, because callers may still hold their buffers. */
+  private Slabs slabs = new Slabs();
+
+  /** Has addresses in place of row numbers. */
+  private HashIndex index = new HashIndex(FIRST_ROWS);
+
+  private boolean isEmpty = true;
 
   /**
    * @param table returns a row, or null if it is absent
@@ -42,36 +57,81 @@ final class RepeatedRows {
     this.table = table;
   }
 
+  /** Says how much memory the overlays leave unused. */
+  void limit(long unusedBytes) {
+    maxBytes = Math.max(MIN_BYTES, Math.min(MAX_BYTES, unusedBytes));
+    maybeEmpty();
+  }
+
   @Nullable ByteBuffer get(byte[] key, long keyHash) {
-    int slot = (int) keyHash & (SLOTS - 1);
-    int hash = (int) (keyHash >>> 32);
-    Cached cached = hashes[2 * slot] == hash ? slots[slot] : null;
-    if (cached != null && Arrays.equals(cached.key(), key)) {
-      return cached.row() == null ? null : cached.row().asReadOnlyBuffer();
+    int address = index.find(key, keyHash, this);
+    if (address != 0) {
+      int length = (short) SHORT.get(slabs.slab(address), Slabs.offset(address) + Short.BYTES);
+      return length == ABSENT ? null : slabs.view(address, HEADER_BYTES + key.length, length);
     }
     ByteBuffer row = table.apply(key);
-    if (hashes[2 * slot + 1] == hash && (row == null || row.remaining() <= MAX_ROW_BYTES)) {
-      slots[slot] = copy(key, row);
-      hashes[2 * slot] = hash;
+    int rowBytes = row == null ? 0 : row.remaining();
+    if (rowBytes <= MAX_ROW_BYTES && isRepeated(keyHash, rowBytes)) {
+      maybeEmpty();
+      index.add(keyHash, copy(key, row, rowBytes));
+      isEmpty = false;
     }
-    hashes[2 * slot + 1] = hash;
     return row;
   }
 
-  private Cached copy(byte[] key, @Nullable ByteBuffer row) {
-    if (copiedBytes >= MAX_BYTES) {
-      clear();
-    }
-    int rowBytes = row == null ? 0 : row.remaining();
-    copiedBytes += key.length + rowBytes;
-    return new Cached(
-        key.clone(),
-        row == null ? null : ByteBuffer.allocate(rowBytes).put(row.duplicate()).flip());
+  @Override
+  public boolean hasKey(int address, byte[] key) {
+    byte[] slab = slabs.slab(address);
+    int from = Slabs.offset(address) + HEADER_BYTES;
+    int length = (short) SHORT.get(slab, Slabs.offset(address));
+    return Arrays.equals(slab, from, from + length, key, 0, key.length);
   }
 
-  /** Must be called whenever the table may have changed. */
+  /** Forgets the first reads once their rows would have filled the cache. */
+  private boolean isRepeated(long keyHash, int rowBytes) {
+    int bit = (int) keyHash & (SEEN_BITS - 1);
+    if (seen.get(bit)) {
+      return true;
+    }
+    seenCount += 1 + rowBytes / BYTES_A_MISS;
+    if (seenCount > maxBytes / BYTES_A_MISS) {
+      forgetReads();
+    }
+    seen.set(bit);
+    return false;
+  }
+
+  private int copy(byte[] key, @Nullable ByteBuffer row, int rowBytes) {
+    int address = slabs.allocate(HEADER_BYTES + key.length + rowBytes);
+    byte[] slab = slabs.slab(address);
+    int offset = Slabs.offset(address);
+    SHORT.set(slab, offset, (short) key.length);
+    SHORT.set(slab, offset + Short.BYTES, row == null ? ABSENT : (short) rowBytes);
+    System.arraycopy(key, 0, slab, offset + HEADER_BYTES, key.length);
+    if (row != null) {
+      row.get(row.position(), slab, offset + HEADER_BYTES + key.length, rowBytes);
+    }
+    return address;
+  }
+
+  private void maybeEmpty() {
+    if (slabs.bytes() + index.bytes() > maxBytes) {
+      clear();
+    }
+  }
+
+  /** Must be called whenever a row that callers ask for may have changed in the table. */
   void clear() {
-    Arrays.fill(slots, null);
-    copiedBytes = 0;
+    if (!isEmpty) {
+      slabs = new Slabs();
+      index = new HashIndex(FIRST_ROWS);
+      isEmpty = true;
+      forgetReads();
+    }
+  }
+
+  private void forgetReads() {
+    seen.clear();
+    seenCount = 0;
   }
 }

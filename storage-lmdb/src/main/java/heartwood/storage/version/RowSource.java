@@ -23,6 +23,16 @@ interface RowSource extends AutoCloseable {
 
   ByteBuffer key();
 
+  /** The key in an array that never changes. */
+  default byte[] keyBytes() {
+    return MergeCursor.bytesOf(key());
+  }
+
+  /** Hints that the next rows will be read. Returns after how many moves it wants the next hint. */
+  default int prefetch() {
+    return Integer.MAX_VALUE;
+  }
+
   /**
    * Whether the present row existed in this layer at the revision of the scan. If not, it says
    * nothing about the key, and the merging cursor skips it. The source itself cannot skip it,

@@ -60,18 +60,25 @@ class RepeatedRowsTest {
     assertThat(tableReads).isEqualTo(3);
   }
 
-  @Test
-  void aFullCacheIsEmptied() {
+  @ParameterizedTest
+  @CsvSource({"0, 1", "4000000, 0"})
+  void aFullCacheIsEmptied(long unusedBytes, int expectedReads) {
+    rows.limit(unusedBytes);
     stored = new byte[2048];
     for (int i = 0; i < 2 * 1100; i++) {
-      rows.get(new byte[] {'a'}, HASH + i / 2);
+      getNumbered(i / 2);
     }
     tableReads = 0;
 
-    rows.get(new byte[] {'a'}, HASH);
-    rows.get(new byte[] {'a'}, HASH + 1098);
+    getNumbered(0);
+    getNumbered(1098);
 
-    assertThat(tableReads).isEqualTo(1);
+    assertThat(tableReads).isEqualTo(expectedReads);
+  }
+
+  private void getNumbered(int number) {
+    byte[] key = {'a', (byte) (number >> 8), (byte) number};
+    rows.get(key, Layers.hashOf(key));
   }
 
   @Test

@@ -51,7 +51,7 @@ class FeatureVersionsTest {
   /** The features of the next version. A new feature goes here. */
   private static final String UNRELEASED =
       """
-      SCRIPT_STEP_SETTING SCRIPT_LRU CJSON_ARRAYS DISK_LIMIT
+      TRUSTED_EXPIRY_INDEX SCRIPT_STEP_SETTING SCRIPT_LRU CJSON_ARRAYS DISK_LIMIT
       KEYED_RETRIES CONTINUED_CLAIMS WAIT_IN_SCRIPTS UNKNOWN_SCRIPT_ERRORS REDIS_8_EVENT_CLASSES
       PURGED_ORPHANS
       """;

@@ -488,26 +488,22 @@ public final class KeyLayout {
   /** The client's bytes at the end of a raw key that holds them whole. */
   public static byte[] tail(ByteBuffer raw, int head) {
     int from = raw.position() + head;
-    int to = raw.limit() - END_BYTES;
-    int escapes = 0;
-    for (int i = from; i < to; i++) {
-      if (raw.get(i) == 0) {
-        escapes++;
-        i++;
-      }
-    }
-    byte[] tail = new byte[to - from - escapes];
-    if (escapes == 0) {
-      raw.get(from, tail);
-      return tail;
-    }
-    for (int i = 0; i < tail.length; i++) {
-      tail[i] = raw.get(from++);
-      if (tail[i] == 0) {
-        from++;
+    byte[] tail = new byte[raw.limit() - END_BYTES - from];
+    raw.get(from, tail);
+    for (byte each : tail) {
+      if (each == 0) {
+        return unescaped(tail);
       }
     }
     return tail;
+  }
+
+  private static byte[] unescaped(byte[] bytes) {
+    int length = 0;
+    for (int i = 0; i < bytes.length; i += bytes[length - 1] == 0 ? 2 : 1) {
+      bytes[length++] = bytes[i];
+    }
+    return Arrays.copyOf(bytes, length);
   }
 
   /** The first bytes from the client, which is all that a hashed raw key holds. */

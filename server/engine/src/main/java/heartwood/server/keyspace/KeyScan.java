@@ -56,13 +56,14 @@ public final class KeyScan {
         if (isHidden(cursor)) {
           continue; // Do not count it, because another node may have deleted it.
         }
-        long here = cursorValue(cursor.key());
+        ByteBuffer rawKey = cursor.key();
+        long here = cursorValue(rawKey);
         if (visited >= count && here != last) {
           return here;
         }
         last = here;
         visited++;
-        visit(cursor, visitor);
+        visit(rawKey, cursor.value(), visitor);
       }
     }
     return 0;
@@ -141,7 +142,7 @@ public final class KeyScan {
     long met = 0;
     try (Cursor cursor = keyspace.reads().scan(from, to)) {
       while (met < limit && cursor.next()) {
-        if (visit(cursor, visitor)) {
+        if (!isHidden(cursor) && visit(cursor.key(), cursor.value(), visitor)) {
           met++;
         }
       }
@@ -149,12 +150,11 @@ public final class KeyScan {
     return met;
   }
 
-  private boolean visit(Cursor cursor, Visitor visitor) {
-    if (!isVisible(cursor)) {
+  private boolean visit(ByteBuffer rawKey, ByteBuffer value, Visitor visitor) {
+    if (!isLive(value)) {
       return false;
     }
-    ByteBuffer value = cursor.value();
-    visitor.key(MetadataRow.keyOf(cursor.key(), value), keyspace.typeOf(value));
+    visitor.key(MetadataRow.keyOf(rawKey, value), keyspace.typeOf(value));
     return true;
   }
 
@@ -164,10 +164,11 @@ public final class KeyScan {
   }
 
   private boolean isVisible(Cursor cursor) {
-    if (isHidden(cursor)) {
-      return false;
-    }
-    long goneAt = MetadataRow.goneAtOf(cursor.value());
+    return !isHidden(cursor) && isLive(cursor.value());
+  }
+
+  private boolean isLive(ByteBuffer row) {
+    long goneAt = MetadataRow.goneAtOf(row);
     if (goneAt == KeyEntry.NO_EXPIRY) {
       return true;
     }

@@ -416,7 +416,8 @@ public final class KeyWriter {
     long stored = entry.storedGoneAt;
     long goneAt = entry.goneAt();
     if (stored != KeyEntry.NO_EXPIRY && stored != goneAt) {
-      deleteIndexRow(txn, entry, ExpiryIndex.KEYS.rawKey(entry.rawKey, stored), entry.isSwept);
+      boolean exists = entry.isSwept || keyspace.has(Feature.TRUSTED_EXPIRY_INDEX);
+      deleteIndexRow(txn, entry, ExpiryIndex.KEYS.rawKey(entry.rawKey, stored), exists);
     }
     boolean isSameKind = one(entry.storedExpiry) == one(entry.expiry());
     if (goneAt == KeyEntry.NO_EXPIRY || (stored == goneAt && isSameKind)) {
@@ -443,12 +444,12 @@ public final class KeyWriter {
     }
   }
 
-  private void deleteIndexRow(WriteTxn txn, KeyEntry entry, byte[] rawKey, boolean wasRead) {
-    delete(txn, rawKey, keyspace.history().isFormerKept(entry, rawKey, txn), wasRead);
+  private void deleteIndexRow(WriteTxn txn, KeyEntry entry, byte[] rawKey, boolean exists) {
+    delete(txn, rawKey, keyspace.history().isFormerKept(entry, rawKey, txn), exists);
   }
 
-  private static void delete(WriteTxn txn, byte[] rawKey, boolean isFormerKept, boolean wasRead) {
-    if (wasRead) {
+  private static void delete(WriteTxn txn, byte[] rawKey, boolean isFormerKept, boolean exists) {
+    if (exists) {
       txn.deleteExisting(rawKey, isFormerKept);
     } else {
       txn.delete(rawKey, isFormerKept);

@@ -288,6 +288,9 @@ public enum Feature {
   KEYED_RETRIES(8),
   /** A blocked XREADGROUP with CLAIM goes on searching after a batch of pending entries. */
   CONTINUED_CLAIMS(8),
+  /** A change of an expiry deletes the old row of the index without looking it up. */
+  TRUSTED_EXPIRY_INDEX(8),
+
   /** Scripts may call WAIT and WAITAOF. */
   WAIT_IN_SCRIPTS(8),
   /** A script that raises a table without {@code err} fails with Redis' text. */

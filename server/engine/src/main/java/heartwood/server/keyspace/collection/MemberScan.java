@@ -102,7 +102,7 @@ public final class MemberScan {
 
   private boolean next(Cursor cursor) {
     while (cursor.next()) {
-      if (filter.passes(cursor.value())) {
+      if (filter == EVERY || filter.passes(cursor.value())) {
         return true;
       }
       keyspace.onExpiredRows(1);

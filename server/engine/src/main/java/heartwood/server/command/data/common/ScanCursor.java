@@ -17,7 +17,9 @@ public record ScanCursor(long lowest, long highest) {
 
   public static ScanCursor parse(Arguments args, int argument, Keyspace keyspace) {
     String text = args.length(argument) <= MAX_ROUNDED_BYTES ? args.text(argument) : "";
-    if (keyspace.has(Feature.LARGE_INTEGERS) && ROUNDED.matcher(text).matches()) {
+    if (text.contains("e")
+        && keyspace.has(Feature.LARGE_INTEGERS)
+        && ROUNDED.matcher(text).matches()) {
       long middle = new BigDecimal(text).longValueExact();
       long error = text.endsWith("14") ? 5 : 50;
       return new ScanCursor(middle - error, middle + error);

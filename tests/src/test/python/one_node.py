@@ -1,0 +1,110 @@
+"""Measures one warm node beside another build and a Redis that fsyncs each write, with redis-benchmark.
+
+The servers take turns, and each finishes its background work first. Rates are medians of the rounds. CPU time is the
+mean of all rounds, without the JIT compiler. For writes it includes the checkpoint that follows them.
+"""
+import statistics
+import time
+
+from rig import Rig, peer, require, require_linux
+from rig.builds import BUILD_HELP, LAST_RELEASE, launcher_of
+from rig.servers import Node, start_server
+
+KEYS, VALUE = 100_000, "v" * 100
+# The requests of a round with pipelines, and the command. Two numbers make a cursor that is random for both products.
+WRITES = {
+    "SET": (300_000, f"SET key:__rand_int__ {VALUE}"),
+    "HSET": (300_000, f"HSET hash key:__rand_int__ {VALUE}"),
+    "LPUSH": (200_000, f"LPUSH queue {VALUE}"),
+    "RPOP": (200_000, "RPOP queue"),
+    "ZADD": (100_000, "ZADD scores __rand_int__ key:__rand_int__"),
+    "EXPIRE": (150_000, "EXPIRE key:__rand_int__ 100000"),
+}
+READS = {
+    "GET": (500_000, "GET key:__rand_int__"),
+    "HGET": (500_000, "HGET hash key:__rand_int__"),
+    "SCAN": (12_000, "-r 9000 SCAN __rand_int____rand_int__ COUNT 100"),
+    "HGETALL": (12_000, "HGETALL fields"),
+    "LRANGE": (12_000, "LRANGE list 0 99"),
+}
+# The flags, and by how much a round is shorter.
+CLIENTS = {"50x16": ("-c 50 -P 16", 1), "50": ("-c 50", 8), "1": ("-c 1", 100)}
+UNPIPELINED = "SET", "HSET", "GET"
+
+
+def fill(node: Node) -> None:
+    client = node.client()
+    for first in range(0, KEYS, 10_000):
+        values: dict[str | bytes, str] = {f"key:{number:012}": VALUE for number in range(first, first + 10_000)}
+        client.mset(values)
+        client.hset("hash", mapping=values)
+    client.hset("fields", mapping={f"field:{number}": VALUE for number in range(100)})
+    client.lpush("list", *[VALUE] * 100)
+
+
+def settle(node: Node) -> None:
+    def is_idle() -> bool:
+        before = node.cpu_micros()
+        time.sleep(0.1)
+        return node.cpu_micros() - before <= 20_000 and not node.call("INFO", "persistence").get("aof_rewrite_in_progress")
+
+    node.rig.until("the end of background work", is_idle)
+
+
+def checkpoint(nodes: list[Node]) -> None:
+    """Also lets the nodes release their overlays, so that reads go to the state's file."""
+    applied = [node.info("raft_applied_index") for node in nodes]
+    for node in nodes:
+        node.call("CONFIG", "SET", "checkpoint-idle-seconds", 1)
+    for node, index in zip(nodes, applied):
+        node.rig.until("a checkpoint", lambda: node.call("INFO", "raft")["raft_snapshot_index"] >= index, 0.2)
+    time.sleep(1.2)
+    for node in nodes:
+        node.call("CONFIG", "SET", "checkpoint-idle-seconds", 0)
+        settle(node)
+
+
+def measure(nodes: list[Node], load: str, clients: str, rounds: int, remark: str = "") -> None:
+    (count, command), (flags, divisor) = (WRITES | READS)[load], CLIENTS[clients]
+    count //= divisor
+
+    def rate(node: Node, requests: int) -> float:
+        result = node.benchmark(f"{flags} -n {requests} -r {KEYS} {command}")["rps"]
+        settle(node)
+        return result
+
+    for turns, requests in (1, 2 * count), (rounds, count):  # The first pass warms up.
+        before = [node.cpu_micros_without_jit() for node in nodes]
+        rates = [[rate(node, requests) for node in nodes] for _ in range(turns)]
+        if load in WRITES:
+            checkpoint(nodes[:2])
+    new, old, redis = (statistics.median(column) for column in zip(*rates))
+    micros = [(node.cpu_micros_without_jit() - start) / count / rounds for node, start in zip(nodes, before)]
+    print(f"| {load}{remark} | {clients} | {new:,.0f} | {new / redis:.2f} | {new / old:.2f} |"
+          f" {micros[0]:.1f} | {micros[0] / micros[2]:.1f} | {micros[0] / micros[1]:.2f} |", flush=True)
+
+
+def one_node(rig: Rig) -> None:
+    rig.option("--loads", [*READS, *WRITES], "RPOP also runs LPUSH", choices=WRITES | READS)
+    rig.option("--clients", list(CLIENTS), f"only {', '.join(UNPIPELINED)} run without pipelines", choices=CLIENTS)
+    rig.option("--against", LAST_RELEASE, BUILD_HELP)
+    rig.option("--rounds", 5, "of each load")
+    options = rig.parse()
+    require_linux()
+    require("redis-benchmark")
+    loads = options.loads + ["LPUSH"] * ("RPOP" in options.loads)
+    nodes = [start_server(rig, name, "--save", "", "--checkpoint-idle-seconds", 0, program=[*launcher, "redis-server"])
+             for name, launcher in (("new", rig.heartwood), ("old", launcher_of(options.against)))]
+    nodes.append(start_server(rig, "redis", "--save", "", "--appendonly", "yes", "--appendfsync", "always",
+                              program=[peer("redis", "redis-server")]))
+    for node in nodes:
+        fill(node)
+    print("| command | clients | replies/s | × Redis | × the other | µs of CPU time | × Redis | × the other |\n" + "|---" * 8 + "|")
+    for load in READS:
+        if load in loads:
+            measure(nodes, load, "50x16", options.rounds, " before a checkpoint")
+    checkpoint(nodes[:2])
+    for load in READS | WRITES:
+        for clients in options.clients:
+            if load in loads and (clients == "50x16" or load in UNPIPELINED):
+                measure(nodes, load, clients, options.rounds)
