@@ -2,6 +2,7 @@
 //
 //   node bullmq.js work PORT COUNT     adds jobs, and a worker completes them
 //   node bullmq.js drain PORT COUNT    adds jobs, and drain() removes them
+//   node bullmq.js idle PORT COUNT     workers wait on empty queues until they are killed
 //   node bullmq.js flow PORT COUNT     20 producers add jobs while a worker runs 50 at once
 //   node bullmq.js children PORT COUNT adds parents with a child, while another client sends distinct
 //                                      scripts: at least COUNT, and half of them after the input has ended
@@ -40,6 +41,14 @@ async function work(queue, count, connection) {
   const completed = await queue.getCompletedCount();
   console.log(`worked completed=${completed}`);
   assert.equal(completed, count);
+}
+
+function idle(queue, count, connection) {
+  return new Promise((resolve, reject) => {
+    for (let i = 0; i < count; i++) {
+      new Worker(`${queue.name}-${i}`, async () => {}, { connection }).on('error', reject);
+    }
+  });
 }
 
 async function drain(queue) {
@@ -98,8 +107,8 @@ async function children(queue, count, connection) {
 }
 
 async function main(mode, port, count) {
-  const action = { work, drain, flow, children }[mode];
-  assert(action && port > 0 && count > 0, 'usage: node bullmq.js work|drain|flow|children PORT COUNT');
+  const action = { work, drain, idle, flow, children }[mode];
+  assert(action && port > 0 && count > 0, 'usage: node bullmq.js work|drain|idle|flow|children PORT COUNT');
   // No reconnecting: a server that dies must end the run.
   const connection = { host: '127.0.0.1', port, retryStrategy: () => null };
   const queue = new Queue(`${mode}-${process.pid}`, { connection });

@@ -85,6 +85,7 @@ CHECKS = {
         "waiting": ("waiting", "CPU time of blocked clients, while idle and for each job, beside the last release and Redis"),
         "collections": ("java_programs", "how the cost of each command grows with its collection, beside Redis"),
         "show-cost": ("diffs", "TIMELINE SHOW in keys of a thousand and of a million elements"),
+        "trickle": ("trickle", "syncs and written bytes of five commands a second, beside the last release and Redis; needs root"),
         "footprint": ("footprint", "the memory of a node under load and at rest"),
         "tracing-cost": ("java_programs", "tracing must allocate nothing while it is off"),
     },

@@ -146,6 +146,7 @@ final class DiskUpkeep implements AutoCloseable {
         space::refusal,
         quota::refusal,
         space::isTight,
+        () -> space.disk().headroomBytes(),
         () -> space.forState(data.files().tableBytes()));
   }
 

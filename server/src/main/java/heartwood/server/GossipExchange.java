@@ -36,7 +36,8 @@ record GossipExchange(
         core.watchdog.vitals(),
         core.leaderPriority(),
         core.watchdog.links().heardPeers(),
-        core.engine.state().diskLimiter().offer());
+        core.engine.state().diskLimiter().offer(),
+        core.engine.expiryListeners().areLocal());
   }
 
   void receive(NodeId from, PeerGossip gossip) {
@@ -45,6 +46,7 @@ record GossipExchange(
     core.priority.heard(from, gossip.leaderPriority());
     core.watchdog.links().heard(from, gossip.hears());
     core.engine.state().diskLimiter().heard(from, gossip.history());
+    core.engine.expiryListeners().heard(gossip.hasExpiryListeners());
     sentinel.heard(from, gossip);
     users.heard(from, gossip.users());
     core.backups.heard(gossip.backups());

@@ -134,6 +134,7 @@ final class NodeCore {
   private long lastTickNanos = System.nanoTime();
 
   private boolean hasTicked;
+  private boolean hadExpiryListeners;
   private boolean allowsEarlyVotes;
 
   /**
@@ -378,6 +379,15 @@ final class NodeCore {
     }
   }
 
+  /** The leader must stop delaying its sweeps at once, not at the next regular gossip. */
+  private void maybeAnnounceListeners() {
+    boolean hasListeners = engine.expiryListeners().areLocal();
+    if (hasListeners && !hadExpiryListeners) {
+      sendGossip();
+    }
+    hadExpiryListeners = hasListeners;
+  }
+
   /** Called on the raft loop, once a tick. */
   void tick() {
     long now = System.nanoTime();
@@ -396,6 +406,7 @@ final class NodeCore {
     maybeAllowEarlyVotes();
     node.tick();
     engine.tick();
+    maybeAnnounceListeners();
     notifications.tick();
     network.tick();
     backups.tick(network.clients());

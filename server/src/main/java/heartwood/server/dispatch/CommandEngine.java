@@ -80,6 +80,7 @@ public final class CommandEngine {
   private final TrackingTable trackingTable;
   private final WritePath writes;
   private final SweepThrottle sweepThrottle;
+  private final ExpiryListeners expiryListeners;
   private final Routes routes;
   private final LogTimeAdvancer logTimeAdvancer;
   private final ClusterUpgrade upgrade;
@@ -123,6 +124,7 @@ public final class CommandEngine {
     transactionMemory = local.kept.share(MemoryBounds.MAX_TRANSACTIONS_BYTES);
     blockedMemory = local.kept.share(MemoryBounds.MAX_BLOCKED_BYTES);
     trackingTable = new TrackingTable(settings.maxTrackedKeys(), clock::monotonicNanos, local.kept);
+    expiryListeners = new ExpiryListeners(state, local.exchange.registry(), trackingTable, clock);
     state.listeners().onChangedKeys(trackingTable);
     leadership.onChange(this::maybeInvalidateAll);
     follow(node.core().configuration());
@@ -287,19 +289,24 @@ public final class CommandEngine {
     boolean backfills = state.sweeper().wantsBackfill() && hasSpace;
     HistoryFactor factor = state.sweeper().wantedFactor(hasSpace && !isTight);
     boolean wantsSweep =
-        sweepThrottle.tryBegin(isTight, backfills || factor != null || limit != null);
+        (!isTight || sweepThrottle.tryFit(hasSpace ? freeSpace.headroomBytes().getAsLong() : 0))
+            && (backfills || factor != null || limit != null || state.sweeper().wantsSweep());
+    // A blocked XREADGROUP gets an error when its stream is swept.
+    boolean hasListeners = expiryListeners.exist() || routes.blocked().groupKeyCount() > 0;
+    boolean mayWait = sweepThrottle.mayWait(clock.monotonicNanos()) && hasSpace && !hasListeners;
     threads
         .raftLoop()
         .execute(
             () -> {
               asksForSweep = false;
+              writes.setSweepWaiting(wantsSweep && mayWait);
               if (wantsSweep && limit != null) {
                 writes.proposeDiskLimit(limit);
               } else if (wantsSweep && factor != null) {
                 writes.proposeHistoryFactor(factor.percent());
               } else if (wantsSweep && backfills) {
                 writes.proposeBackfill();
-              } else if (wantsSweep) {
+              } else if (wantsSweep && !mayWait) {
                 writes.proposeSweep();
               }
             });
@@ -441,6 +448,10 @@ public final class CommandEngine {
   /** The table of keys that this node's clients have cached. */
   public TrackingTable trackingTable() {
     return trackingTable;
+  }
+
+  public ExpiryListeners expiryListeners() {
+    return expiryListeners;
   }
 
   public ClientPause pause() {

@@ -9,6 +9,7 @@ import heartwood.server.command.spec.CommandTrait;
 import heartwood.server.replication.apply.StateSpace;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -17,8 +18,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param ofDisk the error while this node's disk is nearly full, else null
  * @param ofQuota the error while {@code max-data-bytes} is exceeded, else null
- * @param isTight whether there is so little room that each sweep must reach the disk before the
- *     next one starts
+ * @param isTight whether there is so little room that sweeps could fill the disk
+ * @param headroomBytes how much more of the disk may be used before writes are refused
  * @param ofState the space for the state; null while that is unknown
  * @param hasRefused set when a write is refused; the engine clears it when the disk has space
  */
@@ -26,6 +27,7 @@ public record FreeSpace(
     Supplier<@Nullable String> ofDisk,
     Supplier<@Nullable String> ofQuota,
     BooleanSupplier isTight,
+    LongSupplier headroomBytes,
     Supplier<@Nullable StateSpace> ofState,
     AtomicBoolean hasRefused) {
   /** ONCE stores the reply, which can have an element for each argument of a delete. */
@@ -35,8 +37,9 @@ public record FreeSpace(
       Supplier<@Nullable String> ofDisk,
       Supplier<@Nullable String> ofQuota,
       BooleanSupplier isTight,
+      LongSupplier headroomBytes,
       Supplier<@Nullable StateSpace> ofState) {
-    this(ofDisk, ofQuota, isTight, ofState, new AtomicBoolean());
+    this(ofDisk, ofQuota, isTight, headroomBytes, ofState, new AtomicBoolean());
   }
 
   /** The error for a command that adds data; null while there is space for it. */

@@ -35,7 +35,7 @@ import java.util.zip.CRC32C;
 public final class EntryFormat {
   public static final int HEADER_BYTES = 28;
 
-  /** The entry deletes expired keys. */
+  /** The entry deletes expired keys. Before cluster version 8, such an entry has no commands. */
   public static final int SWEEP = 1;
 
   /** The entry sets the memory that one command may hold. Since cluster version 3. */
@@ -159,9 +159,9 @@ public final class EntryFormat {
     return scale == 0 ? Long.MAX_VALUE : StepBudget.stepsOf(scale);
   }
 
-  /** A sweep has no commands. If it has a step budget, that is for the backfill of an index. */
+  /** The step budget of a sweep without commands is for the backfill of an index. */
   public static boolean backfills(byte[] payload) {
-    return isSweep(payload) && budgetSteps(payload) != Long.MAX_VALUE;
+    return isSweep(payload) && commandCount(payload) == 0 && budgetSteps(payload) != Long.MAX_VALUE;
   }
 
   static boolean hasNames(byte[] payload) {

@@ -334,8 +334,8 @@ public final class EntryProposal implements Proposal {
       }
       room -= batch.count();
     }
-    // An entry without batches may sweep, which takes longer.
     return !batches.isEmpty()
+        && !EntryFormat.isSweep(payload)
         && payload.length <= MAX_QUICK_BYTES
         && tries.isEmpty()
         && followUps.isEmpty();

@@ -141,6 +141,7 @@ final class DispatchRig implements NodeListener {
   @Nullable String refusalOfQuota;
 
   @Nullable StateSpace stateSpace;
+  long headroomBytes = Long.MAX_VALUE;
 
   boolean allowsCrossSlot;
   boolean readsAtFollower;
@@ -258,7 +259,12 @@ final class DispatchRig implements NodeListener {
             this,
             new LeaderLease(clock, LEASE_NANOS, () -> isLeaseWanted));
     FreeSpace space =
-        new FreeSpace(() -> refusalOfData, () -> refusalOfQuota, () -> false, () -> stateSpace);
+        new FreeSpace(
+            () -> refusalOfData,
+            () -> refusalOfQuota,
+            () -> headroomBytes < 4L << 30,
+            () -> headroomBytes,
+            () -> stateSpace);
     engine = new CommandEngine(local, node, space, 1);
     config = ConnectionFamilies.register(table, engine.logins(), flags);
     LoopContext.Shared shared =

@@ -258,6 +258,8 @@ class SlicedRewindTest {
 
     assertThat(finish()).contains("restored");
     sweep();
+    pass(1000); // This sweep waits for a write.
+    sweep();
     assertThat(call("AT " + moment + " SCARD k")).startsWith("-COMPACTED");
     assertThat(call("SCARD k")).isEqualTo(":" + SIZE);
   }

@@ -95,6 +95,8 @@ public final class VersionedStore implements Store {
   /** Approximate bytes of all versions ever written to rows that have a history; apply thread. */
   private long writtenBytes;
 
+  private long deletedBytes;
+
   /** {@link #writtenBytes} at the last seal, and how many more ask for the next; apply thread. */
   private long sealedWrittenBytes;
 
@@ -776,6 +778,18 @@ public final class VersionedStore implements Store {
   @Deprecated(since = "0.5.0")
   public long scanSteps() {
     return layers.scanSteps();
+  }
+
+  /**
+   * About how large the rows were that transactions have deleted since the state was opened. The
+   * values of {@link WriteTxn#deleteExisting} do not count. Apply thread.
+   */
+  public long deletedBytes() {
+    return deletedBytes;
+  }
+
+  void onDeleted(byte[] key, int valueBytes) {
+    deletedBytes += WriteTxn.ROW_BYTES + key.length + valueBytes;
   }
 
   /** How many checkpoints were written since the state was opened. Any thread. */

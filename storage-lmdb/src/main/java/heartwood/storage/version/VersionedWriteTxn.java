@@ -103,7 +103,9 @@ final class VersionedWriteTxn implements WriteTxn {
   @Override
   public void delete(byte[] key, boolean isFormerKept) {
     requireWritable(key);
-    if (layers.get(key) != null) {
+    Row former = layers.get(key);
+    if (former != null) {
+      store.onDeleted(key, former.value().remaining());
       redo.delete(key, isFormerKept);
     } else if (redo.find(key, Layers.hashOf(key)) >= 0) {
       redo.cancel(key);
@@ -114,6 +116,7 @@ final class VersionedWriteTxn implements WriteTxn {
   public void deleteExisting(byte[] key, boolean isFormerKept) {
     requireWritable(key);
     if (redo.find(key, Layers.hashOf(key)) < 0) {
+      store.onDeleted(key, 0);
       redo.delete(key, isFormerKept);
     } else {
       delete(key, isFormerKept); // This revision may have created it.
@@ -123,7 +126,9 @@ final class VersionedWriteTxn implements WriteTxn {
   @Override
   public void forget(byte[] key) {
     requireWritable(key);
-    if (layers.get(key) != null) {
+    Row former = layers.get(key);
+    if (former != null) {
+      store.onDeleted(key, former.value().remaining());
       redo.forget(key);
     } else if (redo.find(key, Layers.hashOf(key)) >= 0) {
       redo.cancel(key);

@@ -208,7 +208,8 @@ final class KeyspaceProcess {
         new CommandEngine(
             local,
             raft,
-            new FreeSpace(() -> null, () -> null, () -> false, this::stateSpace),
+            new FreeSpace(
+                () -> null, () -> null, () -> false, () -> Long.MAX_VALUE, this::stateSpace),
             seed);
     engine.limitJobs(RewindRequests.LIMITS);
     if (Math.floorMod(simulation.seed(), 7) < 3) {

@@ -262,6 +262,7 @@ final class KeyspaceServer extends SimSnapshots implements SimServer {
     CommandEngine engine = running().engine();
     if (sender.process != null) {
       engine.logClock().heardLogTime(sender.process.engine().logClock().establishedMillis());
+      engine.expiryListeners().heard(sender.process.engine().expiryListeners().areLocal());
       engine.state().diskLimiter().heard(peer, sender.process.state().diskLimiter().offer());
     }
     engine.onGossip(

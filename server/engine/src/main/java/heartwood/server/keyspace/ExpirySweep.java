@@ -15,6 +15,7 @@ public final class ExpirySweep {
 
   private final Keyspace keyspace;
   private final long stampMillis;
+  private long rowBytes;
 
   public ExpirySweep(Keyspace keyspace) {
     this.keyspace = keyspace;
@@ -40,6 +41,11 @@ public final class ExpirySweep {
       }
     }
     return swept;
+  }
+
+  /** The size of the metadata rows that were deleted or replaced. */
+  public long rowBytes() {
+    return rowBytes;
   }
 
   private int sweepKeys(NamespaceCounts each, int budgetKeys) {
@@ -87,6 +93,7 @@ public final class ExpirySweep {
     if (row == null) {
       throw new IllegalStateException("the expiry index lists a key that does not exist");
     }
+    rowBytes += row.value().remaining();
     byte[] key = MetadataRow.keyOf(ByteBuffer.wrap(rawKey), row.value());
     return keyspace.decode(key, rawKey, namespaceCounts, row, stampMillis);
   }

@@ -291,6 +291,8 @@ public enum Feature {
   /** A change of an expiry deletes the old row of the index without looking it up. */
   TRUSTED_EXPIRY_INDEX(8),
 
+  /** An entry with commands can also sweep. Its step budget then starts no backfill. */
+  CARRIED_SWEEPS(8),
   /** Scripts may call WAIT and WAITAOF. */
   WAIT_IN_SCRIPTS(8),
   /** A script that raises a table without {@code err} fails with Redis' text. */

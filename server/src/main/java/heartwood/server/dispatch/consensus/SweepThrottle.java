@@ -1,39 +1,66 @@
 package heartwood.server.dispatch.consensus;
 
 import heartwood.server.replication.apply.ReplicatedKeyspace;
+import heartwood.server.replication.apply.Sweeper;
+import heartwood.server.version.Feature;
+import java.util.concurrent.TimeUnit;
 
 /**
- * Decides when the next sweep may start. Removing rows needs disk space before it frees any: until
- * a checkpoint is complete it keeps the rows that it overwrites, so that a crash can undo it. Many
- * sweeps in one checkpoint could fill a disk that is nearly full, just when a user deletes data to
- * make room. On such a disk each sweep waits until a checkpoint has written the last one. Confined
- * to the apply thread.
+ * Decides when the next sweep may start. Ask only after the previous one was applied. Confined to
+ * the apply thread.
  */
 public final class SweepThrottle {
-  private final ReplicatedKeyspace state;
-  private boolean hasSwept;
+  /** For this long after a sweep, the next one waits for an entry that can carry it. */
+  private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  /** The last sweep is the entry at this index or an earlier one. */
-  private long sweptIndex;
+  /** Sweeps may remove this part of a tight disk's headroom between two checkpoints. */
+  private static final int HEADROOM_SHARE = 16;
+
+  private final ReplicatedKeyspace state;
+  private final Sweeper sweeper;
+
+  /** The entry that a checkpoint must include, and the bytes that were swept up to it. */
+  private long awaitedIndex;
+
+  private long awaitedBytes;
+
+  /** The number of sweeps at the last look, and when a look last found a new one. */
+  private long sweepCount;
+
+  private long sweptNanos;
 
   public SweepThrottle(ReplicatedKeyspace state) {
     this.state = state;
+    this.sweeper = state.sweeper();
   }
 
   /**
-   * Returns true if the caller must start a sweep now. Must be called only after the previous sweep
-   * was applied.
+   * Returns whether a tight disk has space for another sweep, and requests a checkpoint if not.
+   * Removing rows needs space before it frees any: until a checkpoint is complete, it keeps the
+   * rows that it overwrites. Many sweeps in one checkpoint could fill the disk, just when a user
+   * deletes data to free it.
    */
-  public boolean tryBegin(boolean isDiskTight, boolean isWanted) {
-    if (hasSwept) {
-      hasSwept = false;
-      sweptIndex = state.appliedIndex();
+  public boolean tryFit(long headroomBytes) {
+    if (sweeper.sweptBytes() - awaitedBytes > headroomBytes / HEADROOM_SHARE) {
+      awaitedBytes = sweeper.sweptBytes();
+      awaitedIndex = state.appliedIndex();
     }
-    if (isDiskTight && state.durableIndex() < sweptIndex) {
-      state.requestDurable();
-      return false;
+    if (state.durableIndex() >= awaitedIndex) {
+      return true;
     }
-    hasSwept = isWanted || state.sweeper().wantsSweep();
-    return hasSwept;
+    state.requestDurable();
+    return false;
+  }
+
+  /** Whether a due sweep should wait for another entry, which saves an fsync on every node. */
+  public boolean mayWait(long nowNanos) {
+    if (sweepCount != sweeper.sweepCount()) {
+      sweepCount = sweeper.sweepCount();
+      sweptNanos = nowNanos;
+    }
+    return sweepCount > 0
+        && nowNanos - sweptNanos < PAUSE_NANOS
+        && Feature.CARRIED_SWEEPS.isIn(state.applied().clusterVersion())
+        && !sweeper.hasBacklog();
   }
 }

@@ -100,6 +100,9 @@ public final class WritePath {
   /** Commands sent to the leader of this term, or of an earlier one, are not executed any more. */
   private long endedTerm;
 
+  /** Whether the next entry with writes, or for log time, also sweeps. */
+  private boolean isSweepWaiting;
+
   private boolean isProposing;
   private Consumer<Iterable<CommandBatch>> beforeCommands = batches -> {};
 
@@ -162,7 +165,8 @@ public final class WritePath {
    * whichever is later.
    */
   public void proposeTime(long atLeastMillis) {
-    lastTime = propose(List.of(), 0, Math.max(clockMillis.getAsLong(), atLeastMillis));
+    int flags = isSweepWaiting ? EntryFormat.SWEEP : 0;
+    lastTime = propose(List.of(), flags, Math.max(clockMillis.getAsLong(), atLeastMillis));
   }
 
   /** Sets a listener that may propose an entry ahead of the admitted batches. */
@@ -221,29 +225,32 @@ public final class WritePath {
 
   /** Proposes an entry that makes every node remove the same expired keys and deleted rows. */
   public void proposeSweep() {
-    lastSweep = propose(List.of(), EntryFormat.SWEEP, clockMillis.getAsLong());
+    propose(List.of(), EntryFormat.SWEEP, clockMillis.getAsLong());
+  }
+
+  /** Sets whether a sweep waits for another entry. Needs {@link Feature#CARRIED_SWEEPS}. */
+  public void setSweepWaiting(boolean isWaiting) {
+    isSweepWaiting = isWaiting;
   }
 
   /** Proposes a sweep that first sets the factor for the size of history. */
   public void proposeHistoryFactor(int percent) {
-    lastSweep =
-        propose(
-            EntryProposal.ofHistoryFactor(
-                percent, clusterVersion.getAsInt(), clockMillis(), seeds.nextLong(), this::onFate));
+    propose(
+        EntryProposal.ofHistoryFactor(
+            percent, clusterVersion.getAsInt(), clockMillis(), seeds.nextLong(), this::onFate));
   }
 
   /** Proposes a sweep that first sets how much history fits on the disks. */
   public void proposeDiskLimit(DiskLimit limit) {
-    lastSweep =
-        propose(
-            EntryProposal.ofDiskLimit(
-                limit, clusterVersion.getAsInt(), clockMillis(), seeds.nextLong(), this::onFate));
+    propose(
+        EntryProposal.ofDiskLimit(
+            limit, clusterVersion.getAsInt(), clockMillis(), seeds.nextLong(), this::onFate));
   }
 
   /** Proposes a sweep that also does a slice of an index's backfill. */
   public void proposeBackfill() {
     int flags = EntryFormat.SWEEP | EntryFormat.flagsOf(queue.budget());
-    lastSweep = propose(List.of(), flags, clockMillis.getAsLong());
+    propose(List.of(), flags, clockMillis.getAsLong());
   }
 
   /** Whether a sweep is proposed and not finished. Clients are served between two sweeps. */
@@ -373,6 +380,9 @@ public final class WritePath {
     int version = clusterVersion.getAsInt();
     int flags = Feature.STEP_BUDGET.isIn(version) ? EntryFormat.flagsOf(queue.budget()) : 0;
     flags |= queue.mustResume() ? EntryFormat.RESUME : 0;
+    if (isSweepWaiting && batches.stream().anyMatch(batch -> batch.writeCount() > 0)) {
+      flags |= EntryFormat.SWEEP; // Without a write, these flags would mean a backfill.
+    }
     propose(batches, blocked.get().triesFor(batches), flags, version, clockMillis.getAsLong());
   }
 
@@ -393,6 +403,10 @@ public final class WritePath {
   }
 
   private EntryProposal propose(EntryProposal proposal) {
+    if (EntryFormat.isSweep(proposal.payload())) {
+      lastSweep = proposal;
+      isSweepWaiting = false;
+    }
     proposed.addLast(proposal);
     proposal.onApplied(onApplied);
     if (proposal.hasClients()) {

@@ -59,6 +59,7 @@ import org.jspecify.annotations.Nullable;
  *   type 42 HEARS     node(4)...  the peers whose gossip reaches the sender; missing if its release
  *                     does not say it
  *   type 43 HISTORY   spanBytes(8) writtenBytes(8)  see {@link HistorySpace.Offer}
+ *   type 44 LISTENERS (empty)  a client of the sender listens for expiries; missing: none does
  * </pre>
  *
  * @param clockMillis the sender's wall clock
@@ -92,7 +93,8 @@ public record PeerGossip(
     @Nullable Vitals vitals,
     int leaderPriority,
     @Nullable Set<NodeId> hears,
-    HistorySpace.@Nullable Offer history) {
+    HistorySpace.@Nullable Offer history,
+    boolean hasExpiryListeners) {
   private static final short CLOCK = 1;
   private static final short PASSWORD = 2;
   private static final short VERSION = 3;
@@ -111,6 +113,7 @@ public record PeerGossip(
   private static final short PRIORITY = 41;
   private static final short HEARS = 42;
   private static final short HISTORY = 43;
+  private static final short LISTENERS = 44;
   private static final int HEAD_BYTES = 4;
   private static final int CHANGE_BYTES = 20;
   private static final int HASH_BYTES = 32;
@@ -132,6 +135,7 @@ public record PeerGossip(
                 + (vitals == null ? 0 : HEAD_BYTES + Vitals.BYTES)
                 + (hears == null ? 0 : HEAD_BYTES + Integer.BYTES * hears.size())
                 + (history == null ? 0 : HEAD_BYTES + 2 * Long.BYTES)
+                + (hasExpiryListeners ? HEAD_BYTES : 0)
                 + (logMillis == 0 ? 0 : HEAD_BYTES + Long.BYTES)
                 + (backups.equals(BackupStatus.NONE) ? 0 : HEAD_BYTES + BACKUP_BYTES)
                 + (failed == null ? 0 : HEAD_BYTES + failedBytes)
@@ -159,6 +163,9 @@ public record PeerGossip(
     if (history != null) {
       body.putShort(HISTORY).putShort((short) (2 * Long.BYTES));
       body.putLong(history.spanBytes()).putLong(history.writtenBytes());
+    }
+    if (hasExpiryListeners) {
+      body.putShort(LISTENERS).putShort((short) 0);
     }
     if (budgetBytes != 0) {
       body.putShort(BUDGET).putShort((short) Long.BYTES).putLong(budgetBytes);
@@ -218,6 +225,7 @@ public record PeerGossip(
     Vitals vitals = null;
     Set<NodeId> hears = null;
     HistorySpace.Offer history = null;
+    boolean hasExpiryListeners = false;
     int sentinelPort = 0;
     int replicaPort = 0;
     int leaderPriority = 0;
@@ -245,6 +253,8 @@ public record PeerGossip(
           hears = decodeNodes(value);
         } else if (type == HISTORY) {
           history = new HistorySpace.Offer(Math.max(1, value.getLong()), value.getLong());
+        } else if (type == LISTENERS) {
+          hasExpiryListeners = true;
         } else if (type == PROGRESS) {
           progress = decodeProgress(value);
         } else if (type == VITALS) {
@@ -287,7 +297,8 @@ public record PeerGossip(
         vitals,
         leaderPriority,
         hears,
-        history);
+        history,
+        hasExpiryListeners);
   }
 
   private static Set<NodeId> decodeNodes(ByteBuffer value) {

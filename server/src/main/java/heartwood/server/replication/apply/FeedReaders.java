@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -77,6 +78,7 @@ public final class FeedReaders {
   private boolean isSliceScheduled;
   private long unfinishedBytes;
   private volatile int blockedCount;
+  private final AtomicBoolean wasRead = new AtomicBoolean();
   private volatile long firstDeadlineNanos = Deadlines.NEVER;
 
   FeedReaders(
@@ -101,6 +103,12 @@ public final class FeedReaders {
   /** Registers a reader. {@link #start} or {@link #fail} must follow. Any thread. */
   public void add(FeedReader reader) {
     all.put(reader.client(), reader);
+    wasRead.set(true);
+  }
+
+  /** Whether a read is pending, or has arrived since the last call. Any thread. */
+  public boolean takeUse() {
+    return wasRead.getAndSet(false) || !isEmpty();
   }
 
   /** A client's unanswered read, or null. Any thread. */

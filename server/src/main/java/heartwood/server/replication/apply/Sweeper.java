@@ -69,6 +69,9 @@ public final class Sweeper {
   /** A horizon at which all authors were in use, or -1. They stay so until it moves. */
   private long horizonOfAuthors = -1;
 
+  private long sweepCount;
+  private long sweptBytes;
+
   Sweeper(CurrentState state, LongSupplier clockMillis) {
     this.state = state;
     this.clockMillis = clockMillis;
@@ -101,6 +104,7 @@ public final class Sweeper {
    */
   void endEntry(boolean isSweep, long storedItems, long seed, long lastRevision) {
     long timestampMillis = state.stampMillis();
+    long deletedBefore = state.store().deletedBytes();
     boolean usedAllItems = isSweep && sweepExpired(SWEEP_ITEMS, seed) == SWEEP_ITEMS;
     int share = shareOf(storedItems);
     for (int left = share; left > 0 && state.revision() < lastRevision; left -= SWEEP_ITEMS) {
@@ -131,6 +135,8 @@ public final class Sweeper {
       retention.apply(timestampMillis);
     }
     if (isSweep) {
+      sweepCount++;
+      sweptBytes += state.store().deletedBytes() - deletedBefore;
       isSweepUnfinished =
           usedAllItems
               || wantsBackfill()
@@ -218,7 +224,9 @@ public final class Sweeper {
     keyspace.begin(
         state.store().write(revision, RevisionCauses.EXPIRED),
         new CommandContext(state.stampMillis(), seed, revision));
-    int swept = new ExpirySweep(keyspace).run(items);
+    ExpirySweep sweep = new ExpirySweep(keyspace);
+    int swept = sweep.run(items);
+    sweptBytes += sweep.rowBytes();
     keyspace.commit();
     return swept;
   }
@@ -237,7 +245,26 @@ public final class Sweeper {
             || Jobs.hasAbandoned(state.store().read(), now)
             || OnceTokens.hasExpired(state.store().read(), now)
             || retention.wantsEntry(now)
-            || (isMeasuring() && !GarbageSize.isComplete(state.store().read(), forgotten())));
+            || hasUnmeasured());
+  }
+
+  private boolean hasUnmeasured() {
+    return isMeasuring() && !GarbageSize.isComplete(state.store().read(), forgotten());
+  }
+
+  /** Whether there is work that may take many sweeps. */
+  public boolean hasBacklog() {
+    return isSweepUnfinished || hasUnmeasured();
+  }
+
+  /** How many sweeps this process has applied. */
+  public long sweepCount() {
+    return sweepCount;
+  }
+
+  /** About how large the rows were that they have removed. */
+  public long sweptBytes() {
+    return sweptBytes;
   }
 
   /** Whether keys or fields have expired by the clock. */

@@ -40,7 +40,8 @@ class PeerGossipTest {
           null,
           0,
           null,
-          null);
+          null,
+          false);
 
   @Test
   void gossipIsDecodedAsItWasEncoded() {
@@ -61,7 +62,8 @@ class PeerGossipTest {
             null,
             0,
             Set.of(new NodeId(2), new NodeId(5)),
-            new HistorySpace.Offer(1L << 33, 1L << 40));
+            new HistorySpace.Offer(1L << 33, 1L << 40),
+            true);
     PeerGossip neverChanged =
         new PeerGossip(
             8,
@@ -79,7 +81,8 @@ class PeerGossipTest {
             null,
             0,
             null,
-            null);
+            null,
+            false);
 
     assertThat(PeerGossip.decode(NEWS.encode())).isEqualTo(NEWS);
     assertThat(PeerGossip.decode(withoutPassword.encode())).isEqualTo(withoutPassword);
@@ -105,7 +108,8 @@ class PeerGossipTest {
             null,
             0,
             null,
-            null);
+            null,
+            false);
     PeerGossip twoFailed =
         new PeerGossip(
             7,
@@ -131,7 +135,8 @@ class PeerGossipTest {
             new Vitals(Problem.STATE, true, 1L << 37, 800, 150),
             1000,
             null,
-            null);
+            null,
+            false);
 
     assertThat(PeerGossip.decode(allWell.encode())).isEqualTo(allWell);
     assertThat(PeerGossip.decode(twoFailed.encode())).isEqualTo(twoFailed);
@@ -168,7 +173,8 @@ class PeerGossipTest {
                 null,
                 0,
                 null,
-                null)
+                null,
+                false)
             .encode()
             .remaining();
     int withoutSentinel = withoutPassword - 6;
