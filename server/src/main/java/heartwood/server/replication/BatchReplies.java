@@ -79,6 +79,9 @@ public final class BatchReplies {
       long beginNanos,
       DeferredReply reply) {
     ran(batch, operation, arguments, beginNanos, reply.error(), reply.length());
+    if (batch.isSilent(operation)) {
+      reply.clear();
+    }
     replies.end(reply);
   }
 

@@ -50,6 +50,28 @@ class ParallelReadsTest {
   }
 
   @Test
+  void aReaderDelaysNoReadOfAnotherClient() {
+    sendBatch("GET k");
+    rig.parallelReads = Policy.NEVER;
+
+    assertThat(rig.ask(other, "GET k")).isEqualTo("$1 1");
+  }
+
+  @Test
+  void clientsThatWaitForTimeKeepNoReaderFromOthers() {
+    rig.ask(other, "SET brief v PX 100");
+    rig.clockMillis += 200;
+    rig.isDiskStuck = true;
+    rig.areBatchReadersStuck = false;
+    for (int i = 0; i < 2 * Readers.MAX_STARTED_BATCHES; i++) {
+      sendBatch("GET brief");
+    }
+
+    assertThat(rig.ask(other, "GET k")).isEqualTo("$1 1");
+    assertThat(parallelCount()).isEqualTo(1);
+  }
+
+  @Test
   void aReadDoesNotSeeTheNextWriteOfItsClient() {
     sendBatch("GET k", "SET k 2", "GET k");
 

@@ -125,6 +125,23 @@ class ReadsAwaitingMemoryTest {
   }
 
   @Test
+  void messageWaitsForLogTimeBehindItsClientsReadButNotForMemory() {
+    rig.upgrade();
+    ask("SET brief 1 PX 100");
+    rig.clockMillis += 200;
+    rig.isDiskStuck = true;
+    rig.fillReplyMemory(client, true);
+    client.send("GET brief", "GET brief", "PUBLISH done 1", "GET brief");
+    rig.settle();
+
+    assertThat(ask("PUBLISH done 2")).isEqualTo(":0");
+    assertThat(client.heard).isEmpty();
+    rig.isDiskStuck = false;
+    rig.settle();
+    assertThat(client.heard).containsExactly("$-1", "$-1", ":0");
+  }
+
+  @Test
   void readDoesNotSeeWhatFollowedALaterPublishOfItsClient() {
     rig.upgrade();
     ask("SET job 1");

@@ -40,33 +40,33 @@ class EntryTimeTest {
   }
 
   @Test
-  void readOfAKeyExpiredOnlyByTheClockWaitsForLogTimeAsDoLaterReads() {
+  void readOfAKeyExpiredOnlyByTheClockWaitsForLogTimeAsDoLaterReadsOfItsClient() {
     replica.write(NOON, "a SET k 1 PX 100", "a SET l 1");
     replica.takeAnswers();
     replica.clockMillis = NOON + 100;
 
     replica.read(replica.batch("b GET l", "b EXISTS none", "b GET k", "c GET l"));
-    replica.read(replica.batch("d GET l"));
-    assertThat(replica.takeAnswers()).containsExactly("b $1 1", "b :0");
+    replica.read(replica.batch("b EXISTS l", "d GET l"));
+    assertThat(replica.takeAnswers()).containsExactly("b $1 1", "b :0", "c $1 1", "d $1 1");
     assertThat(replica.timeRequests).isEqualTo(1);
     assertThat(replica.state.reads().isTimeWanted()).isTrue();
 
     replica.lead(entry(NOON + 100));
-    assertThat(replica.takeAnswers()).containsExactly("b $-1", "c $1 1", "d $1 1");
+    assertThat(replica.takeAnswers()).containsExactly("b $-1", "b :1");
     assertThat(replica.state.reads().isTimeWanted()).isFalse();
   }
 
   @Test
-  void waitingBatchesFailFromTheirFirstUnansweredRead() {
+  void onlyTheWaitingClientsUnansweredReadsFail() {
     replica.write(NOON, "a SET k 1 PX 100");
     replica.clockMillis = NOON + 100;
     replica.read(replica.batch("b GET l", "b EXISTS none", "b GET k"));
-    replica.read(replica.batch("d GET l"));
-    List<Integer> failedFrom = new ArrayList<>();
+    replica.read(replica.batch("d GET l", "b GET l"));
+    List<Integer> failed = new ArrayList<>();
 
-    replica.state.reads().failAwaitingTime((batch, from) -> failedFrom.add(from));
+    replica.state.reads().failAwaitingTime((batch, operation) -> failed.add(operation));
 
-    assertThat(failedFrom).containsExactly(2, 0);
+    assertThat(failed).containsExactly(2, 1);
   }
 
   @Test

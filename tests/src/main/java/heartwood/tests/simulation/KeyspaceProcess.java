@@ -117,6 +117,7 @@ final class KeyspaceProcess {
   private long ticks;
   private long quietUntilMicros;
   private boolean wasAlwaysVoter;
+  private boolean wasEverAlone;
   private long lastLeaderTerm;
   private boolean isAlive = true;
 
@@ -217,6 +218,7 @@ final class KeyspaceProcess {
       engine.limitSteps(new StepBudget(1 + Math.floorMod(seed, 3)));
     }
     wasAlwaysVoter = raft.core().configuration().voters().contains(id());
+    wasEverAlone = raft.core().configuration().members().size() == 1;
     KeyEventFlags flags = ServerConfig.defaults().get(Directives.NOTIFY_KEYSPACE_EVENTS);
     state()
         .listeners()
@@ -271,6 +273,7 @@ final class KeyspaceProcess {
 
   void onConfigurationChanged(Configuration configuration) {
     wasAlwaysVoter &= configuration.voters().contains(id());
+    wasEverAlone |= configuration.members().size() == 1;
     engine().onConfigurationChanged(configuration);
   }
 
@@ -282,6 +285,11 @@ final class KeyspaceProcess {
 
   boolean wasAlwaysVoter() {
     return wasAlwaysVoter;
+  }
+
+  /** The latest time from which it may have counted a TTL without an entry, or 0. */
+  long ttlClockMillis() {
+    return wasEverAlone ? engine().logClock().millis() : 0;
   }
 
   void die() {

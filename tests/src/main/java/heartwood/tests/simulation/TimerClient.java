@@ -255,7 +255,16 @@ final class TimerClient extends SimClient implements SimPeer {
       oldest = maxMicros == 0 ? 0 : history.seenBefore(start.micros() - maxMicros);
       return history.placeRead(request, reply, oldest, 0, SharedHistory.END_MILLIS);
     }
-    return history.placeRead(request, reply, oldest, start.logMillis(process), 0);
+    // Even a node alone must log that a key has expired.
+    boolean isLiveTtl = request.name().equals("PTTL") && SharedRequests.integerOf(reply) > 0;
+    long clockMillis =
+        isLiveTtl
+            ? start.leadersSince().stream()
+                .mapToLong(KeyspaceProcess::ttlClockMillis)
+                .max()
+                .orElse(0)
+            : 0;
+    return history.placeRead(request, reply, oldest, start.logMillis(process), clockMillis);
   }
 
   /** The followers that WAIT counts have the last write on disk, unless they have lost it since. */

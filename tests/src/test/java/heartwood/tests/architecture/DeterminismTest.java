@@ -53,7 +53,7 @@ class DeterminismTest {
    */
   private static final Set<String> MEASURE_DURATIONS =
       Set.of(
-          "heartwood.server.replication.read.BatchReads",
+          "heartwood.server.replication.read.ReadAnswers",
           "heartwood.server.replication.BatchReplies",
           "heartwood.server.replication.CommandBatch",
           "heartwood.server.replication.EntryProposal",

@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
  * @param seed for the command's random numbers
  * @param revision of this command; for a read, of the last command applied
  * @param clockMillis the time from which remaining times are counted: the stamp, or this node's
- *     clock for a stale read. Never before the stamp. It affects neither what is stored nor which
- *     keys are visible
+ *     clock for a stale read, or a read on a node alone. Never before the stamp. It affects neither
+ *     what is stored nor which keys are visible
  * @param rights of the command's user
  * @param author of a client's write; null for a read, and for the node's own work
  */

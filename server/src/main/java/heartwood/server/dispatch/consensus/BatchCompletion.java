@@ -52,13 +52,14 @@ public final class BatchCompletion {
 
   /** The reads were not run: this node's state may be older than their clients accept. */
   void tooStale(CommandBatch batch) {
-    batch.endInTurn(() -> reads.refuseStale(() -> refuseAll(batch, ErrorReplies.TOO_STALE)));
+    batch.endInTurn(
+        () -> reads.refuse(batch, (same, i) -> tryRefuse(same, i, ErrorReplies.TOO_STALE)));
     replies.flush();
   }
 
   /** The reads were not run. */
   void readsNotExecuted(CommandBatch batch) {
-    batch.endInTurn(() -> reads.refuse(batch, () -> answer(batch, 0, false)));
+    batch.endInTurn(() -> reads.refuse(batch, (same, i) -> answerOne(same, i, false)));
     replies.flush();
   }
 
@@ -105,7 +106,7 @@ public final class BatchCompletion {
 
   /** No operation of the entry was executed or ever will be. */
   void notExecuted(List<CommandBatch> batches) {
-    ofClients(batches, false).forEach(batch -> answer(batch, 0, false));
+    ofClients(batches, false).forEach(batch -> answerAll(batch, false));
     replies.flush();
   }
 
@@ -114,7 +115,7 @@ public final class BatchCompletion {
    * were not run.
    */
   public void unknown(List<CommandBatch> batches) {
-    ofClients(batches, true).forEach(batch -> answer(batch, 0, true));
+    ofClients(batches, true).forEach(batch -> answerAll(batch, true));
     replies.flush();
   }
 
@@ -146,7 +147,7 @@ public final class BatchCompletion {
 
   /** Fails the reads that wait for log time, because no entry could advance it. */
   void timeStandsStill() {
-    reads.failAwaitingTime((batch, from) -> answer(batch, from, false));
+    reads.failAwaitingTime((batch, i) -> answerOne(batch, i, false));
     replies.flush();
   }
 
@@ -180,8 +181,8 @@ public final class BatchCompletion {
     replies.flush();
   }
 
-  private void answer(CommandBatch batch, int from, boolean isUnknown) {
-    for (int i = from; i < batch.count(); i++) {
+  private void answerAll(CommandBatch batch, boolean isUnknown) {
+    for (int i = 0; i < batch.count(); i++) {
       answerOne(batch, i, isUnknown);
     }
   }
@@ -193,12 +194,6 @@ public final class BatchCompletion {
     } else if (!tryRefuse(batch, i, null)) {
       observer.returned(countedSpec(batch, i), ErrorReplies.NOT_EXECUTED);
       end(batch.client(i), batch.isSilent(i), NoResult.NOT_EXECUTED);
-    }
-  }
-
-  private void refuseAll(CommandBatch batch, String error) {
-    for (int i = 0; i < batch.count(); i++) {
-      tryRefuse(batch, i, error);
     }
   }
 

@@ -1,5 +1,6 @@
 package heartwood.server.dispatch.consensus;
 
+import heartwood.raft.message.Configuration;
 import heartwood.raft.message.NodeId;
 import heartwood.raft.node.RaftNode;
 import heartwood.raft.node.ReadRequest;
@@ -36,7 +37,7 @@ public final class ReadPath {
 
   /** Work for the apply thread, once this node has applied everything that was committed. */
   private interface Work {
-    void run(boolean isLeader);
+    void run(Reads.Mode mode);
 
     /** No leader said in time what is committed. */
     void fail();
@@ -89,8 +90,8 @@ public final class ReadPath {
         term,
         new Work() {
           @Override
-          public void run(boolean isLeader) {
-            completion.read(batch, isLeader ? Reads.Mode.LEADER : Reads.Mode.FOLLOWER);
+          public void run(Reads.Mode mode) {
+            completion.read(batch, mode);
           }
 
           @Override
@@ -120,7 +121,7 @@ public final class ReadPath {
         0,
         new Work() {
           @Override
-          public void run(boolean isLeader) {
+          public void run(Reads.Mode mode) {
             onDone.run();
           }
 
@@ -164,12 +165,12 @@ public final class ReadPath {
   }
 
   private void ask(Asked asked) {
-    boolean isLeader = node.isLeader();
+    Reads.Mode mode = mode();
     ReadRequest request =
         new ReadRequest() {
           @Override
           public void ready() {
-            asked.work().run(isLeader);
+            asked.work().run(mode);
           }
 
           @Override
@@ -193,6 +194,16 @@ public final class ReadPath {
     } else {
       node.readIndex(request, peer, asked.term());
     }
+  }
+
+  private Reads.Mode mode() {
+    if (!node.isLeader()) {
+      return Reads.Mode.FOLLOWER;
+    }
+    Configuration configuration = node.core().configuration();
+    boolean isAlone =
+        configuration.members().size() == 1 && configuration.isVoter(node.core().self());
+    return isAlone ? Reads.Mode.ALONE : Reads.Mode.LEADER;
   }
 
   private void park(Asked asked) {

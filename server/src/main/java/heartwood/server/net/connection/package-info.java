@@ -28,7 +28,7 @@
  *   PendingReply         a reply that the loop puts together, until its command ends
  *   ArrivingReplies      the leader's replies, as they arrive at a follower
  *   ReplyBackpressure    (dispatch) commands in flight whose replies cannot be delayed
- *   ReadsAwaitingMemory  (replication) reads that wait until ReplyMemory has capacity
+ *   ReadScheduler        (replication) reads that wait until ReplyMemory has capacity
  * </pre>
  *
  * <p>Begin with {@code RequestReader}.

@@ -52,22 +52,19 @@ final class LongRead {
   private int rows;
 
   /**
-   * @param clockMillis see {@link ReadRunner#run}
    * @param limit checked regularly while the read runs
    */
   LongRead(
-      CommandBatch batch,
-      int operation,
+      PendingRead read,
       CurrentState state,
       ReadRunner parent,
-      long clockMillis,
       ReadLimit limit,
       DeferredReply reply,
       BatchReplies replies) {
-    this.batch = batch;
-    this.operation = operation;
+    this.batch = read.batch.commands;
+    this.operation = read.operation;
     this.rights = state.rightsOf(batch, operation);
-    this.clockMillis = clockMillis;
+    this.clockMillis = read.batch.clockMillis;
     this.limit = limit;
     this.reply = reply;
     this.calls = replies.newRecorder();

@@ -1,18 +1,17 @@
 package heartwood.server.replication.read;
 
+import static java.util.Objects.requireNonNull;
+
 import heartwood.server.replication.CommandBatch;
 import heartwood.server.replication.CurrentState;
 import heartwood.server.replication.Replies;
-import heartwood.server.replication.read.Reads.Mode;
 import java.util.ArrayDeque;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Lets readers compute the replies to batches of reads, so that reads use several cores, and wait
  * for the disk without delaying writes. Confined to the apply thread.
  *
- * <p>Batches leave this queue in the order in which they came, each with its {@link PreparedReads}.
- * The apply thread then answers every read in its turn, as it does without readers. So the order of
+ * <p>The apply thread still answers every read, as it does without readers. So the order of
  * replies, their memory and the statistics need no other rules.
  *
  * <p>A prepared reply is linearizable, because its snapshot is taken after the batch may run and
@@ -20,42 +19,21 @@ import org.jspecify.annotations.Nullable;
  * so it waits for the reply. An invalidation waits for the reply too.
  */
 final class ParallelReads {
-  /** Answers a batch in its turn. */
-  interface Answer {
-    void run(@Nullable PreparedReads prepared);
-  }
-
-  private static final class Turn {
-    /** Null if the batch only keeps its place. */
-    final @Nullable CommandBatch forReader;
-
-    final Mode mode;
-    final Answer answer;
-    @Nullable PreparedReads prepared;
-    boolean isWithReader;
-
-    Turn(@Nullable CommandBatch forReader, Mode mode, Answer answer) {
-      this.forReader = forReader;
-      this.mode = mode;
-      this.answer = answer;
-    }
-  }
-
   private final Readers readers;
   private final CurrentState state;
-  private final BatchReads reads;
+  private final ReadRunner runner;
   private final Replies replies;
   private final ColdPages coldPages;
-  private final ReadsAwaitingTime awaitingTime;
+  private final ReadScheduler scheduler;
 
   /** Invariant: between two calls, the first is with a reader. */
-  private final ArrayDeque<Turn> started = new ArrayDeque<>();
+  private final ArrayDeque<ReadBatch> started = new ArrayDeque<>();
 
   /**
-   * The turns after those. They have no snapshot yet, and the limit on pending commands bounds
+   * The batches after those. They have no snapshot yet, and the limit on pending commands bounds
    * them. Invariant: between two calls, this is empty if {@link #started} is.
    */
-  private final ArrayDeque<Turn> unstarted = new ArrayDeque<>();
+  private final ArrayDeque<ReadBatch> unstarted = new ArrayDeque<>();
 
   /**
    * Whether the next snapshot waits until the started batches are answered. A read whose reply is
@@ -67,34 +45,19 @@ final class ParallelReads {
   ParallelReads(
       Readers readers,
       CurrentState state,
-      BatchReads reads,
+      ReadRunner runner,
       Replies replies,
       ColdPages coldPages,
-      ReadsAwaitingTime awaitingTime) {
+      ReadScheduler scheduler) {
     this.readers = readers;
     this.state = state;
-    this.reads = reads;
+    this.runner = runner;
     this.replies = replies;
     this.coldPages = coldPages;
-    this.awaitingTime = awaitingTime;
+    this.scheduler = scheduler;
   }
 
-  /** Takes a batch that may run now. */
-  void add(CommandBatch batch, Mode mode, Answer answer) {
-    add(new Turn(isForReader(batch) ? batch : null, mode, answer));
-  }
-
-  /** Runs the refusal of a batch after the answers to all earlier batches. */
-  void addRefusal(Runnable refusal) {
-    add(new Turn(null, Mode.STALE, prepared -> refusal.run()));
-  }
-
-  private void add(Turn turn) {
-    unstarted.addLast(turn);
-    advance();
-  }
-
-  private boolean isForReader(CommandBatch batch) {
+  boolean isForReader(CommandBatch batch) {
     int missing =
         switch (readers.policy().get()) {
           case NEVER -> Integer.MAX_VALUE;
@@ -108,39 +71,43 @@ final class ParallelReads {
     return missing == 0;
   }
 
+  void add(ReadBatch batch) {
+    unstarted.addLast(batch);
+    advance();
+  }
+
   private void advance() {
     while (true) {
       isDraining &= !started.isEmpty();
-      if (!unstarted.isEmpty() && started.size() < Readers.MAX_STARTED_BATCHES && !isDraining) {
+      if (!started.isEmpty() && !started.getFirst().awaitsReader) {
+        // Its reads that still wait, for time or memory, will run on the apply thread.
+        ReadBatch first = started.removeFirst();
+        isDraining |= requireNonNull(first.prepared).isOvertaken();
+        first.prepared = null;
+      } else if (!unstarted.isEmpty()
+          && started.size() < Readers.MAX_STARTED_BATCHES
+          && !isDraining) {
         start(unstarted.removeFirst());
-      } else if (!started.isEmpty() && !started.getFirst().isWithReader) {
-        Turn first = started.removeFirst();
-        first.answer.run(first.prepared);
-        isDraining |= first.prepared != null && first.prepared.isOvertaken();
       } else {
         return;
       }
     }
   }
 
-  private void start(Turn turn) {
-    started.addLast(turn);
-    CommandBatch batch = turn.forReader;
-    // Batches that wait for the log's time keep their replies, so they need a bound too.
-    if (batch == null
-        || !state.isInitialized()
-        || awaitingTime.count() >= Readers.MAX_STARTED_BATCHES) {
+  private void start(ReadBatch batch) {
+    if (!state.isInitialized()) {
+      scheduler.onReaderEnded(batch);
       return;
     }
-    PreparedReads prepared = reads.prepare(batch, turn.mode);
-    turn.prepared = prepared;
-    turn.isWithReader = true;
+    PreparedReads prepared = new PreparedReads(batch, state, runner);
+    batch.prepared = prepared;
+    started.addLast(batch);
     boolean isCold = coldPages.areReadersCold();
-    readers.forBatches().execute(() -> run(turn, prepared, isCold));
+    readers.forBatches().execute(() -> run(batch, prepared, isCold));
   }
 
   /** Called on a reader thread. */
-  private void run(Turn turn, PreparedReads prepared, boolean isCold) {
+  private void run(ReadBatch batch, PreparedReads prepared, boolean isCold) {
     try {
       prepared.run(replies.newCapture(), isCold);
     } catch (RuntimeException | Error failure) {
@@ -152,20 +119,13 @@ final class ParallelReads {
         .execute(
             () -> {
               coldPages.onReader(prepared.lookups(), prepared.diskReads());
-              turn.isWithReader = false;
+              scheduler.onReaderEnded(batch);
               advance();
             });
   }
 
-  /**
-   * Blocks until no reader uses the store. The batches keep their turns, and the reads that have no
-   * reply yet run on the next store.
-   */
+  /** Blocks until no reader uses the store. Reads without a reply run on the next store. */
   void endAll() {
-    for (Turn turn : started) {
-      if (turn.prepared != null) {
-        turn.prepared.end();
-      }
-    }
+    started.forEach(batch -> requireNonNull(batch.prepared).end());
   }
 }

@@ -36,12 +36,11 @@ final class PreparedReads {
    */
   record Result(byte[] reply, long nanos, int foundCount, int missedCount) {}
 
+  private final ReadBatch reads;
   private final CommandBatch batch;
   private final ReaderSnapshot snapshot;
   private final long appliedIndex;
   private final ReadRunner runner;
-  private final long clockMillis;
-  private final long sinceMillis;
 
   /** By operation, as of the snapshot; null for an operation that the reader must not run. */
   private final @Nullable Rights[] rights;
@@ -53,19 +52,9 @@ final class PreparedReads {
   private boolean isOvertaken;
   private volatile boolean isEnded;
 
-  /**
-   * @param clockMillis see {@link ReadRunner#run}
-   * @param sinceMillis the replies must still be true at this time; 0 for stale reads
-   */
-  PreparedReads(
-      CommandBatch batch,
-      CurrentState state,
-      ReadRunner parent,
-      long clockMillis,
-      long sinceMillis) {
-    this.batch = batch;
-    this.clockMillis = clockMillis;
-    this.sinceMillis = sinceMillis;
+  PreparedReads(ReadBatch reads, CurrentState state, ReadRunner parent) {
+    this.reads = reads;
+    batch = reads.commands;
     appliedIndex = state.appliedIndex();
     results = new Result[batch.count()];
     rights = new Rights[batch.count()];
@@ -124,7 +113,7 @@ final class PreparedReads {
       long begin = System.nanoTime();
       loadedBytes = 0;
       try {
-        runner.run(batch, i, ofUser, clockMillis, capture.begin(batch.version(i), MAX_BYTES));
+        runner.run(batch, i, ofUser, reads.clockMillis, capture.begin(batch.version(i), MAX_BYTES));
       } catch (LongReadException e) {
         continue;
       }
@@ -132,7 +121,7 @@ final class PreparedReads {
       freeBytes -= reply.length;
       lookups += Math.max(1, runner.foundCount() + runner.missedCount());
       boolean isError = reply[0] == '-';
-      if (freeBytes >= 0 && !isError && !runner.isOutdatedAt(sinceMillis)) {
+      if (freeBytes >= 0 && !isError && !runner.isOutdated(reads)) {
         long nanos = System.nanoTime() - begin;
         results[i] = new Result(reply, nanos, runner.foundCount(), runner.missedCount());
       }

@@ -19,6 +19,7 @@ import heartwood.server.keyspace.limit.LongReadException;
 import heartwood.server.replication.CommandBatch;
 import heartwood.server.replication.CommandHeader;
 import heartwood.server.replication.ReadableState;
+import heartwood.server.replication.read.Reads.Mode;
 import heartwood.server.search.command.CursorCommand;
 import heartwood.server.search.command.Cursors;
 import heartwood.server.types.DataTypes;
@@ -232,31 +233,41 @@ final class ReadRunner {
     return last == null ? 0 : last.missedCount();
   }
 
-  /** Whether the last read's reply may be false at this time, which the log has not reached. */
-  boolean isOutdatedAt(long sinceMillis) {
-    return last == state.keyspace() && dependsOnLaterTime(sinceMillis);
+  /** Whether the last read's reply may be false at its arrival, which the log has not reached. */
+  boolean isOutdated(ReadBatch batch) {
+    return last == state.keyspace() && dependsOnLaterTime(batch.sinceMillis, batch.mode);
   }
 
   /**
    * The same for whatever last read the state's keyspace. A stamp later than a read's arrival is
    * always late enough, however long the read has waited.
    */
-  boolean dependsOnLaterTime(long sinceMillis) {
+  boolean dependsOnLaterTime(long sinceMillis, Mode mode) {
     CommandClock clock = state.keyspace().clock();
     return state.stampMillis() < sinceMillis
         && (clock.soonestExpiryMet() <= sinceMillis
-            || (clock.hasToldTime() && isTooOldForTtls(sinceMillis)));
+            || (clock.hasToldTime() && mode != Mode.ALONE && isTooOldForTtls(sinceMillis)));
   }
 
   /**
-   * Whether {@link #isOutdatedAt} might be true at the end of a read that is not finished. The read
-   * may still find a key that expires, or reply with a remaining time.
+   * Whether {@link #isOutdated} might be true at the end of a read that is not finished. The read
+   * may still find a key that expires, reply with a remaining time, or name a recent moment.
+   *
+   * @param hasBegun whether it was the last read. A single command has then found its moments
    */
-  boolean mayBeOutdatedAt(long sinceMillis, CommandBatch batch, int operation) {
+  boolean mayBeOutdated(PendingRead read, boolean hasBegun) {
+    CommandBatch commands = read.batch.commands;
+    int operation = read.operation;
+    long sinceMillis = read.batch.sinceMillis;
+    boolean needsOnlyExpiries =
+        read.batch.mode == Mode.ALONE
+            && hasBegun
+            && last != null
+            && PreparedReads.isPlain(commands, operation);
     return state.stampMillis() < sinceMillis
-        && (!batch.isPastRead(operation) || batch.moment(operation) instanceof Moment.Now)
-        && (dependsOnLaterTime(sinceMillis)
-            || isTooOldForTtls(sinceMillis)
+        && (!commands.isPastRead(operation) || commands.moment(operation) instanceof Moment.Now)
+        && ((hasBegun && isOutdated(read.batch))
+            || (!needsOnlyExpiries && isTooOldForTtls(sinceMillis))
             || state.reading().databases().nextExpiry() <= sinceMillis);
   }
 

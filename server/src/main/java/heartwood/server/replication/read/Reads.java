@@ -29,6 +29,8 @@ public final class Reads {
   public enum Mode {
     /** This node has confirmed that it leads, and has applied the read index. */
     LEADER,
+    /** The same, and it is the only member. So its clock gives remaining times without an entry. */
+    ALONE,
     /** Its entry is being applied. Only then can a read's client have later writes in flight. */
     IN_ENTRY,
     /** This node has applied a read index from its leader. */
@@ -42,8 +44,9 @@ public final class Reads {
   private final Readers readers;
   private final ReadRunner runner;
   private final LongReads longReads;
-  private final BatchReads batchReads;
-  private final ReadsAwaitingTime awaitingTime;
+  private final ReadAnswers answers;
+  private final ReadScheduler scheduler;
+  private final LongSupplier clockMillis;
   private final Cursors cursors;
   private final ColdPages coldPages;
   private final ParallelReads parallelReads;
@@ -60,16 +63,18 @@ public final class Reads {
     this.state = state;
     this.replies = replies;
     this.readers = readers;
+    this.clockMillis = clockMillis;
     longReads = new LongReads(readers, replies.unobserved(), counters);
     long seed = clockMillis.getAsLong(); // Deterministic in the simulation.
     cursors = new Cursors(clockMillis);
     runner = new ReadRunner(state, cursors, seed);
-    batchReads = new BatchReads(state, runner, replies, counters, longReads, clockMillis);
-    awaitingTime = new ReadsAwaitingTime(state, batchReads, replies, clockMillis, timeIsWanted);
+    answers = new ReadAnswers(state, runner, replies, counters, longReads);
+    scheduler =
+        new ReadScheduler(
+            state, answers, longReads, replies.unobserved(), clockMillis, timeIsWanted);
     coldPages = new ColdPages(state, table);
     parallelReads =
-        new ParallelReads(
-            readers, state, batchReads, replies.unobserved(), coldPages, awaitingTime);
+        new ParallelReads(readers, state, runner, replies.unobserved(), coldPages, scheduler);
   }
 
   /** To be called regularly. */
@@ -77,55 +82,32 @@ public final class Reads {
     cursors.dropExpired();
   }
 
-  /** Runs a batch of reads, after the batches before it. */
-  public void execute(CommandBatch batch, Mode mode) {
-    parallelReads.add(
-        batch,
-        mode,
-        prepared -> {
-          if (prepared == null) {
-            coldPages.read(batch, () -> answer(batch, mode, null));
-          } else {
-            answer(batch, mode, prepared);
-          }
-          replies.flush();
-        });
-  }
-
-  private void answer(CommandBatch batch, Mode mode, @Nullable PreparedReads prepared) {
-    if (mode != Mode.STALE) {
-      awaitingTime.execute(batch, mode, prepared);
-      return;
+  /** Runs a batch of reads, each after the earlier reads of its client. */
+  public void execute(CommandBatch commands, Mode mode) {
+    ReadBatch batch = new ReadBatch(commands, mode, clockMillis.getAsLong());
+    batch.awaitsReader = parallelReads.isForReader(commands);
+    if (batch.awaitsReader) {
+      scheduler.add(batch, null);
+      parallelReads.add(batch);
+    } else {
+      coldPages.read(commands, () -> scheduler.add(batch, null));
     }
-    for (int i = 0; i < batch.count(); i++) {
-      if (!batchReads.tryAnswer(batch, i, prepared)) {
-        batchReads.read(batch, i, mode);
-      }
-    }
+    replies.flush();
   }
 
-  /** Answers a batch of reads without running it, after the reads that were already waiting. */
-  public void refuse(CommandBatch batch, Runnable refusal) {
-    refuseStale(() -> awaitingTime.refuse(batch, refusal));
-  }
-
-  /** Like {@link #refuse}, for a batch that would not have waited for the log's time. */
-  public void refuseStale(Runnable refusal) {
-    parallelReads.addRefusal(
-        () -> {
-          refusal.run();
-          replies.flush();
-        });
+  /** The same, but the refusal answers each operation. */
+  public void refuse(CommandBatch commands, ObjIntConsumer<CommandBatch> refusal) {
+    scheduler.add(new ReadBatch(commands, Mode.STALE, 0), refusal);
   }
 
   /** Whether reads wait for an entry that moves the log's time forward. Any thread. */
   public boolean isTimeWanted() {
-    return awaitingTime.isTimeWanted();
+    return scheduler.isTimeWanted();
   }
 
-  /** Gives up each batch that waits for log time, from its first unanswered operation on. */
-  public void failAwaitingTime(ObjIntConsumer<CommandBatch> failure) {
-    awaitingTime.failAll(failure);
+  /** Refuses each read that waits for log time, and the later reads of its client. */
+  public void failAwaitingTime(ObjIntConsumer<CommandBatch> refusal) {
+    scheduler.failAwaitingTime(refusal);
   }
 
   /** Any thread. */
@@ -182,22 +164,23 @@ public final class Reads {
 
   /** Lets batches hold PUBLISH and the other commands that involve all nodes. */
   public void attachTo(MessageExchange exchange) {
-    batchReads.attachTo(exchange, readers);
+    answers.attachTo(exchange, readers);
   }
 
   /** Runs a read at its place in an entry. It waits for no log time. */
   public void executeOne(CommandBatch batch, int operation) {
-    batchReads.read(batch, operation, Mode.IN_ENTRY);
+    scheduler.add(new PendingRead(new ReadBatch(batch, Mode.IN_ENTRY, 0), operation));
   }
 
   /** Answers a blocking read, unless its reply may be false at the time of its arrival. */
   public boolean tryExecuteBlocked(CommandBatch blocked, long sinceMillis) {
-    return batchReads.tryRead(blocked, 0, Mode.LEADER, sinceMillis);
+    ReadBatch batch = new ReadBatch(blocked, Mode.LEADER, sinceMillis);
+    return scheduler.tryAddBlocked(new PendingRead(batch, 0));
   }
 
   /** Whether what was last read from the current state may be false at this time. */
   public boolean dependsOnLaterTime(long sinceMillis) {
-    return runner.dependsOnLaterTime(sinceMillis);
+    return runner.dependsOnLaterTime(sinceMillis, Mode.LEADER);
   }
 
   /**
@@ -207,7 +190,7 @@ public final class Reads {
    * @param failure runs instead if no leader moves it
    */
   public void awaitTime(long millis, Runnable retry, Runnable failure) {
-    awaitingTime.await(millis, retry, failure);
+    scheduler.awaitTime(millis, retry, failure);
   }
 
   /** Runs a read in an entry's format, without counting it. Returns false if it is a long read. */
@@ -228,12 +211,12 @@ public final class Reads {
 
   /** Runs a client's reads that wait for memory, so that they do not see its write. */
   public void beforeWriteOf(Client client) {
-    batchReads.awaitingMemory().runAllOf(client);
+    scheduler.hurry(client);
   }
 
   /** The same before an entry without batches. It may have writes that this node has given up. */
   public void beforeUnknownWrites() {
-    batchReads.awaitingMemory().runAllFromEntries();
+    scheduler.hurryAllFromEntries();
   }
 
   /** The state or its horizon has changed. */
@@ -243,7 +226,7 @@ public final class Reads {
 
   /** An entry was applied, which may have moved the log's time. */
   public void onApplied() {
-    awaitingTime.onApplied();
+    scheduler.onApplied();
   }
 
   /**
@@ -252,12 +235,11 @@ public final class Reads {
    */
   public void onLoaded() {
     runner.forgetHistory();
-    batchReads.refuseWaitingFromEntries();
-    batchReads.awaitingMemory().runReady();
+    scheduler.onLoaded();
   }
 
-  /** Whether any read waits for log time or for memory. */
+  /** Whether any read waits. */
   public boolean hasWaiting() {
-    return isTimeWanted() || !batchReads.awaitingMemory().isEmpty();
+    return scheduler.hasWaiting();
   }
 }

@@ -5,17 +5,14 @@
  * <pre>
  *   apply thread                                        readers, each on a ReaderSnapshot
  *   Reads.execute
+ *     ├─ ParallelReads  a large or cold batch ◄───────► PreparedReads computes its replies
+ *     ├─ ColdPages      requests the pages of any other batch ahead
  *     ▼
- *   ParallelReads      a large or cold batch ◄────────► PreparedReads computes its replies
+ *   ReadScheduler       holds a client's reads, for the reason in a ReadOutcome
  *     ▼
- *   ColdPages          requests pages ahead, unless a reader had the batch
- *     ▼
- *   ReadsAwaitingTime  holds reads that need a later log time; stale reads skip it
- *     ▼
- *   BatchReads         sends each prepared reply, or runs the read
- *     ├─ PubSubRequests       it involves all nodes
- *     ├─ ReadsAwaitingMemory  its client must first receive earlier replies
- *     └─ LongReads            it visits many rows ◄───► LongRead runs it, within a ReadLimit
+ *   ReadAnswers         sends the prepared reply, or runs the read
+ *     ├─ PubSubRequests  it involves all nodes
+ *     └─ LongReads       it visits many rows ◄────────► LongRead runs it, within a ReadLimit
  * </pre>
  *
  * <p>On each of these threads, a {@code ReadRunner} runs the command.

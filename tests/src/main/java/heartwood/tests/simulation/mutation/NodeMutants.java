@@ -12,7 +12,7 @@ final class NodeMutants {
   private static final String SERVER = "server/src/main/java/heartwood/server/";
   private static final String STATE = SERVER + "replication/apply/ReplicatedKeyspace.java";
   private static final String PRESENT = SERVER + "replication/CurrentState.java";
-  private static final String BATCH_READS = SERVER + "replication/read/BatchReads.java";
+  private static final String READ = SERVER + "replication/read/";
   private static final String BLOCKING = SERVER + "dispatch/blocking/";
   private static final String WRITE_PATH = SERVER + "dispatch/consensus/WritePath.java";
   private static final String PROPOSALS =
@@ -39,9 +39,9 @@ final class NodeMutants {
                 + "Math.max(state.stampMillis(), System.currentTimeMillis()), seed, revision).as(rights)"),
         node(
             "reads do not wait for time",
-            BATCH_READS,
-            "if (runner.isOutdatedAt(sinceMillis)) {",
-            "if (sinceMillis == Long.MIN_VALUE) {"),
+            READ + "ReadAnswers.java",
+            "!read.isTimeSettled && runner.isOutdated(read.batch)",
+            "false"),
         node(
             "lets time go back",
             PRESENT,
@@ -67,9 +67,9 @@ final class NodeMutants {
             "if (own.size() > 1000) {\n        applyLater(fromIndex, index, own);"),
         node(
             "a read that fails overtakes one that waits",
-            SERVER + "replication/read/ReadsAwaitingTime.java",
-            "add(new Waiting(batch, 0, Mode.LEADER, null, refusal));",
-            "refusal.run();"),
+            READ + "ReadScheduler.java",
+            "read.refusal = refusal;\n      add(read);",
+            "if (refusal == null) { add(read); } else { refusal.accept(batch.commands, i); }"),
         node(
             "refuses an entry that is applied before it is marked as committed",
             WRITE_PATH,

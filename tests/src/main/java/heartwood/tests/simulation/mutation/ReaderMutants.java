@@ -26,7 +26,12 @@ final class ReaderMutants {
             "a client's reads go back in time",
             PREPARED,
             "lastReadIndex() > appliedIndex",
-            "lastReadIndex() < 0"));
+            "lastReadIndex() < 0"),
+        reader(
+            "a read overtakes one of its client that waits",
+            SERVER + "replication/read/ReadScheduler.java",
+            "queue.reads.addLast(read);",
+            "queue.reads.addFirst(read);"));
   }
 
   private static Mutant reader(String name, String file, String snippet, String replacement) {

@@ -36,6 +36,8 @@ final class Moments {
     long nowMillis = isAgo ? keyspace.clock().nowMillis() : keyspace.context().clockMillis();
     if (moment instanceof Moment.Time time && !timeline.isClosed(time.millis())) {
       keyspace.clock().dependOn(Math.max(time.millis(), time.millis() + 1));
+    } else if (moment instanceof Moment.Ago ago && !timeline.isClosed(nowMillis - ago.millis())) {
+      keyspace.clock().dependOn(nowMillis);
     }
     return timeline.find(moment, nowMillis);
   }

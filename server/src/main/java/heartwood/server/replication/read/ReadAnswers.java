@@ -1,0 +1,171 @@
+package heartwood.server.replication.read;
+
+import heartwood.resp.ReplySink;
+import heartwood.server.command.CommandAction.AskNodes;
+import heartwood.server.keyspace.Rights;
+import heartwood.server.keyspace.limit.LongReadException;
+import heartwood.server.keyspace.statistics.KeyspaceCounters;
+import heartwood.server.pubsub.MessageExchange;
+import heartwood.server.replication.BatchReplies;
+import heartwood.server.replication.CommandBatch;
+import heartwood.server.replication.CurrentState;
+import heartwood.server.replication.DeferredReply;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The ways to answer a read that {@link ReadScheduler} lets run. A method that returns false has
+ * sent no reply. Confined to the apply thread.
+ */
+final class ReadAnswers {
+  private final CurrentState state;
+  private final ReadRunner runner;
+  private final BatchReplies replies;
+  private final KeyspaceCounters counters;
+  private final LongReads longReads;
+  private @Nullable PubSubRequests pubSubRequests;
+
+  ReadAnswers(
+      CurrentState state,
+      ReadRunner runner,
+      BatchReplies replies,
+      KeyspaceCounters counters,
+      LongReads longReads) {
+    this.state = state;
+    this.runner = runner;
+    this.replies = replies;
+    this.counters = counters;
+    this.longReads = longReads;
+  }
+
+  void attachTo(MessageExchange exchange, Readers readers) {
+    pubSubRequests = new PubSubRequests(state, replies, exchange, readers);
+  }
+
+  boolean tryAnswerWithoutState(PendingRead read) {
+    CommandBatch commands = read.batch.commands;
+    if (read.refusal != null) {
+      read.refusal.accept(commands, read.operation);
+    } else if (pubSubRequests != null
+        && commands.spec(read.operation).action() instanceof AskNodes command) {
+      read.client().lastReadIndex(state.appliedIndex());
+      pubSubRequests.ask(commands, read.operation, command);
+    } else if (!state.isInitialized()) {
+      reject(read, CurrentState.LOADING);
+    } else {
+      return false;
+    }
+    return true;
+  }
+
+  /** Skips a read whose client has disconnected. Its messages are still published. */
+  boolean tryDropAbandoned(PendingRead read) {
+    boolean isAbandoned = read.client().isGone() && !read.asksNodes();
+    if (isAbandoned) {
+      replies.end(reserve(read));
+    }
+    return isAbandoned;
+  }
+
+  /**
+   * Sends the reply that a reader has prepared, or runs the read. Returns false if the reply
+   * depends on a time that the log has not reached, or if it must be small and is not.
+   *
+   * @param mustBeSmall only for a read with a reserved place
+   */
+  boolean tryAnswer(PendingRead read, boolean mustBeSmall) {
+    if (read.reply != null) {
+      return tryRunReserved(read, read.reply, mustBeSmall);
+    }
+    CommandBatch commands = read.batch.commands;
+    int operation = read.operation;
+    PreparedReads prepared = read.batch.prepared;
+    PreparedReads.Result result = prepared == null ? null : prepared.resultOf(operation);
+    if (result != null) {
+      counters.onRead(result.foundCount(), result.missedCount());
+      counters.parallelReads.increment();
+      replies.end(
+          commands, operation, commands.arguments(operation), result.reply(), result.nanos());
+      return true;
+    }
+    long begin = System.nanoTime();
+    if (!tryRunHere(read, replies.begin(commands, operation))) {
+      replies.cancel();
+      return tryStartLongRead(read);
+    }
+    if (!read.isTimeSettled && runner.isOutdated(read.batch)) {
+      replies.cancel();
+      return false;
+    }
+    counters.onRead(runner.foundCount(), runner.missedCount());
+    replies.end(commands, operation, runner.arguments(), begin);
+    runner.arguments().clear();
+    return true;
+  }
+
+  private boolean tryRunReserved(PendingRead read, DeferredReply reply, boolean mustBeSmall) {
+    if (mustBeSmall) {
+      reply.limitToSmall();
+    }
+    long begin = System.nanoTime();
+    replies.calls().begin(read.batch.commands.spec(read.operation), read.client());
+    if (!tryRunHere(read, reply.sink()) || (mustBeSmall && reply.isDropped())) {
+      replies.calls().cancel();
+      reply.clear();
+      return !mustBeSmall && tryStartLongRead(read);
+    }
+    counters.onRead(runner.foundCount(), runner.missedCount());
+    replies.end(read.batch.commands, read.operation, runner.arguments(), begin, reply);
+    runner.arguments().clear();
+    return true;
+  }
+
+  /** Returns false if the read visits so many rows that it must run on another thread. */
+  private boolean tryRunHere(PendingRead read, ReplySink reply) {
+    read.client().lastReadIndex(state.appliedIndex());
+    Rights rights = state.rightsOf(read.batch.commands, read.operation);
+    try {
+      runner.run(read.batch.commands, read.operation, rights, read.batch.clockMillis, reply);
+      return true;
+    } catch (LongReadException e) {
+      runner.arguments().clear();
+      return false;
+    }
+  }
+
+  private boolean tryStartLongRead(PendingRead read) {
+    if (!read.isTimeSettled && runner.mayBeOutdated(read, true)) {
+      return false;
+    }
+    if (longReads.isFull()) {
+      reject(read, LongReads.TOO_MANY);
+    } else {
+      ReadLimit limit = longReads.limit(read.client());
+      longReads.add(new LongRead(read, state, runner, limit, reserve(read), replies));
+    }
+    return true;
+  }
+
+  /** Reserves a place for the reply of a read that has not run, unless it may need a later time. */
+  boolean tryReserve(PendingRead read) {
+    if (read.isTimeSettled || !runner.mayBeOutdated(read, false)) {
+      reserve(read);
+    }
+    return read.reply != null;
+  }
+
+  DeferredReply reserve(PendingRead read) {
+    if (read.reply == null) {
+      read.isTimeSettled = true;
+      read.reply = replies.defer(read.batch.commands, read.operation);
+    }
+    return read.reply;
+  }
+
+  void reject(PendingRead read, String error) {
+    replies.reject(read.batch.commands, read.operation, error, reserve(read));
+  }
+
+  void flush() {
+    replies.flush();
+  }
+}

@@ -1,0 +1,349 @@
+package heartwood.server.replication.read;
+
+import static heartwood.server.replication.read.ReadOutcome.AWAITS_LONG_READ;
+import static heartwood.server.replication.read.ReadOutcome.AWAITS_MEMORY;
+import static heartwood.server.replication.read.ReadOutcome.AWAITS_READER;
+import static heartwood.server.replication.read.ReadOutcome.AWAITS_TIME;
+import static heartwood.server.replication.read.ReadOutcome.TAKEN;
+
+import heartwood.server.command.Moment;
+import heartwood.server.replication.Client;
+import heartwood.server.replication.CommandBatch;
+import heartwood.server.replication.CurrentState;
+import heartwood.server.replication.Replies;
+import heartwood.server.replication.read.Reads.Mode;
+import java.util.ArrayDeque;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.LongConsumer;
+import java.util.function.LongSupplier;
+import java.util.function.ObjIntConsumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The one place where reads wait. {@link #attempt} answers a read, or names its reason to wait. A
+ * waiting read holds back the later reads of its own client, and no others. Confined to the apply
+ * thread, except where noted.
+ *
+ * <p>A read sees the state at the time when it runs. That is correct, because it may take effect at
+ * any moment before its answer, as long as it does not see a later write of its client.
+ *
+ * <p>Only the log decides what has expired. If a key has expired by the clock alone, a later read
+ * might contradict either answer. So the read waits until an entry has moved the log's time.
+ */
+final class ReadScheduler {
+  private static final long NOT_WANTED = Long.MAX_VALUE;
+
+  /** The event loop sends so many replies while the apply thread runs the next reads. */
+  private static final int READS_PER_FLUSH = 128;
+
+  /**
+   * How long a follower waits for a stamp from after a read's arrival. An older stamp may be that
+   * of an entry that was in flight then. After this time, it shows that the leader's clock is
+   * behind.
+   */
+  private static final int MAX_FOLLOWER_WAIT_MILLIS = 1500;
+
+  /** The waiting reads of one client. The limit on pending commands bounds them. */
+  private static final class ClientQueue {
+    final ArrayDeque<PendingRead> reads = new ArrayDeque<>();
+
+    /** Why the first read waits; TAKEN while the queue runs, so that no wake-up runs it twice. */
+    ReadOutcome reason = TAKEN;
+
+    /** So many reads precede a write or a message, and therefore run even without memory. */
+    int urgentCount;
+
+    /** A client's unanswered reads share one lane, so the first stands for all. */
+    boolean isFromEntries() {
+      return reads.getFirst().batch.mode == Mode.IN_ENTRY;
+    }
+  }
+
+  /** A blocking read. It needs no queue, because it is its client's only pending command. */
+  private record Blocked(Runnable retry, Runnable failure) {}
+
+  private final CurrentState state;
+  private final ReadAnswers answers;
+  private final LongReads longReads;
+  private final Replies replies;
+  private final LongSupplier clockMillis;
+  private final LongConsumer timeIsWanted;
+
+  /** Invariant: no queue is empty. */
+  private final Map<Client, ClientQueue> queues = new LinkedHashMap<>();
+
+  private final ArrayDeque<Blocked> blocked = new ArrayDeque<>();
+
+  /** The earliest stamp that a waiting read needs, or {@link #NOT_WANTED}. */
+  private volatile long wantedMillis = NOT_WANTED;
+
+  ReadScheduler(
+      CurrentState state,
+      ReadAnswers answers,
+      LongReads longReads,
+      Replies replies,
+      LongSupplier clockMillis,
+      LongConsumer timeIsWanted) {
+    this.state = state;
+    this.answers = answers;
+    this.longReads = longReads;
+    this.replies = replies;
+    this.clockMillis = clockMillis;
+    this.timeIsWanted = timeIsWanted;
+    replies.onRoom(() -> wake(AWAITS_MEMORY));
+    longReads.onAnswered(() -> wake(AWAITS_LONG_READ));
+  }
+
+  // ---- Arrival ----
+
+  void add(ReadBatch batch, @Nullable ObjIntConsumer<CommandBatch> refusal) {
+    for (int i = 0; i < batch.commands.count(); i++) {
+      PendingRead read = new PendingRead(batch, i);
+      read.refusal = refusal;
+      add(read);
+      maybeFlush(i);
+    }
+  }
+
+  void add(PendingRead read) {
+    if (!queues.isEmpty() && read.asksNodes()) {
+      // A subscriber may react to a message with a write, which earlier reads must not see.
+      hurry(read.client());
+    }
+    ClientQueue queue = queues.isEmpty() ? null : queues.get(read.client());
+    if (queue == null) {
+      ReadOutcome outcome = attempt(read, false);
+      if (outcome == TAKEN) {
+        return;
+      }
+      queue = new ClientQueue();
+      queues.put(read.client(), queue);
+      hold(queue, read, outcome);
+    }
+    if (read.batch.mode == Mode.IN_ENTRY) {
+      answers.reserve(read); // The failure of a later entry does not pass through this queue.
+    }
+    queue.reads.addLast(read);
+  }
+
+  /** Takes a blocking read, unless it needs a later log time. Then it may have to block again. */
+  boolean tryAddBlocked(PendingRead read) {
+    ReadOutcome outcome = attempt(read, false);
+    if (outcome == AWAITS_MEMORY && answers.tryReserve(read)) {
+      add(read);
+      return true;
+    }
+    return outcome == TAKEN;
+  }
+
+  /** See {@link Reads#awaitTime}. */
+  void awaitTime(long millis, Runnable retry, Runnable failure) {
+    blocked.addLast(new Blocked(retry, failure));
+    wantTime(Math.max(millis, clockMillis.getAsLong()));
+  }
+
+  // ---- The decision ----
+
+  private ReadOutcome attempt(PendingRead read, boolean isUrgent) {
+    if (answers.tryAnswerWithoutState(read)) {
+      return TAKEN;
+    }
+    if (read.batch.awaitsReader) {
+      return AWAITS_READER;
+    }
+    if (stampAfterMoment(read) > state.stampMillis()) {
+      return AWAITS_TIME;
+    }
+    // Replies can be a thousand times larger than their requests, so they could fill the memory.
+    Client client = read.client();
+    if (!isUrgent && !read.isSilent()) {
+      if (longReads.isReading(client)) {
+        return AWAITS_LONG_READ;
+      }
+      if (!hasRoom(client)) {
+        return attemptWithoutRoom(read);
+      }
+    }
+    return answers.tryAnswer(read, false) ? TAKEN : AWAITS_TIME;
+  }
+
+  /** Large replies to other clients must not stop small reads, so each read is tried once. */
+  private ReadOutcome attemptWithoutRoom(PendingRead read) {
+    if (answers.tryDropAbandoned(read)) {
+      return TAKEN;
+    }
+    if (read.isLarge || !replies.hasRoomForSmall(read.client())) {
+      return AWAITS_MEMORY;
+    }
+    if (!answers.tryReserve(read)) {
+      return AWAITS_TIME;
+    }
+    read.isLarge = !answers.tryAnswer(read, true);
+    return read.isLarge ? AWAITS_MEMORY : TAKEN;
+  }
+
+  private boolean hasRoom(Client client) {
+    if (replies.hasRoom(client)) {
+      return true;
+    }
+    // Register before the second check, or a reply received in between would be missed.
+    replies.awaitRoom();
+    return replies.hasRoom(client);
+  }
+
+  /** A read of a past time waits while a future entry could still have that stamp; otherwise 0. */
+  private static long stampAfterMoment(PendingRead read) {
+    CommandBatch commands = read.batch.commands;
+    return read.batch.sinceMillis > 0
+            && commands.isPastRead(read.operation)
+            && commands.moment(read.operation) instanceof Moment.Time time
+        ? time.millis() + 1
+        : 0;
+  }
+
+  private void hold(ClientQueue queue, PendingRead first, ReadOutcome reason) {
+    queue.reason = reason;
+    if (reason == AWAITS_TIME) {
+      long momentMillis = stampAfterMoment(first);
+      boolean needsAnyEntry =
+          first.batch.mode == Mode.FOLLOWER && momentMillis <= state.stampMillis();
+      long nowMillis = Math.max(first.batch.sinceMillis, clockMillis.getAsLong());
+      wantTime(needsAnyEntry ? state.stampMillis() + 1 : Math.max(momentMillis, nowMillis));
+    }
+  }
+
+  private void wantTime(long atLeastMillis) {
+    if (atLeastMillis < wantedMillis) {
+      wantedMillis = atLeastMillis;
+      timeIsWanted.accept(atLeastMillis);
+    }
+  }
+
+  // ---- Wake-ups ----
+
+  void onReaderEnded(ReadBatch batch) {
+    batch.awaitsReader = false;
+    for (int i = 0; i < batch.commands.count(); i++) {
+      ClientQueue queue = queues.get(batch.commands.client(i));
+      if (queue != null && queue.reason == AWAITS_READER) {
+        run(queue, queue.reads.size());
+      }
+      maybeFlush(i);
+    }
+    answers.flush();
+  }
+
+  /** An entry was applied, which may have moved the log's time. */
+  void onApplied() {
+    if (state.stampMillis() < wantedMillis) {
+      return;
+    }
+    long overdueMillis = clockMillis.getAsLong() - MAX_FOLLOWER_WAIT_MILLIS;
+    for (ClientQueue queue : queuesWith(each -> each.reason == AWAITS_TIME)) {
+      queue.reads.stream()
+          .takeWhile(read -> read.batch.sinceMillis <= overdueMillis)
+          .forEach(read -> read.isTimeSettled |= read.batch.mode == Mode.FOLLOWER);
+    }
+    endWaitForTime().forEach(read -> read.retry().run());
+  }
+
+  /** No leader moves the log's time. */
+  void failAwaitingTime(ObjIntConsumer<CommandBatch> refusal) {
+    for (ClientQueue queue : queuesWith(each -> each.reason == AWAITS_TIME)) {
+      queue.reads.forEach(read -> read.refusal = refusal);
+    }
+    endWaitForTime().forEach(read -> read.failure().run());
+  }
+
+  private List<Blocked> endWaitForTime() {
+    List<Blocked> due = List.copyOf(blocked);
+    blocked.clear();
+    wantedMillis = NOT_WANTED;
+    wake(AWAITS_TIME);
+    return due;
+  }
+
+  /** See {@link Reads#onLoaded}. */
+  void onLoaded() {
+    for (ClientQueue queue : queuesWith(ClientQueue::isFromEntries)) {
+      queues.remove(queue.reads.getFirst().client());
+      queue.reads.forEach(read -> answers.reject(read, ReadLimit.REPLACED));
+    }
+    wake(AWAITS_LONG_READ);
+    wake(AWAITS_MEMORY);
+  }
+
+  /** Ends the wait for memory of a client's reads, which must not see what the client does next. */
+  void hurry(Client client) {
+    ClientQueue queue = queues.isEmpty() ? null : queues.get(client);
+    if (queue != null) {
+      queue.urgentCount = queue.reads.size();
+      if (queue.reason == AWAITS_MEMORY || queue.reason == AWAITS_LONG_READ) {
+        run(queue, queue.urgentCount);
+      }
+    }
+  }
+
+  void hurryAllFromEntries() {
+    queuesWith(ClientQueue::isFromEntries).forEach(each -> hurry(each.reads.getFirst().client()));
+  }
+
+  /** Runs the clients that wait for this reason, in turns. Scarce memory is shared read by read. */
+  private void wake(ReadOutcome reason) {
+    ArrayDeque<ClientQueue> turns = new ArrayDeque<>(queuesWith(each -> each.reason == reason));
+    if (turns.isEmpty()) {
+      return;
+    }
+    turns.forEach(queue -> queue.reason = TAKEN);
+    while (!turns.isEmpty()) {
+      ClientQueue queue = turns.removeFirst();
+      if (run(queue, reason == AWAITS_MEMORY ? 1 : READS_PER_FLUSH)) {
+        turns.addLast(queue);
+      }
+    }
+    answers.flush();
+  }
+
+  /** Runs some reads of a queue. Returns true if it has more that may be ready. */
+  private boolean run(ClientQueue queue, int maxReads) {
+    queue.reason = TAKEN;
+    for (int i = 0; i < maxReads; i++) {
+      PendingRead read = queue.reads.getFirst();
+      ReadOutcome outcome =
+          answers.tryDropAbandoned(read) ? TAKEN : attempt(read, queue.urgentCount > 0);
+      if (outcome != TAKEN) {
+        hold(queue, read, outcome);
+        return false;
+      }
+      queue.reads.removeFirst();
+      queue.urgentCount = Math.max(0, queue.urgentCount - 1);
+      if (queue.reads.isEmpty()) {
+        queues.remove(read.client());
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private void maybeFlush(int operation) {
+    if ((operation + 1) % READS_PER_FLUSH == 0) {
+      answers.flush();
+    }
+  }
+
+  private List<ClientQueue> queuesWith(Predicate<ClientQueue> condition) {
+    return queues.isEmpty() ? List.of() : queues.values().stream().filter(condition).toList();
+  }
+
+  /** Any thread. */
+  boolean isTimeWanted() {
+    return wantedMillis != NOT_WANTED;
+  }
+
+  boolean hasWaiting() {
+    return !queues.isEmpty() || !blocked.isEmpty();
+  }
+}
