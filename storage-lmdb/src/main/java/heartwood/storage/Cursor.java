@@ -9,6 +9,12 @@ public interface Cursor extends AutoCloseable {
   /** Moves to the next row; false when there is none. */
   boolean next();
 
+  /**
+   * Allows {@link #key} and {@link #value} to return one buffer each for all calls, and a move to
+   * overwrite its bytes. Long scans then allocate less.
+   */
+  default void reuseBuffers() {}
+
   ByteBuffer key();
 
   ByteBuffer value();

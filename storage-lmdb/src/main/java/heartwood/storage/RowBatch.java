@@ -1,63 +1,74 @@
 package heartwood.storage;
 
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.util.Arrays;
 import java.util.zip.Checksum;
 
 /**
  * A copy of consecutive rows of a table, in one array. Each key is directly followed by its value.
- * Its buffers stay valid after the transaction. Immutable.
+ * Confined to one thread.
  */
 public final class RowBatch {
-  public static final RowBatch EMPTY = new RowBatch(new byte[0], new int[0], 0);
+  private static final VarHandle INT =
+      MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
 
-  private final byte[] bytes;
-  private final ByteBuffer view;
-  private final int[] offsets;
-  private final int count;
-  private final int cutBytes;
+  private byte[] bytes = {};
+  private ByteBuffer keyView = ByteBuffer.wrap(bytes);
+  private ByteBuffer valueView = keyView;
 
-  /**
-   * Takes over both arrays.
-   *
-   * @param offsets three for each row: of its key, of its value, and of its end
-   */
-  public RowBatch(byte[] bytes, int[] offsets, int count) {
-    this(bytes, offsets, count, 0);
+  /** Three for each row: of its key, of its value, and of its end. */
+  private int[] offsets = new int[3 * 32];
+
+  private int count;
+  private int cutBytes;
+
+  /** Removes all rows, and returns the array to fill. Earlier buffers become invalid. */
+  public byte[] reset(int length) {
+    if (bytes.length != length) {
+      bytes = new byte[length];
+      keyView = ByteBuffer.wrap(bytes).asReadOnlyBuffer();
+      valueView = keyView.duplicate();
+    }
+    count = 0;
+    cutBytes = 0;
+    return bytes;
   }
 
-  private RowBatch(byte[] bytes, int[] offsets, int count, int cutBytes) {
-    this.bytes = bytes;
-    this.view = ByteBuffer.wrap(bytes).asReadOnlyBuffer();
-    this.offsets = offsets;
-    this.count = count;
-    this.cutBytes = cutBytes;
+  public void add(int keyOffset, int valueOffset, int endOffset) {
+    int at = 3 * count++;
+    if (at == offsets.length) {
+      offsets = Arrays.copyOf(offsets, 2 * at);
+    }
+    offsets[at] = keyOffset;
+    offsets[at + 1] = valueOffset;
+    offsets[at + 2] = endOffset;
   }
 
   public int count() {
     return count;
   }
 
-  /** The first rows, each without the last bytes of its value. */
-  public RowBatch cut(int rows, int lastBytes) {
-    return new RowBatch(bytes, offsets, rows, cutBytes + lastBytes);
+  /** Keeps the first rows, each without the last bytes of its value. */
+  public void cut(int rows, int lastBytes) {
+    count = rows;
+    cutBytes += lastBytes;
   }
 
-  public byte[] key(int row) {
-    return Arrays.copyOfRange(bytes, keyAt(row), valueAt(row));
+  public void pointAtKey(int row, KeySpan span) {
+    span.set(bytes, keyAt(row), valueAt(row) - keyAt(row));
   }
 
-  /** A new, read-only buffer. */
+  /** Read-only. The next call moves the same buffer. */
+  public ByteBuffer key(int row) {
+    return keyView.limit(valueAt(row)).position(keyAt(row));
+  }
+
+  /** Read-only. The next call moves the same buffer. */
   public ByteBuffer value(int row) {
-    return view.slice(valueAt(row), endOf(row) - valueAt(row));
-  }
-
-  /** Whether a row's key is greater than that of the row before. */
-  public boolean ascendsAt(int row) {
-    int before = row - 1;
-    return Arrays.compareUnsigned(
-            bytes, keyAt(before), valueAt(before), bytes, keyAt(row), valueAt(row))
-        < 0;
+    return valueView.limit(endOf(row)).position(valueAt(row));
   }
 
   /** Whether a row's value ends with 32 bits of the checksum of its key and its other bytes. */
@@ -68,7 +79,7 @@ public final class RowBatch {
     }
     checksum.reset();
     checksum.update(bytes, keyAt(row), end - keyAt(row));
-    return view.getInt(end) == (int) checksum.getValue();
+    return (int) INT.get(bytes, end) == (int) checksum.getValue();
   }
 
   private int keyAt(int row) {

@@ -33,10 +33,10 @@ public interface TableCursor extends AutoCloseable {
 
   /**
    * Copies some of the rows that follow the present one, if that is cheaper than moving to each.
-   * May return none at any time. The cursor must be on a row, and stays there.
+   * May copy none at any time. The cursor must be on a row, and stays there.
    */
-  default RowBatch peek() {
-    return RowBatch.EMPTY;
+  default void peek(RowBatch target) {
+    target.cut(0, 0);
   }
 
   ByteBuffer key();

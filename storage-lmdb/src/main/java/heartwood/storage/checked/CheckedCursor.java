@@ -1,10 +1,10 @@
 package heartwood.storage.checked;
 
+import heartwood.storage.KeySpan;
 import heartwood.storage.RowBatch;
 import heartwood.storage.Table;
 import heartwood.storage.TableCursor;
 import java.nio.ByteBuffer;
-import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -86,18 +86,19 @@ final class CheckedCursor implements TableCursor {
 
   /** Ends before a damaged row, so that only a caller who moves to that row fails. */
   @Override
-  public RowBatch peek() {
-    byte[] present = KeyOrder.copyOf(key());
-    RowBatch rows = cursor.peek();
+  public void peek(RowBatch rows) {
+    KeySpan former = new KeySpan(KeyOrder.copyOf(key()));
+    KeySpan next = new KeySpan();
+    cursor.peek(rows);
     int sound = 0;
-    while (sound < rows.count()
-        && checksum.holds(rows, sound)
-        && (sound == 0
-            ? Arrays.compareUnsigned(present, rows.key(0)) < 0
-            : rows.ascendsAt(sound))) {
-      sound++;
+    for (; sound < rows.count() && checksum.holds(rows, sound); sound++) {
+      rows.pointAtKey(sound, next);
+      if (former.compareWith(next) >= 0) {
+        break;
+      }
+      rows.pointAtKey(sound, former);
     }
-    return rows.cut(sound, RowChecksum.BYTES);
+    rows.cut(sound, RowChecksum.BYTES);
   }
 
   @Override

@@ -79,15 +79,16 @@ final class LmdbCursor implements TableCursor {
 
   /** Copies the present leaf, which saves a native call and two buffers for each of its rows. */
   @Override
-  public RowBatch peek() {
+  public void peek(RowBatch target) {
+    byte[] page = target.reset(pageBytes);
     if (pageBytes == 0) {
-      return RowBatch.EMPTY;
+      return;
     }
     long key = ReadAhead.addressOf(cursor.key());
-    byte[] page = new byte[pageBytes];
+
     MemoryIO.getInstance().getByteArray(key & -pageBytes, page, 0, pageBytes);
-    return new TreePage(ByteBuffer.wrap(page).order(ByteOrder.nativeOrder()), false)
-        .rowsAfter((int) (key & (pageBytes - 1)));
+    new TreePage(ByteBuffer.wrap(page).order(ByteOrder.nativeOrder()), false)
+        .listRowsAfter((int) (key & (pageBytes - 1)), target);
   }
 
   @Override

@@ -119,20 +119,19 @@ final class TreePage {
   }
 
   /**
-   * The rows of a leaf on the heap that follow a key, up to the first large value. The page may be
+   * Lists the rows of a leaf that follow a key, up to the first large value. The page may be
    * damaged: the caller must check each row.
    */
-  RowBatch rowsAfter(int keyOffset) {
+  void listRowsAfter(int keyOffset, RowBatch target) {
     int nodes = nodeCount();
     if (unsigned(10) != LEAF || nodes < 1 || unsigned(12) > page.limit()) {
-      return RowBatch.EMPTY;
+      return;
     }
     int first = 1;
     while (first < nodes && node(first - 1) + NODE_HEADER_BYTES != keyOffset) {
       first++;
     }
-    int[] offsets = new int[3 * (nodes - first)];
-    int count = 0;
+
     for (int i = first; i < nodes; i++) {
       int key = node(i) + NODE_HEADER_BYTES;
       if (key > page.limit() || flags(i) != 0) {
@@ -143,12 +142,8 @@ final class TreePage {
       if (end > page.limit()) {
         break;
       }
-      offsets[3 * count] = key;
-      offsets[3 * count + 1] = value;
-      offsets[3 * count + 2] = (int) end;
-      count++;
+      target.add(key, value, (int) end);
     }
-    return new RowBatch(page.array(), offsets, count);
   }
 
   /** Rewrites each reference to another page. */

@@ -20,6 +20,11 @@ final class CountedCursor implements Cursor {
   }
 
   @Override
+  public void reuseBuffers() {
+    cursor.reuseBuffers();
+  }
+
+  @Override
   public ByteBuffer key() {
     return cursor.key();
   }

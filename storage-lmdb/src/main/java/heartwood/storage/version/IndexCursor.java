@@ -34,11 +34,6 @@ abstract class IndexCursor implements RowSource {
   abstract TombstoneRun newRun();
 
   @Override
-  public final byte[] keyBytes() {
-    return keyBytes(row);
-  }
-
-  @Override
   public final boolean seek(byte[] key) {
     return stand(key.length == 0 ? ignored -> index.first() : ignored -> index.ceiling(key));
   }

@@ -1,10 +1,8 @@
 package heartwood.storage.version;
 
 import heartwood.storage.Cursor;
-import java.lang.invoke.MethodHandles;
-import java.lang.invoke.VarHandle;
+import heartwood.storage.KeySpan;
 import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongConsumer;
@@ -33,14 +31,14 @@ final class MergeCursor implements Cursor {
   /** Most scans end sooner, and would prefetch in vain. */
   private static final int MOVES_BEFORE_PREFETCH = 4;
 
-  private static final VarHandle LONG =
-      MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
-
   /** The layers that still have rows, from the uppermost down. */
   private final List<Layer> layers = new ArrayList<>(4);
 
   private final byte[] from;
   private final byte[] to;
+
+  /** The bound that the scan moves towards; null if there is none. */
+  private final @Nullable KeySpan end;
 
   private final boolean isForward;
   private final LongConsumer onClose;
@@ -51,7 +49,7 @@ final class MergeCursor implements Cursor {
   /** A layer and its present key, which is kept because asking the source again is expensive. */
   private static final class Layer {
     final RowSource source;
-    byte[] key = {};
+    final KeySpan key = new KeySpan();
     int movesUntilPrefetch = MOVES_BEFORE_PREFETCH;
 
     /** Null until a tombstone of the layer shadows a lower row. */
@@ -73,6 +71,8 @@ final class MergeCursor implements Cursor {
     sources.forEach(source -> layers.add(new Layer(source)));
     this.from = from;
     this.to = to;
+    byte[] last = isForward ? to : from;
+    this.end = last.length == 0 ? null : new KeySpan(last);
 
     this.isForward = isForward;
     this.onClose = onClose;
@@ -86,6 +86,8 @@ final class MergeCursor implements Cursor {
         RowSource source = layers.get(i).source;
         stand(i, isForward ? source.seek(from) : source.seekBefore(to));
       }
+    } else if (layers.size() == 1) {
+      move(0);
     } else if (top != null) {
       pass(top);
     }
@@ -108,15 +110,15 @@ final class MergeCursor implements Cursor {
   private void passTombstone(Layer layer, IndexCursor cursor) {
     int at = layers.indexOf(layer);
     Layer below = first(at + 1);
-    if (below == null || compare(below.key, layer.key) != 0) {
-      stand(at, cursor.skipTombstones(below == null ? null : below.key, isForward));
+    if (below == null || below.key.compareWith(layer.key) != 0) {
+      stand(at, cursor.skipTombstones(below == null ? null : below.key.copy(), isForward));
       return;
     }
     finishRuns(at + 1);
     if (layer.run == null) {
       layer.run = cursor.newRun();
     }
-    byte[] farthest = bytesOf(layer.run.extend(cursor.key(), isForward));
+    KeySpan farthest = new KeySpan(bytesOf(layer.run.extend(cursor.key(), isForward)));
     for (int i = layers.size() - 1; i > at; i--) {
       movePast(i, farthest);
     }
@@ -124,13 +126,14 @@ final class MergeCursor implements Cursor {
   }
 
   /** Moves a layer to its first row beyond a key, unless it is there already. */
-  private void movePast(int at, byte[] key) {
+  private void movePast(int at, KeySpan key) {
     Layer layer = layers.get(at);
     boolean isOn = true;
     if (isBefore(layer.key, key)) {
-      isOn = stand(at, isForward ? layer.source.seek(key) : layer.source.seekBefore(key));
+      byte[] bytes = key.copy();
+      isOn = stand(at, isForward ? layer.source.seek(bytes) : layer.source.seekBefore(bytes));
     }
-    while (isOn && compare(layer.key, key) == 0) {
+    while (isOn && layer.key.compareWith(key) == 0) {
       isOn = move(at);
     }
   }
@@ -163,8 +166,8 @@ final class MergeCursor implements Cursor {
   }
 
   /** Whether the scan reaches one key before another. */
-  private boolean isBefore(byte[] key, byte[] other) {
-    int order = compare(key, other);
+  private boolean isBefore(KeySpan key, KeySpan other) {
+    int order = key.compareWith(other);
     return isForward ? order < 0 : order > 0;
   }
 
@@ -173,17 +176,16 @@ final class MergeCursor implements Cursor {
    * happens while a checkpoint is in the tables but the sealed overlay is still in use.
    */
   private void pass(Layer passed) {
-    byte[] key = passed.key;
+    KeySpan key = passed.key;
+    // The key becomes invalid when its own source moves, so that source moves last.
     for (int i = layers.size() - 1; i >= 0; i--) {
       Layer layer = layers.get(i);
       boolean isOn = layer != passed;
-      if (!isOn) {
-        move(i);
-      }
-      while (isOn && compare(layer.key, key) == 0) {
+      while (isOn && layer.key.compareWith(key) == 0) {
         isOn = move(i);
       }
     }
+    move(layers.indexOf(passed));
   }
 
   private boolean move(int at) {
@@ -200,10 +202,8 @@ final class MergeCursor implements Cursor {
     steps++;
     Layer layer = layers.get(at);
     if (isOnRow) {
-      layer.key = layer.source.keyBytes();
-      if (isForward
-          ? to.length == 0 || compare(layer.key, to) < 0
-          : from.length == 0 || compare(layer.key, from) >= 0) {
+      layer.source.pointAtKey(layer.key);
+      if (end == null || (layer.key.compareWith(end) < 0) == isForward) {
         return true;
       }
     }
@@ -217,23 +217,6 @@ final class MergeCursor implements Cursor {
     byte[] bytes = new byte[key.remaining()];
     key.get(key.position(), bytes);
     return bytes;
-  }
-
-  /** Most keys differ within their first words, where this loop is faster than the JDK's. */
-  private static int compare(byte[] a, byte[] b) {
-    int common = Math.min(a.length, b.length);
-    int at = 0;
-    for (; at + Long.BYTES <= common; at += Long.BYTES) {
-      long ofA = (long) LONG.get(a, at);
-      long ofB = (long) LONG.get(b, at);
-      if (ofA != ofB) {
-        return Long.compareUnsigned(ofA, ofB);
-      }
-    }
-    while (at < common && a[at] == b[at]) {
-      at++;
-    }
-    return at < common ? Byte.compareUnsigned(a[at], b[at]) : a.length - b.length;
   }
 
   /** Compares keys as unsigned bytes. */
@@ -250,7 +233,12 @@ final class MergeCursor implements Cursor {
 
   @Override
   public ByteBuffer key() {
-    return ByteBuffer.wrap(onRow().key).asReadOnlyBuffer();
+    return onRow().source.key();
+  }
+
+  @Override
+  public void reuseBuffers() {
+    layers.forEach(layer -> layer.source.reuseBuffers());
   }
 
   @Override

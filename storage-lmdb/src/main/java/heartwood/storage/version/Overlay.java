@@ -1,5 +1,6 @@
 package heartwood.storage.version;
 
+import heartwood.storage.KeySpan;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
@@ -350,6 +351,11 @@ final class Overlay implements HashIndex.KeyCheck, OrderedIndex.KeyOrder {
   ByteBuffer key(int row) {
     int address = keyAddress(row);
     return slabs.view(address, 2, keyLength(address));
+  }
+
+  void pointAtKey(int row, KeySpan span) {
+    int address = keyAddress(row);
+    span.set(slabs.slab(address), Slabs.offset(address) + 2, keyLength(address));
   }
 
   byte[] keyBytes(int row) {

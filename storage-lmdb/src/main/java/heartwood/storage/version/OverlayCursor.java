@@ -1,5 +1,6 @@
 package heartwood.storage.version;
 
+import heartwood.storage.KeySpan;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -61,6 +62,11 @@ final class OverlayCursor extends IndexCursor {
   @Override
   public ByteBuffer key() {
     return overlay.key(row());
+  }
+
+  @Override
+  public void pointAtKey(KeySpan span) {
+    overlay.pointAtKey(row(), span);
   }
 
   @Override

@@ -1,5 +1,6 @@
 package heartwood.storage.version;
 
+import heartwood.storage.KeySpan;
 import heartwood.storage.WriteTxn;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -255,6 +256,11 @@ final class RedoBuffer {
     @Override
     public ByteBuffer key() {
       return ByteBuffer.wrap(keys[row()]).asReadOnlyBuffer();
+    }
+
+    @Override
+    public void pointAtKey(KeySpan span) {
+      span.set(keys[row()], 0, keys[row()].length);
     }
 
     @Override

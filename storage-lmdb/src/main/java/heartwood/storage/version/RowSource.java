@@ -1,5 +1,6 @@
 package heartwood.storage.version;
 
+import heartwood.storage.KeySpan;
 import java.nio.ByteBuffer;
 
 /**
@@ -23,10 +24,14 @@ interface RowSource extends AutoCloseable {
 
   ByteBuffer key();
 
-  /** The key in an array that never changes. */
-  default byte[] keyBytes() {
-    return MergeCursor.bytesOf(key());
+  /** The span is valid until this source moves. */
+  default void pointAtKey(KeySpan span) {
+    byte[] copy = MergeCursor.bytesOf(key());
+    span.set(copy, 0, copy.length);
   }
+
+  /** See {@link heartwood.storage.Cursor#reuseBuffers}. */
+  default void reuseBuffers() {}
 
   /** Hints that the next rows will be read. Returns after how many moves it wants the next hint. */
   default int prefetch() {

@@ -1,5 +1,6 @@
 package heartwood.storage.version;
 
+import heartwood.storage.KeySpan;
 import heartwood.storage.RowBatch;
 import heartwood.storage.StorageException;
 import heartwood.storage.TableCursor;
@@ -16,13 +17,19 @@ final class TableSource implements RowSource {
   private static final int MOVES_AFTER_SMALL_BATCH = 16;
   private static final int ON_CURSOR = -1;
 
+  /** Never filled. */
+  private static final RowBatch NO_BATCH = new RowBatch();
+
   private final TableCursor cursor;
   private final long revision;
 
   /** Rows after the cursor's. The cursor stays behind while they are read. */
-  private RowBatch ahead = RowBatch.EMPTY;
+  private RowBatch ahead = NO_BATCH;
+
+  private int aheadCount;
 
   private int aheadAt = ON_CURSOR;
+  private boolean reusesBuffers;
   private int lastBatchRows = MIN_BATCH_ROWS;
 
   TableSource(TableCursor cursor, long revision) {
@@ -44,7 +51,7 @@ final class TableSource implements RowSource {
 
   @Override
   public boolean next() {
-    if (aheadAt + 1 < ahead.count()) {
+    if (aheadAt + 1 < aheadCount) {
       aheadAt++;
       return true;
     }
@@ -61,10 +68,19 @@ final class TableSource implements RowSource {
   @Override
   public int prefetch() {
     catchUp();
-    ahead = cursor.peek();
-    boolean areSmall = Math.max(lastBatchRows, ahead.count()) < MIN_BATCH_ROWS;
-    lastBatchRows = ahead.count();
-    return areSmall ? MOVES_AFTER_SMALL_BATCH : ahead.count() + 1;
+    if (ahead == NO_BATCH || !reusesBuffers) {
+      ahead = new RowBatch();
+    }
+    cursor.peek(ahead);
+    aheadCount = ahead.count();
+    boolean areSmall = Math.max(lastBatchRows, aheadCount) < MIN_BATCH_ROWS;
+    lastBatchRows = aheadCount;
+    return areSmall ? MOVES_AFTER_SMALL_BATCH : aheadCount + 1;
+  }
+
+  @Override
+  public void reuseBuffers() {
+    reusesBuffers = true;
   }
 
   /** Moves the cursor to the present row. */
@@ -79,7 +95,7 @@ final class TableSource implements RowSource {
   }
 
   private void dropBatch() {
-    ahead = RowBatch.EMPTY;
+    aheadCount = 0;
     aheadAt = ON_CURSOR;
   }
 
@@ -90,12 +106,16 @@ final class TableSource implements RowSource {
 
   @Override
   public ByteBuffer key() {
-    return aheadAt == ON_CURSOR ? cursor.key() : ByteBuffer.wrap(keyBytes());
+    return aheadAt == ON_CURSOR ? cursor.key() : forCaller(ahead.key(aheadAt));
   }
 
   @Override
-  public byte[] keyBytes() {
-    return aheadAt == ON_CURSOR ? MergeCursor.bytesOf(cursor.key()) : ahead.key(aheadAt);
+  public void pointAtKey(KeySpan span) {
+    if (aheadAt == ON_CURSOR) {
+      RowSource.super.pointAtKey(span);
+    } else {
+      ahead.pointAtKey(aheadAt, span);
+    }
   }
 
   @Override
@@ -114,7 +134,11 @@ final class TableSource implements RowSource {
   }
 
   private ByteBuffer row() {
-    return aheadAt == ON_CURSOR ? cursor.value() : ahead.value(aheadAt);
+    return aheadAt == ON_CURSOR ? cursor.value() : forCaller(ahead.value(aheadAt));
+  }
+
+  private ByteBuffer forCaller(ByteBuffer ofBatch) {
+    return reusesBuffers ? ofBatch : ofBatch.slice();
   }
 
   @Override

@@ -23,6 +23,7 @@ class LeafRowsTest {
   private static final int ROWS = 600;
   private static final int DAMAGED = 300;
 
+  private final RowBatch rows = new RowBatch();
   private final SplittableRandom random = new SplittableRandom(3);
 
   @Test
@@ -47,11 +48,11 @@ class LeafRowsTest {
       int peeked = 0;
       try (TablesReader reader = tables.read();
           TableCursor cursor = reader.cursor(table)) {
-        for (int i = 0; i < ROWS; i++) {
+        for (int i = 0; i < ROWS; i += i + 1 == DAMAGED ? 2 : 1) {
           cursor.seek(ByteBuffer.wrap(key(i)));
-          RowBatch rows = i == DAMAGED ? RowBatch.EMPTY : cursor.peek();
+          cursor.peek(rows);
           for (int row = 0; row < rows.count(); row++) {
-            assertThat(rows.key(row)).isEqualTo(key(i + 1 + row));
+            assertThat(rows.key(row)).isEqualTo(ByteBuffer.wrap(key(i + 1 + row)));
             assertThat(rows.value(row)).isEqualTo(ByteBuffer.wrap(values.get(i + 1 + row)));
             peeked++;
           }
@@ -65,15 +66,16 @@ class LeafRowsTest {
   void rowsOfADamagedLeafLieWithinIt() {
     int found = 0;
     for (int round = 0; round < 20_000; round++) {
-      ByteBuffer page = ByteBuffer.allocate(256).order(ByteOrder.nativeOrder());
+      ByteBuffer page = ByteBuffer.wrap(rows.reset(256)).order(ByteOrder.nativeOrder());
       while (page.hasRemaining()) {
         page.putShort((short) (random.nextBoolean() ? 0 : random.nextInt(-2, 300)));
       }
       page.clear().putShort(10, (short) 2);
 
-      RowBatch rows = new TreePage(page, false).rowsAfter(page.getShort(16) + 8);
+      new TreePage(page, false).listRowsAfter(page.getShort(16) + 8, rows);
       for (int row = 0; row < rows.count(); row++) {
-        assertThat(rows.key(row).length + rows.value(row).remaining()).isLessThan(page.limit());
+        assertThat(rows.key(row).remaining() + rows.value(row).remaining())
+            .isLessThan(page.limit());
         found++;
       }
     }

@@ -52,6 +52,7 @@ public final class KeyScan {
     long visited = 0;
     long last = -1;
     try (Cursor cursor = rows(keyspace, namespace, cursorValue)) {
+      cursor.reuseBuffers();
       while (cursor.next()) {
         if (isHidden(cursor)) {
           continue; // Do not count it, because another node may have deleted it.
@@ -141,6 +142,7 @@ public final class KeyScan {
   private long walk(byte[] from, byte[] to, long limit, Visitor visitor) {
     long met = 0;
     try (Cursor cursor = keyspace.reads().scan(from, to)) {
+      cursor.reuseBuffers();
       while (met < limit && cursor.next()) {
         if (!isHidden(cursor) && visit(cursor.key(), cursor.value(), visitor)) {
           met++;

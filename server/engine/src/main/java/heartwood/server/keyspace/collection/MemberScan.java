@@ -112,6 +112,7 @@ public final class MemberScan {
 
   public void all(Visitor visitor) {
     try (Cursor cursor = keyspace.reads().scan(start, end)) {
+      cursor.reuseBuffers();
       while (next(cursor)) {
         visitor.row(cursor.key(), cursor.value());
       }

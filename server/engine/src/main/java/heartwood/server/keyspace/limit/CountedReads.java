@@ -35,6 +35,11 @@ public record CountedReads(ReadTxn txn, ReadBudget budget) implements ReadTxn {
     }
 
     @Override
+    public void reuseBuffers() {
+      cursor.reuseBuffers();
+    }
+
+    @Override
     public ByteBuffer key() {
       return cursor.key();
     }
