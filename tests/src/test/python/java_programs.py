@@ -1,5 +1,7 @@
 """Runs the checks in Java that start their own servers."""
-from rig import ROOT, Rig, peer, require_linux, run
+from pathlib import Path
+
+from rig import ROOT, Rig, peer, require, require_linux, run
 from rig.builds import java_with_tests_of, maven
 from rig.servers import start_server
 
@@ -21,6 +23,14 @@ def undo_oracle(rig: Rig) -> None:
     maven("server/engine", "-Dtest=UndoOracleTest,FinishedUndoTest,BadDeployTest", "-Dsurefire.failIfNoSpecifiedTests=false",
           "-Djunit.jupiter.execution.timeout.mode=disabled", f"-Doracle.seeds={options.seeds}",
           f"-Doracle.firstSeed={options.seed}", "test")
+
+
+def last_night(rig: Rig) -> None:
+    rig.option("--pictures", str(ROOT / "target/screenshots"), "the folder for the screenshots")
+    options = rig.parse(runs_heartwood=False)
+    require("chromium")
+    maven("tests", "-Dtest=LastNight", "-Dsurefire.failIfNoSpecifiedTests=false",
+          f"-Dscreenshots.dir={Path(options.pictures).resolve()}", "test")
 
 
 def mutants(rig: Rig) -> None:

@@ -64,7 +64,8 @@ final class Observability {
             clusterState,
             counters,
             faults,
-            core.slowLog,
+            core.observer,
+            core.data.directory(),
             core.data.warnings(),
             network.clients()::count,
             this::adminPort);

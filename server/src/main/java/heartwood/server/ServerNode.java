@@ -264,6 +264,7 @@ public final class ServerNode implements AutoCloseable {
     reportRewrittenFiles();
     DirectoryModes.maybeWarnOfSocket(core.config.current(), data.warnings());
     observability.admin.open();
+    observability.status.open();
     ScheduledExecutorService raftLoop = core.threads.raft();
     ScheduledExecutorService clientLoops = core.threads.clients();
     // A fixed delay: after a pause of the process, the missed ticks must not follow at once,
@@ -469,6 +470,7 @@ public final class ServerNode implements AutoCloseable {
     }
     try {
       core.network.close();
+      observability.status.close(false);
       stopParts();
       data.abandon();
     } finally {
@@ -534,6 +536,7 @@ public final class ServerNode implements AutoCloseable {
     timers.forEach(timer -> timer.cancel(false));
     password.close();
     observability.admin.close();
+    observability.status.close(true);
     core.stop();
   }
 

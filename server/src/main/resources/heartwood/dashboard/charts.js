@@ -1,14 +1,22 @@
-// Up to the last 15 minutes: one time and one cursor for all charts. The first strip shows the leader; a gap
+// Up to the last two days: one time and one cursor for all charts. The first strip shows the leader; a gap
 // is time without a leader.
 
+import { dateOf, timeOf } from './data/elements.js';
+import { ALARMS } from './events.js';
 import { SECONDS } from './history.js';
 import { say, set, svg, termClass } from './svg.js';
 import { clock, count, entries, tenths } from './words.js';
 
 const MEGABYTE = 1024 * 1024;
-/** The charts show the shortest of these spans that holds all samples. */
+/** The live charts show the shortest of these spans that holds all samples. */
 const SPAN_SECONDS = [60, 120, 300, 600, SECONDS];
-const STEP_SECONDS = { ArrowLeft: -5, ArrowRight: 5, PageUp: -60, PageDown: 60, Home: -SECONDS, End: SECONDS };
+const MAX_SPAN_SECONDS = 48 * 3600;
+const KEY_POINTS = { ArrowLeft: -5, ArrowRight: 5, PageUp: -60, PageDown: 60, Home: -SECONDS, End: SECONDS };
+const LABEL_MINUTES = [1, 2, 5, 10, 30, 60, 120, 180, 360, 720, 1440];
+const LABEL_PIXELS = 70;
+
+/** A shorter drag is a click. */
+const DRAG_PIXELS = 5;
 
 /** Above this top, a latency chart is logarithmic, so that one stall does not flatten the rest. */
 const LINEAR_MILLIS = 100;
@@ -18,8 +26,11 @@ const LOG_FLOOR_MILLIS = 0.1;
 const CHARTS = [
   { name: 'Commands', what: 'busiest node', unit: '/s', series: ['commands'], least: 10 },
   { name: 'Writes', unit: '/s', series: ['writes'], least: 10 },
+  { name: 'Errors', what: 'busiest node', unit: '/s', series: ['errors'], least: 10 },
+  { name: 'Read latency', what: 'p99', unit: 'ms', series: ['readP99Millis'], least: 5, tell: tenths },
   { name: 'Write latency', what: 'p99 · p50', unit: 'ms', series: ['writeP99Millis', 'writeP50Millis'], least: 5, tell: tenths },
   { name: 'Fsync latency', what: 'p99', unit: 'ms', series: ['syncP99Millis'], least: 5, tell: tenths },
+  { name: 'CPU time', what: 'of one core', unit: '%', series: ['cpuPercent'], least: 10 },
   { name: 'Replication lag', axisUnit: 'entries', series: ['behind'], least: 10, tell: entries }
 ];
 const MORE_CHARTS = [
@@ -30,7 +41,7 @@ const MORE_CHARTS = [
 ];
 
 /** Kinds of events that explain a bend in many lines. The others are in the list only. */
-const MARKED = ['started', 'elected', 'voters', 'snapshot', 'disk'];
+const MARKED = ['started', 'elected', 'voters', 'snapshot', 'admin', ...ALARMS];
 
 export class Charts {
   #drawing;
@@ -40,8 +51,16 @@ export class Charts {
   #showsAll = false;
   /** The second that the values are of; null: now. */
   #chosen = null;
+  #interval;
+  /** What the lines were drawn for. */
+  #drawn = '';
+  /** The seconds of the first and the last point, and between two points. */
+  #begin = 0;
   #end = 0;
-  #span = SECONDS;
+  #step = 1;
+  /** The second at which a drag has begun; null if there is none. */
+  #dragged = null;
+  #shade = svg('rect', { class: 'chosen', y: 24 });
   #events = [];
   #frame = null;
   #values = [];
@@ -54,19 +73,33 @@ export class Charts {
    * @param heading shows the span of time
    * @param time shows the time of the displayed values
    */
-  constructor(drawing, heading, time, history) {
+  constructor(drawing, heading, time, history, interval) {
+    this.#interval = interval;
     this.#drawing = drawing;
     this.#heading = heading;
     this.#time = time;
     this.#history = history;
-    drawing.append(this.#lines, this.#cursor, this.#figures);
+    drawing.append(this.#shade, this.#lines, this.#cursor, this.#figures);
+    drawing.addEventListener('pointerdown', event => {
+      this.#dragged = event.button === 0 ? this.#secondAt(event) : null;
+      drawing.setPointerCapture(event.pointerId);
+    });
+    drawing.addEventListener('pointerup', event => {
+      const second = this.#secondAt(event);
+      if (this.#dragged !== null && Math.abs(this.#x(second) - this.#x(this.#dragged)) >= DRAG_PIXELS) {
+        this.#chooseInterval(Math.min(second, this.#dragged), Math.max(second, this.#dragged));
+      }
+    });
+    drawing.addEventListener('lostpointercapture', () => { this.#dragged = null; });
     drawing.addEventListener('pointermove', event => this.choose(this.#secondAt(event)));
     drawing.addEventListener('pointerleave', () => this.choose(null));
     drawing.addEventListener('keydown', event => {
-      const step = STEP_SECONDS[event.key];
-      if (step) {
+      const second = this.#pointOf(this.#chosen ?? this.#end);
+      if (event.key === 'Enter') {
+        this.#chooseInterval(second - 5 * this.#step, second + 5 * this.#step);
+      } else if (KEY_POINTS[event.key]) {
         event.preventDefault();
-        this.choose((this.#chosen ?? this.#end) + step);
+        this.choose(second + KEY_POINTS[event.key] * this.#step);
       }
     });
     new ResizeObserver(() => this.#drawLines()).observe(drawing);
@@ -80,43 +113,62 @@ export class Charts {
 
   /** Shows the values of a second since 1970; null: those of now. */
   choose(second) {
-    const isNow = second === null || second >= this.#end;
-    this.#chosen = isNow ? null : Math.max(this.#end - this.#span + 1, Math.round(second));
+    this.#chosen = second;
     this.#drawCursor();
+  }
+
+  #chooseInterval(from, until) {
+    this.#interval.choose(this.#pointOf(from), this.#pointOf(until) + this.#step - 1);
+  }
+
+  /** The first second of the point that covers a second, or of the nearest one. */
+  #pointOf(second) {
+    return Math.max(this.#begin, Math.min(this.#end, Math.floor(second / this.#step) * this.#step));
   }
 
   #secondAt(event) {
     const { left, width } = this.#frame;
     const x = event.clientX - this.#drawing.getBoundingClientRect().left - left;
-    return this.#end - this.#span + 1 + x / width * (this.#span - 1);
+    return this.#begin + x / width * (this.#end + this.#step - this.#begin);
   }
 
   /** Draws the lines if there is something new: once a second. */
   draw(events) {
     this.#events = events;
-    if (this.#history.end() !== this.#end) {
+    const wanted = JSON.stringify([this.#history.end(), this.#interval]);
+    if (wanted !== this.#drawn) {
+      this.#drawn = wanted;
       this.#drawLines();
     }
   }
 
+  /** Sets the time that the charts cover. A chosen interval has a margin on both sides. */
+  #fitTime() {
+    const { span, chosen } = this.#interval;
+    const [oldest, now] = [this.#history.begin(), this.#history.end()];
+    const seconds = span || (SPAN_SECONDS.find(each => each > now - oldest) ?? SECONDS);
+    const margin = chosen && Math.max(chosen.from - 30 < oldest ? 300 : 30, (chosen.until - chosen.from) / 4);
+    const end = chosen ? Math.min(now, chosen.until + margin) : now;
+    const begin = chosen ? Math.max(end - MAX_SPAN_SECONDS, Math.min(end, chosen.from) - margin) : end - seconds + 1;
+    this.#step = (chosen ? chosen.from >= oldest : span === 0) ? 1 : 60 * Math.ceil((end - begin) / 60 / SECONDS);
+    [this.#begin, this.#end] = [begin, end].map(second => Math.floor(second / this.#step) * this.#step);
+    say(this.#heading, chosen ? 'Chosen interval' : span ? `Last ${span / 3600} hours` : seconds === 60 ? 'Last minute' : `Last ${seconds / 60} minutes`);
+  }
+
   #drawLines() {
-    const end = this.#history.end();
-    this.#end = end;
-    const known = end - this.#history.begin();
-    this.#span = SPAN_SECONDS.find(span => span > known) ?? SECONDS;
-    say(this.#heading, this.#span === 60 ? 'Last minute' : `Last ${this.#span / 60} minutes`);
+    this.#fitTime();
     const full = this.#drawing.clientWidth || 900;
     const isNarrow = full < 600;
     const left = isNarrow ? 0 : 148;
-    const right = isNarrow ? 0 : 92;
+    const right = isNarrow ? 0 : 108;
     const charts = this.#showsAll ? [...CHARTS, ...MORE_CHARTS] : CHARTS;
-    const rowHeight = isNarrow ? 64 : 56;
+    const rowHeight = isNarrow ? 112 : 104;
     this.#frame = {
       isNarrow, left, width: full - left - right, full, rowHeight, charts,
       height: 34 + charts.length * rowHeight + 20
     };
     set(this.#drawing, { height: this.#frame.height });
-    const seconds = [...Array(this.#span)].map((_, i) => this.#history.at(end - this.#span + 1 + i));
+    const seconds = Array.from({ length: (this.#end - this.#begin) / this.#step + 1 }, (_, i) => this.#history.at(this.#begin + i * this.#step, this.#step));
     this.#lines.replaceChildren(
       ...this.#drawEvents(), ...this.#drawLeaders(seconds),
       ...charts.flatMap((chart, i) => this.#drawChart(chart, i, seconds)),
@@ -125,15 +177,19 @@ export class Charts {
   }
 
   #x(second) {
-    return this.#frame.left + second / (this.#span - 1) * this.#frame.width;
+    const share = (second - this.#begin) / (this.#end + this.#step - this.#begin);
+    return this.#frame.left + Math.max(0, Math.min(1, share)) * this.#frame.width;
+  }
+
+  #xOfPoint(point) {
+    return this.#x(this.#begin + point * this.#step);
   }
 
   #drawEvents() {
-    const begin = this.#end - this.#span + 1;
-    return this.#events.filter(event => MARKED.includes(event.kind))
-      .map(event => event.atMillis / 1000 - begin).filter(second => second >= 0)
-      .map(second => svg('line', {
-        class: 'mark', x1: this.#x(second), x2: this.#x(second), y1: 24, y2: this.#frame.height - 18
+    return this.#events.map(({ kind, atMillis }) => ({ kind, second: atMillis / 1000 }))
+      .filter(({ kind, second }) => MARKED.includes(kind) && second >= this.#begin && second < this.#end + this.#step)
+      .map(({ kind, second }) => svg('line', {
+        class: ALARMS.includes(kind) ? 'mark alarm' : 'mark', x1: this.#x(second), x2: this.#x(second), y1: 24, y2: this.#frame.height - 18
       }));
   }
 
@@ -149,8 +205,8 @@ export class Charts {
     });
     const name = this.#frame.isNarrow ? [] : [svg('text', { class: 'dim', x: 0, y: 17 }, 'Leader')];
     return name.concat(runs.flatMap(({ leader, term, start, end }) => {
-      const x = this.#x(start);
-      const width = Math.max(1, this.#x(Math.min(end, this.#span - 1)) - x);
+      const x = this.#xOfPoint(start);
+      const width = Math.max(1, this.#xOfPoint(end) - x);
       const strip = svg('rect', { class: `band ${termClass(term)}`, x, y: 4, width, height: 18 });
       return width < 90 ? [strip]
         : [strip, svg('text', { class: `led ${termClass(term)}`, x: x + 7, y: 17 }, `${leader}, term ${term}`)];
@@ -160,7 +216,7 @@ export class Charts {
   #drawChart(chart, row, seconds) {
     const { left, width, rowHeight, isNarrow } = this.#frame;
     const base = 34 + (row + 1) * rowHeight - 6;
-    const height = rowHeight - (isNarrow ? 24 : 14);
+    const height = rowHeight - (isNarrow ? 28 : 16);
     const lines = chart.series.map(name =>
       seconds.map(second => (second?.[name] === undefined ? -1 : second[name] / (chart.divisor ?? 1))));
     const top = niceTop(Math.max(chart.least, ...lines.flat()));
@@ -171,7 +227,7 @@ export class Charts {
       let isDown = false;
       return values.map((value, i) => {
         const step = value < 0 ? ''
-          : `${isDown ? 'L' : 'M'}${this.#x(i).toFixed(1)} ${(base - share(value) * height).toFixed(1)}${isDown ? '' : 'h1'}`;
+          : `${isDown ? 'L' : 'M'}${this.#xOfPoint(i).toFixed(1)} ${(base - share(value) * height).toFixed(1)}H${this.#xOfPoint(i + 1).toFixed(1)}`;
         isDown = value >= 0;
         return step;
       }).join('');
@@ -180,12 +236,12 @@ export class Charts {
     const scale = `${count(top)} ${chart.axisUnit ?? chart.unit}`;
     const names = isNarrow
       ? [
-        svg('text', { class: 'dim', x: 0, y: ceiling - 5 }, `${chart.name}${what && `: ${what}`}`),
-        svg('text', { class: 'faint', x: 0, y: ceiling + 12 }, scale)
+        svg('text', { class: 'dim', x: 0, y: ceiling - 5 }, `${chart.name}${chart.what ? `: ${chart.what}` : ''}`),
+        svg('text', { class: 'faint', x: 0, y: ceiling + 12 }, `${scale}${isLog ? ', log scale' : ''}`)
       ]
       : [
-        svg('text', { class: 'dim', x: 0, y: ceiling + 24 }, chart.name),
-        svg('text', { class: 'faint', x: 0, y: ceiling + 38 }, what),
+        svg('text', { class: 'dim', x: 0, y: ceiling + 42 }, chart.name),
+        svg('text', { class: 'faint', x: 0, y: ceiling + 56 }, what),
         svg('text', { class: 'faint right', x: left - 6, y: ceiling + 9 }, scale),
         svg('text', { class: 'faint right', x: left - 6, y: base }, '0')
       ];
@@ -198,12 +254,14 @@ export class Charts {
   }
 
   #drawTimes() {
-    const begin = this.#end - this.#span + 1;
+    const every = LABEL_MINUTES.find(minutes => minutes * 60 / (this.#end - this.#begin) * this.#frame.width >= LABEL_PIXELS);
     const marks = [];
-    for (let minute = Math.ceil(begin / 60); minute * 60 <= this.#end; minute++) {
-      const x = this.#x(minute * 60 - begin);
-      if (minute % (this.#span > 300 ? 5 : 1) === 0 && x > 20 && x < this.#frame.full - 20) {
-        marks.push(svg('text', { class: 'dim middle', x, y: this.#frame.height - 2 }, clock(minute * 60000, false)));
+    for (let second = Math.ceil(this.#begin / 60) * 60; second <= this.#end; second += 60) {
+      const time = new Date(second * 1000);
+      const minute = time.getHours() * 60 + time.getMinutes();
+      const x = this.#x(second);
+      if (minute % every === 0 && x > 30 && x < this.#frame.full - 30) {
+        marks.push(svg('text', { class: 'dim middle', x, y: this.#frame.height - 2 }, minute === 0 ? dateOf(time) : clock(time, false)));
       }
     }
     return marks;
@@ -214,13 +272,16 @@ export class Charts {
       return;
     }
     const { isNarrow, left, width, full, rowHeight, height, charts } = this.#frame;
-    const second = this.#chosen ?? this.#end;
-    const x = this.#x(second - this.#end + this.#span - 1);
+    const second = this.#pointOf(this.#chosen ?? this.#end);
+    const x = this.#x(second + this.#step / 2);
+    const { chosen } = this.#interval;
+    const [one, other] = (this.#dragged !== null ? [this.#dragged, this.#chosen ?? this.#dragged] : chosen ? [chosen.from, chosen.until + 1] : [0, 0]).map(each => this.#x(each));
+    set(this.#shade, { x: Math.min(one, other), width: Math.abs(one - other), height: height - 42 });
     set(this.#cursor, { x1: x, x2: x, y2: height - 18 });
-    const values = this.#history.at(second);
+    const values = this.#history.at(second, this.#step);
     const told = charts.map(({ series, unit = '', divisor = 1, tell = count }) => series
-      .map(name => (values?.[name] === undefined ? '–' : tell(values[name] / divisor))).join(' · ') + (unit && ` ${unit}`));
-    const texts = isNarrow ? told : [values?.leader ?? 'none', ...told];
+      .map(name => (values?.[name] >= 0 ? tell(values[name] / divisor) : '–')).join(' · ') + (unit && ` ${unit}`));
+    const texts = isNarrow ? told : [values ? values.leader ?? 'none' : '–', ...told];
     if (this.#values.length !== texts.length) {
       this.#figures.replaceChildren(...texts.map(() => svg('text', {})));
       this.#values = texts;
@@ -228,16 +289,17 @@ export class Charts {
     texts.forEach((text, i) => {
       const row = isNarrow ? i : i - 1;
       const base = 34 + (row + 1) * rowHeight - 6;
-      const y = isNarrow ? base - rowHeight + 17 : row < 0 ? 17 : base - 4;
+      const y = isNarrow ? base - rowHeight + 23 : row < 0 ? 17 : base - 4;
       const figure = this.#figures.children[i];
       set(figure, { class: isNarrow ? 'value right' : 'value', x: isNarrow ? full : left + width + 10, y });
       say(figure, text);
     });
-    const time = clock(second * 1000);
-    say(this.#time, this.#chosen === null ? 'values: now' : `values: ${time}`);
+    const time = timeOf(second * 1000);
+    say(this.#time, this.#step > 1 ? `values: peak of ${this.#step / 60} min from ${time.slice(0, -3)}`
+      : this.#chosen === null && !chosen ? 'values: now' : `values: ${time}`);
     set(this.#drawing, {
-      'aria-valuemin': 0, 'aria-valuemax': this.#span - 1,
-      'aria-valuenow': second - this.#end + this.#span - 1, 'aria-valuetext': time
+      'aria-valuemin': 0, 'aria-valuemax': this.#end - this.#begin,
+      'aria-valuenow': second - this.#begin, 'aria-valuetext': time
     });
   }
 }

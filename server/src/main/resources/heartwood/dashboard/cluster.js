@@ -1,6 +1,7 @@
 // Each node's own reports, unchanged. picture.js combines them.
 
 import { isServedDirectlyBy, mayConnectTo, originOf } from './addresses.js';
+import { eventsOf } from './events.js';
 import { History } from './history.js';
 import { Stream } from './stream.js';
 
@@ -70,6 +71,8 @@ export class Cluster {
   isConnecting = false;
   views = new Map();
   history = new History();
+  /** As eventsOf returns them. */
+  events = [];
   /** Traces of entries that a leader has reported, by index. */
   followed = new Map();
 
@@ -140,6 +143,10 @@ export class Cluster {
       }
       this.#follow(view.report.entries);
       this.#listenToMembers();
+    }
+    if (data.events || data.days) {
+      this.history.addEvents(name, view.report.events);
+      this.events = eventsOf(this);
     }
     this.#listener.onChange();
   }

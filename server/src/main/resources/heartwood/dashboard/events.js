@@ -1,6 +1,6 @@
 // Recent events, as the nodes report them.
 
-import { counted } from './data/elements.js';
+import { counted, dateOf } from './data/elements.js';
 import { html, say, set } from './svg.js';
 import { clock } from './words.js';
 
@@ -8,8 +8,14 @@ import { clock } from './words.js';
 const SAME_MILLIS = 5000;
 const FEW = 8;
 
-/** Slow commands are counted apart, so that they cannot push out an election. */
-const FEW_SLOW = 2;
+/** An event is compared with so many earlier ones. */
+const COMPARED = 100;
+
+/** A person should look at events of these kinds. */
+export const ALARMS = ['crash', 'stall', 'refused', 'disk', 'flush'];
+
+/** These kinds are counted apart, so that they neither push out an election nor are pushed out. */
+const FEW_OF = { slow: 2, stall: 3, admin: 4, refused: 2, crash: 3 };
 
 /** Events of these kinds belong to an election that follows within this time. */
 const ELECTION_KINDS = ['started', 'silent', 'back', 'leaderless', 'elected'];
@@ -20,7 +26,7 @@ export class Events {
   #button;
   #onTime;
   #showsAll = false;
-  #text = '';
+  #text = null;
 
   /**
    * @param onTime gets the second since 1970 of an event that is chosen
@@ -40,7 +46,7 @@ export class Events {
    * @param report of the node that leads the picture; undefined if no node answers
    */
   draw(all, report) {
-    const canUndo = event => event.kind === 'flush' && !event.change.isUndone && event.change.revision > report?.history.horizonRevision;
+    const canUndo = event => event.kind === 'flush' && event.change?.isUndone === false && event.change.revision > report?.history.horizonRevision;
     const newest = few(foldElections(all));
     const shown = this.#showsAll ? all : newest;
     this.#button.hidden = all.length === newest.length;
@@ -48,13 +54,16 @@ export class Events {
     const text = shown.map(event => event.atMillis + event.text + event.foldedCount + canUndo(event)).join();
     if (text !== this.#text) {
       this.#text = text;
-      this.#list.replaceChildren(...shown.map(event => this.#make(event, canUndo(event))));
+      this.#list.replaceChildren(...shown.flatMap((event, i) => [
+        dateOf(event.atMillis) === dateOf(shown[i - 1]?.atMillis ?? Date.now()) ? '' : html('li', { class: 'day' }, dateOf(event.atMillis)),
+        this.#make(event, canUndo(event))
+      ]), shown.length === 0 ? html('li', { class: 'note' }, 'The nodes report no event in this time.') : '');
     }
   }
 
   #make(event, canUndo) {
     const button = html('button', {},
-      html('time', {}, clock(event.atMillis)), html('span', {}, event.text,
+      html('time', { class: ALARMS.includes(event.kind) ? 'alarm' : null }, clock(event.atMillis)), html('span', {}, event.text,
         event.foldedCount ? html('small', {}, ` with ${counted(event.foldedCount, 'related event')}`) : ''));
     button.addEventListener('click', () => {
       for (const other of this.#list.querySelectorAll('button')) {
@@ -62,7 +71,7 @@ export class Events {
       }
       this.#onTime(Math.floor(event.atMillis / 1000));
     });
-    return html('li', {}, button, ...(canUndo ? [undoLink(event)] : []));
+    return html('li', { 'data-kind': event.kind }, button, ...(canUndo ? [undoLink(event)] : []));
   }
 }
 
@@ -85,23 +94,24 @@ function foldElections(all) {
   return lines;
 }
 
-/** The newest events of both sorts, in their order. */
+/** The newest events of each sort, in their order. */
 function few(all) {
-  const slow = all.filter(event => event.kind === 'slow').slice(0, FEW_SLOW);
-  const others = all.filter(event => event.kind !== 'slow').slice(0, FEW);
-  return all.filter(event => slow.includes(event) || others.includes(event));
+  const left = { ...FEW_OF, other: FEW };
+  return all.filter(({ kind }) => left[kind in FEW_OF ? kind : 'other']-- > 0);
 }
 
 /** The events of all nodes, the newest first; duplicates are removed. */
 export function eventsOf(cluster) {
   const kept = [];
-  const all = [...cluster.views.values()].flatMap(view => view.report?.events ?? []);
-  for (const event of all.sort((a, b) => a.atMillis - b.atMillis || a.id - b.id)) {
-    const same = kept.findIndex(other => isSame(other, event));
-    if (same < 0) {
+  const changes = [...cluster.views.values()].flatMap(view => view.report?.events ?? []).filter(({ change }) => change);
+  const others = cluster.history.events().filter(({ kind, firstRevision }) => !firstRevision
+    || !changes.some(live => live.kind === kind && live.change.firstRevision === firstRevision));
+  for (const event of [...changes, ...others].sort((a, b) => a.atMillis - b.atMillis)) {
+    const same = kept.slice(-COMPARED).find(other => isSame(other, event));
+    if (!same) {
       kept.push(event);
-    } else if (event.change?.keys > kept[same].change?.keys || event.change?.isUndone) {
-      kept.splice(same, 1);
+    } else if (event.change?.keys > same.change?.keys || event.change?.isUndone || event.firstRevision) {
+      kept.splice(kept.lastIndexOf(same), 1);
       kept.push(event);
     }
   }
@@ -111,6 +121,9 @@ export function eventsOf(cluster) {
 function isSame(one, other) {
   if (one.kind !== other.kind) {
     return false;
+  }
+  if (one.firstRevision || other.firstRevision) {
+    return one.firstRevision === other.firstRevision;
   }
   if (one.change) {
     // A node that lags or was restarted has only a part of a series.
@@ -126,5 +139,5 @@ function isSame(one, other) {
 /** Omits the details that only the reporting node knows. */
 const headline = event => event.text.split(',', 1)[0];
 
-/** The first word: which node it is about. */
-const subject = event => event.text.split(' ', 1)[0];
+/** The first word says which node it is about. An incident is the same only if all of it is. */
+const subject = ({ kind, text }) => (kind in FEW_OF && kind !== 'slow' ? text : text.split(' ', 1)[0]);

@@ -1,6 +1,8 @@
-// The last 15 minutes, second by second, from all nodes together.
+// The last 15 minutes by the second, and two days by the minute with their events, from all nodes together.
 
 export const SECONDS = 900;
+const MINUTES = 48 * 60;
+const MAX_EVENTS = 10_000;
 
 /** The series of NodeReport.Past, and where NodeReport.Load has their next value. */
 const SERIES = {
@@ -13,7 +15,10 @@ const SERIES = {
   applyQueue: load => load.applyQueue,
   memoryBytes: load => load.memoryBytes,
   diskBytes: load => load.diskBytes,
-  historyBytes: load => load.historyBytes
+  historyBytes: load => load.historyBytes,
+  errors: load => load.errors,
+  readP99Millis: load => load.readP99Millis,
+  cpuPercent: load => load.cpuPercent
 };
 
 /**
@@ -23,6 +28,8 @@ const SERIES = {
  */
 export class History {
   #seconds = new Map();
+  #minutes = new Map();
+  #events = new Map();
   /** The last second that each node has reported. */
   #told = new Map();
 
@@ -32,9 +39,26 @@ export class History {
     for (let i = 0; i < length; i++) {
       const at = past.endMillis - (length - 1 - i) * past.stepMillis;
       const led = past.led.find(each => each.fromMillis <= at && (!each.toMillis || at < each.toMillis));
-      const values = Object.fromEntries(Object.keys(SERIES).map(name => [name, past[name][i]]));
+      const values = Object.fromEntries(Object.keys(SERIES).map(name => [name, past[name]?.[i]]));
       this.#merge(node, Math.floor(at / 1000), values, led?.leader, led?.term);
     }
+    const { series, minutes = [], events = [] } = past.days ?? {}; // Nodes before release 0.7.0 have none.
+    for (const { atMillis, leader, term, peaks } of minutes) {
+      merge(this.#minutes, atMillis / 60_000, node, Object.fromEntries(series.map((name, i) => [name, peaks[i]])), leader, term);
+    }
+    this.addEvents(node, events);
+  }
+
+  /** Keeps events after they have left the node's status. It omits their changes, which may be undone by then. */
+  addEvents(node, events) {
+    for (const { atMillis, kind, text, change, firstRevision = change?.firstRevision } of events) {
+      this.#events.set(`${node} ${kind} ${firstRevision || atMillis + text.slice(0, 100)}`, { node, atMillis, kind, text, firstRevision });
+    }
+    [...this.#events.keys()].slice(0, -MAX_EVENTS).forEach(key => this.#events.delete(key));
+  }
+
+  events() {
+    return [...this.#events.values()];
   }
 
   /** Adds a node's load of the last second. */
@@ -48,34 +72,23 @@ export class History {
     for (const at of isSkipped ? [second - 1, second] : [second]) {
       this.#merge(report.node, at, values, report.raft.leader, report.raft.term);
     }
-    const oldest = second - SECONDS;
-    for (const each of this.#seconds.keys()) {
-      if (each < oldest) {
-        this.#seconds.delete(each);
-      }
-    }
+    dropBefore(this.#seconds, second - SECONDS);
+    dropBefore(this.#minutes, second / 60 - MINUTES);
   }
 
-  #merge(node, key, values, leader, term) {
-    const second = this.#seconds.get(key) ?? { leader: null, term: 0, isLeaders: false };
-    const { writes, ...others } = values;
-    for (const [name, value] of Object.entries(others)) {
-      second[name] = Math.max(second[name] ?? -1, value);
-    }
-    const isLeaders = node === leader;
-    if (isLeaders || !second.isLeaders) {
-      second.writes = isLeaders === second.isLeaders ? Math.max(second.writes ?? -1, writes) : writes;
-      second.isLeaders = isLeaders;
-    }
-    if (leader && term >= second.term) {
-      Object.assign(second, { leader, term });
-    }
-    this.#seconds.set(key, second);
+  #merge(node, second, values, leader, term) {
+    merge(this.#seconds, second, node, values, leader, term);
+    merge(this.#minutes, Math.floor(second / 60), node, values, leader, term);
   }
 
-  /** The values of a second since 1970; undefined: no node reported any. */
-  at(second) {
-    return this.#seconds.get(second);
+  /** The highest values from a second since 1970 on, for one second or whole minutes; undefined: no node reported any. */
+  at(second, stepSeconds) {
+    if (stepSeconds === 1) {
+      return this.#seconds.get(second);
+    }
+    const all = Array.from({ length: stepSeconds / 60 }, (_, i) => this.#minutes.get(second / 60 + i)).filter(Boolean);
+    return all.length < 2 ? all[0]
+      : { ...all.at(-1), ...Object.fromEntries(Object.keys(SERIES).map(name => [name, Math.max(...all.map(each => each[name]))])) };
   }
 
   /** The oldest second that a node has reported. */
@@ -87,4 +100,24 @@ export class History {
   end() {
     return Math.max(1, ...this.#seconds.keys()) - 1;
   }
+}
+
+function merge(samples, key, node, { writes, ...others }, leader, term) {
+  const sample = samples.get(key) ?? { leader: null, term: 0, isLeaders: false };
+  for (const [name, value] of Object.entries(others)) {
+    sample[name] = Math.max(sample[name] ?? -1, value ?? -1);
+  }
+  const isLeaders = node === leader;
+  if (isLeaders || !sample.isLeaders) {
+    sample.writes = isLeaders === sample.isLeaders ? Math.max(sample.writes ?? -1, writes) : writes;
+    sample.isLeaders = isLeaders;
+  }
+  if (leader && term >= sample.term) {
+    Object.assign(sample, { leader, term });
+  }
+  samples.set(key, sample);
+}
+
+function dropBefore(samples, oldest) {
+  samples.forEach((_, key) => key < oldest && samples.delete(key));
 }

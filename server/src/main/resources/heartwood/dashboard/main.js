@@ -8,9 +8,10 @@ import { Charts } from './charts.js';
 import { Cluster } from './cluster.js';
 import { CommandBar } from './commandbar.js';
 import { Disk, showsDisk } from './disk/screen.js';
-import { Events, eventsOf } from './events.js';
+import { Events } from './events.js';
 import { Faults } from './faults.js';
 import { FlushNotice } from './flushes.js';
+import { Interval } from './interval.js';
 import { Lanes } from './lanes.js';
 import { Login } from './login.js';
 import { Messages, TRAVEL_MILLIS } from './messages.js';
@@ -26,6 +27,9 @@ import './theme.js';
 
 /** The nodes send ten frames a second; more pictures would show nothing new. */
 const PICTURE_MILLIS = 100;
+
+/** A chosen event is shown with so many seconds before and after it. */
+const AROUND_SECONDS = 300;
 
 const $ = id => document.getElementById(id);
 
@@ -56,8 +60,10 @@ const faults = new Faults({
 }, cluster);
 const messages = new Messages(ring);
 const way = new Way($('way-name'), $('way'));
-const charts = new Charts($('charts'), $('span'), $('at'), cluster.history);
+const interval = new Interval(() => { isChanged = true; });
+const charts = new Charts($('charts'), $('span'), $('at'), cluster.history, interval);
 const events = new Events($('events'), $('moreevents'), second => {
+  interval.choose(second - AROUND_SECONDS, Math.min(second + AROUND_SECONDS, Math.max(second, cluster.history.end())));
   charts.choose(second);
 });
 
@@ -85,6 +91,7 @@ function drawPicture(picture) {
   const live = picture.nodes.filter(({ view }) => view.isLive);
   const standIn = cluster.views.get(cluster.home)?.isLive ? undefined : live.find(({ view }) => view.isDirect);
   const dataPage = `${standIn ? `${originOf(standIn.member)}/` : ''}data.html`;
+  interval.dataPage = dataPage;
   set($('to-data'), { href: dataPage });
   flushNotice.draw(live.map(({ view }) => view.report), dataPage);
   $('busy').hidden = !showsActivity() || picture.nodes.length === 0;
@@ -108,9 +115,9 @@ function drawPicture(picture) {
   } else {
     overview.draw(picture);
   }
-  const told = eventsOf(cluster);
-  charts.draw(told);
-  events.draw(told, picture.teller?.report);
+  const end = cluster.history.end();
+  charts.draw(cluster.events);
+  events.draw(cluster.events.filter(event => interval.includes(event, end)), picture.teller?.report);
 }
 
 /** The release that the nodes run. During an upgrade, each node's own. */

@@ -3,10 +3,14 @@
 // Nodes may disagree: a partitioned leader still believes that it leads. The leader of the
 // highest term is believed, and the picture shows the nodes that disagree.
 
+import { timeOf } from './data/elements.js';
 import { clock, list } from './words.js';
 
 /** After so long a lost or new connection is no matter of a moment. */
 const SETTLED_MILLIS = 1500;
+
+/** For so long, the headline names a crash. */
+const CRASH_MILLIS = 24 * 3_600_000;
 
 const SEVERITIES = ['critical', 'warning', 'notice'];
 
@@ -31,7 +35,8 @@ export function pictureOf(cluster, now) {
   const cutOff = leader ? nodes.filter(node => isCutOff(node, leader, now)).map(node => node.name) : [];
   const warnings = teller ? warningsOf(nodes, teller) : [];
   const told = teller ? health(nodes, teller, leader, cutOff) : silence(cluster);
-  return { health: withWarnings(told, warnings, leader), teller, leader, nodes, cutOff, warnings };
+  const crashes = (cluster.events ?? []).filter(({ kind, atMillis }) => kind === 'crash' && teller?.report.atMillis - atMillis < CRASH_MILLIS);
+  return { health: withCrashes(withWarnings(told, warnings, leader), crashes), teller, leader, nodes, cutOff, warnings };
 }
 
 /** Whether the reporting node is in contact with a member. */
@@ -145,6 +150,18 @@ function withWarnings(health, warnings, leader) {
   }
   const but = urgentCount === 0 ? 'some figures are unknown' : urgentCount === 1 ? 'one thing needs attention' : `${urgentCount} things need attention`;
   return { ...health, state: 'attention', title: `Working, but ${but}.${leader ? ` ${leader} leads.` : ''}` };
+}
+
+function withCrashes(health, crashes) {
+  if (crashes.length === 0) {
+    return health;
+  }
+  const names = list([...new Set(crashes.map(({ node }) => node))].sort());
+  return {
+    ...health,
+    title: health.title.replace(/^Healthy\./, `Healthy now, after a crash of ${names}.`),
+    cause: `${health.cause} ${crashes[0].node} reported a crash at ${timeOf(crashes[0].atMillis)}.`
+  };
 }
 
 /** What the page can say while no node answers it. */

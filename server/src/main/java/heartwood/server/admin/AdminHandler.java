@@ -71,7 +71,8 @@ final class AdminHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
   static final String LAST_EVENT_ID = "last-event-id";
 
   /** What a user may GET without the token. */
-  private static final Set<String> OPEN_TO_USERS = Set.of("/v1/status", "/v1/past", EVENTS);
+  private static final Set<String> OPEN_TO_USERS =
+      Set.of("/v1/status", "/v1/past", "/v1/days", EVENTS);
 
   /** How often the token or the user of an open event stream is checked again. */
   private static final int RECHECK_MILLIS = 250;
@@ -229,6 +230,7 @@ final class AdminHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
     return switch (path) {
       case "/v1/status" -> ok(JSON, JsonText.of(reporter.report()) + "\n");
       case "/v1/past" -> ok(JSON, JsonText.of(reporter.past()) + "\n");
+      case "/v1/days" -> ok(JSON, JsonText.of(reporter.days()) + "\n");
       case EVENTS -> stream(context, request, uri.parameters().getOrDefault("node", List.of()));
       case "/metrics" -> ok(MetricsText.TYPE, metrics.text());
       default -> text(HttpResponseStatus.NOT_FOUND, "Not found.\n");

@@ -88,7 +88,10 @@ final class EventStream {
     long missed = missedFrames(lastEventId);
     if (missed < 0) {
       write(channel, wholeReport());
-      write(channel, frame("past", JsonText.of(reporter.past())));
+      // Not a frame of its own, which the page of an older node would take for a change.
+      Map<String, @Nullable Object> past = JsonText.fields(reporter.past());
+      past.put("days", reporter.days());
+      write(channel, frame("past", JsonText.of(past)));
     } else {
       frames.stream().skip(frames.size() - missed).forEach(frame -> write(channel, frame));
     }

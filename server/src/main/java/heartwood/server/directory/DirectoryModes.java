@@ -31,7 +31,7 @@ public final class DirectoryModes {
 
   private static final Pattern OURS =
       Pattern.compile(
-          "(log|state)(\\.new)?|log\\.recovered|log-before-recovery.*|recoveries\\.txt|RUNNING|METERED|(PASSWORD|FOUNDING|CONFIGURED).*");
+          "(log|state)(\\.new)?|log\\.recovered|log-before-recovery.*|recoveries\\.txt|RUNNING|METERED|(PASSWORD|FOUNDING|CONFIGURED|RECENT).*");
 
   private DirectoryModes() {}
 

@@ -45,6 +45,7 @@ import org.jspecify.annotations.Nullable;
  *   dir/PASSWORD        the last password that was set while the cluster was running
  *   dir/CONFIGURED      the users and shared settings of a drop-in's last start
  *   dir/BACKUP          when the last backup was made, and how far the archive reaches
+ *   dir/RECENT          the events and charts of the dashboard; nothing depends on it
  *   dir/IMPORTED        exists if the data began as that of a Redis here: {@link RedisFiles}
  *   dir/DUMPED          in a drop-in, which dumps and append-only files the node knows
  *   dir/ORIGIN          identifies the files of a drop-in, to recognize a copy

@@ -11,6 +11,7 @@ import heartwood.server.command.Moment;
 import heartwood.server.command.Numbers;
 import heartwood.server.command.RedisText;
 import heartwood.server.command.acl.Users;
+import heartwood.server.report.ClientTimes;
 import java.time.Clock;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -24,12 +25,14 @@ final class ClientCommands {
 
   private final ClientRegistry clients;
   private final Clock clock;
+  private final ClientTimes times;
   private final Users users;
 
   ClientCommands(NodeServices node) {
     this.users = node.logins().users();
     this.clients = node.clients();
     this.clock = node.clock();
+    this.times = node.controls().observer().clientTimes();
   }
 
   void register(CommandTable table) {
@@ -156,9 +159,13 @@ final class ClientCommands {
 
   /**
    * CLIENT LIST [TYPE type] [ID client-id [client-id ...]]: replies with a line for each
-   * connection.
+   * connection. CLIENT LIST TIMES has those of {@link ClientTimes} instead.
    */
   private void list(Arguments args, Connection connection, ReplySink reply) {
+    if (args.count() == 3 && args.is(2, "times")) {
+      reply.verbatim("txt", times.report());
+      return;
+    }
     ClientFilter filter = new ClientFilter();
     if (args.count() == 4 && args.is(2, "type")) {
       filter.type(args.text(3));

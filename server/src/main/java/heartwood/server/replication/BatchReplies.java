@@ -2,6 +2,7 @@ package heartwood.server.replication;
 
 import heartwood.resp.ReplySink;
 import heartwood.server.command.Arguments;
+import heartwood.server.command.CommandSpec;
 import heartwood.server.command.CommandTable;
 import heartwood.server.report.CallRecorder;
 import heartwood.server.report.CommandObserver;
@@ -124,7 +125,14 @@ public final class BatchReplies {
     if (batch.isPastRead(operation)) {
       calls.onHistoryRead(() -> batch.pastRead(operation, args), client, database);
     }
-    calls.end(batch.spec(operation), args, client, database, nanos, error, replyBytes);
+    CommandSpec spec = batch.spec(operation);
+    if (operation == batch.count() - 1
+        && batch.writeCount() == 0
+        && spec.isRead()
+        && spec.blocking() == null) {
+      calls.onLastRead(System.nanoTime() - batch.begunNanos(), batch.count());
+    }
+    calls.end(spec, args, client, database, nanos, error, replyBytes);
   }
 
   /** Ends a deferred reply without counting its operation. */

@@ -94,6 +94,11 @@ public final class CallRecorder implements CallListener {
     }
   }
 
+  /** The current command is the last of a batch of reads, which began so long ago. */
+  public void onLastRead(long batchNanos, int readCount) {
+    observer.reads().record(batchNanos, readCount);
+  }
+
   /** The current command is a write with this revision. */
   public void onRevision(long ofWrite) {
     revision = ofWrite;

@@ -49,10 +49,13 @@ public final class CommandObserver {
   private final Monitors monitors;
   private final LatencyEvents latency;
   private final Incidents incidents;
+  private final ClientTimes clientTimes;
+  private final DurationMeter reads = new DurationMeter();
   private volatile @Nullable HotKeys hotKeys;
 
   public CommandObserver(SlowLog slowLog) {
     this.slowLog = slowLog;
+    this.clientTimes = new ClientTimes(slowLog.clock());
     this.monitors = new Monitors(slowLog.clock());
     this.incidents = new Incidents(slowLog.clock());
     this.latency = new LatencyEvents(slowLog.clock(), incidents.stalls);
@@ -155,6 +158,12 @@ public final class CommandObserver {
     (origin.isForwarded() ? forwarded : executed).count(spec, nanos, error != null);
     slowLog.ran(spec, args, caller, nanos);
     latency.ran(spec, nanos);
+    if (clientTimes.isCounting()
+        && origin != Origin.SCRIPT
+        && !origin.isForwarded()
+        && spec.carried() == null) {
+      clientTimes.ran(caller, nanos);
+    }
     HotKeys measurement = hotKeys;
     if (measurement != null && origin != Origin.SCRIPT && measurement.isActive()) {
       measurement.ran(spec, args, nanos, replyBytes); // A script's cost goes to its declared keys.
@@ -231,6 +240,15 @@ public final class CommandObserver {
 
   public void hotKeys(@Nullable HotKeys measurement) {
     hotKeys = measurement;
+  }
+
+  public ClientTimes clientTimes() {
+    return clientTimes;
+  }
+
+  /** The time from the arrival of reads to their replies. */
+  public DurationMeter reads() {
+    return reads;
   }
 
   public Monitors monitors() {

@@ -146,6 +146,9 @@ public record NodeReport(
    * @param memoryBytes the used heap and buffers
    * @param diskBytes the size of log and state
    * @param historyBytes what history takes on disk
+   * @param errors the error replies per second
+   * @param readP99Millis the time from the arrival of a read to its reply; -1 if there was none
+   * @param cpuPercent the CPU time of the process; 100 is one core
    */
   public record Load(
       long commands,
@@ -157,7 +160,10 @@ public record NodeReport(
       int clients,
       long memoryBytes,
       long diskBytes,
-      long historyBytes) {}
+      long historyBytes,
+      long errors,
+      double readP99Millis,
+      double cpuPercent) {}
 
   /**
    * The last 15 minutes, for charts. Each list has one value per second, the newest last. The value
@@ -179,7 +185,10 @@ public record NodeReport(
       List<Long> applyQueue,
       List<Long> memoryBytes,
       List<Long> diskBytes,
-      List<Long> historyBytes) {}
+      List<Long> historyBytes,
+      List<Long> errors,
+      List<Double> readP99Millis,
+      List<Double> cpuPercent) {}
 
   /**
    * A period with one leader, or with none.

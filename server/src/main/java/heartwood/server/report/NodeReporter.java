@@ -10,6 +10,8 @@ public interface NodeReporter {
   /** The last 15 minutes. */
   NodeReport.Past past();
 
+  Days days();
+
   /** The members, without the rest of the report. */
   List<NodeReport.Member> members();
 

@@ -14,23 +14,30 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Recent events of this node and its cluster, each in one sentence. Slow commands and changes of
- * data have limits of their own, so that they cannot push out an election. Thread-safe.
+ * Recent events of this node and its cluster, each in one sentence. Frequent kinds and changes of
+ * data have limits of their own, so that they cannot push out an election. {@link RecentDays} keeps
+ * them for longer. Thread-safe.
  */
 final class RecentEvents {
   private static final int MAX_EVENTS = 50;
   private static final int MAX_SLOW = 5;
+  private static final int MAX_INCIDENTS = 20;
+  private static final Set<String> INCIDENTS = Set.of("stall", "admin", "refused");
 
   private final Clock clock;
   private final SlowLog slowLog;
   private final String self;
   private final ArrayDeque<Event> events = new ArrayDeque<>();
   private final ArrayDeque<Event> slowEvents = new ArrayDeque<>();
+  private final ArrayDeque<Event> incidents = new ArrayDeque<>();
   private final DataEvents dataEvents = new DataEvents();
+  private final Consumer<Event> listener;
+  private long lastPassedId;
   private long lastId;
   private @Nullable String leader;
   private long leaderlessMillis;
@@ -47,7 +54,8 @@ final class RecentEvents {
   private Set<NodeId> voters = Set.of();
   private boolean isStalled;
 
-  RecentEvents(NodeId self, SlowLog slowLog, Clock clock) {
+  RecentEvents(NodeId self, SlowLog slowLog, Clock clock, Consumer<Event> listener) {
+    this.listener = listener;
     this.self = self.toString();
     this.slowLog = slowLog;
     this.clock = clock;
@@ -56,7 +64,11 @@ final class RecentEvents {
   }
 
   synchronized void add(String kind, String text) {
-    add(events, MAX_EVENTS, kind, text);
+    if (INCIDENTS.contains(kind)) {
+      add(incidents, MAX_INCIDENTS, kind, text);
+    } else {
+      add(events, MAX_EVENTS, kind, text);
+    }
   }
 
   private void add(ArrayDeque<Event> queue, int limit, String kind, String text) {
@@ -64,6 +76,7 @@ final class RecentEvents {
       queue.removeFirst();
     }
     queue.addLast(new Event(++lastId, clock.millis(), kind, text, null));
+    listener.accept(queue.getLast());
   }
 
   synchronized void onDestructiveWrite(Total total, String user, long revision, long stampMillis) {
@@ -124,6 +137,15 @@ final class RecentEvents {
       add("disk", "The disk of " + self + (isStalled ? " has stalled" : " works again"));
     }
     lookAtSlowCommands();
+    passDataEvents();
+  }
+
+  /** The listener gets a growing series only now and then, and not for each of its commands. */
+  synchronized void passDataEvents() {
+    if (lastPassedId != lastId) {
+      dataEvents.events().stream().filter(event -> event.id() > lastPassedId).forEach(listener);
+      lastPassedId = lastId;
+    }
   }
 
   /**
@@ -152,7 +174,7 @@ final class RecentEvents {
   }
 
   synchronized List<Event> events() {
-    return Stream.of(events, slowEvents, dataEvents.events())
+    return Stream.of(events, incidents, slowEvents, dataEvents.events())
         .flatMap(Collection::stream)
         .sorted(Comparator.comparingLong(Event::id))
         .toList();

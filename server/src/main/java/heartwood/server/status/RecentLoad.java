@@ -69,7 +69,10 @@ final class RecentLoad {
         each(Load::applyQueue),
         each(Load::memoryBytes),
         each(Load::diskBytes),
-        each(Load::historyBytes));
+        each(Load::historyBytes),
+        each(Load::errors),
+        each(Load::readP99Millis),
+        each(Load::cpuPercent));
   }
 
   private <T> List<T> each(Function<Load, T> value) {

@@ -18,6 +18,8 @@ import heartwood.server.replication.apply.HiddenFeeds;
 import heartwood.server.replication.apply.KeyspaceStatistics;
 import heartwood.server.report.BackupStatus;
 import heartwood.server.report.ClusterMember;
+import heartwood.server.report.CommandObserver;
+import heartwood.server.report.Days;
 import heartwood.server.report.DurationMeter;
 import heartwood.server.report.HealthCheck;
 import heartwood.server.report.NodeReport;
@@ -28,17 +30,22 @@ import heartwood.server.report.NodeStatistics;
 import heartwood.server.report.RaftStatus;
 import heartwood.server.report.ReplicationProgress;
 import heartwood.server.report.ReplicationProgress.Position;
-import heartwood.server.report.SlowLog;
 import heartwood.server.report.StandingWarnings;
 import heartwood.server.report.TlsStatus;
+import heartwood.server.threads.Daemons;
+import java.lang.management.ManagementFactory;
+import java.lang.management.OperatingSystemMXBean;
+import java.nio.file.Path;
 import java.time.Clock;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntSupplier;
 import java.util.stream.Stream;
@@ -49,8 +56,9 @@ public final class StatusCollector implements NodeReporter {
   private static final int MAX_TERMS = 16;
   private static final long MAX_STANDSTILL_MILLIS = 10_000;
 
+  private static final OperatingSystemMXBean SYSTEM = ManagementFactory.getOperatingSystemMXBean();
   private static final Load NO_LOAD =
-      new Load(0, 0, Percentiles.NONE, Percentiles.NONE, 0, 0, 0, 0, 0, 0);
+      new Load(0, 0, Percentiles.NONE, Percentiles.NONE, 0, 0, 0, 0, 0, 0, 0, -1, 0);
 
   private final String cluster;
   private final String version;
@@ -74,6 +82,9 @@ public final class StatusCollector implements NodeReporter {
   private final LiveConfig config;
   private final Clock clock;
   private final RecentLoad recent = new RecentLoad();
+  private final ExecutorService daysWriter = Daemons.worker("recent-days", 5);
+  private final RecentDays days;
+  private final DurationMeter reads;
   private final DiskTrend diskTrend = new DiskTrend();
   private final Warnings rules;
   private volatile Load load = NO_LOAD;
@@ -82,6 +93,11 @@ public final class StatusCollector implements NodeReporter {
 
   /** The writes up to the last sample; -1 before the first. Confined to the sampling thread. */
   private long sampledWriteCount = -1;
+
+  // Likewise, the error replies, the CPU time and the monotonic clock.
+  private long sampledErrorCount;
+  private long sampledCpuNanos = cpuNanos();
+  private long loadNanos = System.nanoTime();
 
   /** The raft status at the last sample. The raft loop creates a new object each tick. */
   private volatile @Nullable NodeStatus sampledStatus;
@@ -99,7 +115,8 @@ public final class StatusCollector implements NodeReporter {
       ClusterState clusterState,
       NodeStatistics statistics,
       Faults faults,
-      SlowLog slowLog,
+      CommandObserver observer,
+      Path directory,
       StandingWarnings standing,
       IntSupplier clientCount,
       IntSupplier ownAdminPort) {
@@ -123,13 +140,28 @@ public final class StatusCollector implements NodeReporter {
     probe = parts.probe();
     config = parts.config();
     clock = parts.clock();
-    events = new RecentEvents(self, slowLog, clock);
+    reads = observer.reads();
+    days = new RecentDays(directory, clock, daysWriter);
+    events = new RecentEvents(self, observer.slowLog(), clock, days::onEvent);
     keyspace = parts.engine().state().statistics();
     parts.engine().state().listeners().onDestructiveWrites(events::onDestructiveWrite);
     parts.engine().state().listeners().onUndo(events::onUndo);
     leadership.onChange(this::onLeadership);
     faults.onFault(events::onFault);
     statistics.repairs().onEvent(text -> events.add("repair", text));
+  }
+
+  /** Begins to save the events and samples. */
+  public void open() {
+    days.open();
+  }
+
+  /** Waits for the last save, but not for a disk that hangs. */
+  public void close(boolean saves) {
+    events.passDataEvents();
+    days.close(saves);
+    daysWriter.shutdown();
+    Daemons.awaitEnd(daysWriter, 2);
   }
 
   /** The warnings of the last sample, without notices. Any thread. */
@@ -165,6 +197,7 @@ public final class StatusCollector implements NodeReporter {
     probe.sample();
     load = load(status, clusterState.raft());
     recent.add(load, clock.millis());
+    days.onSecond(load, Objects.toString(status.leader(), ""), leadership.present().term());
     Set<NodeId> members = new TreeSet<>();
     status.configuration().members().forEach(member -> members.add(member.id()));
     Set<NodeId> silent = new TreeSet<>(members);
@@ -201,6 +234,11 @@ public final class StatusCollector implements NodeReporter {
   @Override
   public NodeReport.Past past() {
     return recent.past();
+  }
+
+  @Override
+  public Days days() {
+    return days.days();
   }
 
   @Override
@@ -337,6 +375,10 @@ public final class StatusCollector implements NodeReporter {
     long writeCount = keyspace.writeCount();
     long writes = sampledWriteCount < 0 ? 0 : writeCount - sampledWriteCount;
     sampledWriteCount = writeCount;
+    long errorsBefore = sampledErrorCount;
+    sampledErrorCount = 0;
+    statistics.errors().values().forEach(count -> sampledErrorCount += count);
+    reads.sample();
     return new Load(
         statistics.traffic().commandsPerSecond(),
         writes,
@@ -347,7 +389,25 @@ public final class StatusCollector implements NodeReporter {
         clientCount.getAsInt(),
         statistics.memory().used(),
         statistics.storage().stateBytes() + raft.logBytes(),
-        statistics.history().bytes());
+        statistics.history().bytes(),
+        Math.max(0, sampledErrorCount - errorsBefore),
+        reads.lastSecond().p99(),
+        sampleCpuPercent());
+  }
+
+  private double sampleCpuPercent() {
+    long usedNanos = cpuNanos() - sampledCpuNanos;
+    long elapsedNanos = System.nanoTime() - loadNanos;
+    sampledCpuNanos += usedNanos;
+    loadNanos += elapsedNanos;
+    // After a pause, the missed samples follow at once, and CPU time advances in steps of 10 ms.
+    return Math.rint(100.0 * usedNanos / Math.max(1e9, (double) elapsedNanos));
+  }
+
+  private static long cpuNanos() {
+    return SYSTEM instanceof com.sun.management.OperatingSystemMXBean system
+        ? system.getProcessCpuTime()
+        : 0;
   }
 
   @Override

@@ -42,12 +42,12 @@ export async function measure({ name, address, clientCount, isLeader }, isDeep) 
   const rights = await rightsTo(needed);
   const rightTo = words => rights[needed.indexOf(words)];
   const processes = new Set();
-  async function ask(words) {
+  async function ask(words, ...options) {
     const right = rightTo(words);
     if (right !== 'OK') {
       throw new Error(`Your user needs the right +${right[1]}.`);
     }
-    const replies = await all(rightTo(INFO) === 'OK' ? [['INFO', 'server'], words] : [words]);
+    const replies = await all(rightTo(INFO) === 'OK' ? [['INFO', 'server'], [...words, ...options]] : [[...words, ...options]]);
     processes.add(replies.length > 1 ? /^run_id:(\w+)/m.exec(replies[0])[1] : '');
     return replies.at(-1);
   }
@@ -62,8 +62,10 @@ export async function measure({ name, address, clientCount, isLeader }, isDeep) 
   const parts = await Promise.all(Object.entries({
     slow: ask(SLOWLOG).then(slowCommandsOf),
     commands: info.then(commandsOf),
+    times: twice(() => ask(CLIENTS, 'TIMES')).then(timesOf, error => Promise.reject(
+      error.message.startsWith('ERR syntax') ? new Error('Its release does not measure the time of clients.') : error)),
     clients: isDeep || clientCount <= FEW_CLIENTS || rightTo(CLIENTS) !== 'OK' ? twice(() => ask(CLIENTS)).then(clientsOf)
-      : Promise.reject(new Error(`More than ${count(FEW_CLIENTS)} clients are connected: choose Measure in depth.`)),
+      : Promise.reject(new Error(`More than ${count(FEW_CLIENTS)} clients are connected: for their calls and traffic, choose Measure in depth.`)),
     written: info.then(({ after }) => onlyReadable(writtenKeysOf(after))),
     hot: isDeep || rightTo(START_HOTKEYS) !== 'OK'
       ? ask(START_HOTKEYS).then(awaitWindow).then(() => ask(HOTKEYS)).then(hotKeysOf).then(onlyReadable)
@@ -110,12 +112,20 @@ function commandsOf({ before, after, seconds }) {
   })).filter(({ name, calls }) => calls > 0 && !OWN_COMMANDS.test(name));
 }
 
+const parse = list => list.split('\n').filter(Boolean).map(line => fieldsOf(line, ' '));
+
+function timesOf({ before, after, seconds }) {
+  const idOf = ({ host, name, user }) => `${host} ${name} ${user}`;
+  const earlier = new Map(parse(before).map(client => [idOf(client), client]));
+  return parse(after).filter(({ name }) => name !== OWN_NAME)
+    .map(now => ({ ...now, micros: growth(earlier.get(idOf(now)), now, 'usec') / seconds })).filter(({ micros }) => micros > 0);
+}
+
 function clientsOf({ before, after, seconds }) {
-  const parse = list => list.split('\n').filter(Boolean).map(line => fieldsOf(line, ' '));
   const earlier = new Map(parse(before).map(client => [client.id, client]));
   return parse(after).filter(({ name, cmd }) => name !== OWN_NAME && !LOGGING_IN.includes(cmd)).map(now => {
     const rate = field => growth(earlier.get(now.id), now, field) / seconds;
-    return { name: now.name, address: now.addr, user: now.user, calls: rate('tot-cmds'), bytes: rate('tot-net-in') + rate('tot-net-out') };
+    return { name: now.name, host: now.addr.replace(/:\d+$/, ''), user: now.user, clientCount: 1, calls: rate('tot-cmds'), bytes: rate('tot-net-in') + rate('tot-net-out') };
   });
 }
 

@@ -75,11 +75,12 @@ function gapsOf(results) {
 }
 
 function sectionOf(table, covered) {
-  const parts = covered.map(({ name, parts: all }) => ({ name, ...all[table.part] }));
+  const parts = covered.map(({ name, parts: all }) =>
+    ({ name, rows: table.parts.flatMap(part => all[part].rows), gap: table.parts.map(part => all[part].gap).find(Boolean) }));
   const found = parts.flatMap(part => part.rows);
-  const ranked = (table.merge?.(found) ?? found).filter(row => row[table.weight] > 0).sort((a, b) => b[table.weight] - a[table.weight]);
+  const ranked = (table.merge?.(found) ?? found).filter(row => row[table.weight] > 0 || row.calls > 0).sort((a, b) => b[table.weight] - a[table.weight]);
   // A follower's times include waiting for the leader, so they would rank the victims above the cause.
-  const first = table.weight === 'micros' ? ranked.filter(row => row.isLeader).slice(0, LEADER_ROWS) : [];
+  const first = table.hasWaits ? ranked.filter(row => row.isLeader).slice(0, LEADER_ROWS) : [];
   const rows = [...new Set([...first, ...ranked.slice(0, MAX_ROWS)])].slice(0, MAX_ROWS);
   const notes = gapsOf(parts).map(([gap, names]) => `Unknown${names.length < parts.length ? ` for ${list(names)}` : ''}. ${gap}`);
   if (rows.length === 0 && notes.length === 0) {
@@ -91,13 +92,14 @@ function sectionOf(table, covered) {
     ...notes.map(note => html('p', { class: 'note' }, note)));
 }
 
-function tableOf({ title, subject, columns, weight }, rows) {
+function tableOf({ title, subject, columns, weight, hasWaits }, rows) {
+  const causes = rows.filter(row => row[weight] > 0 && (!hasWaits || row.isLeader));
   const lineOf = row => {
     const [name, note] = subject(row);
     const bar = html('i', { 'aria-hidden': true });
-    bar.style.width = `${100 * row[weight] / Math.max(...rows.map(each => each[weight]))}%`;
+    bar.style.width = `${100 * row[weight] / Math.max(...causes.map(each => each[weight]))}%`;
     const cells = Object.values(columns).map(of => html('td', {}, of(row)));
-    cells.at(-1).append(bar);
+    cells.at(-1).append(causes.includes(row) ? bar : '');
     return html('tr', {}, html('th', { scope: 'row' }, html('code', { title: name }, name), ' ', html('small', {}, note)), ...cells);
   };
   return html('table', { 'aria-label': title },

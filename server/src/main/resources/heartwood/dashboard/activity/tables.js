@@ -1,42 +1,52 @@
 // The tables of the Activity screen: which part of a measurement each shows, and in which order.
 
 import { quoted } from '../bytes.js';
-import { timeOf } from '../data/elements.js';
-import { bytes, count, tenths } from '../words.js';
+import { counted, timeOf } from '../data/elements.js';
+import { bytes, count, list, tenths } from '../words.js';
 
 const millis = micros => `${micros < 1000 ? (micros / 1000).toFixed(2) : tenths(micros / 1000)} ms`;
 const rate = calls => (calls > 0 && calls < 10 ? tenths(calls) : count(calls));
 const timedOn = ({ node, isLeader }) => `on ${node}, ${isLeader ? 'the leader' : 'including waits for the leader'}`;
 const clientOf = ({ name, address }) => name || address;
+const connectionsOf = ({ clientCount, nodes }) => (clientCount ? `, ${counted(clientCount, 'connection')} to ${list([...nodes])}` : '');
+
+/** Only open connections have traffic and calls. */
+const CLIENT_COLUMNS = {
+  'Traffic/s': row => (row.clientCount ? bytes(row.bytes) : '–'),
+  'Calls/s': row => (row.clientCount ? rate(row.calls) : '–'),
+  'Time/s': row => (row.micros ? millis(row.micros) : '–')
+};
 
 /**
- * part: see measure.js. merge: combines the rows of all nodes. weight: the field that ranks the rows.
+ * parts: see measure.js. hasWaits: whether a follower's times include waiting for the leader.
+ * merge: combines the rows of all nodes. weight: the field that ranks the rows.
  * subject: a row's name and a note below it. columns: its figures; the last one shows the weight.
  */
 export const TABLES = [
   {
-    id: 'commands', title: 'Commands', note: 'by total time, the leader first', part: 'commands', weight: 'micros', empty: 'No command ran.',
+    id: 'commands', title: 'Commands', note: 'by total time, the leader first', parts: ['commands'], hasWaits: true, weight: 'micros', empty: 'No command ran.',
     subject: row => [row.name.toUpperCase().replace('|', ' '), timedOn(row)],
     columns: { 'Calls/s': row => rate(row.calls), Mean: row => millis(row.micros / row.calls), 'Time/s': row => millis(row.micros) }
   },
   {
-    id: 'slow', title: 'Slow commands', note: 'the longest, the leader first', part: 'slow', weight: 'micros', empty: 'The slow log has none.',
+    id: 'slow', title: 'Slow commands', note: 'the longest, the leader first', parts: ['slow'], hasWaits: true, weight: 'micros', empty: 'The slow log has none.',
     subject: row => [row.words.map(quoted).join(' '), `${clientOf(row)}, user ${quoted(row.user)}, on ${row.node}`],
     columns: { When: row => timeOf(row.atMillis), Took: row => millis(row.micros) }
   },
   {
-    id: 'clients', title: 'Busiest clients', note: 'open connections', part: 'clients', weight: 'calls', empty: 'No client sent a command.',
-    subject: row => [clientOf(row), `${row.name ? `${row.address}, ` : ''}user ${quoted(row.user)}, on ${row.node}`],
-    columns: { 'Traffic/s': row => bytes(row.bytes), 'Calls/s': row => rate(row.calls) }
+    id: 'clients', title: 'Busiest clients', note: 'by execution time on all nodes', parts: ['times', 'clients'], weight: 'micros', empty: 'No client sent a command.',
+    merge: rows => sumBy(rows, row => `${row.host} ${row.name.slice(0, 128)} ${row.user}`),
+    subject: row => [row.name || row.host, `${row.name ? `${row.host}, ` : ''}user ${quoted(row.user)}${connectionsOf(row)}`],
+    columns: CLIENT_COLUMNS
   },
   {
-    id: 'users', title: 'Busiest users', note: 'the sum of their clients', part: 'clients', weight: 'calls', empty: 'No user sent a command.',
-    merge: sumByUser,
-    subject: row => [quoted(row.user), ''],
-    columns: { Clients: row => count(row.clientCount), 'Traffic/s': row => bytes(row.bytes), 'Calls/s': row => rate(row.calls) }
+    id: 'users', title: 'Busiest users', note: 'the sum of their clients', parts: ['times', 'clients'], weight: 'micros', empty: 'No user sent a command.',
+    merge: rows => sumBy(rows, row => row.user),
+    subject: row => [quoted(row.user), connectionsOf(row).slice(2)],
+    columns: CLIENT_COLUMNS
   },
   {
-    id: 'written', title: 'Most written keys', note: 'estimated, since the nodes started', part: 'written', weight: 'bytes',
+    id: 'written', title: 'Most written keys', note: 'estimated, since the nodes started', parts: ['written'], weight: 'bytes',
     empty: 'No key that you may read stands out.',
     // Every node applies every write, so the largest estimate counts, and not the sum.
     merge: rows => [...new Map(rows.toSorted((a, b) => a.bytes - b.bytes).map(row => [`${row.database} ${row.key}`, row])).values()],
@@ -44,20 +54,21 @@ export const TABLES = [
     columns: { Written: row => bytes(row.bytes) }
   },
   {
-    id: 'hot', title: 'Hot keys', note: 'by total time, the leader first', part: 'hot', weight: 'micros', empty: 'No key that you may read stands out.',
+    id: 'hot', title: 'Hot keys', note: 'by total time, the leader first', parts: ['hot'], hasWaits: true, weight: 'micros', empty: 'No key that you may read stands out.',
     subject: row => [quoted(row.key), timedOn(row)],
     columns: { 'Time/s': row => millis(row.micros) }
   }
 ];
 
-function sumByUser(clients) {
-  const users = new Map();
-  for (const client of clients) {
-    const sum = users.get(client.user) ?? { user: client.user, clientCount: 0, calls: 0, bytes: 0 };
-    sum.clientCount++;
-    sum.calls += client.calls;
-    sum.bytes += client.bytes;
-    users.set(client.user, sum);
+function sumBy(rows, idOf) {
+  const sums = new Map();
+  for (const row of rows) {
+    const sum = sums.get(idOf(row)) ?? { ...row, nodes: new Set(), clientCount: 0, calls: 0, bytes: 0, micros: 0 };
+    ['clientCount', 'calls', 'bytes', 'micros'].forEach(field => { sum[field] += row[field] ?? 0; });
+    if (row.clientCount) {
+      sum.nodes.add(row.node);
+    }
+    sums.set(idOf(row), sum);
   }
-  return [...users.values()];
+  return [...sums.values()].sort((one, other) => other.calls - one.calls); // This order stays where times are unknown.
 }

@@ -49,7 +49,7 @@ export class Editor {
     const onClick = (id, action) => byId(id).addEventListener('click', action);
     onClick('edit-value', () => this.#openString());
     onClick('edit-expiry', () => this.#open(key => ({
-      title: 'TTL', hint: 'Seconds from now. Leave it empty for no TTL.', set: seconds => expiryCommands(key, seconds.trim()),
+      title: 'TTL', hint: 'Seconds from now, or a time such as 2h. Leave it empty for no TTL.', set: text => expiryCommands(key, text.trim()),
       bytes: this.#value.expiry < 0 ? '' : String(Math.ceil((this.#value.expiry - this.#value.moment.millis) / 1000))
     })));
     onClick('delete-key', () => this.#open(key => ({ title: 'Delete all', remove: [['DEL', key]] })));
@@ -113,7 +113,7 @@ export class Editor {
     const { key, rights } = target;
     const allowed = all => (all?.every(([name]) => rights.has(name)) ? all : undefined);
     const bytes = type === 'set' ? cell.name : cell.part ? cell.part.text : cell.value;
-    const maySet = typeof bytes === 'string' && allowed(commands.set?.(key, cell, `${bytes}0`));
+    const maySet = typeof bytes === 'string' && allowed(commands.set?.(key, cell, bytes === '0' ? '1' : '0'));
     const edit = {
       title: quoted(cell.name), bytes, isByIndex: type === 'list' || cell.part?.path.includes('['), remove: allowed(commands.remove(key, cell)),
       set: maySet && bytes.length <= MAX_BYTES ? typed => commands.set(key, cell, typed) : undefined,
@@ -240,11 +240,16 @@ async function deletionOf({ database, key, revision }) {
   return later.at(-1)[0];
 }
 
-function expiryCommands(key, seconds) {
-  if (!/^([1-9]\d*)?$/.test(seconds)) {
-    throw new Error('Not written: a TTL is a whole number above 0.');
+function expiryCommands(key, text) {
+  if (text === '') {
+    return [['PERSIST', key]];
   }
-  return [seconds === '' ? ['PERSIST', key] : ['EXPIRE', key, seconds]];
+  const parts = /^(\d+|(\d+ ?(s|m|min|h|d) ?)+)$/.test(text) ? [...text.matchAll(/(\d+) ?([mhd]?)/g)] : [];
+  const seconds = parts.reduce((sum, [, number, unit]) => sum + Number(number) * ({ m: 60, h: 3600, d: 86_400 }[unit] ?? 1), 0);
+  if (seconds === 0) {
+    throw new Error('Not written: a TTL is a whole number above 0, such as 90, 15m, 2h30m or 7d.');
+  }
+  return [['EXPIRE', key, seconds]];
 }
 
 /** A text area would change carriage returns, and bytes that are no text. */

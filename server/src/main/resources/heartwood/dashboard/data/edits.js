@@ -33,11 +33,19 @@ export const ELEMENTS = {
     add: (key, name, value) => [['XADD', key, '*', name, value]], fields: ['Field', 'Value']
   },
   [DOCUMENT]: {
-    set: (key, { part }, json) => [['JSON.SET', key, part.path, json]],
+    set: (key, { part }, json) => [['JSON.SET', key, part.path, requireJson(json)]],
     remove: (key, { part }) => [['JSON.DEL', key, part.path]],
-    add: (key, path, json) => [['JSON.SET', key, path || '$', json, 'NX']], fields: ['Path, such as $.name', 'JSON']
+    add: (key, path, json) => [['JSON.SET', key, path || '$', requireJson(json), 'NX']], fields: ['Path, such as $.name', 'JSON']
   }
 };
+
+/** A bare word is not quoted for the user, because it may be a mistyped true or null. The node explains other mistakes. */
+function requireJson(text) {
+  if (!/^\s*($|[[{"]|(true|false|null|-?\d[\d.]*([eE][+-]?\d+)?)\s*$)/.test(text)) {
+    throw new Error('Not written: this is not JSON. Put a string in double quotes, as in "paid".');
+  }
+  return text;
+}
 
 /** The key has another revision than the one that was shown. */
 export class KeyChanged extends Error {}

@@ -159,7 +159,7 @@ function wordOf(typed) {
   return millis ? String(millis) : /^(now)?$/i.test(text) ? null : bytesOf(text);
 }
 
-async function findMoments(first, second) {
+export async function findMoments(first, second) {
   const [info, time] = await callAll([['TIMELINE', 'INFO'], ['TIME']]);
   const fields = replyOf(info);
   const field = name => fields[fields.indexOf(name) + 1];

@@ -22,6 +22,7 @@ import { Tree } from './tree.js';
 import { TYPES } from './types.js';
 import { ValuePane } from './value.js';
 import { Versions } from './versions.js';
+import { writerList } from './writers.js';
 import '../theme.js';
 
 const STATUS_MILLIS = 2000;
@@ -102,12 +103,14 @@ function drawTree() {
   byId('key-type').hidden = shownList !== 'keys';
   byId('query-form').hidden = shownList !== 'query';
   byId('restore-changes').hidden = shownList !== 'changes' || !isComparing;
+  byId('change-writers').replaceChildren();
   if (shownList === 'keys') {
     tree.show(new KeyScan(selectedDatabase(), first, { ...search, type: byId('key-type').value }));
   } else if (shownList === 'query') {
     tree.show(query.scan(selectedDatabase(), first));
   } else if (isComparing) {
     tree.show(new ChangeScan(selectedDatabase(), first, second, search));
+    byId('change-writers').append(writerList({ to: first.revision, until: second.revision, database: selectedDatabase(), pattern: search.pattern }, ''));
   } else {
     tree.clear('Move the first slider back to see what has changed since then.');
   }
@@ -162,6 +165,8 @@ function writeAddress() {
   const fields = { db: selectedDatabase() || null, key: openKey === null ? null : quoted(openKey), at: moments.first.word, compare: moments.second.word };
   if (shownList === 'query') {
     Object.assign(fields, { index: query.index === null ? null : quoted(query.index), query: query.text });
+  } else if (shownList === 'changes') {
+    Object.assign(fields, { list: shownList });
   }
   if (openPlan) {
     const { to, until, database, pattern, isOnlyRewound, by, client, onConflict = null } = openPlan;
@@ -182,6 +187,8 @@ function readAddress() {
   if (fields.has('query')) {
     shownList = 'query';
     query.set(fields.has('index') ? searchedBytes(fields.get('index')) : null, fields.get('query'));
+  } else if (fields.get('list') === 'changes') {
+    shownList = 'changes';
   }
   isStale = true;
   moments.move({ first: fields.get('at'), second: fields.get('compare') });

@@ -1,14 +1,18 @@
 // Who wrote how many keys in an interval, so that the user can undo one of them.
 
-import { readable } from '../bytes.js';
+import { quoted, readable } from '../bytes.js';
 import { call } from '../commands.js';
-import { html } from '../svg.js';
+import { html, say } from '../svg.js';
 import { count } from '../words.js';
-import { byId, counted } from './elements.js';
+import { button, byId, counted } from './elements.js';
 import { databasesOf, isEmpty } from './rewind.js';
 import { literal } from './scan.js';
 
 const SHOWN = 100;
+const PAGE_KEYS = 1000;
+
+/** A list that the user has not asked for reads so many pages of each database. */
+const FIRST_PAGES = 20;
 
 /** @typedef {{user: string | null, client: string | null, keyCount: number}} Writer */
 
@@ -23,26 +27,57 @@ export const authorText = (user, client) =>
  * @param {() => boolean} isWanted ends the search, without a result, when it is false
  * @returns {Promise<Writer[]>}
  */
-export async function findWriters(plan, isWanted) {
+export const findWriters = async (plan, isWanted) => (await countWriters(plan, isWanted, Infinity)).writers;
+
+async function countWriters(plan, isWanted, maxPages) {
   const writers = new Map();
+  const databases = new Set();
+  let isPartial = false;
   for (const database of databasesOf(plan)) {
     if (await isEmpty(database, plan.to) && await isEmpty(database, plan.until)) {
       continue; // Its pages would read the changes of all other databases.
     }
     let cursor = '0';
+    let pageCount = 0;
     do {
-      const [next, page] = await call(['TIMELINE', 'AUTHORS', `@${plan.to}`, `@${plan.until}`, 'MATCH', plan.pattern, 'CURSOR', cursor], { database });
+      const [next, page] = await call(['TIMELINE', 'AUTHORS', `@${plan.to}`, `@${plan.until}`, 'MATCH', plan.pattern, 'CURSOR', cursor, 'COUNT', PAGE_KEYS], { database });
       for (const [user, client, keyCount] of page) {
+        databases.add(database);
         const id = JSON.stringify([user, client]);
         writers.set(id, { user, client, keyCount: keyCount + (writers.get(id)?.keyCount ?? 0) });
       }
       if (!isWanted()) {
-        return [];
+        return { writers: [], databases, isPartial };
       }
       cursor = next;
-    } while (cursor !== '0');
+    } while (cursor !== '0' && ++pageCount < maxPages);
+    isPartial ||= cursor !== '0';
   }
-  return [...writers.values()].sort((one, other) => other.keyCount - one.keyCount);
+  return { writers: [...writers.values()].sort((one, other) => other.keyCount - one.keyCount), databases, isPartial };
+}
+
+/**
+ * An element that lists the writers of a plan, with links to their undo. It stops reading when it leaves the page.
+ *
+ * @param {import('./rewind.js').Plan} plan
+ * @param {string} dataPage the address of the data browser; empty on that page
+ */
+export function writerList(plan, dataPage, maxPages = FIRST_PAGES) {
+  const { to, until, database, pattern } = plan;
+  const note = html('p', { class: 'note', role: 'status' }, 'Reading…');
+  const list = html('div', { class: 'writers' }, note);
+  const link = (text, fields) => html('a', { href: `${dataPage}#${new URLSearchParams({ at: `@${to}`, compare: `@${until}`, list: 'changes', ...fields })}` }, text);
+  const undo = ({ user, client }) => (user === null || client === null ? ''
+    : link('Undo…', { to, until, in: database ?? 'all', match: quoted(pattern), by: quoted(user), client: quoted(literal(client)) }));
+  countWriters(plan, () => list.isConnected, maxPages).then(({ writers, databases, isPartial }) => {
+    list.prepend(html('ul', {}, ...writers.slice(0, SHOWN).map(writer => html('li', {},
+      html('span', {}, authorText(writer.user, writer.client) || 'no author'), ` ${isPartial ? '≥ ' : ''}${counted(writer.keyCount, 'key')} `, undo(writer)))));
+    note.replaceChildren(writers.length > SHOWN ? `And ${counted(writers.length - SHOWN, 'more writer')}. ` : '',
+      isPartial ? button({ class: 'link' }, () => list.replaceWith(writerList(plan, dataPage, Infinity)), 'Some keys were not read: count all')
+        : writers.length === 0 ? 'No writer was found.' : '',
+      ...(dataPage ? [...databases] : []).map(db => link(`What changed in database ${db}`, { db })));
+  }, error => say(note, `The writers are unknown. ${error.message}`));
+  return list;
 }
 
 /**

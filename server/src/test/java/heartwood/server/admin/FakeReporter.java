@@ -1,5 +1,6 @@
 package heartwood.server.admin;
 
+import heartwood.server.report.Days;
 import heartwood.server.report.DurationMeter;
 import heartwood.server.report.HealthCheck;
 import heartwood.server.report.NodeReport;
@@ -26,7 +27,7 @@ final class FakeReporter implements NodeReporter {
         new NodeReport.Raft("leader", 1, "n1", "n1", 0, 0, 300, "none"),
         new NodeReport.Log(1, lastIndex, lastIndex, lastIndex, lastIndex, 0, List.of()),
         members(),
-        new NodeReport.Load(0, 0, Percentiles.NONE, Percentiles.NONE, 0, 0, 0, 0, 0, 0),
+        new NodeReport.Load(0, 0, Percentiles.NONE, Percentiles.NONE, 0, 0, 0, 0, 0, 0, 0, -1, 0),
         new NodeReport.History(1, 0, 0, 0, 0, "disk"),
         new NodeReport.Data(0, 0, false),
         null,
@@ -41,7 +42,13 @@ final class FakeReporter implements NodeReporter {
     List<Long> none = List.of();
     List<Double> never = List.of();
     return new NodeReport.Past(
-        0, 1000, List.of(), none, none, never, never, never, none, none, none, none, none);
+        0, 1000, List.of(), none, none, never, never, never, none, none, none, none, none, none,
+        never, never);
+  }
+
+  @Override
+  public Days days() {
+    return new Days(List.of(), List.of(), List.of());
   }
 
   @Override

@@ -45,7 +45,7 @@ class RecentEventsTest {
   private final Clock clock = Clock.fixed(Instant.EPOCH, ZoneOffset.UTC);
   private final LiveConfig config = new LiveConfig(ServerConfig.defaults(), null);
   private final SlowLog slowLog = new SlowLog(config, clock);
-  private final RecentEvents events = new RecentEvents(SELF, slowLog, clock);
+  private final RecentEvents events = new RecentEvents(SELF, slowLog, clock, event -> {});
 
   @Test
   void slowCommandsAndFlushesDoNotPushOutAnElection() throws Exception {
@@ -55,6 +55,7 @@ class RecentEventsTest {
 
     for (int i = 1; i <= 100; i++) {
       observer.ran(keys, Arguments.of("KEYS", "*"), CALLER, 0, 1_000_000_000, null, 0);
+      events.add("stall", "KEYS took 1 s");
       events.refresh(BOTH, Set.of(), BOTH, 0);
       events.onDestructiveWrite(new Total(Kind.FLUSH, List.of(0), 1), "ada", i, 0);
     }

@@ -92,6 +92,29 @@ final class Browser implements AutoCloseable {
         .decode(ask("Page.captureScreenshot", new JSONObject()).getString("data"));
   }
 
+  /** The whole page as a PNG file. The dashboard draws itself at least once a second. */
+  byte[] screenshotOfPage(int width, String theme) {
+    emulate(width, 768, theme);
+    evaluate("(window.isDrawn = false, setTimeout(() => { isDrawn = true; }, 1200))");
+    await("isDrawn");
+    emulate(width, Integer.parseInt(evaluate("document.documentElement.scrollHeight")), theme);
+    return screenshot();
+  }
+
+  /** Drags the mouse along an element, between two shares of its width. */
+  void drag(String selector, double from, double to) {
+    String element = "document.querySelector('" + selector + "')";
+    evaluate(element + ".scrollIntoView({ block: 'center' })");
+    JSONObject box =
+        new JSONObject(evaluate("JSON.stringify(" + element + ".getBoundingClientRect())"));
+    for (String type : List.of("mousePressed", "mouseMoved", "mouseReleased")) {
+      double x =
+          box.getDouble("x") + box.getDouble("width") * (type.equals("mousePressed") ? from : to);
+      JSONObject event = new JSONObject().put("type", type).put("button", "left");
+      ask("Input.dispatchMouseEvent", event.put("x", x).put("y", box.getDouble("y")));
+    }
+  }
+
   /** Installed extensions have targets too, and Chromium lists them in any order. */
   private String findPage() {
     JSONArray targets = send("Target.getTargets", new JSONObject()).getJSONArray("targetInfos");

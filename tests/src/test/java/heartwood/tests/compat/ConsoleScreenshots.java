@@ -158,16 +158,6 @@ class ConsoleScreenshots {
   }
 
   private void save(Browser browser, String name, int width, String theme) throws IOException {
-    browser.emulate(width, 600, theme);
-    awaitDrawing(browser);
-    browser.emulate(
-        width, Integer.parseInt(browser.evaluate("document.documentElement.scrollHeight")), theme);
-    Files.write(folder.resolve(name + ".png"), browser.screenshot());
-  }
-
-  /** The page draws itself at least once a second. */
-  private static void awaitDrawing(Browser browser) {
-    browser.evaluate("(window.isDrawn = false, setTimeout(() => { isDrawn = true; }, 1200))");
-    browser.await("isDrawn");
+    Files.write(folder.resolve(name + ".png"), browser.screenshotOfPage(width, theme));
   }
 }

@@ -835,13 +835,24 @@ class DataBrowserTest {
   }
 
   @Test
+  void bareWordInADocumentIsExplained() {
+    run("JSON.SET k $ {\"isPaid\":false}");
+    load("key=k");
+    page.click("#rows tr:last-child .edit");
+
+    save("paid");
+
+    browser.awaitText("#edit-error", "Put a string in double quotes");
+  }
+
+  @Test
   void expiryIsEditedAndADeletedKeyComesBack() {
     run("SET k v");
     load("key=k");
     page.click("#edit-expiry");
     save("0");
     browser.awaitText("#edit-error", "above 0");
-    save("9000");
+    save("2h30m");
     browser.awaitText("#sides", "TTL 2");
     // The redraw after the refused TTL may show the new one, but still with the old revision.
     String shown = "Number(document.querySelector('#first-revision').textContent.slice(1))";

@@ -95,6 +95,23 @@ class OverviewTest {
   }
 
   @Test
+  void chosenEventShowsTheWritersAroundItAsText() throws IOException {
+    try (RawConnection client = cluster.connect(1)) {
+      client.call("CLIENT", "SETNAME", "<b>job</b>");
+      client.call("SET", "a", "0");
+    }
+    browser.await("!!document.querySelector('#events button')");
+
+    browser.click("#events button");
+    browser.evaluate("document.querySelector('#until').value = '2100-01-01T00:00'");
+    browser.click("#interval button");
+
+    browser.awaitText("#interval-writers", "default (<b>job</b>) 1 key Undo");
+    browser.click("#spans button");
+    assertThat(browser.errors()).isEmpty();
+  }
+
+  @Test
   void figuresAndAxesHaveUnits() {
     awaitMatch("#figures", ".*History reaches back\\d+ (s|min) limit 24 h.*");
     awaitMatch("#figures", ".*Free disk[\\d.,]+ [MGT]B.*");

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.tests.cluster.FreePorts;
 import heartwood.tests.cluster.LocalCluster;
+import heartwood.tests.cluster.RawConnection;
 import heartwood.testsupport.Await;
 import heartwood.testsupport.HttpCall;
 import java.io.BufferedReader;
@@ -64,6 +65,47 @@ class AdminPortTest {
     JSONObject member = status.getJSONArray("members").getJSONObject(0);
     assertThat(member.getInt("adminPort")).isEqualTo(port);
     assertThat(status.getJSONObject("health").getString("title")).isEqualTo("Healthy. n1 leads.");
+  }
+
+  @Test
+  void eventsAndPeaksOutliveARestartWithoutKeysValuesOrSecrets() throws Exception {
+    start("--slowlog-log-slower-than", "0");
+    cluster.awaitVersion();
+    try (RawConnection client = cluster.connect(1)) {
+      for (String line :
+          List.of(
+              "SET marker marker",
+              "GET marker",
+              "marker",
+              "AUTH marker",
+              "EVAL return{err='marker'} 1 marker",
+              "SCRIPT LOAD return'marker'",
+              "ACL SETUSER ada on >marker ~marker",
+              "CONFIG SET history-exclude-pattern marker*",
+              "CONFIG SET requirepass marker",
+              "CONFIG SET requirepass ",
+              "FLUSHALL",
+              "TIMELINE PURGE marker")) {
+        client.call(line.split(" ", -1));
+      }
+    }
+    sampledWrites();
+
+    cluster.restart(1);
+
+    JSONObject days = new JSONObject(get("/v1/days").body());
+    assertThat(days.get("events").toString())
+        .contains("CONFIG SET requirepass")
+        .containsOnlyOnce("flushed 1 key");
+    for (String name : List.of("errors", "readP99Millis", "cpuPercent")) {
+      int place = days.getJSONArray("series").toList().indexOf(name);
+      assertThat(days.getJSONArray("minutes"))
+          .as(name)
+          .anyMatch(minute -> ((JSONObject) minute).getJSONArray("peaks").getDouble(place) > 0);
+    }
+    assertThat(cluster.directory(1).resolve("RECENT"))
+        .content()
+        .doesNotContainIgnoringCase("marker");
   }
 
   @Test
@@ -310,6 +352,7 @@ class AdminPortTest {
 
     assertThat(get("/v1/status").statusCode()).isEqualTo(401);
     assertThat(get("/v1/events").statusCode()).isEqualTo(401);
+    assertThat(get("/v1/days").statusCode()).isEqualTo(401);
     assertThat(get("/metrics").statusCode()).isEqualTo(401);
     assertThat(get("/livez").statusCode()).isEqualTo(200);
     HttpCall request = request("/metrics").headers("Authorization", "Bearer " + TOKEN);

@@ -54,7 +54,7 @@ class FrameTest {
             1000,
             List.of(new TermStart(1, 1), new TermStart(2, 8), new TermStart(3, 11))),
         List.of(member("n1", 0), member("n2", 2)),
-        new Load(5, 0, new Percentiles(1, 7.25, 9), Percentiles.NONE, 0, 0, 1, 0, 0, 0),
+        new Load(5, 0, new Percentiles(1, 7.25, 9), Percentiles.NONE, 0, 0, 1, 0, 0, 0, 0, -1, 0),
         new History(1, 1, 0, 0, 0, null),
         new NodeReport.Data(0, 0, false),
         null,

@@ -113,6 +113,7 @@ final class LoneNode implements AutoCloseable {
 
   /**
    * Relative paths. Without the locks, because closing such a file would release this JVM's lock.
+   * Without RECENT, whose length differs from run to run, and would change what a seed does.
    */
   static List<Path> filesOf(Path directory) {
     return Directories.list(directory).stream()
@@ -122,7 +123,7 @@ final class LoneNode implements AutoCloseable {
                     ? filesOf(child).stream().map(child::resolve)
                     : Stream.of(child))
         .map(directory::relativize)
-        .filter(path -> !path.toString().matches(".*(LOCK|lock.mdb|[.]new)"))
+        .filter(path -> !path.toString().matches(".*(LOCK|RECENT|lock.mdb|[.]new)"))
         .toList();
   }
 
