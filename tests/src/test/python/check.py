@@ -81,6 +81,7 @@ CHECKS = {
     },
     "cost": {
         "cpu-cost": ("cpu_cost", "CPU time of SET, GET, HSET, LPUSH, ZADD, XADD and EVAL beside the last release"),
+        "at-rest": ("at_rest", "CPU time and wake-ups of idle nodes, beside the last release and Redis"),
         "json-speed": ("json_speed", "CPU time of JSON commands beside the last release and Kvrocks"),
         "search-speed": ("search_speed", "CPU time of indexed writes and searches beside the last release and Kvrocks"),
         "waiting": ("waiting", "CPU time of blocked clients, while idle and for each job, beside the last release and Redis"),

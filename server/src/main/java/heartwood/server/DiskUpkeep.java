@@ -20,8 +20,11 @@ import heartwood.server.keyspace.settings.SharedLimit;
 import heartwood.server.leadership.LeadershipTransfer;
 import heartwood.server.replication.apply.ReplicatedKeyspace;
 import heartwood.server.report.Repairs;
+import heartwood.server.threads.IdleRounds;
 import heartwood.storage.DiskFault;
+import heartwood.storage.version.VersionedStore;
 import java.time.Clock;
+import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
 
@@ -30,6 +33,9 @@ import java.util.function.LongSupplier;
  * on one thread; any thread may read the parts.
  */
 final class DiskUpkeep implements AutoCloseable {
+  /** An idle node measures its own files in one of so many rounds of half a second. */
+  private static final int IDLE_ROUNDS = 10;
+
   final DiskSpace space;
   final DataQuota quota;
   final CheckpointSchedule checkpoints;
@@ -45,6 +51,11 @@ final class DiskUpkeep implements AutoCloseable {
   private final Executor raftLoop;
   private final LeadershipTransfer transfer;
   private final UpkeepTasks tasks;
+  private final EngineState state;
+  private final IdleRounds rounds = new IdleRounds(IDLE_ROUNDS);
+
+  /** Whether the last round has skipped its measurements. */
+  private volatile boolean isIdle;
 
   DiskUpkeep(
       LiveConfig config,
@@ -57,6 +68,7 @@ final class DiskUpkeep implements AutoCloseable {
       LeadershipTransfer transfer) {
     this.config = config;
     this.data = data;
+    this.state = state;
     this.node = node;
     this.raftLoop = raftLoop;
     this.transfer = transfer;
@@ -107,15 +119,38 @@ final class DiskUpkeep implements AutoCloseable {
 
   /** Returns after the first check of the free space, so a full disk refuses the first write. */
   void start() {
-    tasks.measureNowAndRepeat("free-space", space::check);
-    tasks.repeatMeasurement("quota", quota::refresh);
-    tasks.repeatMeasurement("checkpoint-schedule", checkpoints::refresh);
-    tasks.repeatMeasurement("defrag-progress", defrag::refresh);
-    tasks.repeatMeasurement("preload", data.files()::refresh);
-    tasks.repeatFileCheck("log-scrub", newLogScrub()::step);
-    tasks.repeatFileCheck("log-size", () -> logFileBytes = data.logFileBytes());
-    tasks.repeatFileCheck("file-watch", newFileWatch()::step);
+    tasks.measureNowAndRepeat("free-space", () -> space.check(isIdle));
+    tasks.repeatMeasurement("sizes", this::measure);
+    LogScrub logScrub = newLogScrub();
+    FileWatch fileWatch = newFileWatch();
+    tasks.repeatFileCheck(
+        "files",
+        () -> {
+          tasks.attempt("log-scrub", logScrub::step);
+          if (!isIdle) {
+            tasks.attempt("log-size", () -> logFileBytes = data.logFileBytes());
+          }
+          tasks.attempt("file-watch", fileWatch::step);
+        });
     scrub.start(data::noteSound); // It paces itself, on its own thread.
+  }
+
+  private void measure() {
+    VersionedStore store = state.keyspace().store();
+    List<Object> inputs =
+        List.of(
+            store.applied().index(),
+            store.checkpointCount(),
+            data.log().baseIndex(),
+            state.counters().hits.sum(),
+            config.current());
+    isIdle = !rounds.isDue(inputs) && !store.isCheckpointPending() && !defrag.present().isRunning();
+    if (!isIdle) {
+      tasks.attempt("quota", quota::refresh);
+      tasks.attempt("checkpoint-schedule", checkpoints::refresh);
+      tasks.attempt("defrag-progress", defrag::refresh);
+      tasks.attempt("preload", data.files()::refresh);
+    }
   }
 
   private LogScrub newLogScrub() {

@@ -10,6 +10,7 @@ import heartwood.raft.node.NodeClock;
 import heartwood.raft.node.NodeExecutors;
 import heartwood.raft.node.NodeListener;
 import heartwood.raft.node.RaftNode;
+import heartwood.raft.node.Ticker;
 import heartwood.server.backup.BackupCommands;
 import heartwood.server.backup.BackupService;
 import heartwood.server.command.CommandTable;
@@ -57,6 +58,7 @@ import java.util.TreeSet;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -64,6 +66,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -78,6 +81,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class NodeCore {
   private static final int TICK_MILLIS = NodeSettings.TICK_MILLIS;
+  private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(TICK_MILLIS);
 
   /** The additional time that requests wait for a leader after a start, in election timeouts. */
   private static final long START_ELECTION_TIMEOUTS = 3;
@@ -129,11 +133,11 @@ final class NodeCore {
 
   private final Consumer<Throwable> onFailure;
   private volatile boolean hasFailed;
+  private volatile boolean isStopping;
 
-  /** The monotonic time of the last tick. Confined to the raft loop. */
-  private long lastTickNanos = System.nanoTime();
+  /** Null until the start has ended. Confined to the raft loop. */
+  private @Nullable Ticker ticker;
 
-  private boolean hasTicked;
   private boolean hadExpiryListeners;
   private boolean allowsEarlyVotes;
 
@@ -284,7 +288,12 @@ final class NodeCore {
             peer -> node.core().configuration().isMember(peer),
             node::receivePart,
             this::onMessage,
-            (from, received) -> gossip.get().receive(from, received),
+            (from, received) -> {
+              gossip.get().receive(from, received);
+              if (ticker != null) {
+                ticker.wake(); // Many parts act on gossip in their next tick.
+              }
+            },
             new ProbeResponder(
                 node,
                 data.identity().clusterId(),
@@ -359,8 +368,15 @@ final class NodeCore {
       if (holds.get() || hasFailed) {
         return;
       }
-      await(threads.raft(), () -> runOrFail(this::tick));
-      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(TICK_MILLIS));
+      await(
+          threads.raft(),
+          () ->
+              runOrFail(
+                  () -> {
+                    node.tick();
+                    tick(1);
+                  }));
+      LockSupport.parkNanos(TICK_NANOS);
     }
   }
 
@@ -388,35 +404,43 @@ final class NodeCore {
     hadExpiryListeners = hasListeners;
   }
 
-  /** Called on the raft loop, once a tick. */
-  void tick() {
-    long now = System.nanoTime();
-    long missed = TimeUnit.NANOSECONDS.toMillis(now - lastTickNanos) / TICK_MILLIS - 1;
-    lastTickNanos = now;
-    if (missed > 0) {
-      long lateNanos = TimeUnit.MILLISECONDS.toNanos(missed * TICK_MILLIS);
-      if (hasTicked) { // The first tick follows the replay of the log.
-        observer.latency().record(LatencyEvents.Event.RAFT_LOOP_STALL, lateNanos);
-      }
-      node.ticksMissed((int) Math.min(missed, Short.MAX_VALUE));
-    }
-    hasTicked = true;
+  /**
+   * Ticks the node from now on.
+   *
+   * @param ownerTick gets the count of {@link Ticker.Host#tick}
+   */
+  void startTicks(IntConsumer ownerTick, BooleanSupplier ownerNeedsTicks) {
+    Ticker started = new Ticker(node, TICK_NANOS, new Ticks(ownerTick, ownerNeedsTicks));
+    Runnable review = started::review;
+    raftLoop.execute(
+        () -> {
+          ticker = started;
+          started.start();
+          Sockets.afterEachTurn(threads.raft(), () -> runOrFail(review));
+        });
+  }
+
+  void stopTicks() {
+    isStopping = true;
+  }
+
+  /** Follows each tick of Raft. A part that needs the next tick must say so in {@link Ticks}. */
+  private void tick(int count) {
     node.setSnapshotBytesPerTick(NodeSettings.snapshotBytesPerTick(config.current()));
     node.setDiskHeadroomBytes(disk.space.disk().headroomBytes());
     maybeAllowEarlyVotes();
-    node.tick();
-    engine.tick();
+    engine.tick(count);
     maybeAnnounceListeners();
     notifications.tick();
-    network.tick();
-    backups.tick(network.clients());
+    network.tick(count);
+    backups.tick(count, network.clients());
     noteWhetherLogIsRepairable();
     disk.observeRepairs();
     contacts.refresh(transport.links()::isConnected);
     transfer.giveWay(disk.space.isLow());
-    watchdog.tick();
+    watchdog.tick(count);
     engine.expectVersion(watchdog.isBehind());
-    priority.tick();
+    priority.tick(count);
   }
 
   /** A node asks for no leadership while it could not keep up with writes. */
@@ -526,6 +550,58 @@ final class NodeCore {
     backups.close();
     engine.state().reads().stopReaders();
     threads.closeReaders();
+  }
+
+  private final class Ticks implements Ticker.Host {
+    private final IntConsumer ownerTick;
+    private final BooleanSupplier ownerNeedsTicks;
+
+    Ticks(IntConsumer ownerTick, BooleanSupplier ownerNeedsTicks) {
+      this.ownerTick = ownerTick;
+      this.ownerNeedsTicks = ownerNeedsTicks;
+    }
+
+    @Override
+    public long monotonicNanos() {
+      return System.nanoTime();
+    }
+
+    @Override
+    public Runnable schedule(long delayNanos, Runnable task) {
+      ScheduledExecutorService loop = threads.raft();
+      Runnable guarded =
+          () -> {
+            if (!isStopping) {
+              runOrFail(task);
+            }
+          };
+      Future<?> timer = loop.schedule(guarded, delayNanos, TimeUnit.NANOSECONDS);
+      return () -> timer.cancel(false);
+    }
+
+    @Override
+    public int idleTicks() {
+      boolean seeksSuccessor = disk.space.isLow() && node.isLeader() && !node.core().leadsAlone();
+      // A sleep would hide the stalls that LATENCY must report.
+      boolean timesStalls = observer.latency().isOn();
+      boolean hasNewListeners =
+          !node.isLeader() && !hadExpiryListeners && engine.expiryListeners().areLocal();
+      return seeksSuccessor || hasNewListeners || timesStalls || ownerNeedsTicks.getAsBoolean()
+          ? 0
+          : Math.min(engine.idleTicks(), Math.min(network.idleTicks(), watchdog.idleTicks()));
+    }
+
+    @Override
+    public void tick(int count) {
+      NodeCore.this.tick(count);
+      ownerTick.accept(count);
+    }
+
+    @Override
+    public void onMissed(long count) {
+      observer.latency().record(LatencyEvents.Event.RAFT_LOOP_STALL, count * TICK_NANOS);
+      node.ticksMissed((int) Math.min(count, Short.MAX_VALUE));
+    }
   }
 
   /** Called on the raft loop. */

@@ -11,6 +11,7 @@ import heartwood.server.config.LiveConfig;
 import heartwood.server.config.ServerConfig;
 import heartwood.server.config.Sizing;
 import heartwood.server.directory.NodeData;
+import heartwood.server.dispatch.CommandEngine;
 import heartwood.server.dispatch.DispatchSettings;
 import heartwood.server.keyspace.limit.MemoryBounds;
 import heartwood.server.replication.read.Readers.Policy;
@@ -22,7 +23,7 @@ import java.util.function.LongSupplier;
 /** Converts the configuration directives into settings for the parts of a node. Stateless. */
 final class NodeSettings {
   /** The length of a Raft tick. */
-  static final int TICK_MILLIS = 10;
+  static final int TICK_MILLIS = CommandEngine.TICK_MILLIS;
 
   private NodeSettings() {}
 

@@ -95,6 +95,10 @@ final class SentinelService {
     }
   }
 
+  boolean needsTicks() {
+    return isolation.needsTicks();
+  }
+
   /** Without Sentinel ports, clients have nowhere else to go, so they keep their connections. */
   private void maybeDisconnect(IsolationDetector.Disconnect which) {
     if (which == IsolationDetector.Disconnect.NONE || !choice.hasSentinels()) {

@@ -265,14 +265,9 @@ public final class ServerNode implements AutoCloseable {
     DirectoryModes.maybeWarnOfSocket(core.config.current(), data.warnings());
     observability.admin.open();
     observability.status.open();
-    ScheduledExecutorService raftLoop = core.threads.raft();
+
     ScheduledExecutorService clientLoops = core.threads.clients();
-    // A fixed delay: after a pause of the process, the missed ticks must not follow at once,
-    // because the promises of voters are counted in ticks.
-    int tick = NodeSettings.TICK_MILLIS;
-    timers.add(
-        raftLoop.scheduleWithFixedDelay(
-            () -> core.runOrFail(this::tick), tick, tick, MILLISECONDS));
+    core.startTicks(this::tick, sentinel::needsTicks);
     timers.add(
         clientLoops.scheduleAtFixedRate(
             () -> {
@@ -324,9 +319,8 @@ public final class ServerNode implements AutoCloseable {
     }
   }
 
-  private void tick() {
-    tickCount.incrementAndGet();
-    core.tick();
+  private void tick(int count) {
+    tickCount.addAndGet(count);
     firstValues.tick();
     users.tick();
     sentinel.tick(core.node.core().configuration(), core.engine.leadership().present());
@@ -533,6 +527,7 @@ public final class ServerNode implements AutoCloseable {
 
   private void stopParts() {
     core.observer.incidents().onStop();
+    core.stopTicks();
     timers.forEach(timer -> timer.cancel(false));
     password.close();
     observability.admin.close();

@@ -53,6 +53,15 @@ final class UpkeepTasks implements AutoCloseable {
     repeat(reading, name, task);
   }
 
+  /** Runs one part of a task, so that its failure does not skip the other parts. */
+  void attempt(String name, Runnable part) {
+    try {
+      part.run();
+    } catch (RuntimeException | Error e) { // Without a next run, a refusal might never end.
+      logger.warn("disk upkeep failed, will retry node={} task={}", node, name, e);
+    }
+  }
+
   private void repeat(ScheduledExecutorService thread, String name, Runnable task) {
     LongSupplier withPause =
         () -> {
@@ -66,13 +75,15 @@ final class UpkeepTasks implements AutoCloseable {
     if (thread.isShutdown()) {
       return; // An executor still runs the tasks that were due at its shutdown.
     }
-    long pauseMillis = PAUSE_MILLIS;
-    try {
-      pauseMillis = task.getAsLong();
-    } catch (RuntimeException | Error e) { // Without a next run, a refusal might never end.
-      logger.warn("disk upkeep failed, will retry node={} task={}", node, name, e);
-    }
-    thread.schedule(() -> run(thread, name, task), pauseMillis, TimeUnit.MILLISECONDS);
+    long[] pauseMillis = {PAUSE_MILLIS};
+    attempt(name, () -> pauseMillis[0] = task.getAsLong());
+    // Tasks with the same pause fall due together, and share a wake-up.
+    long pauseNanos = TimeUnit.MILLISECONDS.toNanos(pauseMillis[0]);
+    long delayNanos =
+        pauseMillis[0] == PAUSE_MILLIS
+            ? pauseNanos - Math.floorMod(System.nanoTime(), pauseNanos)
+            : pauseNanos;
+    thread.schedule(() -> run(thread, name, task), delayNanos, TimeUnit.NANOSECONDS);
   }
 
   /** Does not interrupt a running task, or wait for it. */

@@ -118,8 +118,10 @@ public final class DiskFault {
 
   /** Free bytes on the disk that holds a directory; {@code Long.MAX_VALUE} if unknown. */
   public static long freeBytes(Path directory) {
+    long bytes = directory.toFile().getUsableSpace();
     try {
-      return Files.getFileStore(directory).getUsableSpace();
+      // A FileStore tells an error from a full disk, but reads the table of mounts.
+      return bytes > 0 ? bytes : Files.getFileStore(directory).getUsableSpace();
     } catch (IOException e) {
       return Long.MAX_VALUE;
     }

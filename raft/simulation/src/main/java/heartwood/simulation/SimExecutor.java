@@ -24,6 +24,7 @@ public final class SimExecutor implements StandInExecutor {
   private BooleanSupplier preempts = () -> false;
   private LongPredicate isHeld = waitedMicros -> false;
   private long heldMicros;
+  private Runnable afterTask = () -> {};
 
   SimExecutor(SimNode node, int incarnation, EventQueue events, LongSupplier delayMicros) {
     this(node, incarnation, events, delayMicros, false);
@@ -48,6 +49,10 @@ public final class SimExecutor implements StandInExecutor {
   /** Delays each task while a condition holds, which gets the microseconds of the delay so far. */
   public void holdWhile(LongPredicate condition) {
     isHeld = condition;
+  }
+
+  void afterEachTask(Runnable action) {
+    afterTask = action;
   }
 
   /** Lets a task end before the thread that submits it goes on, as on another core. */
@@ -86,6 +91,7 @@ public final class SimExecutor implements StandInExecutor {
     isRunning = true;
     try {
       task.run();
+      afterTask.run();
     } finally {
       isRunning = false;
     }

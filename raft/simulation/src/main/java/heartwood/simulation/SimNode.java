@@ -20,6 +20,7 @@ import heartwood.raft.node.NodeListener;
 import heartwood.raft.node.NodeOptions;
 import heartwood.raft.node.RaftNode;
 import heartwood.raft.node.ReadRequest;
+import heartwood.raft.node.Ticker;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
@@ -169,12 +170,14 @@ public final class SimNode implements SimDisk.Observer, NodeListener {
       die();
       return;
     }
+    Ticker ticker = new Ticker(raft, 1000 * TICK_MICROS, new Ticks(raft, threads.loop()));
+    threads.loop().afterEachTask(ticker::review);
     simulation.invariants().onStart(this);
     run(raft::start);
     if (simulation.refusals().drawEarlyVotes()) {
       onLoop(RaftNode::allowEarlyVotes);
     }
-    scheduleTick(mine);
+    ticker.start();
     scheduleCheckpoint(mine);
   }
 
@@ -329,21 +332,6 @@ public final class SimNode implements SimDisk.Observer, NodeListener {
     return pausedUntilMicros - events.nowMicros();
   }
 
-  private void scheduleTick(int mine) {
-    events.schedule(
-        tickMicros,
-        () -> {
-          if (isIncarnation(mine)) {
-            onLoop(
-                node -> {
-                  tick(node);
-                  // Two ticks never come at once, even after a long process pause.
-                  scheduleTick(mine);
-                });
-          }
-        });
-  }
-
   private void scheduleCheckpoint(int mine) {
     events.schedule(
         random.between(10_000, plan.maxCheckpointMicros()),
@@ -355,14 +343,52 @@ public final class SimNode implements SimDisk.Observer, NodeListener {
         });
   }
 
-  private void tick(RaftNode node) {
-    node.tick();
-    long followerReads = node.readCounters().followerReads();
-    if (followerReads > seenFollowerReads) {
-      simulation.coverage().hit("read: at a follower", followerReads - seenFollowerReads);
-      seenFollowerReads = followerReads;
+  private final class Ticks implements Ticker.Host {
+    private final RaftNode node;
+    private final SimExecutor thread;
+
+    Ticks(RaftNode node, SimExecutor thread) {
+      this.node = node;
+      this.thread = thread;
     }
-    server.onTick();
+
+    @Override
+    public long monotonicNanos() {
+      return SimNode.this.monotonicNanos();
+    }
+
+    @Override
+    public Runnable schedule(long delayNanos, Runnable task) {
+      int mine = incarnation;
+      Runnable[] due = {task};
+      long roundedUpMicros = -Math.floorDiv(-delayNanos * tickMicros, 1000 * TICK_MICROS);
+      events.schedule(
+          roundedUpMicros,
+          () -> {
+            if (isIncarnation(mine)) {
+              thread.executeNow(() -> due[0].run());
+            }
+          });
+      return () -> due[0] = () -> {};
+    }
+
+    @Override
+    public int idleTicks() {
+      return server.idleTicks();
+    }
+
+    @Override
+    public void tick(int count) {
+      if (count > 1) {
+        simulation.coverage().hit("ticks skipped", count - 1);
+      }
+      long followerReads = node.readCounters().followerReads();
+      if (followerReads > seenFollowerReads) {
+        simulation.coverage().hit("read: at a follower", followerReads - seenFollowerReads);
+        seenFollowerReads = followerReads;
+      }
+      server.onTick(count);
+    }
   }
 
   // ---- Input of the process ----

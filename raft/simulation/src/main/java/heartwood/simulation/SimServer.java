@@ -6,6 +6,7 @@ import heartwood.raft.message.Configuration;
 import heartwood.raft.message.NodeId;
 import heartwood.raft.node.RaftNode;
 import heartwood.raft.node.StateMachine;
+import heartwood.raft.node.Ticker;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,8 +23,13 @@ public interface SimServer extends StateMachine, SnapshotStore {
   /** Receives the Raft node of the process before it is started. */
   void attach(RaftNode raft);
 
-  /** Called once per tick of Raft. Raft loop. */
-  default void onTick() {}
+  /** See {@link Ticker.Host#tick}. */
+  default void onTick(int count) {}
+
+  /** See {@link Ticker.Host#idleTicks}. */
+  default int idleTicks() {
+    return 0;
+  }
 
   /** Called on the raft loop when the role, the term or the known leader changes. */
   default void onRoleChanged(Role role, long term, @Nullable NodeId leader) {}

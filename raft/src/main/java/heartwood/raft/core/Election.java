@@ -175,6 +175,10 @@ final class Election {
     return isDue;
   }
 
+  int ticksToQuorumCheck() {
+    return timeoutTicks() - elapsedTicks;
+  }
+
   private int timeoutTicks() {
     return state.options().electionTimeoutTicks();
   }

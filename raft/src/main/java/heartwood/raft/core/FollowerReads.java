@@ -112,7 +112,7 @@ final class FollowerReads {
     return ready;
   }
 
-  private boolean hasReads() {
+  boolean hasReads() {
     return waitingReadId > 0 || !asked.isEmpty() || !confirmed.isEmpty();
   }
 

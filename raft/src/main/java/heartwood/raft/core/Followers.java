@@ -102,6 +102,20 @@ final class Followers {
     }
   }
 
+  boolean isEmpty() {
+    return progressByPeer.isEmpty();
+  }
+
+  /** Whether all followers are members, and need nothing but heartbeats. */
+  boolean areUpToDate() {
+    for (Progress progress : progressByPeer.values()) {
+      if (progress.matchIndex() != state.log().lastIndex() || progress.needsSnapshot()) {
+        return false;
+      }
+    }
+    return progressByPeer.size() < state.configuration().members().size();
+  }
+
   /** An election timeout, plus the usual time of some commits. Slow clusters need the latter. */
   int timeoutTicksPlus(int commitCount) {
     return state.options().electionTimeoutTicks() + commitCount * commitLatency.usualTicks();

@@ -66,6 +66,10 @@ final class ForwardedReads {
     }
   }
 
+  boolean hasReads() {
+    return reads.hasReads();
+  }
+
   /** Reports the reads whose index is applied by now. */
   void gatherReady() {
     long readId = reads.takeReady(state.appliedIndex());

@@ -42,6 +42,11 @@ final class Heartbeats {
     }
   }
 
+  /** The ticks until the next heartbeat. */
+  int ticksLeft() {
+    return commitNoticeDue || reads.isOut() ? 1 : state.options().heartbeatTicks() - elapsedTicks;
+  }
+
   /** Adds ticks that the runner missed, so that the next heartbeat is sent sooner. */
   void onTicksMissed(int count) {
     elapsedTicks += count;

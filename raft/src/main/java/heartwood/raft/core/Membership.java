@@ -130,6 +130,9 @@ final class Membership {
   void onLeaderTick() {
     followers.forgetLeft();
     Configuration configuration = state.configuration();
+    if (configuration.joining().isEmpty()) {
+      return;
+    }
     // A learner that is as fast as the voters may have to finish another write first.
     int maxTicks = followers.timeoutTicksPlus(2);
     Set<NodeId> voters = new TreeSet<>(configuration.voters());

@@ -292,6 +292,47 @@ public final class RaftCore {
     snapshots.maybeOffer();
   }
 
+  /** Whether this node leads, and has no peer to send to. */
+  public boolean leadsAlone() {
+    return state.isLeader() && followers.isEmpty();
+  }
+
+  /** How many of the next ticks would only advance timers, if no other input came. */
+  public int idleTicks() {
+    if (state.commitIndex() != lastIndex() || !state.disk().mayLead() || isSuspect()) {
+      return 0;
+    }
+    if (!state.isLeader()) {
+      // Only half, because a pause of the process may fall into the skipped ticks.
+      return state.leader() == null || election.early().isUnderWay() || forwardedReads.hasReads()
+          ? 0
+          : election.ticksLeft() / 2;
+    }
+    if (followers.isEmpty()) {
+      return Integer.MAX_VALUE;
+    }
+    boolean isSettled =
+        !transfer.isUnderWay()
+            && state.configuration().joining().isEmpty()
+            && followers.areUpToDate();
+    return isSettled
+        ? Math.max(0, Math.min(heartbeats.ticksLeft(), election.ticksToQuorumCheck()) - 1)
+        : 0;
+  }
+
+  /** Advances the timers by ticks that have passed, out of the {@link #idleTicks}. */
+  public void skipTicks(int count) {
+    for (int i = 0; i < count && !leadsAlone(); i++) {
+      election.tick();
+      onReadSlot();
+      if (state.isLeader()) {
+        followers.tick();
+        snapshots.onLeaderTick();
+        heartbeats.onTicksMissed(1);
+      }
+    }
+  }
+
   // ---- Elections: Raft §5.2, pre-vote and check-quorum of thesis §9.6 and §6.2 ----
 
   /**

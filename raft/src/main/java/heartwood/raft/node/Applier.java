@@ -246,6 +246,10 @@ final class Applier {
     }
   }
 
+  boolean needsTicks() {
+    return isBlocked() || mayHaveReadyReads;
+  }
+
   private void failWaitingReads() {
     List<Reads> failed = new ArrayList<>(waitingReads);
     waitingReads.clear();

@@ -77,15 +77,16 @@ final class DivergenceCheck {
     this.intervalTicks = intervalTicks;
   }
 
-  void tick() {
-    ticksSinceWarning = Math.min(QUIET_TICKS, ticksSinceWarning + 1);
+  void tick(int count) {
+    ticksSinceWarning = Math.min(QUIET_TICKS, ticksSinceWarning + count);
     StateDigest waiting = early;
     NodeId from = earlyFrom;
     if (waiting != null && from != null && waiting.index() <= digests.lastIndex()) {
       early = null;
       compare(from, waiting);
     }
-    if (++ticks < intervalTicks) {
+    ticks += count;
+    if (ticks < intervalTicks) {
       return;
     }
     ticks = 0;
@@ -97,6 +98,10 @@ final class DivergenceCheck {
     if (!others.isEmpty()) {
       askSilentMembers();
     }
+  }
+
+  boolean needsTicks() {
+    return early != null;
   }
 
   void onDigest(NodeId from, StateDigest received) {

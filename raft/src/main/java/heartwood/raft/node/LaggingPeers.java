@@ -53,7 +53,13 @@ final class LaggingPeers {
   }
 
   void tick() {
-    peers.entrySet().removeIf(peer -> isOver(peer.getKey(), peer.getValue()));
+    if (needsTicks()) {
+      peers.entrySet().removeIf(peer -> isOver(peer.getKey(), peer.getValue()));
+    }
+  }
+
+  boolean needsTicks() {
+    return !peers.isEmpty();
   }
 
   private boolean isOver(NodeId id, Peer peer) {

@@ -40,7 +40,7 @@ final class LogCompaction {
   private long headroomBytes = -1;
 
   private LogHold hold = LogHold.NONE;
-  private int ticks;
+  private final Cadence checks = new Cadence(CHECK_TICKS);
   private boolean isCompacting;
 
   /**
@@ -78,8 +78,8 @@ final class LogCompaction {
   }
 
   /** Called each tick. */
-  void tick() {
-    if (++ticks % CHECK_TICKS == 0) {
+  void tick(int count) {
+    if (checks.advance(count)) {
       maybeCompact();
     }
   }

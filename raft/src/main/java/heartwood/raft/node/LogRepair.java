@@ -142,6 +142,10 @@ final class LogRepair {
     }
   }
 
+  boolean needsTicks() {
+    return !damaged.isEmpty();
+  }
+
   /** Forgets damaged entries that are no longer in the log. Returns true if none remain. */
   private boolean forgotten() {
     damaged.removeIf(index -> index <= node.core().baseIndex());

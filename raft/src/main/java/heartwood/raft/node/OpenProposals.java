@@ -112,6 +112,10 @@ final class OpenProposals {
     }
   }
 
+  boolean needsTicks() {
+    return hasOrphans;
+  }
+
   /** Reports all open proposals as unknown, because the node has failed. */
   void abandonAll() {
     abandon(pending -> true);

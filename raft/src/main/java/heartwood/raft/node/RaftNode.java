@@ -74,6 +74,11 @@ public final class RaftNode {
   /** Effects of the core that are not carried out yet. */
   private final ArrayDeque<Effect> effects = new ArrayDeque<>();
 
+  private Runnable beforeStep = () -> {};
+
+  /** Whether an input since the last tick may have changed the status. */
+  private boolean hasNews;
+
   private boolean isPerforming;
   private long ticks;
   private long lastProposalTick;
@@ -195,21 +200,26 @@ public final class RaftNode {
 
   /** Counts a tick. */
   public void tick() {
+    tick(1);
+  }
+
+  /** Also counts the ticks that a {@link Ticker} has skipped, which the core knows already. */
+  void tick(int count) {
     ticks++;
     writer.tick();
     step(new Input.Tick());
-    refused.tick();
-    roundTrips.tick();
+    refused.tick(count);
+    roundTrips.tick(count);
     if (!hasFailed) {
       snapshotSource.tick();
       snapshotPull.tick();
       snapshotWork.tick();
       stateDiscard.tick();
       tickSnapshotRequester();
-      divergence.tick();
+      divergence.tick(count);
     }
     proposals.tick();
-    compaction.tick();
+    compaction.tick(count);
     diskFailure.maybeStop();
     if (!hasFailed) {
       repair.tick();
@@ -220,6 +230,29 @@ public final class RaftNode {
     }
     applier.tick();
     status = currentStatus();
+    hasNews = false;
+  }
+
+  /** How many of the next ticks may be skipped. */
+  int idleTicks() {
+    boolean isBusy =
+        hasNews
+            || hasFailed
+            || status.commitIndex() != core.commitIndex()
+            || !writer.isIdle()
+            || isReceivingSnapshot()
+            || snapshotObstacle() != null
+            || snapshotSource.needsTicks()
+            || stateDiscard.needsTicks()
+            || divergence.needsTicks()
+            || proposals.needsTicks()
+            || repair.needsTicks()
+            || applier.needsTicks();
+    return isBusy ? 0 : core.idleTicks();
+  }
+
+  void beforeEachStep(Runnable action) {
+    beforeStep = action;
   }
 
   /**
@@ -552,6 +585,8 @@ public final class RaftNode {
       return List.of();
     }
     try {
+      beforeStep.run();
+      hasNews |= !isRoutine(input);
       List<Effect> stepped = core.step(input);
       for (Effect effect : stepped) {
         if (effect instanceof Effect.Persist persist) {
@@ -563,6 +598,13 @@ public final class RaftNode {
       fail(failure);
       return List.of();
     }
+  }
+
+  private static boolean isRoutine(Input input) {
+    return input instanceof Input.Receive received
+        ? received.message() instanceof Message.Heartbeat
+            || received.message() instanceof Message.HeartbeatReply
+        : input instanceof Input.ReadIndex || input instanceof Input.ReadSlot;
   }
 
   /** Carries out all effects. This may step the core again, which adds effects at the end. */
@@ -698,6 +740,7 @@ public final class RaftNode {
   // ---- Roles, status, failure ----
 
   private void onRoleChanged(Effect.RoleChanged changed) {
+    hasNews = true;
     roundTrips.clear();
     if (changed.role() != Role.LEADER) {
       proposals.onLeadershipLost();

@@ -30,8 +30,8 @@ final class RefusedMessages {
     this.core = core;
   }
 
-  void tick() {
-    ticksSinceWarning = Math.min(QUIET_TICKS, ticksSinceWarning + 1);
+  void tick(int count) {
+    ticksSinceWarning = Math.min(QUIET_TICKS, ticksSinceWarning + count);
   }
 
   /** Whether to drop a message. */

@@ -98,8 +98,8 @@ final class RoundTrips {
     return (int) (number & (SLOTS - 1));
   }
 
-  void tick() {
-    ticks++;
+  void tick(int count) {
+    ticks += count;
     NodeId leader = core.leader();
     Peer toLeader = leader == null ? null : peers.get(leader);
     distanceNanos =

@@ -130,6 +130,10 @@ final class SnapshotSource {
     serve();
   }
 
+  boolean needsTicks() {
+    return offered != null || freshIndex > 0 || !wanted.isEmpty() || laggingPeers.needsTicks();
+  }
+
   /** The index after which the log must be kept for nodes that pull a snapshot. */
   long keepAfterIndex() {
     long index = Math.min(laggingPeers.keepAfterIndex(), isStaging ? stagingIndex : Long.MAX_VALUE);

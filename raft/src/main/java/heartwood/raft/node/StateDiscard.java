@@ -80,6 +80,10 @@ final class StateDiscard {
     }
   }
 
+  boolean needsTicks() {
+    return wanted != null;
+  }
+
   private boolean isWanted() {
     return wanted != null && !node.isLeader() && node.wantsSnapshot(wanted.lastIncludedIndex());
   }

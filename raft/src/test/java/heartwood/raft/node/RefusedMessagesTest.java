@@ -47,7 +47,7 @@ class RefusedMessagesTest {
   void theNextWarningCountsTheMessagesInBetween() {
     refuse(1000);
     for (int i = 0; i < 1000; i++) {
-      refused.tick();
+      refused.tick(1);
     }
     refuse(1);
 

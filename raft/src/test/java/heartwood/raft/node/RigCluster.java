@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,6 +48,8 @@ final class RigCluster {
 
   /** Isolated nodes. */
   private final Set<Integer> silent = new HashSet<>();
+
+  Consumer<Message> onDelivery = message -> {};
 
   RigCluster(int nodeCount) {
     List<Member> members = new ArrayList<>();
@@ -260,6 +263,10 @@ final class RigCluster {
   }
 
   private void deliver(NodeId from, NodeId to, Message message) {
+    onDelivery.accept(message);
+    if (to.number() > nodes.size()) {
+      return;
+    }
     Each target = node(to.number());
     if (holdsBackSnapshots && message instanceof Message.SnapshotChunk) {
       return;

@@ -1,6 +1,7 @@
 package heartwood.server.backup;
 
 import heartwood.raft.log.LogException;
+import heartwood.raft.node.Cadence;
 import heartwood.raft.node.LogHold;
 import heartwood.raft.node.RaftNode;
 import heartwood.raft.node.ReadRequest;
@@ -61,7 +62,7 @@ public final class BackupService implements Backups, LogHold {
   /** The status in the file, or on its way there. Confined to the raft loop, like the ticks. */
   private BackupStatus saved;
 
-  private int ticks;
+  private final Cadence maintenance = new Cadence(MAINTENANCE_TICKS);
 
   public BackupService(
       NodeData data,
@@ -222,8 +223,8 @@ public final class BackupService implements Backups, LogHold {
   }
 
   /** Removes the copies of closed connections, and saves the status. Raft loop, once a tick. */
-  public void tick(ClientRegistry clients) {
-    if (++ticks % MAINTENANCE_TICKS != 0) {
+  public void tick(int count, ClientRegistry clients) {
+    if (!maintenance.advance(count)) {
       return;
     }
     Set<Long> closed = new HashSet<>(copies.owners());

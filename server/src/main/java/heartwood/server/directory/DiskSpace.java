@@ -116,9 +116,19 @@ public final class DiskSpace {
     this.freePages = freePages;
   }
 
-  /** Measures the room, and returns the milliseconds until the next check is due. May block. */
-  public long check() {
-    long spareBytes = refresh(DiskFault.freeBytes(directory));
+  /**
+   * Measures the room, and returns the milliseconds until the next check is due. May block.
+   *
+   * @param isIdle whether the node has written nothing lately. Then only the disk is asked, unless
+   *     other programs have changed it much
+   */
+  public long check(boolean isIdle) {
+    long freeBytes = DiskFault.freeBytes(directory);
+    long spareBytes = disk.headroomBytes();
+    boolean isFarFromMark = spareBytes > REFRESH_MILLIS * MAX_BYTES_PER_MILLI && !isLow();
+    if (!isIdle || !isFarFromMark || Math.abs(freeBytes - disk.freeBytes()) > spareBytes / 100) {
+      spareBytes = refresh(freeBytes);
+    }
     long millis = isLow() ? REFRESH_MILLIS : spareBytes / MAX_BYTES_PER_MILLI;
     return Math.max(MIN_REFRESH_MILLIS, Math.min(REFRESH_MILLIS, millis));
   }

@@ -6,6 +6,7 @@ import heartwood.raft.message.Configuration;
 import heartwood.raft.message.ConfigurationCodec;
 import heartwood.raft.message.Member;
 import heartwood.raft.message.NodeId;
+import heartwood.raft.node.Cadence;
 import heartwood.raft.node.NodeClock;
 import heartwood.raft.node.RaftNode;
 import heartwood.server.command.ClientPause;
@@ -44,9 +45,11 @@ import heartwood.server.replication.apply.HistoryFactor;
 import heartwood.server.replication.apply.ReplicatedKeyspace;
 import heartwood.server.report.CommandObserver;
 import heartwood.server.report.NodeStatistics.Blocking;
+import heartwood.server.threads.IdleRounds;
 import heartwood.server.threads.Relay;
 import heartwood.server.tracking.TrackingTable;
 import heartwood.storage.Applied;
+import heartwood.storage.version.VersionedStore;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.stream.LongStream;
@@ -60,7 +63,13 @@ import org.jspecify.annotations.Nullable;
  * for the getters, which any thread may call.
  */
 public final class CommandEngine {
+  /** The length of a Raft tick. */
+  public static final int TICK_MILLIS = 10;
+
   private static final int SWEEP_TICKS = 10;
+
+  /** The time between two looks for a sweep while nothing is written, and nothing expires. */
+  private static final int IDLE_SWEEP_TICKS = 100;
 
   /** The most tracked keys that one tick evicts. */
   private static final int MAX_EVICTED_KEYS = 1000;
@@ -91,7 +100,22 @@ public final class CommandEngine {
 
   private volatile JobLimits jobLimits = JobLimits.DEFAULT;
 
-  private int ticks;
+  private final Cadence sweeps = new Cadence(SWEEP_TICKS);
+  private final Cadence idleSweeps = new Cadence(IDLE_SWEEP_TICKS);
+
+  // The time and the applied index at the last tick.
+  private long tickNanos;
+  private long tickIndex = -1;
+
+  /** The applied index at the last look for a sweep, if none was due or near; otherwise -1. */
+  private volatile long sweptIndex = -1;
+
+  /** Whether the node slept before its last tick. */
+  private volatile boolean hasSlept;
+
+  /** Confined to the apply thread. */
+  private final IdleRounds stateSamples = new IdleRounds(5);
+
   private boolean wasLeaderKnown;
 
   /** The apply thread has been asked whether a sweep is due, and has not answered yet. */
@@ -254,24 +278,59 @@ public final class CommandEngine {
 
   /** Must be called once a tick, after the Raft node's tick. */
   public void tick() {
+    tick(1);
+  }
+
+  /** The same after a sleep: {@code count} includes the skipped ticks. */
+  public void tick(int count) {
+    tickNanos = clock.monotonicNanos();
+    tickIndex = state.appliedIndex();
+    hasSlept = count > 1;
     routes.reads().tick();
     logTimeAdvancer.tick();
     upgrade.tick();
-    subscribers.tick();
+    subscribers.tick(count);
     routes.waits().check();
-    routes.blocked().tick(clock.monotonicNanos());
-    routes.feeds().tick(clock.monotonicNanos());
+    routes.blocked().tick(tickNanos);
+    routes.feeds().tick(tickNanos);
     writes.maybePropose();
     if (trackingTable.isOverfull()) { // CONFIG SET has lowered the limit.
       threads.apply().execute(() -> trackingTable.evict(MAX_EVICTED_KEYS));
     }
-    boolean isSweepDue = ++ticks % SWEEP_TICKS == 0 || state.sweeper().isSweepUnfinished();
+    boolean isIdleSweepDue = idleSweeps.advance(count) && hasSlept;
+    boolean isIdle = hasSlept && sweptIndex == tickIndex;
+    boolean isSweepDue =
+        (sweeps.advance(count) && !isIdle) || isIdleSweepDue || state.sweeper().isSweepUnfinished();
     if (isSweepDue && node.isLeader() && !asksForSweep && !writes.isSweeping()) {
       asksForSweep = true;
       List<NodeId> others =
           node.core().configuration().voters().stream().filter(id -> !id.equals(self)).toList();
       threads.apply().execute(() -> maybeSweep(others));
     }
+  }
+
+  /** How many ticks after the last one may be skipped. Each part of {@link #tick} has its say. */
+  public int idleTicks() {
+    if (tickIndex != node.core().lastIndex()
+        || routes.reads().needsTicks()
+        || logTimeAdvancer.needsTicks()
+        || subscribers.needsTicks()
+        || routes.waits().count() > 0
+        || routes.feeds().needsTicks()
+        || writes.needsTicks()
+        || trackingTable.isOverfull()
+        || (node.isLeader() && state.sweeper().isSweepUnfinished())) {
+      return 0;
+    }
+    Cadence next = node.isLeader() && sweptIndex != tickIndex ? sweeps : idleSweeps;
+    return (int)
+        Math.min(
+            next.idleTicks(), routes.blocked().idleNanos(tickNanos) / (TICK_MILLIS * 1_000_000L));
+  }
+
+  /** Makes the raft loop take a turn, after which it reviews its sleep. Any thread. */
+  public void wakeRaftLoop() {
+    threads.raftLoop().execute(() -> {});
   }
 
   FreeSpace freeSpace() {
@@ -294,6 +353,12 @@ public final class CommandEngine {
     // A blocked XREADGROUP gets an error when its stream is swept.
     boolean hasListeners = expiryListeners.exist() || routes.blocked().groupKeyCount() > 0;
     boolean mayWait = sweepThrottle.mayWait(clock.monotonicNanos()) && hasSpace && !hasListeners;
+
+    boolean isNear =
+        wantsSweep
+            || (isTight && (backfills || state.sweeper().wantsSweep()))
+            || state.sweeper().expiresWithin(2L * IDLE_SWEEP_TICKS * TICK_MILLIS);
+    sweptIndex = isNear ? -1 : state.appliedIndex();
     threads
         .raftLoop()
         .execute(
@@ -326,13 +391,20 @@ public final class CommandEngine {
   public void sample() {
     logClock.refresh();
     threads.apply().execute(this::sampleState);
-    threads.apply().execute(state.reads()::dropExpiredCursors);
-    threads.apply().execute(state.feeds().hidden()::sample);
   }
 
   private void sampleState() {
-    state.statistics().sample();
-    measureHistory();
+    VersionedStore store = state.store();
+    if (stateSamples.isDue(state.appliedIndex() + store.checkpointCount())
+        || !hasSlept
+        || freeSpace.isTight().getAsBoolean()) {
+      state.statistics().sample();
+      measureHistory();
+    } else {
+      store.refresh();
+    }
+    state.reads().dropExpiredCursors();
+    state.feeds().hidden().sample();
   }
 
   // ---- What Raft reports ----

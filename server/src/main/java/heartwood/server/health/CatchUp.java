@@ -36,6 +36,10 @@ final class CatchUp {
     }
   }
 
+  boolean needsTicks() {
+    return isBehind || ticks > 0;
+  }
+
   boolean isBehind() {
     return isBehind;
   }

@@ -67,6 +67,14 @@ final class LimpDetector {
     judge(peers);
   }
 
+  /** Whether the last sample found no unfinished work. */
+  boolean isIdle() {
+    return problem == Problem.NONE
+        && journal.age() == 0
+        && apply.age() == 0
+        && checkpointProgress < 0;
+  }
+
   private void sampleState(boolean isThrottled) {
     long progress = work.checkpointProgress();
     state.add(progress >= 0 && progress == checkpointProgress ? state.age() + 1 : 0, isThrottled);

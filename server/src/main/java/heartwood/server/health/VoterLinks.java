@@ -69,11 +69,12 @@ public final class VoterLinks {
   }
 
   /** Must be called once a tick. */
-  public void tick() {
-    ticks++;
+  public void tick(int count) {
+    boolean wasStarting = ticks <= 2 * silentTicks;
+    ticks += count;
     hasChanged |= reports.values().removeIf(report -> ticks - report.tick() > silentTicks);
     Set<NodeId> present = node.core().configuration().voters();
-    if (hasChanged || !present.equals(voters) || ticks == 2 * silentTicks + 1) {
+    if (hasChanged || !present.equals(voters) || (wasStarting && ticks > 2 * silentTicks)) {
       hasChanged = false;
       voters = present;
       broken = findBroken();

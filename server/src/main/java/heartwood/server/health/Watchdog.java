@@ -3,6 +3,7 @@ package heartwood.server.health;
 import heartwood.raft.core.Role;
 import heartwood.raft.message.Member;
 import heartwood.raft.message.NodeId;
+import heartwood.raft.node.Cadence;
 import heartwood.raft.node.NodeStatus;
 import heartwood.raft.node.RaftNode;
 import java.util.Comparator;
@@ -43,6 +44,7 @@ public final class Watchdog {
   private final LongSupplier clockNanos;
   private final int tickMillis;
   private final int sampleTicks;
+  private final Cadence samples;
   private final Runnable gossip;
   private final LimpDetector detector;
   private final CatchUp catchUp;
@@ -79,6 +81,7 @@ public final class Watchdog {
     this.tickMillis = tickMillis;
     this.sampleTicks = sampleTicks;
     this.gossip = gossip;
+    samples = new Cadence(sampleTicks);
     self = node.core().self();
     detector = new LimpDetector(work, (long) sampleTicks * tickMillis);
     catchUp = new CatchUp(BEHIND_SAMPLES * sampleTicks);
@@ -100,21 +103,31 @@ public final class Watchdog {
     reports.put(peer, new Report(null, index, ticks));
   }
 
-  /** Must be called once a tick, after the Raft node's tick. */
-  public void tick() {
+  /** Must be called once a tick, after the Raft node's tick. The count includes skipped ticks. */
+  public void tick(int count) {
     long tick = ticks;
-    links.tick();
+    links.tick(count);
     catchUp.tick(work.appliedIndex(), leaderIndex());
     isBehind = catchUp.isBehind() || node.isReceivingSnapshot();
-    if (tick % sampleTicks == 0) {
-      sample();
+    if (samples.advance(count) || tick == 0) {
+      sample((count - 1L) * tickMillis);
     }
-    ticks = tick + 1;
+    ticks = tick + count;
     Vitals now = vitals();
     if (now.problem() != announced.problem() || now.isPrompt() != announced.isPrompt()) {
       announced = now;
       gossip.run();
     }
+  }
+
+  /**
+   * How many ticks after the last one may be skipped. Ages count samples, so old work needs all.
+   */
+  public int idleTicks() {
+    if (catchUp.needsTicks()) {
+      return 0;
+    }
+    return detector.isIdle() && sampled.isPrompt() ? Integer.MAX_VALUE : samples.idleTicks();
   }
 
   private long leaderIndex() {
@@ -126,7 +139,7 @@ public final class Watchdog {
     return report == null || isSilent(report) ? CatchUp.UNKNOWN : report.index();
   }
 
-  private void sample() {
+  private void sample(long sleptMillis) {
     Map<NodeId, Vitals> peers = reportingVoters();
     arePeersSlow = !peers.isEmpty() && peers.values().stream().noneMatch(Vitals::isPrompt);
     peers
@@ -134,7 +147,7 @@ public final class Watchdog {
         .removeIf(peer -> peer.problem() != Problem.NONE && peer.problem() != Problem.UNLINKED);
     Problem before = sampled.problem();
     detector.sample(
-        millisSinceSample(),
+        millisSinceSample() - sleptMillis,
         node.logWriteTicks() * tickMillis,
         node.isReceivingSnapshot(),
         List.copyOf(peers.values()));

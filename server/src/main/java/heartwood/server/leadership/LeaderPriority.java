@@ -93,8 +93,9 @@ public final class LeaderPriority {
         && peer.priority < ownPriority.getAsInt();
   }
 
-  public void tick() {
-    if (++ticks % ticksPerSecond != 0) {
+  public void tick(int count) {
+    ticks += count;
+    if (ticks % ticksPerSecond >= count) {
       return;
     }
     observe(node.core().leader(), node.core().currentTerm());

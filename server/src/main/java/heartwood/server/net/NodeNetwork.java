@@ -3,6 +3,7 @@ package heartwood.server.net;
 import heartwood.raft.message.Member;
 import heartwood.raft.message.Message;
 import heartwood.raft.message.NodeId;
+import heartwood.raft.node.Cadence;
 import heartwood.server.command.CommandTable;
 import heartwood.server.command.Connection;
 import heartwood.server.command.PortKind;
@@ -63,8 +64,7 @@ import java.util.function.Predicate;
  */
 public final class NodeNetwork {
   private static final int TICKS_PER_CHECK = 10;
-  private static final int TICKS_PER_CLIENT_CHECK = 100;
-  private static final int TICKS_PER_NEWS = 100;
+  private static final int TICKS_PER_SECOND = 100;
 
   /** Ports that Linux does not give to outgoing connections by default. */
   private static final int FIRST_HIGH_PORT = 61_000;
@@ -85,7 +85,8 @@ public final class NodeNetwork {
   private final ClientServer clientServer;
   private final ClientServer sentinelServer;
   private final PeerServer peerServer;
-  private int ticks;
+  private final Cadence loopTicks = new Cadence(TICKS_PER_CHECK);
+  private final Cadence seconds = new Cadence(TICKS_PER_SECOND);
 
   // Any thread may ask for the ports.
   private volatile int redirectPort;
@@ -411,20 +412,29 @@ public final class NodeNetwork {
   }
 
   /** On the raft loop, once a tick. */
-  public void tick() {
+  public void tick(int count) {
     transport.pubSub().tick();
-    if (++ticks % TICKS_PER_CHECK == 0) {
+    if (loopTicks.advance(count)) {
       for (LoopContext context : contexts.values()) {
         context.loop().execute(context::tick);
       }
     }
-    if (ticks % TICKS_PER_NEWS == 0) {
+    if (seconds.advance(count)) {
       transport.sendGossip();
-    }
-    if (ticks % TICKS_PER_CLIENT_CHECK == 0) {
+
       clients.check(System.nanoTime());
       sentinelClients.check(System.nanoTime());
     }
+  }
+
+  /** How many ticks after the last one may be skipped. */
+  public int idleTicks() {
+    for (LoopContext context : contexts.values()) {
+      if (context.needsTicks()) {
+        return Math.min(loopTicks.idleTicks(), seconds.idleTicks());
+      }
+    }
+    return seconds.idleTicks();
   }
 
   /** Closes all ports and connections. */

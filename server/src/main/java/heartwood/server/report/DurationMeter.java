@@ -21,6 +21,7 @@ public final class DurationMeter {
   private final Recorder recorder = new Recorder(MAX_MICROS, DIGITS);
   private final long[] upTo = new long[BOUNDS];
   private @Nullable Histogram second;
+  private volatile boolean hasRecorded;
   private long count;
   private double sumSeconds;
   private volatile Percentiles lastSecond = Percentiles.NONE;
@@ -47,6 +48,9 @@ public final class DurationMeter {
   public void record(long nanos, int times) {
     long micros = Math.max(0, Math.min(MAX_MICROS, TimeUnit.NANOSECONDS.toMicros(nanos)));
     recorder.recordValueWithCount(micros, times);
+    if (!hasRecorded) {
+      hasRecorded = true;
+    }
   }
 
   /**
@@ -54,6 +58,11 @@ public final class DurationMeter {
    * last second.
    */
   public synchronized void sample() {
+    if (!hasRecorded) {
+      lastSecond = Percentiles.NONE;
+      return;
+    }
+    hasRecorded = false;
     Histogram taken = recorder.getIntervalHistogram(second);
     second = taken;
     long recorded = taken.getTotalCount();
@@ -65,7 +74,8 @@ public final class DurationMeter {
     count += recorded;
     sumSeconds += taken.getMean() * recorded / 1e6;
     for (int i = 0; i < BOUNDS; i++) {
-      upTo[i] += taken.getCountBetweenValues(0, FIRST_BOUND_MICROS << i);
+      long bound = FIRST_BOUND_MICROS << i;
+      upTo[i] += bound >= taken.getMaxValue() ? recorded : taken.getCountBetweenValues(0, bound);
     }
   }
 

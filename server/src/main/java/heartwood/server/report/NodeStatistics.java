@@ -15,6 +15,11 @@ public interface NodeStatistics {
 
   Memory memory();
 
+  /** The used part of {@link #memory}, without the cost of the others. */
+  default long usedMemoryBytes() {
+    return memory().used();
+  }
+
   Storage storage();
 
   Disk disk();

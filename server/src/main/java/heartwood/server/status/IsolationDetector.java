@@ -79,4 +79,8 @@ public final class IsolationDetector {
     lastDisconnectTicks = unservedTicks;
     return isFirst ? Disconnect.ALL : Disconnect.DEPENDENT;
   }
+
+  public boolean needsTicks() {
+    return unservedTicks > 0;
+  }
 }

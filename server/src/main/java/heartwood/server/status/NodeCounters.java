@@ -41,6 +41,9 @@ import java.util.regex.Pattern;
  * <p>{@link #sample} measures the rates. It is called once a second.
  */
 public final class NodeCounters implements NodeStatistics {
+  private static final List<BufferPoolMXBean> BUFFER_POOLS =
+      ManagementFactory.getPlatformMXBeans(BufferPoolMXBean.class);
+
   private static final Path PROC_STATUS = Path.of("/proc/self/status");
   private static final Path PROC_STAT = Path.of("/proc/self/stat");
   private static final Pattern RESIDENT = Pattern.compile("(?m)^VmRSS:\\s*(\\d+) kB");
@@ -210,6 +213,13 @@ public final class NodeCounters implements NodeStatistics {
         totalBytes());
   }
 
+  @Override
+  public long usedMemoryBytes() {
+    long used = usedBytes();
+    peakBytes.accumulateAndGet(used, Math::max);
+    return used;
+  }
+
   private static long usedBytes() {
     Runtime runtime = Runtime.getRuntime();
     return runtime.totalMemory() - runtime.freeMemory() + directBytes();
@@ -217,7 +227,7 @@ public final class NodeCounters implements NodeStatistics {
 
   private static long directBytes() {
     long bytes = 0;
-    for (BufferPoolMXBean pool : ManagementFactory.getPlatformMXBeans(BufferPoolMXBean.class)) {
+    for (BufferPoolMXBean pool : BUFFER_POOLS) {
       bytes += pool.getMemoryUsed();
     }
     return bytes;

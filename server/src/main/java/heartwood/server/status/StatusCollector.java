@@ -33,6 +33,7 @@ import heartwood.server.report.ReplicationProgress.Position;
 import heartwood.server.report.StandingWarnings;
 import heartwood.server.report.TlsStatus;
 import heartwood.server.threads.Daemons;
+import heartwood.server.threads.IdleRounds;
 import java.lang.management.ManagementFactory;
 import java.lang.management.OperatingSystemMXBean;
 import java.nio.file.Path;
@@ -47,6 +48,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -87,6 +89,8 @@ public final class StatusCollector implements NodeReporter {
   private final DurationMeter reads;
   private final DiskTrend diskTrend = new DiskTrend();
   private final Warnings rules;
+  private final IdleRounds warningRounds = new IdleRounds(5);
+  private final AtomicLong reportCount = new AtomicLong();
   private volatile Load load = NO_LOAD;
   private volatile NodeReport.@Nullable DiskForecast diskForecast;
   private volatile @Nullable List<NodeReport.Warning> warnings;
@@ -166,6 +170,7 @@ public final class StatusCollector implements NodeReporter {
 
   /** The warnings of the last sample, without notices. Any thread. */
   public Stream<NodeReport.Warning> urgentWarnings() {
+    reportCount.incrementAndGet();
     return Stream.ofNullable(warnings)
         .flatMap(List::stream)
         .filter(each -> each.severity() != NodeReport.Warning.Severity.NOTICE);
@@ -210,9 +215,15 @@ public final class StatusCollector implements NodeReporter {
     diskForecast =
         diskTrend.add(
             statistics.disk().headroomBytes() + statistics.history().space().reclaimableBytes());
+    // The rules need a whole report. Without readers or changes, that is rarely worth its cost.
+    if (!warningRounds.isDue(
+        List.of(reportCount.get(), status.lastIndex(), silent, statistics.disk().isLow()))) {
+      rules.skipSecond();
+      return;
+    }
     warnings =
         rules.check(
-            report(),
+            newReport(),
             Warnings.Facts.of(
                 clusterState.raft(),
                 statistics,
@@ -253,6 +264,11 @@ public final class StatusCollector implements NodeReporter {
 
   @Override
   public NodeReport report() {
+    reportCount.incrementAndGet();
+    return newReport();
+  }
+
+  private NodeReport newReport() {
     RaftStatus raft = clusterState.raft();
     Leadership present = leadership.present();
     return new NodeReport(
@@ -387,7 +403,7 @@ public final class StatusCollector implements NodeReporter {
         slowest < 0 ? applyQueue : Math.max(0, status.lastIndex() - slowest),
         applyQueue,
         clientCount.getAsInt(),
-        statistics.memory().used(),
+        statistics.usedMemoryBytes(),
         statistics.storage().stateBytes() + raft.logBytes(),
         statistics.history().bytes(),
         Math.max(0, sampledErrorCount - errorsBefore),

@@ -177,6 +177,11 @@ final class Warnings {
     return found.stream().sorted(Comparator.comparing(Warning::severity)).toList();
   }
 
+  /** Takes the place of a {@link #check}. */
+  void skipSecond() {
+    second++;
+  }
+
   private void checkSpace(NodeReport report, Upkeep upkeep, HistorySpace history) {
     String node = report.node();
     if (report.data().isDiskLow()) {

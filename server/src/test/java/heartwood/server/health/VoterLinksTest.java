@@ -221,8 +221,8 @@ class VoterLinksTest {
           IntStream.rangeClosed(1, nodes.size()).forEach(this::gossip);
         }
         nodes.forEach(RaftNode::tick);
-        links.forEach(VoterLinks::tick);
-        policies.forEach(LeaderPriority::tick);
+        links.forEach(each -> each.tick(1));
+        policies.forEach(each -> each.tick(1));
         while (!loop.isEmpty()) {
           loop.remove().run();
         }

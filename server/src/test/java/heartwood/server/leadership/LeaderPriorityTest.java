@@ -170,7 +170,7 @@ class LeaderPriorityTest {
       }
       for (int tick = 0; tick < TICKS_PER_SECOND; tick++) {
         boolean wasTransferring = isTransferring();
-        policies.forEach(LeaderPriority::tick);
+        policies.forEach(each -> each.tick(1));
         if (isTransferring() && !wasTransferring) {
           transferSeconds.add(second);
         }

@@ -6,6 +6,7 @@ import heartwood.raft.core.Role;
 import heartwood.raft.message.Configuration;
 import heartwood.raft.message.Member;
 import heartwood.raft.message.NodeId;
+import heartwood.raft.node.Cadence;
 import heartwood.raft.node.NodeClock;
 import heartwood.raft.node.RaftNode;
 import heartwood.server.command.Arguments;
@@ -114,6 +115,8 @@ final class KeyspaceProcess {
   private final Relay<Attached> attached = new Relay<>();
   private double readerChance;
   private boolean readsAtFollowers;
+  private final Cadence loopTicks = new Cadence(DISPATCHER_TICKS);
+  private final Cadence samples = new Cadence(SAMPLE_TICKS);
   private long ticks;
   private long quietUntilMicros;
   private boolean wasAlwaysVoter;
@@ -455,21 +458,26 @@ final class KeyspaceProcess {
   }
 
   /** Handles a Raft tick. Called on the raft loop. */
-  void onTick() {
-    engine().tick();
+  void onTick(int count) {
+    engine().tick(count);
     if (engine().counters().missedWakeUps.sum() > 0) {
       throw new SimulationFailure("missed wake-up at " + id());
     }
-    ticks++;
-    if (ticks % DISPATCHER_TICKS == 0) {
+    ticks += count;
+    if (loopTicks.advance(count)) {
       clientLoop.execute(context()::tick);
     }
-    if (ticks % SAMPLE_TICKS == 0) {
+    if (samples.advance(count)) {
       engine().sample();
       attached.get().clients().check(node.monotonicNanos());
       if (engine().counters().parallelReads.sum() > 0) {
         simulation.coverage().hit("read answered by a reader");
       }
     }
+  }
+
+  int idleTicks() {
+    return Math.min(
+        engine().idleTicks(), (context().needsTicks() ? loopTicks : samples).idleTicks());
   }
 }

@@ -228,8 +228,13 @@ final class KeyspaceServer extends SimSnapshots implements SimServer {
   }
 
   @Override
-  public void onTick() {
-    running().onTick();
+  public int idleTicks() {
+    return running().idleTicks();
+  }
+
+  @Override
+  public void onTick(int count) {
+    running().onTick(count);
     maybeWrite();
   }
 

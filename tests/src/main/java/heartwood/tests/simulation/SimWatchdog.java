@@ -35,7 +35,7 @@ final class SimWatchdog implements NodeProgress {
   }
 
   private void tick() {
-    watchdog.tick();
+    watchdog.tick(1);
     if (ticks++ % GOSSIP_TICKS == 0) {
       gossip();
     }

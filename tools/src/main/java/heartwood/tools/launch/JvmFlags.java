@@ -186,6 +186,9 @@ public final class JvmFlags {
     if (hasOption("TrimNativeHeapInterval")) {
       flags.add("-XX:TrimNativeHeapInterval=10000"); // Returns the compilers' memory to the system.
     }
+    if (hasOption("PerfDataSamplingInterval")) {
+      flags.add("-XX:PerfDataSamplingInterval=1000"); // For jstat; the default is 50 ms.
+    }
     if (!choosesCollector(own + " " + flagsForAllJvms())) {
       flags.addAll(words("-XX:+UseG1GC -XX:MaxTenuringThreshold=1"));
       if (!SETS_GROWTH.matcher(own + " " + flagsForAllJvms()).find()) {

@@ -43,6 +43,7 @@ final class HeapTrimmer {
   private final BiConsumer<String, Integer> setFlag;
   private long trimmedHeapBytes;
   private int trimSecondsLeft;
+  private int freePercent;
 
   /** The smallest heap during this trim. A few large reads may grow it again before the end. */
   private long smallestHeapBytes;
@@ -102,6 +103,10 @@ final class HeapTrimmer {
   }
 
   private void setFreePercent(int most) {
+    if (most == freePercent) {
+      return;
+    }
+    freePercent = most;
     setFlag.accept(MIN_FREE, 0); // The JVM refuses a maximum below the minimum.
     setFlag.accept(MAX_FREE, most);
     setFlag.accept(MIN_FREE, most * 4 / 5);

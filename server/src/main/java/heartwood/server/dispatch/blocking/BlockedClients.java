@@ -13,6 +13,7 @@ import heartwood.server.dispatch.consensus.BatchCompletion;
 import heartwood.server.dispatch.consensus.WritePath;
 import heartwood.server.keyspace.limit.KeptMemory;
 import heartwood.server.replication.CommandBatch;
+import heartwood.server.replication.Deadlines;
 import heartwood.server.replication.EntryProposal.Tries;
 import heartwood.server.replication.Ticket;
 import heartwood.server.replication.apply.BlockedExecution;
@@ -298,6 +299,15 @@ public final class BlockedClients implements WritePath.Retries {
   public void tick(long nowNanos) {
     checks.tick();
     waiters.tick(nowNanos);
+  }
+
+  /** For how long after a moment {@link #tick} has nothing urgent to do. */
+  public long idleNanos(long sinceNanos) {
+    if (checks.needsTicks()) {
+      return 0;
+    }
+    long first = waiters.firstTimeoutNanos();
+    return first == Deadlines.NEVER ? Long.MAX_VALUE : Math.max(0, first - sinceNanos);
   }
 
   /** Ends a client's wait, if it is here. A reply that is in flight still reaches the client. */

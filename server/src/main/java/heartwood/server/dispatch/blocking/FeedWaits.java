@@ -82,4 +82,8 @@ public final class FeedWaits {
           });
     }
   }
+
+  public boolean needsTicks() {
+    return !readers.isEmpty();
+  }
 }

@@ -138,6 +138,11 @@ final class QueueChecks {
     }
   }
 
+  /** Whether a timer may fire within a node's longest sleep. */
+  boolean needsTicks() {
+    return timers.first() != Deadlines.NEVER && timers.first() <= clockMillis.getAsLong() + 1100;
+  }
+
   /** Sends a check to the apply thread, together with the others of this turn of the loop. */
   void add(Check check) {
     if (unsent.isEmpty()) {

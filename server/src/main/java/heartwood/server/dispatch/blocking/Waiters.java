@@ -166,6 +166,10 @@ final class Waiters {
     }
   }
 
+  long firstTimeoutNanos() {
+    return timeouts.first();
+  }
+
   /** The safety net: if a bug has lost a wake-up, its client is late and does not wait for ever. */
   private void checkUnsignalled() {
     int clientsLeft = unvisited.size();

@@ -78,6 +78,10 @@ public final class LogTimeAdvancer {
     }
   }
 
+  public boolean needsTicks() {
+    return isAsking;
+  }
+
   private void ask() {
     if (node.isLeader()) {
       writePath.proposeTime(wantedMillis);

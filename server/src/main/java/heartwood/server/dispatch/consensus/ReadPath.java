@@ -153,6 +153,9 @@ public final class ReadPath {
 
   /** To be called once a tick. */
   public void tick() {
+    if (!needsTicks()) {
+      return;
+    }
     List<Asked> again = List.copyOf(parked);
     parked.clear();
     for (Asked asked : again) {
@@ -162,6 +165,10 @@ public final class ReadPath {
         park(asked);
       }
     }
+  }
+
+  public boolean needsTicks() {
+    return !parked.isEmpty();
   }
 
   private void ask(Asked asked) {

@@ -2,6 +2,7 @@ package heartwood.server.dispatch.consensus;
 
 import heartwood.raft.message.MalformedException;
 import heartwood.raft.message.NodeId;
+import heartwood.raft.node.Cadence;
 import heartwood.raft.node.RaftNode;
 import heartwood.server.command.spec.CommandTrait;
 import heartwood.server.pubsub.SubscriberRegistry;
@@ -48,6 +49,8 @@ public final class SubscriberSync {
   private final AppliedView applied;
   private final SubscriberReporter reporter;
   private BiConsumer<NodeId, ByteBuffer> links = (peer, message) -> {};
+  private final Cadence heartbeats = new Cadence(HEARTBEAT_TICKS);
+  private final Cadence logging = new Cadence(LOG_TICKS);
   private long ticks;
   private long lastNumber;
   private boolean isWholeWanted;
@@ -90,15 +93,21 @@ public final class SubscriberSync {
     isWholeWanted = !reporter.isEmpty();
   }
 
-  public void tick() {
-    boolean isHeartbeat = ++ticks % HEARTBEAT_TICKS == 0;
-    if (isHeartbeat || isWholeWanted) {
+  public void tick(int count) {
+    ticks += count;
+    boolean isHeartbeat = heartbeats.advance(count);
+    if (isWholeWanted
+        || (isHeartbeat && !(reporter.isEmpty() && applied.subscriberNodes().isEmpty()))) {
       report(isHeartbeat);
     }
-    if (ticks % LOG_TICKS == 0 && node.isLeader()) {
+    if (logging.advance(count) && node.isLeader()) {
       dropSilentNodes();
       maybeLog();
     }
+  }
+
+  public boolean needsTicks() {
+    return isWholeWanted || pending.size() > 0;
   }
 
   private void report(boolean isHeartbeat) {

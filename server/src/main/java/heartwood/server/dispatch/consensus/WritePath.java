@@ -278,6 +278,15 @@ public final class WritePath {
     }
   }
 
+  /** Whether commands wait for {@link #maybePropose}. */
+  public boolean needsTicks() {
+    return !queue.admitted().isEmpty()
+        || queue.hasTurns()
+        || !queue.mayPropose()
+        || first.isAwaited()
+        || blocked.get().isEntryDue();
+  }
+
   /** Called on the apply thread. */
   private void maybeWake(EntryProposal applied) {
     if (isAwaitingApply || applied.cut() != null) {

@@ -24,6 +24,10 @@ public final class LoopContext {
   /** Ticks that follow each other faster than this have queued up, and count as one. */
   private static final long MIN_TICK_NANOS = 50_000_000;
 
+  /** Longer than the second between two checks of the clients, which may read the clock. */
+  private static final int ACTIVE_TICKS = 12;
+
+  private final CommandEngine engine;
   private final Loop loop;
   private final LoopDispatcher dispatcher;
   private final Forwarder forwarder;
@@ -35,6 +39,9 @@ public final class LoopContext {
   private final ReplyBuffer pushScratch = new ReplyBuffer();
   private long tickCount;
   private long lastTickNanos;
+
+  /** For how many more ticks the clients need them on time. The raft loop reads it. */
+  private volatile int activeTicks;
 
   /**
    * What all event loops of a node share.
@@ -61,7 +68,7 @@ public final class LoopContext {
     tracer = node.tracer();
     onFault = node.onFault();
     lastTickNanos = loop.nowNanos();
-    CommandEngine engine = node.engine();
+    engine = node.engine();
     Origin origin =
         engine.state().forwardOutcomes().newOrigin(originSeed, new BoundedCapture(replyMemory));
     forwarder = new Forwarder(engine, loop, origin, links, this::flushAll);
@@ -129,6 +136,8 @@ public final class LoopContext {
     if (nowNanos - lastTickNanos >= MIN_TICK_NANOS) {
       lastTickNanos = nowNanos;
       tickCount++;
+      int left = activeTicks;
+      activeTicks = Math.max(0, left - 1);
     }
     dispatcher.onTick();
     forwarder.onTick();
@@ -137,7 +146,24 @@ public final class LoopContext {
 
   /** A clock in tenths of a second. It stands still while the loop is too busy to read sockets. */
   long tickCount() {
+    keepTicking();
     return tickCount;
+  }
+
+  /** A client was active, or waits for a tick. */
+  void keepTicking() {
+    int left = activeTicks;
+    if (left != ACTIVE_TICKS) {
+      activeTicks = ACTIVE_TICKS;
+    }
+    if (left == 0) {
+      engine.wakeRaftLoop();
+    }
+  }
+
+  /** Whether {@link #tick} must be on time. Otherwise once a second will do. Any thread. */
+  public boolean needsTicks() {
+    return activeTicks > 0;
   }
 
   void flushAll() {

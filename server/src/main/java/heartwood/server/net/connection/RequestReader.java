@@ -290,6 +290,7 @@ final class RequestReader implements ClientSocket.Listener {
         if (outcome.isHeld()) {
           in.readerIndex(mark);
           hold = outcome;
+          context.keepTicking();
         } else {
           if (isPausedHere) {
             isPausedHere = false;

@@ -285,6 +285,9 @@ public final class NettyTransport implements Transport {
 
   /** Sends the news to all peers. */
   public void sendGossip() {
+    if (peers.isEmpty()) {
+      return;
+    }
     PeerGossip present = gossip.get();
     for (Peer peer : peers.values()) {
       Peer way = peer.former != null && !peer.isReady() ? peer.former : peer;

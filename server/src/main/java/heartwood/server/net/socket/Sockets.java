@@ -169,13 +169,26 @@ public record Sockets(
     };
   }
 
+  /** Lets the only loop of a {@link #group} run a task after each turn. Call it on that loop. */
+  public static void afterEachTurn(EventLoopGroup group, Runnable task) {
+    ((ClosingLoop) group.next()).beforeWaiting = task;
+  }
+
   /**
    * An event loop that always closes its sockets when it stops. Netty closes them only if the
    * shutdown began before the loop's last tasks ran. Otherwise a port would stay bound.
    */
   private static final class ClosingLoop extends SingleThreadIoEventLoop {
+    private Runnable beforeWaiting = () -> {};
+
     ClosingLoop(IoEventLoopGroup group, Executor executor, IoHandlerFactory factory) {
       super(group, executor, factory);
+    }
+
+    @Override
+    protected int runIo() {
+      beforeWaiting.run();
+      return super.runIo();
     }
 
     @Override

@@ -272,6 +272,11 @@ public final class Sweeper {
     return hasExpired(Math.max(state.stampMillis(), clockMillis.getAsLong()));
   }
 
+  /** Whether keys or fields will have expired after this time. */
+  public boolean expiresWithin(long millis) {
+    return state.isInitialized() && hasExpired(clockMillis.getAsLong() + millis);
+  }
+
   private boolean hasExpired(long millis) {
     return !state.keyspace().importMode().isOn()
         && state.reading().databases().nextExpiry() <= millis;

@@ -1,0 +1,69 @@
+package heartwood.server.dispatch;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import heartwood.server.command.ClientPause.Mode;
+import org.junit.jupiter.api.Test;
+
+/** For how long the engine and an event loop let their node sleep. */
+class IdleTicksTest {
+  private final DispatchRig rig = new DispatchRig().lead().upgrade();
+  private final ScriptedClient client = rig.client();
+
+  @Test
+  void blockedClientCostsFewTicksAndTimesOutInTheSameTick() {
+    client.send("BLPOP q 5.555");
+    long beganMillis = rig.clockMillis;
+
+    int tickCount = 0;
+    for (; client.heard.isEmpty() && tickCount < 1000; tickCount++) {
+      sleepAndTick();
+    }
+
+    assertThat(rig.clockMillis - beganMillis).isEqualTo(5560);
+    assertThat(tickCount).isLessThan(15);
+  }
+
+  @Test
+  void leaderLooksForSweepsTenTimesASecondOnlyNearAnExpiry() {
+    client.send("SET k v PX 5555");
+    long expiryMillis = rig.clockMillis + 5555;
+    int longest = 0;
+    int last = 0;
+
+    while (rig.clockMillis <= expiryMillis) {
+      last = sleepAndTick();
+      longest = Math.max(longest, last);
+    }
+
+    assertThat(longest).isEqualTo(100);
+    assertThat(last).isLessThanOrEqualTo(10);
+  }
+
+  @Test
+  void pausedClientKeepsItsLoopTicking() {
+    rig.engine.pause().begin(Mode.WRITE, 5000);
+    client.send("SET k v");
+    rig.settle();
+
+    for (int i = 0; i < 50; i++) {
+      assertThat(rig.context.needsTicks()).isTrue();
+      rig.elapse(100);
+    }
+    for (int i = 0; i < 20; i++) {
+      rig.elapse(100);
+    }
+
+    assertThat(client.heard).containsExactly("+OK");
+    assertThat(rig.context.needsTicks()).isFalse();
+  }
+
+  private int sleepAndTick() {
+    rig.settle();
+    int count = rig.engine.idleTicks() + 1;
+    rig.elapse((long) count * CommandEngine.TICK_MILLIS);
+    rig.engine.tick(count);
+    rig.settle();
+    return count;
+  }
+}

@@ -1,0 +1,87 @@
+"""Measures CPU time and wake-ups of all threads, without traffic and with ten SETs and GETs a second. Linux only.
+
+The servers of a load run at the same time: this build, the last release and Redis with appendfsync always.
+"""
+from __future__ import annotations
+
+import contextlib
+import time
+from collections.abc import Sequence
+from pathlib import Path
+
+from rig import Rig, require_linux
+from rig.builds import BUILD_HELP, LAST_RELEASE, launcher_of
+from rig.cluster import Cluster
+from rig.servers import Member, Node, start_server
+
+MAX_REDIS_RATIO, MAX_WAKE_UPS, MAX_RELEASE_RATIO = 5, 60, 0.5
+LOADS = ["alone", "three", "trickle"]
+REDIS, NEW, OLD = "Redis", "this build", "the other build"
+
+
+def thread_counts(nodes: Sequence[Node]) -> dict[Path, tuple[int, int]]:
+    """Each thread's nanoseconds on a CPU, and how often it got one. On a busy machine, that includes preemptions."""
+    counts = {}
+    for node in nodes:
+        for task in Path(f"/proc/{node.process.pid}/task").iterdir():
+            with contextlib.suppress(FileNotFoundError, ProcessLookupError):
+                nanos, _, slices = map(int, (task / "schedstat").read_text().split())
+                counts[task] = nanos, slices
+    return counts
+
+
+def pass_time(seconds: int, loaded: Sequence[Node]) -> None:
+    clients, began = [node.client() for node in loaded], time.monotonic()
+    for step in range(10 * seconds):
+        for client in clients:
+            assert client.set(f"key:{step}", "v" * 100) and client.get(f"key:{step}")
+        time.sleep(max(0, began + (step + 1) / 10 - time.monotonic()))
+
+
+def start_three(rig: Rig, prefix: str, launcher: Sequence[str]) -> Sequence[Node]:
+    members = [Member(rig, number, prefix) for number in (1, 2, 3)]
+    for member in members:
+        member.enrol(members, "bootstrap")
+        member.program = [*launcher, "server"]
+    return Cluster(members).start()
+
+
+def start(rig: Rig, load: str, other: Sequence[str], redis: str) -> dict[str, Sequence[Node]]:
+    if load == "three":
+        return {OLD: start_three(rig, "old-", other), NEW: start_three(rig, "new-", rig.heartwood)}
+    programs = {REDIS: [redis, "--save", "", "--appendonly", "yes", "--appendfsync", "always"],
+                OLD: [*other, "redis-server", "--save", ""], NEW: [*rig.heartwood, "redis-server", "--save", ""]}
+    if load == "alone":
+        programs[f"{NEW} as heartwood server"] = [*rig.heartwood, "server"]
+    return {name: [start_server(rig, f"{load}{number}", program=program)] for number, (name, program) in enumerate(programs.items())}
+
+
+def at_rest(rig: Rig) -> None:
+    rig.option("--against", LAST_RELEASE, BUILD_HELP)
+    rig.option("--redis", "redis-server", "the program of Redis")
+    rig.option("--loads", LOADS, "one idle node, three idle nodes, or one with a few commands", choices=LOADS)
+    rig.option("--after", 60, "seconds between the start and the measurement")
+    rig.option("--seconds", 30, "the length of the measurement")
+    options = rig.parse()
+    require_linux()
+    print("| load | server | % of a core | wake-ups a second |\n|---|---|---|---|")
+    for load in options.loads:
+        groups = start(rig, load, launcher_of(options.against), options.redis)
+        everyone = [node for nodes in groups.values() for node in nodes]
+        loaded = everyone if load == "trickle" else []
+        pass_time(options.after, loaded)
+        before, began = thread_counts(everyone), time.monotonic()
+        pass_time(options.seconds, loaded)
+        seconds, percent = time.monotonic() - began, {}
+        for name, nodes in groups.items():
+            counts = thread_counts(nodes).items()
+            nanos, wake_ups = (sum(now[i] - before.get(task, (0, 0))[i] for task, now in counts) / seconds for i in (0, 1))
+            percent[name] = nanos / 1e7
+            print(f"| {load} | {name} | {percent[name]:.2f} | {wake_ups:.0f} |")
+            if name.startswith(NEW):
+                base, limit = (REDIS, MAX_REDIS_RATIO) if load == "alone" else (OLD, MAX_RELEASE_RATIO)
+                ratio = percent[name] / percent[base]
+                rig.verdict.expect(ratio <= limit, f"{load}: {name} takes {ratio:.2f} times the CPU time of {base}")
+                rig.verdict.expect(load != "alone" or wake_ups <= MAX_WAKE_UPS, f"{name} wakes {wake_ups:.0f} times a second")
+        for node in everyone:
+            node.process.kill()
