@@ -514,6 +514,12 @@ public final class KeyWriter {
     journals.onWrite(rawKey);
   }
 
+  /** Like {@link #deleteElement}, but the store need not look whether the row exists. */
+  public void deleteExistingElement(KeyEntry entry, byte[] rawKey) {
+    deleteElementRow(entry, rawKey, true);
+    journals.onWrite(rawKey);
+  }
+
   /**
    * Removes the element rows {@code from <= key < to}, in time that does not depend on their
    * number. The type must keep the invariant of {@link UnlinkedRanges}. Footprints and journals get
@@ -538,8 +544,12 @@ public final class KeyWriter {
 
   /** Deletes an element although no client has asked for that. */
   void deleteExpiredElement(KeyEntry entry, byte[] rawKey) {
+    deleteElementRow(entry, rawKey, false);
+  }
+
+  private void deleteElementRow(KeyEntry entry, byte[] rawKey, boolean exists) {
     writeCount++;
-    keyspace.writes().delete(rawKey, isElementKept(entry, rawKey));
+    delete(keyspace.writes(), rawKey, isElementKept(entry, rawKey), exists);
     footprints.onWrite(entry, rawKey);
     count(entry, rawKey.length);
   }

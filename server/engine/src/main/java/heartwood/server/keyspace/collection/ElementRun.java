@@ -4,8 +4,9 @@ import heartwood.server.keyspace.KeyLayout;
 import heartwood.server.keyspace.Varint;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A run of adjacent elements in their stored form: for each, its length as a {@link Varint} and
@@ -15,16 +16,25 @@ import java.util.List;
 public final class ElementRun {
   public static final ElementRun NONE = new ElementRun(ByteBuffer.allocate(0));
 
-  private final ByteBuffer bytes;
+  /** Only read by absolute offsets, so runs share it. */
+  private final ByteBuffer source;
 
-  /** Where each element begins, and where the last ends; empty until it is needed. */
-  private int[] offsets = {};
+  private final int begin;
+  private final int end;
 
-  private int count;
+  /** Where each element begins; null until it is needed. */
+  private int @Nullable [] offsets;
 
-  /** The elements between the position and the limit of a buffer. */
+  /** The elements between the position and the limit of a buffer. Its limit must not change. */
   public ElementRun(ByteBuffer bytes) {
-    this.bytes = bytes.slice();
+    this(bytes, bytes.position(), bytes.limit());
+  }
+
+  /** The elements between two offsets of a buffer. */
+  public ElementRun(ByteBuffer source, int begin, int end) {
+    this.source = source;
+    this.begin = begin;
+    this.end = end;
   }
 
   public static ElementRun of(List<ByteBuffer> elements) {
@@ -50,72 +60,93 @@ public final class ElementRun {
   }
 
   public boolean isEmpty() {
-    return !bytes.hasRemaining();
+    return begin == end;
   }
 
   public int byteCount() {
-    return bytes.remaining();
+    return end - begin;
   }
 
   /** The stored bytes. */
   public ByteBuffer bytes() {
-    return bytes.duplicate();
+    return source.slice(begin, byteCount());
+  }
+
+  /** Appends the stored bytes to a buffer. */
+  public ByteBuffer putInto(ByteBuffer target) {
+    int at = target.position();
+    return target.put(at, source, begin, byteCount()).position(at + byteCount());
   }
 
   public int count() {
-    if (offsets.length == 0) {
-      findOffsets();
+    int count = 0;
+    for (int at = begin; at < end; at = skip(at, 1)) {
+      count++;
     }
     return count;
   }
 
-  private void findOffsets() {
-    ByteBuffer source = bytes.duplicate();
-    int[] found = new int[8];
-    int elements = 0;
-    while (source.hasRemaining()) {
-      int length = (int) Varint.get(source);
-      source.position(source.position() + length);
-      if (++elements == found.length) {
-        found = Arrays.copyOf(found, 2 * elements);
+  /** The offset after a number of elements. */
+  private int skip(int offset, int count) {
+    int at = offset;
+    for (int i = 0; i < count; i++) {
+      if (at >= end) {
+        throw new IllegalStateException("a row ends " + (count - i) + " elements too early");
       }
-      found[elements] = source.position();
+      at += encodedLength(lengthAt(at));
     }
-    count = elements;
-    offsets = found;
+    return at;
+  }
+
+  private int lengthAt(int offset) {
+    byte first = source.get(offset);
+    return first >= 0 ? first : (int) Varint.get(source.slice(offset, end - offset));
+  }
+
+  private ByteBuffer viewAt(int offset) {
+    int length = lengthAt(offset);
+    return source.slice(offset + Varint.length(length), length);
   }
 
   /** A view of one element. */
   public ByteBuffer get(int index) {
-    ByteBuffer part = part(index, index + 1).bytes;
-    Varint.get(part);
-    return part.slice();
+    if (index == 0 && !isEmpty()) {
+      return viewAt(begin);
+    }
+    if (offsets == null) {
+      offsets = new int[count()];
+      for (int i = 0, at = begin; at < end; at = skip(at, 1)) {
+        offsets[i++] = at;
+      }
+    }
+    return viewAt(offsets[index]);
+  }
+
+  /** Visits a view of each element. */
+  public void forEach(Consumer<ByteBuffer> visitor) {
+    for (int at = begin; at < end; ) {
+      ByteBuffer element = viewAt(at);
+      at += encodedLength(element.remaining());
+      visitor.accept(element);
+    }
   }
 
   /** A view of each element, in a list that the caller may change. */
   public List<ByteBuffer> views() {
     List<ByteBuffer> views = new ArrayList<>();
-    ByteBuffer source = bytes.duplicate();
-    while (source.hasRemaining()) {
-      int length = (int) Varint.get(source);
-      views.add(source.slice(source.position(), length));
-      source.position(source.position() + length);
-    }
+    forEach(views::add);
     return views;
   }
 
   /** Returns a copy that stays valid after later writes. */
   public ElementRun copy() {
-    return new ElementRun(ByteBuffer.wrap(KeyLayout.bytes(bytes)));
+    return new ElementRun(ByteBuffer.wrap(KeyLayout.bytes(bytes())));
   }
 
   /** A view of the elements {@code from <= index < to}. */
   public ElementRun part(int from, int to) {
-    if (from < 0 || from > to || to > count()) {
-      throw new IllegalStateException(
-          "elements " + from + " to " + to + " of a row that has " + count());
-    }
-    return new ElementRun(bytes.slice(offsets[from], offsets[to] - offsets[from]));
+    int first = skip(begin, from);
+    return new ElementRun(source, first, skip(first, to - from));
   }
 
   /** A copy with one more element at an end. */
@@ -123,11 +154,11 @@ public final class ElementRun {
     int length = encodedLength(element.remaining());
     ByteBuffer target = ByteBuffer.allocate(byteCount() + length);
     if (isAtEnd) {
-      target.put(bytes.duplicate());
+      putInto(target);
     }
     put(target, element);
     if (!isAtEnd) {
-      target.put(bytes.duplicate());
+      putInto(target);
     }
     return new ElementRun(target.flip());
   }

@@ -43,7 +43,7 @@ public final class BlockingListCommands {
       if (list.exists()) {
         reply.array(2);
         reply.bulk(args.slice(i));
-        reply.bulk(ListCommands.outermost(list, end));
+        reply.bulk(list.outermost(end));
         list.drop(end, 1);
         ListCommands.tellPop(keyspace, list, end);
         return;

@@ -97,14 +97,10 @@ public final class ListCommands {
     } else if (hasCount) {
       popAll(keyspace, list, end, count, reply);
     } else {
-      reply.bulk(outermost(list, end));
+      reply.bulk(list.outermost(end));
       list.drop(end, 1);
       tellPop(keyspace, list, end);
     }
-  }
-
-  static ByteBuffer outermost(ListValue list, ListEnd end) {
-    return list.get(end == ListEnd.LEFT ? 0 : list.size() - 1);
   }
 
   /** Replies with an array of up to {@code max} elements, the outermost first, and removes them. */
@@ -169,14 +165,14 @@ public final class ListCommands {
       return;
     }
     if (args.slice(1).equals(args.slice(2))) {
-      reply.bulk(outermost(source, from));
+      reply.bulk(source.outermost(from));
       source.rotate(from, to);
       tellPush(keyspace, source, to);
       tellPop(keyspace, source, from);
       return;
     }
     ListValue destination = ListValue.open(keyspace, args.bytes(2));
-    ByteBuffer view = outermost(source, from);
+    ByteBuffer view = source.outermost(from);
     ByteBuffer element = ByteBuffer.allocate(view.remaining()).put(view).flip();
     reply.bulk(element);
     source.drop(from, 1);

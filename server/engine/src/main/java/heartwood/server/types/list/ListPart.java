@@ -95,7 +95,7 @@ record ListPart(long row, long count, int skipped, int filter) {
 
   /** Reads up to {@code maxParts} parts, stopping at the end of the buffer. */
   static List<ListPart> getAll(ByteBuffer source, long maxParts) {
-    List<ListPart> parts = new ArrayList<>();
+    List<ListPart> parts = new ArrayList<>(ListTree.MAX_PARTS + 1);
     long before = 0;
     while (parts.size() < maxParts && source.hasRemaining()) {
       ListPart part = get(source, before);

@@ -1,12 +1,11 @@
 package heartwood.server.types.list;
 
 import heartwood.server.keyspace.KeyEntry;
-import heartwood.server.keyspace.KeyLayout;
 import heartwood.server.keyspace.Varint;
 import heartwood.server.keyspace.collection.ElementRun;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The payload of a list's metadata row: the elements near both ends, and the parts of the list that
@@ -37,91 +36,118 @@ final class ListRoot {
   private static final int FORMAT = 1 << 4;
   private static final int MAX_LEVELS = 15;
 
-  /** The elements and parts at one end of the list. */
-  private static final class End {
-    ElementRun elements = ElementRun.NONE;
+  private final byte[] stored;
 
-    /** From level 1 on. */
-    final List<ListLevel> levels = new ArrayList<>();
+  /**
+   * Where each level of each end begins in {@link #stored}, by {@link #slot}, and where the last
+   * ends. A long list has dozens of parts here, so only the levels that a command uses are decoded.
+   */
+  private final int[] offsets;
+
+  /** The decoded levels, by {@link #slot}. They replace the stored ones. */
+  private final @Nullable ListLevel[] levels = new ListLevel[2 * MAX_LEVELS];
+
+  /** No higher level has parts. */
+  private int maxHeight;
+
+  private ElementRun left;
+  private ElementRun right;
+  private long nextRow;
+
+  /** The root of an empty list. */
+  ListRoot() {
+    this(new byte[] {FORMAT, 1, 0});
   }
 
-  private final End left = new End();
-  private final End right = new End();
-  private long nextRow = 1;
-
-  static ListRoot decode(ByteBuffer stored) {
-    byte[] bytes = KeyLayout.bytes(stored);
-    ByteBuffer payload = ByteBuffer.wrap(bytes);
+  /**
+   * @param stored must not change
+   */
+  ListRoot(byte[] stored) {
+    this.stored = stored;
+    ByteBuffer payload = ByteBuffer.wrap(stored);
     int head = payload.get();
     if ((head & 0xf0) != FORMAT) {
       throw new IllegalStateException("format of a list: " + (head >> 4 & 0xf) + " (expected: 1)");
     }
-    ListRoot root = new ListRoot();
-    root.nextRow = Varint.get(payload);
-    for (int level = 1; level <= (head & 0xf); level++) {
-      root.left.levels.add(nextLevel(bytes, payload, ListEnd.LEFT, level));
-      root.right.levels.add(nextLevel(bytes, payload, ListEnd.RIGHT, level));
+    maxHeight = head & 0xf;
+    nextRow = Varint.get(payload);
+    offsets = new int[2 * maxHeight + 1];
+    offsets[0] = payload.position();
+    for (int slot = 0; slot < 2 * maxHeight; slot++) {
+      int count = (int) Varint.get(payload);
+      offsets[slot + 1] =
+          slot < 2
+              ? ListPart.skipChunks(stored, payload.position(), count)
+              : ListPart.skipBranches(stored, payload.position(), count);
+      payload.position(offsets[slot + 1]);
     }
-    int leftBytes = (int) Varint.get(payload);
-    root.left.elements = new ElementRun(payload.slice(payload.position(), leftBytes));
-    payload.position(payload.position() + leftBytes);
-    root.right.elements = new ElementRun(payload);
-    return root;
+    int middle = (int) Varint.get(payload) + payload.position();
+    left = new ElementRun(payload, payload.position(), middle);
+    right = new ElementRun(payload, middle, payload.limit());
   }
 
-  private static ListLevel nextLevel(byte[] bytes, ByteBuffer payload, ListEnd end, int level) {
-    int count = (int) Varint.get(payload);
-    int from = payload.position();
-    int to =
-        level == 1
-            ? ListPart.skipChunks(bytes, from, count)
-            : ListPart.skipBranches(bytes, from, count);
-    payload.position(to);
-    return new ListLevel(end, bytes, from, to, count);
+  private static int slot(ListEnd end, int level) {
+    return 2 * (level - 1) + (end == ListEnd.LEFT ? 0 : 1);
+  }
+
+  private boolean isStored(int slot) {
+    return slot < offsets.length - 1;
   }
 
   /** Makes this root the payload of an entry. */
   void saveIn(KeyEntry entry) {
     int height = height();
-    int maxBytes = 1 + 2 * Varint.MAX_BYTES + left.elements.byteCount();
-    maxBytes += right.elements.byteCount();
-    for (int level = 1; level <= height; level++) {
-      maxBytes += level(ListEnd.LEFT, level).maxBytes() + level(ListEnd.RIGHT, level).maxBytes();
+    int maxBytes = 1 + 2 * Varint.MAX_BYTES + left.byteCount() + right.byteCount();
+    for (int slot = 0; slot < 2 * height; slot++) {
+      maxBytes += isUnchanged(slot) ? offsets[slot + 1] - offsets[slot] : level(slot).maxBytes();
     }
     ByteBuffer target = ByteBuffer.allocate(maxBytes);
     target.put((byte) (FORMAT | height));
     Varint.put(target, nextRow);
-    for (int level = 1; level <= height; level++) {
-      level(ListEnd.LEFT, level).put(target);
-      level(ListEnd.RIGHT, level).put(target);
+    for (int slot = 0; slot < 2 * height; ) {
+      int first = slot;
+      while (slot < 2 * height && isUnchanged(slot)) {
+        slot++;
+      }
+      if (slot > first) {
+        target.put(stored, offsets[first], offsets[slot] - offsets[first]);
+      } else {
+        level(slot++).put(target);
+      }
     }
-    Varint.put(target, left.elements.byteCount());
-    target.put(left.elements.bytes());
-    target.put(right.elements.bytes());
+    Varint.put(target, left.byteCount());
+    right.putInto(left.putInto(target));
     entry.setPayload(target.array(), 0, target.position());
+  }
+
+  private boolean isUnchanged(int slot) {
+    return levels[slot] == null && isStored(slot);
   }
 
   /** The highest level that has parts, or 0. */
   int height() {
-    int height = Math.max(left.levels.size(), right.levels.size());
-    while (height > 0
-        && level(ListEnd.LEFT, height).count() == 0
-        && level(ListEnd.RIGHT, height).count() == 0) {
+    int height = maxHeight;
+    while (height > 0 && !hasParts(ListEnd.LEFT, height) && !hasParts(ListEnd.RIGHT, height)) {
       height--;
     }
     return height;
   }
 
-  private End at(ListEnd end) {
-    return end == ListEnd.LEFT ? left : right;
+  boolean hasParts(ListEnd end, int level) {
+    int slot = slot(end, level);
+    return isUnchanged(slot) ? stored[offsets[slot]] != 0 : level(slot).count() > 0;
   }
 
   ElementRun elements(ListEnd end) {
-    return at(end).elements;
+    return end == ListEnd.LEFT ? left : right;
   }
 
   void setElements(ListEnd end, ElementRun changed) {
-    at(end).elements = changed;
+    if (end == ListEnd.LEFT) {
+      left = changed;
+    } else {
+      right = changed;
+    }
   }
 
   /** The parts of a level at an end, from left to right. The caller may change them. */
@@ -133,11 +159,24 @@ final class ListRoot {
     if (level > MAX_LEVELS) {
       throw new IllegalStateException("a list of over " + MAX_LEVELS + " levels");
     }
-    List<ListLevel> levels = at(end).levels;
-    while (levels.size() < level) {
-      levels.add(new ListLevel(end));
+    maxHeight = Math.max(maxHeight, level);
+    return level(slot(end, level));
+  }
+
+  private ListLevel level(int slot) {
+    ListLevel level = levels[slot];
+    if (level == null) {
+      ListEnd end = slot % 2 == 0 ? ListEnd.LEFT : ListEnd.RIGHT;
+      if (isStored(slot)) {
+        ByteBuffer source = ByteBuffer.wrap(stored).position(offsets[slot]);
+        int count = (int) Varint.get(source);
+        level = new ListLevel(end, stored, source.position(), offsets[slot + 1], count);
+      } else {
+        level = new ListLevel(end);
+      }
+      levels[slot] = level;
     }
-    return levels.get(level - 1);
+    return level;
   }
 
   /** Allocates the number of a new row. */

@@ -74,14 +74,52 @@ final class ListTree {
 
   // Reading.
 
+  /** The element at an end. The list must not be empty. */
+  ByteBuffer outermost(ListEnd end) {
+    Place place = nearest(end);
+    ElementRun elements = root.elements(place.side);
+    if (place.level > 0) {
+      ListPart part = end.of(root.parts(place.side, place.level));
+      for (int level = place.level; level > 1; level--) {
+        part = end.of(readBranch(part));
+      }
+      elements = readChunk(part);
+    }
+    int index = end == ListEnd.LEFT ? 0 : elements.count() - 1;
+    return elements.part(index, index + 1).get(0);
+  }
+
+  /** A level at one side of the root. Level 0 has the root's own elements. */
+  private record Place(ListEnd side, int level) {}
+
+  /** Where the root has the element at an end. */
+  private Place nearest(ListEnd end) {
+    if (!root.elements(end).isEmpty()) {
+      return new Place(end, 0);
+    }
+    int height = root.height();
+    for (int level = 1; level <= height; level++) {
+      if (root.hasParts(end, level)) {
+        return new Place(end, level);
+      }
+    }
+    return new Place(end.other(), height);
+  }
+
   ElementRun readChunk(ListPart part) {
+    return readWholeChunk(part).part(part.skipped(), part.skipped() + (int) part.count());
+  }
+
+  /** With the elements that were popped from it. */
+  private ElementRun readWholeChunk(ListPart part) {
     ByteBuffer value = read(part);
-    requireKind(part, value.get(), CHUNK);
-    return new ElementRun(value).part(part.skipped(), part.skipped() + (int) part.count());
+    requireKind(part, value.get(value.position()), CHUNK);
+    return new ElementRun(value, value.position() + 1, value.limit());
   }
 
   List<ListPart> readBranch(ListPart part) {
-    ByteBuffer value = read(part);
+    // Stored rows come in several kinds of buffer. With only one kind, the JIT inlines each read.
+    ByteBuffer value = ByteBuffer.wrap(KeyLayout.bytes(read(part)));
     byte kind = value.get();
     if (kind != FILTERED_BRANCH) {
       requireKind(part, kind, BRANCH);
@@ -104,7 +142,7 @@ final class ListTree {
           keyspace.has(Feature.SCRIPT_STEP_SETTING) ? MAX_CHARGED_BYTES : Integer.MAX_VALUE;
       keyspace.budget().onComputing(Math.min(row.value().remaining(), maxBytes) / 2);
     }
-    return row.value().slice();
+    return row.value();
   }
 
   private static void requireKind(ListPart part, byte stored, byte kind) {
@@ -160,28 +198,11 @@ final class ListTree {
   void drop(ListEnd end, long count) {
     long rest = count;
     while (rest > 0) {
-      if (!root.elements(end).isEmpty()) {
-        rest -= dropElements(end, end, rest);
-        continue;
-      }
-      ListEnd side = end;
-      int level = 1;
-      int height = root.height();
-      while (level <= height && root.parts(side, level).isEmpty()) {
-        level++;
-      }
-      if (level > height) {
-        side = end.other();
-        level = height;
-        while (level > 0 && root.parts(side, level).isEmpty()) {
-          level--;
-        }
-      }
-      if (level == 0) {
-        rest -= dropElements(side, end, rest);
-      } else {
-        rest -= dropPart(root.parts(side, level), level, end, rest);
-      }
+      Place place = nearest(end);
+      rest -=
+          place.level == 0
+              ? dropElements(place.side, end, rest)
+              : dropPart(root.parts(place.side, place.level), place.level, end, rest);
     }
   }
 
@@ -191,15 +212,16 @@ final class ListTree {
    */
   private int dropElements(ListEnd near, ListEnd end, long max) {
     ElementRun present = root.elements(near);
-    int count = (int) Math.min(max, present.count());
+    int presentCount = present.count();
+    int count = (int) Math.min(max, presentCount);
     if (count == 0) {
       throw new IllegalStateException("more elements are dropped than the list has");
     }
     root.setElements(
         near,
         end == ListEnd.LEFT
-            ? present.part(count, present.count())
-            : present.part(0, present.count() - count));
+            ? present.part(count, presentCount)
+            : present.part(0, presentCount - count));
     return count;
   }
 
@@ -244,7 +266,7 @@ final class ListTree {
         clearRemains(readBranch(part), level - 1);
         continue;
       }
-      ElementRun stored = new ElementRun(read(part).position(1));
+      ElementRun stored = readWholeChunk(part);
       if (stored.count() > part.count()) {
         List<ByteBuffer> elements =
             new ArrayList<>(Collections.nCopies(part.skipped(), ByteBuffer.allocate(0)));
@@ -366,7 +388,7 @@ final class ListTree {
   }
 
   private static byte[] chunkRow(ElementRun elements) {
-    return ByteBuffer.allocate(1 + elements.byteCount()).put(CHUNK).put(elements.bytes()).array();
+    return elements.putInto(ByteBuffer.allocate(1 + elements.byteCount()).put(CHUNK)).array();
   }
 
   private boolean hasFilters() {
@@ -392,6 +414,6 @@ final class ListTree {
   }
 
   private void deleteRow(ListPart part) {
-    keyspace.writer().deleteElement(entry, rawKey(part.row()));
+    keyspace.writer().deleteExistingElement(entry, rawKey(part.row()));
   }
 }

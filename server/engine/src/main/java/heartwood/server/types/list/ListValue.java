@@ -58,8 +58,9 @@ public final class ListValue implements Value {
     this.keyspace = keyspace;
     this.entry = entry;
     if (entry.exists()) {
-      entry.detach(); // The root is used after writes.
-      tree = new ListTree(keyspace, entry, ListRoot.decode(entry.payload()));
+      byte[] root = KeyLayout.bytes(entry.payload()); // It is used after writes.
+      entry.setPayload(root, 0, root.length);
+      tree = new ListTree(keyspace, entry, new ListRoot(root));
     } else {
       tree = new ListTree(keyspace, entry, new ListRoot());
     }
@@ -107,13 +108,18 @@ public final class ListValue implements Value {
     return walk.get(index);
   }
 
+  /** The element at an end of a list that exists. */
+  ByteBuffer outermost(ListEnd end) {
+    return tree.outermost(end);
+  }
+
   /** Visits the elements {@code from <= index < to}. */
   public void forEach(long from, long to, Consumer<ByteBuffer> visitor) {
     keyspace.budget().willVisit((to - from) / ELEMENTS_A_ROW);
     ListWalk walk = new ListWalk(tree);
-    for (long i = from; i < to; i++) {
+    for (long i = from; i < to; i = walk.to()) {
       walk.moveTo(i);
-      visitor.accept(walk.get(i));
+      walk.elements(i, to).forEach(visitor);
     }
   }
 
@@ -307,9 +313,7 @@ public final class ListValue implements Value {
     tree = new ListTree(keyspace, entry, new ListRoot());
     for (long i = from; i < to; i = walk.to()) {
       walk.moveTo(i);
-      int first = (int) (i - walk.from());
-      int last = (int) (Math.min(to, walk.to()) - walk.from());
-      ElementRun kept = walk.elements().part(first, last);
+      ElementRun kept = walk.elements(i, to);
       long index = i;
       for (ByteBuffer element : kept.copy().views()) {
         if (isKept.element(index++, element)) {
@@ -326,7 +330,7 @@ public final class ListValue implements Value {
 
   /** Moves the element at one end to an end of the same list. */
   public void rotate(ListEnd from, ListEnd to) {
-    byte[] element = KeyLayout.bytes(get(from == ListEnd.LEFT ? 0 : size() - 1));
+    byte[] element = KeyLayout.bytes(outermost(from));
     keyspace.writer().touch(entry);
     tree.drop(from, 1);
     tree.push(to, ByteBuffer.wrap(element));

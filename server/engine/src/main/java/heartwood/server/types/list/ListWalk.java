@@ -33,6 +33,7 @@ final class ListWalk {
       this.parts = parts;
       this.from = from;
       this.to = from + ListPart.count(parts);
+      this.partFrom = from;
     }
 
     boolean contains(long index) {
@@ -40,8 +41,10 @@ final class ListWalk {
     }
 
     void moveTo(long index) {
-      position = 0;
-      partFrom = from;
+      while (index < partFrom) {
+        position--;
+        partFrom -= part().count();
+      }
       while (index >= partFrom + part().count()) {
         partFrom += part().count();
         position++;
@@ -95,16 +98,17 @@ final class ListWalk {
       return;
     }
     while (true) {
-      last().moveTo(index);
-      ListPart part = last().part();
+      Step step = last();
+      step.moveTo(index);
+      ListPart part = step.part();
       boolean isChunk = steps.size() == level;
       if (isChunk) {
-        from = last().partFrom;
+        from = step.partFrom;
         to = from + part.count();
         elements = null;
         return;
       }
-      steps.add(new Step(tree.readBranch(part), last().partFrom));
+      steps.add(new Step(tree.readBranch(part), step.partFrom));
     }
   }
 
@@ -155,6 +159,13 @@ final class ListWalk {
       elements = tree.readChunk(last().part());
     }
     return elements;
+  }
+
+  /** Those of {@link #elements()} with {@code first <= index < limit}. The first is among them. */
+  ElementRun elements(long first, long limit) {
+    return first == from && limit >= to
+        ? elements()
+        : elements().part((int) (first - from), (int) (Math.min(limit, to) - from));
   }
 
   /** Whether {@link #elements()} may have an element with these {@link ListFilter} bits. */
