@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Walks over elements that are stored in the order of a hash of their bytes, such as the fields of
@@ -58,6 +59,7 @@ public final class MemberScan {
   private final Filter filter;
   private final byte[] start;
   private final byte[] end;
+  private @Nullable MemberJoin join;
 
   public MemberScan(Keyspace keyspace, long objectId, byte kind, Filter filter) {
     this.keyspace = keyspace;
@@ -66,6 +68,12 @@ public final class MemberScan {
     this.filter = filter;
     this.start = KeyLayout.elementPosition(objectId, kind);
     this.end = KeyLayout.after(start);
+  }
+
+  /** Makes {@link #page} and {@link #all} visit only the rows that pass a join. */
+  MemberScan joined(@Nullable MemberJoin newJoin) {
+    join = newJoin;
+    return this;
   }
 
   /** Visits at least {@code count} rows, or all that are left, and returns the next cursor or 0. */
@@ -91,13 +99,22 @@ public final class MemberScan {
         }
         last = here;
         visited++;
-        bytes += cursor.value().remaining();
-        if (filter.passes(cursor.value())) {
-          visitor.row(rawKey, cursor.value());
+        ByteBuffer value = cursor.value();
+        bytes += value.remaining();
+        if (filter.passes(value) && (join == null || join.passes(rawKey))) {
+          visitor.row(rawKey, value);
         }
       }
+    } finally {
+      pauseJoin();
     }
     return 0;
+  }
+
+  private void pauseJoin() {
+    if (join != null) {
+      join.pause();
+    }
   }
 
   private boolean next(Cursor cursor) {
@@ -114,8 +131,12 @@ public final class MemberScan {
     try (Cursor cursor = keyspace.reads().scan(start, end)) {
       cursor.reuseBuffers();
       while (next(cursor)) {
-        visitor.row(cursor.key(), cursor.value());
+        if (join == null || join.passes(cursor.key())) {
+          visitor.row(cursor.key(), cursor.value());
+        }
       }
+    } finally {
+      pauseJoin();
     }
   }
 

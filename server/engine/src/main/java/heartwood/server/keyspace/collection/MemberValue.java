@@ -6,6 +6,7 @@ import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.Value;
 import heartwood.server.version.Feature;
 import java.util.function.IntConsumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What the handles of hashes, sets and sorted sets share. The members are packed ({@link
@@ -19,6 +20,7 @@ public abstract class MemberValue<V> implements Value {
   protected final KeyEntry entry;
   protected final PackedLayout packed;
   private final byte kind;
+  private @Nullable MemberJoin join;
 
   /**
    * @param kind the kind of the members' rows
@@ -56,6 +58,18 @@ public abstract class MemberValue<V> implements Value {
   /** Whether {@link #forEach} lists the members in the order of their rows. */
   public boolean isListedByHash() {
     return entry.hasElementRows();
+  }
+
+  /**
+   * Makes the walks of this handle visit only the members that another set has, or only the others.
+   * Returns null, and changes nothing, unless both sets have rows and this one is listed by them.
+   */
+  public final @Nullable MemberJoin tryJoin(KeyEntry other, boolean keepsShared) {
+    if (!isListedByHash() || !other.hasElementRows()) {
+      return null;
+    }
+    join = new MemberJoin(keyspace, size(), other, keepsShared);
+    return join;
   }
 
   /** A page of a scan: visits at least {@code count} members and returns the next cursor or 0. */
@@ -104,7 +118,7 @@ public abstract class MemberValue<V> implements Value {
   }
 
   protected MemberScan scan() {
-    return new MemberScan(keyspace, entry.objectId(), kind, MemberScan.EVERY);
+    return new MemberScan(keyspace, entry.objectId(), kind, MemberScan.EVERY).joined(join);
   }
 
   protected final byte[] rawKey(byte[] member) {

@@ -88,6 +88,13 @@ public final class SetDifference {
     return firstSize + rows;
   }
 
+  /** Lets the walk over the first set skip the members of one large set, which is faster. */
+  public void joinWith(MemberValue<?> first) {
+    if (!large.isEmpty() && first.tryJoin(large.get(0), false) != null) {
+      large.remove(0);
+    }
+  }
+
   /**
    * Whether another set has a member. The members must come in the order of a walk over the first
    * set.
@@ -115,7 +122,7 @@ public final class SetDifference {
   }
 
   private boolean isInSmallSet(byte[] member) {
-    long hash = hashOf(ByteBuffer.wrap(rawKey(small.element().set, member)));
+    long hash = MemberJoin.hashOf(ByteBuffer.wrap(rawKey(small.element().set, member)));
     while (!small.isEmpty() && Long.compareUnsigned(small.element().hash, hash) < 0) {
       seek(small.remove().set, hash);
     }
@@ -133,7 +140,7 @@ public final class SetDifference {
     byte[] end = KeyLayout.after(KeyLayout.elementPosition(set.objectId(), kindOf(set)));
     try (Cursor cursor = keyspace.reads().scan(from, end)) {
       if (cursor.next()) {
-        small.add(new Next(set, hashOf(cursor.key())));
+        small.add(new Next(set, MemberJoin.hashOf(cursor.key())));
       }
     }
   }
@@ -146,10 +153,6 @@ public final class SetDifference {
 
   private byte[] rawKey(KeyEntry set, byte[] member) {
     return keyspace.layout().memberKey(set.objectId(), kindOf(set), member);
-  }
-
-  private static long hashOf(ByteBuffer rawKey) {
-    return rawKey.getLong(rawKey.position() + KeyLayout.ELEMENT_HEAD);
   }
 
   private static byte kindOf(KeyEntry set) {

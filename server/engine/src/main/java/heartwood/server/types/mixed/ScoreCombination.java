@@ -7,6 +7,7 @@ import heartwood.server.command.Numbers;
 import heartwood.server.keyspace.EarlyRefusal;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.collection.LeastSize;
+import heartwood.server.keyspace.collection.MemberJoin;
 import heartwood.server.keyspace.collection.SetDifference;
 import heartwood.server.types.zset.FoundMembers;
 import heartwood.server.types.zset.ScoredMember;
@@ -208,11 +209,18 @@ final class ScoreCombination {
     List<Weighted> bySize = bySize();
     Weighted smallest = bySize.get(0);
     List<Weighted> others = bySize.subList(1, bySize.size());
+    MemberJoin join =
+        others.isEmpty() ? null : smallest.source.set().tryJoin(others.get(0).source.entry(), true);
     smallest.source.forEach(
         member -> {
           Double score = smallest.weigh(member.score());
           for (int i = 0; score != null && i < others.size(); i++) {
-            score = aggregated(score, others.get(i), member.member());
+            Weighted other = others.get(i);
+            score =
+                i == 0 && join != null
+                    ? (Double)
+                        aggregate.of(score, other.times(other.source.scoreOf(join.otherRow())))
+                    : aggregated(score, other, member.member());
           }
           if (score != null) {
             found.add(new ScoredMember(member.member(), score));
@@ -227,6 +235,7 @@ final class ScoreCombination {
 
   private void difference(FoundMembers found) {
     SetDifference subtraction = subtraction();
+    subtraction.joinWith(sources.get(0).source.set());
     sources
         .get(0)
         .source

@@ -2,10 +2,12 @@ package heartwood.server.types.mixed;
 
 import heartwood.server.keyspace.KeyEntry;
 import heartwood.server.keyspace.Keyspace;
+import heartwood.server.keyspace.collection.MemberValue;
 import heartwood.server.types.set.SetType;
 import heartwood.server.types.set.SetValue;
 import heartwood.server.types.zset.ScoredMember;
 import heartwood.server.types.zset.SortedSetValue;
+import java.nio.ByteBuffer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -18,7 +20,11 @@ sealed interface ScoredSource {
         : new Sorted(SortedSetValue.open(keyspace, entry));
   }
 
-  KeyEntry entry();
+  MemberValue<?> set();
+
+  default KeyEntry entry() {
+    return set().entry();
+  }
 
   default long size() {
     return entry().size();
@@ -26,6 +32,9 @@ sealed interface ScoredSource {
 
   /** The score of a member, or null. */
   @Nullable Double score(byte[] member);
+
+  /** The score in a member's row. */
+  double scoreOf(ByteBuffer row);
 
   /** Visits all members in the order of their rows. The visitor must not write. */
   void forEach(Consumer<ScoredMember> visitor);
@@ -36,8 +45,8 @@ sealed interface ScoredSource {
   /** A sorted set. */
   record Sorted(SortedSetValue set) implements ScoredSource {
     @Override
-    public KeyEntry entry() {
-      return set.entry();
+    public double scoreOf(ByteBuffer row) {
+      return SortedSetValue.scoreOf(row);
     }
 
     @Override
@@ -59,8 +68,8 @@ sealed interface ScoredSource {
   /** A set. */
   record Plain(SetValue set) implements ScoredSource {
     @Override
-    public KeyEntry entry() {
-      return set.entry();
+    public double scoreOf(ByteBuffer row) {
+      return 1;
     }
 
     @Override

@@ -9,6 +9,7 @@ import heartwood.server.types.set.SetAlgebraCommands;
 import heartwood.server.types.zset.FoundMembers;
 import heartwood.server.types.zset.SortedSetRangeCommands;
 import heartwood.server.version.Feature;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.Consumer;
@@ -64,10 +65,15 @@ public final class SortedSetAlgebraCommands {
     long limit = SetAlgebraCommands.requireLimit(args, end);
     ScoredSource smallest =
         sources.stream().min(Comparator.comparingLong(ScoredSource::size)).orElseThrow();
+    List<ScoredSource> others = new ArrayList<>(sources);
+    others.remove(smallest);
+    if (!others.isEmpty() && smallest.set().tryJoin(others.get(0).entry(), true) != null) {
+      others.remove(0);
+    }
     long[] count = new long[1];
     Consumer<byte[]> counting =
         member -> {
-          if (sources.stream().allMatch(each -> each == smallest || each.score(member) != null)) {
+          if (others.isEmpty() || others.stream().allMatch(each -> each.score(member) != null)) {
             count[0]++;
           }
         };

@@ -3,6 +3,7 @@ package heartwood.server.types.set;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.collection.LeastSize;
 import heartwood.server.keyspace.collection.SetDifference;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.Predicate;
@@ -27,11 +28,19 @@ enum SetCombination {
     @Override
     void visit(List<SetValue> sets, Keyspace keyspace, Predicate<byte[]> visitor) {
       SetValue smallest = smallest(sets);
+      List<SetValue> others = new ArrayList<>(sets);
+      others.remove(smallest);
+      if (!others.isEmpty() && smallest.tryJoin(others.get(0).entry(), true) != null) {
+        others.remove(0);
+      }
       smallest.walk(
           member -> {
-            boolean isInAll =
-                sets.stream().allMatch(each -> each == smallest || each.contains(member));
-            return !isInAll || visitor.test(member);
+            for (SetValue other : others) {
+              if (!other.contains(member)) {
+                return true;
+              }
+            }
+            return visitor.test(member);
           });
     }
 
@@ -46,6 +55,7 @@ enum SetCombination {
     @Override
     void visit(List<SetValue> sets, Keyspace keyspace, Predicate<byte[]> visitor) {
       SetDifference subtraction = subtraction(sets, keyspace);
+      subtraction.joinWith(sets.get(0));
       sets.get(0).walk(member -> subtraction.removes(member) || visitor.test(member));
     }
 

@@ -66,6 +66,9 @@ public final class SetValue extends MemberValue<Consumer<byte[]>> {
   private static final byte[] NO_VALUE = {};
   private static final int PAGE_ROWS = 512;
 
+  /** The first page is short, because a walk may end early. */
+  private static final int FIRST_PAGE_ROWS = 32;
+
   /** The members of a page are copied, so a page is also limited in bytes. */
   private static final int PAGE_BYTES = 128 << 10;
 
@@ -172,7 +175,7 @@ public final class SetValue extends MemberValue<Consumer<byte[]>> {
       return false;
     }
     keyspace.writer().touch(entry);
-    keyspace.writer().deleteElement(entry, rawKey(member));
+    keyspace.writer().deleteExistingElement(entry, rawKey(member));
     entry.setSize(entry.size() - 1);
     if (entry.size() == 0) {
       keyspace.writer().removeEmptied(entry);
@@ -299,7 +302,10 @@ public final class SetValue extends MemberValue<Consumer<byte[]>> {
       members.clear();
       cursor =
           scan.page(
-              cursor, PAGE_ROWS, PAGE_BYTES, (rawKey, row) -> members.add(memberOf(rawKey, row)));
+              cursor,
+              cursor == 0 ? FIRST_PAGE_ROWS : PAGE_ROWS,
+              PAGE_BYTES,
+              (rawKey, row) -> members.add(memberOf(rawKey, row)));
       for (byte[] member : members) {
         if (!visitor.test(member)) {
           return;

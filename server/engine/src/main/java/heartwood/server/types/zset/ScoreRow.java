@@ -3,7 +3,7 @@ package heartwood.server.types.zset;
 import heartwood.server.keyspace.KeyLayout;
 import heartwood.server.keyspace.Varint;
 import java.nio.ByteBuffer;
-import java.util.stream.LongStream;
+import java.util.Arrays;
 
 /**
  * Searches and edits a row of a {@link ScoreTree} as bytes, without an object for each entry.
@@ -61,11 +61,12 @@ final class ScoreRow {
   }
 
   long[] childIds() {
-    LongStream.Builder ids = LongStream.builder();
+    long[] ids = new long[ScoreTree.MAX_CHILDREN];
+    int count = 0;
     for (offset = begin + 1; offset < end; skipEntry()) {
-      ids.add(varint());
+      ids[count++] = varint();
     }
-    return ids.build().toArray();
+    return Arrays.copyOf(ids, count);
   }
 
   // A leaf.

@@ -50,7 +50,7 @@ final class ScoreTree {
    * free-at-empty is better than merge-at-half", 1993).
    */
   private static final int MAX_LEAF_BYTES = 512;
-  private static final int MAX_CHILDREN = 64;
+  static final int MAX_CHILDREN = 64;
 
   /**
    * The size at which an inner node splits. A limit is as long as the common prefix of two adjacent

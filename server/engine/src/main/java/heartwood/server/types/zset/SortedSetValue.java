@@ -234,7 +234,7 @@ public final class SortedSetValue extends MemberValue<Consumer<ScoredMember>> {
       return false;
     }
     keyspace.writer().touch(entry);
-    keyspace.writer().deleteElement(entry, rawKey(member));
+    keyspace.writer().deleteExistingElement(entry, rawKey(member));
     order.remove(new ScoredMember(member, stored));
     entry.setSize(entry.size() - 1);
     if (entry.size() == 0) {
@@ -270,7 +270,7 @@ public final class SortedSetValue extends MemberValue<Consumer<ScoredMember>> {
       return;
     }
     order.removeRanks(
-        from, to, each -> keyspace.writer().deleteElement(entry, rawKey(each.member())));
+        from, to, each -> keyspace.writer().deleteExistingElement(entry, rawKey(each.member())));
     entry.setSize(kept);
   }
 
@@ -432,7 +432,8 @@ public final class SortedSetValue extends MemberValue<Consumer<ScoredMember>> {
     return row.slice(row.position() + 1, Double.BYTES);
   }
 
-  private static double scoreOf(ByteBuffer row) {
+  /** The score in a member's row. */
+  public static double scoreOf(ByteBuffer row) {
     return row.getDouble(row.position() + 1);
   }
 
