@@ -19,7 +19,7 @@ from rig.servers import Node
 RATE, KEYS, WORKERS = 5, 2000, 18
 MAX_RATIO = 1.5
 # These also see the writes to a file that was opened with O_DSYNC.
-SYNC_EVENTS = {"ext4": "ext4:ext4_sync_file_enter", "btrfs": "btrfs:btrfs_sync_file"}
+SYNC_EVENTS = {"ext4": "ext4:ext4_sync_file_enter", "btrfs": "btrfs:btrfs_sync_file_enter"}
 LOADS = {"expiring": "SET {key} {value} EX 2", "lasting": "SET {key} {value}", "empty-pops": "RPOP {key}", "idle-workers": "PING"}
 
 
@@ -30,10 +30,10 @@ def trickle(rig: Rig) -> None:
     rig.option("--seconds", 240, "for each load")
     options = rig.parse()
     require_linux(as_root=True)
-    nodes = [start(Node(rig, name, *flags), program, options.file_system) for name, program, flags in (
-        ("new", [*rig.heartwood, "redis-server"], []),
-        ("old", [*launcher_of(options.against), "redis-server"], []),
-        ("redis", [peer("redis", "redis-server")], ["--appendonly", "yes", "--appendfsync", "always"]))]
+    nodes = [start(Node(rig, name, *flags.split()), program, options.file_system) for name, program, flags in (
+        ("new", [*rig.heartwood, "redis-server"], ""),
+        ("old", [*launcher_of(options.against), "redis-server"], ""),
+        ("redis", [peer("redis", "redis-server")], "--appendonly yes --appendfsync always"))]
     for load in options.loads:
         costs = measure(nodes, load, options.seconds, SYNC_EVENTS[options.file_system])
         for node, cost in zip(nodes, costs):

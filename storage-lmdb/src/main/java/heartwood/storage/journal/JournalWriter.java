@@ -7,6 +7,7 @@ import static java.nio.file.StandardOpenOption.WRITE;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
@@ -47,9 +48,12 @@ final class JournalWriter implements AutoCloseable {
     return ByteBuffer.allocateDirect(fileBytes + 2 * PAGE_BYTES).alignedSlice(PAGE_BYTES);
   }
 
-  /** The option that bypasses the page cache; null if this JVM or file does not allow it. */
+  /** The option that bypasses the page cache; null if it does not suit this JVM or file. */
   static @Nullable OpenOption directOption(Path path) {
     try {
+      if (Files.getFileStore(path).type().equals("btrfs")) {
+        return null; // It can sync a direct write twice, which doubles the bytes written.
+      }
       // The option is not part of Java SE, and a runtime may be built without its module.
       OpenOption direct =
           (OpenOption)
