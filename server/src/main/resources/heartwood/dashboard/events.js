@@ -15,7 +15,7 @@ const COMPARED = 100;
 export const ALARMS = ['crash', 'stall', 'refused', 'disk', 'flush'];
 
 /** These kinds are counted apart, so that they neither push out an election nor are pushed out. */
-const FEW_OF = { slow: 2, stall: 3, admin: 4, refused: 2, crash: 3 };
+const FEW_OF = { slow: 2, stall: 3, admin: 10, refused: 2, crash: 3, flush: 3 };
 
 /** Events of these kinds belong to an election that follows within this time. */
 const ELECTION_KINDS = ['started', 'silent', 'back', 'leaderless', 'elected'];

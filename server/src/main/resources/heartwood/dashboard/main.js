@@ -65,6 +65,7 @@ const charts = new Charts($('charts'), $('span'), $('at'), cluster.history, inte
 const events = new Events($('events'), $('moreevents'), second => {
   interval.choose(second - AROUND_SECONDS, Math.min(second + AROUND_SECONDS, Math.max(second, cluster.history.end())));
   charts.choose(second);
+  $('written').scrollIntoView({ block: 'nearest' });
 });
 
 new CommandBar($('command'));

@@ -159,7 +159,7 @@ function withCrashes(health, crashes) {
   const names = list([...new Set(crashes.map(({ node }) => node))].sort());
   return {
     ...health,
-    title: health.title.replace(/^Healthy\./, `Healthy now, after a crash of ${names}.`),
+    title: health.title.replace(/^Healthy\./, `Healthy now, but ${names} crashed recently.`),
     cause: `${health.cause} ${crashes[0].node} reported a crash at ${timeOf(crashes[0].atMillis)}.`
   };
 }

@@ -165,7 +165,7 @@ public final class StatusCollector implements NodeReporter {
     events.passDataEvents();
     days.close(saves);
     daysWriter.shutdown();
-    Daemons.awaitEnd(daysWriter, 2);
+    Daemons.awaitEnd(daysWriter, 5);
   }
 
   /** The warnings of the last sample, without notices. Any thread. */

@@ -34,7 +34,7 @@ export const TABLES = [
     columns: { When: row => timeOf(row.atMillis), Took: row => millis(row.micros) }
   },
   {
-    id: 'clients', title: 'Busiest clients', note: 'by execution time on all nodes', parts: ['times', 'clients'], weight: 'micros', empty: 'No client sent a command.',
+    id: 'clients', title: 'Busiest clients', note: 'by execution time; calls and traffic of open connections', parts: ['times', 'clients'], weight: 'micros', empty: 'No client sent a command.',
     merge: rows => sumBy(rows, row => `${row.host} ${row.name.slice(0, 128)} ${row.user}`),
     subject: row => [row.name || row.host, `${row.name ? `${row.host}, ` : ''}user ${quoted(row.user)}${connectionsOf(row)}`],
     columns: CLIENT_COLUMNS

@@ -48,7 +48,7 @@ class LastNight {
     cluster.awaitLeader();
 
     browser.navigate("http://127.0.0.1:" + cluster.address(2).adminPort() + "/");
-    browser.awaitText("#title", "Healthy now, after a crash of n3.");
+    browser.awaitText("#title", "Healthy now, but n3 crashed recently.");
     showHours(48);
     save("two-days");
     showHours(3);
@@ -65,6 +65,12 @@ class LastNight {
     browser.awaitText("#events", "MISCONF");
     assertThat(browser.text("#events")).doesNotContain("EVAL_RO");
     save("interval");
+    browser.click("#to-activity");
+    for (int i = 0; i < 5000 && !browser.text("#coverage").contains("Covers"); i++) {
+      send(JOB, 1, "KEYS", "*");
+      send("shop", 5, "GET", "price:7");
+    }
+    save("activity");
     browser.click("#interval-writers li a");
     browser.awaitText("#restore-run", "500");
     save("undo");
@@ -74,6 +80,9 @@ class LastNight {
     browser.click("#restore-close");
     browser.awaitText("#change-writers", "500 keys");
     save("what-changed");
+    browser.enter("#first-text", "now");
+    browser.await("!document.querySelector('#add-key').hidden");
+    save("data-now");
     assertThat(browser.errors()).isEmpty();
   }
 
