@@ -10,16 +10,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Loads the state's whole file into the page cache, if it fits there and writes find their pages on
- * disk. A disk reads a file in order about ten times as fast as its pages at random. A load ends by
- * itself when its file is closed. Thread-safe; its monitor is never held while the disk is used.
+ * Loads the state's whole file into the page cache, if it fits there and commands find their pages
+ * on disk. A disk reads a file in order about ten times as fast as its pages at random. A load ends
+ * by itself when its file is closed. Thread-safe; its monitor is never held while the disk is used.
  */
 final class StatePreload implements Preloader {
   private static final Logger logger = LoggerFactory.getLogger(StatePreload.class);
 
   private static final int PAGE_BYTES = 4096;
 
-  /** A load begins when writes have read one in so many of the file's pages. */
+  /** A load begins when commands have read one in so many of the file's pages. */
   private static final int COLD_SHARE = 64;
 
   /** Fewer pages are read in a fraction of a second. */

@@ -58,15 +58,14 @@ class ReplayTimeTest implements Preloader {
   }
 
   @Test
-  void writesAskForAPreloadButReadsDoNot() {
+  void readsAndWritesAskForAPreload() {
     isCold = true;
     replica.read(replica.batch("c MGET a b c d e f g h"));
-    assertThat(reportedReads).isZero();
-    long before = diskReads;
+    assertThat(reportedReads).isPositive().isEqualTo(diskReads);
 
     replica.write(1000, "c SET k 1");
 
-    assertThat(reportedReads).isPositive().isEqualTo(diskReads - before);
+    assertThat(reportedReads).isPositive().isEqualTo(diskReads);
   }
 
   private long replayNanosOfAColdWrite() {

@@ -17,7 +17,7 @@ public interface Preloader {
         }
       };
 
-  /** Reports that writes, a checkpoint or a rollback have read these pages from the disk. */
+  /** Reports that commands, a checkpoint or a rollback have read these pages from the disk. */
   void onDiskReads(long pages);
 
   /** Whether the file fits into memory. Then a replay waits for few of its pages. */

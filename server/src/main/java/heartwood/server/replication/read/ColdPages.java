@@ -54,12 +54,17 @@ final class ColdPages {
   /** A reader has run a batch. */
   void onReader(int lookups, long diskReads) {
     ofReaders.add(lookups, diskReads);
-    onReads(lookups, diskReads);
+    onLookups(lookups, diskReads, true);
   }
 
-  private void onReads(int lookups, long diskReads) {
-    missingWarmLookups =
-        diskReads > 0 ? Readers.WARM_LOOKUPS : Math.max(0, missingWarmLookups - lookups);
+  private void onLookups(int lookups, long diskReads, boolean areOfReads) {
+    if (diskReads > 0) {
+      state.store().preloader().onDiskReads(diskReads);
+    }
+    if (areOfReads) {
+      missingWarmLookups =
+          diskReads > 0 ? Readers.WARM_LOOKUPS : Math.max(0, missingWarmLookups - lookups);
+    }
   }
 
   /**
@@ -102,11 +107,7 @@ final class ColdPages {
     if (ofApply.add(lookups, diskReads)) {
       bytesUntilSample = ofApply.isCold ? 0 : BYTES_BETWEEN_SAMPLES;
     }
-    if (isRead) {
-      onReads(lookups, diskReads);
-    } else if (diskReads > 0) {
-      state.store().preloader().onDiskReads(diskReads);
-    }
+    onLookups(lookups, diskReads, isRead);
   }
 
   /** Requests the pages of some keys, on the thread of the keyspace. Returns the number of keys. */

@@ -253,7 +253,7 @@ final class ReadRunner {
    * Whether {@link #isOutdated} might be true at the end of a read that is not finished. The read
    * may still find a key that expires, reply with a remaining time, or name a recent moment.
    *
-   * @param hasBegun whether it was the last read. A single command has then found its moments
+   * @param hasBegun whether it was the last read. A plain command finds its moments first
    */
   boolean mayBeOutdated(PendingRead read, boolean hasBegun) {
     CommandBatch commands = read.batch.commands;

@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
 final class ReadScheduler {
   private static final long NOT_WANTED = Long.MAX_VALUE;
 
-  /** The event loop sends so many replies while the apply thread runs the next reads. */
+  /** Replies leave after this many reads, so that the event loop sends while later reads run. */
   private static final int READS_PER_FLUSH = 128;
 
   /**
@@ -53,7 +53,7 @@ final class ReadScheduler {
     /** Why the first read waits; TAKEN while the queue runs, so that no wake-up runs it twice. */
     ReadOutcome reason = TAKEN;
 
-    /** So many reads precede a write or a message, and therefore run even without memory. */
+    /** How many reads precede a write or a message. They run even without memory. */
     int urgentCount;
 
     /** A client's unanswered reads share one lane, so the first stands for all. */
