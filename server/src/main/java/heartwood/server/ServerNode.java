@@ -24,6 +24,7 @@ import heartwood.server.directory.UnusableDirectoryException;
 import heartwood.server.founding.ClusterIds;
 import heartwood.server.local.NodeCommands;
 import heartwood.server.local.NodeServices;
+import heartwood.server.local.ReportCommand;
 import heartwood.server.replication.apply.FailedEntry;
 import heartwood.server.start.CannotStartException;
 import heartwood.server.start.FirstStart;
@@ -234,6 +235,7 @@ public final class ServerNode implements AutoCloseable {
     toGossip.connect(
         new GossipExchange(core, password, users, sentinel, observability.clusterState));
     NodeServices services = observability.services(password, this::onShutdownCommand);
+    ReportCommand.register(core.table, observability.admin.reportParts());
     NodeCommands.register(core.table, services);
     sentinel.register(services.withClients(core.network.sentinelClients()));
   }

@@ -10,6 +10,7 @@ import heartwood.tools.backup.RestoreCommand;
 import heartwood.tools.bench.BenchCommand;
 import heartwood.tools.certs.CertsCommand;
 import heartwood.tools.cli.CliCommand;
+import heartwood.tools.cluster.BugReportCommand;
 import heartwood.tools.cluster.ClusterCommand;
 import heartwood.tools.cluster.DefragCommand;
 import heartwood.tools.cluster.RecoverCommand;
@@ -75,6 +76,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
       UsageCommand.class,
       EraseCommand.class,
       DefragCommand.class,
+      BugReportCommand.class,
       RecoverCommand.class
     },
     footer = {

@@ -29,10 +29,12 @@ import io.netty.handler.codec.http.HttpObjectAggregator;
 import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.net.InetSocketAddress;
+import java.util.Map;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -198,6 +200,17 @@ public final class AdminServer implements AutoCloseable {
                     .addLast(handler);
               }
             });
+  }
+
+  /** The pages that a bug report needs. They work without the port too. */
+  public Map<String, Supplier<String>> reportParts() {
+    return Map.of(
+        "status",
+        () -> JsonText.of(reporter.report()),
+        "days",
+        () -> JsonText.of(reporter.past()),
+        "metrics",
+        metrics::text);
   }
 
   /** The port that the server listens on, or 0 if it is not listening. */

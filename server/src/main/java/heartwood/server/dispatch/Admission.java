@@ -129,6 +129,7 @@ public final class Admission {
     }
     if (commands == table
         && spec.facts().clusterVersion() > applied.clusterVersion()
+        && !spec.has(CommandTrait.ANY_VERSION)
         && !isHarmless(client, spec)) {
       return refuseForVersion(client, spec, request);
     }

@@ -8,10 +8,12 @@ import heartwood.server.config.ListenAddress;
 import heartwood.server.config.ServerConfig;
 import heartwood.server.config.Sizing;
 import heartwood.server.report.ClusterMember;
+import heartwood.server.report.NodeReport.Warning;
 import heartwood.server.report.NodeStatistics.Blocking;
 import heartwood.server.report.NodeStatistics.Listeners;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.atomic.LongAccumulator;
 import java.util.function.ToLongFunction;
@@ -73,6 +75,15 @@ final class NodeSections {
                 lines.put(
                     "warning_" + each.name(),
                     (each.text() + " " + each.remedy()).replace('=', ' ')));
+    List<String> critical =
+        node.warnings()
+            .get()
+            .filter(each -> each.severity() == Warning.Severity.CRITICAL)
+            .map(Warning::name)
+            .toList();
+    if (!critical.isEmpty()) {
+      lines.put("critical_warnings", String.join(" ", critical));
+    }
   }
 
   private int port(Connection connection) {

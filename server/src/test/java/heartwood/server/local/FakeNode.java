@@ -132,6 +132,7 @@ public final class FakeNode
     TrackingCommands.register(
         table, new TrackingTable(() -> 0, () -> 0, new KeptMemory(MAX_LISTENER_BYTES)), this);
     BackupCommands.register(table, new FakeBackups());
+    ReportCommand.register(table, Map.of());
     DefragCommand.register(table, () -> true);
     DefragCommand.registerErase(table, (index, isForced, takesOrphans) -> "done", List::of);
     ConfirmTimeCommand.register(table, () -> true);

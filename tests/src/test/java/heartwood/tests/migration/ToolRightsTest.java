@@ -69,6 +69,7 @@ class ToolRightsTest extends MigrationRig {
     "export, --at #before --to FILE, Exported 2 keys",
     "backup, --to FILE, saved @",
     "archive, --once --to FILE, saved",
+    "bug-report, --to FILE, Wrote",
     "defrag, --cluster, freed",
     "erase, --all --match k --yes, in no node",
     "usage, --match k, These estimates",

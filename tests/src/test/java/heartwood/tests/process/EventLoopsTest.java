@@ -46,6 +46,7 @@ class EventLoopsTest {
           "INFO everything",
           "CLIENT LIST",
           "RAFT EXPLAIN",
+          "RAFT REPORT METRICS",
           "CONFIG SET timeout 600",
           "CONFIG REWRITE");
 

@@ -21,12 +21,15 @@ import java.net.URISyntaxException;
 import java.net.URLDecoder;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
 
 /**
  * {@code heartwood cli}: a client with the common options of redis-cli. Without a command it shows
@@ -100,6 +103,14 @@ public final class CliCommand implements Callable<Integer> {
   @SuppressWarnings("unused") // scripts pass it to redis-cli
   private boolean isQuiet;
 
+  @Option(
+      names = "--all-nodes",
+      description =
+          "Send a command about a node, such as CONFIG SET, to every member. Exits with 1 if it fails on any.")
+  private boolean isForAllNodes;
+
+  @Spec private @Nullable CommandSpec spec;
+
   @Mixin private Escapes escapes = new Escapes();
   @Mixin private CliModes modes = new CliModes();
 
@@ -111,6 +122,19 @@ public final class CliCommand implements Callable<Integer> {
     modes.requireSupported();
     List<byte[]> words = modes.command(command, escapes);
     boolean isTerminal = Terminals.isOutput();
+    if (isForAllNodes) {
+      if (repeat != 1 || isLastFromInput || isResp3 || isJson) {
+        throw Failure.usage("--all-nodes does not work with -r, -x, -3 or --json");
+      }
+      ClientOptions first = options();
+      List<ClientOptions> seeds =
+          uri != null
+              ? List.of(first)
+              : connect.all().stream().map(each -> first.at(each.host(), each.port())).toList();
+      EachNode.run(
+          seeds, words, form(isTerminal), Objects.requireNonNull(spec).commandLine().getOut());
+      return ExitCode.OK;
+    }
     PrintStream out = standardOutput();
     // At a terminal a user may read each line. In a pipe, messages about redirects would mix with
     // the data.

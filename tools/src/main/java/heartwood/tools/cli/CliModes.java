@@ -45,11 +45,18 @@ final class CliModes {
   private boolean pipes;
 
   @Option(
-      names = {"--bigkeys", "--memkeys", "--hotkeys", "--keystats"},
+      names = {"--bigkeys", "--memkeys", "--keystats"},
       hidden = true)
   private boolean wantsKeyStatistics;
 
+  @Option(names = "--hotkeys", hidden = true)
+  private boolean wantsHotKeys;
+
   void requireSupported() {
+    if (wantsHotKeys) {
+      throw Failure.usage(
+          "--hotkeys needs an eviction policy. Send HOTKEYS START METRICS 1 CPU, and later HOTKEYS GET.");
+    }
     if (pipes || wantsKeyStatistics) {
       throw Failure.usage(
           (pipes ? "--pipe is" : "--bigkeys and the other statistics of keys are")

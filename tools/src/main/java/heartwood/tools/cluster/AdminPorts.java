@@ -72,7 +72,7 @@ public final class AdminPorts {
     return address;
   }
 
-  private static StatusSource source(
+  static StatusSource source(
       List<String> addresses, ClientOptions login, TargetOptions nodes, String token) {
     return new StatusSource(addresses, token.isEmpty() ? nodes.folderToken() : token, login.tls())
         .orLogin(login);

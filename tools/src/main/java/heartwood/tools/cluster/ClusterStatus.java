@@ -253,7 +253,10 @@ record ClusterStatus(
     return commitIndex - member.appliedIndex();
   }
 
-  String json(PlainAddresses plain) {
+  /**
+   * @param ofInfo the warnings of members without an admin port
+   */
+  String json(PlainAddresses plain, List<NodeReport.Warning> ofInfo) {
     List<Object> rows = new ArrayList<>();
     for (MemberStatus member : members) {
       Map<String, @Nullable Object> row = new LinkedHashMap<>();
@@ -279,7 +282,7 @@ record ClusterStatus(
     all.put("leader", leader == null ? null : leader.address());
     all.put("health", health());
     boolean isKnown = reports.reports().stream().anyMatch(report -> report.warnings() != null);
-    all.put("warnings", isKnown ? reports.warnings() : null);
+    all.put("warnings", isKnown ? reports.warnings() : ofInfo.isEmpty() ? null : ofInfo);
     all.put("members", rows);
     all.put("connect", plain);
     return JsonText.of(all);

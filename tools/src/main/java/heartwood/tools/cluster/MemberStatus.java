@@ -4,6 +4,8 @@ import heartwood.resp.Reply;
 import heartwood.server.health.Problem;
 import heartwood.server.report.NodeReport;
 import heartwood.server.report.NodeReport.Member;
+import heartwood.server.report.NodeReport.Warning;
+import heartwood.server.report.NodeReport.Warning.Severity;
 import heartwood.storage.FileFault;
 import heartwood.tools.client.ClientOptions;
 import heartwood.tools.client.RedisClient;
@@ -74,14 +76,23 @@ record MemberStatus(
     }
   }
 
-  /** The warnings of a node alone. A member of a cluster gives only its standing ones. */
-  static List<String> warningLines(ClientOptions options) {
+  /**
+   * The warnings of a node alone. A member of a cluster gives only its standing ones. INFO has each
+   * remedy as a part of the text.
+   */
+  static List<Warning> warnings(ClientOptions options) {
     try (RedisClient client = new RedisClient(options.withTimeout(ClusterStatus.TIMEOUT))) {
-      return Words.infoFields(Words.requireNoError(client.call("INFO", "server")))
-          .entrySet()
-          .stream()
+      Map<String, String> info =
+          Words.infoFields(Words.requireNoError(client.call("INFO", "server", "raft")));
+      List<String> critical = List.of(info.getOrDefault("critical_warnings", "").split(" ", -1));
+      return info.entrySet().stream()
           .filter(field -> field.getKey().startsWith("warning_"))
-          .map(field -> "Warning: " + field.getValue())
+          .map(
+              field -> {
+                String name = field.getKey().substring("warning_".length());
+                Severity severity = critical.contains(name) ? Severity.CRITICAL : Severity.WARNING;
+                return new Warning(name, severity, info.get("raft_node_id"), field.getValue(), "");
+              })
           .toList();
     } catch (IOException e) {
       return List.of(); // The table of members shows why.

@@ -1,5 +1,6 @@
 package heartwood.tools.cluster;
 
+import heartwood.server.report.NodeReport.Warning;
 import heartwood.tools.client.ClientOptions;
 import heartwood.tools.client.PlainAddresses;
 import heartwood.tools.client.TargetOptions;
@@ -112,8 +113,12 @@ public final class StatusCommand implements Callable<Integer> {
 
   private static int show(ClusterStatus status, List<ClientOptions> nodes, boolean isJson) {
     PlainAddresses plain = status.plainAddresses(nodes);
+    List<Warning> ofInfo =
+        status.hasNoAdminPort()
+            ? nodes.stream().flatMap(node -> MemberStatus.warnings(node).stream()).toList()
+            : List.of();
     if (isJson) {
-      System.out.println(status.json(plain));
+      System.out.println(status.json(plain, ofInfo));
     } else {
       plain.lines().forEach(System.out::println);
       System.out.print(status.table());
@@ -129,9 +134,7 @@ public final class StatusCommand implements Callable<Integer> {
           .anyMatch(each -> each.name().equals("HistoryShort"))) {
         HistoryLines.writers(nodes).ifPresent(System.out::println);
       }
-      if (status.hasNoAdminPort()) {
-        nodes.forEach(node -> MemberStatus.warningLines(node).forEach(System.out::println));
-      }
+      ofInfo.forEach(each -> System.out.println("Warning: " + each.text()));
       status.unknownWarningLines().forEach(System.out::println);
       if (status.hasNoAdminPort()) {
         System.out.println(AdminPorts.HINT);

@@ -7,6 +7,7 @@ import heartwood.resp.Reply;
 import heartwood.server.command.feed.FeedName;
 import heartwood.server.keyspace.name.GlobPattern;
 import heartwood.tools.client.ClientOptions;
+import heartwood.tools.client.MomentOption;
 import heartwood.tools.client.RespConnection;
 import heartwood.tools.client.RetryingClient;
 import heartwood.tools.client.TargetOptions;
@@ -45,6 +46,12 @@ public final class ChangesCommand implements Callable<Integer> {
   @Option(names = "--from", paramLabel = "MOMENT", description = "Begin after this moment.")
   private @Nullable String from;
 
+  @Option(
+      names = "--until",
+      paramLabel = "MOMENT",
+      description = "End at this moment. Default: now.")
+  private @Nullable String until;
+
   @Option(names = "--after", paramLabel = "ID", description = "Resume after a line with this id.")
   private @Nullable String after;
 
@@ -82,6 +89,12 @@ public final class ChangesCommand implements Callable<Integer> {
     if (from != null && after != null) {
       throw Failure.usage("give either --from or --after");
     }
+    if (until != null && follows) {
+      throw Failure.usage("give either --until or --follow");
+    }
+    if (until != null) {
+      MomentOption.requirePlausible("--until", until);
+    }
     if (after != null && !after.matches("\\d+-\\d+")) {
       throw Failure.usage("--after '" + after + "' (expected: an id such as 48213-1)");
     }
@@ -91,15 +104,19 @@ public final class ChangesCommand implements Callable<Integer> {
         .require(nodes);
     try (RetryingClient cluster = RetryingClient.connectToCluster(nodes)) {
       requireSameCluster(cluster);
-      long now = revisionOf(cluster, "now");
+      long last = revisionOf(cluster, until == null ? "now" : until);
       if (showsDiffs) {
         requireDiffs(cluster);
       }
-      String id = after != null ? after : follows ? (now + 1) + "-0" : "0";
+      String id = after != null ? after : follows ? (last + 1) + "-0" : "0";
       if (from != null) {
-        id = (revisionOf(cluster, from) + 1) + "-0";
+        long first = revisionOf(cluster, from);
+        if (until != null && first > last) {
+          throw Failure.usage("--from is later than --until");
+        }
+        id = (first + 1) + "-0";
       }
-      print(cluster, id, follows ? Long.MAX_VALUE : now);
+      print(cluster, id, follows ? Long.MAX_VALUE : last);
       return ExitCode.OK;
     }
   }

@@ -110,6 +110,19 @@ public final class StatusSource {
     return sight;
   }
 
+  /** Returns any page of one admin port. */
+  public String get(String address, String path) throws IOException {
+    try {
+      HttpResponse<String> response = send(address, path, credentials).join();
+      if (response.statusCode() != 200) {
+        throw new IOException(response.body().strip());
+      }
+      return response.body();
+    } catch (CompletionException e) {
+      throw new IOException(problem(e), e);
+    }
+  }
+
   /** The admin-token from the environment; empty if there is none. */
   public static String environmentToken() {
     return Objects.requireNonNullElse(System.getenv("HEARTWOOD_ADMIN_TOKEN"), "");
@@ -123,7 +136,7 @@ public final class StatusSource {
 
   private CompletableFuture<NodeSight> ask(String address, String node) {
     String known = accepted.get(address);
-    return send(address, known == null ? credentials : List.of(known))
+    return send(address, "/v1/status", known == null ? credentials : List.of(known))
         .handle(
             (response, failure) ->
                 failure == null
@@ -131,10 +144,11 @@ public final class StatusSource {
                     : new NodeSight(node, address, null, problem(failure)));
   }
 
-  private CompletableFuture<HttpResponse<String>> send(String address, List<String> choices) {
+  private CompletableFuture<HttpResponse<String>> send(
+      String address, String path, List<String> choices) {
     String credential = choices.get(0);
     HttpRequest.Builder request =
-        HttpRequest.newBuilder(URI.create(scheme + address + "/v1/status")).timeout(timeout);
+        HttpRequest.newBuilder(URI.create(scheme + address + path)).timeout(timeout);
     if (!credential.isEmpty()) {
       request.header("Authorization", credential);
     }
@@ -144,7 +158,7 @@ public final class StatusSource {
               accepted.compute(
                   address, (key, old) -> response.statusCode() == 200 ? credential : null);
               return response.statusCode() == 401 && choices.size() > 1
-                  ? send(address, choices.subList(1, choices.size()))
+                  ? send(address, path, choices.subList(1, choices.size()))
                   : CompletableFuture.completedFuture(response);
             });
   }

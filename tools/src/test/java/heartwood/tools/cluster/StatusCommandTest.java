@@ -7,6 +7,7 @@ import heartwood.resp.Reply;
 import heartwood.server.ServerNode;
 import heartwood.server.config.ConfigReader;
 import heartwood.testsupport.Await;
+import heartwood.tools.backup.ToolRun;
 import heartwood.tools.client.ClientOptions;
 import heartwood.tools.client.PlainAddresses;
 import heartwood.tools.client.RedisClient;
@@ -53,11 +54,11 @@ class StatusCommandTest {
         Files.createDirectory(directory.resolve("data")).resolve("dump.rdb"), "REDIS0010");
 
     try (ServerNode node = node()) {
-      ClientOptions address = ClientOptions.of("127.0.0.1", node.port());
-      Await.until(
-          "the warning",
-          PATIENCE,
-          () -> MemberStatus.warningLines(address).toString().contains("Redis' files"));
+      for (Object[] words :
+          new Object[][] {{"status", "-p", node.port()}, {"status", "-p", node.port(), "--json"}}) {
+        Await.until(
+            "the warning", PATIENCE, () -> ToolRun.allOutput(words).contains("Redis' files"));
+      }
     }
   }
 
@@ -171,7 +172,7 @@ class StatusCommandTest {
     assertThat(status.sentence())
         .isEqualTo(
             "healthy: 1 of 1 members reply, the leader of term 1 is " + options.address() + ".");
-    assertThat(status.json(PlainAddresses.of(List.of())))
+    assertThat(status.json(PlainAddresses.of(List.of()), List.of()))
         .contains("\"title\":\"Healthy. n1 leads.\"", "\"node\":1,");
   }
 

@@ -303,6 +303,9 @@ public enum Feature {
   /** A use renews a script's place, and scripts of reads are cached and carried by writes. */
   SCRIPT_LRU(8),
 
+  /** The error of OBJECT FREQ, which a script may store, names HOTKEYS. */
+  HOTKEYS_HINT(8),
+
   /** {@code cjson} can mark arrays with a metatable, so that an empty one stays an array. */
   CJSON_ARRAYS(8);
 

@@ -8,6 +8,7 @@ import heartwood.server.command.Errors;
 import heartwood.server.command.Numbers;
 import heartwood.server.keyspace.KeyEntry;
 import heartwood.server.keyspace.Keyspace;
+import heartwood.server.version.Feature;
 
 /**
  * OBJECT and MEMORY USAGE: the names and numbers that tools expect from Redis. Values are stored
@@ -58,7 +59,11 @@ public final class ObjectCommands {
     throw new CommandException(
         "ERR An LFU maxmemory policy is not selected, access frequency not tracked. Please note"
             + " that when switching between policies at runtime LRU and LFU data will take some"
-            + " time to adjust.");
+            + " time to adjust."
+            // This is all that redis-cli --hotkeys prints.
+            + (keyspace.has(Feature.HOTKEYS_HINT)
+                ? " Heartwood has no such policy: use HOTKEYS instead."
+                : ""));
   }
 
   /** MEMORY USAGE key [SAMPLES n]: an estimate in bytes, from the sizes of some fields. */

@@ -1,0 +1,20 @@
+package heartwood.tools.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import heartwood.server.admin.JsonText;
+import heartwood.server.report.NodeReport.Warning;
+import org.junit.jupiter.api.Test;
+
+class RedactionTest {
+  @Test
+  void warningAboutADumpLosesItsKey() {
+    String status =
+        JsonText.of(
+            new Warning("DumpFailed", Warning.Severity.WARNING, "n1", "key \"marker\"", "Retry."));
+
+    assertThat(Redaction.text(status + "\nwarning_DumpFailed:key marker\r\nwarning_DiskFull:full"))
+        .contains("Retry.", "DiskFull:full")
+        .doesNotContain("marker");
+  }
+}
