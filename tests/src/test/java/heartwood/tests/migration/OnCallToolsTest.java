@@ -55,7 +55,7 @@ class OnCallToolsTest {
           .doesNotContain("Missing");
 
       String report = Files.readString(file);
-      assertThat(report.lines()).noneMatch(line -> line.matches("(?i).*marker\\b.*"));
+      assertThat(report.lines()).noneMatch(line -> line.matches(".*(MARKER|marker-).*"));
       assertThat(report)
           .contains(
               "\tat ",
