@@ -145,6 +145,7 @@ class Rollout:
         """Both releases must apply the same entries to the same bytes, whichever of them leads."""
         first, _, third = self.nodes
         self.replace(third, self.new)
+        self.require_bug_report()
         for release, leader in ('old', first), ('new', third):
             count, first_revision = 0, leader.call('TIMELINE', 'NOW')[0]
             for path in sorted(CONVERSATIONS.rglob('*.script')):
@@ -159,6 +160,13 @@ class Rollout:
             leader.call('FLUSHALL')
             print(f'equal digests after {count} commands to a leader of the {release} release')
         self.replace(third, self.old)
+
+    def require_bug_report(self) -> None:
+        """Only n3 runs the new release."""
+        self.nodes[0].call('SET', 'MARKER:key', 'MARKER' * 20_000)
+        report = run(*SHORT_LIVED, *self.rig.heartwood, 'bug-report', '-p', self.nodes[0].port, '-a', PASSWORD, '--to', '-')
+        assert report.count('requirepass (redacted)') == 3 and '==== n3 threads' in report, report[-2000:]
+        assert 'MARKER' not in report, 'the bug report has a key or a value'
 
     def try_and_go_back(self) -> None:
         """The old release must take a snapshot from the new one, and open the directories that the new one has written."""
