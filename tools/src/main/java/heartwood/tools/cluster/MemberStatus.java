@@ -78,12 +78,12 @@ record MemberStatus(
 
   /**
    * The warnings of a node alone. A member of a cluster gives only its standing ones. INFO has each
-   * remedy as a part of the text.
+   * remedy as a part of the text, and lacks the name of the node.
    */
   static List<Warning> warnings(ClientOptions options) {
     try (RedisClient client = new RedisClient(options.withTimeout(ClusterStatus.TIMEOUT))) {
       Map<String, String> info =
-          Words.infoFields(Words.requireNoError(client.call("INFO", "server", "raft")));
+          Words.infoFields(Words.requireNoError(client.call("INFO", "server")));
       List<String> critical = List.of(info.getOrDefault("critical_warnings", "").split(" ", -1));
       return info.entrySet().stream()
           .filter(field -> field.getKey().startsWith("warning_"))
@@ -91,7 +91,7 @@ record MemberStatus(
               field -> {
                 String name = field.getKey().substring("warning_".length());
                 Severity severity = critical.contains(name) ? Severity.CRITICAL : Severity.WARNING;
-                return new Warning(name, severity, info.get("raft_node_id"), field.getValue(), "");
+                return new Warning(name, severity, options.address(), field.getValue(), "");
               })
           .toList();
     } catch (IOException e) {
