@@ -208,7 +208,7 @@ public final class AdminServer implements AutoCloseable {
         "status",
         () -> JsonText.of(reporter.report()),
         "days",
-        () -> JsonText.of(reporter.past()),
+        () -> JsonText.of(reporter.days()),
         "metrics",
         metrics::text);
   }
