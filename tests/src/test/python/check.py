@@ -115,7 +115,7 @@ CHECKS = {
         "sessions": ("sessions", "CPU time of expiring sessions among 5 million keys, beside Kvrocks"),
         "restore-speed": ("restore_speed", "a restore of 1,000 segments from a slow mock of S3, beside the last release"),
         "tls-cost": ("tls_cost", "throughput with and without TLS"),
-        "growth": ("growth", "SET, a restart and a defrag with millions of keys"),
+        "growth": ("growth", "GET, SET, memory, files, a restart and a defrag with millions of keys"),
     },
 }
 # These need a file from outside, so no workflow runs them.

@@ -1,11 +1,19 @@
-"""Measures SET on one node with many keys, the restart after kill -9, a scrub and a defrag."""
+"""Grows one node, and measures GET, SET, memory, files and the restart after kill -9. Then a scrub and a defrag.
+
+Rates are of 50 clients with 16 requests in flight. GET has the median of three rounds after a checkpoint. SET has the
+mean, because only some rounds meet a checkpoint. Memory is anonymous: the page cache comes on top.
+"""
+import statistics
 import subprocess
 import time
 from pathlib import Path
 
+from one_node import checkpoint, settle
 from rig import HOST, Rig, require, require_linux
+from rig.builds import BUILD_HELP, launcher_of
 from rig.servers import Node, start_server
 
+ROUNDS, GETS = 3, 1_000_000
 FIELDS = "state_bytes state_free_bytes overlay_limit_bytes replay_estimate_ms checkpoint_wait_ms rdb_saves".split()
 
 
@@ -18,8 +26,8 @@ def written_bytes(node: Node) -> int:
     return int(Path(f"/proc/{node.process.pid}/io").read_text().split("wchar:")[1].split()[0])
 
 
-def load(node: Node, keys: int) -> None:
-    script = f"""BEGIN {{ v = sprintf("%0100d", 0); for (i = 0; i < {keys}; i++) printf "SET key:%012d %s\\r\\n", i, v }}"""
+def load(node: Node, first: int, keys: int) -> None:
+    script = f"""BEGIN {{ v = sprintf("%0100d", 0); for (i = {first}; i < {keys}; i++) printf "SET key:%012d %s\\r\\n", i, v }}"""
     with subprocess.Popen(["awk", script], stdout=subprocess.PIPE) as lines:
         command = ["redis-cli", "-h", HOST, "-p", str(node.port), "--pipe"]
         subprocess.run(command, stdin=lines.stdout, check=True, stdout=subprocess.DEVNULL)
@@ -41,30 +49,57 @@ def scrub(node: Node) -> None:
           f" {(node.cpu_micros() - micros) / 1e6:.1f} s of CPU time")
 
 
+def rates(nodes: list[Node], flags: str) -> list[tuple[float, ...]]:
+    """Returns the rates of each node. The nodes take turns."""
+    def rate(node: Node) -> float:
+        if len(nodes) > 1:
+            for each in nodes:
+                settle(each)
+        return node.benchmark(f"-c 50 -P 16 {flags}")["rps"]
+
+    return list(zip(*([rate(node) for node in nodes] for _ in range(ROUNDS))))
+
+
+def measure(nodes: list[Node], keys: int, sets: int) -> None:
+    checkpoint(nodes)
+    for node in nodes:
+        subprocess.run(["cat", *node.directory.glob("state/*/data.mdb")], check=True, stdout=subprocess.DEVNULL)
+        node.benchmark(f"-c 50 -P 16 -t get -n {2 * GETS} -r {keys}")
+    gets = rates(nodes, f"-t get -n {GETS} -r {keys}")
+    before = [(node.cpu_micros(), written_bytes(node)) for node in nodes]
+    overwrites = rates(nodes, f"-t set -n {sets // ROUNDS} -r {keys}")
+    for node, get, overwrite, (micros, written) in zip(nodes, gets, overwrites, before):
+        memory = int(Path(f"/proc/{node.process.pid}/status").read_text().split("RssAnon:")[1].split()[0]) >> 10
+        costs = f"{(node.cpu_micros() - micros) / sets:.1f} | {(written_bytes(node) - written) // sets:,}"
+        node.process.kill()
+        files = sum(file.stat().st_blocks for file in node.directory.rglob("*")) >> 11
+        began = time.monotonic()
+        node.start()
+        node.await_reply("SET", "ready", 1)
+        print(f"| {node.name} | {keys:,} | {statistics.median(get):,.0f} | {statistics.harmonic_mean(overwrite):,.0f} | {costs} |"
+              f" {memory:,} | {files:,} | {time.monotonic() - began:.1f} |", flush=True)
+        assert node.call("DBSIZE") == keys + 1
+
+
 def growth(rig: Rig) -> None:
-    rig.option("--keys", 5_000_000, "of 100 bytes each")
+    rig.option("--keys", [5_000_000], "of 100 bytes each, ascending", type=int)
     rig.option("--sets", 5_000_000, "that overwrite them")
+    rig.option("--against", [], f"further builds, each {BUILD_HELP}")
     rig.option("--scrub", False, "time a scrub of the idle node")
     rig.option("--defrag", False, "defragment at the end")
     options = rig.parse()
     require_linux()
     require("awk", "redis-cli", "redis-benchmark")
-    node = start_server(rig, "node", "--busy-poll-us", 0)
-    load(node, options.keys)
-    print("loaded:", describe(node))
-
-    micros, written = node.cpu_micros(), written_bytes(node)
-    row = node.benchmark(f"-t set -c 50 -P 16 -n {options.sets} -r {options.keys}")
-    print(f"SET: {row['rps']} a second, {(node.cpu_micros() - micros) / options.sets:.1f} us of CPU time,"
-          f" {(written_bytes(node) - written) // options.sets} bytes,"
-          f" p99 {row['p99_latency_ms']} ms, slowest {row['max_latency_ms']} ms")
-    print("before the kill:", describe(node))
-
-    node.process.kill()
-    began = time.monotonic()
-    node.start()
-    node.await_reply("SET", "ready", 1)
-    print(f"serves after {time.monotonic() - began:.1f} s, {node.cpu_micros() / 1e6:.1f} s of CPU time;", node.call("DBSIZE"), "keys")
+    nodes = []
+    for number, launcher in enumerate([rig.heartwood, *map(launcher_of, options.against)]):
+        nodes.append(start_server(rig, f"other{number}" if number else "this", "--busy-poll-us", 0, program=[*launcher, "server"]))
+        nodes[-1].program = [*launcher, "server"]
+    print("| build | keys | GET/s | SET/s | µs a SET | bytes a SET | memory in MB | files in MB | restart in s |\n" + "|---" * 9 + "|")
+    for first, keys in zip([0, *options.keys], options.keys):
+        for node in nodes:
+            load(node, first, keys)
+        measure(nodes, keys, options.sets)
+    node = nodes[0]
     if options.scrub:
         scrub(node)
     if options.defrag:

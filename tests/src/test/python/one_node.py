@@ -52,13 +52,13 @@ def settle(node: Node) -> None:
 
 
 def checkpoint(nodes: list[Node]) -> None:
-    """Also lets the nodes release their overlays, so that reads go to the state's file."""
+    for node in nodes:
+        node.call("SET", "ready", 1)
     applied = [node.info("raft_applied_index") for node in nodes]
     for node in nodes:
         node.call("CONFIG", "SET", "checkpoint-idle-seconds", 1)
     for node, index in zip(nodes, applied):
         node.rig.until("a checkpoint", lambda: node.call("INFO", "raft")["raft_snapshot_index"] >= index, 0.2)
-    time.sleep(1.2)
     for node in nodes:
         node.call("CONFIG", "SET", "checkpoint-idle-seconds", 0)
         settle(node)
@@ -103,7 +103,8 @@ def one_node(rig: Rig) -> None:
     for load in READS:
         if load in loads:
             measure(nodes, load, "50x16", options.rounds, " before a checkpoint")
-    checkpoint(nodes[:2])
+    for _ in range(2):  # A node keeps the rows of its last checkpoint in memory.
+        checkpoint(nodes[:2])
     for load in READS | WRITES:
         for clients in options.clients:
             if load in loads and (clients == "50x16" or load in UNPIPELINED):

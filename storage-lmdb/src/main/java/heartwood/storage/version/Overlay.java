@@ -242,7 +242,7 @@ final class Overlay implements HashIndex.KeyCheck, OrderedIndex.KeyOrder {
    * The version of a key that is visible at a revision, or {@link #NONE} if this overlay has none.
    */
   int find(byte[] key, long keyHash, long revision) {
-    int row = hashIndex.find(key, keyHash, this);
+    int row = isEmpty() ? 0 : hashIndex.find(key, keyHash, this); // An empty index may be large.
     return row == 0 ? NONE : versionAt(row, revision);
   }
 

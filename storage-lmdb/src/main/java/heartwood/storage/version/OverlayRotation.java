@@ -143,7 +143,7 @@ final class OverlayRotation {
     if (view.checkpoint == null && !limits.equals(wantedLimits)) {
       limits = wantedLimits.atLeast(limits.bytes());
     }
-    layers.limitCache(limits.bytes() / 2);
+    layers.limitCache(isIdle ? 0 : limits.bytes() / 2);
   }
 
   void awaitCheckpoint() {
@@ -182,7 +182,6 @@ final class OverlayRotation {
         requestCheckpoint();
       }
     }
-    layers.limitCache(limits.bytes() / 2);
   }
 
   void setRunShare(double share) {

@@ -76,6 +76,21 @@ class RepeatedRowsTest {
     assertThat(tableReads).isEqualTo(expectedReads);
   }
 
+  @Test
+  void aLowerLimitFreesTheRows() {
+    rows.limit(4_000_000);
+    stored = new byte[2048];
+    for (int i = 0; i < 2 * 1100; i++) {
+      getNumbered(i / 2);
+    }
+    tableReads = 0;
+
+    rows.limit(0);
+    getNumbered(1098);
+
+    assertThat(tableReads).isOne();
+  }
+
   private void getNumbered(int number) {
     byte[] key = {'a', (byte) (number >> 8), (byte) number};
     rows.get(key, Layers.hashOf(key));
