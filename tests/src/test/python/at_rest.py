@@ -11,7 +11,6 @@ from pathlib import Path
 
 from rig import Rig, require_linux
 from rig.builds import BUILD_HELP, LAST_RELEASE, launcher_of
-from rig.cluster import Cluster
 from rig.servers import Member, Node, start_server
 
 MAX_REDIS_RATIO, MAX_WAKE_UPS, MAX_RELEASE_RATIO = 5, 60, 0.5
@@ -38,22 +37,25 @@ def pass_time(seconds: int, loaded: Sequence[Node]) -> None:
         time.sleep(max(0, began + (step + 1) / 10 - time.monotonic()))
 
 
-def start_three(rig: Rig, prefix: str, launcher: Sequence[str]) -> Sequence[Node]:
+def three(rig: Rig, prefix: str, launcher: Sequence[str]) -> Sequence[Node]:
     members = [Member(rig, number, prefix) for number in (1, 2, 3)]
     for member in members:
         member.enrol(members, "bootstrap")
         member.program = [*launcher, "server"]
-    return Cluster(members).start()
+    return members
 
 
-def start(rig: Rig, load: str, other: Sequence[str], redis: str) -> dict[str, Sequence[Node]]:
+def servers(rig: Rig, load: str, other: Sequence[str], redis: str) -> dict[str, Sequence[Node]]:
     if load == "three":
-        return {OLD: start_three(rig, "old-", other), NEW: start_three(rig, "new-", rig.heartwood)}
+        return {OLD: three(rig, "old-", other), NEW: three(rig, "new-", rig.heartwood)}
     programs = {REDIS: [redis, "--save", "", "--appendonly", "yes", "--appendfsync", "always"],
                 OLD: [*other, "redis-server", "--save", ""], NEW: [*rig.heartwood, "redis-server", "--save", ""]}
     if load == "alone":
         programs[f"{NEW} as heartwood server"] = [*rig.heartwood, "server"]
-    return {name: [start_server(rig, f"{load}{number}", program=program)] for number, (name, program) in enumerate(programs.items())}
+    nodes = {name: Node(rig, f"{load}{number}") for number, name in enumerate(programs)}
+    for name, node in nodes.items():
+        node.program = programs[name]
+    return {name: [node] for name, node in nodes.items()}
 
 
 def at_rest(rig: Rig) -> None:
@@ -64,10 +66,17 @@ def at_rest(rig: Rig) -> None:
     rig.option("--seconds", 30, "the length of the measurement")
     options = rig.parse()
     require_linux()
+    for launcher in rig.heartwood, launcher_of(options.against):  # A first start prepares the later ones, which takes time.
+        start_server(rig, f"first{next(rig.ports)}", program=[*launcher, "server"]).process.kill()
     print("| load | server | % of a core | wake-ups a second |\n|---|---|---|---|")
     for load in options.loads:
-        groups = start(rig, load, launcher_of(options.against), options.redis)
+        groups = servers(rig, load, launcher_of(options.against), options.redis)
         everyone = [node for nodes in groups.values() for node in nodes]
+        for node in everyone:  # All must be equally old, because the JIT compiler's work depends on that.
+            node.directory.mkdir(mode=0o700)
+            node.start()
+        for node in everyone:
+            node.await_reply()
         loaded = everyone if load == "trickle" else []
         pass_time(options.after, loaded)
         before, began = thread_counts(everyone), time.monotonic()
