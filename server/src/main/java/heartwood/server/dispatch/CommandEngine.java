@@ -113,13 +113,14 @@ public final class CommandEngine {
   /** Whether the node slept before its last tick. */
   private volatile boolean hasSlept;
 
-  /** Confined to the apply thread. */
+  // Confined to the apply thread.
   private final IdleRounds stateSamples = new IdleRounds(5);
+  private final IdleRounds sweepLooks = new IdleRounds(5);
 
   private boolean wasLeaderKnown;
 
   /** The apply thread has been asked whether a sweep is due, and has not answered yet. */
-  private boolean asksForSweep;
+  private volatile boolean asksForSweep;
 
   /** The applied index at the last {@link #measureHistory}. Confined to the apply thread. */
   private long measuredIndex;
@@ -339,12 +340,21 @@ public final class CommandEngine {
 
   /** On the apply thread, so it runs after the last sweep. */
   private void maybeSweep(List<NodeId> otherVoters) {
+    boolean isTight = freeSpace.isTight().getAsBoolean();
+    boolean expiresSoon = state.sweeper().expiresWithin(2L * IDLE_SWEEP_TICKS * TICK_MILLIS);
+    if (!sweepLooks.isDue(state.appliedIndex())
+        && hasSlept
+        && sweptIndex >= 0
+        && !isTight
+        && !expiresSoon) {
+      asksForSweep = false; // Only old history and tokens can have become due, and they can wait.
+      return;
+    }
     if (measuredIndex != state.appliedIndex()) {
       measureHistory();
     }
     DiskLimit limit = state.diskLimiter().wanted(otherVoters, isHistorySizeConfigured);
     boolean hasSpace = freeSpace.refusal() == null;
-    boolean isTight = freeSpace.isTight().getAsBoolean();
     boolean backfills = state.sweeper().wantsBackfill() && hasSpace;
     HistoryFactor factor = state.sweeper().wantedFactor(hasSpace && !isTight);
     boolean wantsSweep =
@@ -355,9 +365,7 @@ public final class CommandEngine {
     boolean mayWait = sweepThrottle.mayWait(clock.monotonicNanos()) && hasSpace && !hasListeners;
 
     boolean isNear =
-        wantsSweep
-            || (isTight && (backfills || state.sweeper().wantsSweep()))
-            || state.sweeper().expiresWithin(2L * IDLE_SWEEP_TICKS * TICK_MILLIS);
+        wantsSweep || (isTight && (backfills || state.sweeper().wantsSweep())) || expiresSoon;
     sweptIndex = isNear ? -1 : state.appliedIndex();
     threads
         .raftLoop()
