@@ -298,7 +298,7 @@ public final class CommandEngine {
     if (trackingTable.isOverfull()) { // CONFIG SET has lowered the limit.
       threads.apply().execute(() -> trackingTable.evict(MAX_EVICTED_KEYS));
     }
-    boolean isIdleSweepDue = idleSweeps.advance(count) && hasSlept;
+    boolean isIdleSweepDue = idleSweeps.advance(count);
     boolean isIdle = hasSlept && sweptIndex == tickIndex;
     boolean isSweepDue =
         (sweeps.advance(count) && !isIdle) || isIdleSweepDue || state.sweeper().isSweepUnfinished();

@@ -168,6 +168,10 @@ final class PeerServer {
     private PeerFrames.@Nullable Hello hello;
     private @Nullable ForwardServer forwards;
     private long epoch;
+
+    /** The same for connections that replace each other; empty before the hello. */
+    private String key = "";
+
     private boolean isAnswerDue;
 
     Handler() {
@@ -240,7 +244,7 @@ final class PeerServer {
         throw new MalformedException(
             "frame from " + frame.from() + " on a link of " + known.from());
       }
-      if (newestEpoch.getOrDefault(key(known), 0L) != epoch) {
+      if (newestEpoch.getOrDefault(key, 0L) != epoch) {
         ctx.close(); // A newer connection has replaced this one, and its sender has given up the
         // rest.
         return false;
@@ -315,11 +319,12 @@ final class PeerServer {
         network.addresses().onHello(said.sender(), source.getAddress());
       }
       epoch = ++lastEpoch;
-      newestEpoch.put(key(said), epoch);
+      key = said.from() + " " + said.purpose() + " " + said.stream();
+      newestEpoch.put(key, epoch);
       if (said.purpose() == PeerFrames.Purpose.FORWARD) {
         forwards =
             new ForwardServer(said.from(), new ChannelLink(network, ctx.channel()), context, table);
-        ForwardServer older = newestForwards.put(key(said), forwards);
+        ForwardServer older = newestForwards.put(key, forwards);
         if (older != null) {
           older.close();
         }
@@ -328,7 +333,7 @@ final class PeerServer {
             .closeFuture()
             .addListener(
                 closed -> {
-                  newestForwards.remove(key(said), newest);
+                  newestForwards.remove(key, newest);
                   newest.onClosed();
                 });
       } else {
@@ -356,10 +361,6 @@ final class PeerServer {
         return said.from() + " is not a member of this cluster";
       }
       return null;
-    }
-
-    private String key(PeerFrames.Hello said) {
-      return said.from() + " " + said.purpose() + " " + said.stream();
     }
   }
 }

@@ -58,9 +58,26 @@ class IdleTicksTest {
     assertThat(rig.context.needsTicks()).isFalse();
   }
 
+  @Test
+  void keyIsSweptHoweverTheSleepsAreInterrupted() {
+    tickAfter(100);
+    client.send("SET k v PX 3000");
+    rig.settle();
+    long written = rig.node.core().lastIndex();
+    for (int second = 0; second < 6; second++) {
+      for (int count : new int[] {49, 50, 1}) {
+        tickAfter(count);
+      }
+    }
+    assertThat(rig.node.core().lastIndex()).isGreaterThan(written);
+  }
+
   private int sleepAndTick() {
     rig.settle();
-    int count = rig.engine.idleTicks() + 1;
+    return tickAfter(rig.engine.idleTicks() + 1);
+  }
+
+  private int tickAfter(int count) {
     rig.elapse((long) count * CommandEngine.TICK_MILLIS);
     rig.engine.tick(count);
     rig.settle();

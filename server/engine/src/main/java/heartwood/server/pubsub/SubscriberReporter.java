@@ -60,7 +60,12 @@ public final class SubscriberReporter {
 
   /** Whether the reports so far say that this node has no subscribers. */
   public boolean isEmpty() {
-    return listings.values().stream().allMatch(each -> each.listed.isEmpty() && !each.hasUnlisted);
+    for (Listing each : listings.values()) {
+      if (!each.listed.isEmpty() || each.hasUnlisted) {
+        return false;
+      }
+    }
+    return true;
   }
 
   /**

@@ -258,7 +258,10 @@ public abstract class PeerLink {
           connection.voidPromise());
     }
     isQuiet = true;
-    loop.schedule(() -> keepAlive(connection), network.keepaliveMillis(), TimeUnit.MILLISECONDS);
+    // All links fall due together, and share a wake-up.
+    long periodNanos = TimeUnit.MILLISECONDS.toNanos(network.keepaliveMillis());
+    long delayNanos = periodNanos - Math.floorMod(System.nanoTime(), periodNanos);
+    loop.schedule(() -> keepAlive(connection), delayNanos, TimeUnit.NANOSECONDS);
   }
 
   void flush() {
