@@ -3,22 +3,18 @@ package heartwood.server;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.AppenderBase;
 import heartwood.server.config.ConfigException;
 import heartwood.server.config.ConfigReader;
+import heartwood.testsupport.Await;
+import heartwood.testsupport.LogLines;
 import heartwood.testsupport.SingleNode;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.file.Path;
-import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.slf4j.LoggerFactory;
 
 @Tag("slow")
 class FirstValuesTest {
@@ -62,26 +58,17 @@ class FirstValuesTest {
     try (ServerNode node = start("--history-retention 7d")) {
       send(node, "CONFIG SET history-retention 2h");
     }
-    BlockingQueue<String> warnings = new LinkedBlockingQueue<>();
-    AppenderBase<ILoggingEvent> appender =
-        new AppenderBase<>() {
-          @Override
-          protected void append(ILoggingEvent event) {
-            warnings.add(event.getFormattedMessage());
-          }
-        };
-    appender.start();
-    Logger logger = (Logger) LoggerFactory.getLogger(FirstValueCheck.class);
-    logger.addAppender(appender);
 
-    try (ServerNode node =
-        start("--history-retention 7d --history-max-bytes 10gb --max-data-bytes 1kb")) {
+    try (LogLines warnings = new LogLines(FirstValueCheck.class);
+        ServerNode node =
+            start("--history-retention 7d --history-max-bytes 10gb --max-data-bytes 1kb")) {
       assertThat(send(node, "SET k v", "CONFIG GET history-retention max-data-bytes"))
           .isEqualTo("+OK *4 history-retention 2h max-data-bytes 0 +OK ");
-      assertThat(warnings.take()).endsWith("history-retention configured=\"168h\" cluster=\"2h\"");
-      assertThat(warnings.take()).endsWith("max-data-bytes configured=\"1024\" cluster=\"0\"");
-    } finally {
-      logger.detachAppender(appender);
+      Await.until("two warnings", () -> warnings.all().size() >= 2);
+      assertThat(warnings.all().get(0))
+          .endsWith("history-retention configured=\"168h\" cluster=\"2h\"");
+      assertThat(warnings.all().get(1))
+          .endsWith("max-data-bytes configured=\"1024\" cluster=\"0\"");
     }
   }
 

@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.stream.Collectors;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -38,7 +38,7 @@ class NodeKeyIsolationTest {
       "acl\\|(setuser|deluser|load)|raft\\|(add|move|promote|remove|transfer)"
           + "|cluster\\|(meet|forget)|shutdown|wait|waitaof";
 
-  private final ServerNode node;
+  @AutoClose private final ServerNode node;
   private final RandomRequests requests =
       new RandomRequests(new Random(1), NodeKeyIsolationTest::valueOf);
 
@@ -51,11 +51,6 @@ class NodeKeyIsolationTest {
             "--slowlog-max-len",
             "10000");
     node = ServerNode.start(ConfigReader.read(flags), null);
-  }
-
-  @AfterEach
-  void stop() {
-    node.close();
   }
 
   @Test

@@ -3,12 +3,10 @@ package heartwood.server;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
 import heartwood.server.config.ConfigReader;
 import heartwood.server.config.ServerConfig;
 import heartwood.server.directory.RedisFiles;
+import heartwood.testsupport.LogLines;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.file.Files;
@@ -17,7 +15,6 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.slf4j.LoggerFactory;
 
 @Tag("slow")
 class RedisFilesTest {
@@ -36,11 +33,8 @@ class RedisFilesTest {
                 "0",
                 "--leader-wait-ms",
                 "60000"));
-    Logger logger = (Logger) LoggerFactory.getLogger(RedisFiles.class);
-    ListAppender<ILoggingEvent> lines = new ListAppender<>();
-    lines.start();
-    logger.addAppender(lines);
-    try {
+    LogLines lines = new LogLines(RedisFiles.class);
+    try (lines) {
       try (ServerNode node = ServerNode.start(config, null);
           Socket client = new Socket(InetAddress.getLoopbackAddress(), node.port())) {
         client.getOutputStream().write("SET k v\r\n".getBytes(US_ASCII));
@@ -49,12 +43,9 @@ class RedisFilesTest {
             .anyMatch(warning -> warning.name().equals("RedisDataNotLoaded"));
       }
       ServerNode.start(config, null).close();
-    } finally {
-      logger.detachAppender(lines);
     }
 
-    assertThat(lines.list)
-        .extracting(ILoggingEvent::getFormattedMessage)
+    assertThat(lines.all())
         .satisfiesExactly(
             line -> assertThat(line).contains("heartwood import", "appendonlydir"),
             line -> assertThat(line).contains("heartwood import", "dump.rdb"));

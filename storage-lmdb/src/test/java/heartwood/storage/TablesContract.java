@@ -1,5 +1,6 @@
 package heartwood.storage;
 
+import static heartwood.testsupport.Texts.remaining;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -214,23 +215,27 @@ public abstract class TablesContract {
     try (TableCursor cursor = reader.cursor(table)) {
       List<String> forward = new ArrayList<>();
       for (boolean on = cursor.first(); on; on = cursor.next()) {
-        forward.add(HEX.formatHex(array(cursor.key())));
-        assertThat(array(cursor.value())).as(seed).isEqualTo(model.get(array(cursor.key())));
+        forward.add(HEX.formatHex(remaining(cursor.key())));
+        assertThat(remaining(cursor.value()))
+            .as(seed)
+            .isEqualTo(model.get(remaining(cursor.key())));
       }
       assertThat(forward).as(seed).isEqualTo(hex(model.keySet()));
       List<String> backward = new ArrayList<>();
       for (boolean on = cursor.last(); on; on = cursor.previous()) {
-        backward.add(HEX.formatHex(array(cursor.key())));
+        backward.add(HEX.formatHex(remaining(cursor.key())));
       }
       assertThat(backward).as(seed).isEqualTo(hex(model.descendingKeySet()));
       for (int i = 0; i < 50; i++) {
         byte[] key = randomKey(random);
         boolean found = cursor.seek(ByteBuffer.wrap(key));
-        assertThat(found ? array(cursor.key()) : null).as(seed).isEqualTo(model.ceilingKey(key));
+        assertThat(found ? remaining(cursor.key()) : null)
+            .as(seed)
+            .isEqualTo(model.ceilingKey(key));
         found = cursor.seekBefore(ByteBuffer.wrap(key));
-        assertThat(found ? array(cursor.key()) : null).as(seed).isEqualTo(model.lowerKey(key));
+        assertThat(found ? remaining(cursor.key()) : null).as(seed).isEqualTo(model.lowerKey(key));
         ByteBuffer value = reader.get(table, ByteBuffer.wrap(key));
-        assertThat(value == null ? null : array(value)).as(seed).isEqualTo(model.get(key));
+        assertThat(value == null ? null : remaining(value)).as(seed).isEqualTo(model.get(key));
       }
     }
   }
@@ -282,12 +287,6 @@ public abstract class TablesContract {
   }
 
   private static String text(ByteBuffer buffer) {
-    return new String(array(buffer), StandardCharsets.UTF_8);
-  }
-
-  private static byte[] array(ByteBuffer buffer) {
-    byte[] bytes = new byte[buffer.remaining()];
-    buffer.duplicate().get(bytes);
-    return bytes;
+    return new String(remaining(buffer), StandardCharsets.UTF_8);
   }
 }

@@ -5,15 +5,12 @@ import static heartwood.raft.node.NodeRig.digestAt;
 import static heartwood.raft.node.NodeRig.runAll;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
 import heartwood.raft.message.Message;
 import heartwood.raft.message.Message.StateDigest;
+import heartwood.testsupport.LogLines;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.slf4j.LoggerFactory;
 
 /** A node whose state differs from that of a majority stops itself, even if it is the leader. */
 class DivergenceCheckTest {
@@ -158,19 +155,16 @@ class DivergenceCheckTest {
 
   @Test
   void aLastingDifferenceIsLoggedOnce() {
-    Logger logger = (Logger) LoggerFactory.getLogger(DivergenceCheck.class);
-    ListAppender<ILoggingEvent> lines = new ListAppender<>();
-    lines.start();
-    logger.addAppender(lines);
+    LogLines lines = new LogLines(DivergenceCheck.class);
     NodeRig rig = following(2);
 
     for (int i = 0; i < 100; i++) {
       rig.receive(2, new StateDigest(1, 1 + i % 2, OTHER, false));
     }
-    logger.detachAppender(lines);
+    lines.close();
 
     assertThat(rig.failure).isNull();
-    assertThat(lines.list).hasSize(1);
+    assertThat(lines.all()).hasSize(1);
     assertThat(told(rig)).hasSize(100); // It asks each time, because a majority may agree later.
   }
 

@@ -2,33 +2,17 @@ package heartwood.raft.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
 import heartwood.raft.message.Message;
 import heartwood.raft.message.NodeId;
+import heartwood.testsupport.LogLines;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
-import org.slf4j.LoggerFactory;
 
 class RefusedMessagesTest {
-  private final Logger logger = (Logger) LoggerFactory.getLogger(RefusedMessages.class);
-  private final ListAppender<ILoggingEvent> lines = new ListAppender<>();
+  @AutoClose private final LogLines lines = new LogLines(RefusedMessages.class);
   private final NodeRig rig = new NodeRig(3).withLogTerms(1).start();
   private final RefusedMessages refused = new RefusedMessages(rig.node().core());
-
-  @BeforeEach
-  void listen() {
-    lines.start();
-    logger.addAppender(lines);
-  }
-
-  @AfterEach
-  void stop() {
-    logger.detachAppender(lines);
-  }
 
   @Test
   void aThousandInvalidMessagesAreLoggedOnce() {
@@ -71,6 +55,6 @@ class RefusedMessagesTest {
   }
 
   private List<String> texts() {
-    return lines.list.stream().map(ILoggingEvent::getFormattedMessage).toList();
+    return lines.all();
   }
 }

@@ -3,9 +3,6 @@ package heartwood.raft.node;
 import static heartwood.raft.node.NodeRig.runAll;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
 import heartwood.raft.core.RaftCore;
 import heartwood.raft.log.LogException;
 import heartwood.raft.message.Message;
@@ -13,10 +10,10 @@ import heartwood.raft.message.Message.PullSnapshot;
 import heartwood.raft.message.Message.SnapshotChunk;
 import heartwood.raft.message.NodeId;
 import heartwood.raft.message.SnapshotId;
+import heartwood.testsupport.LogLines;
 import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
-import org.slf4j.LoggerFactory;
 
 /** Raft §7, pulled by the follower in pieces of 100 bytes. */
 class SnapshotPullTest {
@@ -283,10 +280,7 @@ class SnapshotPullTest {
 
   @Test
   void failureIsLoggedOnceUntilChunksAreStoredAgain() {
-    Logger logger = (Logger) LoggerFactory.getLogger(SnapshotWork.class);
-    ListAppender<ILoggingEvent> lines = new ListAppender<>();
-    lines.start();
-    logger.addAppender(lines);
+    LogLines lines = new LogLines(SnapshotWork.class);
     RuntimeException failure = new IllegalStateException("no room");
     rig.start();
 
@@ -295,15 +289,15 @@ class SnapshotPullTest {
       offer(SNAPSHOT);
       receivePiece(0);
     }
-    assertThat(lines.list).hasSize(1);
+    assertThat(lines.all()).hasSize(1);
     rig.receiveFailure = null;
     offer(SNAPSHOT);
     receivePiece(0);
     rig.receiveFailure = failure;
     receivePiece(100);
 
-    assertThat(lines.list).hasSize(2);
-    logger.detachAppender(lines);
+    assertThat(lines.all()).hasSize(2);
+    lines.close();
   }
 
   private int ticksUntilRetry() {

@@ -15,7 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -30,18 +30,11 @@ class RealRedisTest {
   @SuppressWarnings("unused") // by name
   static final List<String> VALID = Corpus.VALID;
 
-  private static @Nullable RedisProcess server;
+  @AutoClose private static @Nullable RedisProcess server;
 
   @BeforeAll
   static void startServer() {
     server = RedisProcess.start("--enable-debug-command", "local");
-  }
-
-  @AfterAll
-  static void stopServer() {
-    if (server != null) {
-      server.close();
-    }
   }
 
   @ParameterizedTest

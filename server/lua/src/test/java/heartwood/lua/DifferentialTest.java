@@ -2,7 +2,7 @@ package heartwood.lua;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -13,19 +13,12 @@ import org.junit.jupiter.params.provider.ValueSource;
  * same. Longer runs: {@code -Dlua.programs=100000 -Dlua.seed=1000}.
  */
 class DifferentialTest {
-  private static RealLua real;
+  @AutoClose private static RealLua real;
   private static final OurLua ours = new OurLua();
 
   @BeforeAll
   static void start() {
     real = RealLua.start();
-  }
-
-  @AfterAll
-  static void stop() {
-    if (real != null) {
-      real.close();
-    }
   }
 
   @ParameterizedTest

@@ -12,14 +12,10 @@ import java.util.List;
 final class RealRedis implements AutoCloseable {
   private final RedisProcess process;
 
-  private RealRedis(RedisProcess process) {
-    this.process = process;
-  }
-
-  static RealRedis start() {
+  RealRedis() {
     Installed.requireReferenceFloats();
     Installed.require("redis-cli");
-    return new RealRedis(RedisProcess.start());
+    process = RedisProcess.start();
   }
 
   /** The reply as redis-cli prints it. */

@@ -47,7 +47,7 @@ class RedisLibrariesTest {
 
   @Test
   void theRecordedAnswersAreThoseOfRedis() {
-    try (RealRedis redis = RealRedis.start()) {
+    try (RealRedis redis = new RealRedis()) {
       String[] words =
           Stream.concat(Stream.of("EVAL", EVALUATE, "0"), EXPRESSIONS.stream())
               .toArray(String[]::new);

@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.TreeSet;
 import org.assertj.core.api.SoftAssertions;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -113,18 +113,12 @@ class RealRedisTest {
           "xnack");
 
   @SuppressWarnings("NullAway.Init")
+  @AutoClose
   private static RealRedis redis;
 
   @BeforeAll
   static void startRedis() {
     redis = RealRedis.start();
-  }
-
-  @AfterAll
-  static void stopRedis() {
-    if (redis != null) {
-      redis.close();
-    }
   }
 
   @BeforeEach

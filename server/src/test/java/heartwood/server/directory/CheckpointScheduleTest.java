@@ -5,14 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.server.config.Directives;
 import heartwood.server.config.ServerConfig;
-import heartwood.server.keyspace.Keyspace;
+import heartwood.server.keyspace.StrictStore;
 import heartwood.storage.Applied;
 import heartwood.storage.Row;
 import heartwood.storage.WriteTxn;
-import heartwood.storage.memory.MemoryTables;
 import heartwood.storage.version.StoreSnapshot;
 import heartwood.storage.version.VersionedStore;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 @SuppressWarnings("deprecation") // Uses the store's test hooks.
@@ -20,9 +19,7 @@ class CheckpointScheduleTest {
   private static final long MB = 1 << 20;
   private static final byte[] KEY = {3, 0};
 
-  private final VersionedStore store =
-      VersionedStore.openStepped(
-          new MemoryTables(), Keyspace.rowKinds(), 128 * MB, () -> Long.MAX_VALUE);
+  @AutoClose private final VersionedStore store = StrictStore.stepped(128 * MB);
   private ServerConfig config = ServerConfig.defaults();
   private long overlayBytes = 128 * MB;
   private long diskBytes = 100_000 * MB;
@@ -40,11 +37,6 @@ class CheckpointScheduleTest {
           bytes -> trimmedLogBytes = bytes,
           () -> readCount,
           () -> nowNanos);
-
-  @AfterEach
-  void close() {
-    store.close();
-  }
 
   @Test
   void theLogShrinksWithTheDiskUnlessItsSizeIsGiven() {

@@ -8,7 +8,7 @@ import heartwood.storage.lmdb.LmdbTables;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 class StatePreloadTest {
   private static final int MANY_PAGES = 4096;
 
-  private final LmdbTables tables;
+  @AutoClose private final LmdbTables tables;
   private final Deque<Runnable> loads = new ArrayDeque<>();
   private final StatePreload preload;
   private long cacheBytes = Long.MAX_VALUE;
@@ -32,11 +32,6 @@ class StatePreloadTest {
   private LmdbTables file() {
     nowNanos += nanosOfALoad;
     return tables;
-  }
-
-  @AfterEach
-  void close() {
-    tables.close();
   }
 
   @Test

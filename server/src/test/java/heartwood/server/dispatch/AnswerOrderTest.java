@@ -13,8 +13,7 @@ class AnswerOrderTest {
   /** The simulation's seed 5009406 of whole nodes: the refusal came first. */
   @Test
   void failedReadDoesNotOvertakeAReadWaitingForLogTime() {
-    rig.client().send("SET foo 1 PX 100");
-    rig.settle();
+    rig.client().run("SET foo 1 PX 100");
     rig.clockMillis += 100;
     ScriptedClient client = rig.client().send("GET foo");
     rig.isApplyStuck = true;
@@ -34,16 +33,13 @@ class AnswerOrderTest {
 
   @Test
   void unexecutedCommandsAreRetriedBeforeNewerOnes() {
-    ScriptedClient client = rig.proxiedClient().send("SET foo 0");
-    rig.settle();
+    ScriptedClient client = rig.proxiedClient().run("SET foo 0");
     rig.isPeerUp = false;
     long index = rig.node.core().lastIndex() + 1;
-    client.send("SET foo 1", "PING", "SET foo 2");
-    rig.settle();
+    client.run("SET foo 1", "PING", "SET foo 2");
 
     rig.followEntry(index, index); // Another entry is committed there.
-    client.send("SET foo 3");
-    rig.settle();
+    client.run("SET foo 3");
 
     assertThat(rig.forwardedRequests()).containsExactly("SET foo 1", "SET foo 2", "SET foo 3");
     assertThat(client.heard).containsExactly("+OK");

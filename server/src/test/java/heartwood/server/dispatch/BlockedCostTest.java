@@ -1,10 +1,9 @@
 package heartwood.server.dispatch;
 
+import static heartwood.testsupport.Texts.joined;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.function.IntFunction;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -17,15 +16,9 @@ class BlockedCostTest {
   private final DispatchRig rig = new DispatchRig().lead().upgrade();
   private final ScriptedClient writer = rig.client();
 
-  private ScriptedClient send(ScriptedClient client, String... commands) {
-    client.send(commands);
-    rig.settle();
-    return client;
-  }
-
   private long rowReadsOf(String commands) {
     long before = rig.rowReadCount;
-    send(writer, commands.split(";", -1));
+    writer.run(commands.split(";", -1));
     return rig.rowReadCount - before;
   }
 
@@ -34,8 +27,8 @@ class BlockedCostTest {
   void anUnrelatedWriteReadsNoKeyOfABlockedClient(String commands) {
     long alone = rowReadsOf(commands);
     for (int i = 0; i < 50; i++) {
-      send(rig.client(), "BLPOP q" + i + " 0");
-      send(rig.client(), "XREAD BLOCK 0 STREAMS s" + i + " $");
+      rig.client().run("BLPOP q" + i + " 0");
+      rig.client().run("XREAD BLOCK 0 STREAMS s" + i + " $");
     }
 
     assertThat(rowReadsOf(commands)).isLessThanOrEqualTo(alone);
@@ -45,12 +38,12 @@ class BlockedCostTest {
 
   @Test
   void keysThatAScriptDoesNotDeclareWakeTheirClients() {
-    ScriptedClient first = send(rig.client(), "BLPOP q 0");
-    ScriptedClient second = send(rig.client(), "BLPOP q 0");
-    ScriptedClient reader = send(rig.client(), "SELECT 3", "XREAD BLOCK 0 STREAMS s $");
+    ScriptedClient first = rig.client().run("BLPOP q 0");
+    ScriptedClient second = rig.client().run("BLPOP q 0");
+    ScriptedClient reader = rig.client().run("SELECT 3", "XREAD BLOCK 0 STREAMS s $");
 
-    send(writer, "EVAL " + PUSH + " 0");
-    send(writer, "EVAL redis.call('SELECT',3)redis.call('XADD','s',1,'f','v') 0");
+    writer.run("EVAL " + PUSH + " 0");
+    writer.run("EVAL redis.call('SELECT',3)redis.call('XADD','s',1,'f','v') 0");
 
     assertThat(first.heard).containsExactly("*2 $1 q $1 a");
     assertThat(second.heard).containsExactly("*2 $1 q $1 b");
@@ -84,22 +77,22 @@ class BlockedCostTest {
 
   private ScriptedClient waitOnStreams(String command, int count) {
     String keys = words(count, i -> "{s}" + i);
-    send(writer, words(count, i -> "XGROUP CREATE {s}" + i + " g $ MKSTREAM;").split("; ?", 0));
-    send(writer, words(count, i -> "XGROUP CREATECONSUMER {s}" + i + " g c;").split("; ?", 0));
+    writer.run(words(count, i -> "XGROUP CREATE {s}" + i + " g $ MKSTREAM;").split("; ?", 0));
+    writer.run(words(count, i -> "XGROUP CREATECONSUMER {s}" + i + " g c;").split("; ?", 0));
     rig.state.store().checkpoint(); // Only the rows of the tables are counted.
     String ids = words(count, i -> command.equals("XREAD") ? "$" : ">");
-    return send(rig.client(), command + " BLOCK 0 STREAMS " + keys + " " + ids);
+    return rig.client().run(command + " BLOCK 0 STREAMS " + keys + " " + ids);
   }
 
   private static String words(int count, IntFunction<String> word) {
-    return IntStream.range(0, count).mapToObj(word).collect(Collectors.joining(" "));
+    return joined(count, " ", word);
   }
 
   @Test
   void aJobReadsEachQueueOfItsWorkerAFewTimes() {
     String pop = "BRPOP " + words(300, i -> "{q}" + i) + " 0";
-    send(rig.client(), pop);
-    ScriptedClient worker = send(rig.client(), pop);
+    rig.client().run(pop);
+    ScriptedClient worker = rig.client().run(pop);
 
     assertThat(rowReadsOf("LPUSH {q}299 job")).isLessThan(3 * 300);
     assertThat(worker.heard).isEmpty();
@@ -107,10 +100,10 @@ class BlockedCostTest {
 
   @Test
   void workOfOneGroupChecksNoOtherGroup() {
-    send(writer, "XADD s 1 f v", "XGROUP CREATE s busy 0");
+    writer.run("XADD s 1 f v", "XGROUP CREATE s busy 0");
     for (int i = 0; i < 200; i++) {
-      send(writer, "XGROUP CREATE s g" + i + " $");
-      send(rig.client(), "XREADGROUP GROUP g" + i + " c BLOCK 0 STREAMS s >");
+      writer.run("XGROUP CREATE s g" + i + " $");
+      rig.client().run("XREADGROUP GROUP g" + i + " c BLOCK 0 STREAMS s >");
     }
     rig.state.store().checkpoint();
 
@@ -125,13 +118,12 @@ class BlockedCostTest {
     "XREAD BLOCK 0 STREAMS KEYS IDS, XADD {k}69999 1 f job"
   })
   void clientWaitsForMoreKeysThanOneCheckReads(String wait, String write) {
-    String keys =
-        IntStream.range(0, 70_000).mapToObj(i -> "{k}" + i).collect(Collectors.joining(" "));
+    String keys = joined(70_000, " ", i -> "{k}" + i);
     ScriptedClient client =
-        send(rig.client(), wait.replace("KEYS", keys).replace(" IDS", " $".repeat(70_000)));
+        rig.client().run(wait.replace("KEYS", keys).replace(" IDS", " $".repeat(70_000)));
     assertThat(client.heard).isEmpty();
 
-    send(writer, write);
+    writer.run(write);
 
     assertThat(client.heard).singleElement().asString().endsWith("job");
     assertThat(rig.engine.blockedMemory().usedBytes()).isZero();

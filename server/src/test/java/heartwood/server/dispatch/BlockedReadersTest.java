@@ -16,11 +16,6 @@ class BlockedReadersTest {
   private final ScriptedClient third = rig.client();
   private final ScriptedClient other = rig.client();
 
-  private void send(ScriptedClient client, String... commands) {
-    client.send(commands);
-    rig.settle();
-  }
-
   private void pass(long millis) {
     rig.monotonicNanos += TimeUnit.MILLISECONDS.toNanos(millis);
     rig.tick();
@@ -28,9 +23,9 @@ class BlockedReadersTest {
 
   @Test
   void availableEntriesAreReadWithoutBlocking() {
-    send(other, "XADD s 1 f a", "SET x x");
+    other.run("XADD s 1 f a", "SET x x");
 
-    send(reader, "XREAD BLOCK 0 STREAMS s 0", "XREAD BLOCK 0 STREAMS x 0", "XREAD STREAMS s 1");
+    reader.run("XREAD BLOCK 0 STREAMS s 0", "XREAD BLOCK 0 STREAMS x 0", "XREAD STREAMS s 1");
 
     assertThat(reader.heard)
         .containsExactly(
@@ -39,13 +34,13 @@ class BlockedReadersTest {
 
   @Test
   void allBlockedReadersGetTheSameEntry() {
-    send(reader, "XREAD BLOCK 0 STREAMS s $", "PING");
-    send(second, "XREAD BLOCK 0 STREAMS s 0");
-    send(third, "XREAD BLOCK 0 STREAMS s 1");
+    reader.run("XREAD BLOCK 0 STREAMS s $", "PING");
+    second.run("XREAD BLOCK 0 STREAMS s 0");
+    third.run("XREAD BLOCK 0 STREAMS s 1");
 
-    send(other, "XADD s 1 f a");
+    other.run("XADD s 1 f a");
     assertThat(third.heard).isEmpty();
-    send(other, "XADD s 2 f b");
+    other.run("XADD s 2 f b");
 
     assertThat(reader.heard).containsExactly(A1, "+PONG");
     assertThat(second.heard).containsExactly(A1);
@@ -55,12 +50,12 @@ class BlockedReadersTest {
 
   @Test
   void dollarIdIsResolvedWhenBlockingBegins() {
-    send(other, "XADD s 1 f a");
-    send(reader, "XREAD BLOCK 0 STREAMS s $");
+    other.run("XADD s 1 f a");
+    reader.run("XREAD BLOCK 0 STREAMS s $");
 
-    send(other, "XADD t 1 f a", "SET t x");
+    other.run("XADD t 1 f a", "SET t x");
     assertThat(reader.heard).isEmpty();
-    send(other, "MULTI", "XADD s 2 f b", "XADD s 3 f c", "EXEC");
+    other.run("MULTI", "XADD s 2 f b", "XADD s 3 f c", "EXEC");
 
     assertThat(reader.heard)
         .containsExactly("*1 *2 $1 s *2 *2 $3 2-0 *2 $1 f $1 b *2 $3 3-0 *2 $1 f $1 c");
@@ -70,7 +65,7 @@ class BlockedReadersTest {
   void blockedReadLogsNothingAndTimesOut() {
     long index = rig.log.lastIndex();
 
-    send(reader, "XREAD BLOCK 33 STREAMS s $");
+    reader.run("XREAD BLOCK 33 STREAMS s $");
     pass(32);
     assertThat(reader.heard).isEmpty();
     assertThat(rig.engine.waitingCount()).isEqualTo(1);
@@ -82,7 +77,7 @@ class BlockedReadersTest {
 
   @Test
   void clientUnblockEndsReading() {
-    send(reader, "XREAD BLOCK 0 STREAMS s $");
+    reader.run("XREAD BLOCK 0 STREAMS s $");
     assertThat(rig.dispatcher.tryUnblock(reader.atNode(), true)).isTrue();
     rig.settle();
 
@@ -93,8 +88,8 @@ class BlockedReadersTest {
   @Test
   void blockedReaderKeepsItsStartIdAcrossALeaderChange() {
     ScriptedClient proxied = rig.proxiedClient();
-    send(other, "XADD s 1 f a");
-    send(proxied, "XREAD BLOCK 2000 STREAMS s $");
+    other.run("XADD s 1 f a");
+    proxied.run("XREAD BLOCK 2000 STREAMS s $");
     pass(500);
 
     rig.follow();
@@ -104,14 +99,14 @@ class BlockedReadersTest {
 
   @Test
   void eachGroupGetsAnEntryOnce() {
-    send(other, "XGROUP CREATE s g $ MKSTREAM", "XGROUP CREATE s h $");
-    send(reader, "XREADGROUP GROUP g ann BLOCK 0 STREAMS s >");
-    send(second, "XREADGROUP GROUP g bob BLOCK 0 STREAMS s >");
-    send(third, "XREADGROUP GROUP h eve BLOCK 0 STREAMS s >");
+    other.run("XGROUP CREATE s g $ MKSTREAM", "XGROUP CREATE s h $");
+    reader.run("XREADGROUP GROUP g ann BLOCK 0 STREAMS s >");
+    second.run("XREADGROUP GROUP g bob BLOCK 0 STREAMS s >");
+    third.run("XREADGROUP GROUP h eve BLOCK 0 STREAMS s >");
 
-    send(other, "XADD s 1 f a", "XPENDING s g");
+    other.run("XADD s 1 f a", "XPENDING s g");
     assertThat(second.heard).isEmpty();
-    send(other, "XADD s 2 f b");
+    other.run("XADD s 2 f b");
 
     assertThat(reader.heard).containsExactly(A1);
     assertThat(second.heard).containsExactly(B2);
@@ -122,35 +117,34 @@ class BlockedReadersTest {
 
   @Test
   void pendingEntriesAreReadWithoutWaiting() {
-    send(other, "XGROUP CREATE s g $ MKSTREAM");
+    other.run("XGROUP CREATE s g $ MKSTREAM");
 
-    send(
-        reader, "XREADGROUP GROUP g ann BLOCK 0 STREAMS s 0", "XREADGROUP GROUP g ann STREAMS s >");
+    reader.run("XREADGROUP GROUP g ann BLOCK 0 STREAMS s 0", "XREADGROUP GROUP g ann STREAMS s >");
 
     assertThat(reader.heard).containsExactly("*1 *2 $1 s *0", "*-1");
   }
 
   @Test
   void blockedReaderGetsAnErrorWhenItsGroupIsDestroyed() {
-    send(other, "XGROUP CREATE s g $ MKSTREAM");
-    send(reader, "XREADGROUP GROUP g ann BLOCK 0 STREAMS s >");
-    send(second, "XREADGROUP GROUP g bob BLOCK 0 STREAMS s >");
-    send(third, "XREAD BLOCK 0 STREAMS s $");
+    other.run("XGROUP CREATE s g $ MKSTREAM");
+    reader.run("XREADGROUP GROUP g ann BLOCK 0 STREAMS s >");
+    second.run("XREADGROUP GROUP g bob BLOCK 0 STREAMS s >");
+    third.run("XREAD BLOCK 0 STREAMS s $");
 
-    send(other, "XGROUP DESTROY s g");
+    other.run("XGROUP DESTROY s g");
 
     String noGroup =
         "-NOGROUP No such key 's' or consumer group 'g' in XREADGROUP with GROUP option";
     assertThat(reader.heard).containsExactly(noGroup);
     assertThat(second.heard).containsExactly(noGroup);
-    send(other, "XGROUP CREATE s g $");
-    send(reader, "XREADGROUP GROUP g ann BLOCK 0 STREAMS s >");
-    send(other, "SET s x");
+    other.run("XGROUP CREATE s g $");
+    reader.run("XREADGROUP GROUP g ann BLOCK 0 STREAMS s >");
+    other.run("SET s x");
     assertThat(reader.heard)
         .endsWith("-WRONGTYPE Operation against a key holding the wrong kind of value");
-    send(other, "DEL s", "XGROUP CREATE s g $ MKSTREAM");
-    send(reader, "XREADGROUP GROUP g ann BLOCK 0 STREAMS s >");
-    send(other, "FLUSHALL");
+    other.run("DEL s", "XGROUP CREATE s g $ MKSTREAM");
+    reader.run("XREADGROUP GROUP g ann BLOCK 0 STREAMS s >");
+    other.run("FLUSHALL");
     pass(1000);
     assertThat(reader.heard).endsWith(noGroup);
     assertThat(third.heard).isEmpty();
@@ -159,8 +153,8 @@ class BlockedReadersTest {
   @Test
   void entryInFlightWhenBlockingBeginsIsDelivered() {
     rig.isDiskStuck = true;
-    send(other, "XADD s 1 f a");
-    send(reader, "XREAD BLOCK 0 STREAMS s 0");
+    other.run("XADD s 1 f a");
+    reader.run("XREAD BLOCK 0 STREAMS s 0");
     assertThat(reader.heard).isEmpty();
 
     rig.isDiskStuck = false;
@@ -174,19 +168,19 @@ class BlockedReadersTest {
     rig.follow();
     reader.state().readonly(true);
 
-    send(reader, "XREAD BLOCK 0 STREAMS s $");
+    reader.run("XREAD BLOCK 0 STREAMS s $");
 
     assertThat(rig.forwardedRequests()).containsExactly("XREAD BLOCK 0 STREAMS s $");
   }
 
   @Test
   void expiredStreamIsNotReturned() {
-    send(other, "XADD s 1 f a", "PEXPIRE s 100");
+    other.run("XADD s 1 f a", "PEXPIRE s 100");
     rig.clockMillis += 101;
 
-    send(reader, "XREAD BLOCK 0 STREAMS s 0");
+    reader.run("XREAD BLOCK 0 STREAMS s 0");
     assertThat(reader.heard).isEmpty();
-    send(other, "XADD s 2 f b");
+    other.run("XADD s 2 f b");
 
     assertThat(reader.heard).containsExactly(B2);
   }
@@ -194,21 +188,21 @@ class BlockedReadersTest {
   @Test
   void expiredStreamIsNotReturnedBesideALiveOne() {
     rig.allowsCrossSlot = true;
-    send(other, "XADD s 1 f a", "XADD t 1 f a", "PEXPIRE t 100");
+    other.run("XADD s 1 f a", "XADD t 1 f a", "PEXPIRE t 100");
     rig.clockMillis += 101;
 
-    send(reader, "XREAD BLOCK 0 STREAMS s t 0 0");
+    reader.run("XREAD BLOCK 0 STREAMS s t 0 0");
 
     assertThat(reader.heard).containsExactly(A1);
   }
 
   @Test
   void dollarIsNotTheLastIdOfAnExpiredStream() {
-    send(other, "XADD s 5 f a", "PEXPIRE s 100");
+    other.run("XADD s 5 f a", "PEXPIRE s 100");
     rig.clockMillis += 101;
 
-    send(reader, "XREAD BLOCK 0 STREAMS s $");
-    send(other, "XADD s 1 f a");
+    reader.run("XREAD BLOCK 0 STREAMS s $");
+    other.run("XADD s 1 f a");
 
     assertThat(reader.heard).containsExactly(A1);
   }

@@ -156,9 +156,8 @@ class BlockingQueuesTest {
     ScriptedClient auditor = rig.client();
     Set<String> beside = new HashSet<>();
     for (String queue : waitsFor) {
-      auditor.send("EXISTS " + queue);
-      rig.settle();
-      if (!auditor.heard.get(auditor.heard.size() - 1).equals(":0")) {
+      auditor.run("EXISTS " + queue);
+      if (!auditor.lastHeard().equals(":0")) {
         beside.add(queue);
       }
     }

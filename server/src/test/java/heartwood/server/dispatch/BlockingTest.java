@@ -19,11 +19,6 @@ class BlockingTest {
   private final ScriptedClient worker = rig.client();
   private final ScriptedClient other = rig.client();
 
-  private void send(ScriptedClient client, String... commands) {
-    client.send(commands);
-    rig.settle();
-  }
-
   private void pass(long millis) {
     rig.monotonicNanos += TimeUnit.MILLISECONDS.toNanos(millis);
     rig.tick();
@@ -31,9 +26,9 @@ class BlockingTest {
 
   @Test
   void availableElementIsPoppedWithoutBlocking() {
-    send(other, "RPUSH {q}2 a b", "SET {q}3 x");
+    other.run("RPUSH {q}2 a b", "SET {q}3 x");
 
-    send(worker, "BLPOP {q}1 {q}2 0", "BRPOP {q}2 0", "BLPOP {q}1 {q}3 0");
+    worker.run("BLPOP {q}1 {q}2 0", "BRPOP {q}2 0", "BLPOP {q}1 {q}3 0");
 
     assertThat(worker.heard)
         .containsExactly(
@@ -44,9 +39,9 @@ class BlockingTest {
 
   @Test
   void aWaitingClientIsServedBeforeAnyLaterCommandSeesTheElement() {
-    send(worker, "BLPOP q 0", "PING");
+    worker.run("BLPOP q 0", "PING");
 
-    send(other, "LPUSH q a", "LLEN q", "LPUSH q b", "LLEN q");
+    other.run("LPUSH q a", "LLEN q", "LPUSH q b", "LLEN q");
 
     assertThat(worker.heard).containsExactly("*2 $1 q $1 a", "+PONG");
     assertThat(other.heard).containsExactly(":1", ":0", ":1", ":1");
@@ -56,7 +51,7 @@ class BlockingTest {
   void waitingWritesNothingToTheLogAndEndsWithItsTimeout() {
     long index = rig.log.lastIndex();
 
-    send(worker, "BLPOP q 0.033");
+    worker.run("BLPOP q 0.033");
     pass(32);
     assertThat(worker.heard).isEmpty();
     pass(1);
@@ -70,11 +65,11 @@ class BlockingTest {
   void longestBlockedClientIsServedFirst() {
     ScriptedClient second = rig.client();
     ScriptedClient third = rig.client();
-    send(worker, "BLPOP q 0");
-    send(second, "BRPOP q 0");
-    send(third, "BLPOP q 0");
+    worker.run("BLPOP q 0");
+    second.run("BRPOP q 0");
+    third.run("BLPOP q 0");
 
-    send(other, "RPUSH q a b", "RPUSH q c d", "LRANGE q 0 -1");
+    other.run("RPUSH q a b", "RPUSH q c d", "LRANGE q 0 -1");
 
     assertThat(worker.heard).containsExactly("*2 $1 q $1 a");
     assertThat(second.heard).containsExactly("*2 $1 q $1 b");
@@ -85,10 +80,10 @@ class BlockingTest {
   @Test
   void elementMovedByBlmoveWakesTheNextClient() {
     ScriptedClient second = rig.client();
-    send(second, "BLMPOP 0 1 {q}2 RIGHT COUNT 5");
-    send(worker, "BLMOVE {q}1 {q}2 LEFT LEFT 0");
+    second.run("BLMPOP 0 1 {q}2 RIGHT COUNT 5");
+    worker.run("BLMOVE {q}1 {q}2 LEFT LEFT 0");
 
-    send(other, "RPUSH {q}1 a", "EXISTS {q}1 {q}2");
+    other.run("RPUSH {q}1 a", "EXISTS {q}1 {q}2");
 
     assertThat(worker.heard).containsExactly("$1 a");
     assertThat(second.heard).containsExactly("*2 $4 {q}2 *1 $1 a");
@@ -97,8 +92,8 @@ class BlockingTest {
 
   @Test
   void elementMovedByLmoveWakesABlockedClient() {
-    send(worker, "BLPOP {q}2 0");
-    send(other, "RPUSH {q}1 a", "BLMOVE {q}1 {q}2 LEFT LEFT 0");
+    worker.run("BLPOP {q}2 0");
+    other.run("RPUSH {q}1 a", "BLMOVE {q}1 {q}2 LEFT LEFT 0");
 
     assertThat(other.heard).containsExactly(":1", "$1 a");
     assertThat(worker.heard).containsExactly("*2 $4 {q}2 $1 a");
@@ -106,9 +101,9 @@ class BlockingTest {
 
   @Test
   void aTransactionIsNotInterruptedAndNeverWaits() {
-    send(worker, "BLPOP {q}1 0");
+    worker.run("BLPOP {q}1 0");
 
-    send(other, "MULTI", "BLPOP {q}2 0", "LPUSH {q}1 a", "LPUSH {q}1 b", "EXEC", "LLEN {q}1");
+    other.run("MULTI", "BLPOP {q}2 0", "LPUSH {q}1 a", "LPUSH {q}1 b", "EXEC", "LLEN {q}1");
 
     assertThat(other.heard).endsWith("*3 *-1 :1 :2", ":1");
     assertThat(worker.heard).containsExactly("*2 $4 {q}1 $1 b");
@@ -118,28 +113,28 @@ class BlockingTest {
   void commandsThatMoveOrCopyAListWakeClients() {
     ScriptedClient second = rig.client();
     ScriptedClient third = rig.client();
-    send(worker, "BLPOP {q}1 0");
-    send(second, "BLPOP {q}2 0");
-    send(third, "BLPOP {q}1 0");
+    worker.run("BLPOP {q}1 0");
+    second.run("BLPOP {q}2 0");
+    third.run("BLPOP {q}1 0");
 
-    send(other, "RPUSH {q}3 a b c", "COPY {q}3 {q}2", "RENAME {q}3 {q}1");
+    other.run("RPUSH {q}3 a b c", "COPY {q}3 {q}2", "RENAME {q}3 {q}1");
     rig.tick();
 
     assertThat(worker.heard).containsExactly("*2 $4 {q}1 $1 a");
     assertThat(second.heard).containsExactly("*2 $4 {q}2 $1 a");
     assertThat(third.heard).containsExactly("*2 $4 {q}1 $1 b");
-    send(worker, "BLPOP {q}9 0");
-    send(other, "SELECT 1", "RPUSH {q}9 z", "SWAPDB 0 1");
+    worker.run("BLPOP {q}9 0");
+    other.run("SELECT 1", "RPUSH {q}9 z", "SWAPDB 0 1");
     assertThat(worker.heard).endsWith("*2 $4 {q}9 $1 z");
   }
 
   @Test
   void commandsThatAddNothingDoNotAffectTheWakeOrder() {
     ScriptedClient second = rig.client();
-    send(worker, "BLPOP {q}1 0");
-    send(second, "BLPOP {q}1 0");
+    worker.run("BLPOP {q}1 0");
+    second.run("BLPOP {q}1 0");
 
-    send(other, "RPOPLPUSH {q}2 {q}1", "RPUSH {q}1 a", "LLEN {q}1", "RPUSH {q}1 b", "LLEN {q}1");
+    other.run("RPOPLPUSH {q}2 {q}1", "RPUSH {q}1 a", "LLEN {q}1", "RPUSH {q}1 b", "LLEN {q}1");
 
     assertThat(worker.heard).containsExactly("*2 $4 {q}1 $1 a");
     assertThat(second.heard).containsExactly("*2 $4 {q}1 $1 b");
@@ -148,9 +143,9 @@ class BlockingTest {
 
   @Test
   void aValueOfAnotherTypeLeavesAClientWaiting() {
-    send(worker, "BLPOP q 0");
+    worker.run("BLPOP q 0");
 
-    send(other, "SET q x", "DEL q", "RPUSH q a");
+    other.run("SET q x", "DEL q", "RPUSH q a");
 
     assertThat(worker.heard).containsExactly("*2 $1 q $1 a");
   }
@@ -159,11 +154,11 @@ class BlockingTest {
   void sortedSetPopsBlockUntilAMemberIsAdded() {
     ScriptedClient second = rig.client();
     ScriptedClient third = rig.client();
-    send(worker, "BZPOPMIN {q}1 {q}2 0");
-    send(second, "BZPOPMAX {q}1 0");
-    send(third, "BZMPOP 0 1 {q}1 MIN COUNT 2");
+    worker.run("BZPOPMIN {q}1 {q}2 0");
+    second.run("BZPOPMAX {q}1 0");
+    third.run("BZMPOP 0 1 {q}1 MIN COUNT 2");
 
-    send(other, "ZADD {q}1 3 c 1 a 2 b 4 d", "ZCARD {q}1");
+    other.run("ZADD {q}1 3 c 1 a 2 b 4 d", "ZCARD {q}1");
 
     assertThat(worker.heard).containsExactly("*3 $4 {q}1 $1 a $1 1");
     assertThat(second.heard).containsExactly("*3 $4 {q}1 $1 d $1 4");
@@ -187,10 +182,10 @@ class BlockingTest {
         "EVAL redis.call('zadd',KEYS[1],5,'a') 1 {q}1",
       })
   void everyCommandThatMakesASortedSetWakesClients(String command) {
-    send(other, "ZADD {q}2 5 a");
-    send(worker, "BZPOPMIN {q}1 0");
+    other.run("ZADD {q}2 5 a");
+    worker.run("BZPOPMIN {q}1 0");
 
-    send(other, command);
+    other.run(command);
 
     assertThat(worker.heard).containsExactly("*3 $4 {q}1 $1 a $1 5");
   }
@@ -198,10 +193,10 @@ class BlockingTest {
   @Test
   void sortStoreAndGeoaddWakeClients() {
     ScriptedClient second = rig.client();
-    send(worker, "BLPOP {q}1 0");
-    send(second, "BZPOPMIN {q}3 0");
+    worker.run("BLPOP {q}1 0");
+    second.run("BZPOPMIN {q}3 0");
 
-    send(other, "SADD {q}2 b a", "SORT {q}2 ALPHA LIMIT 0 1 STORE {q}1", "GEOADD {q}3 0 0 a");
+    other.run("SADD {q}2 b a", "SORT {q}2 ALPHA LIMIT 0 1 STORE {q}1", "GEOADD {q}3 0 0 a");
 
     assertThat(worker.heard).containsExactly("*2 $4 {q}1 $1 a");
     assertThat(second.heard).containsExactly("*3 $4 {q}3 $1 a $16 3377699720527872");
@@ -213,12 +208,12 @@ class BlockingTest {
     List<String> jobs = new ArrayList<>();
     for (int i = 0; i < 100; i++) {
       workers.add(rig.client());
-      send(workers.get(i), "BZPOPMIN q 0");
+      workers.get(i).run("BZPOPMIN q 0");
       jobs.add("ZADD q 1.5 job" + i);
     }
     long index = rig.log.lastIndex();
 
-    send(other, jobs.toArray(new String[0]));
+    other.run(jobs.toArray(new String[0]));
 
     assertThat(rig.log.lastIndex()).isEqualTo(index + 1);
     assertThat(workers).allMatch(each -> each.heard.size() == 1);
@@ -228,10 +223,10 @@ class BlockingTest {
   @Test
   void listDoesNotWakeAClientBlockedOnASortedSet() {
     ScriptedClient second = rig.client();
-    send(worker, "BZPOPMIN q 0");
-    send(second, "BLPOP q 0");
+    worker.run("BZPOPMIN q 0");
+    second.run("BLPOP q 0");
 
-    send(other, "RPUSH q a", "ZADD q 1 b");
+    other.run("RPUSH q a", "ZADD q 1 b");
 
     assertThat(second.heard).containsExactly("*2 $1 q $1 a");
     assertThat(worker.heard).containsExactly("*3 $1 q $1 b $1 1");
@@ -240,8 +235,8 @@ class BlockingTest {
   @Test
   void elementOfAnInFlightEntryIsDelivered() {
     rig.isPeerUp = false;
-    send(other, "RPUSH q a");
-    send(worker, "BLPOP q 0");
+    other.run("RPUSH q a");
+    worker.run("BLPOP q 0");
 
     rig.reconnectPeer();
 
@@ -251,9 +246,9 @@ class BlockingTest {
 
   @Test
   void availableElementIsPoppedHoweverShortTheTimeout() {
-    send(other, "RPUSH q a b");
+    other.run("RPUSH q a b");
     rig.isApplyStuck = true;
-    send(worker, "BLPOP q 0.001");
+    worker.run("BLPOP q 0.001");
     pass(5);
 
     rig.isApplyStuck = false;
@@ -265,10 +260,10 @@ class BlockingTest {
   @Test
   void aNewLeaderAppliesEarlierTermsBeforeItFindsAQueueEmpty() {
     rig.areEntriesLost = true;
-    send(other, "RPUSH q a"); // A leader in between could have committed and acknowledged it.
+    other.run("RPUSH q a"); // A leader in between could have committed and acknowledged it.
     rig.follow().lead();
 
-    send(worker, "BLPOP q 0.001");
+    worker.run("BLPOP q 0.001");
     pass(5);
     rig.areEntriesLost = false;
     rig.reconnectPeer();
@@ -280,7 +275,7 @@ class BlockingTest {
   @Test
   void aTimeoutThatPassesDuringTheFirstCheckEndsTheWait() {
     rig.isApplyStuck = true;
-    send(worker, "BLPOP q 0.001");
+    worker.run("BLPOP q 0.001");
     pass(5);
 
     rig.isApplyStuck = false;
@@ -291,22 +286,22 @@ class BlockingTest {
 
   @Test
   void disconnectedClientPopsNothing() {
-    send(worker, "BLPOP q 0");
+    worker.run("BLPOP q 0");
     worker.disconnect();
 
-    send(other, "RPUSH q a", "LLEN q");
+    other.run("RPUSH q a", "LLEN q");
 
     assertThat(other.heard).containsExactly(":1", ":1");
   }
 
   @Test
   void clientUnblockEndsTheWait() {
-    send(worker, "BLPOP q 0");
+    worker.run("BLPOP q 0");
     assertThat(rig.dispatcher.tryUnblock(worker.atNode(), true)).isTrue();
     rig.settle();
     assertThat(rig.dispatcher.tryUnblock(worker.atNode(), true)).isFalse();
 
-    send(worker, "BLPOP q 0");
+    worker.run("BLPOP q 0");
     assertThat(rig.dispatcher.tryUnblock(worker.atNode(), false)).isTrue();
     rig.settle();
 
@@ -317,8 +312,8 @@ class BlockingTest {
   @Test
   void blockedClientMovesToTheNextLeaderWithItsRemainingTimeout() {
     ScriptedClient proxied = rig.proxiedClient();
-    send(proxied, "BLPOP q 2");
-    send(worker, "BLPOP q 0");
+    proxied.run("BLPOP q 2");
+    worker.run("BLPOP q 0");
     pass(500);
 
     rig.follow();
@@ -330,9 +325,9 @@ class BlockingTest {
   @Test
   void blockedClientMovesToTheNextLeaderIfItsEntryIsOverwritten() {
     ScriptedClient proxied = rig.proxiedClient();
-    send(proxied, "BLPOP q 0");
+    proxied.run("BLPOP q 0");
     rig.isPeerUp = false;
-    send(other, "RPUSH q a");
+    other.run("RPUSH q a");
 
     rig.followEntry(rig.log.lastIndex(), rig.log.lastIndex());
 
@@ -342,9 +337,9 @@ class BlockingTest {
 
   @Test
   void blockedClientGetsUncertainIfItsEntrysOutcomeIsUnknown() {
-    send(worker, "BLPOP q 0");
+    worker.run("BLPOP q 0");
     rig.isPeerUp = false;
-    send(other, "RPUSH q a");
+    other.run("RPUSH q a");
 
     rig.follow();
     rig.giveUpOnOpenProposals();
@@ -354,7 +349,7 @@ class BlockingTest {
 
   @Test
   void aThousandWorkersThatPollAnEmptyQueueLogNothing() {
-    send(other, "XGROUP CREATE s g $ MKSTREAM", "XGROUP CREATECONSUMER s g c");
+    other.run("XGROUP CREATE s g $ MKSTREAM", "XGROUP CREATECONSUMER s g c");
     List<String> polls =
         List.of("BRPOP q 0.033", "BZPOPMIN z 0.033", "XREADGROUP GROUP g c BLOCK 33 STREAMS s >");
     List<ScriptedClient> workers = Stream.generate(rig::client).limit(1000).toList();
@@ -373,25 +368,25 @@ class BlockingTest {
 
   @Test
   void clientThatDisconnectsDuringTheCheckPopsNothing() {
-    send(other, "RPUSH q a");
+    other.run("RPUSH q a");
     rig.isApplyStuck = true;
-    send(worker, "BLPOP q 0");
+    worker.run("BLPOP q 0");
 
     worker.disconnect();
     rig.isApplyStuck = false;
     rig.settle();
 
-    send(other, "LLEN q");
+    other.run("LLEN q");
     assertThat(other.heard).containsExactly(":1", ":1");
   }
 
   @Test
   void elementForADisconnectedClientGoesToTheNextClient() {
     ScriptedClient second = rig.client();
-    send(worker, "BLPOP q 0");
-    send(second, "BLPOP q 0");
+    worker.run("BLPOP q 0");
+    second.run("BLPOP q 0");
     rig.isApplyStuck = true;
-    send(other, "EVAL redis.call('rpush','q','a') 0");
+    other.run("EVAL redis.call('rpush','q','a') 0");
 
     worker.disconnect();
     rig.tick();
@@ -404,10 +399,10 @@ class BlockingTest {
   @Test
   void clientBlockedOnAnotherTypeDoesNotDelayOthers() {
     ScriptedClient second = rig.client();
-    send(worker, "BZPOPMIN q 0");
-    send(second, "BLPOP q 0");
+    worker.run("BZPOPMIN q 0");
+    second.run("BLPOP q 0");
 
-    send(other, "EVAL redis.call('rpush','q','a') 0");
+    other.run("EVAL redis.call('rpush','q','a') 0");
 
     assertThat(second.heard).containsExactly("*2 $1 q $1 a");
   }
@@ -415,7 +410,7 @@ class BlockingTest {
   @Test
   void aForwardedClientThatLeavesFreesItsShareOfTheBacklog() {
     worker.viaFollower();
-    send(worker, "BLPOP " + "q".repeat(2000) + " 0");
+    worker.run("BLPOP " + "q".repeat(2000) + " 0");
 
     worker.disconnect();
     rig.tick();
@@ -425,7 +420,7 @@ class BlockingTest {
 
   @Test
   void tinyTimeoutIsRoundedUpToAMillisecond() {
-    send(worker, "BLPOP q 1e-2000000000");
+    worker.run("BLPOP q 1e-2000000000");
 
     pass(1);
 
@@ -436,7 +431,7 @@ class BlockingTest {
   void aBlockingCommandIsForwardedAlone() {
     ScriptedClient proxied = rig.follow().proxiedClient();
 
-    send(proxied, "SET a 1", "BLPOP q 0", "SET b 2");
+    proxied.run("SET a 1", "BLPOP q 0", "SET b 2");
     assertThat(rig.forwardedRequests()).containsExactly("SET a 1");
     proxied.deliver("+OK");
     rig.settle();
@@ -448,7 +443,7 @@ class BlockingTest {
   void blockedClientKeepsItsDeadlineAcrossLeaderChanges() {
     rig.leaderWaitMillis = 1500;
     ScriptedClient proxied = rig.proxiedClient();
-    send(proxied, "BLPOP q 60");
+    proxied.run("BLPOP q 60");
     pass(10_000);
     rig.follow();
     pass(10_000);
@@ -465,9 +460,9 @@ class BlockingTest {
   @Test
   void clientUnblockIsNotLostWithTheLeader() {
     ScriptedClient proxied = rig.proxiedClient();
-    send(proxied, "BLPOP q 0", "PING");
+    proxied.run("BLPOP q 0", "PING");
     rig.isPeerUp = false;
-    send(other, "RPUSH q a");
+    other.run("RPUSH q a");
     assertThat(rig.dispatcher.tryUnblock(proxied.atNode(), true)).isTrue();
 
     rig.followCommitOf(rig.log.lastIndex());
@@ -477,9 +472,9 @@ class BlockingTest {
 
   @Test
   void stoppingNodeWaitsForAnElementInFlight() {
-    send(other, "RPUSH q a");
+    other.run("RPUSH q a");
     rig.isPeerUp = false;
-    send(worker, "BLPOP q 0");
+    worker.run("BLPOP q 0");
 
     rig.dispatcher.stopTaking();
     assertThat(rig.dispatcher.isIdle()).isFalse();

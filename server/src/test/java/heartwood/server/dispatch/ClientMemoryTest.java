@@ -1,5 +1,6 @@
 package heartwood.server.dispatch;
 
+import static heartwood.testsupport.Texts.joined;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.server.command.PortKind;
@@ -20,7 +21,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -39,7 +39,7 @@ class ClientMemoryTest {
   private final KeptMemory queued = rig.engine.transactionMemory();
 
   private static String keys(int count) {
-    return IntStream.range(0, count).mapToObj(i -> "{k}" + i).collect(Collectors.joining(" "));
+    return joined(count, " ", i -> "{k}" + i);
   }
 
   // ---- Nothing stays ----
@@ -159,8 +159,7 @@ class ClientMemoryTest {
   })
   void blockedRequestCountsOnTheLeaderUntilItEnds(boolean isForwarded, String end) {
     ScriptedClient client = isForwarded ? rig.proxiedClient().viaFollower() : rig.client();
-    client.send("BLPOP " + keys(1000) + " 0");
-    rig.settle();
+    client.run("BLPOP " + keys(1000) + " 0");
     assertThat(blocked.usedBytes()).isBetween(100L * 1000, 130L * 1000);
 
     switch (end) {
@@ -169,9 +168,7 @@ class ClientMemoryTest {
       case "break" -> client.breakLink();
       default -> rig.follow();
     }
-    for (int i = 0; i < 10; i++) {
-      rig.tick();
-    }
+    rig.tick(10);
 
     assertThat(blocked.usedBytes()).isZero();
     assertThat(rig.dispatcher.isIdle()).isTrue();
@@ -205,8 +202,7 @@ class ClientMemoryTest {
 
     assertThat(rig.ask(client, "BLPOP " + keys(100) + " 0"))
         .isEqualTo("-" + ErrorReplies.BLOCKED_FULL);
-    client.send("BLPOP a 0");
-    rig.settle();
+    client.run("BLPOP a 0");
     rig.ask(rig.client(), "RPUSH a v");
 
     assertThat(client.heard).endsWith("*2 $1 a $1 v");

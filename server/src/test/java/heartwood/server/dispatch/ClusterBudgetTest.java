@@ -69,8 +69,7 @@ class ClusterBudgetTest {
     String value = "x".repeat(1_200_000);
     ScriptedClient client = rig.proxiedClient();
 
-    client.send("SET a " + value + value, "MULTI", "SET a " + value, "SET b " + value, "EXEC");
-    rig.settle();
+    client.run("SET a " + value + value, "MULTI", "SET a " + value, "SET b " + value, "EXEC");
 
     assertThat(client.heard.stream().map(reply -> reply.split(" ", -1)[0]))
         .containsExactly("-ERR", "+OK", "+QUEUED", "-ERR", "-EXECABORT");

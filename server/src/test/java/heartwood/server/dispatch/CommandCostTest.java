@@ -13,9 +13,8 @@ import heartwood.server.command.CommandSpec;
 import heartwood.server.command.DataServer;
 import heartwood.server.command.script.ScriptThread;
 import heartwood.server.command.script.Sha1;
-import heartwood.server.keyspace.Keyspace;
+import heartwood.server.keyspace.StrictStore;
 import heartwood.server.net.connection.MemorySocket;
-import heartwood.storage.memory.MemoryTables;
 import heartwood.storage.version.VersionedStore;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -240,9 +239,7 @@ class CommandCostTest {
 
   /** Measures allocation with the server's own store and reply encoder, and nothing of a rig. */
   private static final class Heap {
-    private final VersionedStore store =
-        VersionedStore.openStepped(
-            new MemoryTables(), Keyspace.rowKinds(), 1L << 30, () -> Long.MAX_VALUE);
+    private final VersionedStore store = StrictStore.stepped(1L << 30);
     private final ByteBuf reply = Unpooled.buffer();
     private final ByteBufReplySink sink = new ByteBufReplySink(reply, RespVersion.RESP2);
     private final DataServer server;

@@ -15,8 +15,7 @@ class CommandEngineTest {
     rig.engine.logClock().heard(new NodeId(3), rig.clockMillis);
 
     rig.clockMillis += TimeUnit.DAYS.toMillis(1);
-    rig.client().send("SET foo 1");
-    rig.settle();
+    rig.client().run("SET foo 1");
 
     assertThat(rig.state.stampMillis()).isBetween(stamp, stamp + 1000);
   }

@@ -41,8 +41,7 @@ class ConnectionOrderTest {
 
   @Test
   void plainWriteDoesNotWaitForAnEarlierMessage() {
-    client.send("SET a 1", "PUBLISH c first", "INCR n");
-    rig.settle();
+    client.run("SET a 1", "PUBLISH c first", "INCR n");
 
     assertThat(rig.ask(rig.client(), "EXISTS n")).isEqualTo(":1");
   }
@@ -60,8 +59,7 @@ class ConnectionOrderTest {
   }
 
   private void assertWaitsForMessage(String... write) {
-    client.send("SET a 1", "PUBLISH c first").send(write);
-    rig.settle();
+    client.send("SET a 1", "PUBLISH c first").run(write);
     assertThat(rig.ask(rig.client(), "EXISTS n")).isEqualTo(":0");
 
     messages.remove(0).accept(new SubscriberCounts());

@@ -105,8 +105,6 @@ class DestructiveWritesTest {
 
   /** Sends commands, separated by bars, on a new connection. Returns the last reply. */
   private String call(String commands) {
-    ScriptedClient caller = rig.proxiedClient().send(commands.split("\\|", -1));
-    rig.settle();
-    return caller.heard.get(caller.heard.size() - 1);
+    return rig.proxiedClient().run(commands.split("\\|", -1)).lastHeard();
   }
 }

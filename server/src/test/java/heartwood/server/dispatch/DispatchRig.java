@@ -334,6 +334,12 @@ final class DispatchRig implements NodeListener {
     return client;
   }
 
+  void tick(int count) {
+    for (int i = 0; i < count; i++) {
+      tick();
+    }
+  }
+
   /** Sends commands, and returns the reply to the last one. */
   String ask(ScriptedClient client, String... commands) {
     client.heard.clear();

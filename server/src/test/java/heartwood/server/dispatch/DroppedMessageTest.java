@@ -49,8 +49,7 @@ class DroppedMessageTest {
     rig.isPeerUp = false;
 
     for (String command : List.of("GET k", "PUBLISH news late")) {
-      client.send(command);
-      rig.settle();
+      client.run(command);
     }
 
     assertThat(client.heard).containsExactly("$-1");

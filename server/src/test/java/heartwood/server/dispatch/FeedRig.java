@@ -70,9 +70,7 @@ final class FeedRig {
   /** Lets time pass, and the leader sweep. */
   void passAndSweep(long millis) {
     pass(millis);
-    for (int i = 0; i < 20; i++) {
-      node.tick();
-    }
+    node.tick(20);
   }
 
   static List<String> summaries(List<Entry> entries) {

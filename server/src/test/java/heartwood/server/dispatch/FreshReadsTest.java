@@ -17,8 +17,7 @@ class FreshReadsTest {
   @ValueSource(strings = {"GET y", "TTL y", "DBSIZE", "HISTORY y", "AT now GET y", "AT #p GET y"})
   void readBehindASentWriteOfADeposedLeaderGoesToTheNextLeader(String read) {
     long write = sendUnacknowledged("SET x 1");
-    client.send(read);
-    rig.settle();
+    client.run(read);
 
     rig.followCommitOf(write + 1);
 
@@ -33,8 +32,7 @@ class FreshReadsTest {
     rig.clockMillis += 200;
     rig.monotonicNanos += 200_000_000;
 
-    client.send("GET lock");
-    rig.settle();
+    client.run("GET lock");
     rig.reconnectPeer();
 
     assertThat(client.heard).containsExactly("+OK", "$-1");
@@ -47,8 +45,7 @@ class FreshReadsTest {
 
     for (int i = 0; i < 5; i++) {
       long sent = rig.node.core().lastIndex();
-      client.send(command);
-      rig.settle();
+      client.run(command);
       rig.node.receive(
           DispatchRig.PEER, new Message.AppendEntriesAccepted(rig.node.core().currentTerm(), sent));
       rig.settle();
@@ -63,8 +60,7 @@ class FreshReadsTest {
     assertThat(rig.ask(rig.client(), "SET k 1", "TIMELINE PIN p now")).doesNotStartWith("-");
     rig.follow();
 
-    client.send(command);
-    rig.settle();
+    client.run(command);
 
     assertThat(client.heard).isEmpty();
     assertThat(rig.forwardedRequests()).singleElement().asString().startsWith("at #p");
@@ -85,8 +81,7 @@ class FreshReadsTest {
     ScriptedClient reader = rig.client(PortKind.PRIMARY);
     reader.state().readonly(true);
 
-    reader.send("GET k");
-    rig.settle();
+    reader.run("GET k");
 
     assertThat(reader.heard).isEmpty();
     assertThat(rig.sentCount(Message.ReadIndexRequest.class)).isOne();
@@ -95,8 +90,7 @@ class FreshReadsTest {
   /** Returns the index of the write's entry. */
   private long sendUnacknowledged(String write) {
     rig.isPeerUp = false;
-    client.send(write);
-    rig.settle();
+    client.run(write);
     return rig.node.core().lastIndex();
   }
 }

@@ -33,8 +33,7 @@ class FrozenConnectionTest {
 
   /** What a command is answered; a second passes after it. */
   private String call(String command) {
-    client.send(command);
-    rig.settle();
+    client.run(command);
     rig.clockMillis += SECOND;
     assertThat(client.heard).as(command).isNotEmpty();
     return client.heard.remove(client.heard.size() - 1);
@@ -141,8 +140,7 @@ class FrozenConnectionTest {
     long rounds = rig.readRounds();
 
     assertThat(call("CLIENT ASOF now")).isEqualTo("+OK");
-    rig.client().send("SET foo newer");
-    rig.settle();
+    rig.client().run("SET foo newer");
 
     assertThat(call("GET foo")).isEqualTo("$3 new");
     assertThat(rig.readRounds()).isEqualTo(rounds + 1);
@@ -182,7 +180,7 @@ class FrozenConnectionTest {
 
   @Test
   void aFrozenConnectionKeepsItsOrder() {
-    client.send(
+    client.run(
         "INCR n",
         "CLIENT ASOF @" + before,
         "GET foo",
@@ -191,7 +189,6 @@ class FrozenConnectionTest {
         "CLIENT ASOF OFF",
         "INCR n",
         "GET foo");
-    rig.settle();
 
     assertThat(client.heard)
         .containsExactly(":1", "+OK", "$3 old", "+PONG", "$3 old", "+OK", ":2", "$3 new");
@@ -200,8 +197,7 @@ class FrozenConnectionTest {
   @Test
   void freezingHonoursClientReplyOff() {
     client.state().repliesOff();
-    client.send("CLIENT ASOF @" + before);
-    rig.settle();
+    client.run("CLIENT ASOF @" + before);
     assertThat(client.heard).isEmpty();
     client.state().repliesOn();
 

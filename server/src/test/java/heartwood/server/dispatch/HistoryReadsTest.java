@@ -21,8 +21,7 @@ class HistoryReadsTest {
 
   /** What a command is answered; a second passes after it. */
   private String call(String command) {
-    client.send(command);
-    rig.settle();
+    client.run(command);
     rig.clockMillis += SECOND;
     assertThat(client.heard).as(command).isNotEmpty();
     return client.heard.remove(client.heard.size() - 1);
@@ -150,8 +149,7 @@ class HistoryReadsTest {
   void dbsizeIsCorrectAtRevisionsInsideAnEntry() {
     apply("SET a 1", "SET b 1");
     long before = revision();
-    client.send("SET c 1", "DEL a", "SET c 2", "SET d 1", "FLUSHDB", "SET e 1");
-    rig.settle();
+    client.run("SET c 1", "DEL a", "SET c 2", "SET d 1", "FLUSHDB", "SET e 1");
     client.heard.clear();
 
     for (String where : List.of("in memory", "in tables")) {
@@ -356,8 +354,7 @@ class HistoryReadsTest {
     apply("SET foo 1");
     rig.isPeerUp = false;
 
-    client.send("AT now GET foo", "GET foo");
-    rig.settle();
+    client.run("AT now GET foo", "GET foo");
     rig.follow();
     assertThat(client.heard).isEmpty();
     rig.tick();
@@ -386,8 +383,7 @@ class HistoryReadsTest {
   void nearFutureIsAwaited() {
     apply("SET k 1");
     rig.momentWaitMillis = 10 * SECOND;
-    client.send("AT " + (rig.clockMillis + 5 * SECOND) + " GET k", "AT now GET k");
-    rig.settle();
+    client.run("AT " + (rig.clockMillis + 5 * SECOND) + " GET k", "AT now GET k");
     rig.context.tick();
     rig.settle();
     assertThat(client.heard).isEmpty();
@@ -407,12 +403,10 @@ class HistoryReadsTest {
     apply("SET k old");
     rig.momentWaitMillis = 10 * SECOND;
     long next = revision() + 1;
-    client.send("AT @" + next + " GET k");
-    rig.settle();
+    client.run("AT @" + next + " GET k");
     assertThat(client.heard).isEmpty();
 
-    ScriptedClient writer = rig.client().send("SET k new");
-    rig.settle();
+    ScriptedClient writer = rig.client().run("SET k new");
 
     assertThat(writer.heard).containsExactly("+OK");
     assertThat(client.heard).containsExactly("$3 new");
@@ -437,8 +431,7 @@ class HistoryReadsTest {
     apply("SET k old");
     long next = revision() + 1;
     rig.momentWaitMillis = 0;
-    ScriptedClient waiting = rig.client().send("TIMELINE WAIT @" + next + " 0");
-    rig.settle();
+    ScriptedClient waiting = rig.client().run("TIMELINE WAIT @" + next + " 0");
     assertThat(waiting.heard).isEmpty();
     assertThat(call("TIMELINE WAIT @" + next)).startsWith("-FUTURE @" + next);
 
@@ -470,8 +463,7 @@ class HistoryReadsTest {
   void onlyAppliedEntriesAreReadableAsHistory() {
     apply("SET k old");
     rig.isPeerUp = false;
-    ScriptedClient writer = rig.client().send("SET k lost");
-    rig.settle();
+    ScriptedClient writer = rig.client().run("SET k lost");
     long tail = revision() + 1;
 
     assertThat(call("AT @" + tail + " GET k")).startsWith("-FUTURE @" + tail);
@@ -489,7 +481,7 @@ class HistoryReadsTest {
     long before = revision();
     apply("SET n 5");
 
-    client.send(
+    client.run(
         "INCR n",
         "AT @" + before + " GET n",
         "GET n",
@@ -498,7 +490,6 @@ class HistoryReadsTest {
         "AT -0s GET n",
         "AT -2s GET n",
         "GET n");
-    rig.settle();
 
     assertThat(client.heard)
         .containsExactly(":6", "$1 1", "$1 6", "$1 6", ":7", "$1 7", "$1 1", "$1 7");

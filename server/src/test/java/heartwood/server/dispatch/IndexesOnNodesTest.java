@@ -1,12 +1,12 @@
 package heartwood.server.dispatch;
 
+import static heartwood.testsupport.Texts.joined;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.server.command.SlicedDrop;
 import heartwood.server.keyspace.job.JobLimits;
 import heartwood.server.version.Feature;
 import java.util.List;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
@@ -143,7 +143,7 @@ class IndexesOnNodesTest {
 
   @Test
   void pageOfARewindCountsIndexRows() {
-    String tags = IntStream.range(0, 400).mapToObj(i -> "m" + i).collect(Collectors.joining(","));
+    String tags = joined(400, ",", i -> "m" + i);
     IntStream.range(0, 40).forEach(i -> call("HSET d:" + i + " t " + tags));
     String rewind = "REWIND MATCH * TO @" + rig.state.revision() + " DRYRUN";
     call("FLUSHALL");
@@ -208,8 +208,6 @@ class IndexesOnNodesTest {
   }
 
   private void sweep() {
-    for (int i = 0; i < 30; i++) {
-      rig.tick();
-    }
+    rig.tick(30);
   }
 }

@@ -61,8 +61,7 @@ class KeyIsolationTest {
     }
 
     private List<String> run(ScriptedClient client, List<String> commands) {
-      client.send(commands.toArray(String[]::new));
-      rig.settle();
+      client.run(commands.toArray(String[]::new));
       client.disconnect();
       rig.settle();
       return client.heard;

@@ -23,8 +23,7 @@ class LoopDispatcherTest {
     ScriptedClient ofPast = rig.client();
 
     client.send("GET n");
-    ofPast.send("AT now GET n");
-    rig.settle();
+    ofPast.run("AT now GET n");
     assertThat(client.isHeld()).isTrue();
     rig.isApplyStuck = false;
     rig.settle();
@@ -40,8 +39,7 @@ class LoopDispatcherTest {
     DispatchRig rig = new DispatchRig().lead();
     ScriptedClient client = rig.client();
 
-    client.send("GET n", "SET n 1", "PING", "GET n", "INCR", "INCR n", "NO SUCH", "GET n", "PING");
-    rig.settle();
+    client.run("GET n", "SET n 1", "PING", "GET n", "INCR", "INCR n", "NO SUCH", "GET n", "PING");
 
     assertThat(client.heard)
         .containsExactly(
@@ -64,8 +62,7 @@ class LoopDispatcherTest {
 
     first.send("INCR n");
     second.send("INCR n");
-    first.send("INCR n");
-    rig.settle();
+    first.run("INCR n");
 
     assertThat(first.heard).containsExactly(":1", ":3");
     assertThat(second.heard).containsExactly(":2");
@@ -124,8 +121,7 @@ class LoopDispatcherTest {
     assertThat(client.heard).containsExactly("+OK", "$1 1");
     assertThat(rig.readRounds()).isEqualTo(rounds);
 
-    client.send("GET n");
-    rig.settle();
+    client.run("GET n");
     assertThat(client.heard).endsWith("$1 1");
     assertThat(rig.readRounds()).as("a read with nothing before it").isEqualTo(rounds + 1);
   }
@@ -134,15 +130,12 @@ class LoopDispatcherTest {
   void leaderLowOnDiskRefusesNewDataButAllowsDeletesAndReads() {
     DispatchRig rig = new DispatchRig().lead();
     ScriptedClient client = rig.client();
-    client.send("SET n 1", "SET m 1");
-    rig.settle();
+    client.run("SET n 1", "SET m 1");
     rig.refusalOfData = "MISCONF no room";
 
-    client.send("SET n 2", "GET n", "DEL m", "EXPIRE n 100", "APPEND n 3");
-    rig.settle();
+    client.run("SET n 2", "GET n", "DEL m", "EXPIRE n 100", "APPEND n 3");
     rig.refusalOfData = null;
-    client.send("APPEND n 0");
-    rig.settle();
+    client.run("APPEND n 0");
 
     assertThat(client.heard)
         .containsExactly(
@@ -155,8 +148,7 @@ class LoopDispatcherTest {
     rig.isPeerUp = false;
     ScriptedClient client = rig.client();
 
-    client.send(Collections.nCopies(10_001, "INCR n").toArray(new String[0]));
-    rig.settle();
+    client.run(Collections.nCopies(10_001, "INCR n").toArray(new String[0]));
     assertThat(client.atNode().unansweredCount()).isEqualTo(10_000);
     assertThat(client.isHeld()).isTrue();
     rig.follow().lead();
@@ -170,8 +162,7 @@ class LoopDispatcherTest {
     rig.isPeerUp = false;
     ScriptedClient client = rig.client();
 
-    client.send(Collections.nCopies(20, "SET foo " + "x".repeat(100_000)).toArray(new String[0]));
-    rig.settle();
+    client.run(Collections.nCopies(20, "SET foo " + "x".repeat(100_000)).toArray(new String[0]));
     assertThat(client.atNode().unansweredCount()).isEqualTo(11);
     assertThat(client.isHeld()).isTrue();
     rig.reconnectPeer();
@@ -186,11 +177,9 @@ class LoopDispatcherTest {
     ScriptedClient client = rig.client();
 
     client.state().repliesOff();
-    client.send("SET n 1", "PING", "GET n", "INCR");
-    rig.settle();
+    client.run("SET n 1", "PING", "GET n", "INCR");
     client.state().repliesOn();
-    client.send("GET n");
-    rig.settle();
+    client.run("GET n");
 
     assertThat(client.heard).containsExactly("$1 1");
   }
@@ -221,10 +210,8 @@ class LoopDispatcherTest {
     ScriptedClient second = rig.client();
 
     first.send("SET n " + "v".repeat(1000));
-    second.send("INCR m", "GET m");
-    rig.settle();
-    second.send("GET m", "INCR m");
-    rig.settle();
+    second.run("INCR m", "GET m");
+    second.run("GET m", "INCR m");
 
     assertThat(first.heard).containsExactly("+OK");
     assertThat(second.heard)
@@ -298,8 +285,7 @@ class LoopDispatcherTest {
     DispatchRig rig = new DispatchRig().lead();
     ScriptedClient proxied = rig.proxiedClient().send("MSET foo 1 bar 2");
     rig.allowsCrossSlot = true;
-    ScriptedClient redirected = rig.client().send("MSET foo 1 bar 2", "MSET {foo}1 1 {foo}2 2");
-    rig.settle();
+    ScriptedClient redirected = rig.client().run("MSET foo 1 bar 2", "MSET {foo}1 1 {foo}2 2");
 
     assertThat(proxied.heard).containsExactly("+OK");
     assertThat(redirected.heard).containsExactly("+OK", "+OK");
@@ -326,8 +312,7 @@ class LoopDispatcherTest {
     for (String answer : List.of("+OK", "$1 1", ":1")) {
       client.deliver(answer);
     }
-    client.send("SELECT 0", "GET foo");
-    rig.settle();
+    client.run("SELECT 0", "GET foo");
 
     assertThat(client.heard)
         .containsExactly("+OK", "+OK", "$1 1", ":1", "+OK", "-MOVED 12182 host3:7003");
@@ -341,8 +326,7 @@ class LoopDispatcherTest {
     rig.isPeerUp = false;
     long index = rig.node.core().lastIndex() + 1;
     first.send("SET foo 1");
-    second.send("SET foo 1");
-    rig.settle();
+    second.run("SET foo 1");
 
     rig.followEntry(index, index); // Another entry is committed there.
 
@@ -357,8 +341,7 @@ class LoopDispatcherTest {
     ScriptedClient client = rig.proxiedClient();
     client.viaFollower();
 
-    client.send("SET foo 1");
-    rig.settle();
+    client.run("SET foo 1");
 
     assertThat(client.heard)
         .containsExactly("-CLUSTERDOWN The leader changed, the command was not executed");
@@ -368,14 +351,12 @@ class LoopDispatcherTest {
   @Test
   void afterReadonlyAFollowerServesReadsLocally() {
     DispatchRig rig = new DispatchRig().lead();
-    rig.client().send("SET foo 1");
-    rig.settle();
+    rig.client().run("SET foo 1");
     rig.follow();
     ScriptedClient client = rig.client();
     client.state().readonly(true);
 
-    client.send("GET foo", "PING", "SET foo 2");
-    rig.settle();
+    client.run("GET foo", "PING", "SET foo 2");
 
     assertThat(client.heard).containsExactly("$1 1", "+PONG", "-MOVED 12182 host3:7003");
   }
@@ -387,8 +368,7 @@ class LoopDispatcherTest {
     DispatchRig rig = new DispatchRig();
     ScriptedClient client = rig.client();
 
-    client.send("PING", "SET foo 1", "GET foo");
-    rig.settle();
+    client.run("PING", "SET foo 1", "GET foo");
     assertThat(client.heard).containsExactly("+PONG");
     assertThat(client.isHeld()).isTrue();
     rig.lead();
@@ -439,8 +419,7 @@ class LoopDispatcherTest {
     DispatchRig rig = new DispatchRig().lead();
     ScriptedClient client = rig.client();
 
-    client.send("SET n 1", "TIME", "GET n");
-    rig.settle();
+    client.run("SET n 1", "TIME", "GET n");
 
     assertThat(client.heard).containsExactly("+OK", "-ERR internal error", "$1 1");
     assertThat(rig.engine.counters().internalErrors.sum()).isEqualTo(1);

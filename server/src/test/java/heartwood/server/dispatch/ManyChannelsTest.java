@@ -21,8 +21,7 @@ class ManyChannelsTest {
 
   @Test
   void aLongSubscribeRunsInSlices() {
-    client.send("SUBSCRIBE " + String.join(" ", NAMES), "PING");
-    rig.settle();
+    client.run("SUBSCRIBE " + String.join(" ", NAMES), "PING");
     assertThat(client.state().subscriptions().count(ChannelKind.CHANNEL)).isEqualTo(4000);
 
     rig.elapse(100);

@@ -78,8 +78,6 @@ class MistypedMomentTest {
 
   /** Sends commands on a new connection, and returns the last reply. */
   private String call(String... commands) {
-    ScriptedClient caller = rig.proxiedClient().send(commands);
-    rig.settle();
-    return caller.heard.get(caller.heard.size() - 1);
+    return rig.proxiedClient().run(commands).lastHeard();
   }
 }

@@ -3,42 +3,21 @@ package heartwood.server.dispatch;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.entry;
 
-import ch.qos.logback.classic.Level;
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
 import heartwood.server.tracking.TrackingOptions;
+import heartwood.testsupport.LogLines;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.slf4j.LoggerFactory;
 
 /** Which commands reach the statistics and the audit log, and when. Scripts here have no spaces. */
 class ObservedCommandsTest {
   private final DispatchRig rig = new DispatchRig().lead().upgrade();
   private final ScriptedClient client = rig.client();
-  private final Logger auditLog = (Logger) LoggerFactory.getLogger("heartwood.audit");
-  private final ListAppender<ILoggingEvent> audited = new ListAppender<>();
-
-  @BeforeEach
-  void listen() {
-    audited.start();
-    auditLog.setLevel(Level.INFO);
-    auditLog.setAdditive(false);
-    auditLog.addAppender(audited);
-  }
-
-  @AfterEach
-  void stopListening() {
-    auditLog.detachAppender(audited);
-    auditLog.setLevel(null);
-    auditLog.setAdditive(true);
-  }
+  @AutoClose private final LogLines audited = new LogLines("heartwood.audit").withInfo();
 
   @Test
   void auditLineOfAFlushHasItsRevision() {
@@ -168,8 +147,7 @@ class ObservedCommandsTest {
     send("BLPOP q 0");
     assertThat(counts()).isEmpty();
 
-    rig.client().send("RPUSH q job");
-    rig.settle();
+    rig.client().run("RPUSH q job");
 
     assertThat(counts()).containsOnly("blpop 1", "rpush 1");
   }
@@ -200,8 +178,7 @@ class ObservedCommandsTest {
   }
 
   private void send(String... commands) {
-    client.send(commands);
-    rig.settle();
+    client.run(commands);
   }
 
   private List<String> counts() {
@@ -220,6 +197,6 @@ class ObservedCommandsTest {
   }
 
   private List<String> auditLines() {
-    return audited.list.stream().map(ILoggingEvent::getFormattedMessage).toList();
+    return audited.all();
   }
 }

@@ -24,9 +24,7 @@ class OnceTest {
   private void pass(long millis) {
     rig.clockMillis += millis;
     rig.monotonicNanos += millis * 1_000_000;
-    for (int i = 0; i < 20; i++) {
-      rig.tick();
-    }
+    rig.tick(20);
   }
 
   private long tokenCount() {

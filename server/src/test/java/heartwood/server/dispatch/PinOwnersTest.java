@@ -26,9 +26,7 @@ class PinOwnersTest {
   }
 
   private void sweep() {
-    for (int i = 0; i < 20; i++) {
-      rig.tick();
-    }
+    rig.tick(20);
   }
 
   @Test

@@ -50,8 +50,7 @@ class QuotaRefusalsTest {
           rig.ask(each, "CLIENT TRACKING ON NOLOOP");
         }
         long lastIndex = rig.node.core().lastIndex();
-        each.send(sent.toArray(String[]::new));
-        rig.settle();
+        each.run(sent.toArray(String[]::new));
         if (rig.node.core().lastIndex() > lastIndex) {
           logged.add(command.name());
         }
@@ -101,8 +100,7 @@ class QuotaRefusalsTest {
     client.sendWords("EVAL", reads, "0").sendWords("EVAL_RO", reads + " -- new", "0");
     client.sendWords("EVAL", mayAdd, "0").sendWords("FCALL", "f", "0");
     client.sendWords("EVAL", reads + " -- new", "0");
-    client.sendWords("ONCE", rig.clockMillis + "-t", "EVAL", reads, "0");
-    rig.settle();
+    client.runWords("ONCE", rig.clockMillis + "-t", "EVAL", reads, "0");
 
     String refused = "-" + OVER;
     assertThat(client.heard).containsExactly(":1", ":1", refused, refused, refused, refused);

@@ -18,8 +18,7 @@ class ReadModesTest {
   @Test
   void followerProxyRepliesOnceItHasAppliedTheReadIndex() {
     DispatchRig rig = followerWith("SET foo 1");
-    ScriptedClient client = rig.proxiedClient().send("GET foo");
-    rig.settle();
+    ScriptedClient client = rig.proxiedClient().run("GET foo");
     long next = rig.node.core().lastIndex() + 1;
     rig.answerReadIndex(next, 0);
     assertThat(client.heard).as("the leader is ahead").isEmpty();
@@ -40,8 +39,7 @@ class ReadModesTest {
     DispatchRig rig = followerWith("SET foo 1");
     rig.readsAtFollower = false;
 
-    rig.proxiedClient().send("GET foo");
-    rig.settle();
+    rig.proxiedClient().run("GET foo");
 
     assertThat(rig.forwarded()).hasSize(1);
     assertThat(rig.sentCount(ReadIndexRequest.class)).isZero();
@@ -51,8 +49,7 @@ class ReadModesTest {
   void readAfterAForwardedWriteIsForwardedToo() {
     DispatchRig rig = followerWith("SET foo 1");
 
-    rig.proxiedClient().send("SET foo 2", "GET foo");
-    rig.settle();
+    rig.proxiedClient().run("SET foo 2", "GET foo");
 
     assertThat(rig.forwardedRequests()).containsExactly("SET foo 2", "GET foo");
     assertThat(rig.sentCount(ReadIndexRequest.class)).isZero();
@@ -61,8 +58,7 @@ class ReadModesTest {
   @Test
   void aWriteWaitsForTheReadsBeforeIt() {
     DispatchRig rig = followerWith("SET foo 1");
-    ScriptedClient client = rig.proxiedClient().send("GET foo", "GET foo", "SET foo 2");
-    rig.settle();
+    ScriptedClient client = rig.proxiedClient().run("GET foo", "GET foo", "SET foo 2");
     assertThat(client.isHeld()).isTrue();
 
     rig.answerReadIndex(0, 0);
@@ -74,8 +70,7 @@ class ReadModesTest {
   @Test
   void redirectPortStillRedirects() {
     DispatchRig rig = followerWith("SET foo 1");
-    ScriptedClient client = rig.client().send("GET foo");
-    rig.settle();
+    ScriptedClient client = rig.client().run("GET foo");
 
     assertThat(client.heard).containsExactly("-MOVED 12182 host3:7003");
   }
@@ -83,8 +78,7 @@ class ReadModesTest {
   @Test
   void readIsRetriedOnTheNextLeader() {
     DispatchRig rig = followerWith("SET foo 1");
-    ScriptedClient client = rig.proxiedClient().send("GET foo");
-    rig.settle();
+    ScriptedClient client = rig.proxiedClient().run("GET foo");
 
     rig.follow(); // Another term.
     ScriptedClient later = rig.proxiedClient().send("GET foo");
@@ -99,8 +93,7 @@ class ReadModesTest {
   @Test
   void aParkedReadKeepsItsPlaceWhenItsNodeLeads() {
     DispatchRig rig = followerWith("SET foo 1");
-    ScriptedClient client = rig.proxiedClient().send("GET foo");
-    rig.settle();
+    ScriptedClient client = rig.proxiedClient().run("GET foo");
     rig.answerReadIndex(ReadIndexReply.NONE, 0);
     rig.lead();
     client.send("DBSIZE");
@@ -113,8 +106,7 @@ class ReadModesTest {
   @Test
   void aReadThatFindsNoLeaderInTimeWasNotExecuted() {
     DispatchRig rig = followerWith(new DispatchRig(0), "SET foo 1");
-    ScriptedClient client = rig.proxiedClient().send("GET foo");
-    rig.settle();
+    ScriptedClient client = rig.proxiedClient().run("GET foo");
 
     rig.follow();
 
@@ -125,8 +117,7 @@ class ReadModesTest {
   @Test
   void inFlightReadKeepsItsOrderWhenFollowerReadsAreDisabled() {
     DispatchRig rig = followerWith("SET foo 1");
-    ScriptedClient client = rig.proxiedClient().send("GET foo");
-    rig.settle();
+    ScriptedClient client = rig.proxiedClient().run("GET foo");
     client.send("DBSIZE");
     rig.readsAtFollower = false;
     rig.settle();
@@ -144,8 +135,7 @@ class ReadModesTest {
   void followerWaitsForLogTimeBeforeReportingAnExpiry() {
     DispatchRig rig = followerWith("SET foo 1 PX 100");
     rig.clockMillis += 1000;
-    ScriptedClient client = rig.proxiedClient().send("GET foo");
-    rig.settle();
+    ScriptedClient client = rig.proxiedClient().run("GET foo");
 
     rig.answerReadIndex(0, 0);
     assertThat(client.heard).isEmpty();
@@ -159,8 +149,7 @@ class ReadModesTest {
   void entryThatIsOlderThanAFollowersReadDoesNotKeepAKeyAlive() {
     DispatchRig rig = followerWith("SET foo 1 PX 100");
     rig.clockMillis += 200;
-    ScriptedClient client = rig.proxiedClient().send("GET foo");
-    rig.settle();
+    ScriptedClient client = rig.proxiedClient().run("GET foo");
     rig.answerReadIndex(0, 0);
 
     rig.followNext(List.of(), rig.clockMillis - 150);
@@ -173,8 +162,7 @@ class ReadModesTest {
   void expiryFollowsTheLeadersClockNotTheFollowers() {
     DispatchRig rig = followerWith("SET foo 1 PX 100");
     rig.clockMillis += 1000;
-    ScriptedClient client = rig.proxiedClient().send("GET foo");
-    rig.settle();
+    ScriptedClient client = rig.proxiedClient().run("GET foo");
     rig.answerReadIndex(0, 0);
 
     long leaderMillis = rig.clockMillis - 950;
@@ -201,13 +189,10 @@ class ReadModesTest {
   void logTimeRequestIsRetriedAndFinallyFails() {
     DispatchRig rig = followerWith("SET foo 1 PX 100");
     rig.clockMillis += 1000;
-    ScriptedClient client = rig.proxiedClient().send("GET foo");
-    rig.settle();
+    ScriptedClient client = rig.proxiedClient().run("GET foo");
     rig.answerReadIndex(0, 0);
 
-    for (int ticks = 0; ticks < TICKS_UNTIL_ASKED_AGAIN; ticks++) {
-      rig.tick();
-    }
+    rig.tick(TICKS_UNTIL_ASKED_AGAIN);
     assertThat(rig.sentCount(TimeRequest.class)).isEqualTo(2);
     rig.leaderWaitMillis = 0;
     rig.tick();
@@ -224,19 +209,15 @@ class ReadModesTest {
     rig.isLeaseWanted = true;
     ScriptedClient client = rig.client();
     rig.settle();
-    client.send("GET foo");
-    rig.settle();
+    client.run("GET foo");
     long rounds = rig.readRounds();
 
-    client.send("GET foo", "SET foo 1");
-    rig.settle();
-    client.send("GET foo");
-    rig.settle();
+    client.run("GET foo", "SET foo 1");
+    client.run("GET foo");
     assertThat(rig.readRounds()).isEqualTo(rounds);
     assertThat(client.heard).containsExactly("$-1", "$-1", "+OK", "$1 1");
     rig.monotonicNanos += DispatchRig.LEASE_NANOS;
-    client.send("GET foo");
-    rig.settle();
+    client.run("GET foo");
 
     assertThat(rig.readRounds()).isEqualTo(rounds + 1);
     assertThat(rig.node.readCounters().leaseReads()).isEqualTo(2);
@@ -246,17 +227,14 @@ class ReadModesTest {
   void partitionedLeaderServesNoReadsAfterItsLeaseExpires() {
     DispatchRig rig = new DispatchRig().lead();
     rig.isLeaseWanted = true;
-    ScriptedClient client = rig.client().send("GET foo");
-    rig.settle();
+    ScriptedClient client = rig.client().run("GET foo");
     rig.isPeerUp = false;
 
     rig.monotonicNanos += DispatchRig.LEASE_NANOS - 1;
-    client.send("GET foo");
-    rig.settle();
+    client.run("GET foo");
     assertThat(client.heard).hasSize(2);
     rig.monotonicNanos++;
-    client.send("GET foo");
-    rig.settle();
+    client.run("GET foo");
 
     assertThat(client.heard).hasSize(2);
   }
@@ -267,8 +245,7 @@ class ReadModesTest {
   void stateOfUnknownStalenessServesNoReadsUntilTheLeaderReplies() {
     DispatchRig rig = followerWith("SET foo 1");
     rig.maxStalenessMillis = 100;
-    ScriptedClient client = readonly(rig).send("GET foo", "PING", "GET foo");
-    rig.settle();
+    ScriptedClient client = readonly(rig).run("GET foo", "PING", "GET foo");
     assertThat(client.heard).isEmpty();
 
     rig.answerReadIndex(0, 0);
@@ -281,15 +258,13 @@ class ReadModesTest {
   void machineSuspendMakesTheStateStaleEvenIfTheMonotonicClockStopped() {
     DispatchRig rig = followerWith("SET foo 1");
     rig.maxStalenessMillis = 100;
-    ScriptedClient client = readonly(rig).send("GET foo");
-    rig.settle();
+    ScriptedClient client = readonly(rig).run("GET foo");
     rig.answerReadIndex(0, 0);
     rig.answerReadIndex(0, 0);
     assertThat(client.heard).hasSize(1);
 
     rig.clockMillis += 101;
-    client.send("GET foo");
-    rig.settle();
+    client.run("GET foo");
 
     assertThat(client.heard).hasSize(1);
   }
@@ -298,26 +273,22 @@ class ReadModesTest {
   void freshStateServesReadsAtOnceAndRefreshesEarly() {
     DispatchRig rig = followerWith("SET foo 1");
     rig.maxStalenessMillis = 100;
-    ScriptedClient client = readonly(rig).send("GET foo");
-    rig.settle();
+    ScriptedClient client = readonly(rig).run("GET foo");
     rig.answerReadIndex(0, 0);
     rig.answerReadIndex(0, 0);
     long asked = rig.sentCount(ReadIndexRequest.class);
     client.heard.clear();
 
     rig.monotonicNanos += 49_000_000;
-    client.send("GET foo");
-    rig.settle();
+    client.run("GET foo");
     assertThat(client.heard).hasSize(1);
     assertThat(rig.sentCount(ReadIndexRequest.class)).isEqualTo(asked);
     rig.monotonicNanos += 2_000_000;
-    client.send("GET foo");
-    rig.settle();
+    client.run("GET foo");
     assertThat(client.heard).hasSize(2);
     assertThat(rig.sentCount(ReadIndexRequest.class)).isEqualTo(asked + 1);
     rig.monotonicNanos += 50_000_000;
-    client.send("GET foo");
-    rig.settle();
+    client.run("GET foo");
 
     assertThat(client.heard).as("older than it may be").hasSize(2);
   }
@@ -326,8 +297,7 @@ class ReadModesTest {
   void stalenessIsMeasuredFromTheRequestNotTheReply() {
     DispatchRig rig = followerWith("SET foo 1");
     rig.maxStalenessMillis = 100;
-    ScriptedClient client = readonly(rig).send("GET foo");
-    rig.settle();
+    ScriptedClient client = readonly(rig).run("GET foo");
     rig.monotonicNanos += 90_000_000;
     rig.answerReadIndex(0, 0);
     rig.answerReadIndex(0, 0);
@@ -335,8 +305,7 @@ class ReadModesTest {
     rig.monotonicNanos += 20_000_000;
     client.heard.clear();
 
-    client.send("GET foo");
-    rig.settle();
+    client.run("GET foo");
 
     assertThat(client.heard).isEmpty();
   }
@@ -345,8 +314,7 @@ class ReadModesTest {
   void possiblyStaleFollowerRedirectsOrReportsNoLeader() {
     DispatchRig rig = followerWith("SET foo 1");
     rig.maxStalenessMillis = 100;
-    ScriptedClient client = readonly(rig).send("GET foo");
-    rig.settle();
+    ScriptedClient client = readonly(rig).run("GET foo");
     rig.answerReadIndex(ReadIndexReply.NONE, 0);
     assertThat(client.heard).containsExactly("-MOVED 12182 host3:7003");
     client.heard.clear();
@@ -356,8 +324,7 @@ class ReadModesTest {
       rig.node.tick();
       rig.settle();
     }
-    client.send("GET foo", "DBSIZE");
-    rig.settle();
+    client.run("GET foo", "DBSIZE");
 
     assertThat(client.heard)
         .hasSize(2)
@@ -375,8 +342,7 @@ class ReadModesTest {
     ScriptedClient client = readonly(rig);
     rig.monotonicNanos += 3_600_000_000_000L;
 
-    client.send("GET foo");
-    rig.settle();
+    client.run("GET foo");
 
     assertThat(client.heard).containsExactly("$1 1");
     assertThat(rig.sentCount(ReadIndexRequest.class)).isZero();
@@ -394,8 +360,7 @@ class ReadModesTest {
     rig.settle();
     rig.follow();
     ScriptedClient client = readonly(rig);
-    client.send("GET foo", "TIMELINE WAIT @" + next + " 60000", "GET foo");
-    rig.settle();
+    client.run("GET foo", "TIMELINE WAIT @" + next + " 60000", "GET foo");
     assertThat(client.heard).as("stale by declaration").containsExactly("$1 1");
 
     rig.learnCommit(rig.node.core().lastIndex());
@@ -410,8 +375,7 @@ class ReadModesTest {
     call(rig, "SET foo 1");
     call(rig, "GET foo");
     call(rig, "SET foo 2");
-    ScriptedClient other = rig.client().send("TIMELINE WAIT @" + rig.state.revision(), "GET foo");
-    rig.settle();
+    ScriptedClient other = rig.client().run("TIMELINE WAIT @" + rig.state.revision(), "GET foo");
 
     assertThat(other.heard).last().isEqualTo("$1 2");
     assertThat(rig.node.readCounters().leaseReads()).isPositive();
@@ -431,8 +395,7 @@ class ReadModesTest {
   }
 
   private static void call(DispatchRig rig, String command) {
-    rig.client().send(command);
-    rig.settle();
+    rig.client().run(command);
   }
 
   private static ScriptedClient readonly(DispatchRig rig) {

@@ -262,8 +262,6 @@ class RevisionsTest {
     rig.clockMillis += millis;
     rig.monotonicNanos += millis * 1_000_000;
     rig.ask(admin, "SET time " + rig.clockMillis);
-    for (int i = 0; i < 20; i++) {
-      rig.tick();
-    }
+    rig.tick(20);
   }
 }

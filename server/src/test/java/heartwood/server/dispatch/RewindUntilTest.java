@@ -211,9 +211,7 @@ class RewindUntilTest {
   private void awaitSweep() {
     rig.clockMillis += 60_000;
     rig.monotonicNanos += 60_000_000_000L;
-    for (int i = 0; i < 30; i++) {
-      rig.tick();
-    }
+    rig.tick(30);
     assertThat(call("HISTORY k COUNT 1")).contains("expired");
   }
 
@@ -246,8 +244,6 @@ class RewindUntilTest {
 
   /** Sends commands, separated by bars, on a new connection. Returns the last reply. */
   private String call(String commands) {
-    ScriptedClient caller = rig.proxiedClient().send(commands.split("\\|", -1));
-    rig.settle();
-    return caller.heard.get(caller.heard.size() - 1);
+    return rig.proxiedClient().run(commands.split("\\|", -1)).lastHeard();
   }
 }

@@ -26,8 +26,7 @@ class ScriptFlagsTest {
   private List<ScriptedClient> callEachWay(String flags, String function, Runnable trouble) {
     String script = "#!lua " + flags + "\nreturn 1";
     ScriptedClient loader = rig.client().sendWords("SCRIPT", "LOAD", script);
-    loader.sendWords("FUNCTION", "LOAD", LIBRARY);
-    rig.settle();
+    loader.runWords("FUNCTION", "LOAD", LIBRARY);
     String sha1 = loader.heard.get(0).replaceAll(".*([0-9a-f]{40}).*", "$1");
     trouble.run();
     List<ScriptedClient> clients =
@@ -59,12 +58,10 @@ class ScriptFlagsTest {
 
   @Test
   void flagsOfOneCallDoNotCountForTheNext() {
-    rig.client().sendWords("FUNCTION", "LOAD", LIBRARY);
-    rig.settle();
+    rig.client().runWords("FUNCTION", "LOAD", LIBRARY);
     rig.refusalOfData = FULL;
 
-    ScriptedClient client = rig.client().send("FCALL frees 0", "FCALL plain 0", "FCALL none 0");
-    rig.settle();
+    ScriptedClient client = rig.client().run("FCALL frees 0", "FCALL plain 0", "FCALL none 0");
 
     assertThat(client.heard).containsExactly(":1", "-" + FULL, "-" + FULL);
   }

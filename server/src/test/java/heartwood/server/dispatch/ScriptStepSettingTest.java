@@ -63,8 +63,7 @@ class ScriptStepSettingTest {
 
   private String ask(String... words) {
     client.heard.clear();
-    client.sendWords(words);
-    rig.settle();
+    client.runWords(words);
     return client.heard.get(0);
   }
 }

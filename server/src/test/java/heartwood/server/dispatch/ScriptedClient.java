@@ -86,9 +86,27 @@ final class ScriptedClient implements MemorySocket.Peer {
     return sendAll(Arrays.stream(commands).map(each -> Arguments.of(each.split(" "))).toList());
   }
 
+  /** Sends commands, and lets the node do all that it can. */
+  ScriptedClient run(String... commands) {
+    send(commands);
+    rig.settle();
+    return this;
+  }
+
   /** Sends one command whose arguments may contain spaces. */
   ScriptedClient sendWords(String... words) {
     return sendAll(List.of(Arguments.of(words)));
+  }
+
+  /** Like {@link #run}, for one command whose arguments may contain spaces. */
+  ScriptedClient runWords(String... words) {
+    sendWords(words);
+    rig.settle();
+    return this;
+  }
+
+  String lastHeard() {
+    return heard.get(heard.size() - 1);
   }
 
   /** Sends one command whose arguments may be binary. */

@@ -101,8 +101,7 @@ class SearchCursorTest {
     rig.followCommitOf(rig.node.core().lastIndex() + 1);
 
     rig.proxiedClient().send(OPEN);
-    rig.proxiedClient().send(read);
-    rig.settle();
+    rig.proxiedClient().run(read);
 
     assertThat(rig.forwarded()).hasSize(2);
   }

@@ -1,5 +1,6 @@
 package heartwood.server.dispatch;
 
+import static heartwood.testsupport.Texts.joined;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -214,8 +215,7 @@ class SearchModelTest {
 
   /** They make a backfill stop halfway. When they expire, the sweeps fall behind. */
   private void addOtherKeys(int ttlMillis) {
-    String pairs =
-        IntStream.range(0, 1200).mapToObj(i -> " o" + i + " v").collect(Collectors.joining());
+    String pairs = joined(1200, "", i -> " o" + i + " v");
     write("MSETEX 1200" + pairs + " PX " + ttlMillis);
   }
 
@@ -377,8 +377,7 @@ class SearchModelTest {
 
   private String send(List<String> words) {
     client.heard.clear();
-    client.sendWords(words.toArray(String[]::new));
-    rig.settle();
+    client.runWords(words.toArray(String[]::new));
     if (client.heard.isEmpty() && !rig.node.isLeader()) {
       rig.answerReadIndex(rig.node.core().lastIndex(), rig.node.core().lastIndex());
     }

@@ -160,8 +160,7 @@ class SlicedRewindTest {
   void pipelinedCommandsKeepTheirPlaces() {
     String moment = deletedSet();
 
-    client.send("SADD k before", "REWIND k TO " + moment, "PING", "SADD k after", "SCARD k");
-    rig.settle();
+    client.run("SADD k before", "REWIND k TO " + moment, "PING", "SADD k after", "SCARD k");
 
     assertThat(client.heard.remove(1)).contains("restored");
     assertThat(client.heard).containsExactly(":1", "+PONG", ":1", ":" + (SIZE + 1));
@@ -217,8 +216,7 @@ class SlicedRewindTest {
   @ParameterizedTest
   @ValueSource(strings = {"FLUSHALL", "SWAPDB 2 3"})
   void keyIsRestoredEvenIfItsDatabaseIsFlushedOrSwapped(String meanwhile) {
-    client.send("SELECT 2");
-    rig.settle();
+    client.run("SELECT 2");
     client.heard.clear();
     fill(i -> "SELECT 2|SADD k m" + i);
     String moment = now();
@@ -342,8 +340,7 @@ class SlicedRewindTest {
   void aRewindThatNeverBeganGoesToTheNextLeader() {
     String moment = deletedSet();
     rig.isPeerUp = false;
-    client.send("REWIND k TO " + moment);
-    rig.settle();
+    client.run("REWIND k TO " + moment);
 
     rig.followCommitOf(rig.node.core().lastIndex());
 
@@ -390,8 +387,7 @@ class SlicedRewindTest {
     fill(i -> "ZADD k " + i + " m" + i);
     String moment = now();
     call("DEL k");
-    ScriptedClient blocked = rig.proxiedClient().send("BZPOPMIN k 0");
-    rig.settle();
+    ScriptedClient blocked = rig.proxiedClient().run("BZPOPMIN k 0");
 
     call("REWIND k TO " + moment);
 
@@ -454,8 +450,7 @@ class SlicedRewindTest {
     begin("REWIND k TO " + moment);
     rig.settle();
     rig.isDiskStuck = true; // The next batches gather behind an entry that is not written yet.
-    rig.proxiedClient().send("SET first 1");
-    rig.settle();
+    rig.proxiedClient().run("SET first 1");
 
     ScriptedClient other = rig.proxiedClient();
     for (int i = 0; i < 60; i++) {
@@ -510,8 +505,7 @@ class SlicedRewindTest {
 
   /** Sends commands, separated by bars, on a new connection. Returns the last reply. */
   private String call(String commands) {
-    ScriptedClient caller = rig.proxiedClient().send(commands.split("\\|", -1));
-    rig.settle();
+    ScriptedClient caller = rig.proxiedClient().run(commands.split("\\|", -1));
     return caller.heard.get(caller.heard.size() - 1);
   }
 

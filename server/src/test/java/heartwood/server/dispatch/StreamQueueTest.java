@@ -13,7 +13,7 @@ class StreamQueueTest {
   @Test
   void blockedClientClaimsAnEntryOnceItIsIdle() {
     deliverOneToAnn();
-    send(worker, "XREADGROUP GROUP g bob BLOCK 0 CLAIM 200 STREAMS s >");
+    worker.run("XREADGROUP GROUP g bob BLOCK 0 CLAIM 200 STREAMS s >");
     long index = rig.log.lastIndex();
 
     pass(199);
@@ -27,8 +27,8 @@ class StreamQueueTest {
   @Test
   void clientThatDoesNotClaimHoldsUpNoOther() {
     deliverOneToAnn();
-    send(other, "XREADGROUP GROUP g ann BLOCK 0 STREAMS s >");
-    send(worker, "XREADGROUP GROUP g bob BLOCK 0 CLAIM 200 STREAMS s >");
+    other.run("XREADGROUP GROUP g ann BLOCK 0 STREAMS s >");
+    worker.run("XREADGROUP GROUP g bob BLOCK 0 CLAIM 200 STREAMS s >");
 
     pass(200);
 
@@ -38,9 +38,9 @@ class StreamQueueTest {
   @Test
   void releasedEntryGoesToABlockedClientAtOnce() {
     deliverOneToAnn();
-    send(worker, "XREADGROUP GROUP g bob BLOCK 0 CLAIM 60000 STREAMS s >");
+    worker.run("XREADGROUP GROUP g bob BLOCK 0 CLAIM 60000 STREAMS s >");
 
-    send(other, "XNACK s g FAIL IDS 1 1");
+    other.run("XNACK s g FAIL IDS 1 1");
 
     assertThat(worker.heard).singleElement().asString().contains("1-0");
   }
@@ -65,12 +65,7 @@ class StreamQueueTest {
   }
 
   private void deliverOneToAnn() {
-    send(other, "XADD s 1 f v", "XGROUP CREATE s g 0", "XREADGROUP GROUP g ann STREAMS s >");
-  }
-
-  private void send(ScriptedClient client, String... commands) {
-    client.send(commands);
-    rig.settle();
+    other.run("XADD s 1 f v", "XGROUP CREATE s g 0", "XREADGROUP GROUP g ann STREAMS s >");
   }
 
   private void pass(long millis) {

@@ -23,8 +23,7 @@ class TicketTest {
   void ticketOfAnEarlierTermIsRefused(String command) {
     rig.follow().lead();
 
-    worker.send(command);
-    rig.settle();
+    worker.run(command);
 
     assertThat(worker.heard).containsExactly("-" + ErrorReplies.NOT_EXECUTED);
   }

@@ -25,10 +25,8 @@ class TrackingTest {
     ScriptedClient client = tracking(Mode.READ, false);
     ScriptedClient other = rig.client();
 
-    client.send("GET k");
-    rig.settle();
-    other.send("SET k 1", "SET k 2");
-    rig.settle();
+    client.run("GET k");
+    other.run("SET k 1", "SET k 2");
 
     assertThat(client.heard).containsExactly("_", "! k");
     assertThat(rig.engine.trackingTable().keyCount()).isZero();
@@ -46,8 +44,7 @@ class TrackingTest {
     rig.isLoopStuck = true;
     rig.settle();
     rig.isLoopStuck = false;
-    other.send("SET k 1");
-    rig.settle();
+    other.run("SET k 1");
 
     assertThat(client.heard).containsExactly("_", "_", "! k");
   }
@@ -56,8 +53,7 @@ class TrackingTest {
   @ValueSource(strings = {"BLPOP q 0", "BLPOP k 0", "XREAD BLOCK 0 STREAMS k $", "WAIT 5 0"})
   void invalidationDoesNotWaitForABlockedCommand(String blocking) {
     ScriptedClient client = tracking(Mode.READ, false);
-    client.send("GET k", blocking, "GET k");
-    rig.settle();
+    client.run("GET k", blocking, "GET k");
 
     rig.ask(rig.client(), "MULTI", "SET k 1", "DEL k", "EXEC");
 
@@ -150,8 +146,7 @@ class TrackingTest {
   void anInvalidationDoesNotOvertakeATransactionInTwoParts() {
     ScriptedClient client = tracking(Mode.READ, false);
 
-    client.send("MULTI", "GET k", "SET k 2", "PING", "EXEC");
-    rig.settle();
+    client.run("MULTI", "GET k", "SET k 2", "PING", "EXEC");
 
     assertThat(client.heard).endsWith("*3 _ +OK +PONG", "! k");
   }
@@ -161,12 +156,10 @@ class TrackingTest {
     ScriptedClient client = tracking(Mode.READ, true);
     ScriptedClient other = rig.client();
 
-    client.send("GET a", "GET b", "SET a 1", "MULTI", "SET b 1", "EXEC", "GET a", "GET b");
-    rig.settle();
+    client.run("GET a", "GET b", "SET a 1", "MULTI", "SET b 1", "EXEC", "GET a", "GET b");
     assertThat(client.heard)
         .containsExactly("_", "_", "+OK", "+OK", "+QUEUED", "*1 +OK", "$1 1", "$1 1");
-    other.send("SET b 2");
-    rig.settle();
+    other.run("SET b 2");
 
     assertThat(client.heard).endsWith("$1 1", "! b");
   }
@@ -176,8 +169,7 @@ class TrackingTest {
     rig.maxTrackedKeys = 2;
     ScriptedClient client = tracking(Mode.READ, false);
 
-    client.send("GET a", "GET b", "GET c");
-    rig.settle();
+    client.run("GET a", "GET b", "GET c");
 
     assertThat(rig.engine.trackingTable().keyCount()).isEqualTo(2);
     assertThat(client.heard).containsExactly("_", "_", "_", "! a");
@@ -186,8 +178,7 @@ class TrackingTest {
   @Test
   void loweringTheLimitEvictsKeysWithoutAnotherRead() {
     ScriptedClient client = tracking(Mode.READ, false);
-    client.send("GET a", "GET b", "GET c");
-    rig.settle();
+    client.run("GET a", "GET b", "GET c");
 
     rig.maxTrackedKeys = 1;
     rig.tick();
@@ -199,8 +190,7 @@ class TrackingTest {
   @Test
   void losingTheLeaderInvalidatesAllKeys() {
     ScriptedClient client = tracking(Mode.READ, false);
-    client.send("GET k");
-    rig.settle();
+    client.run("GET k");
 
     rig.isPeerUp = false;
     for (int i = 0; i < 100 && rig.engine.leadership().present().isKnown(); i++) {
@@ -214,15 +204,13 @@ class TrackingTest {
   @Test
   void keysStayTrackedWhenTheLeaderIsLost() {
     ScriptedClient client = tracking(Mode.READ, false);
-    client.send("GET k");
-    rig.settle();
+    client.run("GET k");
     rig.isPeerUp = false;
     for (int i = 0; i < 100 && rig.engine.leadership().present().isKnown(); i++) {
       rig.tick();
     }
 
-    rig.lead().client().send("SET k 1");
-    rig.settle();
+    rig.lead().client().run("SET k 1");
 
     assertThat(client.heard).containsExactly("_", "! all", "! k");
   }
@@ -231,8 +219,7 @@ class TrackingTest {
   void historicalReadsAreNotTracked() {
     ScriptedClient client = tracking(Mode.READ, false);
 
-    client.send("AT 0 GET k");
-    rig.settle();
+    client.run("AT 0 GET k");
 
     assertThat(rig.engine.trackingTable().keyCount()).isZero();
   }

@@ -19,9 +19,8 @@ class TransactionLoginTest {
   }
 
   private String last(ScriptedClient sender, String... commands) {
-    sender.send(commands);
-    rig.settle();
-    return sender.heard.get(sender.heard.size() - 1);
+    sender.run(commands);
+    return sender.lastHeard();
   }
 
   @Test

@@ -198,7 +198,7 @@ class TransactionTest {
     client.send("HISTORY {n}2 COUNT 1");
     rig.settle();
 
-    assertThat(client.heard.get(client.heard.size() - 1)).contains("{n}1").doesNotContain("{n}h");
+    assertThat(client.lastHeard()).contains("{n}1").doesNotContain("{n}h");
   }
 
   @Test

@@ -121,8 +121,7 @@ class TurnsTest {
   @Test
   void heavyCommandsOfClientsThatGaveUpAreDropped() {
     start();
-    other.sendWords("EVAL", "for i=1,400 do redis.call('ZADD','z',i,i) end", "0");
-    rig.settle();
+    other.runWords("EVAL", "for i=1,400 do redis.call('ZADD','z',i,i) end", "0");
     for (int i = 0; i < CLIENTS; i++) {
       crowd
           .get(i)
@@ -174,16 +173,14 @@ class TurnsTest {
     ScriptedClient later = laterUser.equals("hog") ? crowd.remove(0) : other;
     ScriptedClient departed = crowd.remove(0);
     sendHeavyScripts();
-    departed.send("SET other 1", "SET k old");
-    rig.settle();
+    departed.run("SET other 1", "SET k old");
     if (departure.equals("killed")) {
       departed.disconnect();
     } else if (departure.equals("gave up")) {
       departed.atNode().onGaveUp();
     }
 
-    later.send("SET k new");
-    rig.settle();
+    later.run("SET k new");
     finish();
 
     assertThat(rig.ask(other, "MGET other k")).isEqualTo("*2 $1 1 $3 new");
@@ -233,8 +230,7 @@ class TurnsTest {
     rig.isApplyStuck = true;
     eval(other, HEAVY);
     rig.settle();
-    other.send("SET a 1");
-    rig.settle();
+    other.run("SET a 1");
     finish();
 
     assertThat(other.heard).containsExactly(":1", "+OK");
@@ -245,11 +241,9 @@ class TurnsTest {
   void skippedCommandsGoToTheNextLeaderInTheirOrder() {
     start();
     rig.isApplyStuck = true;
-    eval(other, HEAVY).send("SET a 1");
-    rig.settle();
+    eval(other, HEAVY).run("SET a 1");
     rig.isPeerUp = false;
-    other.send("SET a 2");
-    rig.settle();
+    other.run("SET a 2");
 
     rig.followCommitOf(rig.node.core().lastIndex());
     finish();
@@ -275,8 +269,7 @@ class TurnsTest {
   @Test
   void blockedClientIsServedAfterItsRetryWasSkipped() {
     start();
-    ScriptedClient worker = rig.proxiedClient().send("BLPOP q 0");
-    rig.settle();
+    ScriptedClient worker = rig.proxiedClient().run("BLPOP q 0");
 
     eval(other, HEAVY).send("LPUSH q a", "LLEN q");
     finish();

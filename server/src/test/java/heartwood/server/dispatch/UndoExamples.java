@@ -24,9 +24,7 @@ abstract class UndoExamples {
 
   @AfterEach
   void noJobLeavesARow() {
-    for (int i = 0; i < 5; i++) {
-      rig.tick();
-    }
+    rig.tick(5);
     try (Cursor rows = rig.state.store().read().scan(new byte[] {JOBS}, new byte[] {JOBS + 1})) {
       assertThat(rows.next()).isFalse();
     }
@@ -58,9 +56,7 @@ abstract class UndoExamples {
 
   /** Sends commands, separated by bars, on a new connection. Returns the last reply's words. */
   String call(String commands) {
-    ScriptedClient caller = rig.proxiedClient().send(commands.split("\\|", -1));
-    rig.settle();
-    return plain(caller.heard.get(caller.heard.size() - 1));
+    return plain(rig.proxiedClient().run(commands.split("\\|", -1)).lastHeard());
   }
 
   static String plain(String reply) {

@@ -1,9 +1,8 @@
 package heartwood.server.dispatch;
 
+import static heartwood.testsupport.Texts.joined;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -303,8 +302,6 @@ class UndoRulesTest extends UndoExamples {
   }
 
   private static String each(int count, String template) {
-    return IntStream.range(0, count)
-        .mapToObj(i -> template.replace("#", "" + i))
-        .collect(Collectors.joining());
+    return joined(count, "", i -> template.replace("#", "" + i));
   }
 }

@@ -58,8 +58,7 @@ class UsersTest {
   }
 
   private String ask(ScriptedClient client, String command) {
-    client.send(command);
-    rig.settle();
+    client.run(command);
     assertThat(client.heard).as(command).hasSize(1);
     return client.heard.remove(0);
   }
@@ -144,8 +143,7 @@ class UsersTest {
   void followerForwardsOnlyTheHash() {
     rig.follow();
 
-    admin.send("ACL SETUSER alice on >wonderland");
-    rig.settle();
+    admin.run("ACL SETUSER alice on >wonderland");
 
     assertThat(rig.forwardedRequests()).singleElement().asString().contains("alice", "#");
     assertThat(rig.forwardedRequests().get(0)).doesNotContain("wonderland");
@@ -154,8 +152,7 @@ class UsersTest {
   @Test
   void changeIsAnsweredWhenTheNodesConfirmItOrAfterTwoSeconds() {
     spread.isConfirmed = false;
-    admin.send("ACL SETUSER alice on");
-    rig.settle();
+    admin.run("ACL SETUSER alice on");
     pass(1);
     assertThat(admin.heard).isEmpty();
     spread.isConfirmed = true;
@@ -163,8 +160,7 @@ class UsersTest {
     assertThat(admin.heard).containsExactly("+OK");
 
     spread.isConfirmed = false;
-    admin.send("ACL DELUSER alice bob");
-    rig.settle();
+    admin.run("ACL DELUSER alice bob");
     pass(2);
     assertThat(admin.heard).containsExactly("+OK", ":1");
   }
@@ -174,8 +170,7 @@ class UsersTest {
     ScriptedClient alice = alice("~* +@all");
 
     admin.send("ACL SETUSER alice resetkeys");
-    alice.send("SET k v");
-    rig.settle();
+    alice.run("SET k v");
 
     assertThat(alice.heard).containsExactly(NO_KEY);
     admin.heard.clear();
@@ -212,8 +207,7 @@ class UsersTest {
   void refusedCommandAbortsItsTransaction() {
     ScriptedClient alice = alice("~a:* +@all");
 
-    alice.send("MULTI", "SET a:1 v", "SET b:1 v", "EXEC");
-    rig.settle();
+    alice.run("MULTI", "SET a:1 v", "SET b:1 v", "EXEC");
 
     assertThat(alice.heard.get(2)).isEqualTo(NO_KEY);
     assertThat(alice.heard.get(3)).startsWith("-EXECABORT");
@@ -234,8 +228,7 @@ class UsersTest {
   @Test
   void blockedClientGetsNoElementAfterARevocation() {
     ScriptedClient alice = alice("~jobs +@all");
-    alice.send("BLPOP jobs 0");
-    rig.settle();
+    alice.run("BLPOP jobs 0");
 
     ok("ACL SETUSER alice resetkeys");
     ask(admin, "LPUSH jobs secret");

@@ -99,8 +99,7 @@ class WaitingConsumerTest extends UndoExamples {
   }
 
   private void poll(String streams) {
-    worker.send("XREADGROUP GROUP g ann BLOCK 100 STREAMS " + streams);
-    rig.settle();
+    worker.run("XREADGROUP GROUP g ann BLOCK 100 STREAMS " + streams);
     rig.clockMillis += 100;
     rig.monotonicNanos += 100_000_000;
     rig.tick();

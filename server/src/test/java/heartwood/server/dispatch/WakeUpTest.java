@@ -71,17 +71,14 @@ class WakeUpTest {
   private final ScriptedClient writer = rig.proxiedClient();
 
   private ScriptedClient send(ScriptedClient client, String commands) {
-    client.send(commands.split(";", -1));
-    rig.settle();
+    client.run(commands.split(";", -1));
     return client;
   }
 
   /** Moves the log's clock, and gives the leader time for a sweep. */
   private void pass(long millis) {
     rig.clockMillis += millis;
-    for (int i = 0; i < 10; i++) {
-      rig.tick();
-    }
+    rig.tick(10);
   }
 
   @ParameterizedTest

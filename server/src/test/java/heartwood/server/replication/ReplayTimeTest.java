@@ -12,7 +12,7 @@ import java.lang.management.ManagementFactory;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.util.concurrent.locks.LockSupport;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -26,18 +26,16 @@ class ReplayTimeTest implements Preloader {
   private long diskReads;
   private long reportedReads;
   private long firstWaitNanos;
+
+  @AutoClose
   private final VersionedStore store =
       VersionedStore.open(onDisk(), Keyspace.rowKinds(), 64 << 20, () -> 0, this);
+
   private final Replica replica = new Replica(memory, store, Replica.DATA);
 
   @BeforeEach
   void initialize() {
     replica.write(1000, "c SET first 1");
-  }
-
-  @AfterEach
-  void close() {
-    store.close();
   }
 
   @Test

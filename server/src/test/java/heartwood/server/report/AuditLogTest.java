@@ -2,10 +2,6 @@ package heartwood.server.report;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import ch.qos.logback.classic.Level;
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
 import heartwood.server.command.Arguments;
 import heartwood.server.command.Caller;
 import heartwood.server.command.CommandTable;
@@ -14,15 +10,14 @@ import heartwood.server.command.spec.AclCategory;
 import heartwood.server.command.spec.CommandFlag;
 import heartwood.server.config.ConfigReader;
 import heartwood.server.local.FakeNode;
+import heartwood.testsupport.LogLines;
 import java.time.Clock;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
-import org.slf4j.LoggerFactory;
 
 class AuditLogTest {
   private static final Caller CALLER =
@@ -38,23 +33,7 @@ class AuditLogTest {
         }
       };
 
-  private final Logger logger = (Logger) LoggerFactory.getLogger("heartwood.audit");
-  private final ListAppender<ILoggingEvent> lines = new ListAppender<>();
-
-  @BeforeEach
-  void listen() {
-    lines.start();
-    logger.setLevel(Level.INFO);
-    logger.setAdditive(false);
-    logger.addAppender(lines);
-  }
-
-  @AfterEach
-  void listenNoMore() {
-    logger.detachAppender(lines);
-    logger.setAdditive(true);
-    logger.setLevel(null);
-  }
+  @AutoClose private final LogLines lines = new LogLines("heartwood.audit").withInfo();
 
   @Test
   void destructiveAndAdministrativeCommandsAreAudited() throws Exception {
@@ -80,8 +59,7 @@ class AuditLogTest {
     runner.ran(null, "set", "SET", "k", "v");
     runner.ran(null, "history", "HISTORY", "k");
 
-    assertThat(lines.list)
-        .extracting(ILoggingEvent::getFormattedMessage)
+    assertThat(lines.all())
         .isEqualTo(
             List.of(
                 line("TIMELINE PURGE user:1??INFO forged", null),
@@ -132,8 +110,7 @@ class AuditLogTest {
     runner.ran(null, "function|load", "FUNCTION", "LOAD", "REPLACE", "marker");
     runner.ran(null, "function|restore", "FUNCTION", "RESTORE", "marker", "FLUSH");
 
-    assertThat(lines.list)
-        .extracting(ILoggingEvent::getFormattedMessage)
+    assertThat(lines.all())
         .hasSize(ConfigReader.SECRETS.size() + 5)
         .noneMatch(line -> line.contains("marker"));
   }

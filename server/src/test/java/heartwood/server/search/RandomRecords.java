@@ -1,12 +1,13 @@
 package heartwood.server.search;
 
+import static heartwood.testsupport.Texts.joined;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Random;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Seeded writes of the hashes and JSON documents that {@link PlainRecord} reads. All is ASCII. */
@@ -159,9 +160,7 @@ public final class RandomRecords {
   }
 
   private String numbered(String prefix, int minCount) {
-    return IntStream.range(0, minCount + random.nextInt(20))
-        .mapToObj(i -> prefix + i)
-        .collect(Collectors.joining());
+    return joined(minCount + random.nextInt(20), "", i -> prefix + i);
   }
 
   private String anyCase(String word) {

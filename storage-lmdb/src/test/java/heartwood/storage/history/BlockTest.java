@@ -1,6 +1,6 @@
 package heartwood.storage.history;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static heartwood.testsupport.Texts.latin1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -26,9 +26,9 @@ class BlockTest {
 
   private static final List<Version> SAMPLE =
       List.of(
-          new Version(bytes("a."), 1, 300, bytes("name=alice,city=paris")),
-          new Version(bytes("a."), 300, 302, bytes("name=alice,city=rome")),
-          new Version(bytes("ab"), 2, 5, bytes("name=bob,city=paris")));
+          new Version(latin1("a."), 1, 300, latin1("name=alice,city=paris")),
+          new Version(latin1("a."), 300, 302, latin1("name=alice,city=rome")),
+          new Version(latin1("ab"), 2, 5, latin1("name=bob,city=paris")));
 
   @Test
   void aPlainBlockHasTheBytesOfRelease010() {
@@ -80,7 +80,7 @@ class BlockTest {
         assertThat(reader.seek(wanted.key, wanted.died - random.nextInt(2))).isTrue();
         assertIsOn(wanted);
       }
-      assertThat(reader.seek(bytes("z"), 0)).isFalse();
+      assertThat(reader.seek(latin1("z"), 0)).isFalse();
       reader.last();
       for (int i = versions.size() - 1; i >= 0; i--) {
         assertIsOn(versions.get(i));
@@ -145,7 +145,7 @@ class BlockTest {
   void aDamagedDeltaIsRefused(String hex) {
     byte[] delta = HEX.parseHex(hex);
 
-    assertThatThrownBy(() -> new Delta(delta, 0, delta.length).applyTo(bytes("base")))
+    assertThatThrownBy(() -> new Delta(delta, 0, delta.length).applyTo(latin1("base")))
         .isInstanceOf(StorageException.Corrupt.class)
         .hasMessageContaining("history block: damaged");
   }
@@ -194,7 +194,7 @@ class BlockTest {
         died = 0;
       }
       died += random.nextInt(2, 100_000);
-      Version next = new Version(bytes("key " + key), random.nextLong(died), died, value);
+      Version next = new Version(latin1("key " + key), random.nextLong(died), died, value);
       if (!block.tryAdd(next.key, next.born, next.died, ByteBuffer.wrap(next.value))) {
         return versions;
       }
@@ -244,10 +244,6 @@ class BlockTest {
   }
 
   private static String hex(String text) {
-    return HEX.formatHex(bytes(text));
-  }
-
-  private static byte[] bytes(String text) {
-    return text.getBytes(ISO_8859_1);
+    return HEX.formatHex(latin1(text));
   }
 }

@@ -1,5 +1,7 @@
 package heartwood.storage.history;
 
+import static heartwood.testsupport.Texts.latin1;
+import static heartwood.testsupport.Texts.remaining;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -157,8 +159,8 @@ class RunsTest {
     }
     long middle = all.get(all.size() / 2).died;
     Floors floors = new Floors();
-    floors.add(bytes("key 1."), middle);
-    floors.add(bytes("key 2"), lastDeath()); // All keys with this prefix.
+    floors.add(latin1("key 1."), middle);
+    floors.add(latin1("key 2"), lastDeath()); // All keys with this prefix.
     setFloors(floors);
     assertThat(all).anyMatch(each -> isCovered(each, middle));
 
@@ -179,7 +181,7 @@ class RunsTest {
     long expected = writer.stats().byteCount() / STEP_BYTES;
     assertThat(expected).isGreaterThan(5);
     Floors floors = new Floors();
-    floors.add(bytes("key"), lastDeath());
+    floors.add(latin1("key"), lastDeath());
     setFloors(floors);
     int steps = 0;
     while (writer.wantsMerge()) {
@@ -199,8 +201,8 @@ class RunsTest {
   void aRunWithoutCoveredVersionsIsNotRewritten() {
     checkpoint(300);
     Floors floors = new Floors();
-    floors.add(bytes("nobody"), revision);
-    floors.add(bytes("key 0."), all.get(0).died - 1);
+    floors.add(latin1("nobody"), revision);
+    floors.add(latin1("key 0."), all.get(0).died - 1);
     long before = writer.stats().mergedBytes();
     setFloors(floors);
 
@@ -217,7 +219,7 @@ class RunsTest {
     }
     assertThat(writer.mergeStep(horizon)).isTrue();
     Floors floors = new Floors();
-    floors.add(bytes("key"), lastDeath());
+    floors.add(latin1("key"), lastDeath());
     setFloors(floors);
 
     mergeAll();
@@ -231,7 +233,7 @@ class RunsTest {
       checkpoint(300);
     }
     Floors floors = new Floors();
-    floors.add(bytes("key"), lastDeath());
+    floors.add(latin1("key"), lastDeath());
     setFloors(floors);
     assertThat(writer.mergeStep(horizon)).isTrue();
 
@@ -290,15 +292,15 @@ class RunsTest {
     }
     all.addAll(died);
     died.sort(
-        Comparator.comparing((Version each) -> bytes(each.key), Arrays::compareUnsigned)
+        Comparator.comparing((Version each) -> latin1(each.key), Arrays::compareUnsigned)
             .thenComparing(Version::died));
     while (writer.mustMerge()) {
       writer.mergeStep(horizon);
     }
     try (TablesWriter txn = tables.write()) {
       for (Version each : died) {
-        ByteBuffer value = ByteBuffer.wrap(bytes(each.value));
-        writer.add(txn, bytes(each.key), each.born, each.died, value);
+        ByteBuffer value = ByteBuffer.wrap(latin1(each.value));
+        writer.add(txn, latin1(each.key), each.born, each.died, value);
       }
       writer.endCheckpoint(txn, horizon);
       txn.commit();
@@ -347,13 +349,13 @@ class RunsTest {
   }
 
   private static @Nullable String found(RunReader runs, String key, long at) {
-    Row row = runs.find(bytes(key), Hash64.hash(0, bytes(key)), at);
+    Row row = runs.find(latin1(key), Hash64.hash(0, latin1(key)), at);
     return row == null ? null : text(row.value()) + "@" + row.born();
   }
 
   private static List<String> versions(RunReader runs, String key, long from, long to) {
     List<String> found = new ArrayList<>();
-    try (VersionWalk walk = runs.versions(bytes(key), Hash64.hash(0, bytes(key)), from, to)) {
+    try (VersionWalk walk = runs.versions(latin1(key), Hash64.hash(0, latin1(key)), from, to)) {
       while (walk.next()) {
         if (walk.born() <= to) {
           found.add(text(walk.value()) + "@" + walk.born() + "-" + walk.died());
@@ -378,15 +380,15 @@ class RunsTest {
   void bloomFilterHasNoFalseNegativesAndFewFalsePositives() {
     KeyFilter filter = new KeyFilter(10_000);
     for (int i = 0; i < 10_000; i++) {
-      filter.add(Hash64.hash(0, bytes("has " + i)));
+      filter.add(Hash64.hash(0, latin1("has " + i)));
     }
     ByteBuffer copy = ByteBuffer.allocate(filter.byteCount());
     filter.copyTo(0, copy);
     KeyFilter read = KeyFilter.of(copy.flip());
     int wrong = 0;
     for (int i = 0; i < 10_000; i++) {
-      assertThat(read.mayHold(Hash64.hash(0, bytes("has " + i)))).isTrue();
-      wrong += read.mayHold(Hash64.hash(0, bytes("has not " + i))) ? 1 : 0;
+      assertThat(read.mayHold(Hash64.hash(0, latin1("has " + i)))).isTrue();
+      wrong += read.mayHold(Hash64.hash(0, latin1("has not " + i))) ? 1 : 0;
     }
     assertThat(wrong).isLessThan(400);
   }
@@ -439,14 +441,8 @@ class RunsTest {
     return "key " + (random.nextInt(3) == 0 ? random.nextInt(3) : random.nextInt(80)) + ".";
   }
 
-  private static byte[] bytes(String text) {
-    return text.getBytes(ISO_8859_1);
-  }
-
   private static String text(ByteBuffer buffer) {
-    byte[] bytes = new byte[buffer.remaining()];
-    buffer.duplicate().get(bytes);
-    return new String(bytes, ISO_8859_1);
+    return new String(remaining(buffer), ISO_8859_1);
   }
 
   private void setFloors(Floors now) {

@@ -16,7 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -32,18 +32,13 @@ class LeafFinderTest implements ReadAhead.Posix {
   private final List<byte[]> keys = new ArrayList<>();
   private final List<Long> requested = new ArrayList<>();
   private final Path file;
-  private final LmdbTables tables;
+  @AutoClose private final LmdbTables tables;
   private final Table table;
 
   LeafFinderTest(@TempDir Path directory) {
     file = directory.resolve(DataFileCheck.FILE_NAME);
     tables = LmdbTables.open(directory, LmdbOptions.forState());
     table = tables.open("rows");
-  }
-
-  @AfterEach
-  void close() {
-    tables.close();
   }
 
   /** With pages of 4 KB, these trees have one, two and four levels. */

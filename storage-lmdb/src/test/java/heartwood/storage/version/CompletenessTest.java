@@ -23,7 +23,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Objects;
 import java.util.SplittableRandom;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -32,16 +32,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The sums follow every write, and nothing gives incomplete data a valid sum. */
 class CompletenessTest {
   private final Path temp;
-  private final RandomState state;
+  @AutoClose private final RandomState state;
 
   CompletenessTest(@TempDir Path temp) {
     this.temp = temp;
     state = new RandomState(temp.resolve("state"), 1);
-  }
-
-  @AfterEach
-  void close() {
-    state.close();
   }
 
   @Test

@@ -15,7 +15,7 @@ import heartwood.storage.memory.MemoryTables;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 /** When a store compresses its history, and what must not change when it does. */
@@ -26,13 +26,8 @@ class CompressedHistoryTest {
   private static final byte COMPRESSED = 1;
 
   private MemoryTables tables = new MemoryTables();
-  private VersionedStore store = open();
+  @AutoClose private VersionedStore store = open();
   private int revision;
-
-  @AfterEach
-  void close() {
-    store.close();
-  }
 
   @Test
   void checkpointsAndMergesBelowVersion3WritePlainBlocks() {

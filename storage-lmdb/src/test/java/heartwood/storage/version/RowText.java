@@ -1,5 +1,6 @@
 package heartwood.storage.version;
 
+import static heartwood.testsupport.Texts.remaining;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.storage.Applied;
@@ -89,8 +90,6 @@ final class RowText {
   }
 
   static String text(ByteBuffer buffer) {
-    byte[] bytes = new byte[buffer.remaining()];
-    buffer.duplicate().get(bytes);
-    return new String(bytes, StandardCharsets.ISO_8859_1);
+    return new String(remaining(buffer), StandardCharsets.ISO_8859_1);
   }
 }

@@ -3,16 +3,13 @@ package heartwood.storage.version;
 import static heartwood.storage.TestKinds.KINDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import ch.qos.logback.classic.Level;
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
 import heartwood.storage.Table;
 import heartwood.storage.Tables;
 import heartwood.storage.TablesReader;
 import heartwood.storage.TablesWriter;
 import heartwood.storage.WriteTxn;
 import heartwood.storage.memory.MemoryTables;
+import heartwood.testsupport.LogLines;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
@@ -20,9 +17,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
-import org.slf4j.LoggerFactory;
 
 /** How often checkpoints and rollbacks wait for a row, over a disk that the test plays. */
 class SliceReadAheadTest {
@@ -41,12 +37,7 @@ class SliceReadAheadTest {
   private int hints;
   private long diskReads;
   private MemoryTables tables = new MemoryTables();
-  private VersionedStore store = open();
-
-  @AfterEach
-  void close() {
-    store.close();
-  }
+  @AutoClose private VersionedStore store = open();
 
   @Test
   void aColdCheckpointWaitsOnlyInItsFirstSlice() {
@@ -130,20 +121,12 @@ class SliceReadAheadTest {
     }
     store.close();
     tables = tables.restart();
-    Logger logger = (Logger) LoggerFactory.getLogger(UnfinishedCheckpoint.class);
-    ListAppender<ILoggingEvent> lines = new ListAppender<>();
-    lines.start();
-    logger.setLevel(Level.INFO);
-    logger.addAppender(lines);
-    try {
+    LogLines lines = new LogLines(UnfinishedCheckpoint.class).withInfo();
+    try (lines) {
       store = open();
-    } finally {
-      logger.detachAppender(lines);
-      logger.setLevel(null);
     }
 
-    assertThat(lines.list)
-        .extracting(ILoggingEvent::getFormattedMessage)
+    assertThat(lines.all())
         .containsExactly(
             "rolling back an interrupted checkpoint restoredRows=1008",
             "interrupted checkpoint rolled back restoredRows=1600");

@@ -14,7 +14,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -31,14 +31,12 @@ class TombstoneCostTest {
   private static final int FEW_STEPS = 40;
 
   private final AtomicLong durableLogIndex = new AtomicLong(Long.MAX_VALUE);
+
+  @AutoClose
   private final VersionedStore store =
       VersionedStore.open(new MemoryTables(), KINDS, 1L << 30, durableLogIndex::get);
-  private long revision;
 
-  @AfterEach
-  void close() {
-    store.close();
-  }
+  private long revision;
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import heartwood.storage.WriteTxn;
 import heartwood.storage.memory.MemoryTables;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 /** Interrupted checkpoints that have left nothing in the table undo. */
@@ -14,12 +14,7 @@ class UnfinishedCheckpointTest {
   private static final int ROWS = 3 * CheckpointWriter.SliceSize.STEPPED.rows();
 
   private MemoryTables tables = new MemoryTables();
-  private VersionedStore store = open();
-
-  @AfterEach
-  void close() {
-    store.close();
-  }
+  @AutoClose private VersionedStore store = open();
 
   @Test
   void overwrittenRowsAreNoDamage() {

@@ -4,6 +4,7 @@ import heartwood.resp.ProtocolException;
 import heartwood.resp.Reply;
 import heartwood.resp.netty.ReplyDecoder;
 import heartwood.resp.netty.RequestEncoder;
+import heartwood.testsupport.Await;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.io.EOFException;
@@ -45,6 +46,11 @@ public final class RawConnection implements AutoCloseable {
     return open(port, timeout, plain -> plain);
   }
 
+  /** Connects with the usual timeout. */
+  public static RawConnection open(int port) throws IOException {
+    return open(port, Await.BOUND);
+  }
+
   /** Puts a protocol such as TLS over a connected socket. */
   public interface Layer {
     Socket over(Socket plain) throws IOException;
@@ -84,6 +90,15 @@ public final class RawConnection implements AutoCloseable {
   public Reply ask(String... words) {
     try {
       return call(words);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** Like {@link #ask}, on a connection of its own. */
+  public static Reply askAt(int port, String... words) {
+    try (RawConnection connection = open(port)) {
+      return connection.call(words);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

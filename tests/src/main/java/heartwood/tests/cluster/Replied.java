@@ -30,6 +30,20 @@ public final class Replied {
     return reply instanceof Reply.BulkString bulk ? bulk.value().utf8() : String.valueOf(reply);
   }
 
+  /**
+   * Like {@link #text}, but also gives numbers, statuses, errors and arrays without their types.
+   */
+  public static String plain(Reply reply) {
+    if (reply instanceof Reply.Array array) {
+      return array.elements().stream().map(Replied::plain).toList().toString();
+    } else if (reply instanceof Reply.IntegerReply integer) {
+      return Long.toString(integer.value());
+    } else if (reply instanceof Reply.SimpleString status) {
+      return status.text();
+    }
+    return reply instanceof Reply.SimpleError error ? error.message() : text(reply);
+  }
+
   public static List<String> texts(Reply reply) {
     return elements(reply).stream().map(Replied::text).toList();
   }

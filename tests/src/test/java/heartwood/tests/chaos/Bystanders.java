@@ -1,10 +1,10 @@
 package heartwood.tests.chaos;
 
+import static heartwood.testsupport.Await.BOUND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.resp.Reply;
 import heartwood.tests.cluster.LocalCluster;
-import heartwood.tests.cluster.RawConnection;
 import heartwood.tests.cluster.Replied;
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.RedisURI;
@@ -31,7 +31,6 @@ import redis.clients.jedis.csc.CacheConfig;
  */
 final class Bystanders extends CheckedLoad {
   private static final int PIPELINES_PER_NODE = 5;
-  private static final Duration BOUND = Duration.ofMinutes(2);
 
   /** It miscounts if it runs twice, or if another write runs in its middle. */
   private static final String SCRIPT =
@@ -74,7 +73,7 @@ final class Bystanders extends CheckedLoad {
     long n = 5 * client.successes();
     try {
       List<Reply> replies = Replied.pipelined(client.connection(), List.of(commands));
-      assertThat(String.join(" ", replies.stream().map(Bystanders::shown).toList()))
+      assertThat(String.join(" ", replies.stream().map(Replied::plain).toList()))
           .isEqualTo(
               "%1$d %1$d %2$d %2$d %3$d OK QUEUED QUEUED [%4$d, %4$d] %4$d %5$d",
               n + 1, n + 2, n + 3, n + 4, n + 5);
@@ -82,18 +81,6 @@ final class Bystanders extends CheckedLoad {
       throw new AssertionError("the connection broke", e);
     }
     client.succeed();
-  }
-
-  private static String shown(Reply reply) {
-    if (reply instanceof Reply.IntegerReply integer) {
-      return Long.toString(integer.value());
-    } else if (reply instanceof Reply.SimpleString simple) {
-      return simple.text();
-    } else if (reply instanceof Reply.Array) {
-      return Replied.elements(reply).stream().map(Bystanders::shown).toList().toString();
-    }
-    String error = RawConnection.errorOf(reply);
-    return error != null ? error : Replied.text(reply);
   }
 
   private void jedis(int port, String key, LoopingClient self) {

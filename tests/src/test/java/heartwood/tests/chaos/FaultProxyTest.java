@@ -1,5 +1,6 @@
 package heartwood.tests.chaos;
 
+import static heartwood.testsupport.Await.BOUND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.raft.message.Frame;
@@ -12,7 +13,6 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.ByteBuffer;
-import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -20,7 +20,6 @@ import org.junit.jupiter.api.Test;
 
 /** Nodes 1 and 3 call node 2 through the proxy; node 2 is the test itself. */
 class FaultProxyTest {
-  private static final Duration BOUND = Duration.ofMinutes(2);
 
   private final FaultProxy proxy = new FaultProxy(1);
   private ServerSocket nodeTwo;
@@ -108,7 +107,6 @@ class FaultProxyTest {
 
         Await.until(
             "a held byte",
-            BOUND,
             () -> proxy.heldBytes(FaultProxy.ANY_SERVER, FaultProxy.ANY_SERVER) == 1);
         assertThat(caller.getInputStream().available()).isZero();
       }
@@ -148,7 +146,7 @@ class FaultProxyTest {
       assertThat(first.hear()).isEqualTo(-1);
       second.called.close();
       assertThat(second.hearAnswer()).isEqualTo(-1);
-      Await.until("both are forgotten", BOUND, () -> proxy.connectionCount(1, 2) == 0);
+      Await.until("both are forgotten", () -> proxy.connectionCount(1, 2) == 0);
     }
   }
 
@@ -179,7 +177,7 @@ class FaultProxyTest {
       proxy.set(2, 1, LinkCondition.CUT);
 
       ends.answer('b');
-      Await.until("the answer is held", BOUND, () -> proxy.heldBytes(2, 1) == 1);
+      Await.until("the answer is held", () -> proxy.heldBytes(2, 1) == 1);
       ends.say('a');
       assertThat(ends.hear()).isEqualTo('a');
       assertThat(ends.caller.getInputStream().available()).isZero();
@@ -197,7 +195,7 @@ class FaultProxyTest {
 
       one.say('a');
       one.say('b');
-      Await.until("both are held", BOUND, () -> proxy.heldBytes(1, 2) == 2);
+      Await.until("both are held", () -> proxy.heldBytes(1, 2) == 2);
       three.say('c');
       assertThat(three.hear()).isEqualTo('c');
       assertThat(one.called.getInputStream().available()).isZero();
@@ -214,7 +212,7 @@ class FaultProxyTest {
       proxy.set(1, 2, LinkCondition.CLOGGED);
       ends.say('a');
       ends.caller.close();
-      Await.until("it is held", BOUND, () -> proxy.heldBytes(1, 2) == 1);
+      Await.until("it is held", () -> proxy.heldBytes(1, 2) == 1);
       assertThat(ends.called.getInputStream().available()).isZero();
 
       proxy.heal();

@@ -11,7 +11,6 @@ import heartwood.tools.proxy.FaultProxy;
 import heartwood.tools.proxy.LinkCondition;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -21,7 +20,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("slow")
 @Tag("long")
 class LostWaitRepliesTest {
-  private static final Duration BOUND = Duration.ofMinutes(2);
 
   @ParameterizedTest(name = "the leader is killed: {0}")
   @ValueSource(booleans = {true, false})
@@ -47,7 +45,7 @@ class LostWaitRepliesTest {
     try (RawConnection served = begin(port, "BLPOP", "first", "0");
         RawConnection unserved = begin(port, "BLPOP", "second", "0");
         RawConnection reader = begin(port, "XREAD", "BLOCK", "0", "STREAMS", "news", "$");
-        RawConnection atHome = RawConnection.open(port, BOUND);
+        RawConnection atHome = RawConnection.open(port);
         RawConnection atLeader = cluster.connect(leader)) {
       cluster.awaitInfo(leader, "clients", "blocked_clients", "3");
       atHome.call("XLEN", "news"); // Runs after the reader's first read, which resolves the $.
@@ -69,7 +67,7 @@ class LostWaitRepliesTest {
   }
 
   private static RawConnection begin(int port, String... command) throws IOException {
-    RawConnection connection = RawConnection.open(port, BOUND);
+    RawConnection connection = RawConnection.open(port);
     connection.send(command);
     connection.flush();
     return connection;

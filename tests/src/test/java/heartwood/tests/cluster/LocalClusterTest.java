@@ -10,7 +10,6 @@ import heartwood.testsupport.Await;
 import heartwood.testsupport.TestLog;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
@@ -22,7 +21,6 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 /** The fixture hides no fault of its nodes. */
 @Tag("slow")
 public class LocalClusterTest {
-  private static final Duration BOUND = Duration.ofMinutes(2);
 
   @Test
   void commandIsNotRepeatedAfterAnInternalError() {
@@ -43,7 +41,7 @@ public class LocalClusterTest {
   void commandIsNotRepeatedAfterItsConnectionBreaks() {
     try (LocalCluster cluster = LocalCluster.of(1)) {
       CompletableFuture<Reply> blocked = callInBackground(cluster, "BLPOP", "jobs", "0");
-      Await.until("the command blocks", BOUND, () -> hasInfo(cluster, "blocked_clients:1"));
+      Await.until("the command blocks", () -> hasInfo(cluster, "blocked_clients:1"));
 
       cluster.call(1, "CLIENT", "KILL", "TYPE", "normal");
       cluster.call(1, "LPUSH", "jobs", "only");
@@ -60,7 +58,7 @@ public class LocalClusterTest {
       cluster.start(1, "--election-timeout-ms", "200"); // After a start, commands wait for three.
       cluster.allowElections();
       CompletableFuture<Reply> write = callInBackground(cluster, "INCR", "n");
-      Await.until("the write is refused", BOUND, () -> hasInfo(cluster, "errorstat_CLUSTERDOWN"));
+      Await.until("the write is refused", () -> hasInfo(cluster, "errorstat_CLUSTERDOWN"));
 
       cluster.start(2);
 

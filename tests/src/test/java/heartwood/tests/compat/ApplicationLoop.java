@@ -7,7 +7,6 @@ import heartwood.tests.chaos.LoopingClient;
 import heartwood.tests.cluster.LocalCluster;
 import heartwood.testsupport.Await;
 import io.lettuce.core.RedisException;
-import java.time.Duration;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -60,7 +59,7 @@ final class ApplicationLoop extends CheckedLoad {
   /** Nothing acknowledged is missing. */
   @Override
   public void check() {
-    long value = Await.value("a read", Duration.ofMinutes(2), this::tryRead, got -> got >= 0);
+    long value = Await.value("a read", this::tryRead, got -> got >= 0);
     assertThat(value).as("counter").isGreaterThanOrEqualTo(successes());
   }
 

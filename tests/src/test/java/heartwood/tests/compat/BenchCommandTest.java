@@ -10,7 +10,6 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -144,7 +143,7 @@ class BenchCommandTest {
           "--for=100ms",
           "--rounds=1");
 
-      try (RawConnection client = RawConnection.open(port, Duration.ofMinutes(2))) {
+      try (RawConnection client = RawConnection.open(port)) {
         assertThat(client.call("DBSIZE")).isEqualTo(new Reply.IntegerReply(2 * 70));
       }
     }

@@ -3,7 +3,6 @@ package heartwood.tests.compat;
 import heartwood.tests.cluster.LocalCluster;
 import heartwood.tests.cluster.RawConnection;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -24,17 +23,12 @@ final class BusyClient implements AutoCloseable {
   }
 
   private void step(String user, String name, String[] command) {
-    try {
-      if (isLoggedIn) {
-        connection.call(command);
-      } else { // A follower may not have the user yet.
-        isLoggedIn =
-            RawConnection.errorOf(
-                    connection.call("HELLO", "2", "AUTH", user, user, "SETNAME", name))
-                == null;
-      }
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
+    if (isLoggedIn) {
+      connection.ask(command);
+    } else { // A follower may not have the user yet.
+      isLoggedIn =
+          RawConnection.errorOf(connection.ask("HELLO", "2", "AUTH", user, user, "SETNAME", name))
+              == null;
     }
   }
 

@@ -1,5 +1,6 @@
 package heartwood.tests.compat;
 
+import static heartwood.testsupport.Await.BOUND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.tests.cluster.LocalCluster;
@@ -16,7 +17,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.UnaryOperator;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -31,21 +32,16 @@ import redis.clients.jedis.csc.CacheConfig;
 /** The caches of client libraries follow the writes of clients at other nodes. */
 @Tag("slow")
 class ClientCacheTest {
-  private static final Duration BOUND = Duration.ofMinutes(2);
   private static final int ROUNDS = 50;
 
   @SuppressWarnings("NullAway.Init")
+  @AutoClose
   private static LocalCluster cluster;
 
   @BeforeAll
   static void start() {
     cluster = LocalCluster.of(3);
     cluster.awaitVersion();
-  }
-
-  @AfterAll
-  static void stop() {
-    cluster.close();
   }
 
   @Test
@@ -143,7 +139,7 @@ class ClientCacheTest {
     for (int round = 0; round < ROUNDS; round++) {
       String value = String.valueOf(round);
       cluster.call(round % 3 + 1, "SET", key, value);
-      Await.until("the cache forgets", BOUND, () -> value.equals(reader.apply(key)));
+      Await.until("the cache forgets", () -> value.equals(reader.apply(key)));
       assertThat(reader.apply(key)).isEqualTo(value);
     }
   }

@@ -1,13 +1,13 @@
 package heartwood.tests.compat;
 
+import static heartwood.testsupport.Await.BOUND;
+import static heartwood.testsupport.Texts.utf8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.tests.cluster.FreePorts;
 import heartwood.tests.cluster.LocalCluster;
 import heartwood.testsupport.Await;
 import heartwood.testsupport.Installed;
-import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
@@ -27,7 +27,6 @@ import redis.clients.jedis.Jedis;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("long")
 class CommandBarTest {
-  private static final Duration BOUND = Duration.ofMinutes(2);
 
   private LocalCluster cluster;
   private Browser browser;
@@ -145,7 +144,7 @@ class CommandBarTest {
   void typedBytesAndRepliesAreExact() {
     assertThat(type("SET k \"a\\nb\\x41\\xff;#+à\"")).isEqualTo("OK");
 
-    assertThat(client.get(bytes("k"))).isEqualTo(HexFormat.of().parseHex("610a6241ff3b232bc3a0"));
+    assertThat(client.get(utf8("k"))).isEqualTo(HexFormat.of().parseHex("610a6241ff3b232bc3a0"));
     assertThat(type("GET k")).isEqualTo("\"a\\nbA\\xff;#+\\xc3\\xa0\"");
     assertThat(type("ECHO voilà")).isEqualTo("voilà");
     assertThat(type("INCRBY n 9007199254740993")).isEqualTo("9007199254740993");
@@ -231,12 +230,7 @@ class CommandBarTest {
     browser.enter("#line", line);
     Await.until(
         "a reply to " + line,
-        BOUND,
         () -> !List.of("", "waits for the reply").contains(browser.text("#reply")));
     return browser.text("#reply");
-  }
-
-  private static byte[] bytes(String text) {
-    return text.getBytes(StandardCharsets.UTF_8);
   }
 }

@@ -6,8 +6,7 @@ import heartwood.tests.cluster.ClusterLayout;
 import heartwood.tests.cluster.LocalCluster;
 import heartwood.testsupport.Await;
 import heartwood.testsupport.Installed;
-import java.time.Duration;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
@@ -18,9 +17,8 @@ import org.junit.jupiter.api.Test;
 @Tag("long")
 @Order(1)
 class DashboardTest {
-  private static final Duration BOUND = Duration.ofMinutes(2);
 
-  private LocalCluster cluster;
+  @AutoClose private LocalCluster cluster;
 
   @BeforeEach
   void start() {
@@ -30,13 +28,6 @@ class DashboardTest {
             .withAdminPorts()
             .withOwnElections()
             .start();
-  }
-
-  @AfterEach
-  void stop() {
-    if (cluster != null) {
-      cluster.close();
-    }
   }
 
   @Test
@@ -92,7 +83,6 @@ class DashboardTest {
       String cells = ".lane .cell:not(.open)[data-last=\"" + last + "\"]";
       Await.until(
           () -> "entry " + last + " is committed in three logs: " + browser.text("#lanes"),
-          BOUND,
           () -> browser.evaluate("document.querySelectorAll('" + cells + "').length").equals("3"));
       assertThat(browser.errors()).isEmpty();
     }

@@ -1,14 +1,12 @@
 package heartwood.tests.compat;
 
 import heartwood.testsupport.Await;
-import java.time.Duration;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.json.JSONObject;
 
 /** The data browser in a {@link Browser}. Confined to one thread. */
 final class DataPage {
-  private static final Duration BOUND = Duration.ofMinutes(2);
 
   private final Browser browser;
   private int loadCount;
@@ -27,7 +25,7 @@ final class DataPage {
     // Without a new query, the browser would only change the fragment.
     browser.navigate(
         "http://127.0.0.1:" + adminPort + "/data.html?" + ++loadCount + "#" + fragment);
-    Await.until("a new page", BOUND, () -> browser.evaluate("window.isOld").equals("undefined"));
+    Await.until("a new page", () -> browser.evaluate("window.isOld").equals("undefined"));
     browser.awaitText("#home", "read from");
     browser.awaitText("#first-revision", "@");
   }
@@ -35,7 +33,7 @@ final class DataPage {
   /** Clicks an element once it is there and visible. */
   void click(String selector) {
     String script = "(e => e?.checkVisibility() && !e.click())(" + element(selector) + ")";
-    Await.until("a click on " + selector, BOUND, () -> browser.evaluate(script).equals("true"));
+    Await.until("a click on " + selector, () -> browser.evaluate(script).equals("true"));
   }
 
   /** Sets a slider or a selection. */
@@ -66,7 +64,7 @@ final class DataPage {
   }
 
   private static void await(String what, Supplier<String> found, Predicate<String> isExpected) {
-    Await.until(() -> what + ", but: " + found.get(), BOUND, () -> isExpected.test(found.get()));
+    Await.until(() -> what + ", but: " + found.get(), () -> isExpected.test(found.get()));
   }
 
   /** From now on, requests whose form matches wait in the browser until {@link #release}. */

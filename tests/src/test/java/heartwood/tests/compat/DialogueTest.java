@@ -10,9 +10,8 @@ import heartwood.tests.rig.Dialogue;
 import heartwood.testsupport.Await;
 import heartwood.testsupport.RedisProcess;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.List;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -35,17 +34,13 @@ class DialogueTest {
   private static final String SCRIPT_TRACKING = "script-tracking.txt";
 
   @SuppressWarnings("NullAway.Init")
+  @AutoClose
   private static LocalCluster cluster;
 
   @BeforeAll
   static void start() {
     cluster = LocalCluster.of(3);
     cluster.awaitVersion();
-  }
-
-  @AfterAll
-  static void stop() {
-    cluster.close();
   }
 
   @Test
@@ -159,7 +154,6 @@ class DialogueTest {
   private static void awaitBlocked(int node, String count) {
     Await.until(
         count + " clients are blocked",
-        Duration.ofMinutes(2),
         () -> count.equals(cluster.info(node, "clients").get("blocked_clients")));
   }
 
@@ -201,8 +195,7 @@ class DialogueTest {
 
   private static RawConnection resp3(int node) throws IOException {
     cluster.awaitLeader();
-    RawConnection connection =
-        RawConnection.open(cluster.address(node).proxyPort(), Duration.ofMinutes(2));
+    RawConnection connection = RawConnection.open(cluster.address(node).proxyPort());
     connection.call("HELLO", "3");
     return connection;
   }

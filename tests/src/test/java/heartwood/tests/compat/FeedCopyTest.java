@@ -1,6 +1,7 @@
 package heartwood.tests.compat;
 
 import static heartwood.tests.chaos.FaultLoop.Fault.KILL_IN_TURN;
+import static heartwood.testsupport.Await.BOUND;
 import static heartwood.testsupport.Installed.PYTHON;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -17,7 +18,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -41,7 +41,6 @@ class FeedCopyTest {
 
   private static final int WRITES_A_MARK = 60;
   private static final int KEYS = 20;
-  private static final Duration BOUND = Duration.ofMinutes(2);
 
   @AutoClose
   private final LocalCluster cluster =
@@ -71,7 +70,7 @@ class FeedCopyTest {
     try {
       FaultLoop.run(List.of(KILL_IN_TURN, KILL_IN_TURN), new Writes(readers));
       call(1, "SELECT 0", "SET short-lived v PX 1");
-      Await.until("the expiry", BOUND, () -> isExpiryInFeed(cluster.awaitLeader()));
+      Await.until("the expiry", () -> isExpiryInFeed(cluster.awaitLeader()));
       call(1, "SET mark end");
       readers.await("end");
       cluster.awaitEqualStates();
@@ -117,12 +116,12 @@ class FeedCopyTest {
       JedisFeedCopy copy, Future<Map<String, Integer>> jedis, Process python, Path output) {
     /** Waits until both have compared their copies at the last mark that was written. */
     void await(String mark) {
-      Await.until("Jedis at " + mark, BOUND, () -> copy.compared.equals(mark) || jedis.isDone());
+      Await.until("Jedis at " + mark, () -> copy.compared.equals(mark) || jedis.isDone());
       if (jedis.isDone()) {
         assertThat(jedis).succeedsWithin(BOUND);
       }
       String line = "compared " + mark + "\n";
-      Await.until(this::printed, BOUND, () -> !python.isAlive() || printed().contains(line));
+      Await.until(this::printed, () -> !python.isAlive() || printed().contains(line));
       assertThat(printed()).contains(line);
     }
 
@@ -171,7 +170,6 @@ class FeedCopyTest {
     String write = "SET filler " + "v".repeat(256 << 10);
     Await.until(
         "the logs begin after " + last,
-        BOUND,
         () -> {
           call(other, "SELECT 2", write);
           return cluster.raft(other, "first_log_index") > last + 1
@@ -195,7 +193,6 @@ class FeedCopyTest {
   private void call(int node, String... commands) {
     Await.until(
         "node " + node + " executes commands",
-        BOUND,
         () -> {
           try (RawConnection connection = cluster.connect(node)) {
             for (String command : commands) {

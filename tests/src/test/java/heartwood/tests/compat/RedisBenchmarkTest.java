@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import heartwood.tests.cluster.LocalCluster;
 import java.util.List;
 import java.util.regex.Pattern;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -43,20 +43,13 @@ class RedisBenchmarkTest {
   /** One full pipeline for each of the 50 clients. */
   private static final int REQUESTS = 800;
 
-  private static LocalCluster cluster;
+  @AutoClose private static LocalCluster cluster;
   private RedisTool benchmark;
 
   @BeforeAll
   static void start() {
     RedisTool.require("redis-benchmark");
     cluster = LocalCluster.of(3);
-  }
-
-  @AfterAll
-  static void stop() {
-    if (cluster != null) {
-      cluster.close();
-    }
   }
 
   @BeforeEach

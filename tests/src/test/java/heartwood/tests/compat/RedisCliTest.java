@@ -1,11 +1,10 @@
 package heartwood.tests.compat;
 
+import static heartwood.testsupport.Texts.joined;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.tests.cluster.LocalCluster;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -14,20 +13,13 @@ import org.junit.jupiter.api.Test;
 /** redis-cli in the ways in which people use it. */
 @Tag("slow")
 class RedisCliTest {
-  private static LocalCluster cluster;
+  @AutoClose private static LocalCluster cluster;
   private RedisTool cli;
 
   @BeforeAll
   static void start() {
     RedisTool.require("redis-cli");
     cluster = LocalCluster.of(3);
-  }
-
-  @AfterAll
-  static void stop() {
-    if (cluster != null) {
-      cluster.close();
-    }
   }
 
   @BeforeEach
@@ -74,10 +66,7 @@ class RedisCliTest {
 
   @Test
   void massInsertionByPipe() {
-    String commands =
-        IntStream.range(0, 3000)
-            .mapToObj(i -> "SET p" + i + " " + i)
-            .collect(Collectors.joining("\r\n"));
+    String commands = joined(3000, "\r\n", i -> "SET p" + i + " " + i);
     for (int node = 1; node <= 3; node++) {
       String output =
           cli.runWithInput(commands + "\r\n", "-p", cluster.address(node).proxyPort(), "--pipe");
@@ -88,10 +77,7 @@ class RedisCliTest {
 
   @Test
   void scanningFindsEveryKeyOnce() {
-    String commands =
-        IntStream.range(0, 500)
-            .mapToObj(i -> "SET s" + i + " x")
-            .collect(Collectors.joining("\r\n"));
+    String commands = joined(500, "\r\n", i -> "SET s" + i + " x");
     cli.runWithInput(commands + "\r\n", "-p", cluster.address(1).proxyPort(), "--pipe");
     for (int node = 1; node <= 3; node++) {
       for (int port :

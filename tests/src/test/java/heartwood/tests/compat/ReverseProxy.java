@@ -9,7 +9,6 @@ import heartwood.testsupport.Installed;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 
 /**
@@ -17,7 +16,6 @@ import java.util.List;
  * recipe's addresses are replaced by loopback, and TLS is removed.
  */
 record ReverseProxy(Process process, int port) implements AutoCloseable {
-  private static final Duration BOUND = Duration.ofMinutes(2);
 
   /** One process that writes nothing outside its directory. */
   private static final String NGINX =
@@ -82,7 +80,7 @@ record ReverseProxy(Process process, int port) implements AutoCloseable {
             .start();
     ReverseProxy proxy = new ReverseProxy(process, port);
     try {
-      Await.until(command[0] + " listens", BOUND, () -> !process.isAlive() || proxy.listens());
+      Await.until(command[0] + " listens", () -> !process.isAlive() || proxy.listens());
       if (!process.isAlive()) {
         throw new AssertionError(command[0] + " has ended: " + Files.readString(output));
       }
@@ -95,7 +93,7 @@ record ReverseProxy(Process process, int port) implements AutoCloseable {
 
   private boolean listens() {
     try {
-      RawConnection.open(port, BOUND).close();
+      RawConnection.open(port).close();
       return true;
     } catch (IOException e) {
       return false;

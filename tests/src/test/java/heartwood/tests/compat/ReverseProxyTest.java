@@ -1,5 +1,6 @@
 package heartwood.tests.compat;
 
+import static heartwood.testsupport.Await.BOUND;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -13,7 +14,6 @@ import java.io.InputStreamReader;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
@@ -26,7 +26,6 @@ import org.junit.jupiter.api.io.TempDir;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("long")
 class ReverseProxyTest {
-  private static final Duration BOUND = Duration.ofMinutes(2);
 
   /** Chromium resolves names below localhost to loopback by itself. For a node it is any name. */
   private static final String NAME = "ops.localhost";
@@ -100,12 +99,12 @@ class ReverseProxyTest {
   void haproxyServesPlainClientsOnEveryNode(@TempDir Path dir) throws IOException {
     for (int node = 1; node <= 3; node++) {
       int port = cluster.address(node).adminPort();
-      Await.until("the node is ready", BOUND, () -> isReady(port));
+      Await.until("the node is ready", () -> isReady(port));
     }
     try (ReverseProxy haproxy = ReverseProxy.haproxy(cluster, dir);
-        RawConnection first = RawConnection.open(haproxy.port(), BOUND);
-        RawConnection second = RawConnection.open(haproxy.port(), BOUND);
-        RawConnection third = RawConnection.open(haproxy.port(), BOUND)) {
+        RawConnection first = RawConnection.open(haproxy.port());
+        RawConnection second = RawConnection.open(haproxy.port());
+        RawConnection third = RawConnection.open(haproxy.port())) {
       for (RawConnection client : List.of(first, second, third)) {
         assertThat(client.call("MSET", "a", "1", "b", "2")).isEqualTo(new Reply.SimpleString("OK"));
       }

@@ -31,7 +31,6 @@ import redis.clients.jedis.RedisSentinelClient;
 @Tag("long")
 class SentinelClientTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
-  private static final Duration BOUND = Duration.ofMinutes(2);
   private static final String NAME = "mymaster";
 
   @AutoClose
@@ -106,7 +105,7 @@ class SentinelClientTest {
   }
 
   private RawConnection connect(int node) throws IOException {
-    return RawConnection.open(sentinelPorts.get(node - 1), BOUND);
+    return RawConnection.open(sentinelPorts.get(node - 1));
   }
 
   /** The number of the master that a node tells; 0 if it knows none yet. */
@@ -129,7 +128,6 @@ class SentinelClientTest {
   void awaitOneMaster() {
     Await.until(
         "all nodes tell one master",
-        BOUND,
         () -> {
           List<Integer> told = cluster.members().stream().map(this::master).distinct().toList();
           return told.size() == 1 && told.get(0) != 0;

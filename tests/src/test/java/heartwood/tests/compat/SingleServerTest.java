@@ -1,5 +1,6 @@
 package heartwood.tests.compat;
 
+import static heartwood.testsupport.Await.BOUND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.server.ServerNode;
@@ -12,9 +13,7 @@ import heartwood.testsupport.Await;
 import io.lettuce.core.RedisURI;
 import io.lettuce.core.cluster.RedisClusterClient;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -29,7 +28,6 @@ import redis.clients.jedis.Transaction;
 /** A server without cluster-members serves plain clients and cluster clients on its one port. */
 @Tag("slow")
 class SingleServerTest {
-  private static final Duration BOUND = Duration.ofMinutes(2);
   private static final int BOUND_MILLIS = (int) BOUND.toMillis();
   private static final String HOST = "127.0.0.1";
 
@@ -76,7 +74,7 @@ class SingleServerTest {
   @Test
   void slotsAreEnforcedOnRequest() throws ConfigException, IOException {
     try (ServerNode node = start(1, "--port 0 --cluster-allow-cross-slot no");
-        RawConnection client = RawConnection.open(node.port(), BOUND)) {
+        RawConnection client = RawConnection.open(node.port())) {
       assertThat(RawConnection.errorOf(client.call("DEL", "a", "b"))).startsWith("CROSSSLOT");
     }
   }
@@ -127,14 +125,11 @@ class SingleServerTest {
     String[] error = new String[1];
     Await.until(
         "RAFT " + subcommand + " is accepted",
-        BOUND,
         () -> {
-          try (RawConnection client = RawConnection.open(node.port(), BOUND)) {
-            error[0] = RawConnection.errorOf(client.call("RAFT", subcommand, member.toString()));
-            return error[0] == null || !error[0].startsWith("TRYAGAIN");
-          } catch (IOException e) {
-            throw new UncheckedIOException(e);
-          }
+          error[0] =
+              RawConnection.errorOf(
+                  RawConnection.askAt(node.port(), "RAFT", subcommand, member.toString()));
+          return error[0] == null || !error[0].startsWith("TRYAGAIN");
         });
     assertThat(error[0]).isNull();
   }

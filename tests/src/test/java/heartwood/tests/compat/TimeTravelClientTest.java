@@ -9,7 +9,7 @@ import io.lettuce.core.RedisURI;
 import io.lettuce.core.api.StatefulRedisConnection;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -23,7 +23,7 @@ import redis.clients.jedis.exceptions.JedisDataException;
 class TimeTravelClientTest {
   private static final int BOUND_MILLIS = 120_000;
 
-  private static LocalCluster cluster;
+  @AutoClose private static LocalCluster cluster;
   private static long revision;
 
   /** A past of a string and a hash, which are now something else. */
@@ -39,13 +39,6 @@ class TimeTravelClientTest {
       jedis.set("k", "new");
       jedis.del("h");
       jedis.waitReplicas(2, 10_000);
-    }
-  }
-
-  @AfterAll
-  static void stop() {
-    if (cluster != null) {
-      cluster.close();
     }
   }
 

@@ -1,5 +1,6 @@
 package heartwood.tests.compat;
 
+import static heartwood.testsupport.Await.BOUND;
 import static heartwood.testsupport.Installed.PYTHON;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -34,7 +35,6 @@ import redis.clients.jedis.Jedis;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @SuppressWarnings("NullAway.Init") // JUnit calls start() first.
 class TlsClientsTest {
-  private static final Duration BOUND = Duration.ofMinutes(2);
   private static final String HOST = "127.0.0.1";
   private static final String PASSWORD = "sesame";
 

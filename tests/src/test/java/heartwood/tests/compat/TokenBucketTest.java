@@ -1,5 +1,6 @@
 package heartwood.tests.compat;
 
+import static heartwood.testsupport.Await.BOUND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.tests.cluster.ClusterLayout;
@@ -28,7 +29,6 @@ import org.junit.jupiter.api.Test;
 class TokenBucketTest {
   private static final int TOKENS = 100;
   private static final int CLIENTS = 2;
-  private static final Duration BOUND = Duration.ofMinutes(2);
 
   @AutoClose private final LocalCluster cluster = ClusterLayout.of(3).withOwnElections().start();
 
@@ -51,7 +51,7 @@ class TokenBucketTest {
       clients.add(client);
     }
 
-    Await.until("some tokens are taken", BOUND, () -> granted.get() >= TOKENS / 3);
+    Await.until("some tokens are taken", () -> granted.get() >= TOKENS / 3);
     cluster.kill(leader);
     cluster.awaitLeaderAfter(term);
     for (Thread client : clients) {

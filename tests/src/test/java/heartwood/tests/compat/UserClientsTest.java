@@ -1,5 +1,6 @@
 package heartwood.tests.compat;
 
+import static heartwood.testsupport.Await.BOUND;
 import static heartwood.testsupport.Installed.PYTHON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -31,7 +32,6 @@ import redis.clients.jedis.exceptions.JedisAccessControlException;
 @Tag("slow")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class UserClientsTest {
-  private static final Duration BOUND = Duration.ofMinutes(2);
   private static final Reply OK = new Reply.SimpleString("OK");
 
   private final LocalCluster cluster = LocalCluster.of(3, "--slowlog-log-slower-than", "0");
@@ -150,7 +150,6 @@ class UserClientsTest {
       blocked.flush();
       Await.until(
           "the client is blocked",
-          BOUND,
           () -> Replied.text(cluster.call(follower, "CLIENT", "LIST")).contains("flags=b"));
 
       cluster.call(cluster.awaitLeader(), "ACL", "DELUSER", "gone");

@@ -117,15 +117,6 @@ class PageExamplesTest {
     if (reply instanceof Reply.Array array) {
       return array.elements().stream().map(PageExamplesTest::text).toList().toString();
     }
-    if (reply instanceof Reply.IntegerReply) {
-      return "" + Replied.number(reply);
-    }
-    if (reply instanceof Reply.SimpleString status) {
-      return status.text();
-    }
-    if (reply instanceof Reply.SimpleError error) {
-      return error.message();
-    }
-    return reply instanceof Reply.Null ? "nil" : Replied.text(reply);
+    return reply instanceof Reply.Null ? "nil" : Replied.plain(reply);
   }
 }

@@ -6,7 +6,6 @@ import heartwood.resp.Reply;
 import heartwood.tests.cluster.RawConnection;
 import heartwood.tests.cluster.Replied;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,11 +39,7 @@ final class Client implements AutoCloseable {
   }
 
   Reply tryCall(String... words) {
-    try {
-      return connection.call(words);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    return connection.ask(words);
   }
 
   void callAll(List<String[]> commands) throws IOException {

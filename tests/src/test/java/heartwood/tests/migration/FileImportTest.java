@@ -1,7 +1,7 @@
 package heartwood.tests.migration;
 
+import static heartwood.testsupport.Texts.utf8;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.rdb.EntryId;
@@ -76,13 +76,13 @@ class FileImportTest extends MigrationRig {
     Path file =
         rdb(
             writer -> {
-              writer.key(0, bytes("s"), 0);
+              writer.key(0, utf8("s"), 0);
               StreamWriter stream = writer.beginStream(0);
               stream.state(new EntryId(count, 0), count, EntryId.ZERO, 1);
-              stream.group(bytes("g"), new EntryId(count, 0), count, count);
+              stream.group(utf8("g"), new EntryId(count, 0), count, count);
               IntStream.rangeClosed(1, count).forEach(i -> stream.pending(new EntryId(i, 0), 1, i));
               stream.consumers(1);
-              stream.consumer(bytes("c"), 1, 1, count);
+              stream.consumer(utf8("c"), 1, 1, count);
               IntStream.rangeClosed(1, count).forEach(i -> stream.owned(new EntryId(i, 0)));
             });
 
@@ -293,7 +293,7 @@ class FileImportTest extends MigrationRig {
   @Test
   void checkFindsWhatTheClusterHasInTheWay() throws IOException {
     heartwood.call("FUNCTION", "LOAD", library("own"));
-    Path file = rdb(writer -> writer.function(bytes(library("other"))));
+    Path file = rdb(writer -> writer.function(utf8(library("other"))));
 
     assertThat(importing(file, "--check").expect(1)).contains("Use --replace");
     assertThat(importing(file, "--check", "--replace").expect(1)).contains("f already exists");
@@ -305,9 +305,9 @@ class FileImportTest extends MigrationRig {
     Path file =
         rdb(
             writer -> {
-              writer.key(0, bytes("k"), 1000);
+              writer.key(0, utf8("k"), 1000);
               writer.beginList(1);
-              writer.element(ByteBuffer.wrap(bytes("expired")));
+              writer.element(ByteBuffer.wrap(utf8("expired")));
             });
 
     assertThat(importing(file, "--replace").expect(0)).contains("Did not compare 1 key");
@@ -321,9 +321,9 @@ class FileImportTest extends MigrationRig {
     Path file =
         rdb(
             writer -> {
-              writer.key(0, bytes(name), 0);
+              writer.key(0, utf8(name), 0);
               writer.beginList(1);
-              writer.element(ByteBuffer.wrap(bytes("v")));
+              writer.element(ByteBuffer.wrap(utf8("v")));
             });
 
     assertRefused(file, name);
@@ -354,9 +354,9 @@ class FileImportTest extends MigrationRig {
   }
 
   private static void writeList(RdbWriter writer, int database) {
-    writer.key(database, bytes("k"), 0);
+    writer.key(database, utf8("k"), 0);
     writer.beginList(1);
-    writer.element(ByteBuffer.wrap(bytes("new")));
+    writer.element(ByteBuffer.wrap(utf8("new")));
   }
 
   private Path rdb(Consumer<RdbWriter> contents) throws IOException {
@@ -381,9 +381,5 @@ class FileImportTest extends MigrationRig {
 
   private Path file(String latin1) throws IOException {
     return Files.writeString(Files.createTempFile(directory, "source", ""), latin1, ISO_8859_1);
-  }
-
-  private static byte[] bytes(String text) {
-    return text.getBytes(UTF_8);
   }
 }

@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 abstract class MigrationRig {
   Path directory;
-  Client heartwood;
+  @AutoClose Client heartwood;
 
   abstract LocalCluster cluster();
 
@@ -29,11 +29,6 @@ abstract class MigrationRig {
     heartwood = new Client(cluster().address(1).proxyPort());
     heartwood.tryCall("IMPORT", "END");
     heartwood.run("FLUSHALL", "FUNCTION FLUSH");
-  }
-
-  @AfterEach
-  final void disconnect() {
-    heartwood.close();
   }
 
   final ToolRun importing(Object... arguments) {

@@ -228,7 +228,7 @@ class RewindToolTest {
 
   private static String now(RawConnection client) throws IOException {
     Reply revision = Replied.elements(client.call("TIMELINE", "NOW")).get(0);
-    return "@" + ((Reply.IntegerReply) revision).value();
+    return "@" + Replied.number(revision);
   }
 
   private ToolRun rewind(int node, String options) {

@@ -6,7 +6,7 @@ import heartwood.tests.cluster.FreePorts;
 import heartwood.tests.cluster.LocalCluster;
 import heartwood.testsupport.HttpCall;
 import java.net.http.HttpResponse;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -16,12 +16,8 @@ class AdminCommandTest {
   private final int port = FreePorts.find(1).get(0);
 
   @SuppressWarnings("NullAway.Init") // Each test starts it with flags of its own.
+  @AutoClose
   private LocalCluster cluster;
-
-  @AfterEach
-  void stop() {
-    cluster.close();
-  }
 
   @Test
   void commandRunsInItsDatabaseAndAtItsMoment() throws Exception {

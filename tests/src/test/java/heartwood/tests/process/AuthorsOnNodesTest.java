@@ -1,5 +1,6 @@
 package heartwood.tests.process;
 
+import static heartwood.testsupport.Await.BOUND;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -29,7 +30,6 @@ class AuthorsOnNodesTest {
   private static final int CONNECTIONS = Integer.getInteger("authors.connections", 200);
   private static final int ROUNDS = CONNECTIONS < 100_000 ? 1 : 5;
   private static final int AT_ONCE = 200;
-  private static final Duration BOUND = Duration.ofMinutes(2);
 
   @AutoClose private final LocalCluster cluster = LocalCluster.of(3);
 
@@ -44,8 +44,7 @@ class AuthorsOnNodesTest {
         writeWithNewNames(follower, "round-" + round + "-" + i + "-");
       }
       int least = Math.min(CONNECTIONS / ROUNDS, AuthorTable.MAX_NAMES / 2);
-      Await.until(
-          "the follower has applied", BOUND, () -> info(follower, "history_authors") >= least);
+      Await.until("the follower has applied", () -> info(follower, "history_authors") >= least);
       assertThat(info(follower, "history_authors")).isBetween(least, AuthorTable.MAX_NAMES);
       report(follower, "after " + (round + 1L) * CONNECTIONS / ROUNDS + " connections");
 
@@ -53,7 +52,6 @@ class AuthorsOnNodesTest {
       cluster.callAgainAfter("ERR no clock jump", follower, "RAFT", "CONFIRMTIME");
       Await.until(
           "no node has an author",
-          BOUND,
           () -> IntStream.rangeClosed(1, 3).allMatch(node -> info(node, "history_authors") == 0));
       report(follower, "behind the horizon");
     }

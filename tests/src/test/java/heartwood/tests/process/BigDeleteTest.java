@@ -11,7 +11,6 @@ import heartwood.tests.rig.WaitProbe;
 import heartwood.testsupport.Await;
 import heartwood.testsupport.Seeds;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
@@ -84,11 +83,7 @@ class BigDeleteTest {
   }
 
   private static Reply replyOf(RawConnection connection, String... words) {
-    try {
-      return connection.call(words);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    return connection.ask(words);
   }
 
   /** Returns when nothing is left of what is gone: then the leader proposes no more sweeps. */

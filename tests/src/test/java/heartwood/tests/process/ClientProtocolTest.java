@@ -15,7 +15,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -64,16 +64,12 @@ class ClientProtocolTest {
           "sunsubscribe");
 
   @SuppressWarnings("NullAway.Init")
+  @AutoClose
   private static LocalCluster cluster;
 
   @BeforeAll
   static void start() {
     cluster = LocalCluster.of(3);
-  }
-
-  @AfterAll
-  static void stop() {
-    cluster.close();
   }
 
   private static RawConnection connect() throws IOException {

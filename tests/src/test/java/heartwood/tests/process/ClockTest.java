@@ -10,7 +10,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -20,15 +20,9 @@ import org.junit.jupiter.api.Test;
 class ClockTest {
   private static final Duration HOUR = Duration.ofHours(1);
   private static final Duration DAY = Duration.ofDays(1);
-  private static final Duration BOUND = Duration.ofMinutes(2);
   private static final int NODES = 3;
 
-  private final LocalCluster cluster = LocalCluster.of(NODES);
-
-  @AfterEach
-  void stop() {
-    cluster.close();
-  }
+  @AutoClose private final LocalCluster cluster = LocalCluster.of(NODES);
 
   @Test
   void expiredKeyStaysExpiredWhenTheLeadersClockIsSetBack() {
@@ -56,14 +50,12 @@ class ClockTest {
     cluster.clock(leader).set(DAY);
     Await.until(
         "the leader says that its clock is off",
-        BOUND,
         () -> clockOffsetMillis(leader) > DAY.toMillis() - HOUR.toMillis());
     cluster.call(1, "SET", "lock", "x", "PX", "2000");
     String expected = "clocks that differ from the log time: n" + leader + " is 86";
     int other = leader % NODES + 1;
     Await.until(
         "another node explains it",
-        BOUND,
         () -> cluster.call(other, "RAFT", "EXPLAIN").toString().contains(expected));
 
     cluster.clock(leader).set(Duration.ZERO);
@@ -101,7 +93,7 @@ class ClockTest {
     cluster.stop(restarted);
     cluster.start(restarted);
     cluster.allowElections();
-    Await.until("the restarted node leads", BOUND, () -> leadsAfterTransfer(restarted));
+    Await.until("the restarted node leads", () -> leadsAfterTransfer(restarted));
     long inAnHour = Instant.now().plus(HOUR).getEpochSecond();
     cluster.call(restarted, "SET", "dated", "x", "EXAT", Long.toString(inAnHour));
     assertThat(cluster.integer(restarted, "EXISTS", "hours", "dated")).isEqualTo(2);
@@ -128,9 +120,7 @@ class ClockTest {
       single.call(1, "SET", "lock", "x", "PX", "2000");
 
       Await.until(
-          "the lock is gone",
-          BOUND,
-          () -> !(single.call(1, "GET", "lock") instanceof Reply.BulkString));
+          "the lock is gone", () -> !(single.call(1, "GET", "lock") instanceof Reply.BulkString));
     }
   }
 
@@ -140,8 +130,7 @@ class ClockTest {
     cluster.call(1, "SET", "hours", "x", "EX", "7200");
 
     setAllClocks(HOUR); // And nobody writes.
-    Await.until(
-        "an hour has passed", BOUND, () -> cluster.integer(1, "PTTL", "hours") <= HOUR.toMillis());
+    Await.until("an hour has passed", () -> cluster.integer(1, "PTTL", "hours") <= HOUR.toMillis());
     long told = cluster.integer(1, "PTTL", "hours");
     setAllClocks(Duration.ZERO);
 
@@ -176,7 +165,6 @@ class ClockTest {
       int asked = node;
       Await.until(
           () -> "TTL through node " + asked + ": " + cluster.integer(asked, "TTL", "key"),
-          BOUND,
           () -> cluster.integer(asked, "TTL", "key") <= 98);
     }
   }
@@ -192,7 +180,7 @@ class ClockTest {
   }
 
   private void awaitAbsent(String key) {
-    Await.until(key + " is gone", BOUND, () -> !isPresent(1, key));
+    Await.until(key + " is gone", () -> !isPresent(1, key));
   }
 
   private long appliedIndex(int node) {

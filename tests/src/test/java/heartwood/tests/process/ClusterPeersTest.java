@@ -1,5 +1,6 @@
 package heartwood.tests.process;
 
+import static heartwood.testsupport.Await.BOUND;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -34,7 +35,6 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -55,7 +55,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 @Tag("long")
 class ClusterPeersTest {
-  private static final Duration BOUND = Duration.ofMinutes(2);
 
   private final List<MemberAddress> addresses = ClusterLayout.of(3).members();
   private final List<Integer> adminPorts = FreePorts.find(3);
@@ -101,10 +100,10 @@ class ClusterPeersTest {
     processes.get(0).destroyForcibly().waitFor();
     Directories.delete(directoryOf(0));
     wipe(1);
-    Await.until("the survivor has no leader", BOUND, () -> !isReady(2));
+    Await.until("the survivor has no leader", () -> !isReady(2));
     startInBackground(1);
     startProcess(0);
-    Await.until(this::processLog, BOUND, () -> processLog().contains("but no leader that can add"));
+    Await.until(this::processLog, () -> processLog().contains("but no leader that can add"));
     assertThat(directoryOf(0)).doesNotExist();
     assertThat(directoryOf(1)).doesNotExist();
   }
@@ -114,7 +113,7 @@ class ClusterPeersTest {
     startInBackground(0);
 
     String missing = "missing: " + addresses.get(1).peer();
-    Await.until(() -> get(0, "/readyz"), BOUND, () -> get(0, "/readyz").contains(missing));
+    Await.until(() -> get(0, "/readyz"), () -> get(0, "/readyz").contains(missing));
     assertThat(get(0, "/readyz")).startsWith("503 [-]cluster failed: ");
     assertThat(get(0, "/livez")).isEqualTo("200 ok\n");
   }
@@ -217,7 +216,7 @@ class ClusterPeersTest {
     named.put("HEARTWOOD_CLUSTER_SELF", self);
     named.put("HEARTWOOD_CLUSTER_PEERS", self + "," + addresses.get(1).peer());
     startProcess(named);
-    Await.until(this::processLog, BOUND, () -> get(0, "/readyz").contains("missing"));
+    Await.until(this::processLog, () -> get(0, "/readyz").contains("missing"));
 
     requireListener(own.peerPort(), "127.0.0.1", "::1");
 
@@ -308,7 +307,7 @@ class ClusterPeersTest {
   }
 
   private void crash(int peer) {
-    Await.until("the node has started", BOUND, () -> nodes.containsKey(peer));
+    Await.until("the node has started", () -> nodes.containsKey(peer));
     new NodeControl(Objects.requireNonNull(nodes.remove(peer))).halt();
   }
 
@@ -330,7 +329,7 @@ class ClusterPeersTest {
   }
 
   private void awaitReady(int peer) {
-    Await.until("peer " + peer + " is ready", BOUND, () -> isReady(peer));
+    Await.until("peer " + peer + " is ready", () -> isReady(peer));
   }
 
   private boolean isReady(int peer) {
@@ -350,14 +349,10 @@ class ClusterPeersTest {
   /** Repeats a command, because a busy machine may cause elections. */
   private void awaitReply(int peer, String part, String... command) {
     Await.until(
-        () -> part + " in " + call(peer, command), BOUND, () -> call(peer, command).contains(part));
+        () -> part + " in " + call(peer, command), () -> call(peer, command).contains(part));
   }
 
   private String call(int peer, String... command) {
-    try (RawConnection client = RawConnection.open(addresses.get(peer).proxyPort(), BOUND)) {
-      return client.call(command).toString();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    return RawConnection.askAt(addresses.get(peer).proxyPort(), command).toString();
   }
 }

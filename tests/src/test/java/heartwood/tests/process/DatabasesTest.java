@@ -6,24 +6,17 @@ import heartwood.resp.Reply;
 import heartwood.tests.cluster.LocalCluster;
 import heartwood.tests.cluster.RawConnection;
 import java.io.IOException;
-import java.time.Duration;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** SELECT on the redirect port: the database that a client has chosen is not lost on the way. */
 @Tag("slow")
 class DatabasesTest {
-  private static final Duration BOUND = Duration.ofMinutes(2);
   private static final int NODES = 3;
   private static final Reply OK = new Reply.SimpleString("OK");
 
-  private final LocalCluster cluster = LocalCluster.of(NODES);
-
-  @AfterEach
-  void stop() {
-    cluster.close();
-  }
+  @AutoClose private final LocalCluster cluster = LocalCluster.of(NODES);
 
   @Test
   void clientKeepsItsSelectedDatabaseOnEveryNode() throws IOException {
@@ -57,6 +50,6 @@ class DatabasesTest {
   }
 
   private RawConnection redirectPort(int node) throws IOException {
-    return RawConnection.open(cluster.address(node).redirectPort(), BOUND);
+    return RawConnection.open(cluster.address(node).redirectPort());
   }
 }

@@ -9,7 +9,6 @@ import heartwood.tests.cluster.RawConnection;
 import heartwood.tests.cluster.Replied;
 import heartwood.testsupport.Await;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -32,7 +31,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 class PeerCompressionTest {
   private static final int VALUES = Integer.getInteger("json.values", 50);
   private static final int NODES = 3;
-  private static final Duration BOUND = Duration.ofMinutes(2);
   private static final String SENT = "total_net_repl_output_bytes";
   private static final String PLAIN = "total_net_repl_uncompressed_bytes";
   private static final List<String> WORDS =
@@ -114,8 +112,7 @@ class PeerCompressionTest {
   }
 
   private void awaitEqualStates() {
-    Await.until(
-        "equal digests", BOUND, () -> digest(1).equals(digest(2)) && digest(2).equals(digest(3)));
+    Await.until("equal digests", () -> digest(1).equals(digest(2)) && digest(2).equals(digest(3)));
   }
 
   private String digest(int node) {

@@ -8,7 +8,6 @@ import heartwood.tests.cluster.RawConnection;
 import heartwood.tests.cluster.Replied;
 import heartwood.testsupport.Await;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -24,7 +23,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("slow")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ProxyObservationTest {
-  private static final Duration BOUND = Duration.ofMinutes(2);
   private static final Reply OK = new Reply.SimpleString("OK");
 
   private final LocalCluster cluster = LocalCluster.of(2);
@@ -190,7 +188,6 @@ class ProxyObservationTest {
   private void awaitBlocked(int node, String clients, String keys) {
     Await.until(
         () -> "clients: " + cluster.info(node, "clients"),
-        BOUND,
         () -> {
           Map<String, String> info = cluster.info(node, "clients");
           return clients.equals(info.get("blocked_clients"))

@@ -1,5 +1,6 @@
 package heartwood.tests.process;
 
+import static heartwood.testsupport.Await.BOUND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.resp.Reply;
@@ -11,7 +12,6 @@ import heartwood.tests.rig.IoThreadRuns;
 import heartwood.testsupport.Await;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -27,7 +27,6 @@ import org.junit.jupiter.api.Test;
 @Tag("long")
 @AlsoWithIoThreads
 class PubSubTest {
-  private static final Duration BOUND = Duration.ofMinutes(2);
   private static final int NODES = 3;
 
   @AutoClose private final LocalCluster cluster;
@@ -49,7 +48,7 @@ class PubSubTest {
         clients.add(proxy(node));
         clients.get(node - 1).call("SUBSCRIBE", "ready");
       }
-      Await.until("all nodes get messages", BOUND, () -> publishReady().equals("" + NODES));
+      Await.until("all nodes get messages", () -> publishReady().equals("" + NODES));
     } finally {
       clients.forEach(RawConnection::close);
     }
@@ -161,14 +160,9 @@ class PubSubTest {
   private static void awaitKeyEvents(RawConnection client) {
     Await.until(
         "key events are on",
-        BOUND,
         () -> {
-          try {
-            return say(client.call("CONFIG", "GET", "notify-keyspace-events"))
-                .equals("notify-keyspace-events AE");
-          } catch (IOException e) {
-            throw new UncheckedIOException(e);
-          }
+          return say(client.ask("CONFIG", "GET", "notify-keyspace-events"))
+              .equals("notify-keyspace-events AE");
         });
   }
 
@@ -219,7 +213,6 @@ class PubSubTest {
     List<String> heard = new ArrayList<>();
     Await.until(
         "a message",
-        BOUND,
         () -> {
           try {
             action.run();
@@ -265,7 +258,7 @@ class PubSubTest {
 
     void awaitMore(int messages) {
       int wanted = acknowledged.size() + messages;
-      Await.until(this + ": " + wanted + " messages", BOUND, () -> acknowledged.size() >= wanted);
+      Await.until(this + ": " + wanted + " messages", () -> acknowledged.size() >= wanted);
     }
   }
 

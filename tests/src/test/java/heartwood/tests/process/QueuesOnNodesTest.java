@@ -10,7 +10,6 @@ import heartwood.tests.cluster.Replied;
 import heartwood.tests.rig.AlsoWithIoThreads;
 import heartwood.tests.rig.IoThreadRuns;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -32,7 +31,6 @@ import org.junit.jupiter.api.Test;
 @Tag("long")
 @AlsoWithIoThreads
 class QueuesOnNodesTest {
-  private static final Duration BOUND = Duration.ofMinutes(2);
   private static final int JOBS = 400;
   private static final int WORKERS = 4;
 
@@ -137,7 +135,7 @@ class QueuesOnNodesTest {
 
   /** Each way to take jobs has a queue of its name. */
   private Void work(int port, String pop) throws IOException {
-    try (RawConnection worker = RawConnection.open(port, BOUND)) {
+    try (RawConnection worker = RawConnection.open(port)) {
       while (true) {
         boolean isLast = isOver;
         Reply reply = worker.call(pop, pop, "0.5");

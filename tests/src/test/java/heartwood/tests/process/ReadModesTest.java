@@ -16,7 +16,6 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 class ReadModesTest {
   private static final int WRITES = 100;
-  private static final Duration BOUND = Duration.ofMinutes(2);
 
   @Test
   void followerReadsAndLeaseReadsSeeTheLatestWrite() {
@@ -51,7 +50,6 @@ class ReadModesTest {
       Reply none = new Reply.IntegerReply(0);
       Await.until(
           "the leader has heard that the others' clocks agree",
-          BOUND,
           () -> cluster.call(leader, "EXISTS", "key").equals(none));
 
       assertThat(cluster.call(follower, "EXISTS", "key")).isEqualTo(new Reply.IntegerReply(0));
@@ -76,7 +74,6 @@ class ReadModesTest {
       cluster.call(follower, "SET", "key", "value");
       Await.until(
           "the follower answers while it hears its leader",
-          BOUND,
           () -> {
             try {
               return staleRead(cluster, follower).equals(Reply.BulkString.utf8("value"));
@@ -90,7 +87,6 @@ class ReadModesTest {
 
       Await.until(
           "the follower refuses",
-          BOUND,
           () -> {
             try {
               String error = RawConnection.errorOf(staleRead(cluster, follower));
@@ -103,8 +99,7 @@ class ReadModesTest {
   }
 
   private static Reply staleRead(LocalCluster cluster, int node) throws IOException {
-    try (RawConnection connection =
-        RawConnection.open(cluster.address(node).redirectPort(), BOUND)) {
+    try (RawConnection connection = RawConnection.open(cluster.address(node).redirectPort())) {
       connection.call("READONLY");
       return connection.call("GET", "key");
     }

@@ -56,7 +56,6 @@ import org.junit.jupiter.params.provider.CsvSource;
  */
 @Tag("slow")
 class ReleasedDataTest {
-  private static final Duration BOUND = Duration.ofMinutes(2);
   private static final String FOLDER = "tests/src/test/resources/heartwood/tests/released";
 
   /**
@@ -138,7 +137,7 @@ class ReleasedDataTest {
 
   private List<String> keysAt(long startMillis) throws Exception {
     try (RunningNode node = new RunningNode(directory, clockFrom(startMillis));
-        RawConnection client = RawConnection.open(node.port, BOUND)) {
+        RawConnection client = RawConnection.open(node.port)) {
       return Replied.texts(client.call("KEYS", "*"));
     }
   }
@@ -208,9 +207,8 @@ class ReleasedDataTest {
       String reached = "raft_cluster_version:" + ClusterVersion.LATEST;
       Await.until(
           reached,
-          BOUND,
           () -> {
-            try (RawConnection client = RawConnection.open(port, BOUND)) {
+            try (RawConnection client = RawConnection.open(port)) {
               return client.call("INFO", "raft").toString().contains(reached);
             } catch (IOException e) {
               return false;

@@ -15,11 +15,8 @@ import heartwood.tests.cluster.RawConnection;
 import heartwood.tests.cluster.Replied;
 import heartwood.tests.rig.SteadyFlags;
 import heartwood.testsupport.Await;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Clock;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
@@ -32,7 +29,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 @SuppressWarnings("NullAway.Init") // JUnit sets the directory, and each test the address.
 class StandbyTest {
-  private static final Duration BOUND = Duration.ofMinutes(2);
   private static final int STANDBY = 4;
 
   @TempDir private Path directory;
@@ -105,7 +101,6 @@ class StandbyTest {
     voters.call(1, "SET", "late", "1");
     Await.until(
         "the old cluster misses its learner",
-        BOUND,
         () -> Replied.text(voters.call(1, "RAFT", "EXPLAIN")).contains("silent: n4"));
 
     assertThat(voters.integer(1, "EXISTS", "new")).isZero();
@@ -125,28 +120,18 @@ class StandbyTest {
   }
 
   private static void await(ServerNode node, String command, Predicate<String> isWanted) {
-    Await.until(() -> ask(node, command), BOUND, () -> isWanted.test(ask(node, command)));
+    Await.until(() -> ask(node, command), () -> isWanted.test(ask(node, command)));
   }
 
   /** The reply of the proxy port, with spaces between the elements of an array. */
   private static String ask(ServerNode node, String command) {
-    try (RawConnection connection = RawConnection.open(node.proxyPort(), BOUND)) {
-      return flat(connection.call(command.split(" ", -1)));
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    return flat(RawConnection.askAt(node.proxyPort(), command.split(" ", -1)));
   }
 
   private static String flat(Reply reply) {
     if (reply instanceof Reply.Array array) {
       return String.join(" ", array.elements().stream().map(StandbyTest::flat).toList());
     }
-    if (reply instanceof Reply.IntegerReply integer) {
-      return String.valueOf(integer.value());
-    }
-    if (reply instanceof Reply.SimpleString simple) {
-      return simple.text();
-    }
-    return reply instanceof Reply.SimpleError error ? error.message() : Replied.text(reply);
+    return Replied.plain(reply);
   }
 }

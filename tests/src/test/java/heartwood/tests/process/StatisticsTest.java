@@ -6,25 +6,19 @@ import static org.assertj.core.api.Assertions.entry;
 import heartwood.resp.Reply;
 import heartwood.tests.cluster.LocalCluster;
 import heartwood.tests.cluster.RawConnection;
+import heartwood.tests.cluster.Replied;
 import heartwood.testsupport.Await;
 import heartwood.tools.client.Words;
 import java.io.IOException;
-import java.time.Duration;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What a node counts of what it does. */
 @Tag("slow")
 class StatisticsTest {
-  private static final Duration BOUND = Duration.ofMinutes(2);
 
-  private final LocalCluster cluster = LocalCluster.of(1);
-
-  @AfterEach
-  void stop() {
-    cluster.close();
-  }
+  @AutoClose private final LocalCluster cluster = LocalCluster.of(1);
 
   @Test
   void readsCountKeyspaceHitsAndMisses() throws IOException {
@@ -55,7 +49,6 @@ class StatisticsTest {
       connection.call("SET", "first", "x", "EX", "1000");
       Await.until(
           () -> "avg_ttl: " + cluster.info(1, "keyspace"),
-          BOUND,
           () ->
               cluster
                   .info(1, "keyspace")
@@ -93,7 +86,6 @@ class StatisticsTest {
   private void awaitKeysOfGroups(String count) {
     Await.until(
         "groups wait for " + count + " keys",
-        BOUND,
         () -> count.equals(cluster.info(1, "clients").get("total_blocking_keys_on_nokey")));
   }
 
@@ -109,9 +101,9 @@ class StatisticsTest {
       connection.call("SET", "third", "x", "EX", "100");
       connection.call("EXPIRE", "third", "-1"); // It is deleted, and has not expired.
     }
-    Await.until("the keys are gone", BOUND, () -> cluster.integer(1, "DBSIZE") == 0);
+    Await.until("the keys are gone", () -> cluster.integer(1, "DBSIZE") == 0);
 
-    Await.until(() -> "expired: " + expiredKeys(), BOUND, () -> expiredKeys().equals("2"));
+    Await.until(() -> "expired: " + expiredKeys(), () -> expiredKeys().equals("2"));
   }
 
   private String expiredKeys() {
@@ -217,7 +209,7 @@ class StatisticsTest {
       connection.call("CONFIG", "SET", "slowlog-log-slower-than", "-1");
 
       Reply slow = connection.call("SLOWLOG", "GET");
-      assertThat(((Reply.Array) slow).elements()).hasSize(2);
+      assertThat(Replied.elements(slow)).hasSize(2);
       assertThat(slow.toString())
           .contains("GET", "SET", "key", "value", "127.0.0.1:", "me")
           .doesNotContain("dropped");

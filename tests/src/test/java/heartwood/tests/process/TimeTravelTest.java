@@ -6,10 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import heartwood.resp.Reply;
 import heartwood.tests.cluster.LocalCluster;
 import heartwood.tests.cluster.RawConnection;
+import heartwood.tests.cluster.Replied;
 import heartwood.testsupport.Await;
 import heartwood.testsupport.Sizes;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
@@ -18,7 +18,6 @@ import org.junit.jupiter.api.Test;
 /** Reading the past by every port of every node. */
 @Tag("slow")
 class TimeTravelTest {
-  private static final Duration BOUND = Duration.ofMinutes(2);
 
   /** In milliseconds: a follower may lag behind for a while. */
   private static final String LONG_WAIT = "60000";
@@ -31,7 +30,7 @@ class TimeTravelTest {
   }
 
   private static long number(Reply reply, int element) {
-    return ((Reply.IntegerReply) ((Reply.Array) reply).elements().get(element)).value();
+    return Replied.number(Replied.elements(reply).get(element));
   }
 
   /** Revision and time of the present, by the leader. */
@@ -48,7 +47,7 @@ class TimeTravelTest {
       Reply then = leader.call("AT", "-0s", "WITHREV", "GET", "travel");
       revision = number(then, 0);
       millis = number(then, 1);
-      assertThat(text(((Reply.Array) then).elements().get(2))).isEqualTo("old");
+      assertThat(text(Replied.elements(then).get(2))).isEqualTo("old");
       leader.call("SET", "travel", "new");
       long last = number(now(leader), 0);
 
@@ -76,7 +75,6 @@ class TimeTravelTest {
       for (RawConnection each : List.of(leader, follower)) {
         Await.until(
             "so long ago it was new already",
-            BOUND,
             () -> {
               try {
                 return text(each.call("AT", "-300ms", "GET", "ago")).equals("new");

@@ -4,7 +4,6 @@ import heartwood.tests.cluster.LocalCluster;
 import heartwood.tests.cluster.RawConnection;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
-import java.time.Duration;
 import java.util.regex.Pattern;
 import javax.management.JMException;
 import javax.management.ObjectName;
@@ -16,7 +15,6 @@ import javax.management.ObjectName;
  * argument is the number of writes.
  */
 final class TracingCost {
-  private static final Duration BOUND = Duration.ofMinutes(2);
 
   /** A row of a class histogram: rank, instances, bytes, class. */
   private static final Pattern TRACING_ROW =
@@ -47,7 +45,7 @@ final class TracingCost {
 
   private static long objectsFor(int writes, int port) throws IOException, JMException {
     long before = tracingObjects();
-    try (RawConnection client = RawConnection.open(port, BOUND)) {
+    try (RawConnection client = RawConnection.open(port)) {
       for (int i = 0; i < writes; i++) {
         String error = RawConnection.errorOf(client.call("SET", "key", "value"));
         if (error != null) {

@@ -8,10 +8,9 @@ import heartwood.tests.cluster.RawConnection;
 import heartwood.tests.cluster.Replied;
 import heartwood.testsupport.Await;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -20,16 +19,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** WAIT and WAITAOF: who waits for followers waits, and nobody else does. */
 @Tag("slow")
 class WaitTest {
-  private static final Duration BOUND = Duration.ofMinutes(2);
   private static final int NODES = 3;
   private static final long TIMEOUT_MILLIS = 200;
 
-  private final LocalCluster cluster = LocalCluster.of(NODES);
-
-  @AfterEach
-  void stop() {
-    cluster.close();
-  }
+  @AutoClose private final LocalCluster cluster = LocalCluster.of(NODES);
 
   @Test
   void allFollowersHoldAWriteWhenWaitSaysSo() throws IOException {
@@ -92,8 +85,7 @@ class WaitTest {
   @Test
   void aFollowerHasNoWritesToWaitFor() throws IOException {
     int follower = cluster.awaitLeader() % NODES + 1;
-    try (RawConnection connection =
-        RawConnection.open(cluster.address(follower).redirectPort(), BOUND)) {
+    try (RawConnection connection = RawConnection.open(cluster.address(follower).redirectPort())) {
       assertThat(RawConnection.errorOf(connection.call("WAIT", "1", "0")))
           .startsWith("ERR WAIT cannot be used with replica instances.");
     }
@@ -142,12 +134,11 @@ class WaitTest {
   private void awaitWaiting(int leader, int count) {
     Await.until(
         count + " wait",
-        BOUND,
         () ->
             Integer.toString(count).equals(cluster.info(leader, "clients").get("blocked_clients")));
   }
 
   private static long integer(Reply reply) {
-    return ((Reply.IntegerReply) reply).value();
+    return Replied.number(reply);
   }
 }

@@ -5,9 +5,6 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
 import heartwood.resp.Reply;
 import heartwood.server.config.MemberAddress;
 import heartwood.server.replication.NoResult;
@@ -15,6 +12,7 @@ import heartwood.tests.cluster.LocalCluster;
 import heartwood.tests.cluster.RawConnection;
 import heartwood.tests.cluster.Replied;
 import heartwood.testsupport.Await;
+import heartwood.testsupport.LogLines;
 import heartwood.tools.client.ClientOptions;
 import heartwood.tools.client.RedisClient;
 import java.io.EOFException;
@@ -30,7 +28,6 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.slf4j.LoggerFactory;
 
 /** A write runs once, and only for a client that is still there: with real sockets. */
 @Tag("slow")
@@ -158,12 +155,9 @@ class WriteOnceTest {
   void delayedWriteOfAClientThatHasTimedOutDoesNotRun() throws IOException {
     cluster.call(leader, "ACL", "SETUSER", "slow", "on", ">pw", "~*", "+@all");
     cluster.call(leader, "CONFIG", "SET", "user-rate-limit", "slow 0 100");
-    Logger logger =
-        (Logger) LoggerFactory.getLogger("heartwood.server.net.connection.RequestReader");
-    ListAppender<ILoggingEvent> log = new ListAppender<>();
-    log.start();
-    logger.addAppender(log);
-    try (RawConnection leaving = connect(leader)) {
+    LogLines log = new LogLines("heartwood.server.net.connection.RequestReader");
+    try (log;
+        RawConnection leaving = connect(leader)) {
       leaving.call("AUTH", "slow", "pw");
       leaving.send("ECHO", "x".repeat(10_000));
       leaving.send("INCR", "n");
@@ -178,10 +172,8 @@ class WriteOnceTest {
                 leaving.receive();
               })
           .isInstanceOf(EOFException.class);
-    } finally {
-      logger.detachAppender(log);
     }
-    assertThat(log.list).anyMatch(line -> line.getMessage().startsWith("waiting commands dropped"));
+    assertThat(log.all()).anyMatch(line -> line.startsWith("waiting commands dropped"));
     assertThat(cluster.integer(leader, "EXISTS", "n")).isZero();
   }
 

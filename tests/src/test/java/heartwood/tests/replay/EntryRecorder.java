@@ -1,5 +1,6 @@
 package heartwood.tests.replay;
 
+import static heartwood.testsupport.Await.BOUND;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.util.Objects.requireNonNull;
 
@@ -22,7 +23,6 @@ import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -33,7 +33,6 @@ import org.junit.jupiter.api.io.TempDir;
  * digest after each command, and then reads the node's log. docs/testing.md has the command.
  */
 class EntryRecorder {
-  private static final Duration BOUND = Duration.ofMinutes(2);
   private static final long MAX_PAUSE_MILLIS = 300;
 
   private record Result(String command, String reply, long appliedIndex, long digest) {}
@@ -119,7 +118,6 @@ class EntryRecorder {
   private void awaitInfo(String line) {
     Await.until(
         line,
-        BOUND,
         () -> {
           try (Connection connection = new Connection(port)) {
             return connection.call(List.of("INFO", "everything")).contains(line);

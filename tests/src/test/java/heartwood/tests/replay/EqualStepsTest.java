@@ -1,5 +1,6 @@
 package heartwood.tests.replay;
 
+import static heartwood.testsupport.Await.BOUND;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -50,7 +51,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 @Tag("long")
 class EqualStepsTest {
-  private static final Duration BOUND = Duration.ofMinutes(2);
   private static final int PIPELINE = Integer.getInteger("steps.pipeline", 200);
 
   private final Path directory;
@@ -160,13 +160,13 @@ class EqualStepsTest {
     if (!command.contains("$REVISION")) {
       return command;
     }
-    Reply now = ((Reply.Array) call(client, "TIMELINE NOW")).elements().get(0);
-    String revision = Long.toString(((Reply.IntegerReply) now).value());
+    Reply now = Replied.elements(call(client, "TIMELINE NOW")).get(0);
+    String revision = Long.toString(Replied.number(now));
     return command.stream().map(word -> word.replace("$REVISION", revision)).toList();
   }
 
   private static void awaitInfo(RespConnection client, String line) {
-    Await.until(line, BOUND, () -> info(client).contains(line));
+    Await.until(line, () -> info(client).contains(line));
   }
 
   private static String info(RespConnection client) {

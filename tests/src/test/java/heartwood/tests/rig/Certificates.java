@@ -1,5 +1,7 @@
 package heartwood.tests.rig;
 
+import static heartwood.testsupport.Await.BOUND;
+
 import heartwood.server.net.tls.Authorities;
 import heartwood.server.net.tls.Identity;
 import heartwood.server.net.tls.UnusableTlsException;
@@ -17,7 +19,6 @@ import org.jspecify.annotations.Nullable;
 
 /** A new CA in a directory, with the certificates node, client and expired. Immutable. */
 public final class Certificates {
-  private static final Duration BOUND = Duration.ofMinutes(2);
 
   private final Path directory;
 

@@ -5,7 +5,6 @@ import heartwood.tests.cluster.RawConnection;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -36,7 +35,6 @@ import java.util.stream.Stream;
  * <p>Stateless.
  */
 public final class Dialogue {
-  private static final Duration BOUND = Duration.ofMinutes(2);
 
   private Dialogue() {}
 
@@ -115,7 +113,7 @@ public final class Dialogue {
     }
 
     static Speaker open(int port, boolean isResp3) throws IOException {
-      RawConnection connection = RawConnection.open(port, BOUND);
+      RawConnection connection = RawConnection.open(port);
       if (isResp3) {
         connection.call("HELLO", "3");
       }

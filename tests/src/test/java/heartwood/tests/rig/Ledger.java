@@ -11,7 +11,6 @@ import heartwood.tests.cluster.RawConnection;
 import heartwood.tests.cluster.Replied;
 import heartwood.testsupport.Await;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -120,7 +119,6 @@ public final class Ledger extends CheckedLoad {
         cluster.awaitServing(connection);
         Await.until(
             "node " + node + " has all writes",
-            Duration.ofMinutes(2),
             () ->
                 connection.ask("GET", "checks") instanceof Reply.BulkString text
                     && Long.parseLong(text.value().utf8()) >= checks);

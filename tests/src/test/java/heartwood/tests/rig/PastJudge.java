@@ -9,8 +9,6 @@ import heartwood.tests.cluster.Replied;
 import heartwood.tests.rig.PastNotes.Note;
 import heartwood.testsupport.Await;
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -27,7 +25,6 @@ import org.jspecify.annotations.Nullable;
  * tell different stories, or one that does not fit together. Confined.
  */
 public final class PastJudge implements AutoCloseable {
-  private static final Duration BOUND = Duration.ofMinutes(2);
 
   private final LocalCluster cluster;
   private final List<RawConnection> nodes = new ArrayList<>();
@@ -50,17 +47,12 @@ public final class PastJudge implements AutoCloseable {
       String[] last = {"AT", "@" + lastRevision, "DBSIZE"};
       Await.until(
           () -> "a node at @" + lastRevision + ": " + errorOf(connection, last),
-          BOUND,
           () -> errorOf(connection, last) == null);
     }
   }
 
   private static @Nullable String errorOf(RawConnection connection, String... words) {
-    try {
-      return RawConnection.errorOf(connection.call(words));
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    return RawConnection.errorOf(connection.ask(words));
   }
 
   public long lastRevision() {
@@ -290,7 +282,6 @@ public final class PastJudge implements AutoCloseable {
   public void awaitForgotten(long revision) {
     Await.until(
         () -> "@" + revision + " is forgotten\n" + cluster.describe(),
-        BOUND,
         () -> {
           for (RawConnection node : nodes) {
             String error = errorOf(node, "AT", "@" + revision, "DBSIZE");

@@ -3,6 +3,7 @@ package heartwood.tests.rig;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.resp.Reply;
+import heartwood.tests.cluster.Replied;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -51,7 +52,7 @@ final class Session {
       return entries.isEmpty() ? "" : textOf(entries.get(0).value());
     }
     assertThat(reply).isInstanceOf(Reply.Array.class);
-    List<Reply> elements = ((Reply.Array) reply).elements();
+    List<Reply> elements = Replied.elements(reply);
     return elements.isEmpty() ? "" : textOf(elements.get(1));
   }
 }

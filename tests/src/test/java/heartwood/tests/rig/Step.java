@@ -3,6 +3,7 @@ package heartwood.tests.rig;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.resp.Reply;
+import heartwood.tests.cluster.Replied;
 import java.util.List;
 import java.util.function.BiConsumer;
 
@@ -102,7 +103,7 @@ record Step(List<String> words, BiConsumer<Session, Reply> onReply, Runner onLos
         (session, reply) -> {
           Outcome outcome = Outcome.ofReply(reply);
           if (outcome == Outcome.ACKNOWLEDGED) {
-            session.register(key).onCount(((Reply.IntegerReply) reply).value());
+            session.register(key).onCount(Replied.number(reply));
           } else if (outcome == Outcome.UNKNOWN) {
             session.register(key).onUnknownCount();
           }

@@ -9,7 +9,6 @@ import heartwood.tests.rig.Certificates;
 import heartwood.testsupport.Await;
 import heartwood.tools.client.ClientTls;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
@@ -20,7 +19,6 @@ import org.jspecify.annotations.Nullable;
  * command, until it is closed. It never retries, and checks every reply and every message.
  */
 final class SteadyLoad implements AutoCloseable {
-  private static final Duration BOUND = Duration.ofMinutes(2);
 
   private final String name;
   private final AtomicLong rounds = new AtomicLong();
@@ -72,7 +70,7 @@ final class SteadyLoad implements AutoCloseable {
 
   void awaitMoreRounds(int count) {
     long wanted = rounds.get() + count;
-    Await.until(name + " goes on", BOUND, () -> rounds.get() >= wanted || run.isDone());
+    Await.until(name + " goes on", () -> rounds.get() >= wanted || run.isDone());
     run.getNow(null);
   }
 

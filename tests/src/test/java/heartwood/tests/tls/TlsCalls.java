@@ -25,14 +25,7 @@ record TlsCalls(int port, @Nullable ClientTls tls) {
   }
 
   static String text(Reply reply) {
-    String error = RawConnection.errorOf(reply);
-    if (error != null) {
-      return error;
-    }
-    if (reply instanceof Reply.IntegerReply number) {
-      return String.valueOf(number.value());
-    }
-    return reply instanceof Reply.SimpleString simple ? simple.text() : Replied.text(reply);
+    return reply instanceof Reply.Array ? Replied.text(reply) : Replied.plain(reply);
   }
 
   /** A field of INFO; empty if there is none. */

@@ -10,6 +10,7 @@ import heartwood.server.net.tls.Identity;
 import heartwood.server.net.tls.UnusableTlsException;
 import heartwood.tests.cluster.LocalCluster;
 import heartwood.tests.rig.Certificates;
+import heartwood.testsupport.LogLines;
 import io.netty.handler.ssl.OpenSsl;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -123,7 +124,7 @@ class TlsInputsTest {
   void rareKeysWorkWithTheJdkAndBoringSslNamesThatWayOut() throws UnusableTlsException {
     Assumptions.assumeTrue(OpenSsl.isAvailable(), "BoringSSL does not run here");
     RARE_KEYS.forEach((name, key) -> files.issue(name, "ca", key, PEER));
-    try (LogLines log = new LogLines();
+    try (LogLines log = new LogLines("heartwood.server.net");
         LocalCluster cluster = LocalCluster.of(1, files.flags("node", "--tls-clients", "allow"))) {
       TlsCalls plain = new TlsCalls(cluster.address(1).proxyPort(), null);
       for (String name : RARE_KEYS.keySet()) {

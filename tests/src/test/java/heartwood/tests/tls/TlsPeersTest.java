@@ -1,5 +1,6 @@
 package heartwood.tests.tls;
 
+import static heartwood.testsupport.Await.BOUND;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -15,10 +16,10 @@ import heartwood.tests.cluster.RawConnection;
 import heartwood.tests.rig.Certificates;
 import heartwood.tests.rig.SteadyFlags;
 import heartwood.testsupport.Await;
+import heartwood.testsupport.LogLines;
 import heartwood.tools.client.ClientTls;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -26,7 +27,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -37,23 +38,17 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("slow")
 @Tag("long")
 class TlsPeersTest {
-  private static final Duration BOUND = Duration.ofMinutes(2);
   private static final String REFUSED = "connection refused port=peers host=127.0.0.1 reason=.*";
 
   private final Path directory;
   private final Certificates own;
   private final Certificates foreign;
-  private final LogLines log = new LogLines();
+  @AutoClose private final LogLines log = new LogLines("heartwood.server.net");
 
   TlsPeersTest(@TempDir Path directory) {
     this.directory = directory;
     own = new Certificates(directory.resolve("own"));
     foreign = new Certificates(directory.resolve("foreign"));
-  }
-
-  @AfterEach
-  void stop() {
-    log.close();
   }
 
   @ParameterizedTest
@@ -134,15 +129,13 @@ class TlsPeersTest {
     try {
       ServerConfig first = founder(peers, 0);
       starters.execute(() -> nodes.add(ServerNode.start(first, null)));
-      Await.until("a refusal by the empty node", BOUND, () -> refusesClient(ports.get(0)));
+      Await.until("a refusal by the empty node", () -> refusesClient(ports.get(0)));
 
       ServerConfig second = founder(peers, 1);
       starters.execute(() -> nodes.add(ServerNode.start(second, null)));
 
       Await.until(
-          "a leader",
-          BOUND,
-          () -> nodes.size() == 2 && nodes.stream().anyMatch(ServerNode::isLeader));
+          "a leader", () -> nodes.size() == 2 && nodes.stream().anyMatch(ServerNode::isLeader));
       assertThat(new TlsCalls(nodes.get(0).port(), null).info("tls_peers_plaintext"))
           .isEqualTo("0");
     } finally {

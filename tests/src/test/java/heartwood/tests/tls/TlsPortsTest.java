@@ -24,7 +24,6 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -37,7 +36,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** TLS on the ports of one node, for clients and for HTTP. */
 @Tag("slow")
 class TlsPortsTest {
-  private static final Duration BOUND = Duration.ofMinutes(2);
   private static final String MEGABYTE = "v".repeat(1 << 20);
 
   private final Path directory;
@@ -75,7 +73,7 @@ class TlsPortsTest {
   @Test
   void plaintextClientReadsItsRefusalAfterSendingALongPipeline() throws IOException {
     int port = start("--tls-clients", "require").port();
-    try (RawConnection plain = RawConnection.open(port, BOUND)) {
+    try (RawConnection plain = RawConnection.open(port)) {
       for (int i = 0; i < 8; i++) {
         plain.send("SET", "a", MEGABYTE);
       }
@@ -225,11 +223,11 @@ class TlsPortsTest {
     Certificates next = new Certificates(directory.resolve("next"));
 
     replace(own.key("node"), next.key("node"));
-    Await.until("an error", BOUND, () -> node.info("tls_reload_error").contains("not the key of"));
+    Await.until("an error", () -> node.info("tls_reload_error").contains("not the key of"));
     assertThat(new TlsCalls(node.port(), tls).info("tls_cert_serial")).isEqualTo(serial);
 
     replace(own.certificate("node"), next.certificate("node"));
-    Await.until("a new serial", BOUND, () -> !node.info("tls_cert_serial").equals(serial));
+    Await.until("a new serial", () -> !node.info("tls_cert_serial").equals(serial));
     ClientTls trustingNext = Certificates.client(next.authority(), own.identity("client"));
     assertThat(new TlsCalls(node.port(), trustingNext).call("PING")).isEqualTo("PONG");
   }
@@ -252,7 +250,7 @@ class TlsPortsTest {
       }
       slow.flush();
 
-      Await.until("unread replies", BOUND, () -> unreadBytes(node) > MEGABYTE.length());
+      Await.until("unread replies", () -> unreadBytes(node) > MEGABYTE.length());
       for (int i = 0; i < 20; i++) {
         assertThat(unreadBytes(node)).isLessThan(Runtime.getRuntime().maxMemory() / 16);
         assertThat(Replied.text(slow.receive()).equals(MEGABYTE)).isTrue();
@@ -277,7 +275,6 @@ class TlsPortsTest {
 
       Await.until(
           "the limit",
-          BOUND,
           () -> {
             node.call("PUBLISH", "news", MEGABYTE);
             return !node.info("client_output_buffer_limit_disconnections").equals("0");
@@ -297,8 +294,8 @@ class TlsPortsTest {
       leaving.endOutput();
 
       TlsCalls node = new TlsCalls(port, tls);
-      Await.until("one client", BOUND, () -> node.info("connected_clients").equals("1"));
-      Await.until("the write", BOUND, () -> node.call("GET", "a").equals("1"));
+      Await.until("one client", () -> node.info("connected_clients").equals("1"));
+      Await.until("the write", () -> node.call("GET", "a").equals("1"));
     }
   }
 

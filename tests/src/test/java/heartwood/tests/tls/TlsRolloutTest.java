@@ -9,7 +9,6 @@ import heartwood.tools.client.ClientTls;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -26,7 +25,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 @Tag("long")
 class TlsRolloutTest {
-  private static final Duration BOUND = Duration.ofMinutes(2);
   private static final int ROUNDS = Integer.getInteger("tls.rounds", 3);
   private static final int ROTATIONS = Integer.getInteger("tls.rotations", 1);
   private static final List<Integer> NODES = List.of(1, 2, 3);
@@ -129,7 +127,6 @@ class TlsRolloutTest {
     for (int node : NODES) {
       Await.until(
           () -> field + " " + value + " in " + node(node).call("INFO", "tls"),
-          BOUND,
           () -> node(node).info(field).equals(value));
     }
   }

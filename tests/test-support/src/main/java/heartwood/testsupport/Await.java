@@ -11,12 +11,23 @@ import java.util.function.Supplier;
 
 /** Waits until a condition holds, up to a time limit. Stateless. */
 public final class Await {
+  /** The usual limit, which is enough on a slow and busy machine. */
+  public static final Duration BOUND = Duration.ofMinutes(2);
+
   private static final long FIRST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
   /** More frequent checks would take CPU time from the nodes. */
   private static final long LONGEST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(16);
 
   private Await() {}
+
+  public static void until(String what, BooleanSupplier condition) {
+    until(what, BOUND, condition);
+  }
+
+  public static void until(Supplier<String> what, BooleanSupplier condition) {
+    until(what, BOUND, condition);
+  }
 
   /** Returns when the condition holds. Fails if it does not hold in time. */
   public static void until(String what, Duration bound, BooleanSupplier condition) {
@@ -42,6 +53,10 @@ public final class Await {
       LockSupport.parkNanos(pauseNanos);
       pauseNanos = Math.min(LONGEST_PAUSE_NANOS, 2 * pauseNanos);
     }
+  }
+
+  public static <T> T value(String what, Supplier<T> read, Predicate<T> isWanted) {
+    return value(what, BOUND, read, isWanted);
   }
 
   /** Reads a value until it is the wanted one, and returns it. A failure shows the last value. */

@@ -13,7 +13,7 @@ class AwaitTest {
   void theFirstAcceptedValueIsReturned() {
     Iterator<Integer> values = List.of(1, 2, 3).iterator();
 
-    int value = Await.value("above 1", Duration.ofMinutes(2), values::next, each -> each > 1);
+    int value = Await.value("above 1", values::next, each -> each > 1);
 
     assertThat(value).isEqualTo(2);
   }

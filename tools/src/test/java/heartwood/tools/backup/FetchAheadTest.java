@@ -28,8 +28,7 @@ class FetchAheadTest {
 
       try (FetchAhead ahead = new FetchAhead(storage, files)) {
         ahead.next().close();
-        Await.until(
-            "the downloads", TestNode.BOUND, () -> s3.ranges.size() >= FetchAhead.MAX_FILES);
+        Await.until("the downloads", () -> s3.ranges.size() >= FetchAhead.MAX_FILES);
         assertThat(s3.ranges).hasSize(FetchAhead.MAX_FILES);
 
         for (ArchiveFile file : files.subList(1, 49)) {

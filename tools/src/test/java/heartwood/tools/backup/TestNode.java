@@ -100,7 +100,7 @@ final class TestNode implements AutoCloseable {
   }
 
   static void await(String what, BooleanSupplier condition) {
-    Await.until(what, BOUND, condition);
+    Await.until(what, condition);
   }
 
   @Override

@@ -11,7 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -26,8 +26,8 @@ class ClusterDirToolsTest {
 
   private final int port = FreeBasePort.find(6) + 1;
   private final Path folder;
-  private final ServerNode node;
-  private final RetryingClient admin;
+  @AutoClose private final ServerNode node;
+  @AutoClose private final RetryingClient admin;
 
   ClusterDirToolsTest(@TempDir Path parent) {
     folder = parent.resolve("Ann's cluster");
@@ -37,12 +37,6 @@ class ClusterDirToolsTest {
     ClusterDir.Node only = cluster.nodes().get(0);
     node = ServerNode.start(only.config(), null);
     admin = RetryingClient.connect(List.of(cluster.connection(only, new ConnectOptions())));
-  }
-
-  @AfterEach
-  void stop() {
-    admin.close();
-    node.close();
   }
 
   @Test

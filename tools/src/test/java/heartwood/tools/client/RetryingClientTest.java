@@ -27,7 +27,7 @@ class RetryingClientTest {
           CompletableFuture.supplyAsync(
               () -> client.call("BLPOP", "jobs", "0"), task -> new Thread(task, "worker").start());
       try (RetryingClient producer = connect(node)) {
-        Await.until("two checks of the server", Duration.ofMinutes(2), () -> pings(producer) >= 2);
+        Await.until("two checks of the server", () -> pings(producer) >= 2);
         producer.call("LPUSH", "jobs", "only");
       }
 

@@ -3,6 +3,7 @@ package heartwood.tools.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.resp.Reply;
+import heartwood.storage.Directories;
 import heartwood.testsupport.Await;
 import heartwood.tools.Main;
 import heartwood.tools.client.Member;
@@ -10,14 +11,11 @@ import heartwood.tools.client.RedisClient;
 import heartwood.tools.console.ExitCode;
 import heartwood.tools.console.Failure;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -82,8 +80,7 @@ class ProcessClusterTest {
       assertThat(client.call("DBSIZE")).isEqualTo(new Reply.IntegerReply(0));
       // A node answers clients before this line is in its log.
       String ready = "ready to accept connections node=n1";
-      Await.until(
-          ready, PATIENCE, () -> NodeProcess.lastLines(single.node(1), 100).contains(ready));
+      Await.until(ready, () -> NodeProcess.lastLines(single.node(1), 100).contains(ready));
       assertThat(single.node(1).log())
           .content()
           .containsSubsequence("warm-up has finished", ready)
@@ -157,14 +154,13 @@ class ProcessClusterTest {
 
   /** On a busy machine a member may reply late once. */
   private void awaitHealth() {
-    Await.until(
-        () -> ClusterStatus.of(files).table(), PATIENCE, () -> ClusterStatus.of(files).isHealthy());
+    Await.until(() -> ClusterStatus.of(files).table(), () -> ClusterStatus.of(files).isHealthy());
   }
 
   /** The voters in the leader's first answer. */
   static List<String> votersOf(ClusterFiles files) {
     Membership membership = new Membership(files);
-    return Await.value("the members", PATIENCE, membership::members, all -> !all.isEmpty()).stream()
+    return Await.value("the members", membership::members, all -> !all.isEmpty()).stream()
         .filter(Member::isVoter)
         .map(Member::node)
         .toList();
@@ -180,11 +176,7 @@ class ProcessClusterTest {
   }
 
   private static void deleteData(NodeFiles node) throws IOException {
-    try (Stream<Path> paths = Files.walk(node.data())) {
-      for (Path path : paths.sorted(Comparator.reverseOrder()).toList()) {
-        Files.delete(path);
-      }
-    }
+    Directories.delete(node.data());
   }
 
   /**

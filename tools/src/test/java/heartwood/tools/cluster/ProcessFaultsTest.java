@@ -9,7 +9,6 @@ import heartwood.testsupport.HttpCall;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterAll;
@@ -26,7 +25,6 @@ import org.junit.jupiter.api.io.TempDir;
 @TestInstance(Lifecycle.PER_CLASS) // The tests share a cluster, which is whole again before each.
 @Tag("long")
 class ProcessFaultsTest {
-  private static final Duration PATIENCE = Duration.ofMinutes(2);
   private static final ObjectMapper JSON = new ObjectMapper();
 
   private final ClusterFiles files;
@@ -46,7 +44,7 @@ class ProcessFaultsTest {
   @BeforeEach
   void chooseNodes() {
     ClusterStatus status =
-        Await.value("health", PATIENCE, () -> ClusterStatus.of(files), ClusterStatus::isHealthy);
+        Await.value("health", () -> ClusterStatus.of(files), ClusterStatus::isHealthy);
     MemberStatus present = Objects.requireNonNull(status.leader());
     leader = Objects.requireNonNull(files.numbers().get(present.address()));
     follower = leader % 3 + 1;
@@ -139,6 +137,6 @@ class ProcessFaultsTest {
   }
 
   private void await(BooleanSupplier condition) {
-    Await.until(() -> ClusterStatus.of(files).table(), PATIENCE, condition);
+    Await.until(() -> ClusterStatus.of(files).table(), condition);
   }
 }

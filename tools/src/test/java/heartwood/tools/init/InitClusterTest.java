@@ -25,7 +25,6 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
@@ -202,7 +201,7 @@ class InitClusterTest {
                   .sorted()
                   .toList();
       List<String> wanted = List.of(expected);
-      Await.value("the members " + wanted, Duration.ofMinutes(2), members, wanted::equals);
+      Await.value("the members " + wanted, members, wanted::equals);
     }
   }
 

@@ -1,5 +1,6 @@
 package heartwood.tools.node;
 
+import static heartwood.testsupport.Await.BOUND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.spi.ILoggingEvent;
@@ -12,7 +13,6 @@ import heartwood.tools.client.ClientOptions;
 import heartwood.tools.client.RespConnection;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -25,7 +25,6 @@ import org.slf4j.LoggerFactory;
 
 @Isolated("changes the log level of the process")
 class ServerCommandTest {
-  private static final Duration BOUND = Duration.ofMinutes(2);
   private static final Logger ofTheServer = LoggerFactory.getLogger(ServerNode.class);
 
   @AfterEach

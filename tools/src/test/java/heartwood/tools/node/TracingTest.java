@@ -1,5 +1,6 @@
 package heartwood.tools.node;
 
+import static heartwood.testsupport.Await.BOUND;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -18,7 +19,6 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
@@ -32,7 +32,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Two nodes export spans to a collector on loopback. Every commit needs both of them. */
 class TracingTest {
-  private static final Duration BOUND = Duration.ofMinutes(2);
 
   private final BlockingQueue<Span> received = new LinkedBlockingQueue<>();
   private final List<ServerNode> nodes = new ArrayList<>();

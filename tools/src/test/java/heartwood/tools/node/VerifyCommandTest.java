@@ -1,5 +1,7 @@
 package heartwood.tools.node;
 
+import static heartwood.testsupport.Await.BOUND;
+import static heartwood.testsupport.Texts.utf8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -21,16 +23,13 @@ import heartwood.storage.snapshot.StateDirectory;
 import heartwood.tools.client.ClientOptions;
 import heartwood.tools.client.RespConnection;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class VerifyCommandTest {
-  private static final Duration BOUND = Duration.ofMinutes(2);
 
   private final Path directory;
   private final ServerConfig config;
@@ -130,13 +129,9 @@ class VerifyCommandTest {
         RespConnection client =
             RespConnection.open(ClientOptions.of("127.0.0.1", node.port()).withTimeout(BOUND))) {
       for (int i = 0; i < 200; i++) {
-        client.send(List.of(bytes("SET"), bytes("k"), bytes("v" + i)));
+        client.send(List.of(utf8("SET"), utf8("k"), utf8("v" + i)));
         client.read();
       }
     }
-  }
-
-  private static byte[] bytes(String text) {
-    return text.getBytes(StandardCharsets.UTF_8);
   }
 }

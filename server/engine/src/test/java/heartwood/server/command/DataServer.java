@@ -6,7 +6,7 @@ import heartwood.server.command.data.DataType;
 import heartwood.server.keyspace.CommandContext;
 import heartwood.server.keyspace.ExpirySweep;
 import heartwood.server.keyspace.Keyspace;
-import heartwood.server.keyspace.MapStore;
+import heartwood.server.keyspace.StrictStore;
 import heartwood.server.keyspace.author.Author;
 import heartwood.server.search.index.Backfill;
 import heartwood.server.search.index.Indexer;
@@ -30,7 +30,7 @@ public final class DataServer implements Server {
     DataCommands.register(TABLE);
   }
 
-  public final MapStore store = new MapStore();
+  public final StrictStore store = new StrictStore();
   private final Store present;
   private final boolean isEntryEndedByCaller;
   private final CommandTable table;
@@ -202,6 +202,8 @@ public final class DataServer implements Server {
       revision++;
       entryIndex++;
       horizon = present.past().horizon() + 1;
+    } else if (revision == present.applied().revision()) {
+      revision++; // The entry has no command.
     }
     try (WriteTxn txn = present.write(revision)) {
       keyspace.endEntry(txn, sweepRows, horizon);

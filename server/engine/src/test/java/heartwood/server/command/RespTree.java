@@ -1,14 +1,12 @@
 package heartwood.server.command;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** Reads a reply, one char per byte, into what {@link TreeSink} would have made of it. */
+/** Reads a reply, one char per byte, into the tree that {@link TreeSink} describes. */
 public final class RespTree {
   private static final String NIL = "nil";
 
@@ -28,9 +26,15 @@ public final class RespTree {
 
   /** Reads a reply into unquoted strings, longs and lists. A push is only its header. */
   static Object parsePlain(String text) {
-    RespTree tree = new RespTree(text, true);
+    return parseWhole(text, true);
+  }
+
+  static Object parseWhole(String text, boolean isPlain) {
+    RespTree tree = new RespTree(text, isPlain);
     Object value = tree.value();
-    assertThat(text.substring(tree.at)).as("bytes after the reply").isEmpty();
+    if (tree.at != text.length()) {
+      throw new AssertionError("bytes after the reply: " + text);
+    }
     return value;
   }
 
@@ -67,7 +71,7 @@ public final class RespTree {
     }
     return switch (line.charAt(0)) {
       case '+', ':' -> rest;
-      case '-' -> line;
+      case '-' -> new String(line.getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8);
       case '$' -> bulk(Integer.parseInt(rest));
       case '*', '~' -> array(Integer.parseInt(rest));
       case '%' -> array(2 * Integer.parseInt(rest));

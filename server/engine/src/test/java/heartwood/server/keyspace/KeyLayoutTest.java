@@ -1,11 +1,11 @@
 package heartwood.server.keyspace;
 
+import static heartwood.testsupport.Texts.latin1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.server.keyspace.name.SipHash;
 import heartwood.server.keyspace.name.Slots;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -22,7 +22,7 @@ class KeyLayoutTest {
 
   @Test
   void rawKeyEncodingIsUnchanged() {
-    byte[] key = bytes("a\0b");
+    byte[] key = latin1("a\0b");
 
     byte[] raw = layout.metadataKey(7, key);
 
@@ -45,7 +45,7 @@ class KeyLayoutTest {
   @Test
   void fieldExpiryRowPointsToTheFieldRow() {
     for (String field : List.of("a\0b", "long".repeat(200))) {
-      byte[] raw = layout.memberKey(5, KeyLayout.FIELD, bytes(field));
+      byte[] raw = layout.memberKey(5, KeyLayout.FIELD, latin1(field));
 
       byte[] expiryKey = KeyLayout.fieldExpiryKey(raw, 0x1122);
 
@@ -115,12 +115,12 @@ class KeyLayoutTest {
 
   @Test
   void slotsAreThoseOfRedisCluster() {
-    assertThat(Slots.slotOf(bytes("123456789"))).isEqualTo(0x31c3);
-    assertThat(Slots.slotOf(bytes("foo"))).isEqualTo(12182);
-    assertThat(Slots.slotOf(bytes("{foo}bar"))).isEqualTo(12182);
-    assertThat(Slots.slotOf(bytes("x{foo}y{bar}"))).isEqualTo(12182);
-    assertThat(Slots.slotOf(bytes("{}foo"))).isNotEqualTo(12182);
-    assertThat(Slots.slotOf(bytes("{foo"))).isNotEqualTo(12182);
+    assertThat(Slots.slotOf(latin1("123456789"))).isEqualTo(0x31c3);
+    assertThat(Slots.slotOf(latin1("foo"))).isEqualTo(12182);
+    assertThat(Slots.slotOf(latin1("{foo}bar"))).isEqualTo(12182);
+    assertThat(Slots.slotOf(latin1("x{foo}y{bar}"))).isEqualTo(12182);
+    assertThat(Slots.slotOf(latin1("{}foo"))).isNotEqualTo(12182);
+    assertThat(Slots.slotOf(latin1("{foo"))).isNotEqualTo(12182);
   }
 
   @Test
@@ -182,10 +182,6 @@ class KeyLayoutTest {
       secret[i] = (byte) i;
     }
     return secret;
-  }
-
-  private static byte[] bytes(String text) {
-    return text.getBytes(StandardCharsets.ISO_8859_1);
   }
 
   private static String hex(byte[] bytes) {

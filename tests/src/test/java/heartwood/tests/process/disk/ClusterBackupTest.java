@@ -14,10 +14,8 @@ import heartwood.tools.console.ExitCode;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -26,7 +24,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 @Tag("slow")
 class ClusterBackupTest {
-  private static final Duration BOUND = Duration.ofMinutes(2);
 
   private final Path directory;
 
@@ -48,7 +45,6 @@ class ClusterBackupTest {
       int other = follower % 3 + 1;
       Await.until(
           "another node knows of the backup",
-          BOUND,
           () -> !"0".equals(cluster.info(other, "persistence").get("backup_last_time")));
       cluster.stop(other);
       cluster.stop(other % 3 + 1);
@@ -62,8 +58,8 @@ class ClusterBackupTest {
     run(ExitCode.OK, "restore", file, "--config", first);
     try (ServerNode restored = ServerNode.start(ConfigReader.read(first), null);
         ServerNode joined = ServerNode.start(ConfigReader.read(peerConfig(1, ports)), null);
-        RawConnection connection = RawConnection.open(joined.port(), BOUND)) {
-      Await.until("the new node has the key", BOUND, () -> hasKey(connection));
+        RawConnection connection = RawConnection.open(joined.port())) {
+      Await.until("the new node has the key", () -> hasKey(connection));
       assertThat(joined.name()).isNotEqualTo(restored.name());
     }
   }
@@ -80,15 +76,12 @@ class ClusterBackupTest {
       Object[] once = {"archive", "--to", archive, "-p", port, "--once", "--timeout", "2m"};
       run(ExitCode.OK, once);
       Await.until(
-          "another node keeps the log",
-          BOUND,
-          () -> number(cluster, other, "archive_last_index") > 0);
+          "another node keeps the log", () -> number(cluster, other, "archive_last_index") > 0);
       long next = number(cluster, other, "archive_last_index") + 1;
       cluster.stop(follower);
       cluster.start(follower, "--archive-hold-bytes", "0");
       Await.until(
           "the follower's log is cut",
-          BOUND,
           () -> {
             cluster.call(cluster.awaitLeader(), "SET", "filler", "x".repeat(100_000));
             return number(cluster, follower, "raft_first_log_index") > next;
@@ -103,11 +96,7 @@ class ClusterBackupTest {
   }
 
   private static boolean hasKey(RawConnection connection) {
-    try {
-      return Replied.text(connection.call("INFO", "keyspace")).contains("db0:keys=1");
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    return Replied.text(connection.ask("INFO", "keyspace")).contains("db0:keys=1");
   }
 
   /** The cluster has the old one's name. */

@@ -15,7 +15,6 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
@@ -100,8 +99,7 @@ class DamagedLogTest {
     cluster.start(victim);
 
     cluster.awaitEqualStates();
-    Await.until(
-        cluster::describe, Duration.ofMinutes(2), () -> Files.notExists(log.resolve("damaged")));
+    Await.until(cluster::describe, () -> Files.notExists(log.resolve("damaged")));
   }
 
   /** The sync mark is as old as the journal here, so only the leader can reveal the loss. */
@@ -131,7 +129,6 @@ class DamagedLogTest {
     Path log = cluster.directory(node).resolve("log");
     Await.until(
         "the log is marked as repairable",
-        Duration.ofMinutes(2),
         () -> {
           LogSalvage salvage = LogSalvage.of(log, LmdbOptions.forLog());
           return salvage != null && salvage.isRepairable();

@@ -18,7 +18,6 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -30,7 +29,6 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 @Tag("long")
 @Execution(ExecutionMode.CONCURRENT)
 class DamagedRowTest {
-  private static final Duration BOUND = Duration.ofMinutes(2);
   private static final int KEYS = 50;
 
   @BeforeEach
@@ -77,7 +75,6 @@ class DamagedRowTest {
     try (LocalCluster cluster = LocalCluster.of(3, "--scrub-interval", "1")) {
       Await.until(
           "a pass is whole",
-          BOUND,
           () -> Long.parseLong(cluster.tryInfo(1, "persistence").get("scrub_passes")) > 0);
       assertThat(cluster.tryInfo(1, "persistence")).containsEntry("scrub_damaged_rows", "0");
       int victim = damageARowOfAFollower(cluster);
@@ -123,7 +120,7 @@ class DamagedRowTest {
       restartWithoutARow(cluster, victim);
       try (RawConnection client = cluster.connect(victim)) {
         cluster.awaitServing(client);
-        Await.until("a copy", BOUND, () -> hasCopy(client));
+        Await.until("a copy", () -> hasCopy(client));
         requireNoAnswer(client, "RAFT", "READCOPY", "1000000");
       }
 

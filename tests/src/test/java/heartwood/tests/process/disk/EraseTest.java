@@ -17,7 +17,6 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -35,7 +34,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("slow")
 @Tag("long")
 class EraseTest {
-  private static final Duration BOUND = Duration.ofMinutes(2);
   private static final List<Integer> NODES = List.of(1, 2, 3);
 
   private final StringWriter output = new StringWriter();
@@ -55,8 +53,7 @@ class EraseTest {
       RemovedMarkers.cases().stream()
           .flatMap(example -> example.commands().stream())
           .forEach(command -> cluster.call(1, command.toArray(String[]::new)));
-      Await.until(
-          "the marker expires", BOUND, () -> cluster.integer(1, "HLEN", "person:hexpire") == 1);
+      Await.until("the marker expires", () -> cluster.integer(1, "HLEN", "person:hexpire") == 1);
       for (String name : List.of("log-before-recovery", "log.salvaged", "log.salvaged-aside.new")) {
         Path aside = Files.createDirectory(cluster.directory(2).resolve(name));
         Files.writeString(aside.resolve("data.mdb"), MARKER);
@@ -135,7 +132,7 @@ class EraseTest {
 
       CompletableFuture<Integer> exitCode =
           CompletableFuture.supplyAsync(() -> run(cluster, "erase", "k", "--yes"));
-      Await.until("the log's turn", BOUND, () -> output.toString().contains("rewriting the log"));
+      Await.until("the log's turn", () -> output.toString().contains("rewriting the log"));
       cluster.awaitTicks(1, 100);
       assertThat(exitCode).isNotDone();
       assertThat(run(cluster, once)).isZero();
@@ -269,7 +266,6 @@ class EraseTest {
   private static void awaitVersion(LocalCluster cluster, int version) {
     Await.until(
         "cluster version " + version,
-        BOUND,
         () -> ("" + version).equals(cluster.info(1, "raft").get("raft_cluster_version")));
   }
 

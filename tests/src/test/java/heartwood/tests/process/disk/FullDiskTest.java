@@ -1,5 +1,6 @@
 package heartwood.tests.process.disk;
 
+import static heartwood.testsupport.Await.BOUND;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -10,9 +11,7 @@ import heartwood.tests.cluster.LocalCluster;
 import heartwood.tests.cluster.RawConnection;
 import heartwood.testsupport.Await;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
@@ -23,7 +22,6 @@ import org.junit.jupiter.api.Test;
 @Tag("long")
 @Order(1)
 class FullDiskTest {
-  private static final Duration BOUND = Duration.ofMinutes(2);
 
   @Test
   void singleNodeLowOnDiskStaysUpAndAcceptsWritesOnceSpaceReturns() throws IOException {
@@ -36,11 +34,11 @@ class FullDiskTest {
             client.call("SET", "deleted", "1");
 
             disks.fill(disk);
-            Await.until("data is refused", BOUND, () -> isRefused(client));
+            Await.until("data is refused", () -> isRefused(client));
             assertThat(client.call("GET", "kept")).isEqualTo(Reply.BulkString.utf8("1"));
             assertThat(client.call("DEL", "deleted")).isEqualTo(new Reply.IntegerReply(1));
             disks.free(disk);
-            Await.until("data is taken", BOUND, () -> !isRefused(client));
+            Await.until("data is taken", () -> !isRefused(client));
           }
         });
   }
@@ -61,7 +59,6 @@ class FullDiskTest {
             int[] written = new int[1];
             Await.until(
                 "the disk is short of room",
-                BOUND,
                 () -> {
                   String told = told(client, "SET", "key:" + written[0], value);
                   written[0] += told.equals("OK") ? 1 : 0;
@@ -88,10 +85,9 @@ class FullDiskTest {
             cluster.transferTo(1);
 
             disks.fill(disk);
-            Await.until("another leads", BOUND, () -> cluster.leader() > 1);
+            Await.until("another leads", () -> cluster.leader() > 1);
 
-            Await.until(
-                "data is taken", BOUND, () -> told(client, "SET", "probe", "1").equals("OK"));
+            Await.until("data is taken", () -> told(client, "SET", "probe", "1").equals("OK"));
             disks.free(disk);
             cluster.awaitEqualStates();
           }
@@ -148,12 +144,8 @@ class FullDiskTest {
 
   /** What a client hears, in words. */
   static String told(RawConnection client, String... words) {
-    try {
-      Reply reply = client.call(words);
-      @Nullable String error = RawConnection.errorOf(reply);
-      return error != null ? error : reply.equals(new Reply.SimpleString("OK")) ? "OK" : "" + reply;
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    Reply reply = client.ask(words);
+    @Nullable String error = RawConnection.errorOf(reply);
+    return error != null ? error : reply.equals(new Reply.SimpleString("OK")) ? "OK" : "" + reply;
   }
 }

@@ -5,6 +5,7 @@ import static heartwood.tests.process.disk.FullDiskTest.told;
 import static heartwood.tests.process.disk.TruncatedFileTest.cutInHalf;
 import static heartwood.tests.process.disk.TruncatedFileTest.stateFile;
 import static heartwood.tests.process.disk.TruncatedFileTest.write;
+import static heartwood.testsupport.Await.BOUND;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -21,7 +22,6 @@ import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Order;
@@ -34,7 +34,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 @Order(1)
 class NodeProcessTest {
-  private static final Duration BOUND = Duration.ofMinutes(2);
   private static final Reply OK = new Reply.SimpleString("OK");
 
   @Test
@@ -156,7 +155,6 @@ class NodeProcessTest {
     String value = "v".repeat(100_000);
     Await.until(
         "the node stops",
-        BOUND,
         () -> {
           for (int i = 0; i < 20; i++) {
             boolean isTaken = told(client, "SET", "key:" + written[0], value).equals("OK");

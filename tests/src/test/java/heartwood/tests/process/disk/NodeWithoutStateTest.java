@@ -1,15 +1,16 @@
 package heartwood.tests.process.disk;
 
+import static heartwood.tests.cluster.Replied.elements;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.resp.Reply;
 import heartwood.storage.Directories;
 import heartwood.tests.cluster.LocalCluster;
 import heartwood.tests.cluster.RawConnection;
+import heartwood.tests.cluster.Replied;
 import heartwood.testsupport.Await;
 import heartwood.testsupport.TestLog;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -21,7 +22,6 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 @Tag("long")
 class NodeWithoutStateTest {
-  private static final Duration BOUND = Duration.ofMinutes(2);
   private static final String TEMPORARY = "(LOADING|CLUSTERDOWN|TRYAGAIN) .*";
 
   /** These end the node, move leadership, or begin long work or a stream. */
@@ -40,7 +40,6 @@ class NodeWithoutStateTest {
       long filled = cluster.raft(cluster.awaitLeader(), "applied_index");
       Await.until(
           "the leader's snapshot is too large to arrive",
-          BOUND,
           () ->
               Long.parseLong(
                       cluster.tryInfo(cluster.awaitLeader(), "raft").get("raft_snapshot_index"))
@@ -84,7 +83,6 @@ class NodeWithoutStateTest {
   private static void requireNoEntry(LocalCluster cluster, int node) {
     Await.until(
         "the node opens its port",
-        BOUND,
         () -> {
           try {
             for (String request :
@@ -128,7 +126,7 @@ class NodeWithoutStateTest {
     for (Reply each : elements(call(cluster, node, List.of("COMMAND", "LIST")))) {
       String name = ((Reply.BulkString) each).value().utf8();
       Reply info = elements(call(cluster, node, List.of("COMMAND", "INFO", name))).get(0);
-      int arity = (int) Math.abs(((Reply.IntegerReply) elements(info).get(1)).value());
+      int arity = (int) Math.abs(Replied.number(elements(info).get(1)));
       List<String> words = new ArrayList<>(List.of(name.split("\\|", -1)));
       words.addAll(Collections.nCopies(arity - words.size(), "x"));
       if (!name.matches(LEFT_OUT)) {
@@ -136,10 +134,6 @@ class NodeWithoutStateTest {
       }
     }
     return requests;
-  }
-
-  private static List<Reply> elements(Reply reply) {
-    return ((Reply.Array) reply).elements();
   }
 
   private static Reply call(LocalCluster cluster, int node, List<String> request)

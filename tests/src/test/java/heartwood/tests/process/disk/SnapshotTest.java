@@ -13,7 +13,6 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.function.IntConsumer;
 import java.util.stream.Stream;
@@ -31,7 +30,6 @@ import org.junit.jupiter.api.Test;
 @Order(1)
 class SnapshotTest {
   private static final int WRITERS = 4;
-  private static final Duration BOUND = Duration.ofMinutes(2);
 
   /** Values of this size, in so many keys: the log grows with each, the state only at first. */
   private static final int VALUE_BYTES = 256 * 1024;
@@ -76,7 +74,7 @@ class SnapshotTest {
     try (ledger) {
       cluster.launch(follower);
       cluster.awaitLog(follower, "pulling snapshot"); // The kill would lose a queued line.
-      Await.until("a piece of a snapshot", BOUND, () -> incomingBytes(follower) > 0);
+      Await.until("a piece of a snapshot", () -> incomingBytes(follower) > 0);
       cluster.kill(follower);
       assertThat(incomingBytes(follower))
           .as("bytes that were pulled")
@@ -98,7 +96,7 @@ class SnapshotTest {
     outgrowLog(follower, LARGE_STATE);
     cluster.launch(follower);
     // The next leader keeps the entries after the snapshot only once it has heard of the pull.
-    Await.until("pieces of a snapshot", BOUND, () -> incomingBytes(follower) > 0);
+    Await.until("pieces of a snapshot", () -> incomingBytes(follower) > 0);
     cluster.awaitTicks(follower, 110);
     Ledger ledger = new Ledger(cluster, WRITERS, 3);
     try (ledger) {
@@ -145,7 +143,6 @@ class SnapshotTest {
       }
       Await.until(
           () -> "logs begin behind " + lastOfAway + "\n" + cluster.describe(),
-          BOUND,
           () -> {
             assertThat(connection.ask("SET", "large:0", value))
                 .isEqualTo(new Reply.SimpleString("OK"));
@@ -160,7 +157,6 @@ class SnapshotTest {
     long wanted = cluster.raft(cluster.awaitLeader(), "applied_index");
     Await.until(
         () -> "node " + node + " applies " + wanted + "\n" + cluster.describe(),
-        BOUND,
         () -> cluster.raft(node, "applied_index") >= wanted);
   }
 

@@ -1,5 +1,6 @@
 package heartwood.tests.process.limits;
 
+import static heartwood.testsupport.Texts.joined;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.tests.cluster.LocalCluster;
@@ -10,8 +11,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
@@ -40,11 +39,7 @@ class BusyReadersTest {
     RawConnection client = connect(leader);
 
     client.call("FT.CREATE", "i", "SCHEMA", "t", "TEXT");
-    client.call(
-        "HSET",
-        "d",
-        "t",
-        IntStream.range(0, 50_000).mapToObj(i -> " w" + i).collect(Collectors.joining()));
+    client.call("HSET", "d", "t", joined(50_000, "", i -> " w" + i));
   }
 
   @AfterEach

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import heartwood.resp.Reply;
 import heartwood.tests.cluster.LocalCluster;
 import heartwood.tests.cluster.RawConnection;
+import heartwood.tests.cluster.Replied;
 import heartwood.testsupport.Await;
 import java.io.EOFException;
 import java.io.IOException;
@@ -16,14 +17,13 @@ import org.junit.jupiter.api.Test;
 /** What a node does not put up with from its clients, and for how long it lets them wait. */
 @Tag("slow")
 class ClientLimitsTest {
-  private static final Duration BOUND = Duration.ofMinutes(2);
 
   @Test
   void idleClientIsDisconnectedButABlockedOneIsNot() throws IOException {
     try (LocalCluster cluster = LocalCluster.of(1, "--timeout", "10", "--io-threads", "1");
         RawConnection waiting = cluster.connect(1);
         RawConnection idle = cluster.connect(1)) {
-      String id = Long.toString(((Reply.IntegerReply) waiting.call("CLIENT", "ID")).value());
+      String id = Long.toString(Replied.number(waiting.call("CLIENT", "ID")));
       waiting.send("WAIT", "1", "0");
       waiting.flush();
       awaitWaiting(cluster);
@@ -74,7 +74,6 @@ class ClientLimitsTest {
 
         Await.until(
             "a write hears that there is no leader",
-            BOUND,
             () -> {
               String error = RawConnection.errorOf(ask(connection, "SET", "key", "x"));
               return error != null && error.startsWith("CLUSTERDOWN");
@@ -93,8 +92,6 @@ class ClientLimitsTest {
 
   private static void awaitWaiting(LocalCluster cluster) {
     Await.until(
-        "a client waits",
-        BOUND,
-        () -> "1".equals(cluster.info(1, "clients").get("blocked_clients")));
+        "a client waits", () -> "1".equals(cluster.info(1, "clients").get("blocked_clients")));
   }
 }

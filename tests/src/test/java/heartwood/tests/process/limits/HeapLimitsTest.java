@@ -10,7 +10,6 @@ import heartwood.testsupport.Await;
 import heartwood.testsupport.TestLog;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
@@ -21,7 +20,6 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 @Tag("long")
 class HeapLimitsTest {
-  private static final Duration BOUND = Duration.ofMinutes(2);
 
   private static final String EXIT = "-XX:+ExitOnOutOfMemoryError";
   private static final Reply OK = new Reply.SimpleString("OK");
@@ -52,13 +50,12 @@ class HeapLimitsTest {
       assertThat(cluster.log(small)).contains("Start the node with a heap of at least");
 
       cluster.launch(small, "-Xmx200m");
-      Await.until(
-          "a budget for 200 MB", BOUND, () -> budgetMb(leader) >= 40 && budgetMb(leader) <= 50);
+      Await.until("a budget for 200 MB", () -> budgetMb(leader) >= 40 && budgetMb(leader) <= 50);
       assertThat(Replied.text(copy(client, 75_000))).contains("command-budget");
       cluster.awaitEqualStates();
 
       client.call("CONFIG", "SET", "command-budget", "2mb");
-      Await.until("a budget of 2 MB", BOUND, () -> budgetMb(small) == 2);
+      Await.until("a budget of 2 MB", () -> budgetMb(small) == 2);
       assertThat(Replied.text(copy(client, 3_000))).contains("more than 2 MB");
       cluster.awaitEqualStates();
     }
@@ -87,7 +84,7 @@ class HeapLimitsTest {
     cluster = LocalCluster.of(1, "-Xmx96m", EXIT);
     String value = "x".repeat(1 << 20);
     int port = cluster.address(cluster.awaitLeader()).redirectPort();
-    try (RawConnection connection = RawConnection.open(port, Duration.ofMinutes(2))) {
+    try (RawConnection connection = RawConnection.open(port)) {
       for (int i = 0; i < 150; i++) {
         assertThat(connection.call("SET", "key" + i, value))
             .isEqualTo(new Reply.SimpleString("OK"));

@@ -9,13 +9,12 @@ import heartwood.tests.cluster.RawConnection;
 import heartwood.tests.cluster.Replied;
 import heartwood.testsupport.Await;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.stream.LongStream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -23,12 +22,11 @@ import org.junit.jupiter.api.Test;
 /** The limits of docs/limits.md, on a single node. */
 @Tag("slow")
 class LimitsTest {
-  private static final Duration BOUND = Duration.ofMinutes(2);
   private static final Reply OK = new Reply.SimpleString("OK");
   private static final String PASSWORD = "secret";
 
-  private final LocalCluster cluster = LocalCluster.of(1);
-  private RawConnection admin;
+  @AutoClose private final LocalCluster cluster = LocalCluster.of(1);
+  @AutoClose private RawConnection admin;
 
   @BeforeEach
   void connect() throws IOException {
@@ -36,22 +34,12 @@ class LimitsTest {
     admin = cluster.connect(1);
   }
 
-  @AfterEach
-  void stop() {
-    admin.close();
-    cluster.close();
-  }
-
   private void set(String name, String value) throws IOException {
     assertThat(admin.call("CONFIG", "SET", name, value)).isEqualTo(OK);
   }
 
   private Reply ask(String... words) {
-    try {
-      return admin.call(words);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    return admin.ask(words);
   }
 
   private long info(String field) {
@@ -86,14 +74,14 @@ class LimitsTest {
     admin.call("SET", "large", "x".repeat(3 << 20));
     set("max-data-bytes", "2mb");
 
-    Await.until("the quota is exceeded", BOUND, () -> info("data_bytes") > 2 << 20);
+    Await.until("the quota is exceeded", () -> info("data_bytes") > 2 << 20);
 
     assertThat(RawConnection.errorOf(admin.call("SET", "k", "v")))
         .startsWith("OOM ")
         .contains("max-data-bytes");
     assertThat(Replied.number(admin.call("STRLEN", "large"))).isEqualTo(3 << 20);
     assertThat(Replied.number(admin.call("DEL", "large"))).isEqualTo(1);
-    Await.until("writes work again", BOUND, () -> ask("SET", "k", "v").equals(OK));
+    Await.until("writes work again", () -> ask("SET", "k", "v").equals(OK));
     assertThat(info("max_data_bytes")).isEqualTo(2 << 20);
   }
 
@@ -115,7 +103,7 @@ class LimitsTest {
 
       second.send("INCR", "n");
       second.flush();
-      Await.until("the command waits", BOUND, () -> info("rate_limited_commands") == 1);
+      Await.until("the command waits", () -> info("rate_limited_commands") == 1);
 
       assertThat(Replied.number(other.call("INCR", "n"))).isEqualTo(1);
       set("user-rate-limit", "");

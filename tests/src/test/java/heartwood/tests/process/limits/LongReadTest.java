@@ -9,7 +9,6 @@ import heartwood.tests.cluster.Replied;
 import heartwood.tests.rig.WaitProbe;
 import heartwood.testsupport.Await;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
@@ -31,8 +30,6 @@ class LongReadTest {
   private static final int SERVED = 4;
 
   private static final int ATTEMPTS = 50;
-
-  private static final Duration BOUND = Duration.ofMinutes(2);
 
   @AutoClose private final LocalCluster cluster = LocalCluster.of(3);
 
@@ -145,7 +142,6 @@ class LongReadTest {
       }
       Await.until(
           "some run and some wait",
-          BOUND,
           () -> !cluster.tryInfo(leader, "stats").get("long_reads_waiting").equals("0"));
 
       cluster.stop(leader);

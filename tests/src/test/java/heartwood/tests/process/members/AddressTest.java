@@ -1,5 +1,6 @@
 package heartwood.tests.process.members;
 
+import static heartwood.tests.cluster.Replied.elements;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.resp.Reply;
@@ -9,9 +10,9 @@ import heartwood.server.config.ConfigReader;
 import heartwood.server.config.MemberAddress;
 import heartwood.tests.cluster.ClusterLayout;
 import heartwood.tests.cluster.RawConnection;
+import heartwood.tests.cluster.Replied;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -19,7 +20,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Clients are told the address on which a node listens. */
 class AddressTest {
-  private static final Duration BOUND = Duration.ofMinutes(2);
 
   private final Path directory;
 
@@ -71,15 +71,11 @@ class AddressTest {
 
   /** Where CLUSTER SLOTS sends clients. */
   private static String announced(ServerNode node) throws IOException {
-    try (RawConnection client = RawConnection.open(node.port(), BOUND)) {
+    try (RawConnection client = RawConnection.open(node.port())) {
       List<Reply> range = elements(elements(client.call("CLUSTER", "SLOTS")).get(0));
       List<Reply> told = elements(range.get(2));
       String host = ((Reply.BulkString) told.get(0)).value().utf8();
-      return host + ":" + ((Reply.IntegerReply) told.get(1)).value();
+      return host + ":" + Replied.number(told.get(1));
     }
-  }
-
-  private static List<Reply> elements(Reply reply) {
-    return ((Reply.Array) reply).elements();
   }
 }

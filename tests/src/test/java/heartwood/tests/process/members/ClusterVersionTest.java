@@ -9,7 +9,7 @@ import heartwood.tests.cluster.RawConnection;
 import heartwood.tests.cluster.Replied;
 import java.io.IOException;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -19,12 +19,7 @@ class ClusterVersionTest {
   private static final String LATEST = Integer.toString(ClusterVersion.LATEST);
   private static final Reply OK = new Reply.SimpleString("OK");
 
-  private final LocalCluster cluster = LocalCluster.of(3, "--cluster-version-max", "0");
-
-  @AfterEach
-  void stop() {
-    cluster.close();
-  }
+  @AutoClose private final LocalCluster cluster = LocalCluster.of(3, "--cluster-version-max", "0");
 
   @Test
   void versionRisesOnceAllNodesSupportItAndNeverFalls() throws IOException {

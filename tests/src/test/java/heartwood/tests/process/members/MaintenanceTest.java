@@ -1,6 +1,7 @@
 package heartwood.tests.process.members;
 
 import static heartwood.tests.cluster.RawConnection.errorOf;
+import static heartwood.tests.cluster.Replied.elements;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
@@ -14,9 +15,7 @@ import heartwood.tests.cluster.RawConnection;
 import heartwood.testsupport.Await;
 import heartwood.testsupport.SingleNode;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -25,7 +24,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** The commands of operators on real nodes: pause, failover, shutdown and measurements. */
 @Tag("slow")
 class MaintenanceTest {
-  private static final Duration BOUND = Duration.ofMinutes(2);
   private static final Reply OK = new Reply.SimpleString("OK");
 
   @Test
@@ -48,7 +46,6 @@ class MaintenanceTest {
         MemberAddress target = cluster.address(next);
         Await.until(
             "another leader",
-            BOUND,
             () -> {
               call(operator, "FAILOVER", "TO", target.host(), "" + target.proxyPort());
               return cluster.awaitLeader() == next;
@@ -64,7 +61,7 @@ class MaintenanceTest {
   @Test
   void shutdownKeepsEarlierWritesAndRunsNoLaterOne(@TempDir Path directory) throws Exception {
     try (ServerNode node = start(directory);
-        RawConnection client = RawConnection.open(node.port(), BOUND)) {
+        RawConnection client = RawConnection.open(node.port())) {
       assertThat(errorOf(client.call("FAILOVER"))).contains("requires connected replicas");
       assertThat(client.call("SET", "k", "v")).isEqualTo(OK);
       client.send("SHUTDOWN");
@@ -76,7 +73,7 @@ class MaintenanceTest {
       assertThat(node.hasFailed()).isFalse();
     }
     try (ServerNode node = start(directory);
-        RawConnection client = RawConnection.open(node.port(), BOUND)) {
+        RawConnection client = RawConnection.open(node.port())) {
       assertThat(client.call("GET", "k")).isEqualTo(Reply.BulkString.utf8("v"));
     }
   }
@@ -84,7 +81,7 @@ class MaintenanceTest {
   @Test
   void nodeMeasuresRepliesAndSlowEntries(@TempDir Path directory) throws Exception {
     try (ServerNode node = start(directory);
-        RawConnection client = RawConnection.open(node.port(), BOUND)) {
+        RawConnection client = RawConnection.open(node.port())) {
       client.call("SET", "k", "v");
       client.call("CONFIG", "SET", "latency-monitor-threshold", "1");
       client.call("HOTKEYS", "START", "METRICS", "1", "NET");
@@ -96,7 +93,6 @@ class MaintenanceTest {
           .containsExactly(Reply.BulkString.utf8("k"), new Reply.IntegerReply(27)); // As in Redis.
       Await.until(
           "a slow entry",
-          BOUND,
           () -> {
             call(client, "EVAL", "for i = 1, 1000000 do end", "0");
             return !elements(call(client, "LATENCY", "HISTORY", "apply")).isEmpty();
@@ -111,18 +107,10 @@ class MaintenanceTest {
 
   /** Asks again, because a busy leader may take its follower for unreachable for a moment. */
   private static void awaitError(String part, RawConnection client, String... words) {
-    Await.until(part, BOUND, () -> String.valueOf(errorOf(call(client, words))).contains(part));
+    Await.until(part, () -> String.valueOf(errorOf(call(client, words))).contains(part));
   }
 
   private static Reply call(RawConnection client, String... words) {
-    try {
-      return client.call(words);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-  }
-
-  private static List<Reply> elements(Reply array) {
-    return ((Reply.Array) array).elements();
+    return client.ask(words);
   }
 }

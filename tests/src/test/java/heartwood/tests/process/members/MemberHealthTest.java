@@ -1,15 +1,16 @@
 package heartwood.tests.process.members;
 
+import static heartwood.tests.cluster.Replied.elements;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.resp.Reply;
 import heartwood.tests.cluster.ClusterLayout;
 import heartwood.tests.cluster.LocalCluster;
 import heartwood.tests.cluster.RawConnection;
+import heartwood.tests.cluster.Replied;
 import heartwood.testsupport.Await;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
@@ -20,7 +21,6 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 @Tag("long")
 class MemberHealthTest {
-  private static final Duration BOUND = Duration.ofMinutes(2);
   private static final int NODES = 3;
 
   @AutoClose
@@ -87,7 +87,6 @@ class MemberHealthTest {
   private void awaitOnline(int asked, int member) {
     Await.until(
         () -> "node " + asked + " on " + member + ": " + line(asked, member),
-        BOUND,
         () -> {
           String line = line(asked, member);
           return line.contains(" connected") && !line.contains("fail");
@@ -97,7 +96,6 @@ class MemberHealthTest {
   private void awaitLine(int asked, int member, String part) {
     Await.until(
         () -> "node " + asked + " on " + member + ": " + line(asked, member),
-        BOUND,
         () -> line(asked, member).contains(part));
   }
 
@@ -107,7 +105,6 @@ class MemberHealthTest {
     for (String subcommand : List.of("SLOTS", "SHARDS")) {
       Await.until(
           () -> subcommand + " has " + ports + ", but: " + offered(asked, subcommand),
-          BOUND,
           () -> offered(asked, subcommand).stream().sorted().toList().equals(ports));
     }
   }
@@ -126,20 +123,16 @@ class MemberHealthTest {
       List<Reply> range = elements(elements(connection.call("CLUSTER", subcommand)).get(0));
       return subcommand.equals("SLOTS")
           ? range.subList(2, range.size()).stream()
-              .map(node -> ((Reply.IntegerReply) elements(node).get(1)).value())
+              .map(node -> Replied.number(elements(node).get(1)))
               .toList()
           : elements(range.get(3)).stream()
-              .map(MemberHealthTest::elements)
+              .map(Replied::elements)
               .filter(node -> node.contains(Reply.BulkString.utf8("online")))
-              .map(node -> ((Reply.IntegerReply) node.get(3)).value())
+              .map(node -> Replied.number(node.get(3)))
               .toList();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-  }
-
-  private static List<Reply> elements(Reply reply) {
-    return ((Reply.Array) reply).elements();
   }
 
   /** A member's line of CLUSTER NODES, as a node tells it. */

@@ -11,7 +11,6 @@ import heartwood.tests.rig.Ledger;
 import heartwood.testsupport.Await;
 import heartwood.testsupport.Seeds;
 import java.io.IOException;
-import java.time.Duration;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
@@ -29,7 +28,6 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 @Execution(ExecutionMode.CONCURRENT)
 class MembershipTest {
   private static final int WRITERS = 4;
-  private static final Duration BOUND = Duration.ofMinutes(2);
   private static final long SEED = Seeds.of("seed");
 
   /** The log is cut meanwhile: who joins needs a snapshot first. */
@@ -83,7 +81,7 @@ class MembershipTest {
         .isEqualTo("ERR n" + lost + " is already a member");
     cluster.kill(lost);
     int other = 6 - leader - lost;
-    Await.until("n" + lost + " is missed", BOUND, () -> explanation().contains("silent: n" + lost));
+    Await.until("n" + lost + " is missed", () -> explanation().contains("silent: n" + lost));
     assertThat(members().change("RAFT", "REMOVE", "" + other))
         .isEqualTo(
             "TRYAGAIN without n"

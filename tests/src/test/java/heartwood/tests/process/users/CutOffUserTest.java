@@ -10,7 +10,6 @@ import heartwood.tests.cluster.Replied;
 import heartwood.testsupport.Await;
 import heartwood.testsupport.HttpCall;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -117,11 +116,7 @@ class CutOffUserTest {
   }
 
   private static boolean hasExport(RawConnection admin) {
-    try {
-      return Replied.text(admin.call("CLIENT", "LIST")).contains("cmd=sync");
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    return Replied.text(admin.ask("CLIENT", "LIST")).contains("cmd=sync");
   }
 
   private static void readToEnd(RawConnection client) throws IOException {

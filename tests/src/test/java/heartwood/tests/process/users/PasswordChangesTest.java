@@ -18,7 +18,7 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -40,7 +40,7 @@ class PasswordChangesTest {
   private static final String NONE = "";
 
   private final Path aclFile;
-  private final LocalCluster cluster;
+  @AutoClose private final LocalCluster cluster;
   private final Map<Integer, String> lines =
       new TreeMap<>(Map.of(1, "first", 2, "first", 3, "first"));
   private final List<String> steps = new ArrayList<>();
@@ -71,11 +71,6 @@ class PasswordChangesTest {
   @BeforeEach
   void awaitUsers() {
     running().forEach(node -> Await.until("cluster version 3", BOUND, () -> hasUsers(node)));
-  }
-
-  @AfterEach
-  void stop() {
-    cluster.close();
   }
 
   @Test
@@ -236,10 +231,6 @@ class PasswordChangesTest {
   }
 
   private static boolean isOk(RawConnection client, String... words) {
-    try {
-      return RawConnection.errorOf(client.call(words)) == null;
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    return RawConnection.errorOf(client.ask(words)) == null;
   }
 }

@@ -7,25 +7,17 @@ import heartwood.tests.cluster.LocalCluster;
 import heartwood.tests.cluster.RawConnection;
 import heartwood.testsupport.Await;
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.time.Duration;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** One password of all nodes, wherever it was set. */
 @Tag("slow")
 class PasswordTest {
-  private static final Duration BOUND = Duration.ofMinutes(2);
   private static final Reply OK = new Reply.SimpleString("OK");
   private static final int NODES = 3;
 
-  private final LocalCluster cluster = LocalCluster.of(NODES);
-
-  @AfterEach
-  void stop() {
-    cluster.close();
-  }
+  @AutoClose private final LocalCluster cluster = LocalCluster.of(NODES);
 
   @Test
   void passwordAppliesOnAllNodesOnceItsChangeIsAcknowledged() throws IOException {
@@ -49,7 +41,6 @@ class PasswordTest {
       // On a busy machine, the error may also name a running node that confirms too late.
       Await.value(
           "an error that names only n3",
-          BOUND,
           () -> String.valueOf(RawConnection.errorOf(setPassword(operator))),
           error -> error.contains("not confirmed by n3:"));
     }
@@ -57,21 +48,17 @@ class PasswordTest {
 
     cluster.start(3);
 
-    Await.until("node 3 asks for the password", BOUND, () -> !isOpen(3));
+    Await.until("node 3 asks for the password", () -> !isOpen(3));
     requirePassword(3, "secret");
   }
 
   /** A busy machine may need a second attempt: nodes are given two seconds to confirm. */
   private static void awaitConfirmation(RawConnection operator) {
-    Await.until("all nodes confirm the password", BOUND, () -> setPassword(operator).equals(OK));
+    Await.until("all nodes confirm the password", () -> setPassword(operator).equals(OK));
   }
 
   private static Reply setPassword(RawConnection operator) {
-    try {
-      return operator.call("CONFIG", "SET", "requirepass", "secret");
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    return operator.ask("CONFIG", "SET", "requirepass", "secret");
   }
 
   private void requirePassword(int node, String password) throws IOException {

@@ -3,9 +3,6 @@ package heartwood.tests.process.users;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
 import heartwood.resp.Reply;
 import heartwood.server.StartException;
 import heartwood.server.auth.ConfiguredUsers;
@@ -15,25 +12,23 @@ import heartwood.tests.cluster.RawConnection;
 import heartwood.tests.cluster.Replied;
 import heartwood.testsupport.Await;
 import heartwood.testsupport.HttpCall;
+import heartwood.testsupport.LogLines;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.slf4j.LoggerFactory;
 
 /** Users across restarts, and users from the configuration. */
 @Tag("slow")
 class StoredUsersTest {
-  private static final Duration BOUND = Duration.ofMinutes(2);
 
   /** The first error of some commands on a new connection, or null. Semicolons separate them. */
   private static @Nullable String errorOf(int port, String commands) {
-    try (RawConnection connection = RawConnection.open(port, BOUND)) {
+    try (RawConnection connection = RawConnection.open(port)) {
       for (String command : commands.split("; ", -1)) {
         String error = RawConnection.errorOf(connection.call(command.split(" ", -1)));
         if (error != null) {
@@ -48,9 +43,7 @@ class StoredUsersTest {
 
   private static void await(int port, String commands) {
     Await.until(
-        () -> commands + ": " + errorOf(port, commands),
-        BOUND,
-        () -> errorOf(port, commands) == null);
+        () -> commands + ": " + errorOf(port, commands), () -> errorOf(port, commands) == null);
   }
 
   @Test
@@ -111,11 +104,9 @@ class StoredUsersTest {
         Files.writeString(
             directory.resolve("users.acl"),
             "user default on nopass ~* alldbs +@all\nuser gone on >pw ~a +get +publish\n");
-    Logger logger = (Logger) LoggerFactory.getLogger(ConfiguredUsers.class);
-    ListAppender<ILoggingEvent> log = new ListAppender<>();
-    log.start();
-    logger.addAppender(log);
-    try (LocalCluster cluster = LocalCluster.of(1, "--aclfile", "" + file, "--requirepass", "pw")) {
+    LogLines log = new LogLines(ConfiguredUsers.class);
+    try (log;
+        LocalCluster cluster = LocalCluster.of(1, "--aclfile", "" + file, "--requirepass", "pw")) {
       int port = cluster.address(1).proxyPort();
       assertThat(errorOf(port, "GET k")).startsWith("NOAUTH");
       assertThat(errorOf(port, "AUTH pw; ACL SETUSER default resetpass >own")).isNull();
@@ -123,14 +114,11 @@ class StoredUsersTest {
 
       cluster.stop(1);
       cluster.start(1, "--requirepass", "");
-      assertThat(log.list)
-          .anyMatch(line -> line.getFormattedMessage().matches(".*still exist.*\"gone\""));
+      assertThat(log.all()).anyMatch(line -> line.matches(".*still exist.*\"gone\""));
       assertThat(errorOf(port, "AUTH own; ACL LOAD")).isNull();
 
       assertThat(errorOf(port, "GET k")).startsWith("NOAUTH");
       assertThat(errorOf(port, "AUTH gone pw")).startsWith("WRONGPASS");
-    } finally {
-      logger.detachAppender(log);
     }
   }
 

@@ -2,7 +2,6 @@ package heartwood.server.command.data;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import heartwood.server.command.CommandLine;
 import heartwood.server.command.DataServer;
 import heartwood.server.keyspace.event.BusiestKeys;
 import heartwood.testsupport.commands.RandomCommands;
@@ -13,7 +12,7 @@ class BusiestKeysTest {
   private final DataServer server = new DataServer();
 
   private String call(String line) {
-    return server.call(CommandLine.parse(line)).toString();
+    return server.ask(line).toString();
   }
 
   @Test

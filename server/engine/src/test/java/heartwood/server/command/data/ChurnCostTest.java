@@ -2,7 +2,6 @@ package heartwood.server.command.data;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import heartwood.server.command.CommandLine;
 import heartwood.server.command.DataServer;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.storage.WriteTxn;
@@ -38,7 +37,7 @@ class ChurnCostTest {
     String run(String lines) {
       String reply = "";
       for (String line : lines.split(";", -1)) {
-        reply = server.call(CommandLine.parse(line)).toString();
+        reply = server.ask(line).toString();
         assertThat(reply).as(line).doesNotStartWith("-");
       }
       return reply;

@@ -1,13 +1,12 @@
 package heartwood.server.command.data;
 
+import static heartwood.testsupport.Texts.joined;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import heartwood.server.command.CommandLine;
 import heartwood.server.command.DataServer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntFunction;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -35,7 +34,7 @@ class CollectionCostTest {
   }
 
   private String call(String line) {
-    return server.call(CommandLine.parse(line)).toString();
+    return server.ask(line).toString();
   }
 
   private Cost costOf(String line) {
@@ -48,9 +47,7 @@ class CollectionCostTest {
   }
 
   private static String words(int count, IntFunction<String> word) {
-    return IntStream.range(0, count)
-        .mapToObj(i -> " " + word.apply(i))
-        .collect(Collectors.joining());
+    return joined(count, "", i -> " " + word.apply(i));
   }
 
   private void addSortedSet() {
@@ -134,8 +131,8 @@ class CollectionCostTest {
   void spopKeepsExactlyTheMembersThatItDoesNotReturn() {
     call("SADD s" + words(SIZE, i -> "m" + i));
 
-    List<Object> all = new ArrayList<>((List<?>) server.call(CommandLine.parse("SPOP s 2000")));
-    all.addAll((List<?>) server.call(CommandLine.parse("SMEMBERS s")));
+    List<Object> all = new ArrayList<>((List<?>) server.ask("SPOP s 2000"));
+    all.addAll((List<?>) server.ask("SMEMBERS s"));
 
     assertThat(all).hasSize(SIZE).doesNotHaveDuplicates();
   }

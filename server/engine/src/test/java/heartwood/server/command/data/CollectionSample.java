@@ -8,6 +8,7 @@ import heartwood.server.command.RealRedis;
 import heartwood.server.command.data.CollectionTemplates.Round;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.storage.Cursor;
+import heartwood.storage.Directories;
 import heartwood.storage.lmdb.LmdbOptions;
 import heartwood.storage.lmdb.LmdbTables;
 import heartwood.storage.version.VersionedStore;
@@ -17,7 +18,6 @@ import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -152,10 +152,6 @@ final class CollectionSample implements AutoCloseable {
     redis.close();
     store.close();
     tables.close();
-    try (Stream<Path> files = Files.walk(dir)) {
-      for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-        Files.delete(file);
-      }
-    }
+    Directories.delete(dir);
   }
 }

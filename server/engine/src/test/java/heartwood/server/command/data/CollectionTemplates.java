@@ -1,10 +1,10 @@
 package heartwood.server.command.data;
 
+import static heartwood.testsupport.Texts.joined;
+
 import heartwood.server.command.data.CollectionLoad.Case;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 
 /**
  * Makes commands from the templates of {@link CollectionLoad}, for a collection of one size.
@@ -30,10 +30,7 @@ final class CollectionTemplates {
   private static final long STRIDE = 7_368_787;
 
   private static final String PADDING = "p".repeat(91);
-  private static final String SMALL_SETS =
-      IntStream.range(0, CollectionLoad.SMALL_SETS)
-          .mapToObj(i -> "one" + i)
-          .collect(Collectors.joining(" "));
+  private static final String SMALL_SETS = joined(CollectionLoad.SMALL_SETS, " ", i -> "one" + i);
 
   /** Commands that prepare, and commands that are timed. */
   record Round(List<String> preparation, List<String> commands) {}

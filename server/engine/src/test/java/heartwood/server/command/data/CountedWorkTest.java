@@ -130,6 +130,6 @@ class CountedWorkTest {
   }
 
   private String call(String line) {
-    return server.call(CommandLine.parse(line)).toString();
+    return server.ask(line).toString();
   }
 }

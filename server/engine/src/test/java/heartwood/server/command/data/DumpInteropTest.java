@@ -3,7 +3,6 @@ package heartwood.server.command.data;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import heartwood.server.command.CommandLine;
 import heartwood.server.command.RealRedis;
 import heartwood.server.command.Server;
 import heartwood.storage.version.VersionedStore;
@@ -183,11 +182,11 @@ class DumpInteropTest extends SteppedServer {
 
   private static String restore(Server from, String key, Server to, String newKey) {
     String payload = ask(from, "DUMP " + key).toString();
-    return to.call(CommandLine.parse("RESTORE " + newKey + " 0 " + payload)).toString();
+    return to.ask("RESTORE " + newKey + " 0 " + payload).toString();
   }
 
   private static Object ask(Server any, String line) {
-    Object reply = any.call(CommandLine.parse(line));
+    Object reply = any.ask(line);
     assertThat(reply.toString()).as(line).doesNotStartWith("-");
     return reply;
   }

@@ -1,5 +1,6 @@
 package heartwood.server.command.data;
 
+import static heartwood.testsupport.Texts.utf8;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -86,7 +87,7 @@ class EveryWriteBudgetTest extends SteppedServer {
           redis.call(unpack(words))
         end"""
             .formatted(REPEATS - 1);
-    List<byte[]> words = new ArrayList<>(List.of(bytes("EVAL"), bytes(script), bytes("0")));
+    List<byte[]> words = new ArrayList<>(List.of(utf8("EVAL"), utf8(script), utf8("0")));
     words.addAll(List.of(CommandLine.parse(example.command())));
 
     CommandSpec eval = requireNonNull(DataServer.TABLE.named("eval"));
@@ -130,10 +131,6 @@ class EveryWriteBudgetTest extends SteppedServer {
     server.endEntry();
     assertThat(call("SET next 1")).isEqualTo("OK");
     return isSound;
-  }
-
-  private static byte[] bytes(String text) {
-    return text.getBytes(StandardCharsets.UTF_8);
   }
 
   private static byte[][] words(String line, int repetition) {

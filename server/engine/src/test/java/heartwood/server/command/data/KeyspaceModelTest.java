@@ -2,7 +2,6 @@ package heartwood.server.command.data;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import heartwood.server.command.CommandLine;
 import heartwood.server.command.DataServer;
 import heartwood.server.command.Replies;
 import heartwood.testsupport.commands.RandomCommands;
@@ -89,7 +88,7 @@ class KeyspaceModelTest {
       ours.call(nextCommand(commands));
     }
 
-    ours.call(CommandLine.parse("FLUSHALL"));
+    ours.ask("FLUSHALL");
     ours.sweepRows = 5;
     for (int i = 0; i < 3_000; i++) {
       ours.endEntry();

@@ -71,7 +71,7 @@ class KeyspaceNotificationsTest {
   @Test
   void restoreAnnouncesANewKeyOrTheEndOfTheOldOne() {
     eventsOf("SET k v");
-    String dumped = server.call(CommandLine.parse("DUMP k")).toString();
+    String dumped = server.ask("DUMP k").toString();
     String payload = new String(CommandLine.parse(dumped)[0], StandardCharsets.ISO_8859_1);
 
     assertThat(eventsOf("RESTORE k 0 " + payload + " REPLACE"))
@@ -135,7 +135,7 @@ class KeyspaceNotificationsTest {
         HSETEX k PXAT 1 FIELDS 1 f 5;HSETEX k PXAT 1 FIELDS 1 other 5""";
     server.keyspace.events().want(classesOf("AEnoc"));
     eventsOf("SET a 1");
-    String payload = server.call(CommandLine.parse("DUMP a")).toString();
+    String payload = server.ask("DUMP a").toString();
     try (RealRedis redis =
         RealRedis.start(RealServer.REDIS_8_8, "--notify-keyspace-events", "AEnoc")) {
       redis.send("HELLO", "3");

@@ -2,7 +2,6 @@ package heartwood.server.command.data;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import heartwood.server.command.CommandLine;
 import heartwood.server.command.DataServer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -61,6 +60,6 @@ class NameRangeTest {
   }
 
   private String call(String line) {
-    return server.call(CommandLine.parse(line)).toString().replace("\"", "");
+    return server.ask(line).toString().replace("\"", "");
   }
 }

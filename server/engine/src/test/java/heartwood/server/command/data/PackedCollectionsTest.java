@@ -1,14 +1,12 @@
 package heartwood.server.command.data;
 
+import static heartwood.testsupport.Texts.joined;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
-import heartwood.server.command.CommandLine;
 import heartwood.server.command.DataServer;
 import heartwood.storage.version.VersionedStore;
 import java.util.List;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -100,9 +98,9 @@ class PackedCollectionsTest extends SteppedServer {
     SteppedServer stepped = new SteppedServer() {};
     stepped.store.takeRules(6);
     DataServer old = stepped.server;
-    old.call(CommandLine.parse("SADD k" + many(29, " #" + "x".repeat(40))));
+    old.ask("SADD k" + many(29, " #" + "x".repeat(40)));
 
-    assertThat((List<?>) ((List<?>) old.call(CommandLine.parse("SSCAN k 0"))).get(1)).hasSize(10);
+    assertThat((List<?>) ((List<?>) old.ask("SSCAN k 0")).get(1)).hasSize(10);
   }
 
   /** A command that reaches a limit, one that passes it, and the size that results. */
@@ -160,7 +158,7 @@ class PackedCollectionsTest extends SteppedServer {
   void conversionIsNoEventOfAField(String a, String b, String c, String d, String commands) {
     run(String.join(";", a, b, c, d).replace("LONG", LONG).split(";", -1));
 
-    List<?> events = (List<?>) server.call(CommandLine.parse("HISTORY k FIELD f NOVALUES"));
+    List<?> events = (List<?>) server.ask("HISTORY k FIELD f NOVALUES");
 
     assertThat(events.stream().map(each -> plain(((List<?>) each).get(2).toString())))
         .containsExactly(commands.split(" ", -1));
@@ -207,9 +205,7 @@ class PackedCollectionsTest extends SteppedServer {
   }
 
   private static String many(int count, String template) {
-    return IntStream.range(0, count)
-        .mapToObj(i -> template.replace("#", "" + i))
-        .collect(Collectors.joining());
+    return joined(count, "", i -> template.replace("#", "" + i));
   }
 
   private static String plain(String reply) {

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.server.command.DataServer;
 import heartwood.server.command.Replies;
-import heartwood.server.keyspace.MapStore;
+import heartwood.server.keyspace.StrictStore;
 import heartwood.testsupport.commands.RandomCommands;
 import heartwood.testsupport.commands.RandomSmallCollections;
 import java.util.List;
@@ -22,8 +22,8 @@ class PackedUpgradeTest {
 
   private final Random random = new Random(SEED);
   private final RandomSmallCollections commands = new RandomSmallCollections(SEED);
-  private final MapStore oldStore = new MapStore();
-  private final MapStore upgradedStore = new MapStore();
+  private final StrictStore oldStore = new StrictStore();
+  private final StrictStore upgradedStore = new StrictStore();
   private final DataServer old = new DataServer(oldStore);
   private final DataServer upgraded = new DataServer(upgradedStore);
 

@@ -2,7 +2,6 @@ package heartwood.server.command.data;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import heartwood.server.command.CommandLine;
 import heartwood.server.command.DataServer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -122,6 +121,6 @@ class QueueCostTest {
   }
 
   private String call(String line) {
-    return server.call(CommandLine.parse(line)).toString();
+    return server.ask(line).toString();
   }
 }

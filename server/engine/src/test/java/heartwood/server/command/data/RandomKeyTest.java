@@ -2,7 +2,6 @@ package heartwood.server.command.data;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import heartwood.server.command.CommandLine;
 import heartwood.server.command.DataServer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -49,7 +48,7 @@ class RandomKeyTest {
     String script =
         "local n = 0 for i = 1, 100 do n = n + #redis.call('RANDOMKEY'):match('^{?') end return n";
 
-    Object hits = server.call(CommandLine.parse("EVAL \"" + script + "\" 0"));
+    Object hits = server.ask("EVAL \"" + script + "\" 0");
 
     assertThat(Long.parseLong(hits.toString())).isLessThan(20);
     assertThat(server.keyspace.budget().visitedRows()).isZero();
@@ -57,12 +56,12 @@ class RandomKeyTest {
 
   private void fill(String prefix, int count) {
     for (int i = 0; i < count; i++) {
-      server.call(CommandLine.parse("SET " + prefix + i + " v"));
+      server.ask("SET " + prefix + i + " v");
     }
   }
 
   private String draw() {
     server.revision++; // It seeds the draw.
-    return server.call(CommandLine.parse("RANDOMKEY")).toString().replace("\"", "");
+    return server.ask("RANDOMKEY").toString().replace("\"", "");
   }
 }

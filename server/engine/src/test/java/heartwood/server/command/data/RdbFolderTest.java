@@ -9,7 +9,6 @@ import heartwood.rdb.MemoryLimit;
 import heartwood.rdb.RdbException;
 import heartwood.rdb.RdbFile;
 import heartwood.rdb.ValueVisitor;
-import heartwood.server.command.CommandLine;
 import heartwood.server.command.RealRedis;
 import heartwood.server.command.TreeSink;
 import heartwood.testsupport.RealServer;
@@ -83,7 +82,7 @@ class RdbFolderTest implements FileVisitor {
   /** Compares a key, and deletes it. */
   private static void compare(Found found, RealRedis redis) {
     redis.send("SELECT", Integer.toString(found.database));
-    Function<String, Object> ask = line -> redis.call(CommandLine.parse(line.formatted(found.key)));
+    Function<String, Object> ask = line -> redis.ask(line.formatted(found.key));
     String type = ask.apply("TYPE %s").toString();
     List<?> reply =
         switch (type) {

@@ -4,8 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.server.command.DataServer;
 import heartwood.server.command.Replies;
-import heartwood.server.keyspace.Keyspace;
-import heartwood.storage.memory.MemoryTables;
+import heartwood.server.keyspace.StrictStore;
 import heartwood.storage.version.VersionedStore;
 import heartwood.testsupport.commands.RandomBits;
 import heartwood.testsupport.commands.RandomCommands;
@@ -66,9 +65,7 @@ class RecordedHistoryTest {
           "OBJECT ENCODING KEY",
           "PEXPIRETIME KEY");
 
-  private final VersionedStore store =
-      VersionedStore.openStepped(
-          new MemoryTables(), Keyspace.rowKinds(), OVERLAY_BYTES, () -> Long.MAX_VALUE);
+  private final VersionedStore store = StrictStore.stepped(OVERLAY_BYTES);
   private final DataServer server = new DataServer(store);
   private final List<Recorded> records = new ArrayList<>();
 

@@ -1,5 +1,6 @@
 package heartwood.server.command.data;
 
+import static heartwood.testsupport.Texts.remaining;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.server.command.CommandLine;
@@ -11,7 +12,6 @@ import heartwood.storage.Tables;
 import heartwood.storage.TablesReader;
 import heartwood.storage.memory.MemoryTables;
 import heartwood.storage.version.VersionedStore;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -72,8 +72,8 @@ public abstract class SteppedServer {
         Table table = tables.open(name);
         try (TableCursor cursor = reader.cursor(table)) {
           for (boolean on = cursor.first(); on; on = cursor.next()) {
-            rows.add(bytes(cursor.value()));
-            rows.add(bytes(cursor.key()));
+            rows.add(remaining(cursor.value()));
+            rows.add(remaining(cursor.key()));
           }
         }
       }
@@ -91,12 +91,6 @@ public abstract class SteppedServer {
     return count;
   }
 
-  private static byte[] bytes(ByteBuffer buffer) {
-    byte[] bytes = new byte[buffer.remaining()];
-    buffer.get(buffer.position(), bytes);
-    return bytes;
-  }
-
   /** Runs commands, an entry each, and tells the revision of the first. */
   protected final long run(String... lines) {
     long first = server.revision + 1;
@@ -108,7 +102,7 @@ public abstract class SteppedServer {
   }
 
   protected final String call(String line) {
-    return server.call(CommandLine.parse(line)).toString();
+    return server.ask(line).toString();
   }
 
   protected final String at(long revision, String line) {

@@ -3,7 +3,6 @@ package heartwood.server.command.data;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.server.command.Arguments;
-import heartwood.server.command.CommandLine;
 import heartwood.server.command.DataServer;
 import heartwood.server.command.InternalCommand;
 import heartwood.server.command.TreeSink;
@@ -62,6 +61,6 @@ class StreamBlockSizeTest {
   }
 
   private String call(String line) {
-    return server.call(CommandLine.parse(line)).toString();
+    return server.ask(line).toString();
   }
 }

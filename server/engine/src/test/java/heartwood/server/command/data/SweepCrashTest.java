@@ -1,5 +1,6 @@
 package heartwood.server.command.data;
 
+import static heartwood.testsupport.Texts.remaining;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.server.command.DataServer;
@@ -141,8 +142,6 @@ class SweepCrashTest {
   }
 
   private static String hex(ByteBuffer buffer) {
-    byte[] bytes = new byte[buffer.remaining()];
-    buffer.duplicate().get(bytes);
-    return HexFormat.of().formatHex(bytes);
+    return HexFormat.of().formatHex(remaining(buffer));
   }
 }

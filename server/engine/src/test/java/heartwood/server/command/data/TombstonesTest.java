@@ -2,7 +2,6 @@ package heartwood.server.command.data;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import heartwood.server.command.CommandLine;
 import heartwood.server.command.DataServer;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -20,7 +19,7 @@ class TombstonesTest {
   private final DataServer server = new DataServer();
 
   private String call(String line) {
-    return server.call(CommandLine.parse(line)).toString();
+    return server.ask(line).toString();
   }
 
   @BeforeEach

@@ -17,7 +17,7 @@ class ScriptBodiesTest {
   private final DataServer server = new DataServer();
 
   private Object call(String line) {
-    return server.call(CommandLine.parse(line));
+    return server.ask(line);
   }
 
   private static String sha1(String script) {

@@ -1,16 +1,14 @@
 package heartwood.server.command.script;
 
+import static heartwood.testsupport.Texts.utf8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import heartwood.server.command.CommandLine;
 import heartwood.server.command.DataServer;
-import heartwood.server.keyspace.Keyspace;
+import heartwood.server.keyspace.StrictStore;
 import heartwood.server.keyspace.limit.HeapTooSmallException;
 import heartwood.storage.WriteTxn;
-import heartwood.storage.memory.MemoryTables;
 import heartwood.storage.version.VersionedStore;
-import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -26,9 +24,7 @@ class ScriptBudgetTest {
   private static final String OVER_BUDGET =
       "-ERR (script used up its budget of \\d+ bytes|.* \\(command-budget\\)), nothing was written";
 
-  private final VersionedStore store =
-      VersionedStore.openStepped(
-          new MemoryTables(), Keyspace.rowKinds(), 1 << 30, () -> Long.MAX_VALUE);
+  private final VersionedStore store = StrictStore.stepped(1 << 30);
   private final DataServer server = new DataServer(store);
 
   @AfterEach
@@ -46,23 +42,19 @@ class ScriptBudgetTest {
   }
 
   private String call(String line) {
-    return server.call(CommandLine.parse(line)).toString();
+    return server.ask(line).toString();
   }
 
   /** Runs a script as an entry of its own. It gets the budget in bytes as B. */
   private String eval(String command, String script) {
     String text = "local B = " + server.keyspace.meter().budgetBytes() + " " + script;
-    Object reply = server.call(bytes(command), bytes(text), bytes("0"));
+    Object reply = server.call(utf8(command), utf8(text), utf8("0"));
     server.endEntry();
     return reply.toString();
   }
 
   private String eval(String script) {
     return eval("EVAL", script);
-  }
-
-  private static byte[] bytes(String text) {
-    return text.getBytes(StandardCharsets.UTF_8);
   }
 
   private void fill(int count, String statements) {

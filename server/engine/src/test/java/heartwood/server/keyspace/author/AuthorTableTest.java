@@ -3,13 +3,13 @@ package heartwood.server.keyspace.author;
 import static heartwood.server.keyspace.author.AuthorTable.MAX_NAMES;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import heartwood.server.keyspace.MapStore;
+import heartwood.server.keyspace.StrictStore;
 import heartwood.storage.WriteTxn;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class AuthorTableTest {
-  private final MapStore store = new MapStore();
+  private final StrictStore store = new StrictStore();
   private AuthorTable table = new AuthorTable(store.read());
   private long revision;
 

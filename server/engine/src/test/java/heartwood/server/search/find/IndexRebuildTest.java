@@ -1,16 +1,15 @@
 package heartwood.server.search.find;
 
+import static heartwood.testsupport.Texts.joined;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.server.command.data.SteppedServer;
 import heartwood.server.keyspace.KeyLayout;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class IndexRebuildTest extends SteppedServer {
-  private static final String TEXT =
-      IntStream.range(0, 40).mapToObj(i -> ",w" + i).collect(Collectors.joining());
+  private static final String TEXT = joined(40, "", i -> ",w" + i);
   private static final String SEARCH = "FT.SEARCH i g7 NOCONTENT WITHSCORES";
 
   @Test

@@ -1,11 +1,11 @@
 package heartwood.server.search.find;
 
+import static heartwood.testsupport.Texts.joined;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -51,13 +51,7 @@ class PlansTest extends SearchServer {
       case 4 -> run("PEXPIRE " + key + " 20");
       case 5 -> run("HPEXPIRE " + key + " 20 FIELDS 2 city bio");
       case 6 -> run("HSET " + key + " age broken");
-      case 7, 8 ->
-          run(
-              "HSET "
-                  + key
-                  + " bio "
-                  + bio
-                  + IntStream.range(0, 40).mapToObj(i -> ",w" + i).collect(Collectors.joining()));
+      case 7, 8 -> run("HSET " + key + " bio " + bio + joined(40, "", i -> ",w" + i));
       default -> {}
     }
   }

@@ -1,8 +1,8 @@
 package heartwood.server.search.find;
 
+import static heartwood.testsupport.Texts.joined;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -13,7 +13,7 @@ class SearchCostTest extends SearchServer {
   private static final int FEW_ROWS = 150;
 
   private static String words(int count) {
-    return IntStream.range(0, count).mapToObj(i -> "w" + i).collect(Collectors.joining(","));
+    return joined(count, ",", i -> "w" + i);
   }
 
   private String askCheaply(String line) {

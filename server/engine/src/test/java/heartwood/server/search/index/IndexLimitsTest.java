@@ -1,16 +1,15 @@
 package heartwood.server.search.index;
 
+import static heartwood.testsupport.Texts.joined;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.server.command.data.SteppedServer;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** The limits that keep definitions and sweeps within a node's heap. */
 class IndexLimitsTest extends SteppedServer {
-  private static final String MANY_FIELDS =
-      IntStream.range(0, 1000).mapToObj(i -> " f" + i + " TAG").collect(Collectors.joining());
+  private static final String MANY_FIELDS = joined(1000, "", i -> " f" + i + " TAG");
 
   @Test
   void veryLongKeyIsAFailure() {

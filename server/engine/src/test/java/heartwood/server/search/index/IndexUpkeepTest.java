@@ -1,5 +1,6 @@
 package heartwood.server.search.index;
 
+import static heartwood.testsupport.Texts.joined;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -13,7 +14,6 @@ import heartwood.storage.version.VersionedStore;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -55,7 +55,7 @@ class IndexUpkeepTest extends SteppedServer {
   @Test
   void longTermsAndManyTermsAreFoundAndLeaveNoRows() {
     String longTag = "x".repeat(500);
-    String many = IntStream.range(0, 600).mapToObj(i -> "m" + i).collect(Collectors.joining(","));
+    String many = joined(600, ",", i -> "m" + i);
     run(CREATE, "HSET d:1 t " + longTag + "a," + longTag + "b,m5", "HSET d:2 t " + many);
 
     assertThat(tags(longTag + "b", false)).containsExactly(longTag + "b d:1");
@@ -91,7 +91,7 @@ class IndexUpkeepTest extends SteppedServer {
 
   @Test
   void indexRowsCountInTheBudgetOfTheirWrite() {
-    String tags = IntStream.range(0, 500).mapToObj(i -> "m" + i).collect(Collectors.joining(","));
+    String tags = joined(500, ",", i -> "m" + i);
     run(CREATE);
     server.setBudget(32 << 10);
 

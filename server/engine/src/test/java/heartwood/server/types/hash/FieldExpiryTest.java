@@ -12,9 +12,9 @@ import heartwood.server.command.TreeSink;
 import heartwood.server.keyspace.CommandContext;
 import heartwood.server.keyspace.ExpirySweep;
 import heartwood.server.keyspace.Keyspace;
-import heartwood.server.keyspace.MapStore;
 import heartwood.server.keyspace.statistics.KeyspaceSizes;
 import heartwood.server.types.DataTypes;
+import heartwood.storage.ReadTxn;
 import heartwood.testsupport.commands.RandomCommands;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -459,7 +459,7 @@ class FieldExpiryTest {
   @Test
   void historicalReadsShowFieldsThatHaveExpiredSince() {
     RandomCommands commands = new RandomCommands(5);
-    TreeMap<Integer, MapStore> states = new TreeMap<>();
+    TreeMap<Integer, ReadTxn> states = new TreeMap<>();
     List<CommandContext> contexts = new ArrayList<>();
     List<String> answers = new ArrayList<>();
     for (int i = 0; i < 300; i++) {
@@ -473,20 +473,20 @@ class FieldExpiryTest {
       server.stampMillis += i % 13;
       states.put(i, server.store.copy());
       contexts.add(server.context());
-      answers.add(answers(server.executor, server.store, server.context()));
+      answers.add(answers(server.executor, server.store.read(), server.context()));
     }
 
     for (int i = 0; i < 300; i++) {
       Keyspace past = new Keyspace(DataTypes.ALL);
-      MapStore store = requireNonNull(states.get(i));
-      past.load(store.read());
-      assertThat(answers(new CommandExecutor(past), store, contexts.get(i)))
+      ReadTxn rows = requireNonNull(states.get(i));
+      past.load(rows);
+      assertThat(answers(new CommandExecutor(past), rows, contexts.get(i)))
           .as("state %d", i)
           .isEqualTo(answers.get(i));
     }
   }
 
-  private static String answers(CommandExecutor executor, MapStore store, CommandContext context) {
+  private static String answers(CommandExecutor executor, ReadTxn rows, CommandContext context) {
     List<Object> answers = new ArrayList<>();
     for (String line :
         List.of(
@@ -502,7 +502,7 @@ class FieldExpiryTest {
       Arguments args = Arguments.of(CommandLine.parse(line));
       TreeSink sink = new TreeSink();
       KeyspaceCommand command = requireNonNull(DataServer.TABLE.lookup(args)).keyspaceCommand();
-      executor.read(command, args, 0, store.read(), context, sink);
+      executor.read(command, args, 0, rows, context, sink);
       answers.add(sink.take());
     }
     return answers.toString();
@@ -523,6 +523,6 @@ class FieldExpiryTest {
   }
 
   private Object call(String line) {
-    return server.call(CommandLine.parse(line));
+    return server.ask(line);
   }
 }

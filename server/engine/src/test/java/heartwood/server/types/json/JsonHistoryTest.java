@@ -235,7 +235,7 @@ class JsonHistoryTest extends SteppedServer {
 
   /** The command and the value of each event. */
   private List<String> history(String arguments) {
-    return ((List<?>) server.call(CommandLine.parse("HISTORY " + arguments)))
+    return ((List<?>) server.ask("HISTORY " + arguments))
         .stream()
             .map(each -> plain(((List<?>) each).get(2) + " " + ((List<?>) each).get(4)))
             .toList();

@@ -108,16 +108,16 @@ class JsonPayloadTest extends SteppedServer {
 
   private static boolean isRestored(DataServer server, byte[] body) {
     String hex = HexFormat.of().formatHex(body);
-    Object before = server.call(CommandLine.parse("DUMP k"));
+    Object before = server.ask("DUMP k");
     String reply = restore(server, body);
-    Object after = server.call(CommandLine.parse("DUMP k"));
+    Object after = server.ask("DUMP k");
     if (!reply.equals("OK")) {
       assertThat(reply).as(hex).matches("(?s)-ERR Bad data format.*|.*nothing was written");
       assertThat(after).as(hex).isEqualTo(before);
       return false;
     }
-    server.call(CommandLine.parse("RESTORE k 0 " + after + " REPLACE"));
-    assertThat(server.call(CommandLine.parse("DUMP k"))).as(hex).isEqualTo(after);
+    server.ask("RESTORE k 0 " + after + " REPLACE");
+    assertThat(server.ask("DUMP k")).as(hex).isEqualTo(after);
     return true;
   }
 

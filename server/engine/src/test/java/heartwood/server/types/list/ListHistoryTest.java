@@ -4,8 +4,7 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.server.command.DataServer;
-import heartwood.server.keyspace.Keyspace;
-import heartwood.storage.memory.MemoryTables;
+import heartwood.server.keyspace.StrictStore;
 import heartwood.storage.version.VersionedStore;
 import heartwood.testsupport.commands.RandomLists;
 import java.nio.charset.StandardCharsets;
@@ -26,9 +25,7 @@ class ListHistoryTest {
   private static final long OVERLAY_BYTES = 1 << 20;
   private static final int KEPT_REVISIONS = 300;
 
-  private final VersionedStore store =
-      VersionedStore.openStepped(
-          new MemoryTables(), Keyspace.rowKinds(), OVERLAY_BYTES, () -> Long.MAX_VALUE);
+  private final VersionedStore store = StrictStore.stepped(OVERLAY_BYTES);
   private final DataServer server = new DataServer(store);
 
   /** What each list held after a revision. */

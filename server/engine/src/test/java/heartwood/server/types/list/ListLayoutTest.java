@@ -2,7 +2,6 @@ package heartwood.server.types.list;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import heartwood.server.command.CommandLine;
 import heartwood.server.command.DataServer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -150,6 +149,6 @@ class ListLayoutTest {
   }
 
   private Object call(String line) {
-    return server.call(CommandLine.parse(line));
+    return server.ask(line);
   }
 }

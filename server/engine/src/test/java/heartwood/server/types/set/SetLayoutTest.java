@@ -1,12 +1,11 @@
 package heartwood.server.types.set;
 
+import static heartwood.testsupport.Texts.joined;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import heartwood.server.command.CommandLine;
 import heartwood.server.command.DataServer;
 import java.util.Set;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -19,7 +18,7 @@ class SetLayoutTest {
   private final DataServer server = new DataServer();
 
   private Object call(String line) {
-    return server.call(CommandLine.parse(line));
+    return server.ask(line);
   }
 
   /** Below version 3 such a set moves to new objects, whose rows the sweep must find. */
@@ -28,8 +27,7 @@ class SetLayoutTest {
   void everyRowOfASetThatShrinksIsSwept(String command) {
     server.store.rules = 2;
     server.sweepRows = 0;
-    String members =
-        IntStream.range(0, 1000).mapToObj(i -> "m" + i).collect(Collectors.joining(" "));
+    String members = joined(1000, " ", i -> "m" + i);
     call("SADD s " + members);
 
     call(command.equals("SPOP") ? "SPOP s 999" : "SREM s " + members);

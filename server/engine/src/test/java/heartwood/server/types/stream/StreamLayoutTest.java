@@ -2,7 +2,6 @@ package heartwood.server.types.stream;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import heartwood.server.command.CommandLine;
 import heartwood.server.command.DataServer;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -15,7 +14,7 @@ class StreamLayoutTest {
   private final DataServer server = new DataServer();
 
   private Object call(String line) {
-    return server.call(CommandLine.parse(line));
+    return server.ask(line);
   }
 
   private void addMany() {

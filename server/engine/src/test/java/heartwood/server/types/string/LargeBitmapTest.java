@@ -2,7 +2,6 @@ package heartwood.server.types.string;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import heartwood.server.command.CommandLine;
 import heartwood.server.command.DataServer;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -115,6 +114,6 @@ class LargeBitmapTest {
   }
 
   private String call(String line) {
-    return server.call(CommandLine.parse(line)).toString();
+    return server.ask(line).toString();
   }
 }

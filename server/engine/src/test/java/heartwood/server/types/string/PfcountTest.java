@@ -2,7 +2,6 @@ package heartwood.server.types.string;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import heartwood.server.command.CommandLine;
 import heartwood.server.command.DataServer;
 import org.junit.jupiter.api.Test;
 
@@ -26,6 +25,6 @@ class PfcountTest {
   }
 
   private String call(String line) {
-    return server.call(CommandLine.parse(line)).toString();
+    return server.ask(line).toString();
   }
 }

@@ -17,11 +17,11 @@ import heartwood.server.command.feed.Effort;
 import heartwood.server.command.feed.FeedRead;
 import heartwood.server.command.feed.FeedRequest;
 import heartwood.server.keyspace.Keyspace;
+import heartwood.server.keyspace.StrictStore;
 import heartwood.server.keyspace.history.ChangeId;
 import heartwood.server.keyspace.job.JobLimits;
 import heartwood.server.types.DataCommands;
 import heartwood.server.types.string.StringType;
-import heartwood.storage.memory.MemoryTables;
 import heartwood.storage.version.VersionedStore;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
@@ -32,9 +32,7 @@ class ToyTypeTest {
   private static final List<DataType> TYPES = List.of(StringType.STRING, NotesType.NOTES);
 
   private final CommandTable table = new CommandTable();
-  private final VersionedStore store =
-      VersionedStore.openStepped(
-          new MemoryTables(), Keyspace.rowKinds(), 1 << 20, () -> Long.MAX_VALUE);
+  private final VersionedStore store = StrictStore.stepped(1 << 20);
   private final DataServer server = new DataServer(store, table, TYPES);
   private long first;
 
@@ -125,7 +123,7 @@ class ToyTypeTest {
   }
 
   private String call(String line) {
-    String reply = server.call(CommandLine.parse(line)).toString();
+    String reply = server.ask(line).toString();
     server.endEntry();
     return reply;
   }

@@ -1,5 +1,6 @@
 package heartwood.server.types.zset;
 
+import static heartwood.testsupport.Texts.latin1;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -73,7 +74,7 @@ class ScoreTreeBytesTest {
     CRC32 checksum = new CRC32();
     written.stream()
         .filter(write -> isOfTree(write.split(" ", -1)[2]))
-        .forEach(write -> checksum.update(bytes(write)));
+        .forEach(write -> checksum.update(latin1(write)));
     assertThat(checksum.getValue()).isEqualTo(writes);
   }
 
@@ -98,7 +99,7 @@ class ScoreTreeBytesTest {
     byte[] tail = new byte[random.nextInt(tailBytes)];
     random.nextBytes(tail);
     String name = "p".repeat(prefixBytes) + new String(tail, ISO_8859_1) + ":" + nameCount++;
-    ScoredMember member = new ScoredMember(bytes(name), anyScore(scores));
+    ScoredMember member = new ScoredMember(latin1(name), anyScore(scores));
     members.add(member);
     reference.add(member);
     zadd(member);
@@ -119,7 +120,7 @@ class ScoreTreeBytesTest {
   private void remove() {
     ScoredMember member = members.remove(random.nextInt(members.size()));
     reference.remove(member);
-    server.call(bytes("ZREM"), bytes("z"), member.member());
+    server.call(latin1("ZREM"), latin1("z"), member.member());
   }
 
   private double anyScore(int scores) {
@@ -129,7 +130,8 @@ class ScoreTreeBytesTest {
   }
 
   private void zadd(ScoredMember member) {
-    server.call(bytes("ZADD"), bytes("z"), bytes(Double.toString(member.score())), member.member());
+    server.call(
+        latin1("ZADD"), latin1("z"), latin1(Double.toString(member.score())), member.member());
   }
 
   private void maybeCompare(int step, int size) {
@@ -139,7 +141,7 @@ class ScoreTreeBytesTest {
     assertThat(storedRows()).isEqualTo(reference.rows());
     ScoredMember member = members.get(random.nextInt(members.size()));
     long rank = members.stream().filter(m -> SortedSetValue.ORDER.compare(m, member) < 0).count();
-    assertThat(server.call(bytes("ZRANK"), bytes("z"), member.member())).isEqualTo("" + rank);
+    assertThat(server.call(latin1("ZRANK"), latin1("z"), member.member())).isEqualTo("" + rank);
   }
 
   private Map<String, String> storedRows() {
@@ -156,9 +158,5 @@ class ScoreTreeBytesTest {
   private static boolean isOfTree(String hexKey) {
     return hexKey.startsWith("03")
         && (hexKey.startsWith("07", KIND_OFFSET) || hexKey.startsWith("0a", KIND_OFFSET));
-  }
-
-  private static byte[] bytes(String text) {
-    return text.getBytes(ISO_8859_1);
   }
 }

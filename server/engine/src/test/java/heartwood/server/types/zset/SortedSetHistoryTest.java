@@ -1,11 +1,10 @@
 package heartwood.server.types.zset;
 
+import static heartwood.testsupport.Texts.joined;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.server.command.data.SteppedServer;
 import heartwood.storage.version.VersionedStore;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -16,8 +15,7 @@ class SortedSetHistoryTest extends SteppedServer {
   @BeforeEach
   void removeMostMembers() {
     store.takeRules(VersionedStore.LAST_RULES);
-    String members =
-        IntStream.range(0, 1500).mapToObj(i -> " " + i + " m" + i).collect(Collectors.joining());
+    String members = joined(1500, "", i -> " " + i + " m" + i);
     filled = run("ZADD z 700 secret" + members);
     run("ZREMRANGEBYSCORE z 2 1497");
     quiet();

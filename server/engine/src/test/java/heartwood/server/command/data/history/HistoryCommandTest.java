@@ -135,6 +135,7 @@ class HistoryCommandTest {
 
   @Test
   void flushIsAnEventOfEachExistingKey() {
+    server.sweepRows = 0; // A node sweeps only what its history no longer needs.
     run("SET k 1", "FLUSHDB", "SET k 2", "DEL k", "SET x 0", "FLUSHALL", "SET k 3");
 
     assertThat(history("k"))
@@ -245,6 +246,7 @@ class HistoryCommandTest {
 
   @Test
   void fieldHistoryContinuesWhenItsHashIsReplaced() {
+    server.sweepRows = 0; // A node sweeps only what its history no longer needs.
     run("HSET h f 1", "HSET i f 2 g 2", "HSET j g 3", "RENAME i h", "COPY j h REPLACE");
     run("HSET h f 4", "FLUSHDB");
 
@@ -381,7 +383,7 @@ class HistoryCommandTest {
   }
 
   private Object call(String line) {
-    return server.call(CommandLine.parse(line));
+    return server.ask(line);
   }
 
   /** Revision, operation, value and the other name of each event. */

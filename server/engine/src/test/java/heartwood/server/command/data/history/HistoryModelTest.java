@@ -1,5 +1,6 @@
 package heartwood.server.command.data.history;
 
+import static heartwood.testsupport.Texts.latin1;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -8,11 +9,10 @@ import heartwood.server.command.Moment;
 import heartwood.server.command.Replies;
 import heartwood.server.command.TreeSink;
 import heartwood.server.command.data.ModelServer;
-import heartwood.server.keyspace.Keyspace;
-import heartwood.server.keyspace.MapStore;
+import heartwood.server.keyspace.StrictStore;
 import heartwood.storage.Store;
-import heartwood.storage.memory.MemoryTables;
 import heartwood.storage.version.VersionedStore;
+import heartwood.testsupport.Texts;
 import heartwood.testsupport.commands.RandomCommands;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -47,7 +47,7 @@ class HistoryModelTest {
 
   private final ModelServer model = new ModelServer();
   private final TreeMap<Long, ModelServer.Picture> pictures = new TreeMap<>();
-  private Store store = new MapStore();
+  private Store store = new StrictStore();
   private DataServer ours = new DataServer(store);
 
   @ParameterizedTest
@@ -60,9 +60,7 @@ class HistoryModelTest {
   @ParameterizedTest
   @ValueSource(longs = {11, 12, 13, 14, 15})
   void historicalReadsOfTheVersionedStoreMatchTheModel(long seed) {
-    VersionedStore versioned =
-        VersionedStore.openStepped(
-            new MemoryTables(), Keyspace.rowKinds(), OVERLAY_BYTES, () -> Long.MAX_VALUE);
+    VersionedStore versioned = StrictStore.stepped(OVERLAY_BYTES);
     versioned.takeRules(seed == 11 ? 0 : VersionedStore.LAST_RULES);
     store = versioned;
     ours = new DataServer(store);
@@ -309,13 +307,13 @@ class HistoryModelTest {
     moment
         .clusterState
         .texts(ours.database)
-        .forEach((key, text) -> shown.put(TreeSink.quoted(bytes(key)), text));
+        .forEach((key, text) -> shown.put(TreeSink.quoted(latin1(key)), text));
     return shown;
   }
 
   private boolean wasWritten(String quotedKey, Moment first, Moment second) {
     for (String key : second.clusterState.texts(ours.database).keySet()) {
-      if (TreeSink.quoted(bytes(key)).equals(quotedKey)) {
+      if (TreeSink.quoted(latin1(key)).equals(quotedKey)) {
         return events(key).keySet().stream()
             .anyMatch(each -> each > first.revision && each <= second.revision);
       }
@@ -377,11 +375,7 @@ class HistoryModelTest {
   }
 
   private static byte[][] words(String... words) {
-    return Arrays.stream(words).map(HistoryModelTest::bytes).toArray(byte[][]::new);
-  }
-
-  private static byte[] bytes(String text) {
-    return text.getBytes(StandardCharsets.ISO_8859_1);
+    return Arrays.stream(words).map(Texts::latin1).toArray(byte[][]::new);
   }
 
   private static List<?> list(Object reply) {

@@ -1,7 +1,7 @@
 package heartwood.server.command.data.history;
 
+import static heartwood.testsupport.Texts.joined;
 import static java.util.Objects.requireNonNull;
-import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.server.command.CommandSpec;
@@ -10,7 +10,6 @@ import heartwood.server.command.data.SteppedServer;
 import heartwood.server.command.spec.AclCategory;
 import heartwood.storage.version.VersionedStore;
 import java.util.List;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -159,7 +158,7 @@ class PurgeCommandTest extends SteppedServer {
   void purgeFollowsEveryValueThroughRenameAndMove(String writes, String removal) {
     store.takeRules(VersionedStore.LAST_RULES);
     server.sweepRows = 1000;
-    String many = IntStream.range(0, 1500).mapToObj(i -> i + " m" + i).collect(joining(" "));
+    String many = joined(1500, " ", i -> i + " m" + i);
     long first = run(writes.replace("LONG", LONG).replace("MANY", many).split(";", -1));
     run("RENAME was between", "MOVE between 1", "SWAPDB 0 1", "RENAMENX between k");
     long reused = run("SWAPDB 0 1", "SET was again", "SWAPDB 0 1") + 1;

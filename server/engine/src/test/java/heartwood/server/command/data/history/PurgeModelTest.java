@@ -4,11 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.server.command.CommandLine;
 import heartwood.server.command.DataServer;
-import heartwood.server.keyspace.Keyspace;
-import heartwood.server.keyspace.MapStore;
+import heartwood.server.keyspace.StrictStore;
 import heartwood.storage.Cursor;
 import heartwood.storage.Store;
-import heartwood.storage.memory.MemoryTables;
 import heartwood.storage.version.VersionedStore;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -34,10 +32,8 @@ class PurgeModelTest {
   private static final List<String> PATTERNS = List.of("", "k1 k4", "k[0-2]", "k4", "*");
   private static final List<String> VERSIONS = List.of("0", "1", "16");
 
-  private final Store keeping = new MapStore();
-  private final VersionedStore removing =
-      VersionedStore.openStepped(
-          new MemoryTables(), Keyspace.rowKinds(), 1 << 20, () -> Long.MAX_VALUE);
+  private final Store keeping = new StrictStore();
+  private final VersionedStore removing = StrictStore.stepped(1 << 20);
   private final List<DataServer> nodes = List.of(new DataServer(keeping), new DataServer(removing));
   private final DataServer any = nodes.get(0);
 
@@ -219,7 +215,7 @@ class PurgeModelTest {
     Map<String, String> clusterState = new HashMap<>();
     for (int i = 0; i < 6; i++) {
       String key = "k" + i;
-      clusterState.put(key, tell(key, command -> any.call(CommandLine.parse(command)).toString()));
+      clusterState.put(key, tell(key, command -> any.ask(command).toString()));
     }
     return clusterState;
   }
@@ -288,7 +284,7 @@ class PurgeModelTest {
   }
 
   private String ask(String command) {
-    return alike(command, node -> node.call(CommandLine.parse(command)).toString());
+    return alike(command, node -> node.ask(command).toString());
   }
 
   private String askAt(long revision, String command) {

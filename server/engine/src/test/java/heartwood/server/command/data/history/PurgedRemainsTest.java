@@ -3,7 +3,6 @@ package heartwood.server.command.data.history;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import heartwood.server.command.CommandLine;
 import heartwood.server.command.data.SteppedServer;
 import heartwood.storage.version.VersionedStore;
 import heartwood.testsupport.commands.RemovedMarkers;
@@ -103,8 +102,7 @@ class PurgedRemainsTest extends SteppedServer {
 
     String cursor = "0";
     do {
-      List<?> page =
-          (List<?>) server.call(CommandLine.parse("TIMELINE KEYS a* COUNT 1 CURSOR " + cursor));
+      List<?> page = (List<?>) server.ask("TIMELINE KEYS a* COUNT 1 CURSOR " + cursor);
       cursor = page.get(0).toString().replace("\"", "");
       ((List<?>) page.get(1)).forEach(name -> names.add(name.toString().replace("\"", "")));
     } while (!cursor.equals("0"));

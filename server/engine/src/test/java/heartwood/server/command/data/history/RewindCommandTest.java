@@ -2,7 +2,6 @@ package heartwood.server.command.data.history;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import heartwood.server.command.CommandLine;
 import heartwood.server.command.DataServer;
 import java.util.ArrayList;
 import java.util.List;
@@ -340,6 +339,6 @@ class RewindCommandTest {
   }
 
   private Object call(String line) {
-    return server.call(CommandLine.parse(line));
+    return server.ask(line);
   }
 }

@@ -4,7 +4,6 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.server.command.Arguments;
-import heartwood.server.command.CommandLine;
 import heartwood.server.command.DataServer;
 import heartwood.server.command.settings.SharedSetting;
 import heartwood.server.command.spec.KeyPositions;
@@ -407,7 +406,7 @@ class TimelineCommandsTest {
   }
 
   private Object call(String line) {
-    return server.call(CommandLine.parse(line));
+    return server.ask(line);
   }
 
   private long revisionOf(String moment) {

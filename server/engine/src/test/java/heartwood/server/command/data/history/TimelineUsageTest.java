@@ -2,7 +2,6 @@ package heartwood.server.command.data.history;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import heartwood.server.command.CommandLine;
 import heartwood.server.command.data.SteppedServer;
 import heartwood.storage.version.VersionedStore;
 import java.util.Arrays;
@@ -95,10 +94,7 @@ class TimelineUsageTest extends SteppedServer {
     long[] sums = new long[4];
     String cursor = "0";
     do {
-      List<?> page =
-          (List<?>)
-              server.call(
-                  CommandLine.parse("TIMELINE USAGE * COUNT " + count + " CURSOR " + cursor));
+      List<?> page = (List<?>) server.ask("TIMELINE USAGE * COUNT " + count + " CURSOR " + cursor);
       cursor = page.get(0).toString().replace("\"", "");
       for (Object group : (List<?>) page.get(1)) {
         Arrays.setAll(sums, i -> sums[i] + Long.parseLong("" + ((List<?>) group).get(i + 1)));

@@ -1,5 +1,6 @@
 package heartwood.server.types.json.text;
 
+import static heartwood.testsupport.Texts.utf8;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -26,7 +27,7 @@ class JsonTextTest {
 
   @Test
   void printingAndParsingKeepAValueWithAnyWhiteSpace() {
-    Layout spacious = new Layout(bytes("\t"), bytes("\r\n"), bytes(" "));
+    Layout spacious = new Layout(utf8("\t"), utf8("\r\n"), utf8(" "));
     for (int i = 0; i < SEEDS; i++) {
       String text = RandomJsonText.text(new RandomJsonText(random).value(4));
       JsonPrinter printer = new JsonPrinter(JsonMeter.NONE, spacious);
@@ -46,8 +47,8 @@ class JsonTextTest {
       String escaped =
           string.chars().mapToObj("\\u%04X"::formatted).collect(joining("", "\"", "\""));
 
-      assertThat(parse(escaped).asString()).isEqualTo(bytes(string));
-      assertThat(parse(reprinted(escaped)).asString()).isEqualTo(bytes(string));
+      assertThat(parse(escaped).asString()).isEqualTo(utf8(string));
+      assertThat(parse(reprinted(escaped)).asString()).isEqualTo(utf8(string));
     }
   }
 
@@ -63,7 +64,7 @@ class JsonTextTest {
       }
 
       assertThat(Utf8.isValid(bytes, 0, bytes.length))
-          .isEqualTo(Arrays.equals(bytes(new String(bytes, UTF_8)), bytes));
+          .isEqualTo(Arrays.equals(utf8(new String(bytes, UTF_8)), bytes));
     }
   }
 
@@ -180,14 +181,10 @@ class JsonTextTest {
   }
 
   private static JsonValue parse(String text) {
-    return JsonParser.literal(bytes(text), JsonMeter.NONE);
+    return JsonParser.literal(utf8(text), JsonMeter.NONE);
   }
 
   private static String reprinted(String text) {
     return new String(JsonPrinter.compact(parse(text), JsonMeter.NONE), UTF_8);
-  }
-
-  private static byte[] bytes(String text) {
-    return text.getBytes(UTF_8);
   }
 }

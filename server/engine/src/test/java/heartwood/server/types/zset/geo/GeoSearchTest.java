@@ -2,7 +2,6 @@ package heartwood.server.types.zset.geo;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import heartwood.server.command.CommandLine;
 import heartwood.server.command.DataServer;
 import java.util.Locale;
 import java.util.Random;
@@ -25,12 +24,12 @@ class GeoSearchTest {
         double latitude = 170 * random.nextDouble() - 85;
         line.append(String.format(Locale.ROOT, " %.6f %.6f p%d", longitude, latitude, j));
       }
-      server.call(CommandLine.parse(line.toString()));
+      server.ask(line.toString());
     }
   }
 
   private long rowsOf(String search) {
-    server.call(CommandLine.parse(search));
+    server.ask(search);
     return server.keyspace.budget().visitedRows();
   }
 

@@ -14,10 +14,9 @@ import heartwood.server.command.TreeSink;
 import heartwood.server.command.transaction.CommandQueue;
 import heartwood.server.command.transaction.TransactionCommands;
 import heartwood.server.command.transaction.TransactionRequest;
-import heartwood.server.keyspace.Keyspace;
+import heartwood.server.keyspace.StrictStore;
 import heartwood.server.keyspace.author.Author;
 import heartwood.server.keyspace.job.JobLimits;
-import heartwood.storage.memory.MemoryTables;
 import heartwood.storage.version.VersionedStore;
 import heartwood.testsupport.commands.Incident;
 import heartwood.testsupport.commands.Incident.Command;
@@ -37,9 +36,7 @@ final class IncidentServer {
   private static final String SCRIPT =
       "local i = 1 while ARGV[i] do redis.pcall(unpack(ARGV, i + 1, i + ARGV[i])) i = i + 1 + ARGV[i] end";
 
-  private final VersionedStore store =
-      VersionedStore.openStepped(
-          new MemoryTables(), Keyspace.rowKinds(), 1 << 28, () -> Long.MAX_VALUE);
+  private final VersionedStore store = StrictStore.stepped(1 << 28);
   final DataServer data = new DataServer(store);
 
   IncidentServer() {
@@ -47,7 +44,7 @@ final class IncidentServer {
   }
 
   Object call(String line) {
-    return data.call(CommandLine.parse(line));
+    return data.ask(line);
   }
 
   /** The units of a key. A stream's last id counts if it affects later entries. */

@@ -9,13 +9,12 @@ import heartwood.server.command.InternalCommand;
 import heartwood.server.command.SlicedRewind;
 import heartwood.server.command.TreeSink;
 import heartwood.server.keyspace.KeyLayout;
-import heartwood.server.keyspace.Keyspace;
+import heartwood.server.keyspace.StrictStore;
 import heartwood.server.keyspace.author.Author;
 import heartwood.server.keyspace.job.JobLimits;
 import heartwood.server.keyspace.job.Jobs;
 import heartwood.storage.Cursor;
 import heartwood.storage.WriteTxn;
-import heartwood.storage.memory.MemoryTables;
 import heartwood.storage.version.VersionedStore;
 
 /** A server on which a test logs the slices of a REWIND itself. Not thread-safe. */
@@ -23,9 +22,7 @@ final class MergeServer {
   private static final byte ELEMENTS = 3;
   private static final byte UNLINKED = 0x4D;
 
-  final VersionedStore store =
-      VersionedStore.openStepped(
-          new MemoryTables(), Keyspace.rowKinds(), 1 << 20, () -> Long.MAX_VALUE);
+  final VersionedStore store = StrictStore.stepped(1 << 20);
   final DataServer server = new DataServer(store);
 
   MergeServer(int clusterVersion) {
@@ -33,7 +30,7 @@ final class MergeServer {
   }
 
   Object call(String line) {
-    return server.call(CommandLine.parse(line));
+    return server.ask(line);
   }
 
   KeyValue read(String key) {

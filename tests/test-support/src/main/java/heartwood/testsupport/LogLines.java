@@ -1,0 +1,61 @@
+package heartwood.testsupport;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.AppenderBase;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
+import org.slf4j.LoggerFactory;
+
+/** Collects the messages of a logger until it is closed. Thread-safe. */
+public final class LogLines extends AppenderBase<ILoggingEvent> implements AutoCloseable {
+  private final Logger logger;
+  private boolean wasQuiet;
+  private final List<String> lines = new ArrayList<>();
+
+  public LogLines(Class<?> source) {
+    this(source.getName());
+  }
+
+  public LogLines(String loggerName) {
+    logger = (Logger) LoggerFactory.getLogger(loggerName);
+    start();
+    logger.addAppender(this);
+  }
+
+  /** Also collects the level INFO, which the tests of some modules turn off. */
+  public LogLines withInfo() {
+    wasQuiet = !logger.isInfoEnabled();
+    if (wasQuiet) {
+      logger.setLevel(Level.INFO);
+    }
+    return this;
+  }
+
+  @Override
+  protected synchronized void append(ILoggingEvent event) {
+    lines.add(event.getFormattedMessage());
+  }
+
+  public synchronized List<String> all() {
+    return List.copyOf(lines);
+  }
+
+  public void await(String regex) {
+    Await.until(() -> regex + " in " + all(), () -> has(regex));
+  }
+
+  public boolean has(String regex) {
+    return all().stream().anyMatch(Pattern.compile(regex).asPredicate());
+  }
+
+  @Override
+  public void close() {
+    logger.detachAppender(this);
+    if (wasQuiet) {
+      logger.setLevel(null);
+    }
+  }
+}
