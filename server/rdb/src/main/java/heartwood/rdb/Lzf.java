@@ -1,5 +1,7 @@
 package heartwood.rdb;
 
+import java.util.Arrays;
+
 /**
  * Decompresses one LZF string, part by part. Confined to the thread of its input.
  *
@@ -15,12 +17,14 @@ final class Lzf {
   /** Three bytes can stand for 264. */
   private static final int MAX_RATIO = 88;
 
+  private static final byte[] NONE = {};
+
   private final RdbInput input;
   private final long endOffset;
   private final long length;
 
-  /** A ring of the last bytes produced. Its length is a power of two. */
-  private final byte[] window;
+  /** The last bytes of the previous part. */
+  private byte[] window = NONE;
 
   private long produced;
 
@@ -38,22 +42,40 @@ final class Lzf {
     this.input = input;
     this.endOffset = input.offset() + compressedLength;
     this.length = length;
-    this.window = new byte[(int) Math.min(MAX_DISTANCE, 2 * Long.highestOneBit(length))];
   }
 
+  /** Each part but the last must have at least {@link #MAX_DISTANCE} bytes. */
   void fill(byte[] target) throws RdbException {
-    int mask = window.length - 1;
-    for (int i = 0; i < target.length; i++) {
+    for (int at = 0; at < target.length; ) {
       if (runBytes == 0) {
         readInstruction();
       }
-      target[i] =
-          distance == 0 ? (byte) input.unsignedByte() : window[(int) (produced - distance) & mask];
-      window[(int) produced++ & mask] = target[i];
-      runBytes--;
+      int count = Math.min(runBytes, target.length - at);
+      if (distance == 0) {
+        input.fill(target, at, at + count);
+      } else if (distance > at) {
+        count = Math.min(count, distance - at);
+        System.arraycopy(window, window.length + at - distance, target, at, count);
+      } else {
+        repeat(target, at, count);
+      }
+      at += count;
+      produced += count;
+      runBytes -= count;
+    }
+    if (produced < length) {
+      window = Arrays.copyOfRange(target, target.length - MAX_DISTANCE, target.length);
     }
     if (produced == length && (runBytes > 0 || input.offset() != endOffset)) {
       throw wrongLength();
+    }
+  }
+
+  /** A run may overlap its own source. Then each copy doubles what the next one can take. */
+  private void repeat(byte[] target, int at, int count) {
+    for (int done = 0; done < count; done += distance + done) {
+      System.arraycopy(
+          target, at - distance, target, at + done, Math.min(distance + done, count - done));
     }
   }
 

@@ -29,6 +29,7 @@ public final class RdbFile {
   private static final int FIRST_VERSION_WITH_CHECKSUM = 5;
 
   private final RdbInput input;
+  private final int version;
   private final Dialect dialect;
   private final FileVisitor visitor;
   private final HashTemplates templates;
@@ -40,9 +41,11 @@ public final class RdbFile {
   /** Describes the skipped metadata of the next key, if it has any. */
   private @Nullable String metadata;
 
-  private RdbFile(RdbInput input, Dialect dialect, FileVisitor visitor) {
+  /** Reads the header. */
+  RdbFile(RdbInput input, FileVisitor visitor) throws RdbException {
     this.input = input;
-    this.dialect = dialect;
+    version = readVersion(input);
+    dialect = Dialect.of(version, 0);
     this.visitor = visitor;
     templates = new HashTemplates(input);
   }
@@ -56,9 +59,13 @@ public final class RdbFile {
    */
   public static long read(InputStream stream, long size, MemoryLimit memory, FileVisitor visitor)
       throws RdbException {
-    RdbInput input = new RdbInput(stream, size, memory);
-    int version = readVersion(input);
-    new RdbFile(input, Dialect.of(version, 0), visitor).readRecords();
+    RdbFile file = new RdbFile(new RdbInput(stream, size, memory), visitor);
+    while (file.readNext()) {}
+    file.readChecksum();
+    return file.offset();
+  }
+
+  void readChecksum() throws RdbException {
     if (version >= FIRST_VERSION_WITH_CHECKSUM) {
       long computed = input.checksum();
       long stated = input.littleEndian(8);
@@ -66,6 +73,9 @@ public final class RdbFile {
         throw new RdbException(Kind.CHECKSUM, "damaged: wrong checksum", input.offset() - 8);
       }
     }
+  }
+
+  long offset() {
     return input.offset();
   }
 
@@ -101,10 +111,29 @@ public final class RdbFile {
     return Integer.parseInt(matcher.group(1));
   }
 
-  private void readRecords() throws RdbException {
-    for (int code = input.unsignedByte(); code != Codes.EOF; code = input.unsignedByte()) {
+  /** Reads a record, with the prefixes just before it. False at the end of the records. */
+  boolean readNext() throws RdbException {
+    int code;
+    do {
+      code = input.unsignedByte();
+      if (code == Codes.EOF) {
+        return false;
+      }
       readRecord(code, input.offset() - 1);
-    }
+    } while (isPrefix(code));
+    return true;
+  }
+
+  private static boolean isPrefix(int code) {
+    return code == Codes.EXPIRETIME
+        || code == Codes.EXPIRETIME_MS
+        || code == Codes.FREQ
+        || code == Codes.IDLE;
+  }
+
+  /** Whether a record that was read already belongs to the next key. */
+  boolean hasPrefix() {
+    return expiry != ValueVisitor.NO_EXPIRY || metadata != null;
   }
 
   private void readRecord(int code, long offset) throws RdbException {

@@ -202,11 +202,15 @@ final class RdbInput {
   }
 
   void fill(byte[] target) throws RdbException {
-    for (int done = 0; done < target.length; ) {
+    fill(target, 0, target.length);
+  }
+
+  void fill(byte[] target, int from, int to) throws RdbException {
+    for (int done = from; done < to; ) {
       if (position == limit) {
         refill();
       }
-      int count = Math.min(target.length - done, limit - position);
+      int count = Math.min(to - done, limit - position);
       System.arraycopy(buffer, position, target, done, count);
       position += count;
       done += count;

@@ -6,7 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.List;
+import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -111,6 +113,31 @@ class DumpPayloadTest {
     assertThat(allocations).hasSize(3).allMatch(bytes -> bytes < ValueVisitor.PART_BYTES + 100);
     assertThat(Events.ofPayload(payload).replace("; ", ""))
         .isEqualTo("STRING" + "ab".repeat(1 + 132 * runs));
+  }
+
+  @Test
+  void compressedRunsMayOverlapAndCrossParts() throws RdbException {
+    Random random = new Random(1);
+    StringBuilder text = new StringBuilder();
+    StringBuilder hex = new StringBuilder();
+    while (text.length() < 3 * ValueVisitor.PART_BYTES) {
+      char literal = (char) ('a' + random.nextInt(26));
+      text.append(literal);
+      int back = random.nextInt(Math.min(text.length(), 1 << random.nextInt(14)));
+      int run = random.nextInt(256);
+      hex.append(
+          HexFormat.of()
+              .toHexDigits(
+                  (long) literal << 24 | (0xe0 | back >> 8) << 16 | run << 8 | (back & 0xff), 10));
+      for (int i = 0; i < run + 9; i++) {
+        text.append(text.charAt(text.length() - 1 - back));
+      }
+    }
+    String head = "00 c3 80%08x 80%08x".formatted(hex.length() / 2, text.length());
+
+    String read = Events.ofPayload(Sample.payload(Sample.bytes(head + hex), 10));
+
+    assertThat(read.replace("; ", "").equals("STRING" + text)).isTrue();
   }
 
   @Test

@@ -38,12 +38,32 @@ final class ListedRows {
     if (count == 1) {
       log.addChange(revision, operations[0], author, rows[0]);
     } else if (count > 1) {
-      Integer[] order = new Integer[count];
+      int[] order = new int[count];
       Arrays.setAll(order, i -> i);
-      Arrays.sort(order, (a, b) -> Arrays.compareUnsigned(keys[a], keys[b]));
+      sort(order.clone(), order, 0, count);
       for (int at : order) {
         log.addChange(revision, operations[at], author, rows[at]);
       }
+    }
+  }
+
+  /**
+   * A merge sort of a range that both arrays have. The JDK's sort needs boxed numbers, and costs
+   * the JIT compiler a second.
+   */
+  private void sort(int[] spare, int[] order, int from, int to) {
+    if (to - from < 2) {
+      return;
+    }
+    int middle = (from + to) >>> 1;
+    sort(/* spare= */ order, /* order= */ spare, from, middle);
+    sort(/* spare= */ order, /* order= */ spare, middle, to);
+    for (int at = from, left = from, right = middle; at < to; at++) {
+      boolean isLeft =
+          right == to
+              || (left < middle
+                  && Arrays.compareUnsigned(keys[spare[left]], keys[spare[right]]) < 0);
+      order[at] = spare[isLeft ? left++ : right++];
     }
   }
 }

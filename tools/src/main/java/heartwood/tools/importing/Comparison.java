@@ -35,6 +35,14 @@ final class Comparison implements FileVisitor {
   private final List<byte[]> keys = new ArrayList<>();
   private final IdentityHashMap<byte[], ValueDigest> expected = new IdentityHashMap<>();
   private final List<byte[]> libraries = new ArrayList<>();
+
+  /** Takes the keys that need not be read from the cluster. */
+  private @Nullable StringSum strings;
+
+  /** The key whose value is being visited. */
+  private byte[] lastKey = {};
+
+  private @Nullable ValueDigest lastValue;
   private long keyBytes;
   private int database;
   private boolean areExpiriesExact = true;
@@ -68,6 +76,12 @@ final class Comparison implements FileVisitor {
     changes = ofServers;
   }
 
+  /** Compares short strings by their sum. The result counts only if that is balanced at the end. */
+  StringSum sumStrings() {
+    strings = new StringSum(System.currentTimeMillis() + FIELD_MARGIN_MILLIS);
+    return strings;
+  }
+
   @Override
   public void function(byte[] code) {
     libraries.add(code);
@@ -75,11 +89,14 @@ final class Comparison implements FileVisitor {
 
   @Override
   public ValueVisitor key(int keyDatabase, byte[] key, long expiry) {
+    endKey();
     if (Unsupported.isReserved(key)) {
       unsupported(Unsupported.RESERVED, key, 0);
       return RdbLoad.IGNORED;
     }
-    if (expiry != ValueVisitor.NO_EXPIRY && expiry <= System.currentTimeMillis()) {
+    if (expiry != ValueVisitor.NO_EXPIRY
+        && expiry <= System.currentTimeMillis()
+        && (strings == null || !strings.lasts(expiry))) {
       // The copy may have left it out. Then a key of this name is the cluster's own.
       expiring = expiring.plus(describe(keyDatabase, key));
       return RdbLoad.IGNORED;
@@ -88,12 +105,23 @@ final class Comparison implements FileVisitor {
       flush();
       database = keyDatabase;
     }
-    ValueDigest digest =
-        new ValueDigest(key, expiry, System.currentTimeMillis() + FIELD_MARGIN_MILLIS);
-    keys.add(key);
-    keyBytes += key.length;
-    expected.put(key, digest);
-    return digest;
+    lastKey = key;
+    lastValue = new ValueDigest(key, expiry, System.currentTimeMillis() + FIELD_MARGIN_MILLIS);
+    return lastValue;
+  }
+
+  private void endKey() {
+    if (lastValue == null) {
+      return;
+    }
+    if (strings != null && strings.tryAdd(database, lastKey, lastValue)) {
+      equalCount++;
+    } else {
+      keys.add(lastKey);
+      keyBytes += lastKey.length;
+      expected.put(lastKey, lastValue);
+    }
+    lastValue = null;
   }
 
   @Override
@@ -105,6 +133,7 @@ final class Comparison implements FileVisitor {
 
   /** Compares the keys that were visited. */
   void flush() {
+    endKey();
     IdentityHashMap<byte[], ValueDigest> actual = new IdentityHashMap<>(keys.size());
     RemoteValues.readFromCluster(
         cluster,

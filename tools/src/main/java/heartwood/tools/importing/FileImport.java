@@ -1,5 +1,6 @@
 package heartwood.tools.importing;
 
+import heartwood.server.ServerNode;
 import heartwood.tools.client.ClientOptions;
 import heartwood.tools.client.RetryingClient;
 import java.io.IOException;
@@ -21,12 +22,18 @@ public record FileImport(
    * @param spool where a gzipped file is unpacked
    * @param out receives the report
    */
-  public void run(ClientOptions node, Path spool, PrintWriter out, Consumer<String> onProgress)
+  public void run(
+      ServerNode node,
+      ClientOptions login,
+      Path spool,
+      PrintWriter out,
+      Consumer<String> onProgress)
       throws IOException {
     Settings settings = Settings.ofNewImport(skipsUnsupported, spool, out);
-    try (RetryingClient cluster = RetryingClient.connect(List.of(node.withName(Settings.NAME)));
+    try (RetryingClient cluster = RetryingClient.connect(List.of(login.withName(Settings.NAME)));
         FileSource source = new FileSource(file, loadsTruncated, cluster, settings)) {
       source.log = onProgress;
+      source.ownNode = node;
       SourceCheck check = new SourceCheck(settings, cluster);
       source.check(check);
       check.requireImportable();

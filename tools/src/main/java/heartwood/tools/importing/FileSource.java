@@ -1,5 +1,6 @@
 package heartwood.tools.importing;
 
+import heartwood.server.ServerNode;
 import heartwood.tools.client.RetryingClient;
 import heartwood.tools.client.Words;
 import heartwood.tools.console.Failure;
@@ -23,6 +24,9 @@ final class FileSource implements Source {
 
   /** Gets the progress in place of standard error. */
   @Nullable Consumer<String> log;
+
+  /** The node, if it runs in this process and the import never resumes. */
+  @Nullable ServerNode ownNode;
 
   /** Set by the check. */
   private boolean hasCommands;
@@ -148,7 +152,7 @@ final class FileSource implements Source {
     if (offset == 0) {
       RdbLoad load =
           new RdbLoad(writer, 0, unsupported, hasCommands ? 0 : System.currentTimeMillis());
-      offset = file.readSnapshot(load, progress::add);
+      offset = file.readSnapshot(ownNode != null, load, progress::add);
       if (offset > 0) {
         done.add(load.summary());
       }
@@ -166,14 +170,29 @@ final class FileSource implements Source {
   }
 
   private void compare() throws IOException {
+    if (ownNode != null) {
+      Comparison quick = new Comparison(cluster, settings);
+      StringSum strings = quick.sumStrings();
+      ownNode.readKeys(strings::subtractAll);
+      visitAll(quick);
+      if (strings.isBalanced()) {
+        quick.report();
+        return;
+      }
+      settings.report("The digests of the strings differ. Comparing them one by one.");
+    }
     Comparison comparison = new Comparison(cluster, settings);
+    visitAll(comparison);
+    comparison.report();
+  }
+
+  private void visitAll(Comparison comparison) throws IOException {
     try (Progress progress = Progress.begin("comparing", totalBytes(0)).loggedBy(log)) {
       for (SourceFile file : files) {
         file.readSnapshot(comparison, progress::add);
       }
       comparison.flush();
     }
-    comparison.report();
   }
 
   private long totalBytes(int firstPart) {

@@ -6,7 +6,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import heartwood.rdb.FileVisitor;
 import heartwood.rdb.RdbException;
 import heartwood.rdb.RdbFile;
+import heartwood.rdb.SortedRecords;
 import heartwood.server.config.TextFile;
+import heartwood.server.keyspace.name.Slots;
 import heartwood.storage.Directories;
 import heartwood.tools.console.Failure;
 import heartwood.tools.console.Progress;
@@ -14,6 +16,7 @@ import java.io.BufferedInputStream;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -124,7 +127,16 @@ record SourceFile(Path path, String name, long size) {
    * @param onRead receives the number of bytes whenever some were read
    */
   long readSnapshot(FileVisitor visitor, LongConsumer onRead) throws IOException {
-    try (InputStream in = new BufferedInputStream(Files.newInputStream(path))) {
+    return readSnapshot(false, visitor, onRead);
+  }
+
+  /**
+   * @param isBySlot whether keys come in the order in which a node stores them, so that its
+   *     checkpoints change fewer pages
+   */
+  long readSnapshot(boolean isBySlot, FileVisitor visitor, LongConsumer onRead) throws IOException {
+    try (InputStream in = new BufferedInputStream(Files.newInputStream(path));
+        FileChannel file = FileChannel.open(path)) {
       in.mark(1);
       int first = in.read();
       in.reset();
@@ -132,7 +144,9 @@ record SourceFile(Path path, String name, long size) {
       if (first == '*' || first == '#' || isEmptyLog) {
         return 0;
       }
-      return RdbFile.read(reporting(in, onRead), size, this::requireFree, visitor);
+      InputStream records =
+          isBySlot ? new SortedRecords(file, this::requireFree, Slots.COUNT, Slots::slotOf) : in;
+      return RdbFile.read(reporting(records, onRead), size, this::requireFree, visitor);
     } catch (RdbException e) {
       throw Failure.failed(name + ": " + e.getMessage() + ".");
     }
@@ -152,9 +166,9 @@ record SourceFile(Path path, String name, long size) {
     return new FilterInputStream(stream) {
       @Override
       public int read(byte[] target, int offset, int length) throws IOException {
-        int count = super.read(target, offset, length);
-        onRead.accept(Math.max(0, count));
-        return count;
+        int count = stream.readNBytes(target, offset, length);
+        onRead.accept(count);
+        return count == 0 && length > 0 ? -1 : count;
       }
     };
   }

@@ -29,6 +29,7 @@ final class ValueDigest implements ValueVisitor {
   private final long ignoredUntilMillis;
   private @Nullable ValueType type;
   private boolean hasContents;
+  private long stringBytes;
   private long hash;
   private long group;
   private long consumer;
@@ -56,6 +57,14 @@ final class ValueDigest implements ValueVisitor {
     return hasContents;
   }
 
+  boolean isShortString() {
+    return type == ValueType.STRING && stringBytes <= StringSum.MAX_BYTES;
+  }
+
+  long hash() {
+    return hash;
+  }
+
   boolean hasSameValue(ValueDigest other) {
     return type == other.type && hash == other.hash;
   }
@@ -68,6 +77,7 @@ final class ValueDigest implements ValueVisitor {
   /** All readers divide a string at the same offsets. */
   @Override
   public void stringPart(byte[] part) {
+    stringBytes += part.length;
     byte[] registers = hasContents ? null : HyperLogLogCommands.registersOf(part);
     addInOrder(registers == null ? of(part) : of(of(registers), registers.length));
   }

@@ -262,6 +262,7 @@ final class FirstImport {
       boolean mayBeTruncated = redis.dumpSettings().isAppendOnly() && redis.loadsTruncated();
       new FileImport(source, mayBeTruncated, redis.skipsUnsupported(), hasOldData)
           .run(
+              node,
               ClientOptions.of("127.0.0.1", node.port())
                   .withLogin(hasOldData ? "rescue" : "", password),
               staging.resolve("spool"),
