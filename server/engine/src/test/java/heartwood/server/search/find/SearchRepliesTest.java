@@ -85,7 +85,7 @@ class SearchRepliesTest extends SearchServer {
 
     assertThat(reply.toString().replace("\r\n", " "))
         .isEqualTo(
-            "%5 +attributes *0 +format +STRING +results *1 %4 +id $3 p:c +score ,1.0"
+            "%5 +attributes *0 +format +STRING +results *1 %4 +id $3 p:c +score ,1"
                 + " +extra_attributes %1 $3 age $2 30 +values *0 +total_results :3 +warning *0 ");
   }
 
