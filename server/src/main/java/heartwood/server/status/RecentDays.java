@@ -46,6 +46,8 @@ final class RecentDays {
   private static final int MAX_EVENTS = 1000;
   private static final int MAX_TEXT_BYTES = 400;
 
+  private static final int SLOW_WEIGHT = 50;
+
   /** In the order of {@link #onSecond} and of the file. */
   private static final List<String> SERIES =
       List.of(
@@ -189,10 +191,16 @@ final class RecentDays {
       dropOld();
     }
     if (eventCount > MAX_EVENTS) {
-      List<Event> largest = Collections.max(groups.values(), Comparator.comparingInt(List::size));
+      List<Event> largest =
+          Collections.max(groups.values(), Comparator.comparingInt(RecentDays::weightOf));
       drop(largest, largest.get(largest.size() / 2)); // A flood keeps its start and its end.
     }
     return true;
+  }
+
+  /** Slow commands may occur in every hour, and would then take the space of an incident. */
+  private static int weightOf(List<Event> group) {
+    return group.size() * (group.get(0).kind().equals("slow") ? SLOW_WEIGHT : 1);
   }
 
   private void drop(List<Event> group, Event event) {

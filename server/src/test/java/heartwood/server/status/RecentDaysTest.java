@@ -87,6 +87,16 @@ class RecentDaysTest {
   }
 
   @Test
+  void steadySlowCommandsDoNotThinOutAnIncident() {
+    for (int minute = 0; minute < 47 * 60; minute++) {
+      event(minute < 50 ? "admin" : "slow", "text");
+      millis += 60_000;
+    }
+
+    assertThat(days.days().events()).filteredOn(event -> event.kind().equals("admin")).hasSize(50);
+  }
+
+  @Test
   void seriesThatGrowsOrIsReplayedIsOneEvent() {
     for (int keys : new int[] {1, 2, 2}) {
       Change change = new Change("ada", List.of(0), keys, 10, 10 + keys, false);
