@@ -108,7 +108,7 @@ final class Stalls {
     }
     boolean isCommand = cause == Event.COMMAND;
     long totalMillis = Math.max(period.totalMillis, longest.millis);
-    logger.info(
+    logger.warn(
         "stall node={} cause={} durationMs={} command=\"{}\" client={} name=\"{}\" user={} count={} totalMs={}",
         incidents.node(),
         cause.word(),

@@ -76,7 +76,7 @@ class AuditLogTest {
     String polled =
         "sentinel.*|hotkeys.*|replconf|role|lastsave|.*\\|(get|list|len|status|keys)"
             + "|cluster.(count-failure-reports|replicas|slaves)|client.no-evict|import.(apply|read)"
-            + "|acl.(dryrun|getuser|log|users)|latency.(?!reset).*"
+            + "|acl.(dryrun|getuser|log|users)|latency.*|slowlog.reset|client.unblock"
             + "|raft.(applied|archived|copy|erase|explain|members|read.*|report)";
 
     Stream.concat(

@@ -58,10 +58,7 @@ class ReferencePagesTest {
       } else if (CommandReference.hasFullEntry(command)) {
         assertThat(DocPages.section(page, "### " + name))
             .contains("`" + CommandReference.syntax(command) + "`")
-            .contains("**Reply:**", "```")
-            .matches(
-                entry -> entry.contains("**Cost:**") || command.complexity().startsWith("O(1)"),
-                "has its cost");
+            .contains("**Reply:**", "**Errors:**", "**Cost:**", "```");
       }
     }
   }

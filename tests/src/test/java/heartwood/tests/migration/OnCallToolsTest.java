@@ -1,13 +1,18 @@
 package heartwood.tests.migration;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import heartwood.tests.cluster.LocalCluster;
 import heartwood.tests.cluster.Replied;
 import heartwood.testsupport.Await;
+import heartwood.tools.client.AllNodes;
+import heartwood.tools.client.ClientOptions;
+import heartwood.tools.client.RedisClient;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -85,7 +90,11 @@ class OnCallToolsTest {
       };
 
       new ToolRun(throttle).expect(0);
-      new ToolRun("cli", "-p", port, "--all-nodes", "INCR", "n").expect(2);
+      for (String refused :
+          List.of("INCR n", "ACL LOAD", "CLIENT UNBLOCK 7", "client kill user a id 7")) {
+        new ToolRun((Object[]) ("cli -p " + port + " --all-nodes " + refused).split(" ")).expect(2);
+      }
+      assertOnlyTheNamedNodeIsAccepted(cluster);
 
       for (int node : cluster.members()) {
         assertThat(Replied.texts(cluster.call(node, "CONFIG", "GET", "user-rate-limit")))
@@ -104,6 +113,22 @@ class OnCallToolsTest {
           .filteredOn(line -> line.matches("==== n. threads"))
           .hasSize(2);
     }
+  }
+
+  private static void assertOnlyTheNamedNodeIsAccepted(LocalCluster cluster) throws IOException {
+    ClientOptions first = ClientOptions.of("127.0.0.1", cluster.address(1).proxyPort());
+    ClientOptions second = first.at("127.0.0.1", cluster.address(2).proxyPort());
+    String id = AllNodes.find(List.of(first)).values().iterator().next().cluster();
+    assertThat(id).isNotEmpty();
+
+    try (RedisClient client =
+        new AllNodes.Node("n2", id, List.of(first, second)).logIn(Client.BOUND)) {
+      assertThat(client.options().address()).isEqualTo(second.address());
+    }
+    assertThatThrownBy(() -> new AllNodes.Node("n2", id, List.of(first)).logIn(Client.BOUND))
+        .hasMessageContaining("n1 answers there");
+    assertThatThrownBy(() -> new AllNodes.Node("n1", "other", List.of(first)).logIn(Client.BOUND))
+        .hasMessageContaining("same cluster");
   }
 
   @Test

@@ -13,6 +13,7 @@ import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /** {@code heartwood cli --all-nodes}: sends one command to each member. Stateless. */
 final class EachNode {
@@ -34,14 +35,18 @@ final class EachNode {
     if (words.stream().anyMatch(word -> is(word, "requirepass")) && is(words.get(1), "SET")) {
       throw Failure.usage("requirepass reaches all nodes by itself: leave out --all-nodes");
     }
+    if (begins(words, "ACL", "LOAD")) {
+      throw Failure.usage("ACL LOAD reaches all nodes by itself: leave out --all-nodes");
+    }
+    if (namesClientId(words)) {
+      throw Failure.usage("a client's id belongs to one node: leave out --all-nodes");
+    }
     List<String> failed = new ArrayList<>();
     AllNodes.find(seeds)
         .forEach(
             (name, node) -> {
-              out.println("# " + name + " " + node.address());
-              try (RedisClient client =
-                  new RedisClient(
-                      node.limits().reply().isZero() ? node.withTimeout(TIMEOUT) : node)) {
+              out.println("# " + name);
+              try (RedisClient client = node.logIn(TIMEOUT)) {
                 out.print(new String(form.format(Words.requireNoError(client.call(words))), UTF_8));
               } catch (IOException e) {
                 out.println("(error) " + FileFault.describe(e));
@@ -52,6 +57,17 @@ final class EachNode {
     if (!failed.isEmpty()) {
       throw Failure.failed("the command failed, or got no reply, on " + String.join(", ", failed));
     }
+  }
+
+  private static boolean namesClientId(List<byte[]> words) {
+    return begins(words, "CLIENT", "UNBLOCK")
+        || (begins(words, "CLIENT", "KILL")
+            && IntStream.range(2, words.size())
+                .anyMatch(i -> i % 2 == 0 && is(words.get(i), "ID")));
+  }
+
+  private static boolean begins(List<byte[]> words, String command, String subcommand) {
+    return words.size() > 1 && is(words.get(0), command) && is(words.get(1), subcommand);
   }
 
   private static boolean is(byte[] word, String text) {

@@ -13,7 +13,6 @@ import heartwood.tools.client.TargetOptions;
 import heartwood.tools.client.ToolRights;
 import heartwood.tools.client.Words;
 import heartwood.tools.console.ExitCode;
-import heartwood.tools.console.Failure;
 import heartwood.tools.console.Output;
 import heartwood.tools.console.OutputFile;
 import heartwood.tools.status.StatusSource;
@@ -84,8 +83,8 @@ public final class BugReportCommand implements Callable<Integer> {
     return ExitCode.OK;
   }
 
-  private void collect(String name, ClientOptions node) {
-    try (RedisClient client = RedisClient.logIn(node.withTimeout(TIMEOUT))) {
+  private void collect(String name, AllNodes.Node node) {
+    try (RedisClient client = node.logIn(TIMEOUT)) {
       add(name + " threads", client.call("RAFT", "REPORT", "THREADS"), Words::text);
       add(
           name + " info",
@@ -97,9 +96,7 @@ public final class BugReportCommand implements Callable<Integer> {
       addPage(name, client, "metrics", "/metrics");
       addPage(name, client, "days", "/v1/days");
     } catch (IOException e) {
-      missing.add(name + " at " + node.address() + ": " + FileFault.describe(e));
-    } catch (Failure refusedLogin) {
-      missing.add(name + ": " + refusedLogin.getMessage());
+      missing.add(name + ": " + FileFault.describe(e));
     }
   }
 

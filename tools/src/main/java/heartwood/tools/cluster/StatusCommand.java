@@ -139,6 +139,7 @@ public final class StatusCommand implements Callable<Integer> {
       if (status.hasNoAdminPort()) {
         System.out.println(AdminPorts.HINT);
       }
+      status.reports().crashLines().forEach(System.out::println);
     }
     if (status.isLocked()) {
       return ExitCode.FAILED; // The health is unknown.

@@ -9,6 +9,8 @@ import heartwood.server.report.NodeReport.Change;
 import heartwood.server.report.NodeReport.Event;
 import heartwood.server.report.NodeReport.Health.State;
 import heartwood.server.report.NodeReport.Warning;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -79,6 +81,23 @@ public record ClusterReports(long atMillis, List<NodeSight> nodes) {
         .filter(warning -> warning.severity() != Warning.Severity.NOTICE)
         .map(warning -> "Warning: " + warning.text() + " " + warning.remedy())
         .toList();
+  }
+
+  /** A line for each member that has crashed in the last day, as on the dashboard. */
+  public List<String> crashLines() {
+    List<String> lines = new ArrayList<>();
+    for (NodeReport report : reports()) {
+      report.events().stream()
+          .filter(event -> event.kind().equals("crash"))
+          .mapToLong(Event::atMillis)
+          .filter(at -> report.atMillis() - at < Duration.ofDays(1).toMillis())
+          .max()
+          .ifPresent(
+              at ->
+                  lines.add(
+                      report.node() + " reported a crash at " + Instant.ofEpochMilli(at) + "."));
+    }
+    return lines;
   }
 
   /**

@@ -175,10 +175,12 @@ final class Frame {
 
   private void events(List<String> lines, ClusterReports sight, int count) {
     List<Event> all = sight.events();
-    // Slow commands get only the lines that the other events leave free.
+    // Frequent kinds get only the lines that the others leave free.
     Set<Event> shown =
         all.stream()
-            .sorted(Comparator.comparing(event -> event.kind().equals("slow")))
+            .sorted(
+                Comparator.comparingInt(
+                    event -> List.of("stall", "admin", "slow").indexOf(event.kind())))
             .limit(count)
             .collect(Collectors.toSet());
     List<String> events =

@@ -116,15 +116,31 @@ class FrameTest {
   }
 
   @Test
-  void slowCommandsDoNotPushOutAnElection() {
+  void frequentEventsDoNotPushOutAnElection() {
     List<Event> events = new ArrayList<>(List.of(new Event(0, 0, "elected", "n1 leads", null)));
-    for (int i = 1; i <= 30; i++) {
-      events.add(new Event(i, i * 10_000L, "slow", "Slow command", null));
+    for (int i = 1; i <= 90; i++) {
+      events.add(
+          new Event(
+              i, i * 10_000L, List.of("slow", "admin", "stall").get(i % 3), "Frequent", null));
     }
     ClusterReports sight =
         new ClusterReports(NOW, List.of(sight(report("n1", "leader", 1, 1, events))));
 
     assertThat(frame.lines(sight, 100, 20)).last().asString().endsWith("n1 leads");
+  }
+
+  @Test
+  void crashHasALineForADay() {
+    Event recent = new Event(1, NOW - 1000, "crash", "", null);
+    Event old = new Event(1, NOW - 86_400_000, "crash", "", null);
+    ClusterReports sight =
+        new ClusterReports(
+            NOW,
+            List.of(
+                sight(report("n1", "leader", 1, 1, List.of(recent, recent))),
+                sight(report("n2", "follower", 1, 1, List.of(old)))));
+
+    assertThat(sight.crashLines()).singleElement().asString().startsWith("n1 reported a crash");
   }
 
   @Test
