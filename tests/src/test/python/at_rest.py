@@ -9,7 +9,7 @@ import time
 from collections.abc import Sequence
 from pathlib import Path
 
-from rig import Rig, require_linux
+from rig import Rig, peer, require_linux
 from rig.builds import BUILD_HELP, LAST_RELEASE, launcher_of
 from rig.servers import Member, Node, start_server
 
@@ -60,7 +60,6 @@ def servers(rig: Rig, load: str, other: Sequence[str], redis: str) -> dict[str, 
 
 def at_rest(rig: Rig) -> None:
     rig.option("--against", LAST_RELEASE, BUILD_HELP)
-    rig.option("--redis", "redis-server", "the program of Redis")
     rig.option("--loads", LOADS, "one idle node, three idle nodes, or one with a few commands", choices=LOADS)
     rig.option("--after", 60, "seconds between the start and the measurement")
     rig.option("--seconds", 30, "the length of the measurement")
@@ -70,7 +69,7 @@ def at_rest(rig: Rig) -> None:
         start_server(rig, f"first{next(rig.ports)}", program=[*launcher, "server"]).process.kill()
     print("| load | server | % of a core | wake-ups a second |\n|---|---|---|---|")
     for load in options.loads:
-        groups = servers(rig, load, launcher_of(options.against), options.redis)
+        groups = servers(rig, load, launcher_of(options.against), peer("redis", "redis-server"))
         everyone = [node for nodes in groups.values() for node in nodes]
         for node in everyone:  # All must be equally old, because the JIT compiler's work depends on that.
             node.directory.mkdir(mode=0o700)

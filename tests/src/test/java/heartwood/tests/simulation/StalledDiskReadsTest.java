@@ -50,6 +50,29 @@ class StalledDiskReadsTest {
   }
 
   @Test
+  void scriptOfANodeAloneTellsNoTimeBeyondAWriteInFlight() {
+    Zones.run(
+        1,
+        0,
+        zones -> {
+          Zones.Client client = zones.connect(zones.leader());
+          client.call("SET first 1");
+          zones.leader().threads().log().holdWhile(waitedMicros -> isStalled);
+          zones.connect(zones.leader()).send("SET written 1", replies -> {});
+          zones.simulation.runFor(60_000);
+          List<String> told = new ArrayList<>();
+
+          client.send(
+              "EVAL_RO redis.call('TIME');return(redis.call('GET','written')) 0", told::addAll);
+          zones.simulation.runFor(60_000);
+          isStalled = false;
+          zones.simulation.runFor(500_000);
+
+          assertThat(told).containsExactly("$1 1");
+        });
+  }
+
+  @Test
   void nodeAloneReadsLiveKeysWithoutAnEntry() {
     Zones.run(
         1,
@@ -66,9 +89,7 @@ class StalledDiskReadsTest {
           assertThat(client.call("TTL session")).isEqualTo(":97");
           assertThat(client.call("HTTL session FIELDS 1 7")).isEqualTo("*1 :47");
           assertThat(client.call("HVALS session")).startsWith("*2000 ");
-          client.call("MULTI");
-          client.call("TTL session");
-          assertThat(client.call("EXEC")).isEqualTo("*1 :97");
+
           assertThat(zones.leader().raft().core().lastIndex()).isEqualTo(lastIndex);
 
           assertThat(client.call("TIMELINE DIFF -1s now"))

@@ -64,7 +64,7 @@ final class LongRead {
     this.batch = read.batch.commands;
     this.operation = read.operation;
     this.rights = state.rightsOf(batch, operation);
-    this.clockMillis = read.batch.clockMillis;
+    this.clockMillis = read.batch.clockMillis(read.operation);
     this.limit = limit;
     this.reply = reply;
     this.calls = replies.newRecorder();

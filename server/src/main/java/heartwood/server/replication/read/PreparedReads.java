@@ -113,7 +113,8 @@ final class PreparedReads {
       long begin = System.nanoTime();
       loadedBytes = 0;
       try {
-        runner.run(batch, i, ofUser, reads.clockMillis, capture.begin(batch.version(i), MAX_BYTES));
+        runner.run(
+            batch, i, ofUser, reads.clockMillis(i), capture.begin(batch.version(i), MAX_BYTES));
       } catch (LongReadException e) {
         continue;
       }

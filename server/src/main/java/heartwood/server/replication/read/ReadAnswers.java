@@ -124,7 +124,12 @@ final class ReadAnswers {
     read.client().lastReadIndex(state.appliedIndex());
     Rights rights = state.rightsOf(read.batch.commands, read.operation);
     try {
-      runner.run(read.batch.commands, read.operation, rights, read.batch.clockMillis, reply);
+      runner.run(
+          read.batch.commands,
+          read.operation,
+          rights,
+          read.batch.clockMillis(read.operation),
+          reply);
       return true;
     } catch (LongReadException e) {
       runner.arguments().clear();

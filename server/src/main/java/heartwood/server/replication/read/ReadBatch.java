@@ -12,8 +12,7 @@ final class ReadBatch {
   /** The replies must still be true at this time; 0 if they need no later log time. */
   final long sinceMillis;
 
-  /** Remaining times are counted from this time, if it is later than the log's. */
-  final long clockMillis;
+  private final long arrivalMillis;
 
   boolean awaitsReader;
   @Nullable PreparedReads prepared;
@@ -22,7 +21,17 @@ final class ReadBatch {
     this.commands = commands;
     this.mode = mode;
     sinceMillis = mode == Mode.STALE ? 0 : arrivalMillis;
-    // Where another node may lead next, its clock could make a remaining time longer again.
-    clockMillis = mode == Mode.STALE || mode == Mode.ALONE ? arrivalMillis : 0;
+    this.arrivalMillis = arrivalMillis;
+  }
+
+  /**
+   * Remaining times are counted from this time, if it is later than the log's. Not where another
+   * node may lead next, whose clock could make them longer again. Nor in a script or transaction:
+   * its TIME could then be later than that of a write that follows it.
+   */
+  long clockMillis(int operation) {
+    boolean usesClock =
+        mode == Mode.STALE || (mode == Mode.ALONE && PreparedReads.isPlain(commands, operation));
+    return usesClock ? arrivalMillis : 0;
   }
 }

@@ -55,6 +55,9 @@ final class ReadRunner {
   /** Whether the running read names a moment. Any node answers it, so it gets no cursors. */
   private boolean hasMoment;
 
+  /** Whether the last read has counted from the node's clock, not from the log's time. */
+  private boolean hasClock;
+
   /** The keyspace of the last read; null if that ran no command. */
   private @Nullable Keyspace last;
 
@@ -96,6 +99,7 @@ final class ReadRunner {
     last = null;
     batch.arguments(operation, arguments);
     hasMoment = batch.isPastRead(operation);
+    hasClock = clockMillis != 0;
     if (hasMoment) {
       runAtMoment(batch, operation, rights, clockMillis, reply);
     } else {
@@ -235,18 +239,18 @@ final class ReadRunner {
 
   /** Whether the last read's reply may be false at its arrival, which the log has not reached. */
   boolean isOutdated(ReadBatch batch) {
-    return last == state.keyspace() && dependsOnLaterTime(batch.sinceMillis, batch.mode);
+    return last == state.keyspace() && dependsOnLaterTime(batch.sinceMillis, hasClock);
   }
 
   /**
    * The same for whatever last read the state's keyspace. A stamp later than a read's arrival is
    * always late enough, however long the read has waited.
    */
-  boolean dependsOnLaterTime(long sinceMillis, Mode mode) {
+  boolean dependsOnLaterTime(long sinceMillis, boolean usedClock) {
     CommandClock clock = state.keyspace().clock();
     return state.stampMillis() < sinceMillis
         && (clock.soonestExpiryMet() <= sinceMillis
-            || (clock.hasToldTime() && mode != Mode.ALONE && isTooOldForTtls(sinceMillis)));
+            || (clock.hasToldTime() && !usedClock && isTooOldForTtls(sinceMillis)));
   }
 
   /**

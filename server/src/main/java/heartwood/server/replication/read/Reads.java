@@ -180,7 +180,7 @@ public final class Reads {
 
   /** Whether what was last read from the current state may be false at this time. */
   public boolean dependsOnLaterTime(long sinceMillis) {
-    return runner.dependsOnLaterTime(sinceMillis, Mode.LEADER);
+    return runner.dependsOnLaterTime(sinceMillis, /* usedClock= */ false);
   }
 
   /**
