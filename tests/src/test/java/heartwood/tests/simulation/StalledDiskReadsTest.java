@@ -63,7 +63,7 @@ class StalledDiskReadsTest {
           List<String> told = new ArrayList<>();
 
           client.send(
-              "EVAL_RO redis.call('TIME');return(redis.call('GET','written')) 0", told::addAll);
+              "EVAL_RO redis.call('TIME')return(redis.call('GET','written')) 0", told::addAll);
           zones.simulation.runFor(60_000);
           isStalled = false;
           zones.simulation.runFor(500_000);
