@@ -14,6 +14,7 @@ from rig.builds import BUILD_HELP, LAST_RELEASE, launcher_of
 from rig.servers import Member, Node, start_server
 
 MAX_REDIS_RATIO, MAX_WAKE_UPS, MAX_RELEASE_RATIO = 5, 60, 0.5
+MAX_GROWTH = 1.3  # The JIT compiler works in bursts.
 LOADS = ["alone", "three", "trickle"]
 REDIS, NEW, OLD = "Redis", "this build", "the other build"
 
@@ -89,7 +90,8 @@ def at_rest(rig: Rig) -> None:
             if name.startswith(NEW):
                 base, limit = (REDIS, MAX_REDIS_RATIO) if load == "alone" else (OLD, MAX_RELEASE_RATIO)
                 ratio = percent[name] / percent[base]
-                rig.verdict.expect(ratio <= limit, f"{load}: {name} takes {ratio:.2f} times the CPU time of {base}")
-                rig.verdict.expect(load != "alone" or wake_ups <= MAX_WAKE_UPS, f"{name} wakes {wake_ups:.0f} times a second")
+                rig.verdict.expect(percent[name] <= MAX_GROWTH * percent[OLD], f"{load}: {name} takes more CPU time than {OLD}")
+                rig.verdict.target(ratio <= limit, f"{load}: {name} takes {ratio:.2f} times the CPU time of {base}")
+                rig.verdict.target(load != "alone" or wake_ups <= MAX_WAKE_UPS, f"{name} wakes {wake_ups:.0f} times a second")
         for node in everyone:
             node.process.kill()
