@@ -11,7 +11,7 @@ from rig.builds import BUILD_HELP, LAST_RELEASE, launcher_of
 from rig.servers import Node, start_server
 
 KEYS, VALUE = 100_000, "v" * 100
-# The requests of a round with pipelines, and the command. Two numbers make a cursor that is random for both products.
+# The requests of a round with pipelines, and the command. The cursor of SCAN is random for both products.
 WRITES = {
     "SET": (300_000, f"SET key:__rand_int__ {VALUE}"),
     "HSET": (300_000, f"HSET hash key:__rand_int__ {VALUE}"),
@@ -23,7 +23,7 @@ WRITES = {
 READS = {
     "GET": (500_000, "GET key:__rand_int__"),
     "HGET": (500_000, "HGET hash key:__rand_int__"),
-    "SCAN": (12_000, "-r 9000 SCAN __rand_int____rand_int__ COUNT 100"),
+    "SCAN": (12_000, "-r 900000000 SCAN __rand_int__0000007 COUNT 100"),
     "HGETALL": (12_000, "HGETALL fields"),
     "LRANGE": (12_000, "LRANGE list 0 99"),
 }
