@@ -416,8 +416,7 @@ public final class KeyWriter {
     long stored = entry.storedGoneAt;
     long goneAt = entry.goneAt();
     if (stored != KeyEntry.NO_EXPIRY && stored != goneAt) {
-      boolean exists = entry.isSwept || keyspace.has(Feature.TRUSTED_EXPIRY_INDEX);
-      deleteIndexRow(txn, entry, ExpiryIndex.KEYS.rawKey(entry.rawKey, stored), exists);
+      deleteIndexRow(txn, entry, ExpiryIndex.KEYS.rawKey(entry.rawKey, stored), entry.isSwept);
     }
     boolean isSameKind = one(entry.storedExpiry) == one(entry.expiry());
     if (goneAt == KeyEntry.NO_EXPIRY || (stored == goneAt && isSameKind)) {

@@ -288,9 +288,6 @@ public enum Feature {
   KEYED_RETRIES(8),
   /** A blocked XREADGROUP with CLAIM goes on searching after a batch of pending entries. */
   CONTINUED_CLAIMS(8),
-  /** A change of an expiry deletes the old row of the index without looking it up. */
-  TRUSTED_EXPIRY_INDEX(8),
-
   /** An entry with commands can also sweep. Its step budget then starts no backfill. */
   CARRIED_SWEEPS(8),
   /** Scripts may call WAIT and WAITAOF. */
