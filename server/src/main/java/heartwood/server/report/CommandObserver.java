@@ -190,6 +190,13 @@ public final class CommandObserver {
     if (spec.isAudited()) {
       AuditLog.ran(spec, args, caller, error, revision);
     }
+    // A script can return any error. Only a follower knows that it has given up on its leader.
+    if (error != null
+        && spec.isWrite()
+        && !spec.has(CommandTrait.RUNS_SCRIPT)
+        && (!origin.isForwarded() || error.equals("CLUSTERDOWN"))) {
+      incidents.refusals.onError(error);
+    }
     if (origin.isForwarded()) {
       return; // The leader reports it. Here, the victims of a stall are as slow as its cause.
     }
@@ -198,10 +205,6 @@ public final class CommandObserver {
     }
     if (nanos >= Stalls.SLOW_NANOS && origin != Origin.SCRIPT) {
       incidents.stalls.onSlowCommand(spec, caller, nanos);
-    }
-    // A script can return any error.
-    if (error != null && spec.isWrite() && !spec.has(CommandTrait.RUNS_SCRIPT)) {
-      incidents.refusals.onError(error);
     }
   }
 

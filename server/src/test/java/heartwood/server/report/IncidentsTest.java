@@ -7,6 +7,8 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
+import heartwood.server.command.RedisText;
+import heartwood.resp.EncodedReply;
 import heartwood.server.command.Arguments;
 import heartwood.server.command.Caller;
 import heartwood.server.command.CommandTable;
@@ -126,6 +128,18 @@ class IncidentsTest {
         .containsExactly(
             "n1 began to refuse writes with MISCONF: the disk is nearly full",
             "n1 refused 1,000 writes with MISCONF within 1,000 s, and none since");
+  }
+
+  @Test
+  void followerReportsOnlyTheRefusalsThatNoLeaderSees() {
+    for (String error : List.of("-MISCONF full\r\n", "-CLUSTERDOWN not executed\r\n")) {
+      EncodedReply reply = new EncodedReply(RedisText.ascii(error), 0, error.length());
+      Arguments args = Arguments.of("set", "k", "v");
+      observer.forwarded(requireNonNull(table.named("set")), args, caller, 0, 0, reply, 0);
+    }
+
+    assertThat(events)
+        .containsExactly("n1 began to refuse writes with CLUSTERDOWN: there is no leader");
   }
 
   @Test
