@@ -87,6 +87,11 @@ public record NodeControl(ServerNode node) {
     return node.core().engine.logClock().millis();
   }
 
+  /** Whether the node has stopped without the dump that SHUTDOWN SAVE asked for. */
+  public boolean hasShutdownSaveFailed() {
+    return node.hasShutdownSaveFailed();
+  }
+
   /** The event loop of Raft. A task that blocks it acts like a pause of the node. */
   public ExecutorService raftLoop() {
     return node.core().threads.raft();

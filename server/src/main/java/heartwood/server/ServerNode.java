@@ -431,8 +431,7 @@ public final class ServerNode implements AutoCloseable {
     return hasFailed;
   }
 
-  /** Whether the node has stopped without the dump that SHUTDOWN SAVE asked for. */
-  public boolean hasShutdownSaveFailed() {
+  boolean hasShutdownSaveFailed() {
     return hasShutdownSaveFailed;
   }
 

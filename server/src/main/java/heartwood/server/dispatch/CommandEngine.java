@@ -277,12 +277,7 @@ public final class CommandEngine {
     upgrade.expectVersion(isBehind);
   }
 
-  /** Must be called once a tick, after the Raft node's tick. */
-  public void tick() {
-    tick(1);
-  }
-
-  /** The same after a sleep: {@code count} includes the skipped ticks. */
+  /** Must be called once a tick, after the Raft node's tick. The count includes skipped ticks. */
   public void tick(int count) {
     tickNanos = clock.monotonicNanos();
     tickIndex = state.appliedIndex();

@@ -8,7 +8,7 @@ import heartwood.server.command.CommandTable;
 import heartwood.server.command.HistoryRead;
 import heartwood.server.command.spec.CommandTrait;
 import heartwood.server.keyspace.event.CallListener;
-import heartwood.server.report.CommandObserver.Origin;
+import heartwood.server.report.CommandObserver.CallSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
@@ -47,7 +47,7 @@ public final class CallRecorder implements CallListener {
   /** The revision of the current command. */
   private long revision;
 
-  private Origin origin = Origin.CLIENT;
+  private CallSource source = CallSource.CLIENT;
   private boolean isInScript;
   private boolean isDiscarded;
 
@@ -88,7 +88,7 @@ public final class CallRecorder implements CallListener {
   public void onHistoryRead(Supplier<HistoryRead> asked, Caller client, int database) {
     HistoryRead read = observer.monitors().isAny() ? asked.get() : null;
     if (read != null && read.hasCommand()) {
-      origin = Origin.HISTORY;
+      source = CallSource.HISTORY;
       Arguments shown = Arguments.from(read.asRequest(read.moment()));
       observer.monitors().show(table.at(), shown, database, client.address());
     }
@@ -112,7 +112,7 @@ public final class CallRecorder implements CallListener {
   /** Forgets the current command, because it will run again. */
   public void cancel() {
     caller = null;
-    origin = Origin.CLIENT;
+    source = CallSource.CLIENT;
     isDiscarded = false;
     if (running != null || heldBytes > 0 || lastError != null) {
       held.clear();
@@ -141,13 +141,13 @@ public final class CallRecorder implements CallListener {
     }
     boolean isScript = spec.has(CommandTrait.RUNS_SCRIPT);
     if (isScript) {
-      observer.observe(spec, args, client, database, nanos, error, replyBytes, revision, origin);
+      observer.observe(spec, args, client, database, nanos, error, replyBytes, revision, source);
     }
     if (!held.isEmpty()) {
       passOn(client, isAborted ? error : null);
     }
     if (!isScript && !spec.isOnlyCarrier()) {
-      observer.observe(spec, args, client, database, nanos, error, replyBytes, revision, origin);
+      observer.observe(spec, args, client, database, nanos, error, replyBytes, revision, source);
     }
     if (error != null && !error.equals(lastError)) {
       observer.executed().error(error);
@@ -212,7 +212,7 @@ public final class CallRecorder implements CallListener {
             abort == null ? call.error : abort,
             0,
             revision,
-            originOf(call));
+            sourceOf(call));
       }
     }
     held.removeIf(call -> call.hasReturned);
@@ -221,9 +221,9 @@ public final class CallRecorder implements CallListener {
     heldBytes = 0;
   }
 
-  private Origin originOf(Call call) {
+  private CallSource sourceOf(Call call) {
     boolean isOfScript =
         call.parent == null ? isInScript : call.parent.spec.has(CommandTrait.RUNS_SCRIPT);
-    return isOfScript ? Origin.SCRIPT : Origin.TRANSACTION;
+    return isOfScript ? CallSource.SCRIPT : CallSource.TRANSACTION;
   }
 }

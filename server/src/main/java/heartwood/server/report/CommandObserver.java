@@ -28,7 +28,7 @@ public final class CommandObserver {
   static final long NO_REVISION = 0;
 
   /** Where a command came from. */
-  enum Origin {
+  enum CallSource {
     CLIENT,
     /** A client's read of the past, which MONITOR has shown with its moment. */
     HISTORY,
@@ -74,7 +74,7 @@ public final class CommandObserver {
       long nanos,
       @Nullable String error,
       int replyBytes) {
-    observe(spec, args, caller, database, nanos, error, replyBytes, NO_REVISION, Origin.CLIENT);
+    observe(spec, args, caller, database, nanos, error, replyBytes, NO_REVISION, CallSource.CLIENT);
     if (error != null) {
       executed.error(error);
     }
@@ -121,7 +121,7 @@ public final class CommandObserver {
                   countError(replies.next()),
                   0,
                   NO_REVISION,
-                  Origin.FORWARDED_TRANSACTION));
+                  CallSource.FORWARDED_TRANSACTION));
     }
     observe(
         spec,
@@ -132,7 +132,7 @@ public final class CommandObserver {
         countError(reply),
         replyBytes,
         NO_REVISION,
-        Origin.FORWARDED);
+        CallSource.FORWARDED);
   }
 
   private @Nullable String countError(EncodedReply ofLeader) {
@@ -154,27 +154,27 @@ public final class CommandObserver {
       @Nullable String error,
       int replyBytes,
       long revision,
-      Origin origin) {
-    (origin.isForwarded() ? forwarded : executed).count(spec, nanos, error != null);
+      CallSource source) {
+    (source.isForwarded() ? forwarded : executed).count(spec, nanos, error != null);
     slowLog.ran(spec, args, caller, nanos);
     latency.ran(spec, nanos);
     if (clientTimes.isCounting()
-        && origin != Origin.SCRIPT
-        && !origin.isForwarded()
+        && source != CallSource.SCRIPT
+        && !source.isForwarded()
         && spec.carried() == null) {
       clientTimes.ran(caller, nanos);
     }
     HotKeys measurement = hotKeys;
-    if (measurement != null && origin != Origin.SCRIPT && measurement.isActive()) {
+    if (measurement != null && source != CallSource.SCRIPT && measurement.isActive()) {
       measurement.ran(spec, args, nanos, replyBytes); // A script's cost goes to its declared keys.
     }
     if (spec.isAudited() || error != null || nanos >= Stalls.SLOW_NANOS) {
-      observeUnusual(spec, args, caller, nanos, error, revision, origin);
+      observeUnusual(spec, args, caller, nanos, error, revision, source);
     }
-    if (monitors.isAny() && origin != Origin.HISTORY) {
-      boolean isTopLevel = origin == Origin.CLIENT || origin == Origin.FORWARDED;
+    if (monitors.isAny() && source != CallSource.HISTORY) {
+      boolean isTopLevel = source == CallSource.CLIENT || source == CallSource.FORWARDED;
       if (!isTopLevel || !spec.mayWait(args)) { // Otherwise blocked() has shown it.
-        monitors.show(spec, args, database, origin == Origin.SCRIPT ? "lua" : caller.address());
+        monitors.show(spec, args, database, source == CallSource.SCRIPT ? "lua" : caller.address());
       }
     }
   }
@@ -186,7 +186,7 @@ public final class CommandObserver {
       long nanos,
       @Nullable String error,
       long revision,
-      Origin origin) {
+      CallSource source) {
     if (spec.isAudited()) {
       AuditLog.ran(spec, args, caller, error, revision);
     }
@@ -194,16 +194,16 @@ public final class CommandObserver {
     if (error != null
         && spec.isWrite()
         && !spec.has(CommandTrait.RUNS_SCRIPT)
-        && (!origin.isForwarded() || error.equals("CLUSTERDOWN"))) {
+        && (!source.isForwarded() || error.equals("CLUSTERDOWN"))) {
       incidents.refusals.onError(error);
     }
-    if (origin.isForwarded()) {
+    if (source.isForwarded()) {
       return; // The leader reports it. Here, the victims of a stall are as slow as its cause.
     }
     if (spec.isAudited() && (error == null || error.equals("UNCERTAIN"))) {
       incidents.audit.maybeAddEvent(spec, args, caller);
     }
-    if (nanos >= Stalls.SLOW_NANOS && origin != Origin.SCRIPT) {
+    if (nanos >= Stalls.SLOW_NANOS && source != CallSource.SCRIPT) {
       incidents.stalls.onSlowCommand(spec, caller, nanos);
     }
   }

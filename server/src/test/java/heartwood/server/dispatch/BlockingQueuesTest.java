@@ -93,7 +93,7 @@ class BlockingQueuesTest {
       case 16 -> rig.isApplyStuck = !rig.isApplyStuck;
       case 17 -> {
         rig.monotonicNanos += 15_000_000;
-        rig.engine.tick();
+        rig.engine.tick(1);
       }
       case 18 -> rig.dispatcher.tryUnblock(worker.atNode(), random.nextBoolean());
       default -> {}

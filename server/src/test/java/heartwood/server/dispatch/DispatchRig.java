@@ -471,7 +471,7 @@ final class DispatchRig implements NodeListener {
   void tick() {
     settle();
     node.tick();
-    engine.tick();
+    engine.tick(1);
     settle();
   }
 

@@ -9,7 +9,7 @@ import heartwood.server.command.CommandSpec;
 import heartwood.server.config.LiveConfig;
 import heartwood.server.config.ServerConfig;
 import heartwood.server.local.FakeNode;
-import heartwood.server.report.CommandObserver.Origin;
+import heartwood.server.report.CommandObserver.CallSource;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.time.ZoneOffset;
@@ -31,16 +31,16 @@ class ClientTimesTest {
 
   @Test
   void countsExecutionButNoWaitsAndOnlyAfterAReport() {
-    ran("early", 1, Origin.CLIENT);
+    ran("early", 1, CallSource.CLIENT);
     assertThat(observer.clientTimes().report()).isEmpty();
 
-    ran("victim", 1, Origin.CLIENT);
-    ran("victim", 2, Origin.TRANSACTION);
-    ran("victim", 900, Origin.FORWARDED);
-    ran("cause", 400, Origin.SCRIPT);
+    ran("victim", 1, CallSource.CLIENT);
+    ran("victim", 2, CallSource.TRANSACTION);
+    ran("victim", 900, CallSource.FORWARDED);
+    ran("cause", 400, CallSource.SCRIPT);
     millis += 6000;
-    ran("cause", 500, Origin.CLIENT);
-    ran("late", 1, Origin.CLIENT);
+    ran("cause", 500, CallSource.CLIENT);
+    ran("late", 1, CallSource.CLIENT);
 
     assertThat(observer.clientTimes().report().lines())
         .containsExactly(
@@ -48,8 +48,8 @@ class ClientTimesTest {
             "host=10.0.0.1 name=victim user=default usec=3");
   }
 
-  private void ran(String name, long micros, Origin origin) {
+  private void ran(String name, long micros, CallSource source) {
     Caller client = new Client("10.0.0.1:" + micros, name);
-    observer.observe(get, Arguments.of("GET", "k"), client, 0, micros * 1000, null, 0, 0, origin);
+    observer.observe(get, Arguments.of("GET", "k"), client, 0, micros * 1000, null, 0, 0, source);
   }
 }

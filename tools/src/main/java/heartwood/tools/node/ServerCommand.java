@@ -148,7 +148,9 @@ public sealed class ServerCommand implements Callable<Integer> permits RedisServ
     NodeControl.OF_PROCESS.set(new NodeControl(node));
     HeapTrimmer.start(node::isAtRest);
     node.awaitEnd();
-    return node.hasFailed() || node.hasShutdownSaveFailed() ? ExitCode.FAILED : ExitCode.OK;
+    return node.hasFailed() || new NodeControl(node).hasShutdownSaveFailed()
+        ? ExitCode.FAILED
+        : ExitCode.OK;
   }
 
   /** The ports open just before the start ends, and a signal in between must stop it in order. */
@@ -252,7 +254,8 @@ public sealed class ServerCommand implements Callable<Integer> permits RedisServ
     pidFile.delete();
     LogSettings.flush();
     if (!wasFailing) {
-      Runtime.getRuntime().halt(node.hasShutdownSaveFailed() ? ExitCode.FAILED : ExitCode.OK);
+      Runtime.getRuntime()
+          .halt(new NodeControl(node).hasShutdownSaveFailed() ? ExitCode.FAILED : ExitCode.OK);
     }
   }
 

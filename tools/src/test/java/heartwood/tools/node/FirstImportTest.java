@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import heartwood.resp.Reply;
+import heartwood.server.NodeControl;
 import heartwood.server.ServerNode;
 import heartwood.server.config.ConfigException;
 import heartwood.server.config.ConfigReader;
@@ -344,7 +345,7 @@ class FirstImportTest {
       assertThatThrownBy(() -> client.call("SHUTDOWN", "SAVE")).isInstanceOf(IOException.class);
       node.awaitEnd();
 
-      assertThat(node.hasShutdownSaveFailed()).isTrue();
+      assertThat(new NodeControl(node).hasShutdownSaveFailed()).isTrue();
     }
   }
 

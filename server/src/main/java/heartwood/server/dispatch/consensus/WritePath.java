@@ -425,11 +425,6 @@ public final class WritePath {
     return proposal;
   }
 
-  /** Whether the outcome of any proposed entry is still unknown. */
-  public boolean hasOpenEntries() {
-    return proposed.stream().anyMatch(each -> each.outcome() == Outcome.OPEN);
-  }
-
   /**
    * Runs an action on the apply thread once all currently open entries are applied or have failed.
    */
