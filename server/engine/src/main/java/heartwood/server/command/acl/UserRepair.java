@@ -20,11 +20,7 @@ public final class UserRepair {
 
   /** Without the head, a node would ignore all stored users. */
   public static void restoreHead(ReadTxn rows, long revision, LostRows.Editor editor) {
-    int last =
-        UserRows.all(rows).entrySet().stream()
-            .mapToInt(row -> UserFormat.decode(row.getKey(), row.getValue()).number())
-            .max()
-            .orElse(0);
+    int last = lastNumber(rows);
     UserRows.Head head = UserRows.head(rows);
     editor.write(
         UserRows.headKey(),
@@ -35,11 +31,21 @@ public final class UserRepair {
 
   /** Turns the default user off, or all users. */
   public static void turnOff(Keyspace keyspace, boolean isForAll) {
+    // An outdated head would hide users, or give their numbers and rights to new ones.
+    int nextNumber =
+        Math.max(UserRows.head(keyspace).nextNumber(), lastNumber(keyspace.reads()) + 1);
+    UserRows.markChanged(keyspace, nextNumber);
     for (User user : UserTable.of(keyspace.reads()).all()) {
       if (isForAll || user.number() == Login.DEFAULT_NUMBER) {
         UserRows.put(keyspace, user.name(), UserFormat.encode(user.with(List.of("off"))));
       }
     }
-    UserRows.markChanged(keyspace, UserRows.head(keyspace).nextNumber());
+  }
+
+  private static int lastNumber(ReadTxn rows) {
+    return UserRows.all(rows).entrySet().stream()
+        .mapToInt(row -> UserFormat.decode(row.getKey(), row.getValue()).number())
+        .max()
+        .orElse(0);
   }
 }
