@@ -6,11 +6,14 @@ import heartwood.server.command.CommandSpec;
 import heartwood.server.command.LogText;
 import heartwood.server.config.LiveConfig;
 import java.nio.charset.StandardCharsets;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.StringJoiner;
 import java.util.TreeMap;
+import java.util.WeakHashMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -39,10 +42,29 @@ public final class AuditLog {
   /** The calls of each command in the current minute. */
   private final Map<String, Integer> counts = new TreeMap<>();
 
+  /** The polled commands that each connection has sent, with their users and errors. */
+  private final Map<Caller, Set<String>> polled = new WeakHashMap<>();
+
   private long beginMillis;
 
   AuditLog(Incidents incidents) {
     this.incidents = incidents;
+  }
+
+  /**
+   * Whether a call of an audited command needs no line. Tools repeat the commands that copy or
+   * erase all data until they are done, so this remembers each connection's first call.
+   */
+  synchronized boolean isPoll(
+      CommandSpec command, Arguments args, Caller caller, @Nullable String error) {
+    return switch (command.name()) {
+      case "acl|log" -> !args.is(args.count() - 1, "reset");
+      case "raft|copy", "raft|readlog", "raft|erase" ->
+          !polled
+              .computeIfAbsent(caller, first -> new HashSet<>())
+              .add(command.name() + " " + caller.userNumber() + " " + error);
+      default -> false;
+    };
   }
 
   /**

@@ -187,7 +187,8 @@ public final class CommandObserver {
       @Nullable String error,
       long revision,
       CallSource source) {
-    if (spec.isAudited()) {
+    boolean isAudited = spec.isAudited() && !incidents.audit.isPoll(spec, args, caller, error);
+    if (isAudited) {
       AuditLog.ran(spec, args, caller, error, revision);
     }
     // A script can return any error. Only a follower knows that it has given up on its leader.
@@ -200,7 +201,7 @@ public final class CommandObserver {
     if (source.isForwarded()) {
       return; // The leader reports it. Here, the victims of a stall are as slow as its cause.
     }
-    if (spec.isAudited() && (error == null || error.equals("UNCERTAIN"))) {
+    if (isAudited && (error == null || error.equals("UNCERTAIN"))) {
       incidents.audit.maybeAddEvent(spec, args, caller);
     }
     if (nanos >= Stalls.SLOW_NANOS && source != CallSource.SCRIPT) {

@@ -14,24 +14,14 @@ import heartwood.testsupport.LogLines;
 import java.time.Clock;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 class AuditLogTest {
-  private static final Caller CALLER =
-      new Caller() {
-        @Override
-        public String address() {
-          return "127.0.0.1:1234";
-        }
-
-        @Override
-        public String name() {
-          return "admin";
-        }
-      };
+  private static final Caller CALLER = newCaller();
 
   @AutoClose private final LogLines lines = new LogLines("heartwood.audit").withInfo();
 
@@ -76,8 +66,8 @@ class AuditLogTest {
     String polled =
         "sentinel.*|hotkeys.*|replconf|role|lastsave|.*\\|(get|list|len|status|keys)"
             + "|cluster.(count-failure-reports|replicas|slaves)|client.no-evict|import.(apply|read)"
-            + "|acl.(dryrun|getuser|log|users)|latency.*|slowlog.reset|client.unblock"
-            + "|raft.(applied|archived|copy|erase|explain|members|read.*|report)";
+            + "|acl.(dryrun|getuser|users)|latency.*|slowlog.reset|client.unblock"
+            + "|raft.(applied|archived|explain|members|readcopy|report)";
 
     Stream.concat(
             table.describedNames().stream().map(table::named).filter(Objects::nonNull),
@@ -92,6 +82,40 @@ class AuditLogTest {
                 assertThat(each.isAudited())
                     .as(each.name())
                     .isNotEqualTo(each.name().matches(polled)));
+  }
+
+  @Test
+  void polledCommandsThatCopyOrEraseLeaveOneLineForEachConnection() throws Exception {
+    FakeNode node = new FakeNode();
+    CommandObserver observer = new CommandObserver(new SlowLog(node.config, Clock.systemUTC()));
+    BiConsumer<Caller, String> send =
+        (caller, text) -> {
+          Arguments args = Arguments.of(text.split(" ", -1));
+          String error = text.endsWith("wrong") ? "ERR" : null;
+          observer.ran(
+              Objects.requireNonNull(node.table.lookup(args)), args, caller, 0, 0, error, 0);
+        };
+
+    for (int i = 1; i <= 3; i++) {
+      Stream.of(
+              "RAFT COPY",
+              "RAFT ERASE wrong",
+              "RAFT ERASE 7",
+              "RAFT READLOG o 1 9 " + i,
+              "ACL LOG 5")
+          .forEach(text -> send.accept(CALLER, text));
+    }
+    send.accept(newCaller(), "RAFT COPY");
+    send.accept(CALLER, "ACL LOG RESET");
+
+    assertThat(lines.all())
+        .containsExactly(
+            line("RAFT COPY", null),
+            line("RAFT ERASE wrong", "ERR"),
+            line("RAFT ERASE 7", null),
+            line("RAFT READLOG o 1 9 1", null),
+            line("RAFT COPY", null),
+            line("ACL LOG RESET", null));
   }
 
   @Test
@@ -113,6 +137,20 @@ class AuditLogTest {
     assertThat(lines.all())
         .hasSize(ConfigReader.SECRETS.size() + 5)
         .noneMatch(line -> line.contains("marker"));
+  }
+
+  private static Caller newCaller() {
+    return new Caller() {
+      @Override
+      public String address() {
+        return "127.0.0.1:1234";
+      }
+
+      @Override
+      public String name() {
+        return "admin";
+      }
+    };
   }
 
   private static String line(String command, @Nullable String error) {

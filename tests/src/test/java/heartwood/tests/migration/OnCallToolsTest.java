@@ -41,6 +41,8 @@ class OnCallToolsTest {
             "FUNCTION",
             "LOAD",
             "#!lua name=f\nredis.register_function('f', function() return 'MARKER' end)");
+        client.tryCall("RAFT", "ERASE", "0");
+        client.tryCall("RAFT", "ERASE", "0");
         client.tryCall("EVAL", "return redis.error_reply('ERR\"MARKER x')", "0");
         client.run("CONFIG SET disk-min-free 1000000gb");
         Await.until(
@@ -75,6 +77,7 @@ class OnCallToolsTest {
               "n1 began to refuse writes with MISCONF");
       assertThat(cluster.log(1).replace("MARKER-x*", ""))
           .contains("after a crash", "refusing writes node=n1", "FUNCTION LOAD (redacted)")
+          .containsOnlyOnce("audit command=\"RAFT ERASE 0\"")
           .doesNotContain("MARKER");
     }
   }
