@@ -25,6 +25,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
@@ -88,6 +89,7 @@ class InitClusterTest {
       try (ServerNode third = start(out.resolve("127.0.0.3"))) {
         awaitMembers(admin, "127.0.0.1 voter", "127.0.0.2 voter", "127.0.0.3 voter");
         call(admin, "SET", "k", "v");
+        assertOnCallToolsReachThreeNodes(out);
       }
       assertThat(
               ToolRun.failing("init", "--cluster-dir", out, "--replace", "127.0.0.1", "127.0.0.4"))
@@ -211,6 +213,23 @@ class InitClusterTest {
         + " "
         + Words.text(Words.field(member, "vote"))
         + (isOnline ? "" : " down");
+  }
+
+  private static void assertOnCallToolsReachThreeNodes(Path out) throws IOException {
+    // A node that has just joined may not have the users yet.
+    Await.value(
+        "three replies",
+        Duration.ofMinutes(1),
+        () -> ToolRun.of("cli", "--cluster-dir", out, "--all-nodes", "PING").text(),
+        text -> text.lines().filter("PONG"::equals).count() == 3);
+    Path report = out.resolve("report");
+    ToolRun.succeeding("bug-report", "--cluster-dir", out, "--to", report);
+    assertThat(Files.readAllLines(report))
+        .filteredOn(line -> line.matches("==== n\\d+ (threads|settings)"))
+        .hasSize(6);
+    assertThat(report)
+        .content()
+        .doesNotContain(secret(out, "admin-password"), secret(out, "admin-token"), "PRIVATE KEY");
   }
 
   private static ServerNode start(Path folder) {
