@@ -137,7 +137,9 @@ class ConsoleScreenshots {
 
   private static void writeOrder(RawConnection client) {
     try {
-      client.call("SET", "order:" + System.nanoTime(), "paid");
+      String key = "order:" + System.nanoTime();
+      client.call("SET", key, "paid");
+      client.call("GET", key);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

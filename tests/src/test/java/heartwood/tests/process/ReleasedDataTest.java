@@ -52,7 +52,9 @@ import org.junit.jupiter.params.provider.CsvSource;
  *
  * <p>{@code -Ddata.write=format-N} makes the archive of a new format from the file {@code
  * format-N.written.txt}, and puts the replies under the commands of {@code format-N.answers.txt}.
- * Read them before you commit. Never make an archive again once it is released.
+ * Read them before you commit. Never make an archive again once it is released. In the written
+ * file, "# Flags:" configures the first start, and "# Blocked:" is a command that waits after the
+ * restart.
  */
 @Tag("slow")
 class ReleasedDataTest {
@@ -80,7 +82,8 @@ class ReleasedDataTest {
     "format-7, 1800000300000",
     "format-8, 1800000300000",
     "format-9, 1800000300000",
-    "format-10, 1800000300000"
+    "format-10, 1800000300000",
+    "format-11, 1800000300000"
   })
   void everyFormatOpensWhole(String format, long startMillis) throws Exception {
     unpack(format);
@@ -92,7 +95,8 @@ class ReleasedDataTest {
     "format-7, 1800000300000",
     "format-8, 1800000300000",
     "format-9, 1800000300000",
-    "format-10, 1800000300000"
+    "format-10, 1800000300000",
+    "format-11, 1800000300000"
   })
   void everyBackupOpensWhole(String format, long startMillis) throws Exception {
     run("restore", backupOf(format), "--dir", directory.toString());
@@ -100,7 +104,12 @@ class ReleasedDataTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"format-3, 1798230951000", "format-6, 1800000300000", "format-10, 1800000300000"})
+  @CsvSource({
+    "format-3, 1798230951000",
+    "format-6, 1800000300000",
+    "format-10, 1800000300000",
+    "format-11, 1800000300000"
+  })
   void releasedFormatIsRebuiltAndSalvaged(String format, long startMillis) throws Exception {
     unpack(format);
     Directories.delete(directory.resolve("state"));
@@ -163,11 +172,18 @@ class ReleasedDataTest {
             .replace("<100 KB>", "0123456789".repeat(10_000))
             .split("# Restart\n", -1);
     Clock clock = clockFrom(WRITE_MILLIS);
-    try (RunningNode node = new RunningNode(directory, clock)) {
-      node.awaitVersion();
+    try (RunningNode node = new RunningNode(directory, clock, wordsOf("# Flags: ", parts[0]))) {
+      node.awaitInfo("raft_cluster_version:" + ClusterVersion.LATEST);
       assertThat(Dialogue.with(node.port, parts[0])).doesNotContain("\n-");
     }
-    try (RunningNode node = new RunningNode(directory, clock)) {
+    try (RunningNode node = new RunningNode(directory, clock);
+        RawConnection waiter = RawConnection.open(node.port)) {
+      String[] blocked = wordsOf("# Blocked: ", parts[1]);
+      if (blocked.length > 0) {
+        waiter.send(blocked);
+        waiter.flush();
+        node.awaitInfo("blocked_clients:1");
+      }
       // These commands are in the log only.
       assertThat(Dialogue.with(node.port, parts[1])).doesNotContain("\n-");
       pack(folder.resolve(format + ".zip"));
@@ -176,6 +192,13 @@ class ReleasedDataTest {
       Path answers = folder.resolve(format + ".answers.txt");
       Files.writeString(answers, Dialogue.with(node.port, Files.readString(answers)));
     }
+  }
+
+  private static String[] wordsOf(String prefix, String text) {
+    return text.lines()
+        .filter(line -> line.startsWith(prefix))
+        .flatMap(line -> Stream.of(line.substring(prefix.length()).split(" ", -1)))
+        .toArray(String[]::new);
   }
 
   private static String backupOf(String format) {
@@ -196,20 +219,19 @@ class ReleasedDataTest {
     final int port = FreePorts.find(1).get(0);
     private final ServerNode node;
 
-    RunningNode(Path directory, Clock clock) throws ConfigException {
+    RunningNode(Path directory, Clock clock, String... moreFlags) throws ConfigException {
       List<String> flags = new ArrayList<>();
       flags.addAll(List.of("--port", "" + port, "--dir", directory.toString()));
-      flags.addAll(List.of(SteadyFlags.with()));
+      flags.addAll(List.of(SteadyFlags.with(moreFlags)));
       node = ServerNode.start(ConfigReader.read(flags), null, clock);
     }
 
-    void awaitVersion() {
-      String reached = "raft_cluster_version:" + ClusterVersion.LATEST;
+    void awaitInfo(String reached) {
       Await.until(
           reached,
           () -> {
             try (RawConnection client = RawConnection.open(port)) {
-              return client.call("INFO", "raft").toString().contains(reached);
+              return client.call("INFO", "raft", "clients").toString().contains(reached);
             } catch (IOException e) {
               return false;
             }

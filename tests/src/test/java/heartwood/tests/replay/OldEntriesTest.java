@@ -45,7 +45,7 @@ class OldEntriesTest {
   }
 
   static IntStream undoVersions() {
-    return IntStream.rangeClosed(Sizes.of("replay.firstUndoVersion", 6, 4), 6);
+    return IntStream.rangeClosed(Sizes.of("replay.firstUndoVersion", 7, 4), 7);
   }
 
   @ParameterizedTest
