@@ -3,9 +3,16 @@ package heartwood.server;
 import heartwood.raft.message.Member;
 import heartwood.raft.message.NodeId;
 import heartwood.server.config.Directives;
+import heartwood.server.keyspace.CommandContext;
+import heartwood.server.keyspace.Keyspace;
+import heartwood.server.replication.apply.ReplicatedKeyspace;
+import heartwood.server.types.DataTypes;
+import heartwood.storage.version.StoreSnapshot;
+import java.util.Objects;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -90,6 +97,23 @@ public record NodeControl(ServerNode node) {
   /** Whether the node has stopped without the dump that SHUTDOWN SAVE asked for. */
   public boolean hasShutdownSaveFailed() {
     return node.hasShutdownSaveFailed();
+  }
+
+  /**
+   * Lets the calling thread read a snapshot of the keys. The caller must not stop the node
+   * meanwhile.
+   */
+  public void readKeys(Consumer<Keyspace> reader) {
+    NodeCore core = node.core();
+    ReplicatedKeyspace state = core.engine.state();
+    AtomicReference<StoreSnapshot> taken = new AtomicReference<>();
+    NodeCore.await(core.threads.apply(), () -> taken.set(state.store().snapshot()));
+    try (StoreSnapshot snapshot = Objects.requireNonNull(taken.get())) {
+      Keyspace keyspace = new Keyspace(DataTypes.ALL);
+      keyspace.load(snapshot);
+      keyspace.begin(snapshot, new CommandContext(0, 0, snapshot.revision()));
+      reader.accept(keyspace);
+    }
   }
 
   /** The event loop of Raft. A task that blocks it acts like a pause of the node. */

@@ -22,13 +22,10 @@ import heartwood.server.directory.DirectoryModes;
 import heartwood.server.directory.NodeData;
 import heartwood.server.directory.UnusableDirectoryException;
 import heartwood.server.founding.ClusterIds;
-import heartwood.server.keyspace.CommandContext;
-import heartwood.server.keyspace.Keyspace;
 import heartwood.server.local.NodeCommands;
 import heartwood.server.local.NodeServices;
 import heartwood.server.local.ReportCommand;
 import heartwood.server.replication.apply.FailedEntry;
-import heartwood.server.replication.apply.ReplicatedKeyspace;
 import heartwood.server.start.CannotStartException;
 import heartwood.server.start.FirstStart;
 import heartwood.server.start.LeaderSearch;
@@ -38,16 +35,13 @@ import heartwood.server.status.OwnAddress;
 import heartwood.server.threads.Daemons;
 import heartwood.server.threads.Relay;
 import heartwood.server.trace.SpanSink;
-import heartwood.server.types.DataTypes;
 import heartwood.storage.DiskFault;
 import heartwood.storage.FileFault;
-import heartwood.storage.version.StoreSnapshot;
 import heartwood.storage.version.VersionedStore;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -57,7 +51,6 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
@@ -249,22 +242,6 @@ public final class ServerNode implements AutoCloseable {
 
   NodeCore core() {
     return core;
-  }
-
-  /**
-   * Lets the calling thread read a snapshot of the keys. The caller must not stop the node
-   * meanwhile.
-   */
-  public void readKeys(Consumer<Keyspace> reader) {
-    ReplicatedKeyspace state = core.engine.state();
-    AtomicReference<StoreSnapshot> taken = new AtomicReference<>();
-    NodeCore.await(core.threads.apply(), () -> taken.set(state.store().snapshot()));
-    try (StoreSnapshot snapshot = Objects.requireNonNull(taken.get())) {
-      Keyspace keyspace = new Keyspace(DataTypes.ALL);
-      keyspace.load(snapshot);
-      keyspace.begin(snapshot, new CommandContext(0, 0, snapshot.revision()));
-      reader.accept(keyspace);
-    }
   }
 
   private void open() {

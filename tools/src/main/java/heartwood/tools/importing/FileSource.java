@@ -1,5 +1,6 @@
 package heartwood.tools.importing;
 
+import heartwood.server.NodeControl;
 import heartwood.server.ServerNode;
 import heartwood.tools.client.RetryingClient;
 import heartwood.tools.client.Words;
@@ -173,7 +174,7 @@ final class FileSource implements Source {
     if (ownNode != null) {
       Comparison quick = new Comparison(cluster, settings);
       StringSum strings = quick.sumStrings();
-      ownNode.readKeys(strings::subtractAll);
+      new NodeControl(ownNode).readKeys(strings::subtractAll);
       visitAll(quick);
       if (strings.isBalanced()) {
         quick.report();
