@@ -5,12 +5,12 @@ import static heartwood.server.report.NodeReport.Warning.Severity.WARNING;
 
 import heartwood.raft.node.Proposal;
 import heartwood.server.auth.ConfiguredUsers;
+import heartwood.server.auth.EditedUsers;
 import heartwood.server.auth.LastConfiguration;
 import heartwood.server.command.InternalCommand;
 import heartwood.server.command.Login;
 import heartwood.server.command.acl.Logins;
 import heartwood.server.command.acl.User;
-import heartwood.server.command.acl.UserTable;
 import heartwood.server.command.acl.UserWrites;
 import heartwood.server.command.settings.SharedSetting;
 import heartwood.server.config.ConfigException;
@@ -19,7 +19,6 @@ import heartwood.server.config.FirstValues;
 import heartwood.server.config.ServerConfig;
 import heartwood.server.replication.ConfigEntry;
 import heartwood.server.replication.apply.ReplicatedKeyspace;
-import heartwood.server.users.PasswordChange;
 import heartwood.server.version.Feature;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,7 +27,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -127,8 +125,13 @@ final class ConfigEdits {
             .filter(key -> !now.containsKey(key) && !key.startsWith(UNAPPLIED))
             .toList();
     long usersRevision = logins.users().table().revision();
-    maybeAddUsers(users, Set.copyOf(edited), removed);
-    boolean changesUsers = !entry.isEmpty();
+    Map<String, List<String>> merged =
+        new EditedUsers(logins).merge(users, Set.copyOf(edited), removed);
+    if (merged != null) {
+      entry.add(
+          core.table.get(InternalCommand.LOAD_USERS),
+          UserWrites.loadRequest(merged, false, logins));
+    }
     int version = state.applied().clusterVersion();
     Map<SharedSetting, String> changed = new TreeMap<>(settings);
     changed
@@ -142,7 +145,7 @@ final class ConfigEdits {
         return;
       }
       List<String> refused = differing(changed);
-      if (changesUsers && logins.users().table().revision() == usersRevision) {
+      if (merged != null && logins.users().table().revision() == usersRevision) {
         refused.add("users");
       }
       if (!refused.isEmpty()) {
@@ -161,45 +164,6 @@ final class ConfigEdits {
         "These lines were removed from the configuration, but their values stay: ",
         removed.stream().filter(key -> !key.startsWith(USER) || key.equals(DEFAULT_USER)).toList(),
         "To change a value, add its line with the new value, and restart.");
-  }
-
-  private void maybeAddUsers(
-      Map<String, List<String>> configured, Set<String> edited, List<String> removed) {
-    UserTable table = logins.users().table();
-    Map<String, List<String>> users = new TreeMap<>();
-    table.all().forEach(user -> users.put(user.name(), user.rules()));
-    users.remove(Login.DEFAULT_NAME); // ACL LOAD keeps a default user that it is not given.
-    Map<String, List<String>> stored = Map.copyOf(users);
-    users.keySet().removeIf(name -> removed.contains(USER + name));
-    configured.forEach(
-        (name, rules) -> {
-          if (table.revision() == 0 || edited.contains(USER + name)) {
-            users.put(
-                name,
-                name.equals(Login.DEFAULT_NAME)
-                    ? withRequirepass(rules, edited.contains(DEFAULT_USER))
-                    : rules);
-          }
-        });
-    if (!users.equals(stored)) {
-      entry.add(
-          core.table.get(InternalCommand.LOAD_USERS), UserWrites.loadRequest(users, false, logins));
-    }
-  }
-
-  /** As at a first start, {@code nopass} does not open a node that has a {@code requirepass}. */
-  private List<String> withRequirepass(List<String> rules, boolean isEdited) {
-    PasswordChange change = logins.requirepass();
-    if (!isEdited && change.number() > 0 && !change.requirepass().isEmpty()) {
-      // CONFIG SET has replaced the line's passwords. With nopass, the user follows it.
-      return Stream.concat(rules.stream(), Stream.of("nopass")).toList();
-    }
-    if (change.requirepass().isEmpty()
-        || logins.users().table().defaultUser().replacedChange() < change.number()) {
-      return rules;
-    }
-    String hash = ConfiguredUsers.ruleOf(change.requirepass());
-    return rules.stream().map(rule -> rule.equals("nopass") ? hash : rule).toList();
   }
 
   /** Returns when the entry has failed, or is applied. */
