@@ -19,8 +19,8 @@ public final class Directories {
 
   /** Makes the entries of a directory, or the bytes of a file, durable. */
   public static void sync(Path path) {
-    StandardOpenOption mode =
-        Files.isDirectory(path) ? StandardOpenOption.READ : StandardOpenOption.WRITE;
+    boolean isReadOnly = Files.isDirectory(path) || !Files.isWritable(path);
+    StandardOpenOption mode = isReadOnly ? StandardOpenOption.READ : StandardOpenOption.WRITE;
     try (FileChannel channel = FileChannel.open(path, mode)) {
       channel.force(true);
     } catch (IOException e) {

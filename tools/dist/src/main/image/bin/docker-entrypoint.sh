@@ -3,11 +3,11 @@
 # heartwood. That command itself starts no shell, because a host may let someone run it with more rights.
 set -f
 flags=${VALKEY_EXTRA_FLAGS:-}
-if [ -n "${HEARTWOOD_IMAGE:-}" ]; then
+if [ -n "${HEARTWOOD_REDIS_ENTRYPOINT:-}" ]; then
   flags= # In the tag VERSION-redis, the node reads the variables of other images itself.
   case ${1:-} in
     /opt/bitnami/scripts/redis/run.sh | /opt/bitnami/scripts/valkey/run.sh | /run.sh | /entrypoint.sh)
-      [ -e "$1" ] || { shift && HEARTWOOD_IMAGE=script exec redis-server "$@"; } ;;
+      [ -e "$1" ] || { shift && HEARTWOOD_REDIS_ENTRYPOINT=script exec redis-server "$@"; } ;;
     '' | - | -v) set -- redis-server "$@" ;;
     *) [ ! -x "/bin/$1" ] || exec "$@" ;;
   esac

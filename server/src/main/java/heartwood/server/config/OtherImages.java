@@ -23,7 +23,7 @@ import java.util.stream.Stream;
  */
 final class OtherImages {
   /** The tag sets it to "redis". Its wrappers set "script" for another image's start script. */
-  static final String VARIABLE = "HEARTWOOD_IMAGE";
+  static final String VARIABLE = "HEARTWOOD_REDIS_ENTRYPOINT";
 
   private static final List<String> CONFIG_FILES =
       List.of("mounted-etc/%s.conf", "etc/%s.conf", "mounted-etc/overrides.conf");

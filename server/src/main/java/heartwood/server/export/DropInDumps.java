@@ -28,6 +28,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -161,7 +162,7 @@ public final class DropInDumps implements Exports, AutoCloseable {
         }
       }
       files.deleteDrafts();
-      files.keepDumpIfTouched(revision);
+      files.keepDumpIfTouched(revision, false);
       files.record.prune();
       files.record.write();
     } catch (IOException | UncheckedIOException e) { // A full disk must not stop the start.
@@ -215,7 +216,7 @@ public final class DropInDumps implements Exports, AutoCloseable {
             TOO_NEW,
             WARNING,
             "The files for Redis need a newer server than the one that this volume came from.",
-            "To go back, use a newer server, or remove what the old one lacks, such as functions or expiring fields.");
+            "To go back, use a newer server, or remove what the old one lacks, such as functions or expiring fields. For streams, SHUTDOWN SAVE is enough.");
       } else {
         warnings.remove(TOO_NEW);
       }
@@ -338,7 +339,8 @@ public final class DropInDumps implements Exports, AutoCloseable {
     long index = state.store().applied().index();
     long revision = state.applied().present().revision();
     if (job.cause == Cause.STOP) {
-      files.keepDumpIfTouched(revision);
+      files.keepDumpIfTouched(revision, false);
+      job.skipsCurrent &= !files.hasTooNewExport(); // SAVE does not write streams for Redis 6.
     }
     List<Path> places = new ArrayList<>();
     for (Path place : placesFor(job, settings, files)) {
@@ -365,13 +367,21 @@ public final class DropInDumps implements Exports, AutoCloseable {
     Path partial = settings.directory().resolve(NodeExports.PARTIAL_FILE);
     try (FileChannel file = PrivateFiles.open(partial, CREATE, READ, WRITE, TRUNCATE_EXISTING)) {
       long keyCount = staging.writeTo(file);
+      if (places.contains(settings.rdbFile())) {
+        files.keepDumpIfTouched(state.applied().present().revision(), true);
+      }
+      boolean links = false;
       try {
         staging.requireSpace(file.size(), (places.size() - 1) * file.size());
       } catch (CommandException full) {
-        files.publish(partial, List.of(places.get(0)));
-        throw full;
+        if (job.cause != Cause.SAVE) {
+          files.publish(partial, List.of(places.get(0)), false);
+          throw full;
+        }
+        links = true;
+        Collections.reverse(places); // The dump comes last, because each rename changes its ctime.
       }
-      files.publish(partial, places);
+      files.publish(partial, places, links);
       if (job.writesDump) {
         files.record.revision = revision;
         files.record.write();
@@ -387,7 +397,7 @@ public final class DropInDumps implements Exports, AutoCloseable {
                     Channels.newInputStream(file.position(0))
                         .transferTo(Channels.newOutputStream(copy));
                   }
-                  files.publish(partial, List.of(files.appendOnlyPlace()));
+                  files.publish(partial, List.of(files.appendOnlyPlace()), false);
                   places.add(files.appendOnlyPlace());
                 });
       }

@@ -96,13 +96,13 @@ public final class DumpFiles {
     return head.matches("(?s)(REDIS0|VALKEY)\\d{3}.*") ? Integer.parseInt(head, 6, 9, 10) : 0;
   }
 
-  /** From its first SAVE on, a volume keeps the counters of streams, unless it is from Redis 6. */
+  /** SAVE keeps the counters of streams. So do later exports, unless the volume is from Redis 6. */
   RdbFormat chooseOrigin(boolean isSave) {
     if (isSave && record.origin == RdbFormat.REDIS_6) {
       record.origin = RdbFormat.REDIS;
     }
     boolean isOld = record.originVersion > 0 && record.originVersion <= REDIS_6_VERSION;
-    return isOld ? RdbFormat.REDIS_6 : record.origin;
+    return isOld && !isSave ? RdbFormat.REDIS_6 : record.origin;
   }
 
   /** Whether an export has a later format than the server that the data came from. */
@@ -122,23 +122,37 @@ public final class DumpFiles {
   }
 
   /**
-   * Keeps the latest dump if it was put back with its old time, and the data has moved on. A chmod
-   * looks the same, so this is only for starts and stops: a backup job must not fill the disk.
+   * Keeps the latest dump if it was put back with its old time, and the data has moved on.
+   *
+   * @param isFrequent false at a start or a stop. A chmod or a link looks like a copy into the same
+   *     inode, and a backup job must not fill the disk, so frequent calls keep only the last such
+   *     file
    */
-  void keepDumpIfTouched(long revision) throws IOException {
+  void keepDumpIfTouched(long revision, boolean isFrequent) throws IOException {
     Path dump = settings.rdbFile();
     Kind kind = record.kindOf(dump);
-    if (kind != null) {
-      long known = record.dumpChanged;
-      record.noteDump(dump);
-      if (kind == Kind.OWN
-          && known != 0
-          && known != record.dumpChanged
-          && revision != record.revision) {
+    if (kind == null) {
+      return;
+    }
+    long changed = record.dumpChanged;
+    boolean isSameInode = Files.getAttribute(dump, "unix:ino").equals(record.dumpInode);
+    if (changed == DumpRecord.changedNanos(dump)) {
+      return;
+    }
+    if (kind == Kind.OWN && changed != 0 && revision != record.revision) {
+      if (isFrequent && isSameInode) {
+        Path kept = directory.resolve(nameOf(dump) + ".touched");
+        Files.deleteIfExists(kept);
+        link(dump, kept);
+        logger.warn(
+            "dump may have been put back, to restore it name it LOAD and restart file=\"{}\"",
+            kept);
+      } else {
         keep(dump, true);
       }
-      record.write();
     }
+    record.noteDump(dump); // Last, so that a failure is followed by another attempt.
+    record.write();
   }
 
   /**
@@ -307,8 +321,13 @@ public final class DumpFiles {
     return folder.resolve(settings.singleAppendOnlyFile().getFileName() + BASE);
   }
 
-  /** Moves an export to the last place, and copies it to the others. */
-  void publish(Path export, List<Path> places) throws IOException {
+  /**
+   * Moves an export to the last place, and copies it to the others.
+   *
+   * @param links whether the places share one file, to save space. Not for an append-only file
+   */
+  void publish(Path export, List<Path> places, boolean links) throws IOException {
+    record.prune(); // Each failed attempt has left a line.
     try {
       for (int i = 0; i < places.size(); i++) {
         Path place = places.get(i);
@@ -316,8 +335,10 @@ public final class DumpFiles {
         Path draft = file.resolveSibling(DRAFT);
         if (i == places.size() - 1) {
           Files.move(export, draft, REPLACE_EXISTING);
+        } else if (links) {
+          Files.createLink(draft, export);
         } else {
-          Files.copy(export, draft, REPLACE_EXISTING); // No link, because Redis 6 appends to it.
+          Files.copy(export, draft, REPLACE_EXISTING);
         }
         replace(place, file, draft);
         if (place.equals(folder)) {

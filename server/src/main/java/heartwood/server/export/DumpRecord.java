@@ -12,6 +12,7 @@ import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  *   first line    the record's own modification time, {@link #revision}, {@link #origin},
  *                 {@link #incarnation}, {@link #originVersion}, {@link #dumpMode},
- *                 {@link #dumpChanged}
+ *                 {@link #dumpChanged}, {@link #dumpInode}
  *   each other    a {@link Kind}, the file's modification time, {@link RedisFiles#fingerprint}
  * </pre>
  *
@@ -76,6 +77,9 @@ final class DumpRecord {
   /** The dump's last known ctime, which no copy can keep; 0 if it is not known. */
   long dumpChanged;
 
+  /** The dump's inode number at that time. */
+  long dumpInode;
+
   DumpRecord(Path directory) {
     this.directory = directory;
   }
@@ -92,6 +96,7 @@ final class DumpRecord {
       originVersion = Integer.parseInt(head[4]);
       dumpMode = PosixFilePermissions.toString(PosixFilePermissions.fromString(head[5]));
       dumpChanged = isCopy ? 0 : Long.parseLong(head[6]);
+      dumpInode = Long.parseLong(head[7]);
       for (String each : text.subList(1, text.size())) {
         String[] words = each.split(" ", 3);
         Line line = new Line(Kind.valueOf(words[0]), Long.parseLong(words[1]), words[2]);
@@ -111,9 +116,16 @@ final class DumpRecord {
     long millis = (System.currentTimeMillis() - 1000) | 1; // Neither cp nor tar gives this time.
     List<String> text = new ArrayList<>();
     text.add(
-        "%s %s %s %s %s %s %s"
+        "%s %s %s %s %s %s %s %s"
             .formatted(
-                millis, revision, origin, incarnation, originVersion, dumpMode, dumpChanged));
+                millis,
+                revision,
+                origin,
+                incarnation,
+                originVersion,
+                dumpMode,
+                dumpChanged,
+                dumpInode));
     lines.forEach(line -> text.add(line.kind + " " + line.modifiedMillis + " " + line.fingerprint));
     ConfigFile.replace(directory.resolve(FILE), text);
     Files.setLastModifiedTime(directory.resolve(FILE), FileTime.fromMillis(millis));
@@ -136,7 +148,12 @@ final class DumpRecord {
 
   void noteDump(Path dump) throws IOException {
     dumpMode = PosixFilePermissions.toString(Files.getPosixFilePermissions(dump));
-    dumpChanged = ((FileTime) Files.getAttribute(dump, "unix:ctime")).toMillis();
+    dumpChanged = changedNanos(dump);
+    dumpInode = (long) Files.getAttribute(dump, "unix:ino");
+  }
+
+  static long changedNanos(Path file) throws IOException {
+    return ((FileTime) Files.getAttribute(file, "unix:ctime")).to(TimeUnit.NANOSECONDS);
   }
 
   void disown() {
@@ -172,7 +189,7 @@ final class DumpRecord {
 
   private boolean holds(Line line) throws IOException {
     Path file = pathOf(line);
-    return Files.exists(file)
+    return Files.isReadable(file)
         && line.modifiedMillis == modifiedMillis(file)
         && line.fingerprint.equals(RedisFiles.fingerprint(Path.of(line.name()), file));
   }

@@ -16,7 +16,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class OtherImagesTest {
-  private final Map<String, String> environment = new HashMap<>(Map.of("HEARTWOOD_IMAGE", "redis"));
+  private final Map<String, String> environment =
+      new HashMap<>(Map.of("HEARTWOOD_REDIS_ENTRYPOINT", "redis"));
   private final Path root;
 
   OtherImagesTest(@TempDir Path root) {
@@ -43,7 +44,7 @@ class OtherImagesTest {
     assertThat(read().config().get(Directives.REQUIREPASS)).isEqualTo("pw");
     assertThat(accepts("10.0.0.1", "--appendonly", "yes")).isFalse();
 
-    environment.remove("HEARTWOOD_IMAGE");
+    environment.remove("HEARTWOOD_REDIS_ENTRYPOINT");
     assertThat(read().config().get(Directives.REQUIREPASS)).isEmpty();
     assertThat(NetworkRules.denial(read().config())).contains(source);
   }
@@ -88,7 +89,7 @@ class OtherImagesTest {
   })
   void onlyTheTagAcceptsPrivateAddresses(boolean isPrivate, String addresses) throws Exception {
     for (String address : addresses.split(" ", -1)) {
-      environment.put("HEARTWOOD_IMAGE", "redis");
+      environment.put("HEARTWOOD_REDIS_ENTRYPOINT", "redis");
       assertThat(accepts(address)).as(address).isEqualTo(isPrivate);
       assertThat(accepts(address, "--protected-mode", "yes")).isFalse();
       assertThat(accepts(address, "--protected-mode", "no")).isTrue();
@@ -106,6 +107,14 @@ class OtherImagesTest {
     config.rewrite();
 
     assertThat(accepts("10.0.0.1", file.toString())).isFalse();
+  }
+
+  @Test
+  void aVariableThatNamesTheImageForComposeOpensNothing() throws Exception {
+    environment.clear();
+    environment.put("HEARTWOOD_IMAGE", "heartwood:1.2.3");
+
+    assertThat(accepts("10.0.0.1")).isFalse();
   }
 
   private boolean accepts(String address, String... arguments) throws Exception {

@@ -3,11 +3,13 @@ package heartwood.server.export;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.file.StandardCopyOption.COPY_ATTRIBUTES;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import heartwood.server.config.Directives;
 import heartwood.server.config.DumpSettings;
 import heartwood.server.config.ServerConfig;
 import heartwood.server.directory.RedisFiles;
+import heartwood.storage.Directories;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.CopyOption;
@@ -116,6 +118,41 @@ class DumpFilesTest {
     assertThat(loaded(volume.resolve("dump.rdb.kept"))).isEqualTo(export("today"));
   }
 
+  @Test
+  void aReadOnlyDumpIsKeptAndReplaced() throws IOException { // Root may write any file.
+    importFrom("dump.rdb");
+    Path dump = volume.resolve("dump.rdb");
+    assertThat(dump.toFile().setReadOnly()).isTrue();
+
+    publish(filesIn(volume), dump, "new");
+
+    assertThat(loaded(dump)).isEqualTo(export("new"));
+    assertThat(loaded(volume.resolve("dump.rdb.before-heartwood"))).isEqualTo("of Redis");
+  }
+
+  @Test
+  void failedExportsDoNotAddUpInTheRecord() throws IOException {
+    for (String data : List.of("one", "two", "three")) {
+      DumpFiles files = filesIn(volume);
+      files.afterStep = () -> Directories.delete(volume.resolve("dump.rdb.copy.partial"));
+      assertThatThrownBy(() -> publish(files, volume.resolve("dump.rdb"), data))
+          .isInstanceOf(UncheckedIOException.class);
+    }
+
+    assertThat(filesIn(volume).record.ownFiles()).hasSize(1);
+  }
+
+  @Test
+  void twoDumpsCanShareTheSpaceOfOne() throws IOException {
+    List<Path> places = List.of(volume.resolve("other.rdb"), volume.resolve("dump.rdb"));
+
+    filesIn(volume).publish(Files.writeString(volume.resolve("partial"), "data"), places, true);
+    filesIn(volume).keepDumpIfTouched(1, false);
+
+    assertThat(Files.isSameFile(places.get(0), places.get(1))).isTrue();
+    assertThat(volume.toFile().list()).containsOnly("DUMPED", "dump.rdb", "other.rdb");
+  }
+
   private void importFrom(String place) throws IOException {
     if (place.equals("appendonlydir")) {
       Path folder = Files.createDirectory(volume.resolve(place));
@@ -148,7 +185,7 @@ class DumpFilesTest {
 
   private static void publish(DumpFiles files, Path place, String data) throws IOException {
     Path partial = place.resolveSibling(NodeExports.PARTIAL_FILE);
-    files.publish(Files.writeString(partial, export(data), ISO_8859_1), List.of(place));
+    files.publish(Files.writeString(partial, export(data), ISO_8859_1), List.of(place), false);
   }
 
   private static String export(String data) {

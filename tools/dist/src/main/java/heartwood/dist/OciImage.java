@@ -129,7 +129,7 @@ final class OciImage {
     variables.add("PATH=/" + HOME + "/bin:/" + ImageSystem.JAVA + "/bin:/" + PROGRAMS + ":/bin");
     variables.addAll(List.of("JAVA_HOME=/" + ImageSystem.JAVA, "LANG=C.UTF-8"));
     if (isRedis) {
-      variables.add("HEARTWOOD_IMAGE=redis");
+      variables.add("HEARTWOOD_REDIS_ENTRYPOINT=redis");
     }
     Map<String, Object> process =
         Map.of(

@@ -190,7 +190,9 @@ class PackagesTest {
     assertThat(redis.at("/0/RepoTags/0").asText()).endsWith(checkout.version() + "-redis");
     assertThat(redis.at("/0/Layers")).hasSize(2).isEqualTo(server.at("/0/Layers"));
     assertThat(process.at("/Cmd")).map(JsonNode::asText).containsExactly("redis-server");
-    assertThat(process.at("/Env")).map(JsonNode::asText).contains("HEARTWOOD_IMAGE=redis");
+    assertThat(process.at("/Env"))
+        .map(JsonNode::asText)
+        .contains("HEARTWOOD_REDIS_ENTRYPOINT=redis");
   }
 
   /** The parts of a package that has the real manual, and no jars. */

@@ -191,7 +191,7 @@ class FirstImportTest {
     run("GET k");
     write("dump.rdb", "REDIS0009\0");
     prepare(); // Only the tag refuses to start.
-    environment.put("HEARTWOOD_IMAGE", "redis");
+    environment.put("HEARTWOOD_REDIS_ENTRYPOINT", "redis");
     assertThatThrownBy(this::prepare).isInstanceOf(Failure.class);
 
     write("dump.rdb", DUMP);
@@ -201,7 +201,8 @@ class FirstImportTest {
 
   @Test
   void anEmptyExportIsNotImportedInPlaceOfTheDumpOfRedis() throws Exception {
-    environment.putAll(Map.of("HEARTWOOD_IMAGE", "redis", "HEARTWOOD_APPENDONLY", "yes"));
+    environment.putAll(
+        Map.of("HEARTWOOD_REDIS_ENTRYPOINT", "redis", "HEARTWOOD_APPENDONLY", "yes"));
     run("GET k");
 
     write("dump.rdb", DUMP);
@@ -214,7 +215,7 @@ class FirstImportTest {
     write("cache.rdb", DUMP);
     assertThat(run("INFO server").get(0)).contains("warning_RedisDataNotLoaded");
 
-    environment.put("HEARTWOOD_IMAGE", "redis");
+    environment.put("HEARTWOOD_REDIS_ENTRYPOINT", "redis");
 
     assertThatThrownBy(this::prepare).hasMessageContainingAll("cache.rdb", "--dbfilename");
   }
@@ -252,7 +253,10 @@ class FirstImportTest {
   @Test
   void aVolumeOfRedis6GetsItsFormatOrAWarning() throws Exception {
     write("dump.rdb", DUMP);
-    assertThat(run("XADD s 1 f v", "SAVE", "INFO server").get(2)).doesNotContain("DumpTooNew");
+    // SAVE keeps the counters of streams, and the stop then writes a file for Redis 6.
+    List<String> replies = run("SAVE", "INFO server", "XADD s 1 f v", "SAVE", "INFO server");
+    assertThat(replies.get(1)).doesNotContain("DumpTooNew");
+    assertThat(replies.get(4)).contains("DumpTooNew");
     assertThat(directory.resolve("dump.rdb")).content(ISO_8859_1).startsWith("REDIS0009");
 
     run("HSETEX h EX 9999 FIELDS 1 f v");
@@ -274,7 +278,7 @@ class FirstImportTest {
 
   @Test
   void theLatestDumpIsKeptWhenPutBackWithItsTime() throws Exception {
-    environment.put("HEARTWOOD_IMAGE", "redis");
+    environment.put("HEARTWOOD_REDIS_ENTRYPOINT", "redis");
     run("CONFIG SET save ", "SET k good", "SAVE", "FLUSHALL");
     Path backup =
         Files.copy(directory.resolve("dump.rdb"), directory.resolve("b"), COPY_ATTRIBUTES);
@@ -282,6 +286,32 @@ class FirstImportTest {
 
     assertThat(run("INFO server").get(0)).contains("warning_DumpNotLoaded");
     assertThat(directory.resolve("dump.rdb.put-back")).content(ISO_8859_1).contains("good");
+  }
+
+  @Test
+  void anExportKeepsADumpThatWasPutBackWithItsTime() throws Exception {
+    Path dump = directory.resolve("dump.rdb");
+    try (ServerNode node =
+            ServerNode.start(prepare().with(Directives.BIND, List.of("127.0.0.1")), null);
+        RedisClient client = clientOf(node)) {
+      for (String value : List.of("moved", "first", "second")) {
+        client.call("SET", "k", value);
+        client.call("SAVE");
+        Object saved = Files.getAttribute(dump, "unix:ctime");
+        Path file = value.equals("moved") ? directory.resolve("backup") : dump;
+        Files.copy(dump, file, COPY_ATTRIBUTES);
+        Files.move(file, dump, REPLACE_EXISTING);
+        while (Files.getAttribute(dump, "unix:ctime").equals(saved)) { // As cp -p or chmod does.
+          Files.setPosixFilePermissions(dump, Files.getPosixFilePermissions(dump));
+        }
+      }
+      client.call("DEL", "k");
+      client.call("SAVE");
+    }
+
+    assertThat(directory.resolve("dump.rdb.put-back")).content(ISO_8859_1).contains("moved");
+    assertThat(directory.resolve("dump.rdb.touched")).content(ISO_8859_1).contains("second");
+    assertThat(directory).isDirectoryNotContaining("glob:**/dump.rdb.*-2");
   }
 
   @Test
