@@ -11,7 +11,8 @@ from pathlib import Path
 
 from rig import Rig, peer, require_linux
 from rig.builds import BUILD_HELP, LAST_RELEASE, launcher_of
-from rig.servers import Member, Node, start_server
+from rig.cluster import three_members
+from rig.servers import Node, start_server
 
 MAX_REDIS_RATIO, MAX_WAKE_UPS, MAX_RELEASE_RATIO = 5, 60, 0.5
 MAX_GROWTH = 1.3  # The JIT compiler works in bursts.
@@ -38,17 +39,10 @@ def pass_time(seconds: int, loaded: Sequence[Node]) -> None:
         time.sleep(max(0, began + (step + 1) / 10 - time.monotonic()))
 
 
-def three(rig: Rig, prefix: str, launcher: Sequence[str]) -> Sequence[Node]:
-    members = [Member(rig, number, prefix) for number in (1, 2, 3)]
-    for member in members:
-        member.enrol(members, "bootstrap")
-        member.program = [*launcher, "server"]
-    return members
-
-
 def servers(rig: Rig, load: str, other: Sequence[str], redis: str) -> dict[str, Sequence[Node]]:
     if load == "three":
-        return {OLD: three(rig, "old-", other), NEW: three(rig, "new-", rig.heartwood)}
+        return {OLD: three_members(rig, program=[*other, "server"], prefix="old-"),
+                NEW: three_members(rig, program=[*rig.heartwood, "server"], prefix="new-")}
     programs = {REDIS: [redis, "--save", "", "--appendonly", "yes", "--appendfsync", "always"],
                 OLD: [*other, "redis-server", "--save", ""], NEW: [*rig.heartwood, "redis-server", "--save", ""]}
     if load == "alone":

@@ -40,14 +40,9 @@ final class EveryPort implements AutoCloseable {
   record Port(int node, Kind kind, SocketAddress address) {
     /** Sends commands on a new connection, and returns all that comes back. */
     String send(String user, List<String> commands) throws IOException {
-      try (SocketChannel channel = SocketChannel.open(address)) {
-        write(
-            channel,
-            kind == Kind.HTTP
-                ? post(user, commands)
-                : "AUTH " + user + " x\r\n" + String.join("\r\n", commands) + "\r\nQUIT\r\n");
-        return new String(Channels.newInputStream(channel).readAllBytes(), ISO_8859_1);
-      }
+      return kind == Kind.HTTP
+          ? exchange(address, post(user, commands))
+          : sendLines(address, "AUTH " + user + " x", String.join("\r\n", commands));
     }
 
     private static String post(String user, List<String> commands) {
@@ -130,6 +125,18 @@ final class EveryPort implements AutoCloseable {
 
   private static List<CommandSpec> leavesOf(CommandTable table) {
     return table.all().stream().filter(command -> !command.isContainer()).toList();
+  }
+
+  /** Sends inline commands on a new connection to any node, and returns all replies. */
+  static String sendLines(SocketAddress address, String... commands) throws IOException {
+    return exchange(address, String.join("\r\n", commands) + "\r\nQUIT\r\n");
+  }
+
+  private static String exchange(SocketAddress address, String request) throws IOException {
+    try (SocketChannel channel = SocketChannel.open(address)) {
+      write(channel, request);
+      return new String(Channels.newInputStream(channel).readAllBytes(), ISO_8859_1);
+    }
   }
 
   static void write(SocketChannel channel, String text) throws IOException {

@@ -1,6 +1,5 @@
 package heartwood.server;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.server.config.ConfigException;
@@ -10,7 +9,7 @@ import heartwood.testsupport.LogLines;
 import heartwood.testsupport.SingleNode;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.net.Socket;
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -79,12 +78,9 @@ class FirstValuesTest {
 
   /** The replies in one line, without the lengths of strings. */
   static String send(ServerNode node, String... commands) throws IOException {
-    try (Socket client = new Socket(InetAddress.getLoopbackAddress(), node.port())) {
-      client
-          .getOutputStream()
-          .write((String.join("\r\n", commands) + "\r\nQUIT\r\n").getBytes(UTF_8));
-      String replies = new String(client.getInputStream().readAllBytes(), UTF_8);
-      return replies.replaceAll("\\$\\d+\r\n", "").replace("\r\n", " ");
-    }
+    String replies =
+        EveryPort.sendLines(
+            new InetSocketAddress(InetAddress.getLoopbackAddress(), node.port()), commands);
+    return replies.replaceAll("\\$\\d+\r\n", "").replace("\r\n", " ");
   }
 }

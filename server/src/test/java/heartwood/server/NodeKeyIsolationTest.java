@@ -1,6 +1,5 @@
 package heartwood.server;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.server.command.CommandSpec;
@@ -14,7 +13,7 @@ import heartwood.server.types.DataCommands;
 import heartwood.testsupport.SingleNode;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.net.Socket;
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
@@ -30,7 +29,6 @@ import org.junit.jupiter.api.io.TempDir;
  */
 class NodeKeyIsolationTest {
   private static final int REQUESTS = 3;
-  private static final int BOUND_MILLIS = 120_000;
   private static final String SECRET = "secret-value";
 
   /** They change the users or the members, stop the node, or wait for replicas without an end. */
@@ -93,11 +91,7 @@ class NodeKeyIsolationTest {
   }
 
   private String send(String... commands) throws IOException {
-    try (Socket client = new Socket(InetAddress.getLoopbackAddress(), node.port())) {
-      client.setSoTimeout(BOUND_MILLIS);
-      String lines = String.join("\r\n", commands) + "\r\nQUIT\r\n";
-      client.getOutputStream().write(lines.getBytes(ISO_8859_1));
-      return new String(client.getInputStream().readAllBytes(), ISO_8859_1);
-    }
+    return EveryPort.sendLines(
+        new InetSocketAddress(InetAddress.getLoopbackAddress(), node.port()), commands);
   }
 }

@@ -1,6 +1,5 @@
 package heartwood.server;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -10,9 +9,7 @@ import heartwood.testsupport.SingleNode;
 import java.io.IOException;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
-import java.nio.channels.Channels;
 import java.nio.channels.ServerSocketChannel;
-import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -96,10 +93,6 @@ class UnixSocketTest {
   }
 
   private String send(String... commands) throws IOException {
-    try (SocketChannel client = SocketChannel.open(UnixDomainSocketAddress.of(socket))) {
-      Channels.newOutputStream(client)
-          .write((String.join("\r\n", commands) + "\r\nQUIT\r\n").getBytes(UTF_8));
-      return new String(Channels.newInputStream(client).readAllBytes(), UTF_8);
-    }
+    return EveryPort.sendLines(UnixDomainSocketAddress.of(socket), commands);
   }
 }

@@ -263,15 +263,9 @@ public abstract class TablesContract {
   }
 
   protected static List<String> rows(Tables tables) {
-    List<String> rows = new ArrayList<>();
-    Table table = tables.open("t");
-    try (TablesReader reader = tables.read();
-        TableCursor cursor = reader.cursor(table)) {
-      for (boolean on = cursor.first(); on; on = cursor.next()) {
-        rows.add(text(cursor.key()) + "=" + text(cursor.value()));
-      }
-    }
-    return rows;
+    return StoredRow.allOf(tables, "t").stream()
+        .map(row -> text(row.key()) + "=" + text(row.value()))
+        .toList();
   }
 
   protected static byte[] bytes(String text) {

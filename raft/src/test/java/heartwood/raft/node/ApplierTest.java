@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import heartwood.raft.log.LogException;
 import heartwood.raft.message.LogEntry;
 import heartwood.raft.node.NodeRig.TestProposal;
+import heartwood.raft.node.NodeRig.TestRead;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -190,21 +191,6 @@ class ApplierTest {
   }
 
   private ReadRequest read(String name) {
-    return new ReadRequest() {
-      @Override
-      public boolean isQuick() {
-        return name.startsWith("quick");
-      }
-
-      @Override
-      public void ready() {
-        reads.add(name + " ready");
-      }
-
-      @Override
-      public void failed() {
-        reads.add(name + " failed");
-      }
-    };
+    return new TestRead(name, reads);
   }
 }

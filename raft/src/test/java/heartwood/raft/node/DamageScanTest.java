@@ -10,8 +10,7 @@ import heartwood.raft.log.NodeIdentity;
 import heartwood.raft.message.EntryKind;
 import heartwood.raft.message.LogEntry;
 import heartwood.raft.message.NodeId;
-import java.lang.reflect.InvocationTargetException;
-import java.lang.reflect.Proxy;
+import heartwood.testsupport.Proxies;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -35,19 +34,6 @@ class DamageScanTest {
 
   /** The same log, as long as the compaction has not ended. */
   private static LogStore withFormerBase(LogStore log) {
-    return (LogStore)
-        Proxy.newProxyInstance(
-            LogStore.class.getClassLoader(),
-            new Class<?>[] {LogStore.class},
-            (proxy, method, arguments) -> {
-              if (method.getName().equals("baseIndex")) {
-                return 0L;
-              }
-              try {
-                return method.invoke(log, arguments);
-              } catch (InvocationTargetException e) {
-                throw e.getTargetException();
-              }
-            });
+    return Proxies.answering(LogStore.class, log, "baseIndex", () -> 0L);
   }
 }

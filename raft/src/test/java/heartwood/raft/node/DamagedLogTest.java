@@ -15,16 +15,6 @@ import org.junit.jupiter.api.Test;
 class DamagedLogTest {
   private static final int ENTRIES = 20; // More than the nodes keep in their caches.
 
-  private static RigCluster written() {
-    RigCluster cluster = new RigCluster(3);
-    cluster.leader();
-    for (int i = 0; i < ENTRIES; i++) {
-      assertThat(cluster.write(10)).isTrue();
-    }
-    cluster.tick(5);
-    return cluster;
-  }
-
   private static void requireWhole(RigCluster.Each each) {
     assertThat(DamageScan.of(each.log, 1 << 20, entry -> {})).isEmpty();
     assertThat(each.node().status().damagedEntries()).isZero();
@@ -32,7 +22,7 @@ class DamagedLogTest {
 
   @Test
   void aDamagedEntryIsRepairedAtTheStartAndApplied() {
-    RigCluster cluster = written();
+    RigCluster cluster = RigCluster.written(ENTRIES);
     RigCluster.Each leader = cluster.leader();
     RigCluster.Each follower = cluster.otherThan(leader);
     follower.log.rot(5);
@@ -91,7 +81,7 @@ class DamagedLogTest {
 
   @Test
   void anEntryThatNoNodeHasAnyMoreIsReplacedByASnapshot() {
-    RigCluster cluster = written();
+    RigCluster cluster = RigCluster.written(ENTRIES);
     RigCluster.Each leader = cluster.leader();
     RigCluster.Each follower = cluster.otherThan(leader);
     for (int number = 1; number <= 3; number++) {
@@ -138,7 +128,7 @@ class DamagedLogTest {
 
   @Test
   void leaderTransfersLeadershipIfItsLogIsNotRepairedSoon() {
-    RigCluster cluster = written();
+    RigCluster cluster = RigCluster.written(ENTRIES);
     RigCluster.Each leader = cluster.leader();
 
     for (int number = 1; number <= 3; number++) {
@@ -153,7 +143,7 @@ class DamagedLogTest {
 
   @Test
   void anEntryOfAnotherTermRepairsNothing() {
-    RigCluster cluster = written();
+    RigCluster cluster = RigCluster.written(ENTRIES);
     RigCluster.Each follower = cluster.otherThan(cluster.leader());
     follower.log.rot(5);
     cluster.cutOff(follower.id.number());

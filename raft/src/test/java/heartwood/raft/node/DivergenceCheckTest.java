@@ -1,8 +1,8 @@
 package heartwood.raft.node;
 
 import static heartwood.raft.node.NodeRig.append;
-import static heartwood.raft.node.NodeRig.digestAt;
 import static heartwood.raft.node.NodeRig.runAll;
+import static heartwood.raft.node.RigNode.digestAt;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.raft.message.Message;

@@ -55,7 +55,7 @@ class EntrySenderTest {
 
   @Test
   void entriesAreSentOnceIfTheConnectionBreaksDuringTheRead() {
-    rig.node().unreachable(NodeRig.member(2).id());
+    rig.node().unreachable(RigNode.member(2).id());
     rig.receive(2, new AppendEntriesAccepted(2, 0));
 
     assertThat(rig.logWork).hasSize(1);

@@ -82,7 +82,7 @@ final class HostileMessages {
       default ->
           flag()
               ? new Message.TimeoutNow(term)
-              : new Message.StateDigest(term, index(), NodeRig.digestAt(index()), flag());
+              : new Message.StateDigest(term, index(), RigNode.digestAt(index()), flag());
     };
   }
 

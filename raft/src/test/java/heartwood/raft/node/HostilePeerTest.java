@@ -12,7 +12,10 @@ import heartwood.raft.core.Role;
 import heartwood.raft.message.Message;
 import heartwood.raft.message.NodeId;
 import heartwood.raft.message.SnapshotId;
+import heartwood.raft.node.NodeRig.TestChange;
+import heartwood.raft.node.NodeRig.TestRead;
 import heartwood.testsupport.Sizes;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
@@ -98,8 +101,11 @@ class HostilePeerTest {
       case 3 -> rig.node().transferLeadership(null);
       case 4 -> runAll(rig.snapshotWork);
       case 5 -> rig.node().unreachable(new NodeId(2));
-      case 6 -> rig.node().readIndex(new IgnoredRead());
-      case 7 -> rig.node().changeMembership(new MembershipChange.Remove(new NodeId(3)), IGNORED);
+      case 6 -> rig.node().readIndex(new TestRead("any", new ArrayList<>()));
+      case 7 ->
+          rig.node()
+              .changeMembership(
+                  new MembershipChange.Remove(new NodeId(3)), new TestChange(new ArrayList<>()));
       case 8, 9 -> runAll(rig.logWork);
       default -> runAll(rig.applyWork);
     }
@@ -220,24 +226,4 @@ class HostilePeerTest {
 
     assertThat(rig.failure).hasMessageContaining("the conflicting entry 2 is not committed");
   }
-
-  private static final class IgnoredRead implements ReadRequest {
-    @Override
-    public void ready() {}
-
-    @Override
-    public void failed() {}
-  }
-
-  private static final ChangeRequest IGNORED =
-      new ChangeRequest() {
-        @Override
-        public void done() {}
-
-        @Override
-        public void refused(heartwood.raft.core.Effect.ProposalRejected.Reason reason) {}
-
-        @Override
-        public void unknown() {}
-      };
 }

@@ -4,13 +4,15 @@ import static heartwood.raft.node.NodeRig.runAll;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.raft.core.CoreOptions;
-import heartwood.raft.core.Effect.ProposalRejected.Reason;
 import heartwood.raft.core.MembershipChange;
 import heartwood.raft.message.Message;
 import heartwood.raft.message.Message.Heartbeat;
 import heartwood.raft.message.Message.HeartbeatReply;
 import heartwood.raft.message.NodeId;
+import heartwood.raft.node.NodeRig.AppliedRead;
+import heartwood.raft.node.NodeRig.TestChange;
 import heartwood.raft.node.NodeRig.TestProposal;
+import heartwood.raft.node.NodeRig.TestRead;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
@@ -29,18 +31,7 @@ class LeaderLeaseTest {
 
   @BeforeEach
   void lead() {
-    NodeClock clock =
-        new NodeClock() {
-          @Override
-          public long monotonicNanos() {
-            return nanos;
-          }
-
-          @Override
-          public long wallMillis() {
-            return wallMillis;
-          }
-        };
+    NodeClock clock = NodeClock.of(() -> nanos, () -> wallMillis);
     rig.lease = new LeaderLease(clock, LENGTH_NANOS, () -> isWanted);
     rig.start();
     rig.lead();
@@ -229,20 +220,7 @@ class LeaderLeaseTest {
     read();
     confirm();
     rig.node()
-        .changeMembership(
-            new MembershipChange.Remove(new NodeId(3)),
-            new ChangeRequest() {
-              @Override
-              public void done() {}
-
-              @Override
-              public void refused(Reason reason) {
-                answers.add("refused " + reason);
-              }
-
-              @Override
-              public void unknown() {}
-            });
+        .changeMembership(new MembershipChange.Remove(new NodeId(3)), new TestChange(answers));
 
     read();
 
@@ -258,17 +236,7 @@ class LeaderLeaseTest {
     rig.receive(2, new Message.AppendEntriesAccepted(term(), 2));
     List<String> seen = new ArrayList<>();
 
-    rig.node()
-        .readIndex(
-            new ReadRequest() {
-              @Override
-              public void ready() {
-                seen.addAll(rig.applied);
-              }
-
-              @Override
-              public void failed() {}
-            });
+    rig.node().readIndex(new AppliedRead(rig, seen));
     runAll(rig.applyWork);
 
     assertThat(seen).endsWith("2/" + term());
@@ -285,19 +253,7 @@ class LeaderLeaseTest {
 
   private void read() {
     String name = Integer.toString(++reads);
-    rig.node()
-        .readIndex(
-            new ReadRequest() {
-              @Override
-              public void ready() {
-                answers.add(name + " ready");
-              }
-
-              @Override
-              public void failed() {
-                answers.add(name + " failed");
-              }
-            });
+    rig.node().readIndex(new TestRead(name, answers));
     runAll(rig.applyWork);
   }
 

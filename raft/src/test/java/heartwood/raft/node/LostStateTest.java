@@ -8,23 +8,9 @@ import org.junit.jupiter.api.Test;
 class LostStateTest {
   private static final int ENTRIES = 10;
 
-  private static RigCluster written() {
-    RigCluster cluster = new RigCluster(3);
-    cluster.leader();
-    write(cluster, ENTRIES);
-    cluster.tick(5);
-    return cluster;
-  }
-
-  private static void write(RigCluster cluster, int entries) {
-    for (int i = 0; i < entries; i++) {
-      assertThat(cluster.write(10)).isTrue();
-    }
-  }
-
   @Test
   void nodeWithoutStateInstallsTheLeadersSnapshot() {
-    RigCluster cluster = written();
+    RigCluster cluster = RigCluster.written(ENTRIES);
     RigCluster.Each leader = cluster.leader();
     RigCluster.Each follower = cluster.otherThan(leader);
 
@@ -34,7 +20,7 @@ class LostStateTest {
 
     assertThat(follower.appliedIndex()).isEqualTo(leader.appliedIndex());
     assertThat(follower.applied).as("by the snapshot, not from the log").isEmpty();
-    write(cluster, 3);
+    cluster.writeAll(3);
     cluster.tick(5);
     assertThat(follower.appliedIndex()).isEqualTo(leader.appliedIndex());
     assertThat(follower.applied).hasSize(3);
@@ -42,7 +28,7 @@ class LostStateTest {
 
   @Test
   void aNodeWithoutAStateRecoversEvenIfLogsAreCompacted() {
-    RigCluster cluster = written();
+    RigCluster cluster = RigCluster.written(ENTRIES);
     RigCluster.Each leader = cluster.leader();
     RigCluster.Each follower = cluster.otherThan(leader);
     follower.log.compact(7);
@@ -56,7 +42,7 @@ class LostStateTest {
   /** The snapshot was installed twice: simulation, mode core, seed 1026865. */
   @Test
   void anInstalledSnapshotIsNotRequestedAgain() {
-    RigCluster cluster = written();
+    RigCluster cluster = RigCluster.written(ENTRIES);
     RigCluster.Each lost = cluster.otherThan(cluster.leader());
     lost.restartWithoutState();
 
@@ -70,14 +56,14 @@ class LostStateTest {
 
   @Test
   void entriesCommittedInTheMeantimeAreAppliedAfterTheSnapshot() {
-    RigCluster cluster = written();
+    RigCluster cluster = RigCluster.written(ENTRIES);
     RigCluster.Each leader = cluster.leader();
     RigCluster.Each lost = cluster.otherThan(leader);
     cluster.holdBackSnapshots(true);
     lost.restartWithoutState();
     cluster.tick(10);
 
-    write(cluster, ENTRIES);
+    cluster.writeAll(ENTRIES);
     assertThat(lost.appliedIndex()).isEqualTo(StateMachine.LOST);
 
     cluster.holdBackSnapshots(false);
@@ -88,7 +74,7 @@ class LostStateTest {
   /** Otherwise no node could be elected, because the one without a state cannot lead. */
   @Test
   void nodeWithStateIsElectedDespiteMissingNewerEntries() {
-    RigCluster cluster = written();
+    RigCluster cluster = RigCluster.written(ENTRIES);
     RigCluster.Each leader = cluster.leader();
     RigCluster.Each lost = cluster.otherThan(leader);
     RigCluster.Each third = cluster.otherThan(leader, lost);
@@ -122,7 +108,7 @@ class LostStateTest {
     RigCluster.Each leader = cluster.leader();
     RigCluster.Each lost = cluster.otherThan(leader);
     RigCluster.Each third = cluster.otherThan(leader, lost);
-    write(cluster, ENTRIES);
+    cluster.writeAll(ENTRIES);
     cluster.tick(5);
     lost.log.compact(lost.appliedIndex());
     third.forgetCommitIndex();
@@ -140,7 +126,7 @@ class LostStateTest {
 
   @Test
   void aNodeWithoutAStateVotesButDoesNotLead() {
-    RigCluster cluster = written();
+    RigCluster cluster = RigCluster.written(ENTRIES);
     RigCluster.Each leader = cluster.leader();
     RigCluster.Each lost = cluster.otherThan(leader);
     RigCluster.Each other = cluster.otherThan(leader, lost);
@@ -165,7 +151,7 @@ class LostStateTest {
 
   @Test
   void aSnapshotThatEndsBeforeTheLogBeginsIsNotPulled() {
-    RigCluster cluster = written();
+    RigCluster cluster = RigCluster.written(ENTRIES);
     RigCluster.Each leader = cluster.leader();
     RigCluster.Each follower = cluster.otherThan(leader);
     follower.log.compact(7);

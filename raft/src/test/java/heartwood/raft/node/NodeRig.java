@@ -1,17 +1,15 @@
 package heartwood.raft.node;
 
 import heartwood.raft.core.CoreOptions;
+import heartwood.raft.core.Effect.ProposalRejected.Reason;
 import heartwood.raft.core.Role;
 import heartwood.raft.log.HardState;
 import heartwood.raft.log.LogBatch;
 import heartwood.raft.log.LogStore;
 import heartwood.raft.log.MemoryLog;
 import heartwood.raft.log.NodeIdentity;
-import heartwood.raft.log.SnapshotStore;
-import heartwood.raft.message.Configuration;
 import heartwood.raft.message.EntryKind;
 import heartwood.raft.message.LogEntry;
-import heartwood.raft.message.Member;
 import heartwood.raft.message.Message;
 import heartwood.raft.message.NodeId;
 import heartwood.raft.message.SnapshotId;
@@ -25,29 +23,19 @@ import org.jspecify.annotations.Nullable;
  * Node 1 of a cluster. The test plays the other members. The work of the node's threads waits in
  * queues until the test runs it. The loop is the test's own thread.
  */
-final class NodeRig implements StateMachine, SnapshotStore, NodeListener {
+final class NodeRig extends RigNode {
   static final NodeId SELF = new NodeId(1);
 
-  final ArrayDeque<Runnable> logWork = new ArrayDeque<>();
   final ArrayDeque<Runnable> applyWork = new ArrayDeque<>();
   final ArrayDeque<Runnable> snapshotWork = new ArrayDeque<>();
   final List<Message> sent = new ArrayList<>();
 
-  /** The applied entries, as index/term. */
-  final List<String> applied = new ArrayList<>();
-
   boolean isUnburdened = true;
-
-  final DigestRing digests = new DigestRing();
 
   /** The lease for reads without a round. By default there is none. */
   LeaderLease lease = LeaderLease.none();
 
   final MemoryLog log;
-  final Configuration configuration;
-  private @Nullable RaftNode node;
-  private long appliedIndex;
-  private long appliedTerm;
 
   /** What the node uses as its log. A test may wrap {@link #log} before the start. */
   LogStore store;
@@ -55,42 +43,20 @@ final class NodeRig implements StateMachine, SnapshotStore, NodeListener {
   /** The number of applied entries that would not survive a crash. */
   long notDurable;
 
-  @Nullable SnapshotId offered;
-  boolean isOfferSound = true;
-  @Nullable SnapshotId receiving;
-  long receivedBytes;
   boolean hasRoom = true;
   boolean hasStateAside;
   boolean isStateDiscarded;
-  @Nullable Throwable failure;
   @Nullable Error transportError;
   Consumer<Runnable> stateCheck = Runnable::run;
-
-  /** The failure for storing a piece of a snapshot, or null. */
-  @Nullable RuntimeException receiveFailure;
-
-  /** The failure for installing a snapshot, or null. */
-  @Nullable RuntimeException installFailure;
-
-  /** How often the node reported that it was ready for a proposal. */
-  int slots;
 
   NodeRig(int voterCount) {
     this(voterCount, new MemoryLog(new NodeIdentity(1, SELF, 1)));
   }
 
   NodeRig(int voterCount, MemoryLog log) {
+    super(SELF, voterCount);
     this.log = log;
     this.store = log;
-    List<Member> members = new ArrayList<>();
-    for (int number = 1; number <= voterCount; number++) {
-      members.add(member(number));
-    }
-    configuration = Configuration.of(members);
-  }
-
-  static Member member(int number) {
-    return new Member(new NodeId(number), "host" + number, 0, 0, 0, 0);
   }
 
   /** Gives the node a log with entries of these terms. The last one is the current term. */
@@ -155,14 +121,6 @@ final class NodeRig implements StateMachine, SnapshotStore, NodeListener {
     sent.add(message);
   }
 
-  RaftNode node() {
-    RaftNode started = node;
-    if (started == null) {
-      throw new IllegalStateException("the rig was not started");
-    }
-    return started;
-  }
-
   void receive(int from, Message message) {
     node().receive(new NodeId(from), message);
   }
@@ -185,11 +143,6 @@ final class NodeRig implements StateMachine, SnapshotStore, NodeListener {
     runAll(logWork);
     receive(2, new Message.RequestVoteReply(node().core().currentTerm(), false, true));
     runAll(logWork);
-  }
-
-  /** The digest of the state at an index. */
-  static long digestAt(long index) {
-    return 1000 + index;
   }
 
   /**
@@ -222,61 +175,12 @@ final class NodeRig implements StateMachine, SnapshotStore, NodeListener {
   }
 
   @Override
-  public long appliedIndex() {
-    return appliedIndex;
-  }
-
-  @Override
-  public long appliedTerm() {
-    return appliedTerm;
-  }
-
-  @Override
   public long durableIndex() {
     return appliedIndex - notDurable;
   }
 
   @Override
-  public DigestRing digests() {
-    return digests;
-  }
-
-  @Override
   public void requestDurable() {}
-
-  @Override
-  public void apply(LogEntry entry, @Nullable Proposal proposal) {
-    applied.add(entry.index() + "/" + entry.term());
-    digests.put(entry.index(), digestAt(entry.index()));
-    withApplied(entry.index(), entry.term());
-    if (proposal != null) {
-      ((TestProposal) proposal).outcomes.add("executed");
-    }
-  }
-
-  @Override
-  public SnapshotId stage() {
-    offered = new SnapshotId(SELF, appliedIndex, appliedTerm, 250, 0);
-    return offered;
-  }
-
-  @Override
-  public @Nullable SnapshotId offered() {
-    return offered;
-  }
-
-  @Override
-  public @Nullable SnapshotId receiving() {
-    return receiving;
-  }
-
-  @Override
-  public boolean checkOffered() {
-    if (!isOfferSound) {
-      offered = null;
-    }
-    return isOfferSound;
-  }
 
   @Override
   public boolean makeRoom(SnapshotId snapshot) {
@@ -295,70 +199,8 @@ final class NodeRig implements StateMachine, SnapshotStore, NodeListener {
   }
 
   @Override
-  public void withdraw() {
-    offered = null;
-  }
-
-  @Override
-  public void discardReceived() {
-    receiving = null;
-    receivedBytes = 0;
-  }
-
-  @Override
-  public byte[] read(SnapshotId snapshot, long offset, int maxBytes) {
-    return new byte[(int) Math.min(maxBytes, snapshot.byteCount() - offset)];
-  }
-
-  @Override
-  public long receivedBytes(SnapshotId snapshot) {
-    return snapshot.equals(receiving) ? receivedBytes : 0;
-  }
-
-  @Override
-  public void receive(SnapshotId snapshot, long offset, byte[] bytes) {
-    if (receiveFailure != null) {
-      throw receiveFailure;
-    }
-    if (offset == 0) {
-      receiving = snapshot;
-      receivedBytes = 0;
-    }
-    if (offset != receivedBytes || !snapshot.equals(receiving)) {
-      throw new AssertionError(snapshot + " at " + offset + ", not at " + receivedBytes);
-    }
-    receivedBytes += bytes.length;
-  }
-
-  @Override
-  public Configuration install(SnapshotId snapshot) {
-    receiving = null;
-    if (installFailure != null) {
-      throw installFailure;
-    }
-    withApplied(snapshot.lastIncludedIndex(), snapshot.lastIncludedTerm());
-    return configuration;
-  }
-
-  @Override
-  public void onRoleChanged(Role role, long term, @Nullable NodeId leader) {}
-
-  @Override
-  public void onConfigurationChanged(Configuration configuration) {}
-
-  @Override
   public void checkState(Runnable onSound) {
     stateCheck.accept(onSound);
-  }
-
-  @Override
-  public void onProposalSlot() {
-    slots++;
-  }
-
-  @Override
-  public void onFailure(Throwable thrown) {
-    failure = thrown;
   }
 
   /** Records its outcomes. */
@@ -384,6 +226,55 @@ final class NodeRig implements StateMachine, SnapshotStore, NodeListener {
     @Override
     public void unknown() {
       outcomes.add("unknown");
+    }
+  }
+
+  /** Records its outcomes. */
+  record TestChange(List<String> outcomes) implements ChangeRequest {
+    @Override
+    public void done() {
+      outcomes.add("done");
+    }
+
+    @Override
+    public void refused(Reason reason) {
+      outcomes.add("refused " + reason);
+    }
+
+    @Override
+    public void unknown() {
+      outcomes.add("unknown");
+    }
+  }
+
+  /** Records its outcome after its name. It is quick if its name says so. */
+  record TestRead(String name, List<String> outcomes) implements ReadRequest {
+    @Override
+    public boolean isQuick() {
+      return name.startsWith("quick");
+    }
+
+    @Override
+    public void ready() {
+      outcomes.add(name + " ready");
+    }
+
+    @Override
+    public void failed() {
+      outcomes.add(name + " failed");
+    }
+  }
+
+  /** Records the entries that are applied when it is ready. */
+  record AppliedRead(NodeRig rig, List<String> applied) implements ReadRequest {
+    @Override
+    public void ready() {
+      applied.addAll(rig.applied);
+    }
+
+    @Override
+    public void failed() {
+      throw new AssertionError("failed");
     }
   }
 }

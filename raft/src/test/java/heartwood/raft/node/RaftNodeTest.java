@@ -5,7 +5,6 @@ import static heartwood.raft.node.NodeRig.runAll;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import heartwood.raft.core.Effect.ProposalRejected.Reason;
 import heartwood.raft.core.MembershipChange;
 import heartwood.raft.log.HardState;
 import heartwood.raft.log.LogBatch;
@@ -14,6 +13,8 @@ import heartwood.raft.log.MemoryLog;
 import heartwood.raft.message.Message;
 import heartwood.raft.message.NodeId;
 import heartwood.raft.message.SnapshotId;
+import heartwood.raft.node.NodeRig.AppliedRead;
+import heartwood.raft.node.NodeRig.TestChange;
 import heartwood.raft.node.NodeRig.TestProposal;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -464,18 +465,6 @@ class RaftNodeTest {
     assertThat(appliedWhenRead).containsExactly("1/1", "2/1");
   }
 
-  private record AppliedRead(NodeRig rig, List<String> applied) implements ReadRequest {
-    @Override
-    public void ready() {
-      applied.addAll(rig.applied);
-    }
-
-    @Override
-    public void failed() {
-      throw new AssertionError("failed");
-    }
-  }
-
   // ---- Changes of the membership: each gets one outcome ----
 
   @Test
@@ -483,14 +472,14 @@ class RaftNodeTest {
     NodeRig rig = new NodeRig(3).start();
     rig.lead();
     rig.receive(2, new Message.AppendEntriesAccepted(1, 1));
-    TestChange change = new TestChange();
+    TestChange change = new TestChange(new ArrayList<>());
 
-    rig.node().changeMembership(new MembershipChange.Add(NodeRig.member(4), false), change);
-    assertThat(change.outcomes).isEmpty();
+    rig.node().changeMembership(new MembershipChange.Add(RigNode.member(4), false), change);
+    assertThat(change.outcomes()).isEmpty();
     rig.receive(2, new Message.AppendEntriesAccepted(1, 2));
     runAll(rig.logWork);
 
-    assertThat(change.outcomes).containsExactly("done");
+    assertThat(change.outcomes()).containsExactly("done");
   }
 
   /** redisraft#28: an isolated leader accepted a removal and reported it as done. */
@@ -500,7 +489,7 @@ class RaftNodeTest {
     rig.lead();
     rig.receive(2, new Message.AppendEntriesAccepted(1, 1));
     rig.receive(3, new Message.AppendEntriesAccepted(1, 1));
-    TestChange change = new TestChange();
+    TestChange change = new TestChange(new ArrayList<>());
 
     rig.node().changeMembership(new MembershipChange.Remove(new NodeId(3)), change);
     runAll(rig.logWork);
@@ -509,26 +498,7 @@ class RaftNodeTest {
     }
 
     assertThat(rig.node().isLeader()).isFalse();
-    assertThat(change.outcomes).containsExactly("unknown");
-  }
-
-  private static final class TestChange implements ChangeRequest {
-    final List<String> outcomes = new ArrayList<>();
-
-    @Override
-    public void done() {
-      outcomes.add("done");
-    }
-
-    @Override
-    public void refused(Reason reason) {
-      outcomes.add("refused");
-    }
-
-    @Override
-    public void unknown() {
-      outcomes.add("unknown");
-    }
+    assertThat(change.outcomes()).containsExactly("unknown");
   }
 
   // ---- Disks that fail ----

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import heartwood.raft.log.LogStore;
 import heartwood.raft.message.Message.Heartbeat;
 import heartwood.raft.message.Message.TermWanted;
-import java.lang.reflect.Proxy;
+import heartwood.testsupport.Proxies;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -15,7 +15,7 @@ class RevealedLossTest {
   @CsvSource({"2, 4, true", "5, 4, true", "5, 3, false", "9000000000000000000, 4, false"})
   void lossIsNoticedEvenIfTheTermWasLostToo(long term, long commitIndex, boolean isLoss) {
     NodeRig rig = new NodeRig(3).withLogTerms(1, 2, 2);
-    rig.store = repairable(rig.log);
+    rig.store = Proxies.answering(LogStore.class, rig.log, "tryMarkSuspect", () -> true);
     rig.start();
 
     rig.receive(2, new Heartbeat(term, commitIndex, 1));
@@ -23,14 +23,5 @@ class RevealedLossTest {
 
     assertThat(rig.node().core().isSuspect()).isEqualTo(isLoss);
     assertThat(rig.sent.contains(new TermWanted(term))).isEqualTo(isLoss);
-  }
-
-  private static LogStore repairable(LogStore log) {
-    return (LogStore)
-        Proxy.newProxyInstance(
-            LogStore.class.getClassLoader(),
-            new Class<?>[] {LogStore.class},
-            (proxy, method, arguments) ->
-                method.getName().equals("tryMarkSuspect") ? true : method.invoke(log, arguments));
   }
 }

@@ -1,18 +1,15 @@
 package heartwood.raft.node;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import heartwood.raft.core.CoreOptions;
-import heartwood.raft.core.Role;
 import heartwood.raft.log.HardState;
 import heartwood.raft.log.LogBatch;
 import heartwood.raft.log.MemoryLog;
 import heartwood.raft.log.NodeIdentity;
-import heartwood.raft.log.SnapshotStore;
-import heartwood.raft.message.Configuration;
 import heartwood.raft.message.LogEntry;
-import heartwood.raft.message.Member;
 import heartwood.raft.message.Message;
 import heartwood.raft.message.NodeId;
-import heartwood.raft.message.SnapshotId;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -38,7 +35,6 @@ final class RigCluster {
 
   private final List<Each> nodes = new ArrayList<>();
   private final ArrayDeque<Runnable> work = new ArrayDeque<>();
-  private final Configuration configuration;
 
   /** Nodes with stalled disks. */
   private final Set<Integer> stalled = new HashSet<>();
@@ -52,35 +48,22 @@ final class RigCluster {
   Consumer<Message> onDelivery = message -> {};
 
   RigCluster(int nodeCount) {
-    List<Member> members = new ArrayList<>();
-    for (int number = 1; number <= nodeCount; number++) {
-      members.add(new Member(new NodeId(number), "host" + number, 0, 0, 0, 0));
-    }
-    configuration = Configuration.of(members);
+
     for (int number = 1; number <= nodeCount; number++) {
       NodeId id = new NodeId(number);
-      nodes.add(new Each(id, new MemoryLog(new NodeIdentity(1, id, number))));
+      nodes.add(new Each(id, nodeCount, new MemoryLog(new NodeIdentity(1, id, number))));
     }
     nodes.forEach(Each::start);
     runOn();
   }
 
   /** One node, with its state machine, listener and snapshots. */
-  final class Each implements StateMachine, SnapshotStore, NodeListener {
-    final NodeId id;
-    final ArrayDeque<Runnable> logWork = new ArrayDeque<>();
-    final List<Long> applied = new ArrayList<>();
-    final List<String> roles = new ArrayList<>();
+  final class Each extends RigNode {
     MemoryLog log;
-    DigestRing digests = new DigestRing();
-    @Nullable RaftNode node;
-    @Nullable Throwable failure;
-    private long appliedIndex;
-    private long appliedTerm;
     long durableIndex;
 
-    Each(NodeId id, MemoryLog log) {
-      this.id = id;
+    Each(NodeId id, int nodeCount, MemoryLog log) {
+      super(id, nodeCount);
       this.log = log;
     }
 
@@ -112,14 +95,6 @@ final class RigCluster {
       }
     }
 
-    RaftNode node() {
-      RaftNode present = node;
-      if (present == null) {
-        throw new IllegalStateException(id + " is down");
-      }
-      return present;
-    }
-
     void kill() {
       node = null;
       logWork.clear();
@@ -127,13 +102,7 @@ final class RigCluster {
 
     /** Restarts the node from its log, with an empty state. */
     void restart() {
-      kill();
-      log = log.restart();
-      appliedIndex = 0;
-      appliedTerm = 0;
-      applied.clear();
-      digests = new DigestRing();
-      start();
+      restartAt(0);
     }
 
     /** Resets the commit index, as if the node had not learned it yet. The entries stay durable. */
@@ -144,34 +113,23 @@ final class RigCluster {
 
     /** Restarts the node from its log, with a lost state. */
     void restartWithoutState() {
+      durableIndex = LOST;
+      restartAt(LOST);
+    }
+
+    private void restartAt(long index) {
       kill();
       log = log.restart();
-      appliedIndex = LOST;
+      appliedIndex = index;
       appliedTerm = 0;
-      durableIndex = LOST;
       applied.clear();
       digests = new DigestRing();
       start();
     }
 
     @Override
-    public long appliedIndex() {
-      return appliedIndex;
-    }
-
-    @Override
-    public long appliedTerm() {
-      return appliedTerm;
-    }
-
-    @Override
     public long durableIndex() {
       return durableIndex;
-    }
-
-    @Override
-    public DigestRing digests() {
-      return digests;
     }
 
     @Override
@@ -184,76 +142,8 @@ final class RigCluster {
       if (entry.index() != appliedIndex + 1) {
         throw new IllegalStateException("applied " + entry.index() + " after " + appliedIndex);
       }
-      appliedIndex = entry.index();
-      appliedTerm = entry.term();
-      applied.add(entry.index());
-      digests.put(entry.index(), entry.index());
-      if (proposal != null) {
-        ((NodeRig.TestProposal) proposal).outcomes.add("executed");
-      }
+      super.apply(entry, proposal);
     }
-
-    @Override
-    public SnapshotId stage() {
-      return new SnapshotId(id, appliedIndex, appliedTerm, 100, 0);
-    }
-
-    @Override
-    public @Nullable SnapshotId offered() {
-      return null;
-    }
-
-    @Override
-    public @Nullable SnapshotId receiving() {
-      return null;
-    }
-
-    @Override
-    public boolean checkOffered() {
-      return true;
-    }
-
-    @Override
-    public void withdraw() {}
-
-    @Override
-    public void discardReceived() {}
-
-    @Override
-    public byte[] read(SnapshotId snapshot, long offset, int maxBytes) {
-      return new byte[(int) Math.min(maxBytes, snapshot.byteCount() - offset)];
-    }
-
-    private long receivedBytes;
-
-    @Override
-    public long receivedBytes(SnapshotId snapshot) {
-      return receivedBytes;
-    }
-
-    @Override
-    public void receive(SnapshotId snapshot, long offset, byte[] bytes) {
-      receivedBytes = offset + bytes.length;
-    }
-
-    @Override
-    public Configuration install(SnapshotId snapshot) {
-      receivedBytes = 0;
-      appliedIndex = snapshot.lastIncludedIndex();
-      appliedTerm = snapshot.lastIncludedTerm();
-      return configuration;
-    }
-
-    @Override
-    public void onRoleChanged(Role role, long term, @Nullable NodeId leader) {
-      roles.add(role + "/" + term);
-    }
-
-    @Override
-    public void onConfigurationChanged(Configuration changed) {}
-
-    @Override
-    public void onProposalSlot() {}
 
     @Override
     public void onFailure(Throwable thrown) {
@@ -380,5 +270,20 @@ final class RigCluster {
       }
     }
     return proposal.outcomes.contains("executed");
+  }
+
+  /** Three nodes that have applied so many entries. */
+  static RigCluster written(int entries) {
+    RigCluster cluster = new RigCluster(3);
+    cluster.leader();
+    cluster.writeAll(entries);
+    cluster.tick(5);
+    return cluster;
+  }
+
+  void writeAll(int entries) {
+    for (int i = 0; i < entries; i++) {
+      assertThat(write(10)).isTrue();
+    }
   }
 }

@@ -1,6 +1,7 @@
 package heartwood.lua;
 
 import heartwood.testsupport.Installed;
+import heartwood.testsupport.Unchecked;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -40,14 +41,12 @@ final class RealLua implements Lua {
     Installed.requireReferenceFloats();
     Installed.require("lua5.1");
     String loop = LOOP.replace("%s", Lua.resource("runner.lua"));
-    try {
-      return new RealLua(
-          new ProcessBuilder("lua5.1", "-e", loop)
-              .redirectError(ProcessBuilder.Redirect.INHERIT)
-              .start());
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    return Unchecked.get(
+        () ->
+            new RealLua(
+                new ProcessBuilder("lua5.1", "-e", loop)
+                    .redirectError(ProcessBuilder.Redirect.INHERIT)
+                    .start()));
   }
 
   @Override

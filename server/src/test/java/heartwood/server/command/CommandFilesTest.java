@@ -174,13 +174,6 @@ class CommandFilesTest {
   }
 
   private static List<String> keys(String spec, String request) {
-    Arguments args = Arguments.of(request.split(" ", -1));
-    KeyPositions positions = new KeyPositions();
-    assertThat(KeySpec.parse(spec).findKeys(args, positions)).isTrue();
-    List<String> keys = new ArrayList<>();
-    for (int i = 0; i < positions.count(); i++) {
-      keys.add(args.text(positions.position(i)));
-    }
-    return keys;
+    return CommandLine.keysOf(Arguments.of(request.split(" ", -1)), KeySpec.parse(spec)::findKeys);
   }
 }

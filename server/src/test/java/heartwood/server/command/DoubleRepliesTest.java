@@ -159,13 +159,7 @@ class DoubleRepliesTest {
   private String call(Arguments args) {
     ByteBuf reply = Unpooled.buffer();
     CommandSpec spec = requireNonNull(DataServer.TABLE.lookup(args));
-    server.executor.write(
-        spec.keyspaceCommand(),
-        args,
-        0,
-        server.store.write(++server.revision, spec.id()),
-        server.context(),
-        new ByteBufReplySink(reply, version));
+    server.write(spec, args, new ByteBufReplySink(reply, version));
     server.endEntry();
     return reply.toString(ISO_8859_1);
   }

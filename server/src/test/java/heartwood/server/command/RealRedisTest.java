@@ -307,11 +307,6 @@ class RealRedisTest {
   }
 
   private static Map<Object, Object> map(Object flat) {
-    List<?> values = (List<?>) flat;
-    Map<Object, Object> map = new HashMap<>();
-    for (int i = 0; i < values.size(); i += 2) {
-      map.put(values.get(i), values.get(i + 1));
-    }
-    return map;
+    return new HashMap<>(Replies.map(flat));
   }
 }

@@ -16,10 +16,10 @@ import heartwood.server.command.script.Sha1;
 import heartwood.server.keyspace.StrictStore;
 import heartwood.server.net.connection.MemorySocket;
 import heartwood.storage.version.VersionedStore;
+import heartwood.testsupport.Unchecked;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -155,11 +155,7 @@ class CommandCostTest {
   }
 
   private static String script(String file) {
-    try {
-      return Files.readString(SCRIPTS.resolve(file));
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    return Unchecked.get(() -> Files.readString(SCRIPTS.resolve(file)));
   }
 
   private static List<String> calls(String command) {

@@ -51,8 +51,11 @@ import heartwood.server.trace.Tracer;
 import heartwood.server.types.DataCommands;
 import heartwood.server.version.ClusterVersion;
 import heartwood.storage.Applied;
+import heartwood.storage.Tables;
+import heartwood.storage.TablesReader;
 import heartwood.storage.memory.MemoryTables;
 import heartwood.storage.version.VersionedStore;
+import heartwood.testsupport.Proxies;
 import heartwood.testsupport.TestLog;
 import java.time.Clock;
 import java.time.Instant;
@@ -63,6 +66,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -164,18 +168,7 @@ final class DispatchRig implements NodeListener {
   private int clientCount;
 
   /** The monotonic clock is the test's; the time of day is as far as {@link #clockMillis}. */
-  private final NodeClock clock =
-      new NodeClock() {
-        @Override
-        public long monotonicNanos() {
-          return monotonicNanos;
-        }
-
-        @Override
-        public long wallMillis() {
-          return clockMillis;
-        }
-      };
+  private final NodeClock clock = NodeClock.of(() -> monotonicNanos, () -> clockMillis);
 
   DispatchRig() {
     this(1_000_000);
@@ -292,9 +285,11 @@ final class DispatchRig implements NodeListener {
   private VersionedStore store(Applied applied) {
     MemoryTables tables = new MemoryTables();
     VersionedStore.initialize(tables, applied);
+    Supplier<TablesReader> counting =
+        () -> Proxies.before(TablesReader.class, tables.read(), "get", () -> rowReadCount++);
     VersionedStore opened =
         VersionedStore.openStepped(
-            new CountingTables(tables, () -> rowReadCount++),
+            Proxies.answering(Tables.class, tables, "read", counting),
             Keyspace.rowKinds(),
             OVERLAY_BYTES,
             () -> Long.MAX_VALUE);
@@ -372,10 +367,15 @@ final class DispatchRig implements NodeListener {
 
   // ---- Threads and time ----
 
-  /** Lets time pass on the event loop, with its tick and the check of the connections. */
-  void elapse(long millis) {
+  /** Moves both clocks, or the node would hold back what looks like a jump. Runs nothing. */
+  void advance(long millis) {
     monotonicNanos += millis * 1_000_000;
     clockMillis += millis;
+  }
+
+  /** Lets time pass on the event loop, with its tick and the check of the connections. */
+  void elapse(long millis) {
+    advance(millis);
     clientLoop.fireTimers();
     context.tick();
     connections.check(monotonicNanos);

@@ -1,5 +1,7 @@
 package heartwood.server.dispatch;
 
+import static heartwood.testsupport.Texts.bulkOf;
+import static heartwood.testsupport.Texts.lengthOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
@@ -7,7 +9,6 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 
 /** A leader for tests of the change feed, and a parser of its replies. Confined. */
 final class FeedRig {
@@ -62,8 +63,7 @@ final class FeedRig {
   }
 
   void pass(long millis) {
-    node.monotonicNanos += TimeUnit.MILLISECONDS.toNanos(millis);
-    node.clockMillis += millis;
+    node.advance(millis);
     node.tick();
   }
 
@@ -99,14 +99,5 @@ final class FeedRig {
     }
     assertThat(words).isExhausted();
     return entries;
-  }
-
-  private static int lengthOf(Iterator<String> words) {
-    return Integer.parseInt(words.next().substring(1));
-  }
-
-  private static String bulkOf(Iterator<String> words) {
-    words.next();
-    return words.hasNext() ? words.next() : ""; // The rig strips an empty last word.
   }
 }

@@ -38,10 +38,7 @@ class LongReadsTest {
   }
 
   private String ask(String command) {
-    client.send(command);
-    rig.settle();
-    assertThat(client.heard).as(command).hasSize(1);
-    return client.heard.remove(0);
+    return client.ask(command);
   }
 
   private static String isOfSize(int size) {

@@ -16,14 +16,11 @@ class OnceTest {
 
   /** Sends commands over a new connection, as a client does that has lost its last one. */
   private List<String> ask(String... commands) {
-    ScriptedClient client = rig.proxiedClient().send(commands);
-    rig.settle();
-    return client.heard;
+    return rig.proxiedClient().run(commands).heard;
   }
 
   private void pass(long millis) {
-    rig.clockMillis += millis;
-    rig.monotonicNanos += millis * 1_000_000;
+    rig.advance(millis);
     rig.tick(20);
   }
 

@@ -12,10 +12,7 @@ class ReadsAwaitingMemoryTest {
   private final ScriptedClient other = rig.client();
 
   private String ask(String command) {
-    other.heard.clear();
-    other.send(command);
-    rig.settle();
-    return other.heard.get(0);
+    return rig.ask(other, command);
   }
 
   @Test

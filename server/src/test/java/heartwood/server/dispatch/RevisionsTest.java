@@ -259,8 +259,7 @@ class RevisionsTest {
   }
 
   private void pass(long millis) {
-    rig.clockMillis += millis;
-    rig.monotonicNanos += millis * 1_000_000;
+    rig.advance(millis);
     rig.ask(admin, "SET time " + rig.clockMillis);
     rig.tick(20);
   }

@@ -1,6 +1,7 @@
 package heartwood.server.dispatch;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.resp.RespVersion;
 import heartwood.server.command.Arguments;
@@ -103,6 +104,12 @@ final class ScriptedClient implements MemorySocket.Peer {
     sendWords(words);
     rig.settle();
     return this;
+  }
+
+  /** Runs a command, and takes its reply, which must be the only one so far. */
+  String ask(String command) {
+    assertThat(run(command).heard).as(command).hasSize(1);
+    return heard.remove(0);
   }
 
   String lastHeard() {

@@ -30,10 +30,7 @@ class ScriptsTest {
   }
 
   private String ask(ScriptedClient asking, String command) {
-    asking.send(command);
-    rig.settle();
-    assertThat(asking.heard).as(command).hasSize(1);
-    return asking.heard.remove(0);
+    return asking.ask(command);
   }
 
   @Test

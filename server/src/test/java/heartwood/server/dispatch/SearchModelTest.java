@@ -82,7 +82,7 @@ class SearchModelTest {
               ? "@" + revision()
               : Instant.ofEpochMilli(rig.clockMillis - 1).toString());
       step();
-      pass(random.nextInt(30));
+      rig.advance(random.nextInt(30));
       compare(records.pick(INDEXES), NOW);
       compare(records.pick(INDEXES), moment());
     }
@@ -221,14 +221,8 @@ class SearchModelTest {
 
   private void sweepAndBackfill() {
     trace.add("tick");
-    pass(100);
+    rig.advance(100);
     rig.tick();
-  }
-
-  /** Moves both clocks, or the node would hold back what looks like a jump. */
-  private void pass(long millis) {
-    rig.clockMillis += millis;
-    rig.monotonicNanos += millis * 1_000_000;
   }
 
   private void flushAndMaybeUndo() {

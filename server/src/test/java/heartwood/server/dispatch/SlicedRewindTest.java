@@ -3,8 +3,8 @@ package heartwood.server.dispatch;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.server.dispatch.client.ErrorReplies;
+import heartwood.server.keyspace.StrictStore;
 import heartwood.server.keyspace.job.JobLimits;
-import heartwood.storage.Cursor;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntFunction;
@@ -251,12 +251,12 @@ class SlicedRewindTest {
     String moment = deletedSet();
     begin("REWIND k TO " + moment);
 
-    pass(2000);
+    rig.advance(2000);
     rig.engine.routes().writes().proposeSweep();
 
     assertThat(finish()).contains("restored");
     sweep();
-    pass(1000); // This sweep waits for a write.
+    rig.advance(1000); // This sweep waits for a write.
     sweep();
     assertThat(call("AT " + moment + " SCARD k")).startsWith("-COMPACTED");
     assertThat(call("SCARD k")).isEqualTo(":" + SIZE);
@@ -282,7 +282,7 @@ class SlicedRewindTest {
     call("DEL k");
     begin("REWIND k TO " + moment);
 
-    pass(2000);
+    rig.advance(2000);
 
     assertThat(finish()).contains("expired");
     requireOnlyTheOldSetAfterSweeps();
@@ -293,10 +293,10 @@ class SlicedRewindTest {
     fill(i -> "HSET k f" + i + " v|HPEXPIRE k " + (1000 + i % 4 * 1000) + " FIELDS 1 f" + i);
     String moment = now();
     call("DEL k");
-    pass(1500);
+    rig.advance(1500);
     begin("REWIND k TO " + moment);
 
-    pass(1000);
+    rig.advance(1000);
 
     assertThat(finish()).contains("restored");
     assertThat(call("HLEN k")).isEqualTo(":" + SIZE / 2);
@@ -317,7 +317,7 @@ class SlicedRewindTest {
     rig.lead();
     sweep();
     assertThat(rowCount(JOBS)).isPositive();
-    pass(IDLE_MILLIS);
+    rig.advance(IDLE_MILLIS);
     requireOnlyTheOldSetAfterSweeps();
     assertThat(call("REWIND k TO " + moment)).contains("restored");
   }
@@ -352,7 +352,7 @@ class SlicedRewindTest {
     String moment = deletedSet();
     begin("REWIND k TO " + moment);
 
-    pass(IDLE_MILLIS);
+    rig.advance(IDLE_MILLIS);
 
     assertThat(finish()).startsWith("-ERR REWIND was abandoned");
     requireOnlyTheOldSetAfterSweeps();
@@ -529,11 +529,6 @@ class SlicedRewindTest {
     return client.heard.get(0);
   }
 
-  private void pass(long millis) {
-    rig.clockMillis += millis;
-    rig.monotonicNanos += millis * 1_000_000;
-  }
-
   private void sweep() {
     for (int i = 0; i < 30; i++) {
       rig.tick();
@@ -547,13 +542,6 @@ class SlicedRewindTest {
   }
 
   private long rowCount(byte table) {
-    long count = 0;
-    try (Cursor rows =
-        rig.state.store().read().scan(new byte[] {table}, new byte[] {(byte) (table + 1)})) {
-      while (rows.next()) {
-        count++;
-      }
-    }
-    return count;
+    return StrictStore.rowsOf(rig.state.store(), table);
   }
 }

@@ -57,25 +57,19 @@ class UsersTest {
     rig.lead().upgrade();
   }
 
-  private String ask(ScriptedClient client, String command) {
-    client.run(command);
-    assertThat(client.heard).as(command).hasSize(1);
-    return client.heard.remove(0);
-  }
-
   private void ok(String command) {
-    assertThat(ask(admin, command)).as(command).isEqualTo("+OK");
+    assertThat(admin.ask(command)).as(command).isEqualTo("+OK");
   }
 
   private ScriptedClient alice(String rules) {
     ok("ACL SETUSER alice on >wonder " + rules);
     ScriptedClient alice = rig.proxiedClient();
-    assertThat(ask(alice, "AUTH alice wonder")).isEqualTo("+OK");
+    assertThat(alice.ask("AUTH alice wonder")).isEqualTo("+OK");
     return alice;
   }
 
   private String logIn(String nameAndPassword) {
-    return ask(rig.unknownClient(), "AUTH " + nameAndPassword);
+    return rig.unknownClient().ask("AUTH " + nameAndPassword);
   }
 
   private void pass(long seconds) {
@@ -92,11 +86,11 @@ class UsersTest {
   void userRunsOnlyItsCommandsOnItsKeys() {
     ScriptedClient alice = alice("~a:* +get +set +acl|whoami");
 
-    assertThat(ask(alice, "SET a:1 v")).isEqualTo("+OK");
-    assertThat(ask(alice, "GET b:1")).isEqualTo(NO_KEY);
-    assertThat(ask(alice, "DEL a:1"))
+    assertThat(alice.ask("SET a:1 v")).isEqualTo("+OK");
+    assertThat(alice.ask("GET b:1")).isEqualTo(NO_KEY);
+    assertThat(alice.ask("DEL a:1"))
         .isEqualTo("-NOPERM User alice has no permissions to run the 'del' command");
-    assertThat(ask(alice, "ACL WHOAMI")).isEqualTo("$5 alice");
+    assertThat(alice.ask("ACL WHOAMI")).isEqualTo("$5 alice");
   }
 
   @Test
@@ -114,23 +108,23 @@ class UsersTest {
   @Test
   void setUserAppliesAllRulesOrNone() {
     ok("ACL SETUSER alice on ~* +get");
-    String before = ask(admin, "ACL LIST");
+    String before = admin.ask("ACL LIST");
 
-    assertThat(ask(admin, "ACL SETUSER alice off ~more")).contains("'~more': Adding a pattern");
-    assertThat(ask(admin, "ACL SETUSER alice off +nosuch")).contains("'+nosuch': Unknown command");
-    assertThat(ask(admin, "ACL SETUSER alice off <never")).contains("does not exist");
-    assertThat(ask(admin, "ACL SETUSER a~b on")).contains("can't contain '~'");
-    assertThat(ask(admin, "ACL DELUSER alice default")).contains("cannot be removed");
+    assertThat(admin.ask("ACL SETUSER alice off ~more")).contains("'~more': Adding a pattern");
+    assertThat(admin.ask("ACL SETUSER alice off +nosuch")).contains("'+nosuch': Unknown command");
+    assertThat(admin.ask("ACL SETUSER alice off <never")).contains("does not exist");
+    assertThat(admin.ask("ACL SETUSER a~b on")).contains("can't contain '~'");
+    assertThat(admin.ask("ACL DELUSER alice default")).contains("cannot be removed");
 
-    assertThat(ask(admin, "ACL LIST")).isEqualTo(before);
+    assertThat(admin.ask("ACL LIST")).isEqualTo(before);
   }
 
   @Test
   void noPasswordIsLogged() {
     ok("ACL SETUSER alice on >wonderland");
     ok("ACL SETUSER alice <wonderland");
-    assertThat(ask(admin, "ACL SETUSER alice (>wonderland)")).doesNotContain("wonderland");
-    assertThat(ask(admin, "ACL SETUSER alice wonderland")).contains("Syntax error");
+    assertThat(admin.ask("ACL SETUSER alice (>wonderland)")).doesNotContain("wonderland");
+    assertThat(admin.ask("ACL SETUSER alice wonderland")).contains("Syntax error");
 
     StringBuilder logged = new StringBuilder();
     for (LogEntry entry : rig.log.read(1, rig.node.core().lastIndex(), Integer.MAX_VALUE)) {
@@ -174,33 +168,32 @@ class UsersTest {
 
     assertThat(alice.heard).containsExactly(NO_KEY);
     admin.heard.clear();
-    assertThat(ask(admin, "EXISTS k")).isEqualTo(":0");
+    assertThat(admin.ask("EXISTS k")).isEqualTo(":0");
   }
 
   @Test
   void newUserOfTheSameNameGivesNoRightsToOldConnections() {
     ScriptedClient old = alice("~* +@all");
-    assertThat(ask(admin, "ACL DELUSER alice")).isEqualTo(":1");
+    assertThat(admin.ask("ACL DELUSER alice")).isEqualTo(":1");
     alice("~* +@all");
 
-    assertThat(ask(old, "GET k")).startsWith("-NOPERM");
+    assertThat(old.ask("GET k")).startsWith("-NOPERM");
   }
 
   @Test
   void scriptHasTheRightsOfItsCaller() {
     ScriptedClient alice = alice("~a:* +@all -del");
 
-    assertThat(ask(alice, "EVAL return(redis.call('set','b:1','v')) 0"))
+    assertThat(alice.ask("EVAL return(redis.call('set','b:1','v')) 0"))
         .startsWith("-ERR ACL failure in script: No permissions to access a key");
-    assertThat(ask(alice, "EVAL_RO return(redis.call('get','b:1')) 0"))
+    assertThat(alice.ask("EVAL_RO return(redis.call('get','b:1')) 0"))
         .startsWith("-ERR ACL failure in script");
-    assertThat(ask(alice, "EVAL return(redis.call('del','a:1')) 0")).contains("the 'del' command");
+    assertThat(alice.ask("EVAL return(redis.call('del','a:1')) 0")).contains("the 'del' command");
     assertThat(
-            ask(
-                alice,
+            alice.ask(
                 "EVAL return{redis.acl_check_cmd('get','a:1'),redis.acl_check_cmd('get','b:1')} 0"))
         .isEqualTo("*2 :1 $-1");
-    assertThat(ask(admin, "ACL LOG 1")).contains("command", "lua", "del", "alice");
+    assertThat(admin.ask("ACL LOG 1")).contains("command", "lua", "del", "alice");
   }
 
   @Test
@@ -221,8 +214,8 @@ class UsersTest {
 
     ok("ACL SETUSER alice resetkeys ~a:* -echo");
 
-    assertThat(ask(alice, "EXEC")).startsWith("*3 +OK -NOPERM").contains("'echo' command");
-    assertThat(ask(admin, "EXISTS b:1")).isEqualTo(":0");
+    assertThat(alice.ask("EXEC")).startsWith("*3 +OK -NOPERM").contains("'echo' command");
+    assertThat(admin.ask("EXISTS b:1")).isEqualTo(":0");
   }
 
   @Test
@@ -231,10 +224,10 @@ class UsersTest {
     alice.run("BLPOP jobs 0");
 
     ok("ACL SETUSER alice resetkeys");
-    ask(admin, "LPUSH jobs secret");
+    admin.ask("LPUSH jobs secret");
 
     assertThat(alice.heard).containsExactly(NO_KEY);
-    assertThat(ask(admin, "LLEN jobs")).isEqualTo(":1");
+    assertThat(admin.ask("LLEN jobs")).isEqualTo(":1");
   }
 
   @Test
@@ -242,17 +235,17 @@ class UsersTest {
     ScriptedClient alice = alice("~* +@read +@write +@connection");
     ok("SET k deleted");
     String then = revision();
-    ask(admin, "DEL k");
+    admin.ask("DEL k");
 
-    assertThat(ask(alice, "AT " + then + " GET k")).contains("NOPERM", "'at'");
-    assertThat(ask(alice, "HISTORY k")).contains("NOPERM", "'history'");
-    assertThat(ask(alice, "REWIND k TO " + then)).contains("NOPERM", "'rewind'");
-    assertThat(ask(alice, "CLIENT ASOF " + then)).contains("NOPERM", "'client|asof'");
-    assertThat(ask(alice, "AUTH alice~" + then + " wonder")).isEqualTo("+OK");
-    assertThat(ask(alice, "GET k")).contains("NOPERM", "'at'");
+    assertThat(alice.ask("AT " + then + " GET k")).contains("NOPERM", "'at'");
+    assertThat(alice.ask("HISTORY k")).contains("NOPERM", "'history'");
+    assertThat(alice.ask("REWIND k TO " + then)).contains("NOPERM", "'rewind'");
+    assertThat(alice.ask("CLIENT ASOF " + then)).contains("NOPERM", "'client|asof'");
+    assertThat(alice.ask("AUTH alice~" + then + " wonder")).isEqualTo("+OK");
+    assertThat(alice.ask("GET k")).contains("NOPERM", "'at'");
 
     ok("ACL SETUSER alice +@history");
-    assertThat(ask(alice, "GET k")).isEqualTo("$7 deleted");
+    assertThat(alice.ask("GET k")).isEqualTo("$7 deleted");
   }
 
   @Test
@@ -260,13 +253,13 @@ class UsersTest {
     ScriptedClient alice = alice("~a:* +@all");
     ok("ACL SETUSER alice (%R~* +@read)");
     ok("SET b:1 deleted");
-    ask(admin, "RPUSH a:list 1");
+    admin.ask("RPUSH a:list 1");
     String at = "AT " + revision();
-    ask(admin, "DEL b:1");
+    admin.ask("DEL b:1");
 
-    assertThat(ask(alice, at + " EVAL_RO return(redis.call('GET','b:1')) 0")).startsWith("-");
-    assertThat(ask(alice, at + " SORT_RO a:list GET b:*")).startsWith("-");
-    assertThat(ask(alice, at + " EVAL_RO return(redis.call('LLEN','a:list')) 0")).isEqualTo(":1");
+    assertThat(alice.ask(at + " EVAL_RO return(redis.call('GET','b:1')) 0")).startsWith("-");
+    assertThat(alice.ask(at + " SORT_RO a:list GET b:*")).startsWith("-");
+    assertThat(alice.ask(at + " EVAL_RO return(redis.call('LLEN','a:list')) 0")).isEqualTo(":1");
   }
 
   @Test
@@ -274,11 +267,11 @@ class UsersTest {
     ScriptedClient alice = alice("~* +@history +get");
     ok("SET k v");
 
-    assertThat(ask(alice, "AT " + revision() + " GET k")).isEqualTo("$1 v");
-    assertThat(ask(alice, "AT " + revision() + " STRLEN k")).contains("NOPERM", "'strlen'");
-    assertThat(ask(alice, "REWIND k TO ~1")).contains("NOPERM", "'rewind'");
-    assertThat(ask(alice, "TIMELINE PURGE k")).contains("NOPERM");
-    assertThat(ask(alice, "TIMELINE SET history-retention 1s")).contains("NOPERM");
+    assertThat(alice.ask("AT " + revision() + " GET k")).isEqualTo("$1 v");
+    assertThat(alice.ask("AT " + revision() + " STRLEN k")).contains("NOPERM", "'strlen'");
+    assertThat(alice.ask("REWIND k TO ~1")).contains("NOPERM", "'rewind'");
+    assertThat(alice.ask("TIMELINE PURGE k")).contains("NOPERM");
+    assertThat(alice.ask("TIMELINE SET history-retention 1s")).contains("NOPERM");
   }
 
   @Test
@@ -287,7 +280,7 @@ class UsersTest {
     String before = revision();
     ok("MSET a:1 v b:1 v w:1 v");
 
-    assertThat(ask(alice, "TIMELINE DIFF " + before + " " + revision()))
+    assertThat(alice.ask("TIMELINE DIFF " + before + " " + revision()))
         .contains("a:1")
         .doesNotContain("b:1", "w:1");
   }
@@ -299,27 +292,27 @@ class UsersTest {
     String then = revision();
     ok("MSET a:1 new r:1 new w:1 new");
 
-    assertThat(ask(alice, "REWIND a:1 TO " + then)).contains("restored");
-    assertThat(ask(alice, "REWIND r:1 TO " + then)).isEqualTo(NO_KEY);
-    assertThat(ask(alice, "REWIND w:1 TO " + then)).isEqualTo(NO_KEY);
-    assertThat(ask(alice, "REWIND MATCH a:* TO " + then)).isEqualTo(NO_KEY);
+    assertThat(alice.ask("REWIND a:1 TO " + then)).contains("restored");
+    assertThat(alice.ask("REWIND r:1 TO " + then)).isEqualTo(NO_KEY);
+    assertThat(alice.ask("REWIND w:1 TO " + then)).isEqualTo(NO_KEY);
+    assertThat(alice.ask("REWIND MATCH a:* TO " + then)).isEqualTo(NO_KEY);
   }
 
   @Test
   void repeatedKeywordDoesNotHideAKey() {
     ScriptedClient alice = alice("~a:* %R~r:* +@all");
-    ask(admin, "GEOADD a:geo 13 38 here");
+    admin.ask("GEOADD a:geo 13 38 here");
 
-    assertThat(ask(alice, "GEORADIUS a:geo 13 38 1 km STORE a:1")).isEqualTo(":1");
-    assertThat(ask(alice, "GEORADIUS a:geo 13 38 1 km STORE a:1 STORE r:1")).isEqualTo(NO_KEY);
+    assertThat(alice.ask("GEORADIUS a:geo 13 38 1 km STORE a:1")).isEqualTo(":1");
+    assertThat(alice.ask("GEORADIUS a:geo 13 38 1 km STORE a:1 STORE r:1")).isEqualTo(NO_KEY);
   }
 
   @Test
   void rulesReferToTheCommandThatTheClientNamed() {
     ScriptedClient alice = alice("~a:* +sort_ro +timeline|set");
 
-    assertThat(ask(alice, "SORT a:1")).contains("NOPERM", "'sort'");
-    assertThat(ask(alice, "SORT_RO a:1")).isEqualTo("*0");
+    assertThat(alice.ask("SORT a:1")).contains("NOPERM", "'sort'");
+    assertThat(alice.ask("SORT_RO a:1")).isEqualTo("*0");
   }
 
   @Test
@@ -348,7 +341,7 @@ class UsersTest {
     requirepass = new PasswordChange(1, 0, 0, PasswordHash.hashed("set meanwhile"));
     spread.standing = UserSpread.Standing.CURRENT;
 
-    assertThat(ask(early, "GET k")).startsWith("-NOAUTH");
+    assertThat(early.ask("GET k")).startsWith("-NOAUTH");
   }
 
   /** Protected mode refuses the clients of other machines while the node is open. */
@@ -367,13 +360,13 @@ class UsersTest {
     ScriptedClient confirmed = alice("~* +@all");
     spread.standing = UserSpread.Standing.UNKNOWN;
     ScriptedClient unconfirmed = rig.unknownClient();
-    assertThat(ask(unconfirmed, "AUTH alice wonder")).isEqualTo("+OK");
+    assertThat(unconfirmed.ask("AUTH alice wonder")).isEqualTo("+OK");
 
     ok("ACL SETUSER alice resetpass >other");
     spread.standing = UserSpread.Standing.CURRENT;
 
-    assertThat(ask(unconfirmed, "GET k")).startsWith("-NOAUTH");
-    assertThat(ask(confirmed, "GET k")).isEqualTo("$-1");
+    assertThat(unconfirmed.ask("GET k")).startsWith("-NOAUTH");
+    assertThat(confirmed.ask("GET k")).isEqualTo("$-1");
   }
 
   @Test
@@ -396,32 +389,32 @@ class UsersTest {
     ok("ACL SETUSER default off -@all");
     ScriptedClient rescuer = rig.unknownClient();
 
-    assertThat(ask(rescuer, "AUTH rescue guess")).startsWith(WRONG_PASSWORD);
-    assertThat(ask(rescuer, "AUTH rescue open-sesame")).isEqualTo("+OK");
-    assertThat(ask(rescuer, "ACL SETUSER default on +@all")).isEqualTo("+OK");
+    assertThat(rescuer.ask("AUTH rescue guess")).startsWith(WRONG_PASSWORD);
+    assertThat(rescuer.ask("AUTH rescue open-sesame")).isEqualTo("+OK");
+    assertThat(rescuer.ask("ACL SETUSER default on +@all")).isEqualTo("+OK");
     assertThat(logIn("secret")).isEqualTo("+OK");
   }
 
   @Test
   void aclLogGroupsEqualDenials() {
     ScriptedClient alice = alice("~a:* +get");
-    ask(alice, "GET b:1");
+    alice.ask("GET b:1");
     logIn("alice guess");
-    ask(alice, "GET b:1");
+    alice.ask("GET b:1");
 
-    assertThat(ask(admin, "ACL LOG"))
+    assertThat(admin.ask("ACL LOG"))
         .startsWith("*2 ")
         .containsSubsequence("count :2", "key", "toplevel", "b:1", "count :1", "auth", "AUTH")
         .doesNotContain("guess");
     ok("ACL LOG RESET");
-    assertThat(ask(admin, "ACL LOG")).isEqualTo("*0");
+    assertThat(admin.ask("ACL LOG")).isEqualTo("*0");
   }
 
   @ParameterizedTest
   @CsvSource({"SUBSCRIBE, -@all", "PSUBSCRIBE, -psubscribe", "SSUBSCRIBE, -@pubsub"})
   void subscriberThatLosesItsCommandIsDisconnected(String command, String rule) {
     ScriptedClient alice = alice("&* +@all");
-    ask(alice, command + " news");
+    alice.ask(command + " news");
 
     for (String change : List.of("-publish", rule)) {
       assertThat(alice.socket.isOpen()).isTrue();

@@ -1,5 +1,6 @@
 package heartwood.server.replication;
 
+import static heartwood.testsupport.Proxies.proxy;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -15,8 +16,7 @@ import heartwood.storage.Table;
 import heartwood.storage.Tables;
 import heartwood.storage.TablesReader;
 import heartwood.storage.memory.MemoryTables;
-import java.lang.reflect.InvocationHandler;
-import java.lang.reflect.Proxy;
+import heartwood.testsupport.Proxies;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -266,13 +266,7 @@ class ColdPagesTest {
 
   private Replica replica() {
     MemoryTables memory = new MemoryTables();
-    Tables decorated =
-        proxy(
-            Tables.class,
-            (self, method, arguments) ->
-                method.getName().equals("read")
-                    ? onDisk(memory.read())
-                    : method.invoke(memory, arguments));
+    Tables decorated = Proxies.answering(Tables.class, memory, "read", () -> onDisk(memory.read()));
     return new Replica(memory, decorated, Replica.DATA);
   }
 
@@ -302,9 +296,5 @@ class ColdPagesTest {
       lookedUp.add(key.duplicate());
       diskReads += isCold ? 1 : 0;
     }
-  }
-
-  private static <T> T proxy(Class<T> type, InvocationHandler handler) {
-    return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
   }
 }

@@ -1,5 +1,6 @@
 package heartwood.server.replication;
 
+import static heartwood.testsupport.Proxies.proxy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.server.keyspace.Keyspace;
@@ -8,9 +9,8 @@ import heartwood.storage.TablesReader;
 import heartwood.storage.memory.MemoryTables;
 import heartwood.storage.version.Preloader;
 import heartwood.storage.version.VersionedStore;
+import heartwood.testsupport.Proxies;
 import java.lang.management.ManagementFactory;
-import java.lang.reflect.InvocationHandler;
-import java.lang.reflect.Proxy;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
@@ -84,12 +84,7 @@ class ReplayTimeTest implements Preloader {
   }
 
   private Tables onDisk() {
-    return proxy(
-        Tables.class,
-        (self, method, arguments) ->
-            method.getName().equals("read")
-                ? onDisk(memory.read())
-                : method.invoke(memory, arguments));
+    return Proxies.answering(Tables.class, memory, "read", () -> onDisk(memory.read()));
   }
 
   private TablesReader onDisk(TablesReader reader) {
@@ -106,9 +101,5 @@ class ReplayTimeTest implements Preloader {
               ? diskReads
               : method.invoke(reader, arguments);
         });
-  }
-
-  private static <T> T proxy(Class<T> type, InvocationHandler handler) {
-    return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
   }
 }

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
+import heartwood.server.command.Replies;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -224,10 +225,6 @@ public final class RandomSearch {
   }
 
   private static Map<String, Object> pairs(List<?> list) {
-    Map<String, Object> map = new TreeMap<>();
-    for (int i = 0; i < list.size(); i += 2) {
-      assertThat(map.put((String) list.get(i), list.get(i + 1))).as("a repeated name").isNull();
-    }
-    return map;
+    return new TreeMap<>(Replies.map(list));
   }
 }

@@ -4,8 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.storage.Past;
-import heartwood.storage.Table;
-import heartwood.storage.TableCursor;
+import heartwood.storage.StoredRow;
 import heartwood.storage.TablesReader;
 import heartwood.storage.TablesWriter;
 import heartwood.storage.memory.MemoryTables;
@@ -99,14 +98,6 @@ class ChangeListTest {
   }
 
   private long segments() {
-    Table table = tables.open("changes");
-    long count = 0;
-    try (TablesReader view = tables.read();
-        TableCursor cursor = view.cursor(table)) {
-      for (boolean on = cursor.first(); on; on = cursor.next()) {
-        count++;
-      }
-    }
-    return count;
+    return StoredRow.allOf(tables, "changes").size();
   }
 }

@@ -2,8 +2,7 @@ package heartwood.storage.history;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import heartwood.storage.Table;
-import heartwood.storage.TableCursor;
+import heartwood.storage.StoredRow;
 import heartwood.storage.TablesReader;
 import heartwood.storage.TablesWriter;
 import heartwood.storage.history.StampList.Stamp;
@@ -189,14 +188,6 @@ class StampListTest {
   }
 
   private long rows(String name) {
-    Table table = tables.open(name);
-    long count = 0;
-    try (TablesReader view = tables.read();
-        TableCursor cursor = view.cursor(table)) {
-      for (boolean on = cursor.first(); on; on = cursor.next()) {
-        count++;
-      }
-    }
-    return count;
+    return StoredRow.allOf(tables, name).size();
   }
 }

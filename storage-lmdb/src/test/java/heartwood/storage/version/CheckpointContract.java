@@ -146,10 +146,7 @@ abstract class CheckpointContract extends StoreContract {
       List<String> before = rows(store.read());
       List<String> beforeWithPast = asOf(store, 1, 2);
       writeNewRows(store);
-      for (int i = 0; i < slices; i++) {
-        assertThat(store.maybeCheckpoint()).isTrue();
-      }
-      isWhole = !store.isCheckpointPending();
+      isWhole = writeSlices(store, slices);
       store = crash(store);
 
       if (isWhole) {
@@ -225,10 +222,7 @@ abstract class CheckpointContract extends StoreContract {
       applied(store, 1);
       store.checkpoint();
       writeHotKey(store);
-      for (int i = 0; i < slices; i++) {
-        assertThat(store.maybeCheckpoint()).isTrue();
-      }
-      isWhole = !store.isCheckpointPending();
+      isWhole = writeSlices(store, slices);
       store = crash(store);
 
       if (!isWhole) {

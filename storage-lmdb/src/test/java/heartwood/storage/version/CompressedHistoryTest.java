@@ -5,15 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import heartwood.storage.StorageException;
+import heartwood.storage.StoredRow;
 import heartwood.storage.Table;
 import heartwood.storage.TableCursor;
-import heartwood.storage.TablesReader;
 import heartwood.storage.TablesWriter;
 import heartwood.storage.WriteTxn;
 import heartwood.storage.checked.CheckedTables;
 import heartwood.storage.memory.MemoryTables;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -210,18 +209,10 @@ class CompressedHistoryTest {
   }
 
   private List<String> blocks() {
-    List<String> blocks = new ArrayList<>();
-    for (String name : tables.names()) {
-      Table table = tables.open(name);
-      try (TablesReader reader = tables.read();
-          TableCursor rows = reader.cursor(table)) {
-        for (boolean on = name.startsWith("history-") && rows.first(); on; on = rows.next()) {
-          if (RowText.text(rows.key()).startsWith("k")) {
-            blocks.add(RowText.text(rows.value()));
-          }
-        }
-      }
-    }
-    return blocks;
+    return StoredRow.allOf(tables).stream()
+        .filter(
+            row -> row.table().startsWith("history-") && RowText.text(row.key()).startsWith("k"))
+        .map(row -> RowText.text(row.value()))
+        .toList();
   }
 }

@@ -14,16 +14,14 @@ import heartwood.storage.Past;
 import heartwood.storage.StorageException;
 import heartwood.storage.StorageException.Corrupt;
 import heartwood.storage.StorageException.DamagedRow;
+import heartwood.storage.StoredRow;
 import heartwood.storage.Table;
-import heartwood.storage.TableCursor;
-import heartwood.storage.TablesReader;
 import heartwood.storage.TablesWriter;
 import heartwood.storage.lmdb.LmdbOptions;
 import heartwood.storage.lmdb.LmdbTables;
 import heartwood.storage.snapshot.StateDirectory;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -84,23 +82,9 @@ class DamagedRowsTest {
 
   /** All rows of all tables, without checks. */
   private List<Place> places() {
-    List<Place> places = new ArrayList<>();
-    for (String name : tables.names()) {
-      Table table = tables.open(name);
-      try (TablesReader reader = tables.read();
-          TableCursor cursor = reader.cursor(table)) {
-        for (boolean isOn = cursor.first(); isOn; isOn = cursor.next()) {
-          places.add(new Place(name, bytes(cursor.key()), bytes(cursor.value())));
-        }
-      }
-    }
-    return places;
-  }
-
-  private static byte[] bytes(ByteBuffer buffer) {
-    byte[] bytes = new byte[buffer.remaining()];
-    buffer.get(bytes);
-    return bytes;
+    return StoredRow.allOf(tables).stream()
+        .map(row -> new Place(row.table(), row.key().array(), row.value().array()))
+        .toList();
   }
 
   /** Flips a bit of a row's value or checksum. */
@@ -209,7 +193,7 @@ class DamagedRowsTest {
     for (int i = 0; i < KEYS; i++) {
       String key = "k" + i;
       ask(answers, "get " + key, () -> RowText.get(store.read(), key));
-      ask(answers, "versions " + key, () -> versions(past, key));
+      ask(answers, "versions " + key, () -> SampleRows.versions(past, key, REVISIONS, 1));
     }
     ask(answers, "scan", () -> rows(store.read()));
     ask(answers, "scan back", () -> reversed(store.read()));
@@ -220,7 +204,7 @@ class DamagedRowsTest {
       ask(answers, "stamp of " + at, () -> past.stampOf(at));
       ask(answers, "revision at " + at, () -> past.revisionAt(at * 10));
     }
-    ask(answers, "changes", () -> changes(past));
+    ask(answers, "changes", () -> SampleRows.changes(past, REVISIONS));
     close(store);
     return answers;
   }
@@ -243,26 +227,6 @@ class DamagedRowsTest {
 
   private static String damaged(DamagedRow damage) {
     return "damaged: " + damage.table().replaceAll("[0-9]+", "");
-  }
-
-  private static List<String> versions(Past past, String key) {
-    List<String> found = new ArrayList<>();
-    try (Past.Versions versions = past.versions(key(key), 1, REVISIONS)) {
-      while (versions.next()) {
-        found.add(versions.born() + ".." + versions.died() + RowText.text(versions.value()));
-      }
-    }
-    return found;
-  }
-
-  private static List<String> changes(Past past) {
-    List<String> found = new ArrayList<>();
-    try (Past.Changes changes = past.changes(0, REVISIONS)) {
-      while (changes.next()) {
-        found.add(changes.revision() + keyText(changes.key()));
-      }
-    }
-    return found;
   }
 
   @Test

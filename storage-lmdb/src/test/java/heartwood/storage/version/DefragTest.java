@@ -7,10 +7,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import heartwood.storage.Directories;
 import heartwood.storage.StorageException;
+import heartwood.storage.StoredRow;
 import heartwood.storage.Table;
-import heartwood.storage.TableCursor;
 import heartwood.storage.Tables;
-import heartwood.storage.TablesReader;
 import heartwood.storage.TablesWriter;
 import heartwood.storage.checked.CheckedTables;
 import heartwood.storage.lmdb.LmdbOptions;
@@ -19,15 +18,13 @@ import heartwood.storage.snapshot.MovableTables;
 import heartwood.storage.snapshot.StateDirectory;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.CancellationException;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -100,7 +97,7 @@ class DefragTest {
       writer.commit();
     }
     long bytes = tables.file().bytesOf("scattered");
-    Map<String, List<ByteBuffer>> rows = allRows();
+    Map<String, List<StoredRow>> rows = allRows();
 
     directory.defragment(tables, 0, new DefragProgress());
 
@@ -109,21 +106,9 @@ class DefragTest {
     assertThat(tables.file().bytesOf("scattered")).isLessThan(20_000 * 1050);
   }
 
-  private Map<String, List<ByteBuffer>> allRows() {
-    Map<String, List<ByteBuffer>> all = new HashMap<>();
-    for (String name : tables.names()) {
-      Table table = tables.open(name);
-      List<ByteBuffer> rows = new ArrayList<>();
-      try (TablesReader reader = tables.read();
-          TableCursor row = reader.cursor(table)) {
-        for (boolean isOn = row.first(); isOn; isOn = row.next()) {
-          rows.add(ByteBuffer.wrap(MergeCursor.bytesOf(row.key())));
-          rows.add(ByteBuffer.wrap(MergeCursor.bytesOf(row.value())));
-        }
-      }
-      all.put(name, rows);
-    }
-    return all;
+  private Map<String, List<StoredRow>> allRows() {
+    return tables.names().stream()
+        .collect(Collectors.toMap(name -> name, name -> StoredRow.allOf(tables, name)));
   }
 
   @Test

@@ -161,10 +161,7 @@ abstract class FormerVersionsContract extends StoreContract {
       writeRows(store, 4, 1, "newer");
       putFloor(store, 5, "A", 5);
       applied(store, 2);
-      for (int i = 0; i < slices; i++) {
-        assertThat(store.maybeCheckpoint()).isTrue();
-      }
-      isWhole = !store.isCheckpointPending();
+      isWhole = writeSlices(store, slices);
 
       store = crash(store);
 

@@ -1,6 +1,7 @@
 package heartwood.storage.version;
 
 import static heartwood.storage.TestKinds.KINDS;
+import static heartwood.testsupport.Proxies.proxy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.storage.Table;
@@ -10,8 +11,6 @@ import heartwood.storage.TablesWriter;
 import heartwood.storage.WriteTxn;
 import heartwood.storage.memory.MemoryTables;
 import heartwood.testsupport.LogLines;
-import java.lang.reflect.InvocationHandler;
-import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
 import java.util.HashSet;
 import java.util.List;
@@ -192,9 +191,5 @@ class SliceReadAheadTest {
     boolean isRead = inMemory.add(ByteBuffer.allocate(key.remaining()).put(key.duplicate()).flip());
     diskReads += isRead ? 1 : 0;
     return isRead;
-  }
-
-  private static <T> T proxy(Class<T> type, InvocationHandler handler) {
-    return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
   }
 }

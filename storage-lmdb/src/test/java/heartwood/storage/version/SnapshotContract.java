@@ -135,10 +135,7 @@ abstract class SnapshotContract extends StoreContract {
       List<String> whole = asOf(store, 1, 5);
       List<String> changes = changes(store.past(), 5);
       List<String> versions = versions(store.past(), 5);
-      for (int i = 0; i < slices; i++) {
-        assertThat(store.maybeCheckpoint()).isTrue();
-      }
-      isWhole = !store.isCheckpointPending();
+      isWhole = writeSlices(store, slices);
       try (StoreSnapshot snapshot = store.snapshot()) {
         for (int i = 0; i < 2; i++) {
           String when = "taken after slice " + slices + ", " + i + " checkpoints later";

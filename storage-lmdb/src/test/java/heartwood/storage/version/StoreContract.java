@@ -1,6 +1,7 @@
 package heartwood.storage.version;
 
 import static heartwood.storage.TestKinds.KINDS;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.storage.Tables;
 import java.util.ArrayList;
@@ -41,6 +42,14 @@ abstract class StoreContract {
     close(store);
     return kept(
         VersionedStore.openStepped(source.afterCrash(), KINDS, LIMIT, durableLogIndex::get));
+  }
+
+  /** Writes slices of the pending checkpoint. Returns whether it is complete. */
+  static boolean writeSlices(VersionedStore store, int count) {
+    for (int i = 0; i < count; i++) {
+      assertThat(store.maybeCheckpoint()).isTrue();
+    }
+    return !store.isCheckpointPending();
   }
 
   VersionedStore kept(VersionedStore store) {

@@ -7,10 +7,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.storage.Applied;
 import heartwood.storage.Past;
-import heartwood.storage.Table;
-import heartwood.storage.TableCursor;
+import heartwood.storage.StoredRow;
 import heartwood.storage.Tables;
-import heartwood.storage.TablesReader;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -60,10 +58,7 @@ abstract class TimelineContract extends StoreContract {
       writeOldEntries(store);
       List<String> before = timeline(store.past(), OLD_ENTRIES);
       writeNewEntries(store);
-      for (int i = 0; i < slices; i++) {
-        assertThat(store.maybeCheckpoint()).isTrue();
-      }
-      isWhole = !store.isCheckpointPending();
+      isWhole = writeSlices(store, slices);
       store = crash(store);
 
       if (!isWhole) {
@@ -164,7 +159,7 @@ abstract class TimelineContract extends StoreContract {
         store.checkpoint();
       }
       for (String name : List.of("changes", "stamps", "times")) {
-        long rows = rowCount(tables, name);
+        long rows = StoredRow.allOf(tables, name).size();
         if (i == 200) {
           assertThat(rows).as(name).isEqualTo(100);
         } else if (i > 204) {
@@ -172,18 +167,6 @@ abstract class TimelineContract extends StoreContract {
         }
       }
     }
-  }
-
-  private static long rowCount(Tables tables, String name) {
-    Table table = tables.open(name);
-    long count = 0;
-    try (TablesReader reader = tables.read();
-        TableCursor cursor = reader.cursor(table)) {
-      for (boolean on = cursor.first(); on; on = cursor.next()) {
-        count++;
-      }
-    }
-    return count;
   }
 
   private List<String> wholeTimeline() {

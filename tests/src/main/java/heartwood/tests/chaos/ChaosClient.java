@@ -13,7 +13,6 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
@@ -29,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * Some clients send their writes with ONCE, to one node after another until they have a result.
  * Each client has its own thread.
  */
-final class ChaosClient implements LoadClient {
+final class ChaosClient extends LoadClient {
   private static final Duration REPLY_TIMEOUT = Duration.ofMillis(2500);
   private static final int MAX_REST_MICROS = 16_000;
   private static final int MAX_DEPTH = 6;
@@ -44,12 +43,8 @@ final class ChaosClient implements LoadClient {
   private static final Pattern WAITING =
       Pattern.compile("^id=(\\d+) .* flags=b ", Pattern.MULTILINE);
 
-  private final int number;
   private final Supplier<List<MemberAddress>> members;
-  private final Workload workload;
   private final FrozenLeader frozen;
-  private final Recorder recorder;
-  private final Random random;
   private final boolean isPipelined;
   private final boolean isProxied;
   private final boolean usesOnce;
@@ -57,8 +52,6 @@ final class ChaosClient implements LoadClient {
   private final ArrayDeque<Operation> notes = new ArrayDeque<>();
   private @Nullable RawConnection connection;
   private int port;
-  private volatile boolean isStopped;
-  private volatile long lastSuccessNanos = -1;
 
   ChaosClient(
       int number,
@@ -67,12 +60,9 @@ final class ChaosClient implements LoadClient {
       FrozenLeader frozen,
       Recorder recorder,
       long seed) {
-    this.number = number;
+    super(number, workload, recorder, seed);
     this.members = members;
-    this.workload = workload;
     this.frozen = frozen;
-    this.recorder = recorder;
-    this.random = new Random(seed + number);
     this.isPipelined = number % 3 == 2;
     this.isProxied = number % 2 == 1;
     this.usesOnce = number % 3 == 1;
@@ -95,16 +85,6 @@ final class ChaosClient implements LoadClient {
     List<MemberAddress> present = members.get();
     MemberAddress member = present.get(place % present.size());
     return isProxied ? member.proxyPort() : member.redirectPort();
-  }
-
-  @Override
-  public void stop() {
-    isStopped = true;
-  }
-
-  @Override
-  public long lastSuccessNanos() {
-    return lastSuccessNanos;
   }
 
   @Override
@@ -152,8 +132,7 @@ final class ChaosClient implements LoadClient {
 
   private @Nullable RawConnection connection() {
     if (frozen.trafficAt(port) != Traffic.ANY) {
-      disconnect();
-      port = anyPort();
+      moveOn();
     } else if (connection == null) {
       try {
         connection = RawConnection.open(port, REPLY_TIMEOUT);
@@ -187,16 +166,13 @@ final class ChaosClient implements LoadClient {
       for (Request request : requests) {
         Reply reply = isTransaction ? together.get(answered) : open.receive();
         answered++;
-        List<Operation> told = request.operations(number, reply, invokeNanos, recorder.now());
-        told.forEach(recorder::add);
-        hear(told.get(0), reply);
+        hear(request, reply, invokeNanos);
       }
     } catch (IOException e) {
       for (Request request : requests.subList(answered, requests.size())) {
         request.unanswered(number, invokeNanos, recorder.now()).forEach(recorder::add);
       }
-      disconnect();
-      port = anyPort();
+      moveOn();
     }
     if (port != openPort) {
       disconnect();
@@ -216,16 +192,13 @@ final class ChaosClient implements LoadClient {
       mayHaveRun |= outcome == Outcome.UNKNOWN;
       int openPort = port;
       if (reply != null && (outcome == Outcome.OK || !mayHaveRun)) {
-        List<Operation> told = request.operations(number, reply, invokeNanos, recorder.now());
-        told.forEach(recorder::add);
-        hear(told.get(0), reply);
+        hear(request, reply, invokeNanos);
         if (port != openPort) {
           disconnect();
         }
         return;
       }
-      disconnect();
-      port = anyPort();
+      moveOn();
       LockSupport.parkNanos(RETRY_NANOS);
     } while (!isStopped);
     request.unanswered(number, invokeNanos, recorder.now()).forEach(recorder::add);
@@ -264,12 +237,14 @@ final class ChaosClient implements LoadClient {
         }
       }
     } catch (IOException e) {
-      disconnect();
-      port = anyPort();
+      moveOn();
     }
   }
 
-  private void hear(Operation operation, Reply reply) {
+  private void hear(Request request, Reply reply, long invokeNanos) {
+    List<Operation> told = request.operations(number, reply, invokeNanos, recorder.now());
+    told.forEach(recorder::add);
+    Operation operation = told.get(0);
     if (operation.outcome() == Outcome.OK) {
       if (operation.kind() == OperationKind.PAST && notes.size() < MAX_NOTES) {
         notes.add(operation);
@@ -292,6 +267,11 @@ final class ChaosClient implements LoadClient {
     } else if (!isProxied) {
       port = anyPort();
     }
+  }
+
+  private void moveOn() {
+    disconnect();
+    port = anyPort();
   }
 
   private void disconnect() {

@@ -32,6 +32,24 @@ record ChaosOptions(
     faults = Set.copyOf(faults);
   }
 
+  /** Two clients, for a run that adds its own. */
+  static ChaosOptions ofThreeNodes(
+      Path directory, Duration duration, Set<FaultKind> faults, ReadSetup reads, long seed) {
+    return new ChaosOptions(
+        directory,
+        duration,
+        faults,
+        List.of(),
+        3,
+        2,
+        0,
+        reads,
+        0,
+        false,
+        ClusterSetup.DEFAULT,
+        seed);
+  }
+
   int timerClientCount() {
     return timerRate == 0 ? 0 : TimerClient.Role.values().length * nodeCount;
   }

@@ -25,6 +25,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
 
 /**
  * A run: a cluster, its clients, and faults until the time is up. After that there are no more
@@ -49,6 +50,7 @@ final class ChaosRun {
   private final List<String> complaints = new ArrayList<>();
   private final List<String> remarks = new ArrayList<>();
   private final List<LoadClient> clients = new ArrayList<>();
+  private Function<LocalCluster, List<CheckedLoad>> moreLoads = cluster -> List.of();
   private boolean hasFullDisks;
 
   ChaosRun(ChaosOptions options, PrintStream out) {
@@ -59,6 +61,12 @@ final class ChaosRun {
     this.options = options;
     this.moreClients = moreClients;
     this.out = out;
+  }
+
+  /** Adds workloads with their own checkers. They must tolerate the errors of the run's faults. */
+  ChaosRun withLoads(Function<LocalCluster, List<CheckedLoad>> start) {
+    moreLoads = start;
+    return this;
   }
 
   /** Runs the test, writes the result files, and returns whether all checks passed. */
@@ -140,7 +148,11 @@ final class ChaosRun {
       Workload workload,
       FaultInjector injector,
       Set<FaultKind> kinds) {
-    List<CheckedLoad> counters = options.hasCounters() ? startCounters(cluster) : List.of();
+    List<CheckedLoad> loads = new ArrayList<>(moreLoads.apply(cluster));
+    if (options.hasCounters()) {
+      loads.addAll(startCounters(cluster));
+    }
+    FaultLoop loop = new FaultLoop(injector, loads, listener(cluster, injector, recorder));
     FrozenLeader frozen = injector.frozenLeader();
     for (int number = 0; number < options.clientCount(); number++) {
       clients.add(
@@ -167,21 +179,17 @@ final class ChaosRun {
         complain(limp.name() + ": " + e.getMessage());
       }
     }
-    long forMillis = options.duration().toMillis();
-    for (Fault fault : FaultPlan.draw(options.seed(), kinds, forMillis).faults()) {
-      boolean hadAllKinds = events.size() >= kinds.size();
-      if (hadAllKinds && recorder.now() > options.duration().toNanos()) {
-        break; // Recovery has used up the rest of the time.
-      }
-      inject(cluster, injector, fault, recorder);
-    }
+    // Recoveries may use up the time before the plan ends.
+    loop.inject(
+        FaultPlan.draw(options.seed(), kinds, options.duration().toMillis()),
+        () -> events.size() >= kinds.size() && recorder.now() > options.duration().toNanos());
     awaitUntil(
         recorder, options.duration().toNanos()); // Run for the full time, even without faults.
     awaitSuccess(cluster, recorder);
     clients.forEach(LoadClient::stop);
     threads.forEach(ChaosRun::join);
     messages.finish();
-    counters.forEach(this::finish);
+    loop.finish();
     complaints.addAll(recorder.failures());
     if (!recorder.checkCounts().isEmpty()) {
       remarks.add("replies that were checked: " + recorder.checkCounts());
@@ -200,33 +208,32 @@ final class ChaosRun {
         new WatchedCounters(cluster, 2 * cluster.size()));
   }
 
-  private void finish(CheckedLoad load) {
-    String name = load.getClass().getSimpleName();
-    try {
-      try (load) {
-        load.awaitProgress();
+  private FaultLoop.Listener listener(
+      LocalCluster cluster, FaultInjector injector, Recorder recorder) {
+    return new FaultLoop.Listener() {
+      @Override
+      public void onFailure(String what, Throwable cause) {
+        complain(what);
       }
-      load.check();
-      remark(name + " counted " + load.successes() + " times");
-    } catch (IOException | AssertionError e) {
-      complain(name + ": " + e.getMessage());
-    }
+
+      @Override
+      public void afterFault(Fault fault, FaultEvent event) {
+        hasFullDisks |= fault.form().kind() == FaultKind.DISK;
+        events.add(event);
+        out.println(Report.line(event));
+        awaitWhole(injector, fault, recorder);
+        awaitUntil(recorder, recorder.now() + fault.restMillis() * 1_000_000L);
+        restartEnded(cluster, event);
+      }
+
+      @Override
+      public void onChecked(CheckedLoad load) {
+        remark(load.name() + " counted " + load.successes() + " times");
+      }
+    };
   }
 
-  private void inject(
-      LocalCluster cluster, FaultInjector injector, Fault fault, Recorder recorder) {
-    FaultEvent event;
-    try {
-      event = injector.inject(fault);
-    } catch (AssertionError e) {
-      complain(fault.form().words() + ": " + e.getMessage());
-      return;
-    }
-    hasFullDisks |= fault.form().kind() == FaultKind.DISK;
-    events.add(event);
-    out.println(Report.line(event));
-    awaitWhole(injector, fault, recorder);
-    awaitUntil(recorder, recorder.now() + fault.restMillis() * 1_000_000L);
+  private void restartEnded(LocalCluster cluster, FaultEvent event) {
     for (int node : cluster.members()) {
       Integer code = cluster.exitCode(node);
       if (code != null) {
@@ -271,11 +278,11 @@ final class ChaosRun {
           () ->
               "every client succeeds again; these do not: "
                   + clients.stream()
-                      .filter(client -> client.lastSuccessNanos() < calmNanos)
+                      .filter(client -> client.lastSuccessNanos < calmNanos)
                       .map(clients::indexOf)
                       .toList(),
           CALM,
-          () -> clients.stream().allMatch(client -> client.lastSuccessNanos() >= calmNanos));
+          () -> clients.stream().allMatch(client -> client.lastSuccessNanos >= calmNanos));
       Await.until(
           () -> "every check has had a reply: " + recorder.checkCounts(),
           CALM,

@@ -7,10 +7,12 @@ import heartwood.testsupport.Await;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
@@ -86,6 +88,25 @@ public abstract class CheckedLoad implements AutoCloseable {
         });
   }
 
+  /**
+   * Waits for a goal of each workload. All stay busy, so that the next fault meets them at work.
+   */
+  static void awaitAll(List<CheckedLoad> loads, Function<CheckedLoad, BooleanSupplier> goalOf) {
+    Iterator<BooleanSupplier> goals = loads.stream().map(goalOf).toList().iterator();
+    for (CheckedLoad load : loads) {
+      BooleanSupplier goal = goals.next();
+      load.await(
+          () -> {
+            loads.forEach(CheckedLoad::hurry);
+            return goal.getAsBoolean();
+          });
+    }
+  }
+
+  final String name() {
+    return getClass().getSimpleName();
+  }
+
   public final void awaitProgress() {
     await(progress());
   }
@@ -104,7 +125,7 @@ public abstract class CheckedLoad implements AutoCloseable {
                 each -> each.getKey().successes() >= each.getValue() || each.getKey().isStopped());
   }
 
-  /** Called before one node is killed or stopped. */
+  /** Called before a paced fault kills or stops one node. */
   protected void beforeLossOf(int node) {}
 
   /** Called while that node is away. The node returns when the result holds. */
@@ -115,7 +136,7 @@ public abstract class CheckedLoad implements AutoCloseable {
   /** Called when that node is back. */
   protected void afterReturnOf(int node) {}
 
-  /** Checks the data between two faults, while all nodes and the clients run. */
+  /** Checks the data between two paced faults, while all nodes and the clients run. */
   protected void checkAfterFault() throws IOException {}
 
   /** Checks the data, after the faults have ended and the load was closed. */
@@ -136,7 +157,7 @@ public abstract class CheckedLoad implements AutoCloseable {
     }
   }
 
-  /** Stops the clients. What they sent is answered or lost when this returns. */
+  /** Stops the clients. What they sent is answered or lost when this returns. Idempotent. */
   @Override
   public void close() {
     LoopingClient.stopAll(clients);

@@ -11,11 +11,17 @@ import static heartwood.tests.chaos.FaultKind.PAUSE;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** The forms of each kind of fault, with their weights within the kind. */
-enum FaultForm {
+/**
+ * The forms of each kind of fault, with their weights within the kind. A form of weight 0 is never
+ * drawn, and only tests ask for it.
+ */
+public enum FaultForm {
   KILL_LEADER(KILL, 5, "kill -9 of the leader"),
   KILL_ANY(KILL, 2, "kill -9 of a node"),
   KILL_ALL(KILL, 1, "kill -9 of all nodes at once"),
+  KILL_FOLLOWER(KILL, 0, "kill -9 of a follower"),
+  KILL_IN_TURN(KILL, 0, "kill -9 of the nodes 1 and 2 in turn"),
+  STOP_LEADER(KILL, 0, "the leader stops in good order"),
   PAUSE_LEADER(PAUSE, 3, "the leader stands still"),
   PAUSE_ANY(PAUSE, 1, "a node stands still"),
   PAUSE_UNANSWERED(PAUSE, 5, "replies to the leader are stuck, and then it stands still"),
@@ -36,6 +42,7 @@ enum FaultForm {
   FILL_ANY(DISK, 1, "a node's disk is full"),
   REPLACE_LEADER(MEMBERS, 1, "the leader is replaced by a new node"),
   REPLACE_ANY(MEMBERS, 2, "a node is replaced by a new one"),
+  TRANSFER(MEMBERS, 0, "the leader transfers its leadership"),
   FORGET(HISTORY, 1, "less of the past is kept for a while"),
   PURGE(HISTORY, 1, "the past of what is being written is purged");
 

@@ -4,10 +4,9 @@ import heartwood.server.config.MemberAddress;
 import heartwood.tests.chaos.FaultPlan.Fault;
 import heartwood.tests.chaos.FrozenLeader.Traffic;
 import heartwood.tests.cluster.LocalCluster;
+import heartwood.testsupport.Unchecked;
 import heartwood.tools.proxy.FaultProxy;
 import heartwood.tools.proxy.LinkCondition;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -57,19 +56,25 @@ final class FaultInjector {
     this.clock = clock;
   }
 
-  /** Causes a fault, waits as long as it lasts, and ends it. */
-  FaultEvent inject(Fault fault) {
-    isAlone = isWhole();
+  /**
+   * Causes a fault, waits as long as it lasts, and ends it. A paced fault waits for these
+   * workloads.
+   */
+  FaultEvent inject(Fault fault, List<CheckedLoad> loads) {
+    isAlone = fault.isPaced() || isWhole();
     beginNanos = clock.getAsLong();
-    int leader = cluster.leader();
+    int leader = fault.isPaced() ? cluster.awaitLeader() : cluster.leader();
     int any = cluster.members().get(fault.pick() % cluster.members().size());
     if (leader == 0) {
       leader = any; // There is no leader, so any node will do.
     }
     return switch (fault.form()) {
-      case KILL_LEADER -> kill(fault, List.of(leader), cluster.term(leader));
-      case KILL_ANY -> kill(fault, List.of(any), any == leader ? cluster.term(leader) : null);
-      case KILL_ALL -> kill(fault, cluster.members(), null);
+      case KILL_LEADER, STOP_LEADER -> lose(fault, leader, leader, loads);
+      case KILL_ANY -> lose(fault, any, leader, loads);
+      case KILL_FOLLOWER -> lose(fault, cluster.follower(), leader, loads);
+      case KILL_IN_TURN -> lose(fault, fault.pick() % 2 + 1, leader, loads);
+      case KILL_ALL -> killAll(fault);
+      case TRANSFER -> transfer(fault, cluster.follower());
       case PAUSE_LEADER -> pause(fault, leader);
       case PAUSE_ANY -> pause(fault, any);
       case PAUSE_UNANSWERED -> disturbAndPause(fault, leader, leader);
@@ -103,17 +108,40 @@ final class FaultInjector {
 
   // ---- Processes ----
 
-  private FaultEvent kill(Fault fault, List<Integer> victims, @Nullable Long term) {
-    if (fault.form() == FaultForm.KILL_ALL) {
-      cluster.killAll();
+  private FaultEvent lose(Fault fault, int node, int leader, List<CheckedLoad> loads) {
+    long term = cluster.term(leader);
+    loads.forEach(load -> load.beforeLossOf(node));
+    if (fault.form() == FaultForm.STOP_LEADER) {
+      cluster.stop(node);
     } else {
-      victims.forEach(cluster::kill);
+      cluster.kill(node);
     }
     beginNanos = clock.getAsLong();
-    Long electionNanos = term == null ? null : awaitElection(term, fault.holdMillis());
+    Long electionNanos = node == leader ? awaitElection(term, fault.holdMillis()) : null;
+    if (fault.isPaced()) {
+      cluster.awaitLeader();
+      CheckedLoad.awaitAll(loads, load -> load.without(node));
+      cluster.start(node);
+      loads.forEach(load -> load.afterReturnOf(node));
+    } else {
+      hold(fault);
+      cluster.launch(node);
+    }
+    return over(fault, names(List.of(node)), electionNanos);
+  }
+
+  private FaultEvent killAll(Fault fault) {
+    if (fault.isPaced()) { // Chaos judges the exits by itself.
+      cluster.members().forEach(cluster::requireNoFailure);
+    }
+    cluster.killAll();
+    beginNanos = clock.getAsLong();
     hold(fault);
-    victims.forEach(cluster::launch);
-    return over(fault, names(victims), electionNanos);
+    cluster.members().forEach(cluster::launch);
+    if (fault.isPaced()) {
+      cluster.awaitAllAnswering();
+    }
+    return over(fault, names(cluster.members()), null);
   }
 
   /** The time until a node leads in a later term; null if that takes longer than the limit. */
@@ -129,7 +157,11 @@ final class FaultInjector {
   }
 
   private FaultEvent pause(Fault fault, int node) {
+    long term = cluster.term(node);
     cluster.pause(node);
+    if (fault.isPaced()) { // Its clients wait for it, so they make no progress meanwhile.
+      cluster.awaitLeaderAfter(term);
+    }
     hold(fault);
     cluster.resume(node);
     return over(fault, names(List.of(node)), null);
@@ -152,13 +184,16 @@ final class FaultInjector {
 
   // ---- Members and settings ----
 
+  private FaultEvent transfer(Fault fault, int node) {
+    cluster.transferTo(node);
+    return over(fault, names(List.of(node)), null);
+  }
+
   private FaultEvent replace(Fault fault, int leaving) {
     int node = cluster.startJoining();
-    try {
-      proxy.listen(node, cluster.address(node).peerPort(), cluster.layout().peerPort(node));
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    Unchecked.run(
+        () ->
+            proxy.listen(node, cluster.address(node).peerPort(), cluster.layout().peerPort(node)));
     members.join(node);
     members.leave(leaving);
     return over(fault, names(List.of(leaving)) + " by " + names(List.of(node)), null);

@@ -6,10 +6,11 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.IntStream;
 
 /**
- * The sequence of faults of a run, decided only by a seed. A fault aimed at the leader hits
- * whichever node leads when the fault begins. Immutable.
+ * The sequence of faults of a run, decided only by a seed or a list. A fault aimed at the leader
+ * hits whichever node leads when the fault begins. Immutable.
  */
 record FaultPlan(List<Fault> faults) {
   private static final int MIN_HOLD_MILLIS = 400;
@@ -30,7 +31,23 @@ record FaultPlan(List<Fault> faults) {
    * @param restMillis the time between its end and the next fault
    * @param pick chooses a node, if the form leaves a choice
    */
-  record Fault(FaultForm form, int holdMillis, int restMillis, int pick) {}
+  record Fault(FaultForm form, int holdMillis, int restMillis, int pick) {
+    /**
+     * A fault that waits for progress instead of time, so the speed of the machine does not matter.
+     */
+    static Fault paced(FaultForm form, int pick) {
+      if (form.kind() != FaultKind.KILL
+          && form != FaultForm.PAUSE_LEADER
+          && form != FaultForm.TRANSFER) {
+        throw new IllegalArgumentException(form + " needs the timed plan of a ChaosRun");
+      }
+      return new Fault(form, 0, 0, pick);
+    }
+
+    boolean isPaced() {
+      return holdMillis == 0;
+    }
+  }
 
   FaultPlan {
     faults = List.copyOf(faults);
@@ -66,6 +83,13 @@ record FaultPlan(List<Fault> faults) {
       millis += fault.holdMillis + fault.restMillis;
     }
     return new FaultPlan(faults);
+  }
+
+  static FaultPlan paced(List<FaultForm> forms, int rounds) {
+    return new FaultPlan(
+        IntStream.range(0, forms.size() * rounds)
+            .mapToObj(turn -> Fault.paced(forms.get(turn % forms.size()), turn))
+            .toList());
   }
 
   private static FaultForm drawForm(SplitMix64 random, FaultKind kind) {

@@ -46,7 +46,7 @@ public final class LoopingClient {
     this.load = load;
     this.isProxied = isProxied;
     port = portOf(node);
-    thread = Daemons.of(load.getClass().getSimpleName() + "-n" + node, () -> run(round));
+    thread = Daemons.of(load.name() + "-n" + node, () -> run(round));
     thread.start();
   }
 

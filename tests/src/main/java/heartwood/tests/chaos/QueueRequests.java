@@ -41,24 +41,14 @@ final class QueueRequests {
     String movedTo = name(epoch, QUEUES);
     String timeout = TIMEOUTS.get(random.nextInt(TIMEOUTS.size()));
     return switch (random.nextInt(10)) {
-      case 0, 1, 2, 3 ->
-          request(
-              QueueCall.push(queue, List.of(LongText.shorten(element))),
-              element,
-              List.of("RPUSH", queue, element));
-      case 4 -> request(QueueCall.pop(List.of(other), 1), null, List.of("LPOP", other));
+      case 0, 1, 2, 3 -> push(queue, element, List.of("RPUSH", queue, element));
+      case 4 -> pop(List.of(other), 1, List.of("LPOP", other));
       case 5, 6 ->
           other.equals(queue)
-              ? request(QueueCall.pop(List.of(queue), 1), null, List.of("BLPOP", queue, timeout))
-              : request(
-                  QueueCall.pop(List.of(queue, other), 1),
-                  null,
-                  List.of("BLPOP", queue, other, timeout));
+              ? pop(List.of(queue), 1, List.of("BLPOP", queue, timeout))
+              : pop(List.of(queue, other), 1, List.of("BLPOP", queue, other, timeout));
       case 7 ->
-          request(
-              QueueCall.pop(List.of(other), 3),
-              null,
-              List.of("BLMPOP", timeout, "1", other, "LEFT", "COUNT", "3"));
+          pop(List.of(other), 3, List.of("BLMPOP", timeout, "1", other, "LEFT", "COUNT", "3"));
       case 8 ->
           request(
               QueueCall.move(queue, movedTo),
@@ -73,18 +63,10 @@ final class QueueRequests {
     String timeout = TIMEOUTS.get(random.nextInt(TIMEOUTS.size()));
     return switch (random.nextInt(8)) {
       case 0, 1, 2 ->
-          request(
-              QueueCall.push(queue, List.of(LongText.shorten(element))),
-              element,
-              List.of("ZADD", queue, Integer.toString(number), element));
-      case 3 -> request(QueueCall.pop(List.of(queue), 1), null, List.of("ZPOPMIN", queue));
-      case 4, 5 ->
-          request(QueueCall.pop(List.of(queue), 1), null, List.of("BZPOPMIN", queue, timeout));
-      case 6 ->
-          request(
-              QueueCall.pop(List.of(queue), 3),
-              null,
-              List.of("BZMPOP", timeout, "1", queue, "MIN", "COUNT", "3"));
+          push(queue, element, List.of("ZADD", queue, Integer.toString(number), element));
+      case 3 -> pop(List.of(queue), 1, List.of("ZPOPMIN", queue));
+      case 4, 5 -> pop(List.of(queue), 1, List.of("BZPOPMIN", queue, timeout));
+      case 6 -> pop(List.of(queue), 3, List.of("BZMPOP", timeout, "1", queue, "MIN", "COUNT", "3"));
       default -> list(queue);
     };
   }
@@ -93,12 +75,8 @@ final class QueueRequests {
     String timeout = TIMEOUTS.get(random.nextInt(TIMEOUTS.size()));
     return switch (random.nextInt(8)) {
       case 0, 1, 2, 3 ->
-          request(
-              QueueCall.push(queue, List.of(LongText.shorten(element))),
-              element,
-              StreamQueue.push(queue, element, random.nextBoolean()));
-      case 4, 5, 6 ->
-          request(QueueCall.pop(List.of(queue), 1), null, StreamQueue.pop(queue, timeout));
+          push(queue, element, StreamQueue.push(queue, element, random.nextBoolean()));
+      case 4, 5, 6 -> pop(List.of(queue), 1, StreamQueue.pop(queue, timeout));
       default -> list(queue);
     };
   }
@@ -118,6 +96,14 @@ final class QueueRequests {
     }
     String command = queue.contains(SORTED) ? "ZRANGE" : "LRANGE";
     return request(QueueCall.list(queue), null, List.of(command, queue, "0", "-1"));
+  }
+
+  private static Request push(String queue, String element, List<String> words) {
+    return request(QueueCall.push(queue, List.of(LongText.shorten(element))), element, words);
+  }
+
+  private static Request pop(List<String> queues, int count, List<String> words) {
+    return request(QueueCall.pop(queues, count), null, words);
   }
 
   private static Request request(QueueCall call, @Nullable String element, List<String> words) {

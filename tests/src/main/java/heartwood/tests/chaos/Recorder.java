@@ -2,8 +2,7 @@ package heartwood.tests.chaos;
 
 import heartwood.tests.history.HistoryFile;
 import heartwood.tests.history.Operation;
-import java.io.IOException;
-import java.io.UncheckedIOException;
+import heartwood.testsupport.Unchecked;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -35,11 +34,7 @@ final class Recorder {
 
   synchronized void add(Operation operation) {
     operations.add(operation);
-    try {
-      file.add(operation);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    Unchecked.run(() -> file.add(operation));
   }
 
   /** Counts an error that a client got, by its first word. */

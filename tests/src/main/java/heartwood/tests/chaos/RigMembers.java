@@ -1,17 +1,17 @@
 package heartwood.tests.chaos;
 
+import static heartwood.testsupport.Await.BOUND;
+
 import heartwood.resp.Reply;
 import heartwood.tests.cluster.LocalCluster;
 import heartwood.tests.cluster.RawConnection;
 import heartwood.testsupport.Await;
 import heartwood.tools.client.Member;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.List;
 
 /** Adds and removes members of a cluster, as an operator does. Confined to one thread. */
 public final class RigMembers {
-  private static final Duration BOUND = Duration.ofMinutes(2);
 
   private final LocalCluster cluster;
 

@@ -4,9 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import heartwood.server.threads.Daemons;
 import heartwood.storage.PrivateFiles;
+import heartwood.testsupport.Unchecked;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -87,11 +87,7 @@ public final class SmallDisks implements AutoCloseable {
   }
 
   public void free(Path directory) {
-    try {
-      Files.deleteIfExists(directory.resolve(BALLAST));
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    Unchecked.run(() -> Files.deleteIfExists(directory.resolve(BALLAST)));
   }
 
   public synchronized void unmountAll() {

@@ -12,7 +12,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Queue;
-import java.util.Random;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -24,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * share one connection. So a command can begin long after an earlier one that is still pending. The
  * client stays at its node through errors and elections. One thread sends, and another receives.
  */
-final class TimerClient implements LoadClient {
+final class TimerClient extends LoadClient {
   private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(30);
   private static final Reply NO_REPLY = new Reply.SimpleError("UNCERTAIN no reply");
   private static final int FIRST_NUMBER = 100;
@@ -47,15 +46,10 @@ final class TimerClient implements LoadClient {
   private final int place;
   private final ChaosOptions options;
   private final Supplier<List<MemberAddress>> members;
-  private final Workload workload;
   private final FrozenLeader frozen;
   private final Probes probes;
-  private final Recorder recorder;
-  private final Random random;
   private final Queue<Sent> pending = new ConcurrentLinkedQueue<>();
   private @Nullable Probe lastWrite;
-  private volatile boolean isStopped;
-  private volatile long lastSuccessNanos = -1;
 
   TimerClient(
       int place,
@@ -65,32 +59,16 @@ final class TimerClient implements LoadClient {
       FrozenLeader frozen,
       Probes probes,
       Recorder recorder) {
+    super(FIRST_NUMBER + place, workload, recorder, options.seed());
     this.place = place;
     this.options = options;
     this.members = members;
-    this.workload = workload;
     this.frozen = frozen;
     this.probes = probes;
-    this.recorder = recorder;
-    this.random = new Random(options.seed() + number());
-  }
-
-  private int number() {
-    return FIRST_NUMBER + place;
   }
 
   private Role role() {
     return Role.values()[place / options.nodeCount()];
-  }
-
-  @Override
-  public void stop() {
-    isStopped = true;
-  }
-
-  @Override
-  public long lastSuccessNanos() {
-    return lastSuccessNanos;
   }
 
   @Override
@@ -117,7 +95,7 @@ final class TimerClient implements LoadClient {
   /** When the members change, clients spread over them again. */
   private void use(RawConnection connection, int port, List<MemberAddress> present)
       throws IOException {
-    Thread receiver = Daemons.start("replies-" + number(), () -> receive(connection));
+    Thread receiver = Daemons.start("replies-" + number, () -> receive(connection));
     try {
       for (; receiver.isAlive(); rest()) {
         if (!isStopped && members.get().equals(present)) {
@@ -170,14 +148,13 @@ final class TimerClient implements LoadClient {
   }
 
   private Probe ofWorkload(boolean isWrite) {
-    Request request = workload.withoutQueues(number(), random, isWrite);
+    Request request = workload.withoutQueues(number, random, isWrite);
     return new Probe(
         request.key(),
         List.of(String.join(" ", request.words())),
         result ->
             recorder.add(
-                request.told(
-                    number(), result.last(), result.invokeNanos(), result.completeNanos())));
+                request.told(number, result.last(), result.invokeNanos(), result.completeNanos())));
   }
 
   private void maybeSend(RawConnection connection, Probe probe) throws IOException {
@@ -206,13 +183,13 @@ final class TimerClient implements LoadClient {
     } catch (IOException e) {
       connection.close();
     } catch (RuntimeException e) {
-      recorder.check("form of replies", false, "client " + number() + ": " + e);
+      recorder.check("form of replies", false, "client " + number + ": " + e);
     }
   }
 
   private void complete(List<Reply> replies) {
     Sent sent = pending.remove();
-    Probe.Result result = new Probe.Result(number(), replies, sent.invokeNanos, recorder.now());
+    Probe.Result result = new Probe.Result(number, replies, sent.invokeNanos, recorder.now());
     sent.probe.check().accept(result);
     if (result.isOk()) {
       lastSuccessNanos = sent.invokeNanos;

@@ -3,13 +3,13 @@
  * verdict.
  *
  * <pre>
- *   ChaosRun ─► FaultPlan (from the seed) ─► FaultInjector ─► LocalCluster   kill, pause, restart
+ *   ChaosRun ─► FaultLoop (a FaultPlan) ───► FaultInjector ─► LocalCluster   kill, pause, restart
  *      │                                          ├─────────► FaultProxy   cut, clog, delay
  *      │                                          └─────────► SmallDisks   fill
  *      ├─► ChaosClient… ── SET, INCR, HSET, APPEND … ──► the nodes
  *      │        └─► Recorder ─► history.txt
  *      ├─► TimerClient… ── the same, and Probes (Tally, Messages), without waiting for replies
- *      ├─► CheckedLoad… ── workloads with their own checkers, which tests run in FaultLoop too
+ *      ├─► CheckedLoad… ── workloads with their own checkers, which FaultLoop drives
  *      └─► HistoryChecker, Report, TimelineSvg ─► report.txt, timeline.svg
  *
  *   node 1 ──► FaultProxy of node 2 ──► node 2's cluster-port     each directed pair is a Link

@@ -2,8 +2,7 @@ package heartwood.tests.cluster;
 
 import heartwood.server.config.MemberAddress;
 import heartwood.storage.Directories;
-import java.io.IOException;
-import java.io.UncheckedIOException;
+import heartwood.testsupport.Unchecked;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -77,11 +76,8 @@ public final class ClusterLayout {
    * processes.
    */
   public static ClusterLayout of(int nodeCount, String... moreFlags) {
-    try {
-      return new ClusterLayout(Files.createTempDirectory("heartwood-rig"), nodeCount, moreFlags);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    return Unchecked.get(
+        () -> new ClusterLayout(Files.createTempDirectory("heartwood-rig"), nodeCount, moreFlags));
   }
 
   /**

@@ -1,7 +1,7 @@
 package heartwood.tests.cluster;
 
+import heartwood.testsupport.Unchecked;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.util.ArrayDeque;
@@ -81,10 +81,6 @@ public final class FreePorts {
   }
 
   private static void close(ServerSocket socket) {
-    try {
-      socket.close();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    Unchecked.run(socket::close);
   }
 }

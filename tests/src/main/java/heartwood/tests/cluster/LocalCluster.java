@@ -1,5 +1,7 @@
 package heartwood.tests.cluster;
 
+import static heartwood.testsupport.Await.BOUND;
+
 import heartwood.resp.Reply;
 import heartwood.server.AdjustableClock;
 import heartwood.server.CampaignTurns;
@@ -14,7 +16,6 @@ import heartwood.testsupport.Await;
 import heartwood.testsupport.TestLog;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -47,7 +48,6 @@ import org.junit.jupiter.api.Assumptions;
  * </ul>
  */
 public final class LocalCluster implements AutoCloseable {
-  private static final Duration BOUND = Duration.ofMinutes(2);
 
   /** These may write and then return any error, even one that says "not executed". */
   private static final Set<String> SCRIPTS = Set.of("EVAL", "EVALSHA", "FCALL");

@@ -6,6 +6,7 @@ import heartwood.server.config.MemberAddress;
 import heartwood.storage.PrivateFiles;
 import heartwood.tests.cluster.ClusterNode.State;
 import heartwood.testsupport.TestLog;
+import heartwood.testsupport.Unchecked;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.ProcessBuilder.Redirect;
@@ -132,11 +133,7 @@ public final class NodeProcess implements ClusterNode {
     // The shell has kill built in. Small systems lack the program.
     String kill =
         (isPausedNow ? "kill -STOP " : "kill -CONT ") + Objects.requireNonNull(process).pid();
-    try {
-      awaitEnd(new ProcessBuilder("/bin/sh", "-c", kill).start());
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    Unchecked.run(() -> awaitEnd(new ProcessBuilder("/bin/sh", "-c", kill).start()));
     isPaused = isPausedNow;
   }
 
@@ -185,10 +182,6 @@ public final class NodeProcess implements ClusterNode {
 
   @Override
   public String log() {
-    try {
-      return Files.exists(logFile) ? Files.readString(logFile) : "";
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    return Unchecked.get(() -> Files.exists(logFile) ? Files.readString(logFile) : "");
   }
 }

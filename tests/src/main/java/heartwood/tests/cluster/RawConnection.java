@@ -5,6 +5,7 @@ import heartwood.resp.Reply;
 import heartwood.resp.netty.ReplyDecoder;
 import heartwood.resp.netty.RequestEncoder;
 import heartwood.testsupport.Await;
+import heartwood.testsupport.Unchecked;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.io.EOFException;
@@ -88,11 +89,7 @@ public final class RawConnection implements AutoCloseable {
 
   /** Like {@link #call}, for a lambda: a connection that breaks fails the test. */
   public Reply ask(String... words) {
-    try {
-      return call(words);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    return Unchecked.get(() -> call(words));
   }
 
   /** Like {@link #ask}, on a connection of its own. */
@@ -166,10 +163,6 @@ public final class RawConnection implements AutoCloseable {
 
   @Override
   public void close() {
-    try {
-      socket.close();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    Unchecked.run(socket::close);
   }
 }

@@ -1,39 +1,36 @@
 package heartwood.tests.simulation;
 
 import static heartwood.simulation.SimulationFailure.require;
+import static heartwood.testsupport.Texts.bulkOf;
+import static heartwood.testsupport.Texts.lengthOf;
 
 import heartwood.server.command.feed.FeedName;
 import heartwood.server.keyspace.history.ChangeId;
 import heartwood.server.version.Feature;
-import heartwood.simulation.SimClient;
 import heartwood.simulation.Simulation;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A client that follows the change feed, and sends each read to another node. It must get every
  * change of its pattern once, in order. Confined to the simulation.
  */
-final class FeedClient extends SimClient implements SimPeer {
+final class FeedClient extends VisitingClient {
   private static final List<String> PREFIXES = List.of("", "", "r", "e", "{p}", "c1");
 
-  private final KeyspaceWorkload workload;
   private final FeedChecker checker;
   private final String prefix;
   private ChangeId cursor = ChangeId.endOf(0);
-  private @Nullable SimConnection connection;
   private List<String> sent = List.of();
 
   /** What was committed when the read was sent. An empty reply must not hide any of it. */
   private ChangeId endWhenSent = cursor;
 
   FeedClient(Simulation simulation, KeyspaceWorkload workload, FeedChecker checker) {
-    super(simulation);
-    this.workload = workload;
+    super(simulation, workload, 60_000);
     this.checker = checker;
     this.prefix = PREFIXES.get(random.below(PREFIXES.size()));
   }
@@ -48,8 +45,7 @@ final class FeedClient extends SimClient implements SimPeer {
       next();
       return;
     }
-    SimConnection mine = process.accept(workload.nextConnectionId(), this);
-    connection = mine;
+    SimConnection mine = visit(process);
     sent = draw();
     endWhenSent = checker.end();
     mine.send(sent.toArray(new String[0]));
@@ -71,19 +67,7 @@ final class FeedClient extends SimClient implements SimPeer {
   }
 
   @Override
-  public void reply(SimConnection from, String text) {
-    events.schedule(random.between(20, 500), () -> onReply(from, text));
-  }
-
-  @Override
-  public void disconnected(SimConnection from) {
-    events.schedule(random.between(20, 500), () -> leave(from));
-  }
-
-  private void onReply(SimConnection from, String text) {
-    if (from != connection) {
-      return;
-    }
+  void onReply(SimConnection from, String text) {
     simulation.trace().add(from.nodeNumber(), "answers", oldest() + ": " + text, text.hashCode());
     if (text.startsWith("-COMPACTED")) {
       cursor = checker.end();
@@ -118,27 +102,6 @@ final class FeedClient extends SimClient implements SimPeer {
       }
       cursor = id;
     }
-  }
-
-  private static int lengthOf(Iterator<String> words) {
-    return Integer.parseInt(words.next().substring(1));
-  }
-
-  private static String bulkOf(Iterator<String> words) {
-    words.next();
-    return words.hasNext() ? words.next() : ""; // An empty last word was stripped from the reply.
-  }
-
-  private void leave(SimConnection from) {
-    if (from == connection) {
-      connection = null;
-      from.close();
-      next();
-    }
-  }
-
-  private void next() {
-    events.schedule(1 + random.skewedUpTo(60_000), this::ask);
   }
 
   @Override

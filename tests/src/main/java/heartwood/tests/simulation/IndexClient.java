@@ -39,15 +39,13 @@ final class IndexClient extends SimClient {
   IndexClient(Simulation simulation, KeyspaceWorkload workload) {
     super(simulation);
     long patienceMicros = 100_000 + random.skewedUpTo(simulation.plan().maxPatienceMicros());
-    line =
-        new RetryingSender(
-            simulation, workload, random, Feature.SEARCH, patienceMicros, this::isActive);
+    line = new RetryingSender(simulation, workload, Feature.SEARCH, patienceMicros, this::isActive);
     fill();
   }
 
   @Override
   protected void ask() {
-    line.send();
+    line.ask();
   }
 
   private void fill() {

@@ -54,6 +54,11 @@ record KeyspaceRequest(
     COMPARED
   }
 
+  /** Records an operation that has succeeded. */
+  private interface Done {
+    void add(OperationKind kind, String key, @Nullable String argument, @Nullable String result);
+  }
+
   private static final String NIL = "$-1";
 
   private static final String CALL = "return redis.call(ARGV[1], KEYS[1], unpack(ARGV, 2))";
@@ -159,32 +164,41 @@ record KeyspaceRequest(
     if (kind == null) {
       return told;
     }
+    Done done =
+        (what, object, argument, result) ->
+            told.add(
+                new Operation(
+                    client,
+                    object,
+                    what,
+                    argument,
+                    Outcome.OK,
+                    result,
+                    invokeNanos,
+                    completeNanos));
     switch (form) {
       case POPPED, MOVED, ELEMENTS -> throw new IllegalStateException("only for queues");
       case QUEUED, PAIR_SET, PAIR -> throw new IllegalStateException("only for ExpiryChecker");
-      case OK, RESTORED ->
-          told.add(done(client, kind, key, value, null, invokeNanos, completeNanos));
-      case INTEGER ->
-          told.add(done(client, kind, key, value, reply.substring(1), invokeNanos, completeNanos));
+      case OK, RESTORED -> done.add(kind, key, value, null);
+      case INTEGER -> done.add(kind, key, value, reply.substring(1));
       case BULK -> {
         String argument = kind == OperationKind.PAST ? words.get(1) : null;
-        told.add(done(client, kind, key, argument, bulk(reply), invokeNanos, completeNanos));
+        done.add(kind, key, argument, bulk(reply));
       }
       case WITH_REVISION -> {
         String[] lines = reply.split(" ", 4);
         String result = bulk(lines[3]);
         String revision = "@" + lines[1].substring(1);
-        told.add(done(client, OperationKind.GET, key, null, result, invokeNanos, completeNanos));
-        told.add(
-            done(client, OperationKind.PAST, key, revision, result, invokeNanos, completeNanos));
+        done.add(OperationKind.GET, key, null, result);
+        done.add(OperationKind.PAST, key, revision, result);
       }
       case LARGE -> {
         String result = RewindRequests.valueOf(reply);
-        told.add(done(client, kind, key, null, result, invokeNanos, completeNanos));
+        done.add(kind, key, null, result);
       }
       case COMPARED -> {
         if (reply.contains("unchanged")) {
-          told.add(done(client, kind, key, null, value, invokeNanos, completeNanos));
+          done.add(kind, key, null, value);
         }
       }
       case HASH -> {
@@ -192,31 +206,11 @@ record KeyspaceRequest(
         for (String field : KeyspaceWorkload.FIELDS) {
           int at = lines.indexOf(field);
           String result = at < 0 ? null : lines.get(at + 2);
-          told.add(
-              done(
-                  client,
-                  OperationKind.GET,
-                  key + "." + field,
-                  null,
-                  result,
-                  invokeNanos,
-                  completeNanos));
+          done.add(OperationKind.GET, key + "." + field, null, result);
         }
       }
     }
     return told;
-  }
-
-  private static Operation done(
-      int client,
-      OperationKind kind,
-      String key,
-      @Nullable String argument,
-      @Nullable String result,
-      long invokeNanos,
-      long completeNanos) {
-    return new Operation(
-        client, key, kind, argument, Outcome.OK, result, invokeNanos, completeNanos);
   }
 
   /** The operation of a write that was not acknowledged. */

@@ -45,18 +45,16 @@ final class MergeClient extends SimClient {
     this.name = name;
     long patienceMicros = 100_000 + random.skewedUpTo(simulation.plan().maxPatienceMicros());
     writer =
-        new RetryingSender(
-            simulation, workload, random, Feature.AUTHORS, patienceMicros, this::isActive);
+        new RetryingSender(simulation, workload, Feature.AUTHORS, patienceMicros, this::isActive);
     merger =
-        new RetryingSender(
-            simulation, workload, random, Feature.AUTHORS, patienceMicros, this::isActive);
+        new RetryingSender(simulation, workload, Feature.AUTHORS, patienceMicros, this::isActive);
     new Hash().fill();
   }
 
   @Override
   protected void ask() {
-    writer.send();
-    merger.send();
+    writer.ask();
+    merger.ask();
   }
 
   /** The life of one hash. Each step begins with the reply to the one before. */

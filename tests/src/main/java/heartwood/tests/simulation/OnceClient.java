@@ -3,7 +3,6 @@ package heartwood.tests.simulation;
 import static heartwood.simulation.SimulationFailure.require;
 
 import heartwood.server.version.Feature;
-import heartwood.simulation.SimClient;
 import heartwood.simulation.SimNode;
 import heartwood.simulation.Simulation;
 import java.util.ArrayList;
@@ -16,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * next number, whichever nodes have died in between. Sometimes it repeats an old request, which
  * must get its first reply. Confined to the simulation.
  */
-final class OnceClient extends SimClient implements SimPeer {
+final class OnceClient extends VisitingClient {
   private static final double OLD_REQUEST_CHANCE = 0.2;
   private static final double RETENTION_CHANCE = 0.03;
   private static final double LEAVE_CHANCE = 0.1;
@@ -34,7 +33,6 @@ final class OnceClient extends SimClient implements SimPeer {
     }
   }
 
-  private final KeyspaceWorkload workload;
   private final String key;
   private final long patienceMicros;
   private final List<Attempt> finished = new ArrayList<>();
@@ -43,7 +41,6 @@ final class OnceClient extends SimClient implements SimPeer {
   private @Nullable Attempt open;
 
   private @Nullable Attempt sent;
-  private @Nullable SimConnection connection;
   private int missingReplies;
   private long lastTokenNumber;
 
@@ -56,8 +53,7 @@ final class OnceClient extends SimClient implements SimPeer {
   private long lastReturnMicros;
 
   OnceClient(Simulation simulation, KeyspaceWorkload workload, String key) {
-    super(simulation);
-    this.workload = workload;
+    super(simulation, workload, 40_000);
     this.key = key;
     this.patienceMicros = 20_000 + random.skewedUpTo(simulation.plan().maxPatienceMicros());
   }
@@ -75,9 +71,8 @@ final class OnceClient extends SimClient implements SimPeer {
       return;
     }
     Attempt attempt = draw(process.state().stampMillis());
-    SimConnection mine = process.accept(workload.nextConnectionId(), this);
+    SimConnection mine = visit(process);
     sent = attempt;
-    connection = mine;
     missingReplies = attempt.commands.size();
     events.schedule(
         random.between(20, 500),
@@ -117,23 +112,15 @@ final class OnceClient extends SimClient implements SimPeer {
   }
 
   @Override
-  public void reply(SimConnection from, String text) {
-    later(() -> onReply(from, text));
-  }
-
-  @Override
-  public void disconnected(SimConnection from) {
-    later(() -> leave(from));
-  }
-
-  private void later(Runnable arrival) {
+  void later(Runnable arrival) {
     lastReturnMicros = Math.max(lastReturnMicros, events.nowMicros() + random.between(20, 500));
     events.schedule(lastReturnMicros - events.nowMicros(), arrival);
   }
 
-  private void onReply(SimConnection from, String text) {
+  @Override
+  void onReply(SimConnection from, String text) {
     Attempt attempt = sent;
-    if (from != connection || attempt == null || --missingReplies > 0) {
+    if (attempt == null || --missingReplies > 0) {
       return;
     }
     simulation.trace().add(from.nodeNumber(), "answers", oldest() + ": " + text, text.hashCode());
@@ -177,18 +164,6 @@ final class OnceClient extends SimClient implements SimPeer {
     count = answered;
     expiredCount = 0;
     writes++;
-  }
-
-  private void leave(SimConnection from) {
-    if (from == connection) {
-      connection = null;
-      from.close();
-      next();
-    }
-  }
-
-  private void next() {
-    events.schedule(1 + random.skewedUpTo(40_000), this::ask);
   }
 
   @Override

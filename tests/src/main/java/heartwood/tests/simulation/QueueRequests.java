@@ -54,22 +54,12 @@ final class QueueRequests {
         words.add(Integer.toString(queues.size()));
         words.addAll(queues);
         words.addAll(List.of("LEFT", "COUNT", "2"));
-        yield request(words, QueueCall.pop(queues, 2), null, Form.POPPED);
+        yield popOf(queues, 2, words);
       }
       case 10 -> pushSorted();
-      case 11 ->
-          request(
-              List.of("BZPOPMIN", SORTED, any(TIMEOUTS)),
-              QueueCall.pop(List.of(SORTED), 1),
-              null,
-              Form.POPPED);
+      case 11 -> popOf(List.of(SORTED), 1, List.of("BZPOPMIN", SORTED, any(TIMEOUTS)));
       case 12 -> pushToStream();
-      case 13 ->
-          request(
-              StreamQueue.pop(STREAM, any(TIMEOUTS)),
-              QueueCall.pop(List.of(STREAM), 1),
-              null,
-              Form.POPPED);
+      case 13 -> popOf(List.of(STREAM), 1, StreamQueue.pop(STREAM, any(TIMEOUTS)));
       default ->
           request(
               List.of("BLMOVE", queue, MOVED_TO, "LEFT", "RIGHT", any(TIMEOUTS)),
@@ -81,49 +71,38 @@ final class QueueRequests {
 
   KeyspaceRequest push(String queue) {
     String element = newElement.get();
-    return request(
-        List.of("RPUSH", queue, element),
-        QueueCall.push(queue, List.of(element)),
-        element,
-        Form.INTEGER);
+    return pushOf(queue, List.of("RPUSH", queue, element), Form.INTEGER, element);
   }
 
   /** The leader cannot see this push coming, so only the key's signal wakes its clients. */
   private KeyspaceRequest pushUndeclared(String queue) {
     String element = newElement.get();
-    return request(
+    return pushOf(
+        queue,
         List.of("EVAL", "return redis.call('RPUSH', unpack(ARGV))", "1", PREFIX, queue, element),
-        QueueCall.push(queue, List.of(element)),
-        element,
-        Form.INTEGER);
+        Form.INTEGER,
+        element);
   }
 
   private KeyspaceRequest pushSorted() {
     String element = newElement.get();
-    return request(
-        List.of("ZADD", SORTED, element.substring(1, element.length() - 1), element), // v12.
-        QueueCall.push(SORTED, List.of(element)),
-        element,
-        Form.INTEGER);
+    return pushOf(
+        SORTED,
+        List.of("ZADD", SORTED, element.substring(1, element.length() - 1), element),
+        Form.INTEGER,
+        element); // v12.
   }
 
   private KeyspaceRequest pushToStream() {
     String element = newElement.get();
-    return request(
-        StreamQueue.push(STREAM, element, random.chance(0.5)),
-        QueueCall.push(STREAM, List.of(element)),
-        element,
-        Form.BULK);
+    return pushOf(
+        STREAM, StreamQueue.push(STREAM, element, random.chance(0.5)), Form.BULK, element);
   }
 
   private KeyspaceRequest pushTwo(String queue) {
     String element = newElement.get();
     String other = newElement.get();
-    return request(
-        List.of("RPUSH", queue, element, other),
-        QueueCall.push(queue, List.of(element, other)),
-        element,
-        Form.INTEGER);
+    return pushOf(queue, List.of("RPUSH", queue, element, other), Form.INTEGER, element, other);
   }
 
   private KeyspaceRequest blockingPop() {
@@ -131,7 +110,7 @@ final class QueueRequests {
     List<String> words = new ArrayList<>(List.of("BLPOP"));
     words.addAll(queues);
     words.add(any(TIMEOUTS));
-    return request(words, QueueCall.pop(queues, 1), null, Form.POPPED);
+    return popOf(queues, 1, words);
   }
 
   private static KeyspaceRequest pop(String queue) {
@@ -156,6 +135,15 @@ final class QueueRequests {
     last.add(list(SORTED));
     last.add(request(StreamQueue.list(STREAM), QueueCall.list(STREAM), null, Form.ELEMENTS));
     return last;
+  }
+
+  private static KeyspaceRequest pushOf(
+      String queue, List<String> words, Form form, String... elements) {
+    return request(words, QueueCall.push(queue, List.of(elements)), elements[0], form);
+  }
+
+  private static KeyspaceRequest popOf(List<String> queues, int count, List<String> words) {
+    return request(words, QueueCall.pop(queues, count), null, Form.POPPED);
   }
 
   private static KeyspaceRequest request(

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import heartwood.resp.Reply;
 import heartwood.tests.cluster.LocalCluster;
 import heartwood.tests.cluster.Replied;
+import heartwood.tests.rig.CachingJedis;
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.RedisURI;
 import io.lettuce.core.TrackingArgs;
@@ -19,11 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
-import redis.clients.jedis.DefaultJedisClientConfig;
-import redis.clients.jedis.HostAndPort;
-import redis.clients.jedis.RedisProtocol;
 import redis.clients.jedis.UnifiedJedis;
-import redis.clients.jedis.csc.CacheConfig;
 
 /**
  * Pipelines, and Jedis and Lettuce with their caches, on each node. They notice nothing of the loss
@@ -84,16 +81,7 @@ final class Bystanders extends CheckedLoad {
   }
 
   private void jedis(int port, String key, LoopingClient self) {
-    try (UnifiedJedis jedis =
-        redis.clients.jedis.RedisClient.builder()
-            .hostAndPort(new HostAndPort("127.0.0.1", port))
-            .clientConfig(
-                DefaultJedisClientConfig.builder()
-                    .protocol(RedisProtocol.RESP3)
-                    .timeoutMillis((int) BOUND.toMillis())
-                    .build())
-            .cacheConfig(CacheConfig.builder().maxSize(100).build())
-            .build()) {
+    try (UnifiedJedis jedis = CachingJedis.at(port)) {
       while (self.goesOn()) {
         long written = jedis.incr(key);
 

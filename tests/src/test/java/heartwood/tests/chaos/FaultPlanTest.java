@@ -33,15 +33,20 @@ class FaultPlanTest {
   }
 
   @Test
-  void everyFaultVariantIsEventuallyChosen() {
-    Set<FaultForm> drawn = EnumSet.noneOf(FaultForm.class);
+  void everyFormButThoseOfTestsIsEventuallyChosen() {
+    EnumSet<FaultForm> drawn = EnumSet.noneOf(FaultForm.class);
     for (int seed = 0; seed < 20; seed++) {
       FaultPlan.draw(seed, EnumSet.allOf(FaultKind.class), 300_000)
           .faults()
           .forEach(fault -> drawn.add(fault.form()));
     }
 
-    assertThat(drawn).containsExactlyInAnyOrder(FaultForm.values());
+    assertThat(EnumSet.complementOf(drawn))
+        .containsExactly(
+            FaultForm.KILL_FOLLOWER,
+            FaultForm.KILL_IN_TURN,
+            FaultForm.STOP_LEADER,
+            FaultForm.TRANSFER);
   }
 
   @Test

@@ -1,14 +1,14 @@
 package heartwood.tests.chaos;
 
+import static heartwood.tests.chaos.FaultForm.KILL_ALL;
+import static heartwood.tests.chaos.FaultForm.KILL_LEADER;
+import static heartwood.tests.chaos.FaultForm.PAUSE_LEADER;
+import static heartwood.tests.chaos.FaultForm.STOP_LEADER;
 import static heartwood.tests.chaos.FaultKind.HISTORY;
 import static heartwood.tests.chaos.FaultKind.KILL;
 import static heartwood.tests.chaos.FaultKind.MEMBERS;
 import static heartwood.tests.chaos.FaultKind.PARTITION;
 import static heartwood.tests.chaos.FaultKind.PAUSE;
-import static heartwood.tests.chaos.FaultLoop.Fault.KILL_ALL;
-import static heartwood.tests.chaos.FaultLoop.Fault.KILL_LEADER;
-import static heartwood.tests.chaos.FaultLoop.Fault.PAUSE_LEADER;
-import static heartwood.tests.chaos.FaultLoop.Fault.STOP_LEADER;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 

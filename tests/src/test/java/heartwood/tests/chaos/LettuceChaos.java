@@ -16,7 +16,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -27,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * threads share. Each thread is a client of the history. No node is killed, so each connection must
  * last for the whole run.
  */
-final class LettuceChaos implements LoadClient {
+final class LettuceChaos extends LoadClient {
   private static final int FIRST_NUMBER = 200;
   private static final int THREADS_A_WRITER = 8;
   private static final int SHORT_REST_MILLIS = 40;
@@ -35,13 +34,7 @@ final class LettuceChaos implements LoadClient {
   /** So long that some readers still begin a command after a new leader is elected. */
   private static final int LONG_REST_MILLIS = 2000;
 
-  private final int number;
   private final RedisCommands<String, String> redis;
-  private final Workload workload;
-  private final Recorder recorder;
-  private final Random random;
-  private volatile boolean isStopped;
-  private volatile long lastSuccessNanos = -1;
 
   private LettuceChaos(
       int number,
@@ -49,29 +42,19 @@ final class LettuceChaos implements LoadClient {
       Workload workload,
       Recorder recorder,
       long seed) {
-    this.number = number;
+    super(number, workload, recorder, seed);
     this.redis = redis;
-    this.workload = workload;
-    this.recorder = recorder;
-    this.random = new Random(seed + number);
   }
 
   /** Takes a directory, the seconds, the threads of a connection, the read setup and a seed. */
   public static void main(String[] args) throws IOException {
     int threadCount = Integer.parseInt(args[2]);
     ChaosOptions options =
-        new ChaosOptions(
+        ChaosOptions.ofThreeNodes(
             Path.of(args[0]),
             Duration.ofSeconds(Long.parseLong(args[1])),
             Set.of(FaultKind.PAUSE, FaultKind.PARTITION),
-            List.of(),
-            3,
-            2,
-            0,
             ReadSetup.valueOf(args[3].toUpperCase(Locale.ROOT)),
-            0,
-            false,
-            ClusterSetup.DEFAULT,
             Long.parseLong(args[4]));
     RedisClient lettuce = RedisClient.create();
     // After a reconnect, Lettuce would send pending writes a second time.
@@ -134,15 +117,5 @@ final class LettuceChaos implements LoadClient {
 
   private static Reply bulk(@Nullable String text) {
     return text == null ? Reply.Null.BULK : Reply.BulkString.utf8(text);
-  }
-
-  @Override
-  public void stop() {
-    isStopped = true;
-  }
-
-  @Override
-  public long lastSuccessNanos() {
-    return lastSuccessNanos;
   }
 }

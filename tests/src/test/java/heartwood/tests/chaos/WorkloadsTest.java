@@ -1,9 +1,9 @@
 package heartwood.tests.chaos;
 
-import static heartwood.tests.chaos.FaultLoop.Fault.KILL_ALL;
-import static heartwood.tests.chaos.FaultLoop.Fault.KILL_FOLLOWER;
-import static heartwood.tests.chaos.FaultLoop.Fault.KILL_LEADER;
-import static heartwood.tests.chaos.FaultLoop.Fault.TRANSFER;
+import static heartwood.tests.chaos.FaultForm.KILL_ALL;
+import static heartwood.tests.chaos.FaultForm.KILL_FOLLOWER;
+import static heartwood.tests.chaos.FaultForm.KILL_LEADER;
+import static heartwood.tests.chaos.FaultForm.TRANSFER;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 

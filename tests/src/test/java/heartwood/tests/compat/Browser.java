@@ -1,5 +1,7 @@
 package heartwood.tests.compat;
 
+import static heartwood.testsupport.Await.BOUND;
+
 import heartwood.testsupport.Await;
 import heartwood.testsupport.ChromiumProcess;
 import java.io.ByteArrayOutputStream;
@@ -8,7 +10,6 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
@@ -22,7 +23,6 @@ import org.json.JSONObject;
  * pair of pipes.
  */
 final class Browser implements AutoCloseable {
-  private static final Duration BOUND = Duration.ofMinutes(2);
 
   private final ChromiumProcess process;
   private final InputStream in;

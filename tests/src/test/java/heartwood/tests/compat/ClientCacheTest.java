@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import heartwood.tests.cluster.LocalCluster;
 import heartwood.tests.cluster.RawConnection;
 import heartwood.tests.cluster.Replied;
+import heartwood.tests.rig.CachingJedis;
 import heartwood.testsupport.Await;
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.RedisURI;
@@ -23,11 +24,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import redis.clients.jedis.DefaultJedisClientConfig;
-import redis.clients.jedis.HostAndPort;
-import redis.clients.jedis.RedisProtocol;
 import redis.clients.jedis.UnifiedJedis;
-import redis.clients.jedis.csc.CacheConfig;
 
 /** The caches of client libraries follow the writes of clients at other nodes. */
 @Tag("slow")
@@ -67,16 +64,7 @@ class ClientCacheTest {
   @Test
   void jedisReadsFromItsCacheUntilAKeyChanges() {
     int follower = cluster.awaitLeader() % 3 + 1;
-    try (UnifiedJedis jedis =
-        redis.clients.jedis.RedisClient.builder()
-            .hostAndPort(new HostAndPort("127.0.0.1", cluster.address(follower).proxyPort()))
-            .clientConfig(
-                DefaultJedisClientConfig.builder()
-                    .protocol(RedisProtocol.RESP3)
-                    .timeoutMillis((int) BOUND.toMillis())
-                    .build())
-            .cacheConfig(CacheConfig.builder().maxSize(100).build())
-            .build()) {
+    try (UnifiedJedis jedis = CachingJedis.at(cluster.address(follower).proxyPort())) {
 
       followsWrites("jedis", jedis::get);
 
@@ -88,16 +76,7 @@ class ClientCacheTest {
   @ParameterizedTest
   @ValueSource(ints = {1, 2, 3})
   void jedisReadsItsOwnWritesAtEveryNode(int node) {
-    try (UnifiedJedis jedis =
-        redis.clients.jedis.RedisClient.builder()
-            .hostAndPort(new HostAndPort("127.0.0.1", cluster.address(node).proxyPort()))
-            .clientConfig(
-                DefaultJedisClientConfig.builder()
-                    .protocol(RedisProtocol.RESP3)
-                    .timeoutMillis((int) BOUND.toMillis())
-                    .build())
-            .cacheConfig(CacheConfig.builder().maxSize(100).build())
-            .build()) {
+    try (UnifiedJedis jedis = CachingJedis.at(cluster.address(node).proxyPort())) {
       for (int round = 0; round < ROUNDS; round++) {
         jedis.set("own", String.valueOf(round));
 

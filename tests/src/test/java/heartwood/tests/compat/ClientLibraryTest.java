@@ -1,7 +1,7 @@
 package heartwood.tests.compat;
 
-import static heartwood.tests.chaos.FaultLoop.Fault.KILL_LEADER;
-import static heartwood.tests.chaos.FaultLoop.Fault.STOP_LEADER;
+import static heartwood.tests.chaos.FaultForm.KILL_LEADER;
+import static heartwood.tests.chaos.FaultForm.STOP_LEADER;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.tests.chaos.FaultLoop;

@@ -6,17 +6,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.tests.cluster.FreePorts;
 import heartwood.tests.cluster.LocalCluster;
+import heartwood.tests.rig.ClusterPerClass;
 import heartwood.testsupport.Await;
 import heartwood.testsupport.Installed;
 import java.util.HexFormat;
 import java.util.List;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
 import redis.clients.jedis.Jedis;
 
 /**
@@ -24,13 +24,11 @@ import redis.clients.jedis.Jedis;
  * one browser.
  */
 @Tag("slow")
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("long")
-class CommandBarTest {
+class CommandBarTest extends ClusterPerClass {
 
-  private LocalCluster cluster;
-  private Browser browser;
-  private Jedis client;
+  @AutoClose private Browser browser;
+  @AutoClose private Jedis client;
 
   @BeforeAll
   void start() throws Exception {
@@ -53,19 +51,6 @@ class CommandBarTest {
   @AfterEach
   void pageHadNoErrors() {
     assertThat(browser.errors()).isEmpty();
-  }
-
-  @AfterAll
-  void stop() {
-    if (browser != null) {
-      browser.close();
-    }
-    if (client != null) {
-      client.close();
-    }
-    if (cluster != null) {
-      cluster.close();
-    }
   }
 
   @Test

@@ -1,38 +1,35 @@
 package heartwood.tests.compat;
 
+import static heartwood.testsupport.Await.BOUND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.tests.cluster.LocalCluster;
 import heartwood.tests.rig.Certificates;
+import heartwood.tests.rig.ClusterPerClass;
 import heartwood.testsupport.Await;
 import heartwood.testsupport.Installed;
 import heartwood.tools.status.StatusSource;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The dashboard of a cluster with TLS, a token and users. The certificate expires in two days. */
 @Tag("slow")
 @Tag("long")
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
-class ConsoleTest {
-  private static final Duration BOUND = Duration.ofMinutes(2);
+class ConsoleTest extends ClusterPerClass {
   private static final String TOKEN = "open-sesame";
   private static final String PASSWORD = "pä ss&wörd";
 
   private Certificates certificates;
-  private LocalCluster cluster;
-  private Browser browser;
+  @AutoClose private Browser browser;
 
   /** A follower, which serves the page. */
   private int home;
@@ -91,16 +88,6 @@ class ConsoleTest {
     browser.block();
     browser.evaluate("sessionStorage.clear()");
     assertThat(browser.errors()).isEmpty();
-  }
-
-  @AfterAll
-  void stop() {
-    if (browser != null) {
-      browser.close();
-    }
-    if (cluster != null) {
-      cluster.close();
-    }
   }
 
   @Test

@@ -1,26 +1,26 @@
 package heartwood.tests.compat;
 
+import static heartwood.testsupport.Await.BOUND;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.tests.cluster.LocalCluster;
+import heartwood.tests.rig.ClusterPerClass;
 import heartwood.testsupport.Await;
 import heartwood.testsupport.Installed;
-import java.time.Duration;
 import java.util.List;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import redis.clients.jedis.Jedis;
@@ -32,9 +32,7 @@ import redis.clients.jedis.Pipeline;
  */
 @Tag("slow")
 @Tag("long")
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
-class DataBrowserTest {
-  private static final Duration BOUND = Duration.ofMinutes(2);
+class DataBrowserTest extends ClusterPerClass {
   private static final int KEYS = Integer.getInteger("rewind.keys", 3000);
   private static final int MEMBERS = Integer.getInteger("rewind.members", 12_000);
   private static final int BATCH = 1000;
@@ -45,8 +43,7 @@ class DataBrowserTest {
   private static final String DIFF = ".diff > * > *";
   private static final String VERSIONS = "#versions code";
 
-  private LocalCluster cluster;
-  private Browser browser;
+  @AutoClose private Browser browser;
   private DataPage page;
   private Jedis client;
 
@@ -81,16 +78,6 @@ class DataBrowserTest {
     }
     browser.evaluate("sessionStorage.clear()");
     assertThat(browser.errors()).isEmpty();
-  }
-
-  @AfterAll
-  void stop() {
-    if (browser != null) {
-      browser.close();
-    }
-    if (cluster != null) {
-      cluster.close();
-    }
   }
 
   @Test

@@ -7,7 +7,6 @@ import heartwood.tests.cluster.FreePorts;
 import heartwood.tests.cluster.LocalCluster;
 import heartwood.tests.cluster.RawConnection;
 import heartwood.tests.rig.Dialogue;
-import heartwood.testsupport.Await;
 import heartwood.testsupport.RedisProcess;
 import java.io.IOException;
 import java.util.List;
@@ -152,9 +151,7 @@ class DialogueTest {
   }
 
   private static void awaitBlocked(int node, String count) {
-    Await.until(
-        count + " clients are blocked",
-        () -> count.equals(cluster.info(node, "clients").get("blocked_clients")));
+    cluster.awaitInfo(node, "clients", "blocked_clients", count);
   }
 
   private static void assertReplyComesFirst(RawConnection client, String... command)

@@ -1,6 +1,6 @@
 package heartwood.tests.compat;
 
-import static heartwood.tests.chaos.FaultLoop.Fault.KILL_IN_TURN;
+import static heartwood.tests.chaos.FaultForm.KILL_IN_TURN;
 import static heartwood.testsupport.Await.BOUND;
 import static heartwood.testsupport.Installed.PYTHON;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -14,6 +14,7 @@ import heartwood.tests.cluster.RawConnection;
 import heartwood.tests.cluster.Replied;
 import heartwood.testsupport.Await;
 import heartwood.testsupport.Installed;
+import heartwood.testsupport.Unchecked;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -126,11 +127,7 @@ class FeedCopyTest {
     }
 
     String printed() {
-      try {
-        return Files.readString(output);
-      } catch (IOException e) {
-        throw new UncheckedIOException(e);
-      }
+      return Unchecked.get(() -> Files.readString(output));
     }
   }
 

@@ -1,5 +1,6 @@
 package heartwood.tests.compat;
 
+import static heartwood.testsupport.Await.BOUND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.tests.cluster.LocalCluster;
@@ -13,7 +14,7 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import org.json.JSONObject;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -22,10 +23,9 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 @Tag("long")
 class OverviewTest {
-  private static final Duration BOUND = Duration.ofMinutes(2);
 
-  private static LocalCluster cluster;
-  private static Browser browser;
+  @AutoClose private static LocalCluster cluster;
+  @AutoClose private static Browser browser;
 
   @BeforeAll
   static void start() {
@@ -39,16 +39,6 @@ class OverviewTest {
   private static void load() {
     browser.load("http://127.0.0.1:" + cluster.address(1).adminPort() + "/");
     browser.awaitText("#version", "version ");
-  }
-
-  @AfterAll
-  static void stop() {
-    if (browser != null) {
-      browser.close();
-    }
-    if (cluster != null) {
-      cluster.close();
-    }
   }
 
   @Test

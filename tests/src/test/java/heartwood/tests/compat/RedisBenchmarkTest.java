@@ -90,8 +90,7 @@ class RedisBenchmarkTest {
   @Test
   void clusterModeRefusesAClusterOfOneShard() {
     String output =
-        benchmark.runFor(
-            30_000,
+        benchmark.tryRun(
             "--cluster",
             "-p",
             cluster.address(cluster.follower()).redirectPort(),

@@ -1,23 +1,25 @@
 package heartwood.tests.compat;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import heartwood.testsupport.Installed;
-import java.io.File;
+import heartwood.testsupport.ProcessRun;
+import heartwood.testsupport.ScratchDirectory;
+import heartwood.testsupport.Unchecked;
 import java.io.IOException;
 import java.io.Reader;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 
 /** A program of Redis' own, as users run it. Immutable. */
 final class RedisTool {
-  private static final int MAX_SECONDS = 300;
+  private static final Duration BOUND = Duration.ofMinutes(5);
 
   private final String name;
 
@@ -46,29 +48,22 @@ final class RedisTool {
   }
 
   String runWithInput(String input, Object... arguments) {
-    Path in = write(input);
-    try {
-      return finish(start(in.toFile(), arguments), 0, arguments);
-    } finally {
-      in.toFile().delete();
+    try (ScratchDirectory scratch = ScratchDirectory.create("input")) {
+      Path file = Unchecked.get(() -> Files.writeString(scratch.path().resolve("input"), input));
+      return ProcessRun.of(builder(arguments).redirectInput(file.toFile()), BOUND).requireSuccess();
     }
   }
 
-  /** Runs it until it ends, however, but not for longer than this; returns what it printed. */
-  String runFor(int millis, Object... arguments) {
-    Path in = write("");
-    try {
-      return finish(start(in.toFile(), arguments), millis, arguments);
-    } finally {
-      in.toFile().delete();
-    }
+  /** Runs it to its end, with any exit code, and returns what it printed. */
+  String tryRun(Object... arguments) {
+    return ProcessRun.of(builder(arguments), BOUND).output();
   }
 
   /** Runs it until what it printed holds the pattern, then ends it; returns what it printed. */
   String runUntil(String pattern, Object... arguments) {
-    Path in = write("");
-    Process process = start(in.toFile(), arguments);
-    watch(process, 0);
+    Process process = Unchecked.get(builder(arguments).redirectErrorStream(true)::start);
+    CompletableFuture.delayedExecutor(BOUND.toSeconds(), TimeUnit.SECONDS)
+        .execute(process::destroyForcibly);
     Pattern wanted = Pattern.compile(pattern);
     StringBuilder output = new StringBuilder();
     try (Reader reader = process.inputReader(StandardCharsets.UTF_8)) {
@@ -82,12 +77,11 @@ final class RedisTool {
       throw new UncheckedIOException(e);
     } finally {
       process.destroyForcibly();
-      in.toFile().delete();
     }
     throw new AssertionError(name + " " + List.of(arguments) + " ended early:\n" + output);
   }
 
-  private Process start(File input, Object... arguments) {
+  private ProcessBuilder builder(Object... arguments) {
     List<String> command = new ArrayList<>();
     if (isUnbuffered) {
       command.addAll(List.of("stdbuf", "-oL"));
@@ -96,58 +90,6 @@ final class RedisTool {
     for (Object argument : arguments) {
       command.add(argument.toString());
     }
-    try {
-      return new ProcessBuilder(command).redirectErrorStream(true).redirectInput(input).start();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-  }
-
-  private static Path write(String input) {
-    try {
-      return Files.writeString(Files.createTempFile("heartwood", ".in"), input);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-  }
-
-  private String finish(Process process, int millis, Object... arguments) {
-    String what = name + " " + List.of(arguments);
-    watch(process, millis);
-    try {
-      String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-      int code = process.waitFor();
-      if (millis == 0) {
-        assertThat(code).as("exit code of " + what + "\n" + output).isZero();
-      }
-      return output;
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    } catch (InterruptedException e) {
-      throw new IllegalStateException(e);
-    } finally {
-      process.destroyForcibly();
-    }
-  }
-
-  private static void watch(Process process, int millis) {
-    Thread watch = new Thread(() -> endAfter(process, millis), "watch");
-    watch.setDaemon(true);
-    watch.start();
-  }
-
-  /** A tool that hangs fails by its exit code. */
-  private static void endAfter(Process process, int millis) {
-    long bound = millis == 0 ? TimeUnit.SECONDS.toMillis(MAX_SECONDS) : millis;
-    try {
-      if (!process.waitFor(bound, TimeUnit.MILLISECONDS)) {
-        process.destroy();
-        if (!process.waitFor(2, TimeUnit.SECONDS)) {
-          process.destroyForcibly();
-        }
-      }
-    } catch (InterruptedException e) {
-      process.destroyForcibly();
-    }
+    return new ProcessBuilder(command);
   }
 }

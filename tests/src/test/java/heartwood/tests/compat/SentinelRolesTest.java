@@ -1,5 +1,6 @@
 package heartwood.tests.compat;
 
+import static heartwood.tests.cluster.RawConnection.askAt;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -14,7 +15,6 @@ import io.lettuce.core.RedisClient;
 import io.lettuce.core.RedisURI;
 import java.io.EOFException;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -63,7 +63,7 @@ class SentinelRolesTest {
         Await.until(
             "the removed node has no leader",
             BOUND,
-            () -> Replied.text(call(master.port(), "INFO", "raft")).contains("raft_has_leader:0"));
+            () -> Replied.text(askAt(master.port(), "INFO", "raft")).contains("raft_has_leader:0"));
 
         application.awaitMore(10);
       }
@@ -94,7 +94,7 @@ class SentinelRolesTest {
         assertThat(Replied.text(operator.call("INFO", "raft"))).contains("raft_has_leader:0");
       }
       assertThat(masterAddress(node)).isNotInstanceOf(Reply.Array.class);
-      assertThatThrownBy(() -> call(node.sentinelPort(), "HELLO", "3"))
+      assertThatThrownBy(() -> askAt(node.sentinelPort(), "HELLO", "3"))
           .hasCauseInstanceOf(EOFException.class);
       assertThat(Replied.text(staleReader.call("GET", "k"))).isEqualTo("v");
       assertThat(Replied.text(pastReader.call("GET", "k"))).isEqualTo("v");
@@ -103,7 +103,7 @@ class SentinelRolesTest {
 
   @Test
   void ioredisReadsFromAReplica() {
-    call(awaitMaster().proxyPort(), "SET", "k", "v");
+    askAt(awaitMaster().proxyPort(), "SET", "k", "v");
 
     assertThat(NodeScript.run("sentinel.js", "slave", nodes.get(0).sentinelPort(), "k"))
         .contains("k=v");
@@ -124,7 +124,7 @@ class SentinelRolesTest {
 
   /** Until now the wait was long, so that a slow machine could not disconnect any client. */
   private static void stopWaitingForLeaders(ServerNode node) {
-    call(node.port(), "CONFIG", "SET", "leader-wait-ms", "0");
+    askAt(node.port(), "CONFIG", "SET", "leader-wait-ms", "0");
   }
 
   private void remove(ServerNode node) {
@@ -134,7 +134,7 @@ class SentinelRolesTest {
         "node " + number + " is removed",
         BOUND,
         () -> {
-          String error = RawConnection.errorOf(call(otherPort, "RAFT", "REMOVE", "" + number));
+          String error = RawConnection.errorOf(askAt(otherPort, "RAFT", "REMOVE", "" + number));
           return error == null || error.endsWith("is not a member");
         });
   }
@@ -152,15 +152,7 @@ class SentinelRolesTest {
   }
 
   private static Reply masterAddress(ServerNode node) {
-    return call(node.sentinelPort(), "SENTINEL", "GET-MASTER-ADDR-BY-NAME", NAME);
-  }
-
-  private static Reply call(int port, String... words) {
-    try (RawConnection connection = RawConnection.open(port, BOUND)) {
-      return connection.call(words);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    return askAt(node.sentinelPort(), "SENTINEL", "GET-MASTER-ADDR-BY-NAME", NAME);
   }
 
   /** Opens a connection, and sends its first command. */

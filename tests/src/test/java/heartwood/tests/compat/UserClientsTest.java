@@ -9,6 +9,7 @@ import heartwood.resp.Reply;
 import heartwood.tests.cluster.LocalCluster;
 import heartwood.tests.cluster.RawConnection;
 import heartwood.tests.cluster.Replied;
+import heartwood.tests.rig.ClusterPerClass;
 import heartwood.testsupport.Await;
 import heartwood.testsupport.Installed;
 import heartwood.testsupport.ProcessRun;
@@ -18,11 +19,9 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
 import redis.clients.jedis.DefaultJedisClientConfig;
 import redis.clients.jedis.HostAndPort;
 import redis.clients.jedis.Jedis;
@@ -30,20 +29,13 @@ import redis.clients.jedis.exceptions.JedisAccessControlException;
 
 /** Clients with users of their own, on a cluster of three nodes. */
 @Tag("slow")
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
-class UserClientsTest {
+class UserClientsTest extends ClusterPerClass {
   private static final Reply OK = new Reply.SimpleString("OK");
 
-  private final LocalCluster cluster = LocalCluster.of(3, "--slowlog-log-slower-than", "0");
-
   @BeforeAll
-  void upgrade() {
+  void start() {
+    cluster = LocalCluster.of(3, "--slowlog-log-slower-than", "0");
     cluster.awaitVersion();
-  }
-
-  @AfterAll
-  void stop() {
-    cluster.close();
   }
 
   /** Creates a user at the leader, and returns a follower that has it. */

@@ -55,7 +55,7 @@ class WildcardBindTest {
     Installed.require("ip");
     RedisTool unshare = RedisTool.require("unshare");
     assumeTrue(
-        unshare.runFor(60_000, "-rn", "sh", "-c", UP + " && ip address").contains("inet6 ::1"),
+        unshare.tryRun("-rn", "sh", "-c", UP + " && ip address").contains("inet6 ::1"),
         "this user cannot make a network namespace with IPv6");
     List<Object> words = new ArrayList<>(List.of("-rn", "sh", "-c", UP + " && exec \"$@\"", "sh"));
     words.add(Path.of(System.getProperty("java.home"), "bin", "java"));

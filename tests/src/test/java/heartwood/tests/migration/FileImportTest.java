@@ -13,6 +13,7 @@ import heartwood.tests.cluster.LocalCluster;
 import heartwood.tests.cluster.RawConnection;
 import heartwood.tests.cluster.Replied;
 import heartwood.testsupport.Await;
+import heartwood.testsupport.Texts;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -368,15 +369,7 @@ class FileImportTest extends MigrationRig {
   }
 
   private Path log(String... commands) throws IOException {
-    StringBuilder text = new StringBuilder();
-    for (String command : commands) {
-      String[] words = command.split(" ", -1);
-      text.append('*').append(words.length).append("\r\n");
-      for (String word : words) {
-        text.append('$').append(word.length()).append("\r\n").append(word).append("\r\n");
-      }
-    }
-    return file(text.toString());
+    return file(Texts.joined(commands.length, "", i -> Texts.request(commands[i].split(" ", -1))));
   }
 
   private Path file(String latin1) throws IOException {

@@ -7,6 +7,7 @@ import heartwood.tests.cluster.LocalCluster;
 import heartwood.testsupport.Await;
 import heartwood.testsupport.Installed;
 import heartwood.testsupport.RealServer;
+import heartwood.testsupport.Texts;
 import heartwood.tools.client.Words;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -269,15 +270,8 @@ class IndexImportTest extends MigrationRig {
   }
 
   private Path log(int repeats, String... lines) throws IOException {
-    StringBuilder text = new StringBuilder();
-    for (String line : lines) {
-      String[] words = line.split(" ", -1);
-      StringBuilder command = new StringBuilder("*" + words.length + "\r\n");
-      for (String word : words) {
-        command.append('$').append(word.length()).append("\r\n").append(word).append("\r\n");
-      }
-      text.append(command.toString().repeat(repeats));
-    }
+    String text =
+        Texts.joined(lines.length, "", i -> Texts.request(lines[i].split(" ", -1)).repeat(repeats));
     return Files.writeString(directory.resolve("search.aof"), text);
   }
 }

@@ -11,6 +11,7 @@ import heartwood.tests.cluster.LocalCluster;
 import heartwood.tests.cluster.RawConnection;
 import heartwood.tests.cluster.Replied;
 import heartwood.testsupport.RealServer;
+import heartwood.testsupport.Texts;
 import heartwood.testsupport.commands.RandomCommands;
 import heartwood.testsupport.commands.RandomJsonCommands;
 import java.io.IOException;
@@ -253,13 +254,7 @@ class JsonImportTest extends MigrationRig {
   }
 
   private Path log(List<String[]> commands) throws IOException {
-    StringBuilder text = new StringBuilder();
-    for (String[] words : commands) {
-      text.append('*').append(words.length).append("\r\n");
-      for (String word : words) {
-        text.append('$').append(word.length()).append("\r\n").append(word).append("\r\n");
-      }
-    }
+    String text = Texts.joined(commands.size(), "", i -> Texts.request(commands.get(i)));
     return Files.writeString(directory.resolve("appendonly.aof"), text);
   }
 }

@@ -13,6 +13,7 @@ import heartwood.tests.cluster.Replied;
 import heartwood.testsupport.Await;
 import heartwood.testsupport.Installed;
 import heartwood.testsupport.ProcessRun;
+import heartwood.testsupport.Unchecked;
 import heartwood.tools.Main;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
@@ -284,11 +285,7 @@ class MigrationSoak {
   }
 
   private String log() {
-    try {
-      return Files.readString(directory.resolve("log"));
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    return Unchecked.get(() -> Files.readString(directory.resolve("log")));
   }
 
   private static double secondsSince(long nanos) {

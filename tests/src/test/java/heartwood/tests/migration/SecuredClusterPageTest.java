@@ -11,13 +11,13 @@ import heartwood.tests.docs.DocPages;
 import heartwood.testsupport.Await;
 import heartwood.testsupport.Installed;
 import heartwood.testsupport.SingleNode;
+import heartwood.testsupport.Unchecked;
 import heartwood.tools.client.ClientOptions;
 import heartwood.tools.client.ClientTls;
 import heartwood.tools.client.RedisClient;
 import heartwood.tools.client.RetryingClient;
 import heartwood.tools.client.Words;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -146,10 +146,6 @@ class SecuredClusterPageTest {
   }
 
   private String printed() {
-    try {
-      return Files.readString(output, StandardCharsets.ISO_8859_1);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    return Unchecked.get(() -> Files.readString(output, StandardCharsets.ISO_8859_1));
   }
 }

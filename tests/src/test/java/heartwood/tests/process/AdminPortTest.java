@@ -1,5 +1,6 @@
 package heartwood.tests.process;
 
+import static heartwood.testsupport.Await.BOUND;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -28,7 +29,6 @@ import org.junit.jupiter.api.Test;
 /** The admin port of a real node, asked over HTTP. */
 @Tag("slow")
 class AdminPortTest {
-  private static final Duration BOUND = Duration.ofMinutes(2);
   private static final String TOKEN = "open-sesame";
 
   private final int port = FreePorts.find(1).get(0);

@@ -23,6 +23,7 @@ import heartwood.tests.cluster.NodeProcess;
 import heartwood.tests.cluster.RawConnection;
 import heartwood.testsupport.Await;
 import heartwood.testsupport.HttpCall;
+import heartwood.testsupport.Unchecked;
 import heartwood.tools.Main;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -321,11 +322,8 @@ class ClusterPeersTest {
   }
 
   private String processLog() {
-    try {
-      return Files.readString(directory.resolve("process.log"), StandardCharsets.ISO_8859_1);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    return Unchecked.get(
+        () -> Files.readString(directory.resolve("process.log"), StandardCharsets.ISO_8859_1));
   }
 
   private void awaitReady(int peer) {

@@ -1,6 +1,6 @@
 package heartwood.tests.process;
 
-import static heartwood.tests.chaos.FaultLoop.Fault.KILL_LEADER;
+import static heartwood.tests.chaos.FaultForm.KILL_LEADER;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.resp.Reply;

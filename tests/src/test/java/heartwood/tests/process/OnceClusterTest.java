@@ -6,27 +6,20 @@ import heartwood.resp.Reply;
 import heartwood.tests.cluster.LocalCluster;
 import heartwood.tests.cluster.RawConnection;
 import heartwood.tests.cluster.Replied;
+import heartwood.tests.rig.ClusterPerClass;
 import java.io.IOException;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
 
 /** ONCE over the sockets of several nodes. */
 @Tag("slow")
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
-class OnceClusterTest {
-  private final LocalCluster cluster = LocalCluster.of(3);
+class OnceClusterTest extends ClusterPerClass {
 
   @BeforeAll
-  void awaitVersion() {
+  void start() {
+    cluster = LocalCluster.of(3);
     cluster.awaitVersion();
-  }
-
-  @AfterAll
-  void stop() {
-    cluster.close();
   }
 
   private static String token(String text) {

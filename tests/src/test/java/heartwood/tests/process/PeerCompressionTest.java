@@ -7,6 +7,7 @@ import heartwood.resp.Reply;
 import heartwood.tests.cluster.LocalCluster;
 import heartwood.tests.cluster.RawConnection;
 import heartwood.tests.cluster.Replied;
+import heartwood.tests.rig.ClusterPerClass;
 import heartwood.testsupport.Await;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -14,11 +15,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Random;
 import java.util.UUID;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -27,8 +26,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * prints them. {@code -Djson.values=2000} sets the number of values.
  */
 @Tag("slow")
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
-class PeerCompressionTest {
+class PeerCompressionTest extends ClusterPerClass {
   private static final int VALUES = Integer.getInteger("json.values", 50);
   private static final int NODES = 3;
   private static final String SENT = "total_net_repl_output_bytes";
@@ -36,16 +34,10 @@ class PeerCompressionTest {
   private static final List<String> WORDS =
       List.of("red", "oak", "table", "lamp", "steel", "chair", "linen", "shelf", "small", "round");
 
-  private final LocalCluster cluster = LocalCluster.of(NODES, "--log-max-bytes", "1mb");
-
   @BeforeAll
-  void awaitVersion() {
+  void start() {
+    cluster = LocalCluster.of(NODES, "--log-max-bytes", "1mb");
     cluster.awaitVersion();
-  }
-
-  @AfterAll
-  void stop() {
-    cluster.close();
   }
 
   /** An order with random ids and numbers. Each item adds about 100 bytes. */

@@ -6,35 +6,27 @@ import heartwood.resp.Reply;
 import heartwood.tests.cluster.LocalCluster;
 import heartwood.tests.cluster.RawConnection;
 import heartwood.tests.cluster.Replied;
+import heartwood.tests.rig.ClusterPerClass;
 import heartwood.testsupport.Await;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** MONITOR, INFO, CLIENT LIST and SLOWLOG on the proxy ports of a leader and a follower. */
 @Tag("slow")
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
-class ProxyObservationTest {
+class ProxyObservationTest extends ClusterPerClass {
   private static final Reply OK = new Reply.SimpleString("OK");
 
-  private final LocalCluster cluster = LocalCluster.of(2);
-
   @BeforeAll
-  void awaitVersion() {
+  void start() {
+    cluster = LocalCluster.of(2);
     cluster.awaitVersion();
-  }
-
-  @AfterAll
-  void stop() {
-    cluster.close();
   }
 
   private int node(boolean isLeader) {

@@ -10,8 +10,8 @@ import heartwood.tests.cluster.RawConnection;
 import heartwood.tests.rig.AlsoWithIoThreads;
 import heartwood.tests.rig.IoThreadRuns;
 import heartwood.testsupport.Await;
+import heartwood.testsupport.Unchecked;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -55,11 +55,7 @@ class PubSubTest {
   }
 
   private String publishReady() {
-    try (RawConnection publisher = proxy(1)) {
-      return say(publisher.call("PUBLISH", "ready", "?"));
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    return say(RawConnection.askAt(cluster.address(1).proxyPort(), "PUBLISH", "ready", "?"));
   }
 
   private RawConnection proxy(int node) throws IOException {
@@ -204,22 +200,14 @@ class PubSubTest {
     }
   }
 
-  private interface Action {
-    void run() throws IOException;
-  }
-
   /** The first message that a subscriber gets while something is done again and again. */
-  private static String firstMessageWhile(RawConnection subscriber, Action action) {
+  private static String firstMessageWhile(RawConnection subscriber, Unchecked.Task action) {
     List<String> heard = new ArrayList<>();
     Await.until(
         "a message",
         () -> {
-          try {
-            action.run();
-            heard.add(say(subscriber.call("PING")));
-          } catch (IOException e) {
-            throw new UncheckedIOException(e);
-          }
+          Unchecked.run(action);
+          heard.add(say(subscriber.ask("PING")));
           return !heard.get(heard.size() - 1).equals("pong ");
         });
     return heard.get(heard.size() - 1);
@@ -239,20 +227,16 @@ class PubSubTest {
 
     @Override
     public void run() {
-      try {
-        boolean wasLast = false;
-        for (int i = 0; !wasLast; i++) {
-          wasLast = isLast;
-          String message = getName() + " " + (wasLast ? "end" : i);
-          String reply = say(connection.call("PUBLISH", "numbers", message));
-          if (reply.matches("[0-9]+")) {
-            acknowledged.add(message);
-          } else if (reply.contains("UNCERTAIN")) {
-            uncertain.add(message);
-          }
+      boolean wasLast = false;
+      for (int i = 0; !wasLast; i++) {
+        wasLast = isLast;
+        String message = getName() + " " + (wasLast ? "end" : i);
+        String reply = say(connection.ask("PUBLISH", "numbers", message));
+        if (reply.matches("[0-9]+")) {
+          acknowledged.add(message);
+        } else if (reply.contains("UNCERTAIN")) {
+          uncertain.add(message);
         }
-      } catch (IOException e) {
-        throw new UncheckedIOException(e);
       }
     }
 

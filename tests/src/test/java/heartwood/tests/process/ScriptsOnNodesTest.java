@@ -124,15 +124,7 @@ class ScriptsOnNodesTest {
       Await.until(
           "the follower has the script and the key",
           BUDGET_USED,
-          () -> {
-            try {
-              return redirect
-                  .call("EVALSHA_RO", reading, "1", "n")
-                  .equals(Reply.BulkString.utf8("5"));
-            } catch (IOException e) {
-              throw new IllegalStateException(e);
-            }
-          });
+          () -> redirect.ask("EVALSHA_RO", reading, "1", "n").equals(Reply.BulkString.utf8("5")));
     }
   }
 

@@ -75,13 +75,7 @@ class TimeTravelTest {
       for (RawConnection each : List.of(leader, follower)) {
         Await.until(
             "so long ago it was new already",
-            () -> {
-              try {
-                return text(each.call("AT", "-300ms", "GET", "ago")).equals("new");
-              } catch (IOException e) {
-                throw new IllegalStateException(e);
-              }
-            });
+            () -> text(each.ask("AT", "-300ms", "GET", "ago")).equals("new"));
       }
     }
   }

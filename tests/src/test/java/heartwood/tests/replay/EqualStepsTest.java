@@ -23,11 +23,11 @@ import heartwood.storage.version.VersionedStore;
 import heartwood.tests.cluster.Replied;
 import heartwood.tests.rig.SteadyFlags;
 import heartwood.testsupport.Await;
+import heartwood.testsupport.Unchecked;
 import heartwood.tools.client.ClientOptions;
 import heartwood.tools.client.RespConnection;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -170,11 +170,7 @@ class EqualStepsTest {
   }
 
   private static String info(RespConnection client) {
-    try {
-      return Replied.text(call(client, "INFO everything"));
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    return Unchecked.get(() -> Replied.text(call(client, "INFO everything")));
   }
 
   private static void requireAllCommands(String statistics) {

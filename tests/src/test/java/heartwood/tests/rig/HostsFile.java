@@ -1,6 +1,7 @@
 package heartwood.tests.rig;
 
 import heartwood.tests.cluster.ClusterLayout;
+import heartwood.testsupport.ProcessRun;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,10 +16,8 @@ public record HostsFile(Path path) {
   }
 
   /** Makes every later look-up block for ever: the file becomes a pipe without a writer. */
-  public void hang() throws IOException, InterruptedException {
-    if (new ProcessBuilder("mkfifo", draft().toString()).start().waitFor() != 0) {
-      throw new IOException("mkfifo failed for " + draft());
-    }
+  public void hang() throws IOException {
+    ProcessRun.of("mkfifo", draft().toString()).requireSuccess();
     Files.move(draft(), path, StandardCopyOption.ATOMIC_MOVE);
   }
 

@@ -1,6 +1,7 @@
 package heartwood.tests.tls;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertAll;
 
 import heartwood.tests.cluster.LocalCluster;
 import heartwood.tests.rig.Certificates;
@@ -96,17 +97,16 @@ class TlsRolloutTest {
     for (int node : NODES) {
       int port = cluster.address(node).proxyPort();
       int other = cluster.address(node % NODES.size() + 1).proxyPort();
-      loads.add(new SteadyLoad(name + node, port, other, operator));
+      loads.add(new SteadyLoad(cluster, name + node, port, other, operator));
     }
-    loads.forEach(load -> load.awaitMoreRounds(ROUNDS));
+    loads.forEach(load -> load.awaitMore(ROUNDS));
   }
 
   private void stopLoads() {
     List<SteadyLoad> running = List.copyOf(loads);
     loads.clear();
-    running.forEach(SteadyLoad::stop);
-    running.forEach(SteadyLoad::close);
-    rounds += running.stream().mapToLong(SteadyLoad::rounds).sum();
+    assertAll(running.stream().map(load -> load::close));
+    rounds += running.stream().mapToLong(SteadyLoad::successes).sum();
   }
 
   private void setOnAll(String... settings) {
@@ -114,7 +114,7 @@ class TlsRolloutTest {
       assertThat(set(node, settings)).isEqualTo("OK");
     }
     awaitOnAll("tls_outdated_links", "0");
-    loads.forEach(load -> load.awaitMoreRounds(ROUNDS));
+    loads.forEach(load -> load.awaitMore(ROUNDS));
   }
 
   private String set(int node, String... settings) {

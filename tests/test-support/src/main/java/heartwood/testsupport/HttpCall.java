@@ -1,5 +1,7 @@
 package heartwood.testsupport;
 
+import static heartwood.testsupport.Await.BOUND;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -9,12 +11,10 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandler;
 import java.net.http.HttpResponse.BodyHandlers;
-import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
 /** One HTTP request to a port on loopback, with a time limit. Confined to one thread. */
 public final class HttpCall {
-  private static final Duration BOUND = Duration.ofMinutes(2);
   private static final HttpClient CLIENT = HttpClient.newHttpClient();
 
   private final HttpRequest.Builder request;

@@ -10,11 +10,7 @@ import java.util.stream.Stream;
 /** A temporary directory that is deleted with its contents on close. Immutable. */
 public record ScratchDirectory(Path path) implements AutoCloseable {
   public static ScratchDirectory create(String prefix) {
-    try {
-      return new ScratchDirectory(Files.createTempDirectory(prefix));
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    return Unchecked.get(() -> new ScratchDirectory(Files.createTempDirectory(prefix)));
   }
 
   /** Deletes what it can: a process that was just killed may still change the files. */

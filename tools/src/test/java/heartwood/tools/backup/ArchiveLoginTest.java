@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.server.ServerNode;
 import heartwood.server.config.ConfigReader;
+import heartwood.testsupport.Await;
 import heartwood.tools.Main;
 import heartwood.tools.cluster.FreeBasePort;
 import heartwood.tools.console.ExitCode;
@@ -95,6 +96,6 @@ class ArchiveLoginTest {
   }
 
   private void awaitOutput(String text) {
-    TestNode.await(text, () -> output.toString().contains(text));
+    Await.until(text, () -> output.toString().contains(text));
   }
 }

@@ -1,17 +1,18 @@
 package heartwood.tools.backup;
 
+import static heartwood.tools.backup.ArchiveUpkeepTest.files;
 import static heartwood.tools.backup.ToolRun.failing;
 import static heartwood.tools.backup.ToolRun.succeeding;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.server.backup.BackupService;
 import heartwood.storage.Directories;
+import heartwood.testsupport.Await;
+import heartwood.testsupport.Proxies;
 import heartwood.tools.client.RespConnection;
 import heartwood.tools.console.ExitCode;
 import io.netty.buffer.Unpooled;
 import java.lang.management.ManagementFactory;
-import java.lang.reflect.InvocationHandler;
-import java.lang.reflect.Proxy;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -134,7 +135,7 @@ class ArchiveTest {
       }
     }
 
-    assertThat(files("base-")).hasSize(3);
+    assertThat(files(archive, "base-")).hasSize(3);
     assertThat(failing("restore", archive, "--dir", restored, "--at", "-1h"))
         .contains("does not reach");
     succeeding("restore", archive, "--dir", restored, "--at", "-7d");
@@ -154,14 +155,14 @@ class ArchiveTest {
     try (TestNode node = new TestNode(source, SMALL_LOG)) {
       long archived = node.info("archive_last_index");
       fillLog(node);
-      TestNode.await("the log is cut", () -> node.info("raft_first_log_index") > 1);
+      Await.until("the log is cut", () -> node.info("raft_first_log_index") > 1);
       assertThat(node.info("raft_first_log_index")).isLessThanOrEqualTo(archived + 1);
       assertThat(archive(node)).doesNotContain("gap", "cannot prove", "saved");
 
       long next = node.info("archive_last_index") + 1;
       node.run("CONFIG SET archive-hold-bytes 0");
       fillLog(node);
-      TestNode.await("the log is cut", () -> node.info("raft_first_log_index") > next);
+      Await.until("the log is cut", () -> node.info("raft_first_log_index") > next);
       node.run("SET last 1");
       assertThat(archive(node)).contains("gap in the archive", "saved");
 
@@ -176,18 +177,13 @@ class ArchiveTest {
   void entriesThatAnotherArchiverHasJustSavedAreNoFork() throws Exception {
     List<String> events = new ArrayList<>();
     try (TestNode node = new TestNode(source)) {
-      InvocationHandler slowListing =
-          (proxy, method, arguments) -> {
-            if (method.getName().equals("list")) {
-              node.run("INCR a");
-              archive(node);
-            }
-            return method.invoke(new FolderStorage(archive), arguments);
+      Runnable overtake =
+          () -> {
+            node.run("INCR a");
+            archive(node);
           };
-      Object storage =
-          Proxy.newProxyInstance(
-              Storage.class.getClassLoader(), new Class<?>[] {Storage.class}, slowListing);
-      try (Archiver second = archiver(node, (Storage) storage, events)) {
+      Storage storage = Proxies.before(Storage.class, new FolderStorage(archive), "list", overtake);
+      try (Archiver second = archiver(node, storage, events)) {
         second.saveLog();
         node.run("SET b 1");
         second.saveLog();
@@ -273,7 +269,7 @@ class ArchiveTest {
         archive(node);
       }
     }
-    List<Path> segments = files("log-");
+    List<Path> segments = files(archive, "log-");
     Path middle = segments.get(1);
 
     Files.write(middle, Files.readAllBytes(segments.get(2)));
@@ -296,7 +292,7 @@ class ArchiveTest {
       node.run("SET b 2");
       archive(node);
     }
-    Files.write(Collections.max(files("log-")), new byte[0]);
+    Files.write(Collections.max(files(archive, "log-")), new byte[0]);
 
     assertThat(succeeding("restore", archive, "--dir", restored, "--at", early))
         .contains("1 keys", "The password comes from an earlier file");
@@ -391,7 +387,7 @@ class ArchiveTest {
     return succeeding(words.toArray());
   }
 
-  private static Archiver archiver(TestNode node, Storage storage, List<String> events) {
+  static Archiver archiver(TestNode node, Storage storage, List<String> events) {
     return new Archiver(
         new Nodes(List.of(node.options()), TestNode.BOUND),
         storage,
@@ -403,11 +399,5 @@ class ArchiveTest {
     for (int i = 0; i < 10; i++) {
       node.run("SET filler " + "x".repeat(200_000));
     }
-  }
-
-  private List<Path> files(String prefix) {
-    return Directories.list(Directories.list(archive).get(0)).stream()
-        .filter(file -> String.valueOf(file.getFileName()).startsWith(prefix))
-        .toList();
   }
 }

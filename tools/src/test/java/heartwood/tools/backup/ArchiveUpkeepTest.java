@@ -34,7 +34,7 @@ class ArchiveUpkeepTest {
     try (TestNode node = new TestNode(directory.resolve("node"))) {
       for (int lost = 0, count = 1; lost < count; lost++) {
         Path archive = directory.resolve("archive" + lost);
-        try (Archiver archiver = archiver(node, new FolderStorage(archive))) {
+        try (Archiver archiver = ArchiveTest.archiver(node, new FolderStorage(archive), events)) {
           node.run("FLUSHALL");
           saveTwoBases(node, archiver);
           count = files(archive, "").size();
@@ -65,7 +65,7 @@ class ArchiveUpkeepTest {
       for (int i = 0; i < 12; i++) {
         boolean isRunning = i % 2 == 0;
         node.run("INCR count");
-        try (Archiver archiver = archiver(node, new FolderStorage(archive))) {
+        try (Archiver archiver = ArchiveTest.archiver(node, new FolderStorage(archive), events)) {
           archiver.saveLog();
           archiver.saveBase();
           node.run("INCR count");
@@ -129,7 +129,7 @@ class ArchiveUpkeepTest {
   void verifyNamesAHoleBetweenTwoBases() throws Exception {
     Path archive = directory.resolve("archive");
     try (TestNode node = new TestNode(directory.resolve("node"));
-        Archiver archiver = archiver(node, new FolderStorage(archive))) {
+        Archiver archiver = ArchiveTest.archiver(node, new FolderStorage(archive), events)) {
       saveTwoBases(node, archiver);
       Files.delete(files(archive, "log-").get(2));
       archiver.checkFiles();
@@ -213,15 +213,7 @@ class ArchiveUpkeepTest {
     }
   }
 
-  private Archiver archiver(TestNode node, Storage storage) {
-    return new Archiver(
-        new Nodes(List.of(node.options()), TestNode.BOUND),
-        storage,
-        new Archiver.Settings(Duration.ofDays(1), Duration.ofDays(7), 0),
-        events::add);
-  }
-
-  private static List<Path> files(Path archive, String prefix) {
+  static List<Path> files(Path archive, String prefix) {
     return Directories.list(Directories.list(archive).get(0)).stream()
         .filter(file -> String.valueOf(file.getFileName()).startsWith(prefix))
         .sorted()

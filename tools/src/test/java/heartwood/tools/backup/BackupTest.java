@@ -9,6 +9,7 @@ import heartwood.server.AdjustableClock;
 import heartwood.server.StartException;
 import heartwood.server.backup.Backups.Point;
 import heartwood.storage.Directories;
+import heartwood.testsupport.Await;
 import heartwood.tools.client.RedisClient;
 import heartwood.tools.console.ExitCode;
 import java.io.IOException;
@@ -148,7 +149,7 @@ class BackupTest {
         .contains("2 keys", "1 of them have expired");
 
     try (TestNode node = new TestNode(restored)) {
-      TestNode.await("the key is swept", () -> node.info("expired_keys") == 1);
+      Await.until("the key is swept", () -> node.info("expired_keys") == 1);
       assertThat(node.call("MGET", "session", "kept")).isEqualTo("(nil) k");
       assertThat(node.call("AT", "#restored", "GET", "session")).isEqualTo("s");
     }
@@ -317,12 +318,12 @@ class BackupTest {
           RedisClient third = new RedisClient(node.options())) {
         second.call("RAFT", "COPY");
         third.call("RAFT", "COPY");
-        TestNode.await("two copies", () -> copies().size() == 2);
+        Await.until("two copies", () -> copies().size() == 2);
         assertThat(node.call("RAFT", "COPY")).startsWith("(error) BUSY");
         assertThat(node.call("RAFT", "READCOPY", "100")).contains("has no copy");
       }
 
-      TestNode.await("no copy", () -> copies().isEmpty());
+      Await.until("no copy", () -> copies().isEmpty());
     }
   }
 

@@ -2,6 +2,7 @@ package heartwood.tools.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import heartwood.testsupport.Await;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -29,12 +30,12 @@ class DefragCommandTest {
       for (int i = 0; i < 8; i++) {
         node.run("SET large" + i + " " + "x".repeat(VALUE_BYTES));
       }
-      TestNode.await("a checkpoint", () -> node.info("data_bytes") > 8 * VALUE_BYTES);
+      Await.until("a checkpoint", () -> node.info("data_bytes") > 8 * VALUE_BYTES);
       node.run("DEL large0 large1 large2 large3 large4 large5 large6 large7");
-      TestNode.await("free pages", () -> node.info("data_bytes") < VALUE_BYTES);
-      TestNode.await("their report", () -> node.info("state_free_bytes") > 7 * VALUE_BYTES);
+      Await.until("free pages", () -> node.info("data_bytes") < VALUE_BYTES);
+      Await.until("their report", () -> node.info("state_free_bytes") > 7 * VALUE_BYTES);
       node.run("CONFIG SET history-retention 1h", "CLIENT SETNAME v1", "SET kept 1");
-      TestNode.await("an old version in the file", () -> node.info("history_versions") > 0);
+      Await.until("an old version in the file", () -> node.info("history_versions") > 0);
 
       assertThat(ToolRun.succeeding("defrag", "-p", node.port())).contains(": freed ");
 

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
 import heartwood.server.net.tls.Identity;
+import heartwood.testsupport.Await;
 import heartwood.testsupport.ProcessRun;
 import heartwood.tools.Main;
 import heartwood.tools.client.ClientTls;
@@ -109,7 +110,7 @@ class S3CommandsTest {
       FutureTask<ToolRun> archiver =
           new FutureTask<>(() -> run(s3.endpoint(), (Object[]) line.split(" ", -1)));
       new Thread(archiver).start();
-      TestNode.await("a base backup", () -> node.info("backup_last_time") > 0);
+      Await.until("a base backup", () -> node.info("backup_last_time") > 0);
 
       s3.rejectionCode = "InvalidAccessKeyId";
       s3.rejectionStatus = 403;

@@ -1,13 +1,13 @@
 package heartwood.tools.backup;
 
+import heartwood.tests.cluster.FreePorts;
 import heartwood.testsupport.RealServer;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import software.amazon.awssdk.services.s3.S3Client;
 
@@ -32,18 +32,15 @@ final class SeaweedFs implements AutoCloseable {
             + " -volume.minFreeSpace=0 -filer.localSocket=filer.sock -s3 -s3.config=s3.json"
             + " -s3.localSocket=s3.sock -s3.port.iceberg=0";
     command.addAll(List.of(flags.split(" ", -1)));
-    List<ServerSocket> reserved = new ArrayList<>();
+    List<Integer> ports = FreePorts.find(8);
+    Iterator<Integer> unused = ports.iterator();
     for (String part : List.of("s3", "master", "volume", "filer")) {
       for (String flag : List.of(".port=", ".port.grpc=")) {
-        ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-        reserved.add(socket);
-        command.add("-" + part + flag + socket.getLocalPort());
+
+        command.add("-" + part + flag + unused.next());
       }
     }
-    port = reserved.get(0).getLocalPort();
-    for (ServerSocket socket : reserved) {
-      socket.close();
-    }
+    port = ports.get(0);
     process =
         new ProcessBuilder(command)
             .directory(directory.toFile())

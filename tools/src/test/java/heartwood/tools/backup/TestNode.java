@@ -7,17 +7,16 @@ import heartwood.server.BootPeriod;
 import heartwood.server.ServerNode;
 import heartwood.server.config.ConfigException;
 import heartwood.server.config.ConfigReader;
-import heartwood.testsupport.Await;
+import heartwood.tests.cluster.Replied;
 import heartwood.testsupport.SingleNode;
+import heartwood.testsupport.Unchecked;
 import heartwood.tools.client.ClientOptions;
 import heartwood.tools.client.RedisClient;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
-import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -49,11 +48,7 @@ final class TestNode implements AutoCloseable {
 
   /** The reply as text, with spaces between the elements of an array. */
   String call(String... words) {
-    try {
-      return text(client.call(words));
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    return Unchecked.get(() -> text(client.call(words)));
   }
 
   /** Runs commands that must succeed. Their words are divided by spaces. */
@@ -69,12 +64,8 @@ final class TestNode implements AutoCloseable {
   }
 
   long info(String field) {
-    return call("INFO", "everything")
-        .lines()
-        .filter(line -> line.startsWith(field + ":"))
-        .mapToLong(line -> Long.parseLong(line.substring(field.length() + 1)))
-        .findFirst()
-        .orElseThrow();
+    Reply info = Unchecked.get(() -> client.call("INFO", "everything"));
+    return Long.parseLong(Replied.fields(info).get(field));
   }
 
   static String text(Reply reply) {
@@ -97,10 +88,6 @@ final class TestNode implements AutoCloseable {
         Files.copy(path, to.resolve(from.relativize(path).toString()));
       }
     }
-  }
-
-  static void await(String what, BooleanSupplier condition) {
-    Await.until(what, condition);
   }
 
   @Override

@@ -3,6 +3,7 @@ package heartwood.tools.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.server.version.ClusterVersion;
+import heartwood.testsupport.Await;
 import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
@@ -28,8 +29,7 @@ class UsageCommandTest {
   @Test
   void aShownPatternDeletesItsKeysAndNoOthers(@TempDir Path directory) throws Exception {
     try (TestNode node = new TestNode(directory)) {
-      TestNode.await(
-          "the version", () -> node.info("raft_cluster_version") == ClusterVersion.LATEST);
+      Await.until("the version", () -> node.info("raft_cluster_version") == ClusterVersion.LATEST);
       node.call("EVAL", FILL, "0");
       node.run("SELECT 9", "SET gone 1", "FLUSHDB", "SELECT 0");
       node.run("ACL SETUSER some on >pw +info +select +@history %R~img* %W~*");

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.server.ServerNode;
 import heartwood.server.config.ConfigReader;
+import heartwood.testsupport.Await;
 import heartwood.tools.cluster.FreeBasePort;
 import heartwood.tools.status.StatusSource;
 import java.nio.file.Path;
@@ -59,7 +60,7 @@ class WrongPortTest {
   private static String watchProblem(int port, String token) {
     StatusSource source = new StatusSource(List.of("127.0.0.1:" + port), token);
     String[] problem = {""};
-    TestNode.await(
+    Await.until(
         "an answer",
         () -> {
           problem[0] = source.look().nodes().get(0).problem();

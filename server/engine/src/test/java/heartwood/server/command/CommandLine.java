@@ -1,9 +1,15 @@
 package heartwood.server.command;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import heartwood.server.command.spec.KeyPositions;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiPredicate;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** A command as one types it: words, in quotes where they hold spaces or {@code \xHH}. */
 public final class CommandLine {
@@ -38,5 +44,20 @@ public final class CommandLine {
       words.add(word.toByteArray());
     }
     return words.toArray(new byte[0][]);
+  }
+
+  /** The keys that a key finder sees in a request. It must accept the request. */
+  public static List<String> keysOf(Arguments args, BiPredicate<Arguments, KeyPositions> finder) {
+    KeyPositions positions = new KeyPositions();
+    assertThat(finder.test(args, positions)).isTrue();
+    return IntStream.range(0, positions.count())
+        .map(positions::position)
+        .mapToObj(args::text)
+        .toList();
+  }
+
+  /** The words of a command, one char per byte. */
+  public static List<String> words(byte[][] command) {
+    return Stream.of(command).map(word -> new String(word, StandardCharsets.ISO_8859_1)).toList();
   }
 }

@@ -4,9 +4,7 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import heartwood.server.command.spec.KeyPositions;
 import java.lang.management.ManagementFactory;
-import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -190,13 +188,6 @@ class CommandTableTest {
 
   private List<String> keys(String... request) {
     Arguments args = Arguments.of(request);
-    CommandSpec spec = requireNonNull(table.lookup(args));
-    KeyPositions positions = new KeyPositions();
-    assertThat(spec.findKeys(args, positions)).isTrue();
-    List<String> keys = new ArrayList<>();
-    for (int i = 0; i < positions.count(); i++) {
-      keys.add(args.text(positions.position(i)));
-    }
-    return keys;
+    return CommandLine.keysOf(args, requireNonNull(table.lookup(args))::findKeys);
   }
 }

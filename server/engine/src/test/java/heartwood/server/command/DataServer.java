@@ -2,12 +2,17 @@ package heartwood.server.command;
 
 import static java.util.Objects.requireNonNull;
 
+import heartwood.resp.ReplySink;
 import heartwood.server.command.data.DataType;
+import heartwood.server.command.transaction.CommandQueue;
+import heartwood.server.command.transaction.TransactionCommands;
+import heartwood.server.command.transaction.TransactionRequest;
 import heartwood.server.keyspace.CommandContext;
 import heartwood.server.keyspace.ExpirySweep;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.StrictStore;
 import heartwood.server.keyspace.author.Author;
+import heartwood.server.keyspace.job.JobLimits;
 import heartwood.server.search.index.Backfill;
 import heartwood.server.search.index.Indexer;
 import heartwood.server.types.DataCommands;
@@ -16,7 +21,9 @@ import heartwood.storage.Applied;
 import heartwood.storage.ReadTxn;
 import heartwood.storage.Store;
 import heartwood.storage.WriteTxn;
+import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -117,17 +124,53 @@ public final class DataServer implements Server {
     if (spec.isRead()) {
       executor.read(spec.keyspaceCommand(), args, database, present.read(), context(), sink);
     } else {
-      revision++;
-      executor.write(
-          spec.keyspaceCommand(),
-          args,
-          database,
-          present.write(revision, spec.id()),
-          context().by(author),
-          sink);
+      write(spec, args, sink);
       maybeEndEntry();
     }
     return sink.take();
+  }
+
+  /** Runs a write as the next revision, and leaves its entry open. */
+  public void write(CommandSpec spec, Arguments args, ReplySink reply) {
+    WriteTxn txn = present.write(++revision, spec.id());
+    executor.write(spec.keyspaceCommand(), args, database, txn, context().by(author), reply);
+  }
+
+  /** The same for the id of any command, also an internal one. Returns the reply. */
+  public Object write(int commandId, Arguments args) {
+    TreeSink reply = new TreeSink();
+    write(table.requireId(commandId), args, reply);
+    return reply.take();
+  }
+
+  /** Runs commands as one revision, and leaves its entry open. */
+  public Object exec(List<byte[][]> commands) {
+    CommandQueue queued = new CommandQueue();
+    for (byte[][] command : commands) {
+      Arguments args = Arguments.of(command);
+      queued.add(requireNonNull(table.lookup(args)), args);
+    }
+    return write(
+        TransactionCommands.of(table).run().id(),
+        TransactionRequest.of(ByteBuffer.allocate(0), queued));
+  }
+
+  /**
+   * Logs the slices that a leader would log for a REWIND, and returns the reply of the last one.
+   *
+   * @param goesOn is asked between two slices, with the number of earlier such calls
+   */
+  public Object rewind(String line, JobLimits limits, IntPredicate goesOn) {
+    long job = revision + 1;
+    Object reply =
+        write(
+            SlicedRewind.BEGIN, SlicedRewind.begin(Arguments.of(CommandLine.parse(line)), limits));
+    endEntry();
+    for (int slices = 0; reply.equals("UNFINISHED") && goesOn.test(slices); slices++) {
+      reply = write(SlicedRewind.SLICE, SlicedRewind.slice(job));
+      endEntry();
+    }
+    return reply;
   }
 
   /** Runs a read as of a revision of the past. */

@@ -3,16 +3,14 @@ package heartwood.server.command;
 import heartwood.testsupport.Installed;
 import heartwood.testsupport.RealServer;
 import heartwood.testsupport.RedisProcess;
+import heartwood.testsupport.Unchecked;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 
 /** A real server, on a socket of its own, to compare ourselves with. */
 public final class RealRedis implements Server {
@@ -20,7 +18,6 @@ public final class RealRedis implements Server {
   private final RedisProcess process;
   private final SocketChannel channel;
   private final RespChannel wire;
-  private final ByteBuffer buffer = ByteBuffer.allocate(1 << 16);
 
   private RealRedis(RedisProcess process) throws IOException {
     this.process = process;
@@ -35,11 +32,7 @@ public final class RealRedis implements Server {
 
   public static RealRedis start(RealServer server, String... flags) {
     Installed.requireReferenceFloats();
-    try {
-      return new RealRedis(RedisProcess.start(server, flags));
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    return Unchecked.get(() -> new RealRedis(RedisProcess.start(server, flags)));
   }
 
   /** Opens another connection, which the caller must close. */
@@ -49,11 +42,7 @@ public final class RealRedis implements Server {
 
   @Override
   public Object call(byte[]... command) {
-    List<String> words = new ArrayList<>();
-    for (byte[] argument : command) {
-      words.add(new String(argument, StandardCharsets.ISO_8859_1));
-    }
-    return RespTree.parse(send(words.toArray(new String[0])));
+    return RespTree.parse(send(CommandLine.words(command).toArray(String[]::new)));
   }
 
   /**
@@ -61,25 +50,19 @@ public final class RealRedis implements Server {
    * connection must be in RESP3 and have a pattern of its own.
    */
   public List<String> messagesOf(byte[]... command) {
-    try {
-      String end = "the end";
-      wire.write(
-          Stream.of(command).map(word -> new String(word, StandardCharsets.ISO_8859_1)).toList());
-      wire.write(List.of("ECHO", end));
-      List<String> messages = new ArrayList<>();
-      while (true) {
-        Object value = RespTree.parsePlain(wire.receive());
-        if (value.equals(end)) {
-          return messages;
-        } else if (value.equals(">4")) {
-          wire.receive(); // pmessage
-          wire.receive(); // the pattern
-          messages.add(
-              RespTree.parsePlain(wire.receive()) + " " + RespTree.parsePlain(wire.receive()));
-        }
+    String end = "the end";
+    write(CommandLine.words(command));
+    write(List.of("ECHO", end));
+    List<String> messages = new ArrayList<>();
+    while (true) {
+      Object value = RespTree.parsePlain(receive());
+      if (value.equals(end)) {
+        return messages;
+      } else if (value.equals(">4")) {
+        receive(); // pmessage
+        receive(); // the pattern
+        messages.add(RespTree.parsePlain(receive()) + " " + RespTree.parsePlain(receive()));
       }
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
     }
   }
 
@@ -102,48 +85,31 @@ public final class RealRedis implements Server {
 
   /** Sends commands whose words are separated by spaces, and drops their replies. */
   public void pipeline(String... lines) {
-    try {
-      for (String line : lines) {
-        wire.write(List.of(line.split(" ", -1)));
-      }
-      for (int i = 0; i < lines.length; i++) {
-        wire.receive();
-      }
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
+    for (String line : lines) {
+      write(List.of(line.split(" ", -1)));
+    }
+    for (int i = 0; i < lines.length; i++) {
+      receive();
     }
   }
 
   /** Like {@link #pipeline}, but does not parse the replies, so they may be very long. */
   public void pipelineUnparsed(List<String> lines) {
-    try {
-      for (String line : lines) {
-        wire.write(List.of(line.split(" ", -1)));
-      }
-      wire.write(List.of("ECHO", "the end"));
-      String tail = "";
-      while (!tail.endsWith("the end\r\n")) {
-        int length = channel.read(buffer.clear());
-        if (length < 0) {
-          throw new IOException("closed");
-        }
-        int last = Math.min(length, 16);
-        tail = tail.substring(Math.max(0, tail.length() - 16));
-        tail += new String(buffer.array(), length - last, last, StandardCharsets.ISO_8859_1);
-      }
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    Unchecked.get(() -> wire.pipelineUnparsed(lines));
   }
 
   /** The reply as it goes over the wire, one char per byte; so are the words. */
   public String send(String... words) {
-    try {
-      wire.write(List.of(words));
-      return wire.receive();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    write(List.of(words));
+    return receive();
+  }
+
+  private void write(List<String> words) {
+    Unchecked.run(() -> wire.write(words));
+  }
+
+  private String receive() {
+    return Unchecked.get(wire::receive);
   }
 
   @Override

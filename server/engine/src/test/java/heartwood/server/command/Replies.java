@@ -1,11 +1,17 @@
 package heartwood.server.command;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** Replies made comparable: what Redis leaves without order is sorted. */
 public final class Replies {
@@ -106,5 +112,21 @@ public final class Replies {
     }
     groups.sort(Comparator.naturalOrder());
     return groups;
+  }
+
+  public static List<?> list(@Nullable Object reply) {
+    if (reply instanceof List<?> list) {
+      return list;
+    }
+    throw new AssertionError("not an array: " + reply);
+  }
+
+  /** An array of names and values, in its order. No name may repeat. */
+  public static Map<String, Object> map(Object reply) {
+    Map<String, Object> map = new LinkedHashMap<>();
+    for (Iterator<?> each = list(reply).iterator(); each.hasNext(); ) {
+      assertThat(map.put(each.next().toString(), each.next())).as("a repeated name").isNull();
+    }
+    return map;
   }
 }

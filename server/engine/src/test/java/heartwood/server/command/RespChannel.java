@@ -1,5 +1,6 @@
 package heartwood.server.command;
 
+import heartwood.testsupport.Texts;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
@@ -17,11 +18,11 @@ public final class RespChannel {
   }
 
   public void write(List<String> words) throws IOException {
-    StringBuilder request = new StringBuilder("*" + words.size() + "\r\n");
-    for (String word : words) {
-      request.append('$').append(word.length()).append("\r\n").append(word).append("\r\n");
-    }
-    ByteBuffer bytes = ByteBuffer.wrap(request.toString().getBytes(StandardCharsets.ISO_8859_1));
+    writeText(Texts.request(words.toArray(String[]::new)));
+  }
+
+  private void writeText(String text) throws IOException {
+    ByteBuffer bytes = ByteBuffer.wrap(Texts.latin1(text));
     while (bytes.hasRemaining()) {
       channel.write(bytes);
     }
@@ -30,16 +31,32 @@ public final class RespChannel {
   public String receive() throws IOException {
     int length = RespTree.completeLength(received.toString());
     while (length < 0) {
-      buffer.clear();
-      if (channel.read(buffer) < 0) {
-        throw new IOException("closed; so far: " + received);
-      }
-      buffer.flip();
-      received.append(StandardCharsets.ISO_8859_1.decode(buffer));
+      read();
       length = RespTree.completeLength(received.toString());
     }
     String reply = received.substring(0, length);
     received.delete(0, length);
     return reply;
+  }
+
+  /**
+   * Sends inline commands in one write. Returns their replies unparsed, so they may be very long.
+   */
+  public String pipelineUnparsed(List<String> lines) throws IOException {
+    writeText(String.join("\r\n", lines) + "\r\nECHO the-end\r\n");
+    while (received.indexOf("the-end\r\n", received.length() - 16) < 0) {
+      read();
+    }
+    String replies = received.toString();
+    received.setLength(0);
+    return replies;
+  }
+
+  private void read() throws IOException {
+    int length = channel.read(buffer.clear());
+    if (length < 0) {
+      throw new IOException("closed; so far: " + received);
+    }
+    received.append(new String(buffer.array(), 0, length, StandardCharsets.ISO_8859_1));
   }
 }

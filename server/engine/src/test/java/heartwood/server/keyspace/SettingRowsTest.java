@@ -6,7 +6,6 @@ import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandSpec;
 import heartwood.server.command.CommandTable;
 import heartwood.server.command.DataServer;
-import heartwood.server.command.TreeSink;
 import heartwood.server.command.settings.SharedSetting;
 import heartwood.server.keyspace.settings.SettingRow;
 import heartwood.server.types.DataCommands;
@@ -81,13 +80,7 @@ class SettingRowsTest {
   }
 
   private void set(String name, String value) {
-    server.executor.write(
-        commandFor(name).keyspaceCommand(),
-        Arguments.of("CONFIG", "SET", name, value),
-        0,
-        server.store.write(++server.revision),
-        server.context(),
-        new TreeSink());
+    server.write(commandFor(name).id(), Arguments.of("CONFIG", "SET", name, value));
   }
 
   private String row(String key) {

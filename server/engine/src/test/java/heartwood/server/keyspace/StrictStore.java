@@ -1,5 +1,6 @@
 package heartwood.server.keyspace;
 
+import static heartwood.testsupport.Proxies.proxy;
 import static heartwood.testsupport.Texts.remaining;
 
 import heartwood.storage.Applied;
@@ -12,9 +13,7 @@ import heartwood.storage.WriteTxn;
 import heartwood.storage.memory.MemoryTables;
 import heartwood.storage.version.VersionedStore;
 import java.lang.reflect.InvocationHandler;
-import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
-import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -102,8 +101,12 @@ public final class StrictStore implements Store {
 
   /** How many rows begin with a byte. */
   public long rowsOf(byte table) {
+    return rowsOf(committed(), table);
+  }
+
+  public static long rowsOf(Store store, byte table) {
     long count = 0;
-    try (Cursor rows = committed().read().scan(new byte[] {table}, new byte[] {++table})) {
+    try (Cursor rows = store.read().scan(new byte[] {table}, new byte[] {++table})) {
       while (rows.next()) {
         count++;
       }
@@ -246,12 +249,7 @@ public final class StrictStore implements Store {
   /** Calls the real object. Its buffers are lent, and its views and cursors are strict too. */
   private @Nullable Object forward(Object target, Method method, Object[] args, boolean isCurrent)
       throws Throwable {
-    Object result;
-    try {
-      result = method.invoke(target, args);
-    } catch (InvocationTargetException e) {
-      throw e.getTargetException();
-    }
+    Object result = method.invoke(target, args);
     Class<?> type = method.getReturnType();
     if (isCurrent) {
       String name = method.getName();
@@ -270,10 +268,6 @@ public final class StrictStore implements Store {
       return lend(buffer);
     }
     return type.isInterface() && type != List.class ? strict(type, result, isCurrent) : result;
-  }
-
-  private static <T> T proxy(Class<T> type, InvocationHandler handler) {
-    return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
   }
 
   private ByteBuffer lend(ByteBuffer buffer) {

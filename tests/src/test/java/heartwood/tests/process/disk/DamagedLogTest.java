@@ -150,7 +150,7 @@ class DamagedLogTest {
   }
 
   /** Flips a bit wherever some words stand in a file. */
-  private static void damage(Path file, String words) throws IOException {
+  static void damage(Path file, String words) throws IOException {
     byte[] bytes = Files.readAllBytes(file);
     String text = new String(bytes, StandardCharsets.ISO_8859_1);
     int count = 0;

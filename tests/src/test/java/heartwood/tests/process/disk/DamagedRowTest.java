@@ -16,8 +16,6 @@ import heartwood.testsupport.Await;
 import heartwood.testsupport.TestLog;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -129,11 +127,7 @@ class DamagedRowTest {
   }
 
   private static boolean hasCopy(RawConnection client) {
-    try {
-      return !(client.call("RAFT", "COPY") instanceof Reply.Null);
-    } catch (IOException e) {
-      throw new AssertionError(e);
-    }
+    return !(client.ask("RAFT", "COPY") instanceof Reply.Null);
   }
 
   private static void restartWithoutARow(LocalCluster cluster, int node) {
@@ -167,7 +161,8 @@ class DamagedRowTest {
   /** A row that is in LMDB, and in no log that would be replayed: the node has ended in peace. */
   private static int damageARowOfAFollower(LocalCluster cluster) throws IOException {
     int victim = fillAndStopAFollower(cluster);
-    damage(cluster.directory(victim).resolve("state/state-0/data.mdb"), "a-value-that-rots:7:");
+    DamagedLogTest.damage(
+        cluster.directory(victim).resolve("state/state-0/data.mdb"), "a-value-that-rots:7:");
     return victim;
   }
 
@@ -183,19 +178,6 @@ class DamagedRowTest {
     cluster.stop(victim);
 
     return victim;
-  }
-
-  /** Flips a bit wherever some words stand in a file. */
-  private static void damage(Path file, String words) throws IOException {
-    byte[] bytes = Files.readAllBytes(file);
-    String text = new String(bytes, StandardCharsets.ISO_8859_1);
-    int count = 0;
-    for (int at = text.indexOf(words); at >= 0; at = text.indexOf(words, at + 1)) {
-      bytes[at] ^= 1;
-      count++;
-    }
-    assertThat(count).as("places of " + words).isPositive();
-    Files.write(file, bytes);
   }
 
   private static void requireNoAnswer(RawConnection client, String... words) {

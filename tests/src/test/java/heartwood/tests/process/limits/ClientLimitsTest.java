@@ -75,18 +75,10 @@ class ClientLimitsTest {
         Await.until(
             "a write hears that there is no leader",
             () -> {
-              String error = RawConnection.errorOf(ask(connection, "SET", "key", "x"));
+              String error = RawConnection.errorOf(connection.ask("SET", "key", "x"));
               return error != null && error.startsWith("CLUSTERDOWN");
             });
       }
-    }
-  }
-
-  private static Reply ask(RawConnection connection, String... words) {
-    try {
-      return connection.call(words);
-    } catch (IOException e) {
-      throw new AssertionError(e);
     }
   }
 

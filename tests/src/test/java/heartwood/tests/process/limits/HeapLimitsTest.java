@@ -8,8 +8,8 @@ import heartwood.tests.cluster.RawConnection;
 import heartwood.tests.cluster.Replied;
 import heartwood.testsupport.Await;
 import heartwood.testsupport.TestLog;
+import heartwood.testsupport.Unchecked;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
@@ -203,10 +203,6 @@ class HeapLimitsTest {
   }
 
   private static void flush(RawConnection connection) {
-    try {
-      connection.flush();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    Unchecked.run(connection::flush);
   }
 }

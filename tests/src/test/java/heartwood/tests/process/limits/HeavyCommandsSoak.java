@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.resp.Reply;
 import heartwood.tests.cluster.ClusterLayout;
-import heartwood.tests.cluster.LocalCluster;
 import heartwood.tests.cluster.RawConnection;
 import heartwood.tests.cluster.Replied;
+import heartwood.tests.rig.ClusterPerClass;
 import heartwood.testsupport.Await;
 import java.io.IOException;
 import java.time.Duration;
@@ -14,13 +14,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
 
 /**
  * Commands that need much memory or time, at full size, through a follower of three processes. All
@@ -31,8 +29,7 @@ import org.junit.jupiter.api.TestInstance;
  * </pre>
  */
 @Tag("slow")
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
-class HeavyCommandsSoak {
+class HeavyCommandsSoak extends ClusterPerClass {
   private static final Duration BOUND = Duration.ofMinutes(3);
   private static final String[] HEAPS = System.getProperty("heaps", "256,256,256").split(",", -1);
   private static final String KB = "x".repeat(1_000);
@@ -46,7 +43,6 @@ class HeavyCommandsSoak {
     "-XX:+ExitOnOutOfMemoryError"
   };
 
-  private LocalCluster cluster;
   private RawConnection client;
   private long budgetMb;
 
@@ -78,11 +74,6 @@ class HeavyCommandsSoak {
   void allNodesLiveAndAgree() {
     client.close();
     cluster.awaitEqualStates();
-  }
-
-  @AfterAll
-  void stop() {
-    cluster.close();
   }
 
   // ---- Too much for any of these heaps ----

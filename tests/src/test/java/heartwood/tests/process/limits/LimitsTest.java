@@ -43,12 +43,7 @@ class LimitsTest {
   }
 
   private long info(String field) {
-    return Replied.text(ask("INFO", "everything"))
-        .lines()
-        .filter(line -> line.startsWith(field + ":"))
-        .mapToLong(line -> Long.parseLong(line.substring(field.length() + 1)))
-        .findFirst()
-        .orElseThrow();
+    return Long.parseLong(Replied.fields(ask("INFO", "everything")).get(field));
   }
 
   private static void assertClosed(RawConnection connection) {

@@ -10,7 +10,6 @@ import heartwood.tests.cluster.RawConnection;
 import heartwood.tests.cluster.Replied;
 import heartwood.testsupport.Await;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
@@ -119,20 +118,17 @@ class MemberHealthTest {
 
   /** The ports to which a node sends clients: what CLUSTER SLOTS lists, or SHARDS calls online. */
   private List<Long> offered(int asked, String subcommand) {
-    try (RawConnection connection = cluster.connectRedirect(asked)) {
-      List<Reply> range = elements(elements(connection.call("CLUSTER", subcommand)).get(0));
-      return subcommand.equals("SLOTS")
-          ? range.subList(2, range.size()).stream()
-              .map(node -> Replied.number(elements(node).get(1)))
-              .toList()
-          : elements(range.get(3)).stream()
-              .map(Replied::elements)
-              .filter(node -> node.contains(Reply.BulkString.utf8("online")))
-              .map(node -> Replied.number(node.get(3)))
-              .toList();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    Reply reply = RawConnection.askAt(cluster.address(asked).redirectPort(), "CLUSTER", subcommand);
+    List<Reply> range = elements(elements(reply).get(0));
+    return subcommand.equals("SLOTS")
+        ? range.subList(2, range.size()).stream()
+            .map(node -> Replied.number(elements(node).get(1)))
+            .toList()
+        : elements(range.get(3)).stream()
+            .map(Replied::elements)
+            .filter(node -> node.contains(Reply.BulkString.utf8("online")))
+            .map(node -> Replied.number(node.get(3)))
+            .toList();
   }
 
   /** A member's line of CLUSTER NODES, as a node tells it. */

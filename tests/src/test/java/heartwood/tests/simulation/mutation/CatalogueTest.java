@@ -36,22 +36,25 @@ final class CatalogueTest {
   @FieldSource("heartwood.tests.simulation.mutation.RareMutant#ALL")
   void unitTestFindsWhatTheSimulationMayMiss(RareMutant rare, @TempDir Path classes)
       throws Exception {
-    assertThat(run(rare.test(), classes)).contains("the test passed");
+    assertThat(run(classes, getClass().getName(), rare.test())).contains("the test passed");
 
     Catalogue.ALL.stream()
         .filter(each -> each.name().equals(rare.name()))
         .forEach(each -> compiler.compile(each, classes));
 
-    assertThat(run(rare.test(), classes)).contains("the test failed");
+    assertThat(run(classes, getClass().getName(), rare.test())).contains("the test failed");
   }
 
-  private static String run(String test, Path classes) throws Exception {
+  /**
+   * Returns the output of a main class. These classes precede those of the product and its tests.
+   */
+  static String run(Path classes, String main, String argument) {
     StringJoiner path = new StringJoiner(File.pathSeparator);
     path.add(classes.toString()).add(System.getProperty("java.class.path"));
     Modules.folders().forEach(each -> path.add(each.resolve("target/test-classes").toString()));
     String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-    String main = CatalogueTest.class.getName();
-    return ProcessRun.of(java, "-XX:TieredStopAtLevel=1", "-cp", path.toString(), main, test)
+
+    return ProcessRun.of(java, "-XX:TieredStopAtLevel=1", "-cp", path.toString(), main, argument)
         .output();
   }
 

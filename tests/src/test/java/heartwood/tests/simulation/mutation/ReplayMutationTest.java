@@ -5,8 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import heartwood.server.version.ClusterVersion;
 import heartwood.tests.docs.DocPages;
 import heartwood.tests.replay.Replayer;
-import heartwood.testsupport.ProcessRun;
-import java.io.File;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
@@ -62,16 +60,6 @@ class ReplayMutationTest {
     String source = "server/engine/src/main/java/heartwood/server/" + type + ".java";
     Mutant mutant = new Mutant(replacement, source, snippet, replacement, Mutant.Mode.NODE);
     new MutantCompiler(DocPages.root()).compile(mutant, classes);
-    String classPath =
-        String.join(
-            File.pathSeparator,
-            classes.toString(),
-            System.getProperty("java.class.path"),
-            DocPages.root().resolve("server/target/test-classes").toString(),
-            DocPages.root().resolve("server/engine/target/test-classes").toString());
-
-    String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-    return ProcessRun.of(java, "-XX:TieredStopAtLevel=1", "-cp", classPath, main, "" + version)
-        .output();
+    return CatalogueTest.run(classes, main, "" + version);
   }
 }

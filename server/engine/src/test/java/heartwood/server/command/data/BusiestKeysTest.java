@@ -2,18 +2,13 @@ package heartwood.server.command.data;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import heartwood.server.command.DataServer;
+import heartwood.server.command.DataRig;
 import heartwood.server.keyspace.event.BusiestKeys;
 import heartwood.testsupport.commands.RandomCommands;
 import org.junit.jupiter.api.Test;
 
-class BusiestKeysTest {
+class BusiestKeysTest extends DataRig.OfTexts {
   private final BusiestKeys keys = new BusiestKeys();
-  private final DataServer server = new DataServer();
-
-  private String call(String line) {
-    return server.ask(line).toString();
-  }
 
   @Test
   void hotKeysAreFoundAmongManyColdOnes() {

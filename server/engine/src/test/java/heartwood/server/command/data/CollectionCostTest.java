@@ -3,12 +3,11 @@ package heartwood.server.command.data;
 import static heartwood.testsupport.Texts.joined;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import heartwood.server.command.DataServer;
+import heartwood.server.command.DataRig;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -16,25 +15,14 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** How many rows commands on large collections read and write. */
-class CollectionCostTest {
+class CollectionCostTest extends DataRig.OfTexts {
   private static final int SIZE = 3000;
-
-  private final DataServer server = new DataServer();
 
   private record Cost(String reply, long reads, long writes) {}
 
   @BeforeEach
   void stopTheSweep() {
     server.sweepRows = 0;
-  }
-
-  @AfterEach
-  void noInternalErrors() {
-    assertThat(server.executor.internalErrors()).isZero();
-  }
-
-  private String call(String line) {
-    return server.ask(line).toString();
   }
 
   private Cost costOf(String line) {

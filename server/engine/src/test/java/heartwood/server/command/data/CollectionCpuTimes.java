@@ -1,12 +1,12 @@
 package heartwood.server.command.data;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-
+import heartwood.server.command.RespChannel;
 import heartwood.server.command.data.CollectionLoad.Case;
 import heartwood.server.command.data.CollectionTemplates.Round;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.net.Socket;
+import java.net.InetSocketAddress;
+import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -135,29 +135,22 @@ final class CollectionCpuTimes {
   private static final class Measured implements AutoCloseable {
     private static final Pattern ERROR = Pattern.compile("(?m)^-[A-Z].*");
 
-    private final Socket socket;
+    private final SocketChannel socket;
     private final Path threads;
-    private final byte[] buffer = new byte[1 << 16];
+    private final RespChannel wire;
 
     Measured(String port, String pid) throws IOException {
-      socket = new Socket(InetAddress.getLoopbackAddress(), Integer.parseInt(port));
-      socket.setTcpNoDelay(true);
+      socket =
+          SocketChannel.open(
+              new InetSocketAddress(InetAddress.getLoopbackAddress(), Integer.parseInt(port)));
+      socket.socket().setTcpNoDelay(true);
+      wire = new RespChannel(socket);
       threads = Path.of("/proc", pid, "task");
     }
 
     /** Sends inline commands in one write, and throws if one fails. */
     void send(List<String> lines) throws IOException {
-      String request = String.join("\r\n", lines) + "\r\nECHO the-end\r\n";
-      socket.getOutputStream().write(request.getBytes(ISO_8859_1));
-      StringBuilder replies = new StringBuilder();
-      while (replies.indexOf("the-end\r\n", replies.length() - 16) < 0) {
-        int length = socket.getInputStream().read(buffer);
-        if (length < 0) {
-          throw new IOException("the server has closed the connection");
-        }
-        replies.append(new String(buffer, 0, length, ISO_8859_1));
-      }
-      Matcher error = ERROR.matcher(replies);
+      Matcher error = ERROR.matcher(wire.pipelineUnparsed(lines));
       if (error.find()) {
         throw new AssertionError(lines.get(0) + ": " + error.group());
       }

@@ -1,19 +1,12 @@
 package heartwood.server.command.data;
 
-import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandLine;
 import heartwood.server.command.DataServer;
-import heartwood.server.command.TreeSink;
-import heartwood.server.command.transaction.CommandQueue;
-import heartwood.server.command.transaction.TransactionCommands;
-import heartwood.server.command.transaction.TransactionRequest;
 import heartwood.server.keyspace.limit.HeapTooSmallException;
 import heartwood.storage.version.VersionedStore;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -195,19 +188,6 @@ class CommandBudgetTest extends SteppedServer {
   }
 
   private String exec(List<String> commands) {
-    CommandQueue queued = new CommandQueue();
-    for (String line : commands) {
-      Arguments args = Arguments.of(CommandLine.parse(line));
-      queued.add(requireNonNull(DataServer.TABLE.lookup(args)), args);
-    }
-    TreeSink sink = new TreeSink();
-    server.executor.write(
-        TransactionCommands.of(DataServer.TABLE).run().keyspaceCommand(),
-        TransactionRequest.of(ByteBuffer.allocate(0), queued),
-        0,
-        store.write(++server.revision),
-        server.context(),
-        sink);
-    return sink.take().toString();
+    return server.exec(commands.stream().map(CommandLine::parse).toList()).toString();
   }
 }

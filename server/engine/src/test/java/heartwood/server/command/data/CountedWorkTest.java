@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandLine;
-import heartwood.server.command.DataServer;
+import heartwood.server.command.DataRig;
 import heartwood.server.command.KeyspaceCommand;
 import heartwood.server.command.TreeSink;
 import heartwood.server.keyspace.limit.LongReadException;
@@ -17,10 +17,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Work that no command announces: expired rows, long numbers and long matches. */
-class CountedWorkTest {
+class CountedWorkTest extends DataRig.OfTexts {
   private static final int EXPIRED = 500;
-
-  private final DataServer server = new DataServer();
 
   @ParameterizedTest
   @ValueSource(strings = {"DBSIZE", "HLEN h", "RANDOMKEY", "HRANDFIELD h", "HGETALL h"})
@@ -127,9 +125,5 @@ class CountedWorkTest {
     server.store.rules = version;
     call("EVAL \"return redis.pcall(" + words + ")\" 0");
     return server.keyspace.chargeSteps();
-  }
-
-  private String call(String line) {
-    return server.ask(line).toString();
   }
 }

@@ -1,23 +1,23 @@
 package heartwood.server.command.data;
 
+import static heartwood.server.command.CommandLine.words;
+
 import heartwood.server.command.RealRedis;
 import heartwood.server.command.Replies;
 import heartwood.server.command.RespChannel;
 import heartwood.server.command.RespTree;
+import heartwood.testsupport.Unchecked;
 import heartwood.testsupport.commands.CommandFamily;
 import heartwood.testsupport.commands.RandomCommands;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.channels.SocketChannel;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -186,13 +186,7 @@ final class DifferentialRun {
   }
 
   private static void write(List<Exchange> exchanges, RespChannel ours) {
-    try {
-      for (Exchange each : exchanges) {
-        ours.write(words(each.command));
-      }
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    exchanges.forEach(each -> Unchecked.run(() -> ours.write(words(each.command))));
   }
 
   private String comparable(byte[][] command, String reply) {
@@ -211,9 +205,5 @@ final class DifferentialRun {
 
   private static String excerpt(String text, int from) {
     return text.substring(from, Math.min(text.length(), from + SHOWN_CHARS));
-  }
-
-  private static List<String> words(byte[][] command) {
-    return Stream.of(command).map(word -> new String(word, StandardCharsets.ISO_8859_1)).toList();
   }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import heartwood.server.command.RealRedis;
+import heartwood.server.command.Replies;
 import heartwood.server.command.Server;
 import heartwood.storage.version.VersionedStore;
 import heartwood.testsupport.RealServer;
@@ -228,11 +229,8 @@ class DumpInteropTest extends SteppedServer {
   }
 
   private static Map<String, Object> pairs(Object reply) {
-    List<?> flat = (List<?>) reply;
     Map<String, Object> pairs = new LinkedHashMap<>();
-    for (int i = 0; i < flat.size(); i += 2) {
-      pairs.put(flat.get(i).toString().replace("\"", ""), flat.get(i + 1));
-    }
+    Replies.map(reply).forEach((name, value) -> pairs.put(name.replace("\"", ""), value));
     return pairs;
   }
 }

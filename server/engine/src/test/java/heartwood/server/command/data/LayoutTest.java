@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.server.command.Arguments;
+import heartwood.server.command.DataRig;
 import heartwood.server.command.DataServer;
 import heartwood.server.command.KeyspaceCommand;
 import heartwood.server.command.TreeSink;
@@ -18,8 +19,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 /** What commands leave in the store, and what they cost it. */
-class LayoutTest {
-  private final DataServer server = new DataServer();
+class LayoutTest extends DataRig.OfTrees {
 
   @Test
   void storedRowFormatIsUnchanged() { // a format on disk: this test may grow, its lines may not
@@ -211,13 +211,6 @@ class LayoutTest {
     assertThat(writesOf("SET k w")).isEqualTo(1);
   }
 
-  private int writesOf(String command) {
-    List<String> writes = new ArrayList<>();
-    server.store.recordWrites(writes);
-    call(command);
-    return writes.size();
-  }
-
   @Test
   void scanReturnsEveryStableKeyOnceDespiteChurn() {
     for (int i = 0; i < 500; i++) {
@@ -308,6 +301,7 @@ class LayoutTest {
 
   @Test
   void aCommandThatFailsHalfwayThroughItsReplyRepliesOneError() {
+    plannedErrors = 1;
     KeyspaceCommand failing =
         (args, keyspace, reply) -> {
           reply.array(2);
@@ -351,9 +345,5 @@ class LayoutTest {
 
   private static KeyspaceCommand command(String name) {
     return requireNonNull(DataServer.TABLE.named(name)).keyspaceCommand();
-  }
-
-  private Object call(String line) {
-    return server.ask(line);
   }
 }

@@ -3,9 +3,9 @@ package heartwood.server.command.data;
 import heartwood.server.command.RealRedis;
 import heartwood.server.command.RespChannel;
 import heartwood.server.command.RespTree;
+import heartwood.testsupport.Unchecked;
 import heartwood.testsupport.commands.RandomCommands;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.channels.ClosedChannelException;
@@ -232,12 +232,6 @@ final class PushComparison implements AutoCloseable {
 
   @Override
   public void close() {
-    try {
-      for (SocketChannel socket : sockets) {
-        socket.close();
-      }
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    sockets.forEach(socket -> Unchecked.run(socket::close));
   }
 }

@@ -2,18 +2,16 @@ package heartwood.server.command.data;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import heartwood.server.command.DataServer;
+import heartwood.server.command.DataRig;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The rows that claiming, trimming and idempotent producers read and leave on large streams. */
-class QueueCostTest {
+class QueueCostTest extends DataRig.OfTexts {
   private static final int ENTRIES = 5_000;
   private static final byte ELEMENTS = 3;
   private static final String CLAIM_ONE = "XREADGROUP GROUP g bob COUNT 1 CLAIM 1000 STREAMS s >";
-
-  private final DataServer server = new DataServer();
 
   @Test
   @Tag("long")
@@ -118,9 +116,5 @@ class QueueCostTest {
     }
     call("XGROUP CREATE s g 0");
     call("XREADGROUP GROUP g ann STREAMS s >");
-  }
-
-  private String call(String line) {
-    return server.ask(line).toString();
   }
 }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import heartwood.server.command.CommandLine;
 import heartwood.server.command.DataServer;
 import heartwood.server.keyspace.Keyspace;
+import heartwood.server.keyspace.StrictStore;
 import heartwood.storage.Table;
 import heartwood.storage.TableCursor;
 import heartwood.storage.Tables;
@@ -82,13 +83,7 @@ public abstract class SteppedServer {
   }
 
   protected final long rowsOf(byte table) {
-    long count = 0;
-    try (var cursor = store.read().scan(new byte[] {table}, new byte[] {(byte) (table + 1)})) {
-      while (cursor.next()) {
-        count++;
-      }
-    }
-    return count;
+    return StrictStore.rowsOf(store, table);
   }
 
   /** Runs commands, an entry each, and tells the revision of the first. */

@@ -3,14 +3,13 @@ package heartwood.server.command.data;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.server.command.Arguments;
+import heartwood.server.command.DataRig;
 import heartwood.server.command.DataServer;
 import heartwood.server.command.InternalCommand;
-import heartwood.server.command.TreeSink;
 import org.junit.jupiter.api.Test;
 
 /** The setting {@code stream-node-max-entries}. */
-class StreamBlockSizeTest {
-  private final DataServer server = new DataServer();
+class StreamBlockSizeTest extends DataRig.OfTexts {
 
   @Test
   void appliesToStreamsThatAreEmptyAfterItIsSet() {
@@ -43,24 +42,15 @@ class StreamBlockSizeTest {
   }
 
   private String set(String value) {
-    TreeSink sink = new TreeSink();
-    server.executor.write(
-        DataServer.TABLE.get(InternalCommand.SET_STREAM_BLOCK_SIZE).keyspaceCommand(),
-        Arguments.of("CONFIG", "SET", "stream-node-max-entries", value),
-        0,
-        server.store.write(++server.revision),
-        server.context(),
-        sink);
-    return sink.take().toString();
+    Arguments args = Arguments.of("CONFIG", "SET", "stream-node-max-entries", value);
+    return server
+        .write(DataServer.TABLE.get(InternalCommand.SET_STREAM_BLOCK_SIZE).id(), args)
+        .toString();
   }
 
   private void addEntries(String key, int count) {
     for (int i = 0; i < count; i++) {
       call("XADD " + key + " * f v");
     }
-  }
-
-  private String call(String line) {
-    return server.ask(line).toString();
   }
 }

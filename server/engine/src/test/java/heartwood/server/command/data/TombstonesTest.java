@@ -2,7 +2,7 @@ package heartwood.server.command.data;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import heartwood.server.command.DataServer;
+import heartwood.server.command.DataRig;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -13,14 +13,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** What a command costs does not grow with the elements that have come and gone. */
-class TombstonesTest {
+class TombstonesTest extends DataRig.OfTexts {
   private static final int JOBS = 2000;
-
-  private final DataServer server = new DataServer();
-
-  private String call(String line) {
-    return server.ask(line).toString();
-  }
 
   @BeforeEach
   void track() {

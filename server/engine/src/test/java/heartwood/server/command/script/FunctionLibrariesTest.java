@@ -2,22 +2,17 @@ package heartwood.server.command.script;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import heartwood.server.command.DataServer;
+import heartwood.server.command.DataRig;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /** What {@code functions.script} cannot show: restarts, limits and older cluster versions. */
-class FunctionLibrariesTest {
-  private final DataServer server = new DataServer();
+class FunctionLibrariesTest extends DataRig.OfTexts {
 
   @AfterEach
   void close() {
     assertThat(server.executor.internalErrors()).isZero();
     server.close();
-  }
-
-  private String call(String line) {
-    return server.ask(line).toString();
   }
 
   private String load(String name, String code) {

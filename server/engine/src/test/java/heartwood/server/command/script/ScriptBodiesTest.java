@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandLine;
+import heartwood.server.command.DataRig;
 import heartwood.server.command.DataServer;
 import heartwood.server.command.TreeSink;
 import heartwood.server.keyspace.RecentScripts;
@@ -13,12 +14,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Which scripts the cluster knows, and for how long. */
-class ScriptBodiesTest {
-  private final DataServer server = new DataServer();
-
-  private Object call(String line) {
-    return server.ask(line);
-  }
+class ScriptBodiesTest extends DataRig.OfTrees {
 
   private static String sha1(String script) {
     byte[] text = script.getBytes(java.nio.charset.StandardCharsets.UTF_8);

@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import heartwood.server.command.DataServer;
 import heartwood.server.keyspace.StrictStore;
 import heartwood.server.keyspace.limit.HeapTooSmallException;
-import heartwood.storage.WriteTxn;
 import heartwood.storage.version.VersionedStore;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -34,11 +33,7 @@ class ScriptBudgetTest {
 
   private void setBudget(long bytes) {
     store.takeRules(3);
-    try (WriteTxn txn = store.write(++server.revision)) {
-      server.keyspace.meter().writeBudget(txn, bytes);
-      txn.commit();
-    }
-    server.endEntry();
+    server.setBudget(bytes);
   }
 
   private String call(String line) {

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandSpec;
 import heartwood.server.command.DataServer;
-import heartwood.server.command.TreeSink;
 import heartwood.server.command.UnknownCommandException;
 import java.nio.ByteBuffer;
 import java.util.Objects;
@@ -27,14 +26,7 @@ class TransactionCommandsTest {
     ByteBuffer.wrap(request.array()).putShort(request.offset(3), (short) UNKNOWN_ID);
 
     assertThatThrownBy(
-            () ->
-                server.executor.write(
-                    TransactionCommands.of(DataServer.TABLE).run().keyspaceCommand(),
-                    request,
-                    0,
-                    server.store.write(++server.revision),
-                    server.context(),
-                    new TreeSink()))
+            () -> server.write(TransactionCommands.of(DataServer.TABLE).run().id(), request))
         .isInstanceOf(UnknownCommandException.class);
   }
 }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandExecutor;
 import heartwood.server.command.CommandLine;
+import heartwood.server.command.DataRig;
 import heartwood.server.command.DataServer;
 import heartwood.server.command.KeyspaceCommand;
 import heartwood.server.command.TreeSink;
@@ -24,13 +25,11 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 /** Fields of hashes that expire: what is stored, what is swept, and what answers depend on. */
-class FieldExpiryTest {
+class FieldExpiryTest extends DataRig.OfTrees {
   /** All but what speaks of the cluster and of databases. */
   private static final byte[] TABLES = {2, 3, 4, 6, 0x41};
 
   private static final long NOON = 1_700_000_000_000L;
-
-  private final DataServer server = new DataServer();
 
   // What is stored.
 
@@ -116,14 +115,6 @@ class FieldExpiryTest {
     assertThat(writesOf("HSETEX h PX 200 FIELDS 1 i x")).isEqualTo(3);
     // The field, its expiry, the metadata row.
     assertThat(writesOf("HPERSIST h FIELDS 1 i")).isEqualTo(3);
-  }
-
-  private int writesOf(String command) {
-    List<String> writes = new ArrayList<>();
-    server.store.recordWrites(writes);
-    call(command);
-    server.store.recordWrites(new ArrayList<>());
-    return writes.size();
   }
 
   @Test
@@ -520,9 +511,5 @@ class FieldExpiryTest {
     String[] names = new String[count];
     Arrays.setAll(names, i -> "f" + i);
     return String.join(" ", names);
-  }
-
-  private Object call(String line) {
-    return server.ask(line);
   }
 }

@@ -7,8 +7,6 @@ import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandLine;
 import heartwood.server.command.CommandSpec;
 import heartwood.server.command.DataServer;
-import heartwood.server.command.SlicedRewind;
-import heartwood.server.command.TreeSink;
 import heartwood.server.command.data.SteppedServer;
 import heartwood.server.command.transaction.CommandQueue;
 import heartwood.server.command.transaction.TransactionCommands;
@@ -247,24 +245,14 @@ class JsonHistoryTest extends SteppedServer {
 
   /** Logs the steps that a leader would log. */
   private String rewind(String arguments) {
-    long job = server.revision + 1;
-    Arguments rewind = Arguments.of(CommandLine.parse("REWIND " + arguments));
-    String reply = step(SlicedRewind.BEGIN, SlicedRewind.begin(rewind, JobLimits.DEFAULT));
-    for (; reply.equals("UNFINISHED"); sliceCount++) {
-      reply = step(SlicedRewind.SLICE, SlicedRewind.slice(job));
-    }
-    return reply;
-  }
-
-  private String step(int id, Arguments args) {
-    return step(requireNonNull(DataServer.TABLE.byId(id)), args);
+    return server
+        .rewind("REWIND " + arguments, JobLimits.DEFAULT, slices -> ++sliceCount > 0)
+        .toString();
   }
 
   private String step(CommandSpec spec, Arguments args) {
-    TreeSink sink = new TreeSink();
-    var txn = store.write(++server.revision, spec.id());
-    server.executor.write(spec.keyspaceCommand(), args, 0, txn, server.context(), sink);
+    Object reply = server.write(spec.id(), args);
     server.endEntry();
-    return sink.take().toString();
+    return reply.toString();
   }
 }

@@ -48,14 +48,7 @@ final class JsonRig {
       server.executor.read(
           spec.keyspaceCommand(), args, 0, server.store.read(), server.context(), reply);
     } else {
-      server.revision++;
-      server.executor.write(
-          spec.keyspaceCommand(),
-          args,
-          0,
-          server.store.write(server.revision, spec.id()),
-          server.context(),
-          reply);
+      server.write(spec, args, reply);
       server.endEntry();
     }
     String lines = new String(reply.toString().getBytes(ISO_8859_1), UTF_8);

@@ -3,11 +3,12 @@ package heartwood.server.types.list;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import heartwood.server.command.CommandLine;
 import heartwood.server.command.DataServer;
 import heartwood.server.keyspace.StrictStore;
 import heartwood.storage.version.VersionedStore;
+import heartwood.testsupport.commands.RandomCommands;
 import heartwood.testsupport.commands.RandomLists;
-import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
@@ -117,14 +118,10 @@ class ListHistoryTest {
   }
 
   private static String[] words(byte[][] command) {
-    return Arrays.stream(command)
-        .map(word -> new String(word, StandardCharsets.ISO_8859_1))
-        .toArray(String[]::new);
+    return CommandLine.words(command).toArray(String[]::new);
   }
 
   private static byte[][] words(String... words) {
-    return Arrays.stream(words)
-        .map(word -> word.getBytes(StandardCharsets.ISO_8859_1))
-        .toArray(byte[][]::new);
+    return RandomCommands.bytes(words);
   }
 }

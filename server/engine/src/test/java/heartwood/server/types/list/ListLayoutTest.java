@@ -2,16 +2,14 @@ package heartwood.server.types.list;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import heartwood.server.command.DataServer;
-import java.util.ArrayList;
+import heartwood.server.command.DataRig;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 /** What lists leave in the store, and what commands on them cost it. */
-class ListLayoutTest {
-  private final DataServer server = new DataServer();
+class ListLayoutTest extends DataRig.OfTrees {
 
   /** A format on disk: this test may grow, but its lines may not change. */
   @Test
@@ -139,16 +137,5 @@ class ListLayoutTest {
 
   private List<String> elementRows() {
     return server.store.dump().stream().filter(row -> row.startsWith("03")).toList();
-  }
-
-  private int writesOf(String command) {
-    List<String> writes = new ArrayList<>();
-    server.store.recordWrites(writes);
-    call(command);
-    return writes.size();
-  }
-
-  private Object call(String line) {
-    return server.ask(line);
   }
 }

@@ -3,7 +3,7 @@ package heartwood.server.types.set;
 import static heartwood.testsupport.Texts.joined;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import heartwood.server.command.DataServer;
+import heartwood.server.command.DataRig;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
@@ -12,14 +12,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What sets and sorted sets leave in the store, and what commands on them cost it. */
-class SetLayoutTest {
+class SetLayoutTest extends DataRig.OfTrees {
   private static final int OBJECT_ID_END = 18;
-
-  private final DataServer server = new DataServer();
-
-  private Object call(String line) {
-    return server.ask(line);
-  }
 
   /** Below version 3 such a set moves to new objects, whose rows the sweep must find. */
   @ParameterizedTest

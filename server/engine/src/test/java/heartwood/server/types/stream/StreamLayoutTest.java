@@ -2,20 +2,14 @@ package heartwood.server.types.stream;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import heartwood.server.command.DataServer;
+import heartwood.server.command.DataRig;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** What streams leave in the store, and what commands on them write. */
-class StreamLayoutTest {
+class StreamLayoutTest extends DataRig.OfTrees {
   private static final String ELEMENT = "03";
   private static final int ENTRIES = 3000;
-
-  private final DataServer server = new DataServer();
-
-  private Object call(String line) {
-    return server.ask(line);
-  }
 
   private void addMany() {
     for (int i = 1; i <= ENTRIES; i++) {
@@ -23,7 +17,7 @@ class StreamLayoutTest {
     }
   }
 
-  private long writesOf(String line) {
+  private long writeCountOf(String line) {
     call(line);
     return server.keyspace.writer().writeCount();
   }
@@ -38,12 +32,12 @@ class StreamLayoutTest {
     call("XGROUP CREATE s g 0");
     call("XREADGROUP GROUP g ann COUNT 100 STREAMS s >");
 
-    assertThat(writesOf("XADD s * f v")).isEqualTo(2);
-    assertThat(writesOf("XADD s MAXLEN ~ 2950 * f v")).isEqualTo(2);
-    assertThat(writesOf("XDEL s 1500")).isEqualTo(2);
-    assertThat(writesOf("XACK s g 50")).isEqualTo(5);
-    assertThat(writesOf("XREADGROUP GROUP g ann COUNT 1 STREAMS s >")).isEqualTo(5);
-    assertThat(writesOf("XTRIM s MAXLEN 2999")).isEqualTo(3);
+    assertThat(writeCountOf("XADD s * f v")).isEqualTo(2);
+    assertThat(writeCountOf("XADD s MAXLEN ~ 2950 * f v")).isEqualTo(2);
+    assertThat(writeCountOf("XDEL s 1500")).isEqualTo(2);
+    assertThat(writeCountOf("XACK s g 50")).isEqualTo(5);
+    assertThat(writeCountOf("XREADGROUP GROUP g ann COUNT 1 STREAMS s >")).isEqualTo(5);
+    assertThat(writeCountOf("XTRIM s MAXLEN 2999")).isEqualTo(3);
   }
 
   /** It moves to a new object, with its groups, and the sweep removes the old rows. */
@@ -54,7 +48,7 @@ class StreamLayoutTest {
     call("XREADGROUP GROUP g ann COUNT 2 STREAMS s >");
     server.sweepRows = 0;
 
-    assertThat(writesOf("XTRIM s MAXLEN 30")).isLessThan(50);
+    assertThat(writeCountOf("XTRIM s MAXLEN 30")).isLessThan(50);
 
     server.sweepRows = 10_000;
     call("PING");
@@ -97,9 +91,9 @@ class StreamLayoutTest {
   void trimmingByIdAlsoCopiesTheRemainder() {
     addMany();
 
-    assertThat(writesOf("XTRIM s MINID 2991")).isLessThan(20);
+    assertThat(writeCountOf("XTRIM s MINID 2991")).isLessThan(20);
     assertThat(call("XLEN s")).isEqualTo("10");
-    assertThat(writesOf("XTRIM s MINID 2992")).isEqualTo(2);
+    assertThat(writeCountOf("XTRIM s MINID 2992")).isEqualTo(2);
     assertThat(call("XTRIM s MINID 9999")).isEqualTo("9");
     assertThat(call("XADD s 3000 f v").toString()).startsWith("-ERR The ID");
     assertThat(call("XADD s 3001 f v")).isEqualTo("\"3001-0\"");

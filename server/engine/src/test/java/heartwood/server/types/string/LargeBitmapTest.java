@@ -2,7 +2,7 @@ package heartwood.server.types.string;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import heartwood.server.command.DataServer;
+import heartwood.server.command.DataRig;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -11,11 +11,9 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Bit commands on strings of the greatest length: what they read and write. */
-class LargeBitmapTest {
+class LargeBitmapTest extends DataRig.OfTexts {
   private static final long LAST_BIT = (1L << 32) - 1;
   private static final byte ELEMENTS = 3;
-
-  private final DataServer server = new DataServer();
 
   LargeBitmapTest() {
     call("SETBIT a " + LAST_BIT + " 1");
@@ -91,8 +89,8 @@ class LargeBitmapTest {
   void bitfieldWritesTheRowsThatSetbitWrites() {
     call("SETBIT b 2000000000 1");
 
-    List<String> ofSetbit = writesOf("SETBIT b 1000000001 1");
-    List<String> ofBitfield = writesOf("BITFIELD b INCRBY u16 1000000002 1");
+    List<String> ofSetbit = rowsWrittenBy("SETBIT b 1000000001 1");
+    List<String> ofBitfield = rowsWrittenBy("BITFIELD b INCRBY u16 1000000002 1");
 
     assertThat(ofBitfield).hasSameSizeAs(ofSetbit);
     assertThat(server.keyspace.budget().visitedRows()).isZero();
@@ -100,20 +98,9 @@ class LargeBitmapTest {
 
   @Test
   void setbitWithoutAChangeWritesOnlyBeforeVersionThree() {
-    assertThat(writesOf("SETBIT b 1000000000 1")).isEmpty();
+    assertThat(rowsWrittenBy("SETBIT b 1000000000 1")).isEmpty();
 
     server.store.rules = 2;
-    assertThat(writesOf("SETBIT b 1000000000 1")).isNotEmpty();
-  }
-
-  private List<String> writesOf(String line) {
-    List<String> writes = new ArrayList<>();
-    server.store.recordWrites(writes);
-    call(line);
-    return List.copyOf(writes);
-  }
-
-  private String call(String line) {
-    return server.ask(line).toString();
+    assertThat(rowsWrittenBy("SETBIT b 1000000000 1")).isNotEmpty();
   }
 }

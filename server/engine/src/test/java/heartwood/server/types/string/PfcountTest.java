@@ -2,12 +2,11 @@ package heartwood.server.types.string;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import heartwood.server.command.DataServer;
+import heartwood.server.command.DataRig;
 import org.junit.jupiter.api.Test;
 
 /** PFCOUNT of one key takes shortcuts that PFCOUNT of several does not. */
-class PfcountTest {
-  private final DataServer server = new DataServer();
+class PfcountTest extends DataRig.OfTexts {
 
   @Test
   void oneKeyHasTheEstimateOfItsUnionWithNothingAfterEveryChange() {
@@ -22,9 +21,5 @@ class PfcountTest {
       assertThat(call("PFCOUNT log")).isEqualTo(call("PFCOUNT log nothing"));
     }
     assertThat(call("STRLEN log")).isEqualTo("12304");
-  }
-
-  private String call(String line) {
-    return server.ask(line).toString();
   }
 }

@@ -4,11 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandLine;
 import heartwood.server.command.CommandTable;
 import heartwood.server.command.DataServer;
-import heartwood.server.command.SlicedRewind;
 import heartwood.server.command.TreeSink;
 import heartwood.server.command.data.DataType;
 import heartwood.server.command.data.dump.ValueDump;
@@ -64,20 +62,11 @@ class ToyTypeTest {
     call("DEL k");
     String interval = "@" + before + " UNTIL @" + server.revision;
     call("NOTE k x");
-    Arguments rewind =
-        Arguments.of(CommandLine.parse("REWIND k TO " + interval + " ONCONFLICT MERGE"));
-    TreeSink reply = new TreeSink();
+    Object reply =
+        server.rewind(
+            "REWIND k TO " + interval + " ONCONFLICT MERGE", JobLimits.DEFAULT, slices -> false);
 
-    server.executor.write(
-        table.requireId(SlicedRewind.BEGIN).keyspaceCommand(),
-        SlicedRewind.begin(rewind, JobLimits.DEFAULT),
-        0,
-        store.write(++server.revision, SlicedRewind.BEGIN),
-        server.context(),
-        reply);
-    server.endEntry();
-
-    assertThat(reply.take().toString()).contains("\"merged\"", "\"notes\", 1, 1, 1");
+    assertThat(reply.toString()).contains("\"merged\"", "\"notes\", 1, 1, 1");
     assertThat(call("NOTES k")).isEqualTo("\"x b\"");
   }
 

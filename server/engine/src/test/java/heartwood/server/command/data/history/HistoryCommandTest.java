@@ -7,24 +7,17 @@ import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandExecutor;
 import heartwood.server.command.CommandLine;
 import heartwood.server.command.CommandSpec;
+import heartwood.server.command.DataRig;
 import heartwood.server.command.DataServer;
 import heartwood.server.command.TreeSink;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.types.DataTypes;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-class HistoryCommandTest {
+class HistoryCommandTest extends DataRig.OfTrees {
   private static final long START = 1_700_000_000_000L;
-
-  private final DataServer server = new DataServer();
-
-  @AfterEach
-  void nothingFailedThroughOurOwnFault() {
-    assertThat(server.executor.internalErrors()).isZero();
-  }
 
   @Test
   void newestEventComesFirst() {
@@ -270,14 +263,7 @@ class HistoryCommandTest {
   void revisionOfTheCurrentEntryHasThatEntrysTimestamp() {
     run("SET k 1");
     server.stampMillis += 50;
-    server.revision++;
-    server.executor.write(
-        requireNonNull(DataServer.TABLE.lookup(Arguments.of("set"))).keyspaceCommand(),
-        Arguments.of("set", "k", "2"),
-        0,
-        server.store.write(server.revision, 1),
-        server.context(),
-        new TreeSink());
+    server.write(requireNonNull(DataServer.TABLE.named("set")).id(), Arguments.of("set", "k", "2"));
 
     assertThat(((List<?>) ((List<?>) call("HISTORY k")).get(0)).get(1))
         .isEqualTo(Long.toString(START + 51));
@@ -373,17 +359,6 @@ class HistoryCommandTest {
     assertThat(history("gone FIELD a")).isEmpty();
     assertThat(history("h FIELD a")).isEmpty();
     assertThat(history("h")).containsExactly("4 earlier 1");
-  }
-
-  private void run(String... lines) {
-    for (String line : lines) {
-      server.stampMillis += line.startsWith("SELECT") ? 0 : 1;
-      assertThat(call(line).toString()).as(line).doesNotStartWith("-");
-    }
-  }
-
-  private Object call(String line) {
-    return server.ask(line);
   }
 
   /** Revision, operation, value and the other name of each event. */

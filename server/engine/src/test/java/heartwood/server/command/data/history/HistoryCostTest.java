@@ -7,8 +7,8 @@ import heartwood.storage.TableCursor;
 import heartwood.storage.Tables;
 import heartwood.storage.TablesReader;
 import heartwood.storage.memory.MemoryTables;
+import heartwood.testsupport.Proxies;
 import java.lang.reflect.InvocationHandler;
-import java.lang.reflect.Proxy;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
@@ -58,6 +58,6 @@ class HistoryCostTest extends SteppedServer {
           boolean reads = returned == TablesReader.class || returned == TableCursor.class;
           return reads ? counting(returned, result) : result;
         };
-    return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
+    return Proxies.proxy(type, handler);
   }
 }

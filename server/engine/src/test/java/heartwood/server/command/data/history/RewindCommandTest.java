@@ -2,19 +2,12 @@ package heartwood.server.command.data.history;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import heartwood.server.command.DataServer;
+import heartwood.server.command.DataRig;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-class RewindCommandTest {
-  private final DataServer server = new DataServer();
-
-  @AfterEach
-  void nothingFailedThroughOurOwnFault() {
-    assertThat(server.executor.internalErrors()).isZero();
-  }
+class RewindCommandTest extends DataRig.OfTrees {
 
   @Test
   void aRewindWritesTheOldValueAsANewRevision() {
@@ -329,16 +322,5 @@ class RewindCommandTest {
       assertThat(parts).isLessThan(1000);
     } while (!cursor.equals("0"));
     return rewound;
-  }
-
-  private void run(String... lines) {
-    for (String line : lines) {
-      server.stampMillis += line.startsWith("SELECT") ? 0 : 1;
-      assertThat(call(line).toString()).as(line).doesNotStartWith("-");
-    }
-  }
-
-  private Object call(String line) {
-    return server.ask(line);
   }
 }

@@ -4,9 +4,10 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.server.command.Arguments;
+import heartwood.server.command.CommandLine;
+import heartwood.server.command.DataRig;
 import heartwood.server.command.DataServer;
 import heartwood.server.command.settings.SharedSetting;
-import heartwood.server.command.spec.KeyPositions;
 import heartwood.server.keyspace.history.Pins;
 import heartwood.server.keyspace.settings.HistorySettings;
 import heartwood.server.keyspace.settings.SharedLimit;
@@ -14,18 +15,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-class TimelineCommandsTest {
+class TimelineCommandsTest extends DataRig.OfTrees {
   private static final long START = 1_700_000_000_000L;
-
-  private final DataServer server = new DataServer();
-
-  @AfterEach
-  void nothingFailedThroughOurOwnFault() {
-    assertThat(server.executor.internalErrors()).isZero();
-  }
 
   @Test
   void aMomentIsARevisionAndItsTime() {
@@ -389,24 +382,15 @@ class TimelineCommandsTest {
 
   private static List<String> keysOf(String request) {
     Arguments args = Arguments.of(request.split(" ", -1));
-    KeyPositions positions = new KeyPositions();
-    assertThat(requireNonNull(DataServer.TABLE.lookup(args)).findKeys(args, positions)).isTrue();
-    List<String> keys = new ArrayList<>();
-    for (int i = 0; i < positions.count(); i++) {
-      keys.add(args.text(positions.position(i)));
-    }
-    return keys;
+    return CommandLine.keysOf(args, requireNonNull(DataServer.TABLE.lookup(args))::findKeys);
   }
 
-  private void run(String... lines) {
+  @Override
+  protected void run(String... lines) {
     for (String line : lines) {
       server.stampMillis += line.startsWith("SELECT") || line.contains(" EX ") ? 0 : 1;
       assertThat(call(line).toString()).as(line).doesNotStartWith("-");
     }
-  }
-
-  private Object call(String line) {
-    return server.ask(line);
   }
 
   private long revisionOf(String moment) {

@@ -1,5 +1,7 @@
 package heartwood.server.command.data.history.diff;
 
+import static heartwood.server.command.Replies.list;
+import static heartwood.server.command.Replies.map;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -8,7 +10,6 @@ import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandLine;
 import heartwood.server.command.DataServer;
 import heartwood.server.command.InternalCommand;
-import heartwood.server.command.SlicedRewind;
 import heartwood.server.command.data.SteppedServer;
 import heartwood.server.command.data.history.RandomTrims;
 import heartwood.server.keyspace.job.JobLimits;
@@ -73,7 +74,7 @@ class DiffModelTest extends DiffRig {
   @Test
   void followsUnlinkedRanges() {
     store.takeRules(4);
-    write(
+    server.write(
         DataServer.TABLE.get(InternalCommand.SET_STREAM_BLOCK_SIZE).id(),
         Arguments.of("CONFIG", "SET", "stream-node-max-entries", "1"));
     follow(new RandomTrims(random)::next);
@@ -188,16 +189,9 @@ class DiffModelTest extends DiffRig {
   }
 
   private void rewind(long revision) {
-    long job = server.revision + 1;
-    String reply =
-        write(
-            SlicedRewind.BEGIN,
-            SlicedRewind.begin(
-                Arguments.of("REWIND", "MATCH", "*", "TO", "@" + revision), JobLimits.DEFAULT));
-    for (server.endEntry(); reply.equals("UNFINISHED"); server.endEntry()) {
-      reply = write(SlicedRewind.SLICE, SlicedRewind.slice(job));
-    }
-    assertThat(reply).doesNotStartWith("-");
+    Object reply =
+        server.rewind("REWIND MATCH * TO @" + revision, JobLimits.DEFAULT, slices -> true);
+    assertThat(reply.toString()).doesNotStartWith("-");
   }
 
   private void compare() {

@@ -1,7 +1,8 @@
 package heartwood.server.command.data.history.diff;
 
+import static heartwood.server.command.Replies.list;
+import static heartwood.server.command.Replies.map;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.server.command.Arguments;
@@ -15,20 +16,13 @@ import heartwood.server.command.feed.CursorAge;
 import heartwood.server.command.feed.Effort;
 import heartwood.server.command.feed.FeedRead;
 import heartwood.server.command.feed.FeedRequest;
-import heartwood.server.command.transaction.CommandQueue;
-import heartwood.server.command.transaction.TransactionCommands;
-import heartwood.server.command.transaction.TransactionRequest;
 import heartwood.server.keyspace.history.ChangeId;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.Iterator;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /** A stepped server whose replies are decoded. Each character of a string is one byte. */
 abstract class DiffRig extends SteppedServer {
@@ -44,21 +38,6 @@ abstract class DiffRig extends SteppedServer {
     }
     String text = reply.toString();
     return text.startsWith("\"") ? new String(CommandLine.parse(text)[0], ISO_8859_1) : text;
-  }
-
-  static List<?> list(@Nullable Object reply) {
-    if (reply instanceof List<?> list) {
-      return list;
-    }
-    throw new AssertionError("not an array: " + reply);
-  }
-
-  static Map<String, Object> map(Object reply) {
-    Map<String, Object> map = new LinkedHashMap<>();
-    for (Iterator<?> each = list(reply).iterator(); each.hasNext(); ) {
-      map.put(each.next().toString(), each.next());
-    }
-    return map;
   }
 
   /** A text with each number from 1 on in place of %. */
@@ -106,29 +85,11 @@ abstract class DiffRig extends SteppedServer {
 
   /** Runs the valid ones of some commands in one revision. */
   final void transaction(List<byte[][]> commands) {
-    CommandQueue queued = new CommandQueue();
-    for (byte[][] command : commands) {
-      Arguments args = Arguments.of(command);
-      CommandSpec spec = DataServer.TABLE.lookup(args);
-      if (spec != null && spec.isWrite() && spec.accepts(args.count())) {
-        queued.add(spec, args);
-      }
-    }
-    write(
-        TransactionCommands.of(DataServer.TABLE).run().id(),
-        TransactionRequest.of(ByteBuffer.allocate(0), queued));
+    server.exec(commands.stream().filter(each -> isValidWrite(Arguments.of(each))).toList());
   }
 
-  final String write(int commandId, Arguments args) {
-    TreeSink sink = new TreeSink();
-    KeyspaceCommand command = requireNonNull(DataServer.TABLE.byId(commandId)).keyspaceCommand();
-    server.executor.write(
-        command,
-        args,
-        server.database,
-        store.write(++server.revision, commandId),
-        server.context(),
-        sink);
-    return sink.take().toString();
+  private static boolean isValidWrite(Arguments args) {
+    CommandSpec spec = DataServer.TABLE.lookup(args);
+    return spec != null && spec.isWrite() && spec.accepts(args.count());
   }
 }

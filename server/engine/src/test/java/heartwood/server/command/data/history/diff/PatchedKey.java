@@ -1,8 +1,8 @@
 package heartwood.server.command.data.history.diff;
 
+import static heartwood.server.command.Replies.list;
+import static heartwood.server.command.Replies.map;
 import static heartwood.server.command.data.history.diff.DiffRig.ask;
-import static heartwood.server.command.data.history.diff.DiffRig.list;
-import static heartwood.server.command.data.history.diff.DiffRig.map;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;

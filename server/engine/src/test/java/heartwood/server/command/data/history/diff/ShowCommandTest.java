@@ -1,5 +1,7 @@
 package heartwood.server.command.data.history.diff;
 
+import static heartwood.server.command.Replies.list;
+import static heartwood.server.command.Replies.map;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -2,18 +2,11 @@ package heartwood.server.command.data.history.merge;
 
 import static heartwood.server.command.data.history.merge.KeyValue.number;
 import static heartwood.server.command.data.history.merge.KeyValue.unquoted;
-import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandLine;
-import heartwood.server.command.CommandSpec;
 import heartwood.server.command.DataServer;
-import heartwood.server.command.SlicedRewind;
-import heartwood.server.command.TreeSink;
-import heartwood.server.command.transaction.CommandQueue;
-import heartwood.server.command.transaction.TransactionCommands;
-import heartwood.server.command.transaction.TransactionRequest;
+import heartwood.server.command.Replies;
 import heartwood.server.keyspace.StrictStore;
 import heartwood.server.keyspace.author.Author;
 import heartwood.server.keyspace.job.JobLimits;
@@ -21,7 +14,6 @@ import heartwood.storage.version.VersionedStore;
 import heartwood.testsupport.commands.Incident;
 import heartwood.testsupport.commands.Incident.Command;
 import heartwood.testsupport.commands.Incident.Write;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -82,14 +74,7 @@ final class IncidentServer {
     } else if (write.commands().size() == 1) {
       call(write.commands().get(0).line());
     } else {
-      CommandQueue queued = new CommandQueue();
-      for (Command each : write.commands()) {
-        Arguments args = Arguments.of(CommandLine.parse(each.line()));
-        queued.add(requireNonNull(DataServer.TABLE.lookup(args)), args);
-      }
-      log(
-          TransactionCommands.of(DataServer.TABLE).run().id(),
-          TransactionRequest.of(ByteBuffer.allocate(0), queued));
+      data.exec(write.commands().stream().map(each -> CommandLine.parse(each.line())).toList());
     }
     data.endEntry();
   }
@@ -102,18 +87,10 @@ final class IncidentServer {
   /** The same, as long as a step between the slices returns true. */
   Object rewind(String line, int sliceBytes, BooleanSupplier goesOn) {
     data.author = new Author("default", "operator");
-    long job = data.revision + 1;
-    Arguments args = Arguments.of(CommandLine.parse(line));
-    Object reply =
-        log(SlicedRewind.BEGIN, SlicedRewind.begin(args, new JobLimits(sliceBytes, 60_000)));
-    for (int slices = 0;
-        reply.equals("UNFINISHED") && slices < 10_000 && goesOn.getAsBoolean();
-        slices++) {
-      data.endEntry();
-      reply = log(SlicedRewind.SLICE, SlicedRewind.slice(job));
-    }
-    data.endEntry();
-    return reply;
+    return data.rewind(
+        line,
+        new JobLimits(sliceBytes, 60_000),
+        slices -> slices < 10_000 && goesOn.getAsBoolean());
   }
 
   /**
@@ -145,18 +122,10 @@ final class IncidentServer {
     String cursor = "0";
     do {
       String line = "REWIND MATCH " + pattern + " " + options + " WITHCAUSES CURSOR " + cursor;
-      List<?> page = KeyValue.list(rewind(line, sliceBytes));
+      List<?> page = Replies.list(rewind(line, sliceBytes));
       cursor = unquoted(page.get(1));
-      KeyValue.list(page.get(3)).forEach(key -> results.add(KeyValue.list(key)));
+      Replies.list(page.get(3)).forEach(key -> results.add(Replies.list(key)));
     } while (!cursor.equals("0"));
     return results;
-  }
-
-  private Object log(int id, Arguments args) {
-    TreeSink sink = new TreeSink();
-    CommandSpec spec = DataServer.TABLE.requireId(id);
-    var txn = store.write(++data.revision, id);
-    data.executor.write(spec.keyspaceCommand(), args, 0, txn, data.context().by(data.author), sink);
-    return sink.take();
   }
 }

@@ -1,10 +1,11 @@
 package heartwood.server.command.data.history.merge;
 
+import static heartwood.server.command.Replies.list;
+import static heartwood.server.command.Replies.map;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.testsupport.commands.Incident;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -135,28 +136,12 @@ record KeyValue(String type, SortedMap<String, Unit> units, String rest) {
     return new Unit(List.of(content), NEVER);
   }
 
-  static List<?> list(Object reply) {
-    if (reply instanceof List<?> list) {
-      return list;
-    }
-    throw new AssertionError("not an array: " + reply);
-  }
-
   static long number(Object reply) {
     return Long.parseLong(reply.toString());
   }
 
   static String unquoted(Object reply) {
     return reply.toString().replace("\"", "");
-  }
-
-  private static Map<String, Object> map(Object reply) {
-    List<?> pairs = list(reply);
-    Map<String, Object> map = new LinkedHashMap<>();
-    for (int i = 0; i < pairs.size(); i += 2) {
-      assertThat(map.put(pairs.get(i).toString(), pairs.get(i + 1))).isNull();
-    }
-    return map;
   }
 
   private static Object get(Map<String, Object> map, String name) {

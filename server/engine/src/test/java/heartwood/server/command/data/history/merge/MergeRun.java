@@ -1,6 +1,6 @@
 package heartwood.server.command.data.history.merge;
 
-import static heartwood.server.command.data.history.merge.KeyValue.list;
+import static heartwood.server.command.Replies.list;
 import static heartwood.server.command.data.history.merge.KeyValue.number;
 import static heartwood.server.command.data.history.merge.KeyValue.unquoted;
 import static heartwood.server.command.data.history.merge.RandomWrites.KEYS;

@@ -3,17 +3,13 @@ package heartwood.server.command.data.history.merge;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.server.command.Arguments;
-import heartwood.server.command.CommandLine;
 import heartwood.server.command.DataServer;
 import heartwood.server.command.InternalCommand;
-import heartwood.server.command.SlicedRewind;
-import heartwood.server.command.TreeSink;
 import heartwood.server.keyspace.KeyLayout;
 import heartwood.server.keyspace.StrictStore;
 import heartwood.server.keyspace.author.Author;
 import heartwood.server.keyspace.job.JobLimits;
 import heartwood.server.keyspace.job.Jobs;
-import heartwood.storage.Cursor;
 import heartwood.storage.WriteTxn;
 import heartwood.storage.version.VersionedStore;
 
@@ -21,6 +17,7 @@ import heartwood.storage.version.VersionedStore;
 final class MergeServer {
   private static final byte ELEMENTS = 3;
   private static final byte UNLINKED = 0x4D;
+  private static final Author UNNAMED = new Author("default", "");
 
   final VersionedStore store = StrictStore.stepped(1 << 20);
   final DataServer server = new DataServer(store);
@@ -39,48 +36,36 @@ final class MergeServer {
 
   /** A trim of more than ten blocks unlinks its entries. */
   void setStreamBlockSize(int entries) {
-    step(
+    server.write(
         DataServer.TABLE.get(InternalCommand.SET_STREAM_BLOCK_SIZE).id(),
         Arguments.of("CONFIG", "SET", "stream-node-max-entries", "" + entries));
+    server.endEntry();
+    server.author = UNNAMED;
   }
 
   /** Returns the reply of the last slice. */
   Object rewind(String line, int sliceBytes, Runnable betweenSlices) {
-    long job = server.revision + 1;
+    server.author = null; // The recorded digests are of slices without an author.
     Object reply =
-        step(
-            SlicedRewind.BEGIN,
-            SlicedRewind.begin(
-                Arguments.of(CommandLine.parse(line)), new JobLimits(sliceBytes, 60_000)));
-    for (int slices = 0; reply.equals("UNFINISHED"); slices++) {
-      assertThat(slices).as("slices").isLessThan(5000);
-      betweenSlices.run();
-      reply = step(SlicedRewind.SLICE, SlicedRewind.slice(job));
-    }
+        server.rewind(
+            line,
+            new JobLimits(sliceBytes, 60_000),
+            slices -> {
+              assertThat(slices).as("slices").isLessThan(5000);
+              server.author = UNNAMED;
+              betweenSlices.run();
+              server.author = null;
+              return true;
+            });
+    server.author = UNNAMED;
     return reply;
-  }
-
-  private Object step(int id, Arguments args) {
-    TreeSink sink = new TreeSink();
-    server.author = new Author("default", "");
-    WriteTxn txn = store.write(++server.revision, id);
-    server.executor.write(
-        DataServer.TABLE.requireId(id).keyspaceCommand(), args, 0, txn, server.context(), sink);
-    server.endEntry();
-    return sink.take();
   }
 
   /** Sweeps until only what the history needs is left, and counts the rows of all values. */
   long sweptRowCount() {
     server.sweepRows = 100_000;
     server.endEntry();
-    long count = 0;
-    try (Cursor rows = store.read().scan(new byte[] {ELEMENTS}, new byte[] {ELEMENTS + 1})) {
-      while (rows.next()) {
-        count++;
-      }
-    }
-    return count;
+    return StrictStore.rowsOf(store, ELEMENTS);
   }
 
   /** When all keys and their history are gone, no row of a copy or a job may be left. */
@@ -96,9 +81,7 @@ final class MergeServer {
       store.raiseHorizon(server.revision);
     }
     for (byte table : new byte[] {ELEMENTS, KeyLayout.JOB, UNLINKED}) {
-      try (Cursor rows = store.read().scan(new byte[] {table}, new byte[] {(byte) (table + 1)})) {
-        assertThat(rows.next()).as("whether table %x has rows", table).isFalse();
-      }
+      assertThat(StrictStore.rowsOf(store, table)).as("rows of table %x", table).isZero();
     }
     assertThat(server.executor.internalErrors()).isZero();
   }

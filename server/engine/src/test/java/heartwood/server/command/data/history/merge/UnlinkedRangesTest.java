@@ -1,7 +1,7 @@
 package heartwood.server.command.data.history.merge;
 
+import static heartwood.server.command.Replies.list;
 import static heartwood.server.command.data.history.RandomTrims.KEYS;
-import static heartwood.server.command.data.history.merge.KeyValue.list;
 import static heartwood.server.command.data.history.merge.KeyValue.unquoted;
 import static org.assertj.core.api.Assertions.assertThat;
 
