@@ -115,20 +115,20 @@ public final class Main implements Runnable {
   }
 
   /**
-   * Describing all subcommands takes picocli about half a second of CPU time. Those that move data
-   * do without the others, because they often share the processors with a busy node.
+   * Describing all subcommands takes picocli about half a second of CPU time, and tools often share
+   * the processors with a busy node. So most subcommands do without the others.
    */
-  public static CommandLine commandLineFor(String[] arguments) {
-    return switch (arguments.length == 0 ? "" : arguments[0]) {
-      case "backup" -> alone(new BackupCommand());
-      case "archive" -> alone(new ArchiveCommand());
-      case "restore" -> alone(new RestoreCommand());
-      case "import" -> alone(new ImportCommand());
-      default -> commandLine();
-    };
+  public static CommandLine commandLineFor(String... arguments) {
+    for (Class<?> subcommand : Main.class.getAnnotation(Command.class).subcommands()) {
+      String name = subcommand.getAnnotation(Command.class).name();
+      if (arguments.length > 0 && arguments[0].equals(name)) {
+        return alone(subcommand);
+      }
+    }
+    return commandLine();
   }
 
-  private static CommandLine alone(Object subcommand) {
+  private static CommandLine alone(Class<?> subcommand) {
     CommandSpec main = CommandSpec.create().name("heartwood");
     return withHandlers(new CommandLine(main).addSubcommand(subcommand));
   }

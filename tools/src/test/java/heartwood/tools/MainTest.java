@@ -14,10 +14,12 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 import picocli.CommandLine;
+import picocli.CommandLine.Command;
 
 @Isolated("takes the standard output, and sets the log level of the process")
 class MainTest {
@@ -170,11 +172,32 @@ class MainTest {
     }
   }
 
+  @Test
+  void subcommandAloneAnswersAsAmongTheOthers() {
+    CommandLine all = Main.commandLine();
+    for (Class<?> type : Main.class.getAnnotation(Command.class).subcommands()) {
+      String name = type.getAnnotation(Command.class).name();
+      CommandLine alone = Main.commandLineFor(name);
+
+      assertThat(alone.getSubcommands()).containsOnlyKeys(name);
+      for (String option : List.of("-h", "--version", "--wrong")) {
+        assertThat(answer(alone, name, option)).isEqualTo(answer(all, name, option));
+      }
+    }
+  }
+
+  private static String answer(CommandLine main, String... arguments) {
+    StringWriter text = new StringWriter();
+    PrintWriter writer = new PrintWriter(text);
+    int exitCode = main.setOut(writer).setErr(writer).execute(arguments);
+    return exitCode + " " + text;
+  }
+
   private int run(String... arguments) {
     PrintStream console = System.out;
     System.setOut(new PrintStream(out, true, UTF_8));
     try {
-      CommandLine main = Main.commandLine();
+      CommandLine main = Main.commandLineFor(arguments);
       main.setErr(new PrintWriter(err, true));
       return main.execute(arguments);
     } finally {

@@ -7,7 +7,6 @@ import heartwood.tools.Main;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.Arrays;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -42,7 +41,7 @@ final class ToolRun implements AutoCloseable {
         new Thread(
             () ->
                 exitCode.complete(
-                    Main.commandLine(List.of()).setOut(out).setErr(out).execute(words)));
+                    Main.commandLineFor(words).setOut(out).setErr(out).execute(words)));
     thread.setUncaughtExceptionHandler((failed, cause) -> exitCode.completeExceptionally(cause));
     thread.start();
   }

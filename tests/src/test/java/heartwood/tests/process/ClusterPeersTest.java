@@ -195,7 +195,7 @@ class ClusterPeersTest {
     StringWriter output = new StringWriter();
     PrintWriter out = new PrintWriter(output, true);
     int exitCode =
-        Main.commandLine(List.of())
+        Main.commandLineFor(arguments.get(0))
             .setOut(out)
             .setErr(out)
             .execute(arguments.toArray(String[]::new));

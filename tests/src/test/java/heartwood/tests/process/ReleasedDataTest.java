@@ -206,7 +206,7 @@ class ReleasedDataTest {
   }
 
   private static void run(String... words) {
-    assertThat(Main.commandLine(List.of()).execute(words)).isZero();
+    assertThat(Main.commandLineFor(words).execute(words)).isZero();
   }
 
   private static Clock clockFrom(long startMillis) {

@@ -86,7 +86,7 @@ class ArchiveLoginTest {
     PrintWriter writer = new PrintWriter(output, true);
     String[] words = words("archive --to DIR/archive --interval 20ms --timeout 2m " + options);
     return thread.submit(
-        () -> Main.commandLine(List.of()).setOut(writer).setErr(writer).execute(words));
+        () -> Main.commandLineFor(words).setOut(writer).setErr(writer).execute(words));
   }
 
   private String[] words(String line) {

@@ -15,7 +15,6 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
-import java.util.List;
 import java.util.stream.Stream;
 import javax.net.ssl.X509TrustManager;
 import org.bouncycastle.jce.provider.BouncyCastleProvider;
@@ -160,7 +159,7 @@ class CertsCommandTest {
   }
 
   private int certs(String... arguments) {
-    return Main.commandLine(List.of())
+    return Main.commandLineFor("certs")
         .setOut(new PrintWriter(printed, true))
         .setErr(new PrintWriter(printed, true))
         .execute(

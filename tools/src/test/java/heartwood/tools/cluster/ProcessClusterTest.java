@@ -237,7 +237,7 @@ class ProcessClusterTest {
   }
 
   private static int run(Path directory, String line) {
-    return Main.commandLine(List.of())
+    return Main.commandLineFor(line.split(" ", -1))
         .execute(
             List.of(line.split(" ", -1)).stream()
                 .map(word -> word.replace("DIR", directory.toString()))

@@ -115,7 +115,7 @@ class ClusterBackupTest {
     StringWriter text = new StringWriter();
     PrintWriter writer = new PrintWriter(text, true);
     String[] arguments = Stream.of(words).map(String::valueOf).toArray(String[]::new);
-    int exitCode = Main.commandLine(List.of()).setOut(writer).setErr(writer).execute(arguments);
+    int exitCode = Main.commandLineFor(arguments).setOut(writer).setErr(writer).execute(arguments);
     assertThat(exitCode).as(text.toString()).isEqualTo(expectedExitCode);
     return text.toString();
   }

@@ -7,7 +7,6 @@ import heartwood.tools.Main;
 import heartwood.tools.console.ExitCode;
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -25,7 +24,7 @@ class ClusterDefragTest {
       CompletableFuture<Integer> exitCode =
           CompletableFuture.supplyAsync(
               () ->
-                  Main.commandLine(List.of())
+                  Main.commandLineFor("defrag")
                       .setOut(new PrintWriter(output))
                       .setErr(new PrintWriter(output))
                       .execute("defrag", "-p", port, "--cluster"));

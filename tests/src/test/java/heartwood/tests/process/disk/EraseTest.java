@@ -277,6 +277,6 @@ class EraseTest {
 
   private int run(String... arguments) {
     PrintWriter writer = new PrintWriter(output, true);
-    return Main.commandLine(List.of()).setOut(writer).setErr(writer).execute(arguments);
+    return Main.commandLineFor(arguments).setOut(writer).setErr(writer).execute(arguments);
   }
 }

@@ -300,7 +300,7 @@ class SalvageTest {
   }
 
   private static int heartwood(Object... words) {
-    return Main.commandLine(List.of())
+    return Main.commandLineFor(words[0].toString())
         .execute(Stream.of(words).map(String::valueOf).toArray(String[]::new));
   }
 }
