@@ -9,6 +9,7 @@ import heartwood.raft.node.RaftNode;
 import heartwood.raft.node.RaftNodeBuilder;
 import heartwood.server.health.VoterLinks.Link;
 import heartwood.server.leadership.LeaderPriority;
+import heartwood.testsupport.Sizes;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,14 +18,19 @@ import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Raft nodes with gossip and priorities, in virtual time, on a network with broken links. */
 class VoterLinksTest {
   private static final int TICKS_PER_SECOND = 20;
 
+  static IntStream clusterSizes() {
+    return IntStream.of(3, 5).limit(Sizes.of("priority.clusters", 1, 2));
+  }
+
   @ParameterizedTest
-  @ValueSource(ints = {3, 5})
+  @MethodSource("clusterSizes")
   void transferForPriorityTakesNoNodeOutOfService(int size) {
     for (Set<Link> fault : singleFaults(size)) {
       for (int preferred = 0; preferred <= size; preferred++) {

@@ -8,6 +8,7 @@ import heartwood.storage.StoredRow;
 import heartwood.storage.TablesReader;
 import heartwood.storage.TablesWriter;
 import heartwood.storage.memory.MemoryTables;
+import heartwood.testsupport.Sizes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -16,6 +17,8 @@ import org.junit.jupiter.api.Test;
 
 /** Compares the change list with a plain list, with revisions that fill many segments. */
 class ChangeListTest {
+  private static final int STRIDE = Sizes.of("changes.stride", 5, 1);
+
   private final MemoryTables tables = new MemoryTables();
   private final ChangeList changes = new ChangeList(tables);
   private final SplittableRandom random = new SplittableRandom(Long.getLong("seed", 7));
@@ -31,7 +34,7 @@ class ChangeListTest {
       checkpoint();
     }
     assertThat(segments()).isGreaterThan(40);
-    for (long after = 0; after <= revision; after++) {
+    for (long after = 0; after <= revision; after += STRIDE) {
       assertThat(read(after)).isEqualTo(later(after));
     }
   }
@@ -50,7 +53,7 @@ class ChangeListTest {
     }
 
     assertThat(segments()).isLessThan(before);
-    for (long after = horizon; after <= revision; after++) {
+    for (long after = horizon; after <= revision; after += STRIDE) {
       assertThat(read(after)).isEqualTo(later(after));
     }
   }

@@ -11,6 +11,7 @@ import heartwood.storage.Directories;
 import heartwood.storage.Tables;
 import heartwood.storage.lmdb.LmdbOptions;
 import heartwood.storage.lmdb.LmdbTables;
+import heartwood.testsupport.Sizes;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -149,7 +150,8 @@ class LmdbStoreTest {
       TreeMap<String, String> model = new TreeMap<>();
       List<String> earlier = List.of();
       long earlierRevision = 0;
-      for (int index = 1; index <= 20_000; index++) {
+      int entries = Sizes.of("readers.entries", 4_000, 20_000);
+      for (int index = 1; index <= entries; index++) {
         String[] writes = new String[20];
         for (int i = 0; i < writes.length; i += 2) {
           writes[i] = "k" + (100_000 + random.nextInt(12_000));
@@ -176,7 +178,7 @@ class LmdbStoreTest {
             earlierRevision = index;
           }
         }
-        if (index % 5000 == 0) {
+        if (index % (entries / 4) == 0) {
           store.checkpoint(); // On a busy machine, the writes would outrun the checkpoints.
         }
       }

@@ -8,6 +8,7 @@ import heartwood.tests.cluster.LocalCluster;
 import heartwood.tests.cluster.RawConnection;
 import heartwood.tests.cluster.Replied;
 import heartwood.testsupport.Seeds;
+import heartwood.testsupport.Sizes;
 import java.io.EOFException;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -25,7 +26,7 @@ import org.junit.jupiter.api.Test;
 class ClientProtocolTest {
   private static final Reply OK = new Reply.SimpleString("OK");
   private static final String EMPTY_NAME = "*1\r\n$0\r\n\r\n";
-  private static final int FUZZED_REQUESTS = Integer.getInteger("fuzz.requests", 4_000);
+  private static final int FUZZED_REQUESTS = Sizes.of("fuzz.requests", 2_000, 4_000);
   private static final int REQUESTS_AT_ONCE = 200;
   private static final long SEED = Seeds.of("seed");
 

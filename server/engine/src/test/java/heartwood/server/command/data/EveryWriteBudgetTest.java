@@ -15,6 +15,7 @@ import heartwood.server.command.transaction.TransactionCommands;
 import heartwood.server.command.transaction.TransactionRequest;
 import heartwood.storage.WriteTxn;
 import heartwood.storage.version.VersionedStore;
+import heartwood.testsupport.Sizes;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -36,8 +37,8 @@ import org.junit.jupiter.params.provider.MethodSource;
  * {@code write-examples.txt} has a line for it.
  */
 class EveryWriteBudgetTest extends SteppedServer {
-  private static final long BUDGET_BYTES = 128 << 10;
-  private static final int REPEATS = 1_000;
+  private static final int REPEATS = Sizes.of("budget.repeats", 250, 1_000);
+  private static final long BUDGET_BYTES = (128L << 10) * REPEATS / 1_000;
   private static final Map<String, Example> EXAMPLES = readExamples();
 
   /** In all lines, # stands for the number of the repetition. */

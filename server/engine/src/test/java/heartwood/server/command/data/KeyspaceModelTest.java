@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.server.command.DataServer;
 import heartwood.server.command.Replies;
+import heartwood.testsupport.Sizes;
 import heartwood.testsupport.commands.RandomCommands;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -18,7 +19,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * its writes, a sweep, a restart. {@code -Dcommands=…} makes it longer.
  */
 class KeyspaceModelTest {
-  private static final int COMMANDS = Integer.getInteger("commands", 20_000);
+  private static final int COMMANDS = Sizes.of("commands", 8_000, 20_000);
 
   @ParameterizedTest
   @MethodSource("heartwood.testsupport.Seeds#oneOrThree")

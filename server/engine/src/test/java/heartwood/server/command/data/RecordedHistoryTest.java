@@ -6,6 +6,7 @@ import heartwood.server.command.DataServer;
 import heartwood.server.command.Replies;
 import heartwood.server.keyspace.StrictStore;
 import heartwood.storage.version.VersionedStore;
+import heartwood.testsupport.Sizes;
 import heartwood.testsupport.commands.RandomBits;
 import heartwood.testsupport.commands.RandomCommands;
 import heartwood.testsupport.commands.RandomGeoCommands;
@@ -30,7 +31,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * -Dcommands=…} makes it longer.
  */
 class RecordedHistoryTest {
-  private static final int COMMANDS = Integer.getInteger("commands", 20_000) / 5;
+  private static final int COMMANDS = Sizes.of("commands", 10_000, 20_000) / 5;
   private static final long OVERLAY_BYTES = 1 << 20;
 
   /** Together these tell all of a key. A wrong type is a reply, too. */

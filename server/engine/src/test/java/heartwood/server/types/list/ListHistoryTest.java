@@ -7,6 +7,7 @@ import heartwood.server.command.CommandLine;
 import heartwood.server.command.DataServer;
 import heartwood.server.keyspace.StrictStore;
 import heartwood.storage.version.VersionedStore;
+import heartwood.testsupport.Sizes;
 import heartwood.testsupport.commands.RandomCommands;
 import heartwood.testsupport.commands.RandomLists;
 import java.util.Arrays;
@@ -22,7 +23,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * given at that revision. {@code -Dcommands=…} makes it longer.
  */
 class ListHistoryTest {
-  private static final int COMMANDS = Integer.getInteger("commands", 1_500);
+  private static final int COMMANDS = Sizes.of("commands", 750, 1_500);
   private static final long OVERLAY_BYTES = 1 << 20;
   private static final int KEPT_REVISIONS = 300;
 

@@ -12,6 +12,7 @@ import heartwood.server.command.data.ModelServer;
 import heartwood.server.keyspace.StrictStore;
 import heartwood.storage.Store;
 import heartwood.storage.version.VersionedStore;
+import heartwood.testsupport.Sizes;
 import heartwood.testsupport.Texts;
 import heartwood.testsupport.commands.RandomCommands;
 import java.nio.charset.StandardCharsets;
@@ -33,7 +34,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * it longer.
  */
 class HistoryModelTest {
-  private static final int COMMANDS = Integer.getInteger("commands", 20_000) / 60;
+  private static final int COMMANDS = Sizes.of("commands", 10_000, 20_000) / 60;
   private static final String LONG_KEY = "long\0" + "k".repeat(500);
   private static final long OVERLAY_BYTES = 1 << 20;
   private static final List<String> COMPARED =

@@ -7,6 +7,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import heartwood.testsupport.Sizes;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -27,7 +28,7 @@ class DocumentModelTest {
   private SplittableRandom random = new SplittableRandom(0);
 
   static LongStream seeds() {
-    return LongStream.rangeClosed(1, Integer.getInteger("json.seeds", 2));
+    return LongStream.rangeClosed(1, Sizes.of("json.seeds", 1, 2));
   }
 
   @ParameterizedTest

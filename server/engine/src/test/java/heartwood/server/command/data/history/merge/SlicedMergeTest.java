@@ -3,6 +3,7 @@ package heartwood.server.command.data.history.merge;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.storage.version.VersionedStore;
+import heartwood.testsupport.Sizes;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -38,7 +39,7 @@ class SlicedMergeTest {
             check(
                 type,
                 Long.getLong("merge.firstSeed", QUICK_SEEDS + 1),
-                Integer.getInteger("merge.seeds", 30)));
+                Sizes.of("merge.seeds", 10, 30)));
   }
 
   /**
