@@ -346,6 +346,8 @@
             <!-- Logs go to files here. NodeLogs, which JUnit detects, prints their ends when a test fails. -->
             <heartwood.node.logs>${project.build.directory}/node-logs</heartwood.node.logs>
             <test.long>${test.long}</test.long>
+            <!-- Netty passes each TLS key through a key store in memory. By default, that hashes its empty password 10,000 times. -->
+            <keystore.pkcs12.keyPbeIterationCount>1</keystore.pkcs12.keyPbeIterationCount>
           </systemPropertyVariables>
         </configuration>
       </plugin>

@@ -22,6 +22,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class RespDecoderTest {
+  /** Formatting the large arguments for a name would take longer than the tests. */
+  private static final String BY_NUMBER = "[{index}]";
+
   @Test
   void readsPipelinedRequestsOneByOne() {
     Decoded decoded = Decoded.whole("*2\r\n$3\r\nGET\r\n$1\r\nk\r\n*1\r\n$4\r\nPING\r\n");
@@ -52,7 +55,7 @@ class RespDecoderTest {
     assertThat(decoded.requests()).containsExactly(request("PING"), request("PING"));
   }
 
-  @ParameterizedTest
+  @ParameterizedTest(name = BY_NUMBER)
   @MethodSource("heartwood.resp.netty.Corpus#streams")
   void everyTwoWaySplitDecodesTheSame(Bytes stream) {
     byte[] bytes = stream.toArray();
@@ -63,7 +66,7 @@ class RespDecoderTest {
     }
   }
 
-  @ParameterizedTest
+  @ParameterizedTest(name = BY_NUMBER)
   @MethodSource("heartwood.resp.netty.Corpus#streams")
   void byteByByteInputDecodesTheSame(Bytes stream) {
     byte[] bytes = stream.toArray();
@@ -73,7 +76,7 @@ class RespDecoderTest {
     assertThat(decoded).isEqualTo(Decoded.whole(bytes));
   }
 
-  @ParameterizedTest
+  @ParameterizedTest(name = BY_NUMBER)
   @MethodSource("heartwood.resp.netty.Corpus#streams")
   void randomSplitsDecodeTheSame(Bytes stream) {
     byte[] bytes = stream.toArray();
@@ -87,7 +90,7 @@ class RespDecoderTest {
     }
   }
 
-  @ParameterizedTest
+  @ParameterizedTest(name = BY_NUMBER)
   @MethodSource("heartwood.resp.netty.Corpus#requests")
   void readsEncodedRequests(List<Bytes> arguments) {
     ByteBuf stream = Unpooled.buffer();

@@ -135,11 +135,16 @@ class KeyIsolationTest {
 
   private List<String> commandsThatReachSecrets(Node one, Node other) {
     List<String> reaching = new ArrayList<>();
+    List<String> before = List.of();
+    boolean isIntact = false;
     for (CommandSpec command : commands(one.rig)) {
-      requests.aimAt(one.fill());
-      other.fill();
-      List<String> before = one.historyOfSecrets();
-      other.historyOfSecrets();
+      if (!isIntact) {
+        requests.aimAt(one.fill());
+        other.fill();
+        before = one.historyOfSecrets();
+        other.historyOfSecrets();
+      }
+      isIntact = command.isRead();
       String found = "";
       for (int i = 0; i < REQUESTS && found.isEmpty(); i++) {
         List<String> sent =
@@ -151,6 +156,7 @@ class KeyIsolationTest {
       other.historyOfSecrets(); // Both nodes must draw the same random numbers.
       if (!one.historyOfSecrets().equals(before)) {
         found += "changed by " + command;
+        isIntact = false;
       }
       if (!found.isEmpty()) {
         reaching.add(found);

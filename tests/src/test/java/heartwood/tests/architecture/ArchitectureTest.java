@@ -240,10 +240,13 @@ class ArchitectureTest {
     for (String module : List.of("server", "server/engine", "server/embedded", "tools", "tests")) {
       try (Stream<Path> files = Files.walk(DocPages.root().resolve(module + "/src/main/java"))) {
         for (Path file : files.filter(each -> each.toString().endsWith(".java")).toList()) {
-          comparison
-              .matcher(Files.readString(file))
-              .results()
-              .forEach(match -> found.add(file.getFileName() + ": " + match.group()));
+          String text = Files.readString(file);
+          if (Stream.of("rules", "lusterVersion", "CLUSTER_VERSION_MAX").anyMatch(text::contains)) {
+            comparison
+                .matcher(text)
+                .results()
+                .forEach(match -> found.add(file.getFileName() + ": " + match.group()));
+          }
         }
       }
     }

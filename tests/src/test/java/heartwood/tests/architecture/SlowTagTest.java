@@ -2,6 +2,7 @@ package heartwood.tests.architecture;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.tngtech.archunit.ArchConfiguration;
 import com.tngtech.archunit.core.domain.Dependency;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
@@ -30,7 +31,13 @@ class SlowTagTest {
 
   @Test
   void testsThatStartClustersAreTagged() throws URISyntaxException {
-    JavaClasses classes = new ClassFileImporter().importPaths(testClasses());
+    List<Path> paths = testClasses();
+    JavaClasses classes =
+        ArchConfiguration.withThreadLocalScope(
+            options -> {
+              options.setResolveMissingDependenciesFromClassPath(false); // Their names are enough.
+              return new ClassFileImporter().importPaths(paths);
+            });
 
     List<JavaClass> starting =
         classes.stream()

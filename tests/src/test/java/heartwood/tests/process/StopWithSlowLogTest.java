@@ -24,7 +24,10 @@ class StopWithSlowLogTest {
       logThread.execute(() -> Await.until("the node stops", BOUND, logThread::isShutdown));
       cluster.call(leader, "INCR", "counter"); // The follower's log thread has this write queued.
       cluster.call(leader, "INCR", "counter"); // The stop drops this one.
-      cluster.awaitEqualStates();
+      long dropped = cluster.raft(leader, "applied_index");
+      // Heartbeats do not commit what a follower has not acknowledged, but a later entry does.
+      cluster.call(leader, "INCR", "counter");
+      Await.until("the state is ahead", () -> cluster.raft(follower, "applied_index") >= dropped);
 
       assertThat(CompletableFuture.runAsync(() -> cluster.stop(follower))).succeedsWithin(BOUND);
 

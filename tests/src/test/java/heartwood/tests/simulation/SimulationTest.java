@@ -2,6 +2,7 @@ package heartwood.tests.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import heartwood.server.command.script.ScriptThread;
 import heartwood.simulation.Coverage;
 import heartwood.simulation.Simulation;
 import heartwood.testsupport.Sizes;
@@ -40,7 +41,8 @@ public class SimulationTest {
   @Test
   void nodeInvariantsHoldUnderFaults() {
     // A few seeds cannot reach all rare situations.
-    run(SimulationMode.NODE, NODE_SEEDS, NODE_SEEDS < 30 ? List.of() : Coverage.RARE_OF_NODES);
+    List<String> rare = NODE_SEEDS < 30 ? List.of() : Coverage.RARE_OF_NODES;
+    ScriptThread.run(() -> run(SimulationMode.NODE, NODE_SEEDS, rare));
   }
 
   /** Runs the given number of seeds, and more until each rare situation has occurred. */
