@@ -27,11 +27,15 @@ final class EntryTracer {
 
   private static final long NONE = Long.MAX_VALUE;
 
+  private final NodeId owner;
   private final Clock clock;
   private final ArrayDeque<Trace> traces = new ArrayDeque<>();
 
   /** The index of the traced entry. */
   private volatile long followed = NONE;
+
+  /** The last index on the disk of this node. */
+  private volatile long ownIndex;
 
   private static final class Trace {
     final NodeReport.Entry entry;
@@ -61,7 +65,8 @@ final class EntryTracer {
     }
   }
 
-  EntryTracer(Clock clock) {
+  EntryTracer(NodeId owner, Clock clock) {
+    this.owner = owner;
     this.clock = clock;
   }
 
@@ -86,11 +91,17 @@ final class EntryTracer {
     }
     if (last.index() >= followed) {
       step("sent", to);
+      if (ownIndex >= followed) {
+        step("stored", owner); // A leader may store an entry before it can send it.
+      }
     }
   }
 
   /** Called when a node has all entries up to an index on disk. */
   void stored(NodeId node, long index) {
+    if (node.equals(owner)) {
+      ownIndex = index;
+    }
     if (index >= followed) {
       step("stored", node);
     }

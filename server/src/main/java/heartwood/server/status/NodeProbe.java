@@ -53,7 +53,7 @@ public final class NodeProbe {
     this.spans = new WriteSpans(tracer);
     this.self = self;
     this.messages = new MessageSampler(clock);
-    this.entries = new EntryTracer(clock);
+    this.entries = new EntryTracer(self, clock);
   }
 
   /** Counts this node's elections, and the changes of the leader. */
