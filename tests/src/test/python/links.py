@@ -122,7 +122,8 @@ def lossy_links(rig: Rig) -> None:
         closed[percent] = sum(pod.connects() for pod in pods) - before
         print(f"{percent} % loss for {options.seconds} s: {closed[percent]} new connections between nodes,"
               f" {leader.info('raft_term') - term} elections, errors of workers: {errors}")
-    assert not errors and leader.info("raft_term") == term and closed[1] == 0
+    assert not errors and leader.info("raft_term") == term, "lost packets caused an error or an election"
+    assert closed[1] == 0, "a loss of 1 % closed a link"
 
 
 def moved_peers(rig: Rig) -> None:
