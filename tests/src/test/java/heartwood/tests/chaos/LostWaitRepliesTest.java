@@ -49,7 +49,7 @@ class LostWaitRepliesTest {
         RawConnection atLeader = cluster.connect(leader)) {
       cluster.awaitInfo(leader, "clients", "blocked_clients", "3");
       atHome.call("XLEN", "news"); // Runs after the reader's first read, which resolves the $.
-      // The resolved id passes the raft loop on its way home, so that reply can overtake it.
+      // The leader may send that reply before the resolved id. A second reply follows both.
       atHome.call("XLEN", "news");
 
       proxy.set(leader, home, LinkCondition.CLOGGED);
