@@ -57,7 +57,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "One in a hundred commands or writes on {{ $labels.instance }} takes {{ $value }} s."
-          action: "The dashboard's events and the log's stall lines name the command and its client. Throttle its user with user-rate-limit."
+          action: "The dashboard's events and the log's stall lines name the command and its client. Throttle its user with user-rate-limit on each node (heartwood cli --all-nodes)."
       # Client libraries get the excluded errors in normal operation.
       - alert: HeartwoodErrorReplies
         expr: >-
@@ -190,7 +190,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "{{ $labels.instance }} has found damaged data on its disk."
-          action: "Replace the disk. The node repairs itself from the others."
+          action: "Replace the disk. The node repairs itself from the others. A node alone needs a backup, or heartwood recover --salvage."
       # A cluster that has never had a backup or an archive gets no alert. An archive is of no use
       # without a base backup, which may take a while at first.
       - alert: HeartwoodBackupOld

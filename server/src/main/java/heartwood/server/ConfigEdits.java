@@ -19,6 +19,7 @@ import heartwood.server.config.FirstValues;
 import heartwood.server.config.ServerConfig;
 import heartwood.server.replication.ConfigEntry;
 import heartwood.server.replication.apply.ReplicatedKeyspace;
+import heartwood.server.report.AuditLog;
 import heartwood.server.version.Feature;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,7 +38,7 @@ import org.slf4j.LoggerFactory;
  * does not undo later commands. Confined to the thread that starts the node.
  */
 final class ConfigEdits {
-  private static final Logger logger = LoggerFactory.getLogger(ConfigEdits.class);
+  private static final Logger logger = LoggerFactory.getLogger(AuditLog.LOGGER_NAME);
 
   private static final String DEFAULT_USER = USER + Login.DEFAULT_NAME;
 

@@ -27,6 +27,7 @@ public final class BatchReplies {
     this.observer = observer;
     this.table = table;
     this.calls = newRecorder();
+    calls.watchForStalls();
   }
 
   /** The listener for the keyspace of the apply thread. */

@@ -6,11 +6,10 @@ import heartwood.server.command.CommandSpec;
 import heartwood.server.command.LogText;
 import heartwood.server.config.LiveConfig;
 import java.nio.charset.StandardCharsets;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Set;
 import java.util.StringJoiner;
 import java.util.TreeMap;
 import java.util.WeakHashMap;
@@ -42,8 +41,8 @@ public final class AuditLog {
   /** The calls of each command in the current minute. */
   private final Map<String, Integer> counts = new TreeMap<>();
 
-  /** The polled commands that each connection has sent, with their users and errors. */
-  private final Map<Caller, Set<String>> polled = new WeakHashMap<>();
+  /** For each connection, the last subject of each polled command, by user and error. */
+  private final Map<Caller, Map<String, String>> polled = new WeakHashMap<>();
 
   private long beginMillis;
 
@@ -53,18 +52,25 @@ public final class AuditLog {
 
   /**
    * Whether a call of an audited command needs no line. Tools repeat the commands that copy or
-   * erase all data until they are done, so this remembers each connection's first call.
+   * erase all data until they are done, so this remembers each connection's first call. A new
+   * cluster loads its first users in the name of any client.
    */
-  synchronized boolean isPoll(
+  synchronized boolean isRoutine(
       CommandSpec command, Arguments args, Caller caller, @Nullable String error) {
     return switch (command.name()) {
       case "acl|log" -> !args.is(args.count() - 1, "reset");
-      case "raft|copy", "raft|readlog", "raft|erase" ->
-          !polled
-              .computeIfAbsent(caller, first -> new HashSet<>())
-              .add(command.name() + " " + caller.userNumber() + " " + error);
+      case "acl|load" -> args.count() > 2 && args.is(2, "first");
+      case "raft|copy", "raft|readlog" -> isRepeated(command, caller, error, "");
+      case "raft|erase" -> isRepeated(command, caller, error, error == null ? args.text(2) : "");
       default -> false;
     };
+  }
+
+  private boolean isRepeated(
+      CommandSpec command, Caller caller, @Nullable String error, String subject) {
+    Map<String, String> subjects = polled.computeIfAbsent(caller, first -> new HashMap<>());
+    return subject.equals(
+        subjects.put(command.name() + " " + caller.userNumber() + " " + error, subject));
   }
 
   /**

@@ -11,6 +11,7 @@ import heartwood.server.keyspace.event.CallListener;
 import heartwood.server.report.CommandObserver.CallSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -37,6 +38,9 @@ public final class CallRecorder implements CallListener {
 
   /** The client of the current command; null while this node only replicates. */
   private @Nullable Caller caller;
+
+  /** The current command, unless it is quick. Other threads read it. */
+  private final AtomicReference<Stalls.@Nullable Running> unfinished = new AtomicReference<>();
 
   /** The innermost call that has not returned. */
   private @Nullable Call running;
@@ -77,10 +81,18 @@ public final class CallRecorder implements CallListener {
     this.table = table;
   }
 
+  /** Makes this the recorder whose commands are reported as stalls while they still run. */
+  public void watchForStalls() {
+    observer.incidents().stalls.watch(unfinished::get);
+  }
+
   /** A client's command begins. {@link #end} or {@link #cancel} must follow. */
   public void begin(CommandSpec spec, Caller client) {
     isInScript = spec.has(CommandTrait.RUNS_SCRIPT);
     caller = client;
+    if (!spec.isQuick()) {
+      unfinished.setRelease(new Stalls.Running(spec, client));
+    }
     revision = CommandObserver.NO_REVISION;
   }
 
@@ -112,6 +124,7 @@ public final class CallRecorder implements CallListener {
   /** Forgets the current command, because it will run again. */
   public void cancel() {
     caller = null;
+    unfinished.setRelease(null);
     source = CallSource.CLIENT;
     isDiscarded = false;
     if (running != null || heldBytes > 0 || lastError != null) {

@@ -187,15 +187,16 @@ public final class CommandObserver {
       @Nullable String error,
       long revision,
       CallSource source) {
-    boolean isAudited = spec.isAudited() && !incidents.audit.isPoll(spec, args, caller, error);
+    boolean isAudited = spec.isAudited() && !incidents.audit.isRoutine(spec, args, caller, error);
     if (isAudited) {
       AuditLog.ran(spec, args, caller, error, revision);
     }
     // A script can return any error. Only a follower knows that it has given up on its leader.
     if (error != null
         && spec.isWrite()
-        && !spec.has(CommandTrait.RUNS_SCRIPT)
-        && (!source.isForwarded() || error.equals("CLUSTERDOWN"))) {
+        && (source.isForwarded()
+            ? error.equals("CLUSTERDOWN")
+            : !spec.has(CommandTrait.RUNS_SCRIPT))) {
       incidents.refusals.onError(error);
     }
     if (source.isForwarded()) {

@@ -45,6 +45,7 @@ public final class Incidents {
   /** Reports what the rate limits have held back. To be called every few seconds. */
   public void tick() {
     stalls.tick();
+    stalls.maybeReportRunning();
     refusals.tick();
     audit.tick();
   }
@@ -54,6 +55,11 @@ public final class Incidents {
     isStopping = true;
     tick();
     isStopping = false; // The limits still hold for the last commands.
+  }
+
+  /** Writes have waited for so long, until a checkpoint made room for them. */
+  public void onCheckpointWait(long nanos) {
+    stalls.onCheckpointWait(nanos);
   }
 
   /** The last process has not closed the node's files. */

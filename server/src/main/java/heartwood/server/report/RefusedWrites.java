@@ -59,7 +59,7 @@ final class RefusedWrites {
       return false;
     }
     long millis = Math.max(0, period.lastMillis - period.beginMillis);
-    logger.info(
+    logger.warn(
         "refused writes node={} error={} count={} durationMs={}",
         incidents.node(),
         period.error,

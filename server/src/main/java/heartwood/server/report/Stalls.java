@@ -8,14 +8,15 @@ import heartwood.server.report.LatencyEvents.Event;
 import java.util.EnumMap;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reports one long command, many slow ones, a slow fsync, and a pause of the raft loop. The first
- * stall of a minute is reported at once, because a crash may follow. So is one that is twice as
- * long as the last reported one. The others are summed up at the minute's end. Thread-safe.
+ * Reports long or many slow commands, a slow fsync or checkpoint, and a pause of the raft loop. The
+ * first stall of a minute is reported at once, because a crash may follow. So is one that is twice
+ * as long as the last reported one. The others are summed up at the minute's end. Thread-safe.
  */
 final class Stalls {
   private static final Logger logger = LoggerFactory.getLogger(Stalls.class);
@@ -28,7 +29,26 @@ final class Stalls {
   /** Slow commands are a stall once they have taken a tenth of a minute. */
   private static final long STALL_TOTAL_MILLIS = 6000;
 
+  /** A command is reported before its end after so long, because an operator may kill the node. */
+  private static final long RUNNING_MILLIS = 3000;
+
   private static final Sender NO_CLIENT = new Sender("", "", "");
+
+  /** A call that has not ended. */
+  static final class Running {
+    private final CommandSpec command;
+    private final Caller caller;
+
+    /** When a tick first saw it; 0 before. */
+    private long seenMillis;
+
+    private boolean isReported;
+
+    Running(CommandSpec command, Caller caller) {
+      this.command = command;
+      this.caller = caller;
+    }
+  }
 
   private record Stall(long millis, String what, Sender sender) {}
 
@@ -45,8 +65,57 @@ final class Stalls {
   private final Incidents incidents;
   private final Map<Event, Period> periods = new EnumMap<>(Event.class);
 
+  private Supplier<@Nullable Running> running = () -> null;
+  private long lastRunningMillis;
+
   Stalls(Incidents incidents) {
     this.incidents = incidents;
+  }
+
+  synchronized void watch(Supplier<@Nullable Running> ofApplyThread) {
+    running = ofApplyThread;
+  }
+
+  /** Reports the apply thread's command if several calls have found it, at most once a minute. */
+  synchronized void maybeReportRunning() {
+    Running call = running.get();
+    if (call == null || call.isReported) {
+      return;
+    }
+    long now = incidents.nowMillis();
+    if (call.seenMillis == 0) {
+      call.seenMillis = now;
+    }
+    long millis = now - call.seenMillis;
+    if (millis < RUNNING_MILLIS || !incidents.hasEnded(lastRunningMillis)) {
+      return;
+    }
+    call.isReported = true;
+    lastRunningMillis = now;
+    String name = AuditLog.nameOf(call.command);
+    Sender sender = Sender.of(call.caller);
+    logger.warn(
+        "stall node={} cause=running-command durationMs={} command=\"{}\" client={} name=\"{}\" user={}",
+        incidents.node(),
+        millis,
+        name,
+        sender.address(),
+        sender.name(),
+        sender.user());
+    incidents.add(
+        "stall",
+        String.format(
+            Locale.ROOT,
+            "stalled: %s was still running after %,d ms (%s)",
+            name,
+            millis,
+            sender.describe()));
+  }
+
+  void onCheckpointWait(long nanos) {
+    if (nanos >= STALL_MILLIS * 1_000_000) {
+      add(Event.APPLY, new Stall(nanos / 1_000_000, "a wait for a checkpoint", NO_CLIENT));
+    }
   }
 
   void onSlowCommand(CommandSpec command, Caller caller, long nanos) {
@@ -111,7 +180,7 @@ final class Stalls {
     logger.warn(
         "stall node={} cause={} durationMs={} command=\"{}\" client={} name=\"{}\" user={} count={} totalMs={}",
         incidents.node(),
-        cause.word(),
+        cause == Event.APPLY ? "checkpoint" : cause.word(),
         longest.millis,
         isCommand ? longest.what : null,
         isCommand ? longest.sender.address() : null,

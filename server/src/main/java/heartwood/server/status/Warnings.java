@@ -310,7 +310,7 @@ final class Warnings {
     String remedy =
         switch (obstacle.kind()) {
           case SENDING ->
-              "Raise snapshot-max-rate with CONFIG SET, free disk space, or write less.";
+              "Raise snapshot-max-rate on that node with CONFIG SET, free disk space, or write less.";
           case RECEIVING -> "Free space on its disk, or enlarge the disk.";
           case NO_MAJORITY -> "Start or repair the other voters, or free space on its disk.";
         };

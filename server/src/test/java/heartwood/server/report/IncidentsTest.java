@@ -24,6 +24,8 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 
 class IncidentsTest {
@@ -100,6 +102,43 @@ class IncidentsTest {
   }
 
   @Test
+  void longWaitForACheckpointIsAStall() {
+    observer.incidents().onCheckpointWait(400_000_000);
+    observer.incidents().onCheckpointWait(2_000_000_000);
+
+    assertThat(events).containsExactly("n1 stalled: a wait for a checkpoint took 2,000 ms");
+  }
+
+  @Test
+  void commandThatDoesNotEndIsReportedOnceWhileItRuns() {
+    CallRecorder calls = new CallRecorder(observer, table);
+    calls.watchForStalls();
+    for (int i = 0; i < 3; i++) {
+      calls.begin(requireNonNull(table.named("eval")), caller);
+      passAMinute();
+      calls.cancel();
+      passAMinute();
+    }
+    assertThat(events).isEmpty();
+
+    calls.begin(requireNonNull(table.named("eval")), caller);
+    for (int i = 0; i < 200; i++) {
+      nowMillis += 1000;
+      observer.incidents().tick();
+    }
+
+    assertThat(events).containsExactly("n1 stalled: EVAL was still running after 3,000 ms" + BY);
+  }
+
+  @Test
+  void firstUsersOfAClusterAreNoClientsCommand() {
+    run("acl|load", 0, null, "first");
+    run("acl|load", 0, null, "always");
+
+    assertThat(events).containsExactly("n1 ran ACL LOAD" + BY);
+  }
+
+  @Test
   void oddNamesStayShortText() {
     caller = new Client("127.0.0.1:1", "<b>{}%s\"" + "x".repeat(9999), "a\n\u009b");
 
@@ -130,12 +169,13 @@ class IncidentsTest {
             "n1 refused 1,000 writes with MISCONF within 1,000 s, and none since");
   }
 
-  @Test
-  void followerReportsOnlyTheRefusalsThatNoLeaderSees() {
+  @ParameterizedTest
+  @ValueSource(strings = {"set", "evalsha"})
+  void followerReportsOnlyTheRefusalsThatNoLeaderSees(String name) {
     for (String error : List.of("-MISCONF full\r\n", "-CLUSTERDOWN not executed\r\n")) {
       EncodedReply reply = new EncodedReply(RedisText.ascii(error), 0, error.length());
-      Arguments args = Arguments.of("set", "k", "v");
-      observer.forwarded(requireNonNull(table.named("set")), args, caller, 0, 0, reply, 0);
+      Arguments args = Arguments.of(name, "k", "0");
+      observer.forwarded(requireNonNull(table.named(name)), args, caller, 0, 0, reply, 0);
     }
 
     assertThat(events)

@@ -43,6 +43,8 @@ class OnCallToolsTest {
             "#!lua name=f\nredis.register_function('f', function() return 'MARKER' end)");
         client.tryCall("RAFT", "ERASE", "0");
         client.tryCall("RAFT", "ERASE", "0");
+        client.tryCall("RAFT", "ERASE", "1");
+        client.tryCall("CONFIG", "SET", "trace-otlp-endpoint", "MARKER");
         client.tryCall("EVAL", "return redis.error_reply('ERR\"MARKER x')", "0");
         client.run("CONFIG SET disk-min-free 1000000gb");
         Await.until(
@@ -78,6 +80,7 @@ class OnCallToolsTest {
       assertThat(cluster.log(1).replace("MARKER-x*", ""))
           .contains("after a crash", "refusing writes node=n1", "FUNCTION LOAD (redacted)")
           .containsOnlyOnce("audit command=\"RAFT ERASE 0\"")
+          .contains("RAFT ERASE 1")
           .doesNotContain("MARKER");
     }
   }
@@ -94,7 +97,13 @@ class OnCallToolsTest {
 
       new ToolRun(throttle).expect(0);
       for (String refused :
-          List.of("INCR n", "ACL LOAD", "CLIENT UNBLOCK 7", "client kill user a id 7")) {
+          List.of(
+              "INCR n",
+              "ACL LOAD",
+              "ACL SETUSER a",
+              "ACL DELUSER a",
+              "CLIENT UNBLOCK 7",
+              "client kill user a id 7")) {
         new ToolRun((Object[]) ("cli -p " + port + " --all-nodes " + refused).split(" ")).expect(2);
       }
       assertOnlyTheNamedNodeIsAccepted(cluster);

@@ -35,8 +35,11 @@ final class EachNode {
     if (words.stream().anyMatch(word -> is(word, "requirepass")) && is(words.get(1), "SET")) {
       throw Failure.usage("requirepass reaches all nodes by itself: leave out --all-nodes");
     }
-    if (begins(words, "ACL", "LOAD")) {
-      throw Failure.usage("ACL LOAD reaches all nodes by itself: leave out --all-nodes");
+    for (String change : List.of("LOAD", "SETUSER", "DELUSER")) {
+      if (begins(words, "ACL", change)) {
+        throw Failure.usage(
+            "ACL " + change + " reaches all nodes by itself: leave out --all-nodes");
+      }
     }
     if (namesClientId(words)) {
       throw Failure.usage("a client's id belongs to one node: leave out --all-nodes");

@@ -48,6 +48,7 @@ import heartwood.server.replication.SlicedWrite;
 import heartwood.server.replication.read.Readers;
 import heartwood.server.replication.read.Reads;
 import heartwood.server.report.CommandObserver;
+import heartwood.server.report.Incidents;
 import heartwood.server.version.Feature;
 import heartwood.storage.Applied;
 import heartwood.storage.StorageException;
@@ -85,6 +86,7 @@ public final class ReplicatedKeyspace implements StateMachine {
 
   private final CommandTable table;
   private final BatchReplies replies;
+  private final Incidents incidents;
   private final KeyspaceCounters counters;
   private final CurrentState state;
   private final RecentScripts recentScripts;
@@ -149,6 +151,7 @@ public final class ReplicatedKeyspace implements StateMachine {
       Readers readers) {
     this.table = table;
     this.retry = new BlockedRetry(table);
+    this.incidents = observer.incidents();
     this.replies = new BatchReplies(replies, observer, table);
     this.counters = counters;
     this.recentScripts = new RecentScripts(counters.evictedScripts);
@@ -430,6 +433,7 @@ public final class ReplicatedKeyspace implements StateMachine {
       waitedNanos = System.nanoTime() - began;
     } while (mustWait(waitedNanos));
     counters.onCheckpointWait(waitedNanos);
+    incidents.onCheckpointWait(waitedNanos);
   }
 
   private boolean mustWait(long waitedNanos) {
