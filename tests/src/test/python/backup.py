@@ -202,7 +202,7 @@ def replay(rig: Rig, options: argparse.Namespace) -> None:
 
 
 def backup(rig: Rig) -> None:
-    parts = {"latency": latency, "disaster": disaster, "replay": replay}
+    parts = {"latency": latency, "replay": replay, "disaster": disaster}  # The last one may be skipped.
     rig.option("part", None, "what to check; default: all", nargs="?", choices=parts)
     rig.option("--nodes", 3, "1 if three would use up the CPU; not for disaster", choices=(1, 3))
     rig.option("--keys", 100_000, "of about 1 KB each")

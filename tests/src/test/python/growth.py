@@ -1,14 +1,14 @@
 """Grows one node, and measures GET, SET, memory, files and the restart after kill -9. Then a scrub and a defrag.
 
-Rates are of 50 clients with 16 requests in flight. GET has the median of three rounds after a checkpoint. SET has the
-mean, because only some rounds meet a checkpoint. Memory is anonymous: the page cache comes on top.
+Rates are of 50 clients with 16 requests in flight. GET has the median of three rounds after a restart and a warm-up.
+SET has the mean, because only some rounds meet a checkpoint. Memory is anonymous: the page cache comes on top.
 """
 import statistics
 import subprocess
 import time
 from pathlib import Path
 
-from one_node import checkpoint, settle
+from one_node import settle
 from rig import HOST, Rig, require, require_linux
 from rig.builds import BUILD_HELP, launcher_of
 from rig.servers import Node, start_server
@@ -61,11 +61,16 @@ def rates(nodes: list[Node], flags: str) -> list[tuple[float, ...]]:
 
 
 def measure(nodes: list[Node], keys: int, sets: int) -> None:
-    checkpoint(nodes)
+    for node in nodes:
+        node.process.stop()  # An idle node would take ten times as long for its checkpoint.
+        node.start()
+        node.await_reply("SET", "ready", 1)
     for node in nodes:
         subprocess.run(["cat", *node.directory.glob("state/*/data.mdb")], check=True, stdout=subprocess.DEVNULL)
         node.benchmark(f"-c 50 -P 16 -t get -n {2 * GETS} -r {keys}")
     gets = rates(nodes, f"-t get -n {GETS} -r {keys}")
+    for node in nodes:
+        node.benchmark(f"-c 50 -P 16 -t set -n {sets // 5} -r {keys}")
     before = [(node.cpu_micros(), written_bytes(node)) for node in nodes]
     overwrites = rates(nodes, f"-t set -n {sets // ROUNDS} -r {keys}")
     for node, get, overwrite, (micros, written) in zip(nodes, gets, overwrites, before):

@@ -25,6 +25,7 @@ def new_seeds(rig: Rig) -> None:
 
 def seeded_tests(rig: Rig) -> None:
     seed = parse_with_seed(rig).seed
-    tests = sorted(file.stem for file in ROOT.glob("*/src/test/java/**/*Test.java") if "Seeds.of(" in file.read_text("utf-8"))
+    files = (file for module in ("*", "*/*") for file in ROOT.glob(f"{module}/src/test/java/**/*Test.java"))
+    tests = sorted(file.stem for file in files if "Seeds.of(" in file.read_text("utf-8"))
     maven("tests", f"-Dtest={','.join(tests)}", "-Dsurefire.failIfNoSpecifiedTests=false", f"-Dtest.seed={seed}",
-          "-Dtest.long=true", "test")
+          "-Dtest.long=true", "-Dfuzz.seconds=10", "test")

@@ -25,11 +25,12 @@ def speed(rig: Rig) -> None:
     peers = f"Redis {version('redis-server')}" + (f" and etcd {version('etcd')}" if has_etcd else "")
 
     def bench(loads: dict[str, str], clients: list[str], flags: str) -> dict[tuple[str, str], dict[str, str]]:
-        """Heartwood's rows by command and clients. The first load runs twice for the JIT, and a later row counts."""
+        """Heartwood's rows by command and clients. The first load only warms up the JIT, so it runs again at the end."""
         commands = {loads[command]: command for command in options.commands if command in loads}
         if not commands or not clients:
             return {}
-        words = [*flags.split(), "--loads", ",".join([next(iter(commands)), *commands]), "--clients", ",".join(clients)]
+        first = next(iter(commands))
+        words = [*flags.split(), "--loads", ",".join([first, *commands, first]), "--clients", ",".join(clients)]
         defaults = [f"{name}={value}" for name, value in zip(words[::2], words[1::2]) if name not in options.rest]
         table = run(*rig.heartwood, "bench", "--markdown", *defaults, *options.rest)
         print(table, file=sys.stderr)

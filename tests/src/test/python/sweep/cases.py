@@ -5,6 +5,7 @@ import itertools
 import re
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass, field
+from fractions import Fraction
 from typing import Any, NamedTuple
 
 from rig import ROOT, Failed
@@ -86,7 +87,7 @@ def read_cases(specs: dict[str, Spec]) -> list[Case]:
                     specs[name].marks.add(mark)
             elif mark == "keeps":
                 for name in rest[1:]:
-                    specs[name].share = 1 / int(rest[0].removeprefix("1/"))
+                    specs[name].share = float(Fraction(rest[0]))
             elif mark not in ("//", "skipped"):
                 first = re.sub("^[a-z]+ ", "", line.partition("  //")[0]).split("; ")[0]
                 cases.append(Case(spec_of(specs, first.split()), given, first))

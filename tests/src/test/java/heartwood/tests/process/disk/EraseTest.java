@@ -8,6 +8,7 @@ import heartwood.server.version.ClusterVersion;
 import heartwood.tests.cluster.LocalCluster;
 import heartwood.tests.cluster.Replied;
 import heartwood.testsupport.Await;
+import heartwood.testsupport.Seeds;
 import heartwood.testsupport.commands.RemovedMarkers;
 import heartwood.tools.Main;
 import heartwood.tools.client.Words;
@@ -221,7 +222,7 @@ class EraseTest {
     try (LocalCluster cluster =
         LocalCluster.of(1, "--cluster-version-max", "" + version, "--overlay-max-bytes", "8mb")) {
       awaitVersion(cluster, version);
-      long seed = Long.getLong("test.seed", 1) + (version + setting).hashCode();
+      long seed = Seeds.of("seed") + (version + setting).hashCode();
       MarkerSequences sequences = new MarkerSequences(seed, setting);
       sequences.write(cluster, Integer.getInteger("erase.sequences", 100));
       cluster.stop(1);

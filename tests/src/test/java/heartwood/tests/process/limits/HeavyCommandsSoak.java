@@ -245,7 +245,7 @@ class HeavyCommandsSoak extends ClusterPerClass {
     String at = Long.toString(System.currentTimeMillis() + 15_000);
     repeat(200_000, i -> words("SET", "k" + i, "v", "PXAT", at));
 
-    Await.until("all keys swept", BOUND, () -> !cluster.tryInfo(1, "keyspace").containsKey("db0"));
+    Await.until("all keys swept", BOUND, () -> !cluster.info(1, "keyspace").containsKey("db0"));
   }
 
   @Test
@@ -264,7 +264,7 @@ class HeavyCommandsSoak extends ClusterPerClass {
       pipelined(done, 100, i -> words("EVAL", "return {err=ARGV[1]}", "0", i + KB.repeat(10)));
     }
 
-    assertThat(cluster.tryInfo(cluster.awaitLeader(), "errorstats")).hasSizeLessThan(200);
+    assertThat(cluster.info(cluster.awaitLeader(), "errorstats")).hasSizeLessThan(200);
   }
 
   // ---- Sending ----

@@ -8,6 +8,7 @@ import heartwood.server.command.CommandLine;
 import heartwood.server.command.Payloads;
 import heartwood.server.command.TreeSink;
 import heartwood.storage.version.VersionedStore;
+import heartwood.testsupport.Seeds;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -108,7 +109,7 @@ class DumpCommandsTest extends SteppedServer {
 
   @Test
   void aMutatedPayloadIsRestoredWholeOrChangesNothing() {
-    SplittableRandom random = new SplittableRandom(Long.getLong("fuzz.seed", 1));
+    SplittableRandom random = new SplittableRandom(Seeds.of("fuzz.seed"));
     int rounds = Integer.getInteger("fuzz.rounds", 7_000) / EVERY_TYPE.size();
     for (String commands : EVERY_TYPE) {
       run("DEL k");

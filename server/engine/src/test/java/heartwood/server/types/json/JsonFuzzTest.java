@@ -11,6 +11,7 @@ import heartwood.server.types.json.text.JsonParser;
 import heartwood.server.types.json.text.JsonPrinter;
 import heartwood.server.types.json.value.JsonMeter;
 import heartwood.server.types.json.value.JsonValue;
+import heartwood.testsupport.Seeds;
 import java.io.ByteArrayOutputStream;
 import java.time.Duration;
 import java.util.HexFormat;
@@ -20,7 +21,7 @@ import org.junit.jupiter.api.Test;
 
 /** Damaged texts and paths get a result or a client's error, never a crash. */
 class JsonFuzzTest {
-  private static final long SEED = Long.getLong("fuzz.seed", 1);
+  private static final long SEED = Seeds.of("fuzz.seed");
   private static final Duration DURATION = Duration.ofSeconds(Long.getLong("fuzz.seconds", 1));
 
   private static final List<String> TEXT_TOKENS =

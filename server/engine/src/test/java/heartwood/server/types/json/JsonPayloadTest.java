@@ -8,6 +8,7 @@ import heartwood.server.command.DataServer;
 import heartwood.server.command.Payloads;
 import heartwood.server.command.data.SteppedServer;
 import heartwood.storage.version.VersionedStore;
+import heartwood.testsupport.Seeds;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Arrays;
@@ -19,7 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** DUMP and RESTORE of documents. {@code -Dfuzz.seconds=600} makes the fuzzers run longer. */
 class JsonPayloadTest extends SteppedServer {
-  private static final long SEED = Long.getLong("fuzz.seed", 1);
+  private static final long SEED = Seeds.of("fuzz.seed");
   private static final Duration DURATION = Duration.ofSeconds(Long.getLong("fuzz.seconds", 0));
 
   private static final String TEXT =
