@@ -36,12 +36,6 @@ public final class RaftNode {
 
   private static final Logger logger = LoggerFactory.getLogger(RaftNode.class);
 
-  /**
-   * After an entry of at least this size, the next one need not wait: larger batches would save
-   * little.
-   */
-  private static final int LARGE_ENTRY_BYTES = 128 << 10;
-
   private final NodeId self;
   private final LogStore log;
   private final Transport transport;
@@ -82,7 +76,6 @@ public final class RaftNode {
   private boolean isPerforming;
   private long ticks;
   private long lastProposalTick;
-  private boolean wasLastProposalLarge;
   private boolean hasFailed;
 
   private volatile NodeStatus status;
@@ -335,8 +328,8 @@ public final class RaftNode {
    * NodeListener#onProposalSlot} reports the next chance. Normally there is only one uncommitted
    * entry. Commands that arrive in the meantime form the next one, so a busy node writes larger
    * entries. If a round trip takes long, one more entry per tick is allowed, and so is one after a
-   * large entry or a {@link Pacer}'s gap. During a leadership transfer nothing is proposed, because
-   * waiting commands may still have to go to the new leader.
+   * {@link Pacer}'s gap. During a leadership transfer nothing is proposed, because waiting commands
+   * may still have to go to the new leader.
    */
   public boolean hasProposalSlot() {
     return !hasFailed
@@ -344,7 +337,6 @@ public final class RaftNode {
         && !writer.hasWaiting()
         && (core.lastIndex() == core.commitIndex()
             || lastProposalTick != ticks
-            || wasLastProposalLarge
             || (entryPacer.isGapOver() && writer.isIdle()));
   }
 
@@ -355,7 +347,6 @@ public final class RaftNode {
     }
     lastProposalTick = ticks;
     entryPacer.onSent();
-    wasLastProposalLarge = proposal.payload().length >= LARGE_ENTRY_BYTES;
     for (Effect effect : stepCore(new Input.Propose(EntryKind.COMMANDS, proposal.payload()))) {
       if (effect instanceof Effect.Proposed proposed) {
         proposals.add(proposed, proposal);
