@@ -1,5 +1,5 @@
 """Starts a cluster for the checks in Java that need one."""
-from rig import ROOT, Rig, require, run
+from rig import ROOT, Rig, peer, require, run
 from rig.builds import JAVA, java_with_tests_of
 from rig.cluster import start_cluster
 from rig.seeds import parse_with_seed
@@ -8,10 +8,11 @@ from rig.seeds import parse_with_seed
 def differential(rig: Rig) -> None:
     rig.option("--commands", 1_000_000, "how many to compare")
     rig.option("--mistakes-every", 3, "one pass in so many has wrong arguments")
-    rig.option("--redis", "redis-server", "the program to compare with")
+    rig.option("--redis", None, "the program to compare with, 7.4 or newer; default: that of .ci/install-servers")
     options = parse_with_seed(rig, runs_heartwood=True)
-    require(options.redis)
-    run(*java_with_tests_of("server/engine"), f"-Dredis.server={options.redis}", f"-Dmistakes.every={options.mistakes_every}",
+    redis = options.redis or peer("redis", "redis-server")
+    require(redis)
+    run(*java_with_tests_of("server/engine"), f"-Dredis.server={redis}", f"-Dmistakes.every={options.mistakes_every}",
         "heartwood.server.command.data.DifferentialRun", options.commands, options.seed,
         *(node.port for node in start_cluster(rig, "cluster", 3)), is_shown=True)
 

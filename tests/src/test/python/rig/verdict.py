@@ -7,6 +7,10 @@ KNOWN_FAILURES = {
     "collections": {
         "one-hash-tag RANDOMKEY: GROWS": "a fair draw measures every hash slot that has keys (docs/storage.md)",
     },
+    "sweep": {
+        f"stalls: {command}: a SET waits ??? ms": "all 100,000 are registered in one step, without a cap (docs/limits.md)"
+        for command in ("XREAD BLOCK ? STREAMS *]...", "CLIENT TRACKING ON BCAST << PREFIX p# >>")
+    },
 }
 MAX_TASKS_A_CORE = 2
 

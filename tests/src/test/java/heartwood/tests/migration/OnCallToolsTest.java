@@ -41,10 +41,8 @@ class OnCallToolsTest {
             "FUNCTION",
             "LOAD",
             "#!lua name=f\nredis.register_function('f', function() return 'MARKER' end)");
-        client.tryCall("RAFT", "ERASE", "0");
-        client.tryCall("RAFT", "ERASE", "0");
-        client.tryCall("RAFT", "ERASE", "1");
-        client.tryCall("CONFIG", "SET", "trace-otlp-endpoint", "MARKER");
+        client.run("RAFT ERASE 1", "RAFT ERASE 1", "RAFT ERASE 2");
+        client.tryCall("CONFIG", "SET", "trace-otlp-endpoint", "http://127.0.0.1:1/MARKER");
         client.tryCall("EVAL", "return redis.error_reply('ERR\"MARKER x')", "0");
         client.run("CONFIG SET disk-min-free 1000000gb");
         Await.until(
@@ -79,8 +77,7 @@ class OnCallToolsTest {
               "n1 began to refuse writes with MISCONF");
       assertThat(cluster.log(1).replace("MARKER-x*", ""))
           .contains("after a crash", "refusing writes node=n1", "FUNCTION LOAD (redacted)")
-          .containsOnlyOnce("audit command=\"RAFT ERASE 0\"")
-          .contains("RAFT ERASE 1")
+          .containsOnlyOnce("audit command=\"RAFT ERASE 1\"").contains("RAFT ERASE 2")
           .doesNotContain("MARKER");
     }
   }
