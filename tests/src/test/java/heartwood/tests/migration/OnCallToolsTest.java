@@ -77,7 +77,8 @@ class OnCallToolsTest {
               "n1 began to refuse writes with MISCONF");
       assertThat(cluster.log(1).replace("MARKER-x*", ""))
           .contains("after a crash", "refusing writes node=n1", "FUNCTION LOAD (redacted)")
-          .containsOnlyOnce("audit command=\"RAFT ERASE 1\"").contains("RAFT ERASE 2")
+          .containsOnlyOnce("audit command=\"RAFT ERASE 1\"")
+          .contains("RAFT ERASE 2")
           .doesNotContain("MARKER");
     }
   }
