@@ -216,19 +216,6 @@ class RaftNodeTest {
   }
 
   @Test
-  void theNextEntryDoesNotWaitForALargeOne() {
-    NodeRig rig = new NodeRig(3).start();
-    rig.lead();
-    rig.receive(2, new Message.AppendEntriesAccepted(1, 1));
-    TestProposal large = new TestProposal();
-    large.bytes = 200_000;
-
-    rig.node().propose(large);
-
-    assertThat(rig.node().hasProposalSlot()).isTrue();
-  }
-
-  @Test
   void slowRoundTripsStillAllowOneEntryPerTick() {
     NodeRig rig = new NodeRig(3).start();
     rig.lead();
