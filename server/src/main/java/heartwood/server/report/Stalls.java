@@ -95,8 +95,9 @@ final class Stalls {
     String name = AuditLog.nameOf(call.command);
     Sender sender = Sender.of(call.caller);
     logger.warn(
-        "stall node={} cause=running-command durationMs={} command=\"{}\" client={} name=\"{}\" user={}",
+        "stall node={} cause={} durationMs={} command=\"{}\" client={} name=\"{}\" user={}",
         incidents.node(),
+        "running-command",
         millis,
         name,
         sender.address(),
