@@ -206,11 +206,10 @@ final class NodeRig extends RigNode {
   /** Records its outcomes. */
   static final class TestProposal implements Proposal {
     final List<String> outcomes = new ArrayList<>();
-    int bytes = 100;
 
     @Override
     public byte[] payload() {
-      return new byte[bytes];
+      return new byte[100];
     }
 
     @Override
