@@ -125,7 +125,8 @@ def waiting(rig: Rig) -> None:
         rig.verdict.expect(large <= MAX_GROWTH * small, f"{title.format(size)}: {large / small:.0f} times the cost of a tenth")
         rig.verdict.target(large <= MAX_REDIS_RATIO * theirs, f"{title.format(size)}: {large / theirs:.1f} times Redis' cost")
 
-    ours = start_server(rig, "idle", *flags)
+    # The checkpoint of these writes would fall into one of the cases.
+    ours = start_server(rig, "idle", *flags, "--checkpoint-idle-seconds", 0)
     ours.await_version()
     pipeline = ours.client().pipeline(transaction=False)
     for stream in STREAMS:  # Each has a pending entry, which is not idle for long enough.

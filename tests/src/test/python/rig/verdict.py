@@ -7,6 +7,10 @@ KNOWN_FAILURES = {
     "collections": {
         "one-hash-tag RANDOMKEY: GROWS": "a fair draw measures every hash slot that has keys (docs/storage.md)",
     },
+    "waiting": {
+        "an XADD that wakes 2,000 groups: 1? times the cost of a tenth":
+            "about 500 clients fit into the entry of the XADD, and each further one needs a check of its group first",
+    },
     "sweep": {
         f"stalls: {command}: a SET waits ??? ms": "all 100,000 are registered in one step, without a cap (docs/limits.md)"
         for command in ("XREAD BLOCK ? STREAMS *]...", "CLIENT TRACKING ON BCAST << PREFIX p# >>")

@@ -311,17 +311,17 @@ public final class CommandEngine {
         || routes.reads().needsTicks()
         || logTimeAdvancer.needsTicks()
         || subscribers.needsTicks()
-        || routes.waits().count() > 0
-        || routes.feeds().needsTicks()
         || writes.needsTicks()
         || trackingTable.isOverfull()
         || (node.isLeader() && state.sweeper().isSweepUnfinished())) {
       return 0;
     }
     Cadence next = node.isLeader() && sweptIndex != tickIndex ? sweeps : idleSweeps;
-    return (int)
+    long idleNanos =
         Math.min(
-            next.idleTicks(), routes.blocked().idleNanos(tickNanos) / (TICK_MILLIS * 1_000_000L));
+            routes.blocked().idleNanos(tickNanos),
+            Math.min(routes.waits().idleNanos(tickNanos), routes.feeds().idleNanos(tickNanos)));
+    return (int) Math.min(next.idleTicks(), idleNanos / (TICK_MILLIS * 1_000_000L));
   }
 
   /** Makes the raft loop take a turn, after which it reviews its sleep. Any thread. */

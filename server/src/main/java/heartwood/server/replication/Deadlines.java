@@ -33,6 +33,11 @@ public final class Deadlines<T> {
         : beginNanos + TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
   }
 
+  /** The time from a moment to a deadline: 0 if it has passed, and the maximum for none. */
+  public static long until(long deadline, long since) {
+    return deadline == NEVER ? Long.MAX_VALUE : Math.max(0, deadline - since);
+  }
+
   /** Returns null for {@link #NEVER}. */
   public @Nullable Deadline<T> add(long at, T owner) {
     if (at == NEVER) {

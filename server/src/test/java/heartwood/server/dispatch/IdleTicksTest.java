@@ -4,15 +4,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.server.command.ClientPause.Mode;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** For how long the engine and an event loop let their node sleep. */
 class IdleTicksTest {
   private final DispatchRig rig = new DispatchRig().lead().upgrade();
   private final ScriptedClient client = rig.client();
 
-  @Test
-  void blockedClientCostsFewTicksAndTimesOutInTheSameTick() {
-    client.send("BLPOP q 5.555");
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"BLPOP q 5.555", "WAIT 9 5555", "XREAD BLOCK 5555 STREAMS __changes__:* $"})
+  void blockedClientCostsFewTicksAndTimesOutInTheSameTick(String command) {
+    client.send(command);
     long beganMillis = rig.clockMillis;
 
     int tickCount = 0;
@@ -22,6 +26,16 @@ class IdleTicksTest {
 
     assertThat(rig.clockMillis - beganMillis).isEqualTo(5560);
     assertThat(tickCount).isLessThan(15);
+  }
+
+  @Test
+  void readerOfTheFeedPreventsSleepUntilItsTimeoutIsKnown() {
+    sleepAndTick();
+    rig.isApplyStuck = true;
+    client.send("XREAD BLOCK 50 STREAMS __changes__:* $");
+    rig.settle();
+
+    assertThat(rig.engine.idleTicks()).isZero();
   }
 
   @Test

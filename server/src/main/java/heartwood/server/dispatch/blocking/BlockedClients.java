@@ -303,11 +303,7 @@ public final class BlockedClients implements WritePath.Retries {
 
   /** For how long after a moment {@link #tick} has nothing urgent to do. */
   public long idleNanos(long sinceNanos) {
-    if (checks.needsTicks()) {
-      return 0;
-    }
-    long first = waiters.firstTimeoutNanos();
-    return first == Deadlines.NEVER ? Long.MAX_VALUE : Math.max(0, first - sinceNanos);
+    return checks.needsTicks() ? 0 : Deadlines.until(waiters.firstTimeoutNanos(), sinceNanos);
   }
 
   /** Ends a client's wait, if it is here. A reply that is in flight still reaches the client. */

@@ -3,6 +3,7 @@ package heartwood.server.dispatch.blocking;
 import heartwood.server.dispatch.client.DispatchedClient;
 import heartwood.server.dispatch.client.ErrorReplies;
 import heartwood.server.dispatch.consensus.ReadPath;
+import heartwood.server.replication.Deadlines;
 import heartwood.server.replication.apply.FeedReader;
 import heartwood.server.replication.apply.FeedReaders;
 import java.util.concurrent.Executor;
@@ -62,7 +63,7 @@ public final class FeedWaits {
       return;
     }
     if (!isSweeping
-        && (nowNanos - lastSweepNanos >= SWEEP_NANOS || readers.isTimeoutDue(nowNanos))) {
+        && (nowNanos - lastSweepNanos >= SWEEP_NANOS || nowNanos >= readers.firstDeadlineNanos())) {
       isSweeping = true;
       lastSweepNanos = nowNanos;
       apply.execute(
@@ -83,7 +84,14 @@ public final class FeedWaits {
     }
   }
 
-  public boolean needsTicks() {
-    return !readers.isEmpty();
+  /**
+   * For how long after a moment {@link #tick} has nothing urgent to do. The longest sleep is short
+   * enough for the probes, and for the age of cursors.
+   */
+  public long idleNanos(long sinceNanos) {
+    if (readers.isEmpty()) {
+      return Long.MAX_VALUE;
+    }
+    return readers.areAllBlocked() ? Deadlines.until(readers.firstDeadlineNanos(), sinceNanos) : 0;
   }
 }

@@ -43,6 +43,9 @@ public final class ReplicationWaits {
   private volatile int count;
   private final Deadlines<DispatchedClient> timeouts = new Deadlines<>();
 
+  /** How much of the log was on this node's disk at the last {@link #check}. */
+  private long checkedDurableIndex;
+
   /**
    * The waits for the same numbers of nodes, in the order of arrival. Indexes only grow, so no wait
    * is over before the one ahead of it.
@@ -100,6 +103,7 @@ public final class ReplicationWaits {
     if (waiting.isEmpty()) {
       return;
     }
+    checkedDurableIndex = node.core().durableIndex();
     while (timeouts.first() <= clock.monotonicNanos()) {
       tryUnblock(timeouts.removeFirst(), false);
     }
@@ -110,6 +114,16 @@ public final class ReplicationWaits {
         tryUnblock(queue.iterator().next(), false);
       }
     }
+  }
+
+  /**
+   * For how long after a moment {@link #check} needs no tick. A message from a peer causes a check,
+   * but the end of this node's own fsync does not.
+   */
+  public long idleNanos(long sinceNanos) {
+    return !waiting.isEmpty() && checkedDurableIndex < node.core().lastIndex()
+        ? 0
+        : Deadlines.until(timeouts.first(), sinceNanos);
   }
 
   private boolean isOver(DispatchedClient client) {

@@ -126,9 +126,17 @@ public final class FeedReaders {
     return blockedCount;
   }
 
-  /** Whether {@link #sweep} may find a wait that has timed out. Any thread. */
-  public boolean isTimeoutDue(long nowNanos) {
-    return nowNanos >= firstDeadlineNanos;
+  /**
+   * Whether each reader waits for a change, so that {@link #firstDeadlineNanos} includes its
+   * timeout. On the thread that adds readers.
+   */
+  public boolean areAllBlocked() {
+    return all.size() == blockedCount;
+  }
+
+  /** When {@link #sweep} may first find a wait that has timed out. Any thread. */
+  public long firstDeadlineNanos() {
+    return firstDeadlineNanos;
   }
 
   /** Begins a read, once this node has applied everything that was committed when it arrived. */
@@ -143,7 +151,6 @@ public final class FeedReaders {
       watch.remove(reader);
       end(reader);
       replies.reject(reader.batch, 0, error);
-      blockedCount = watch.count();
       replies.flush();
     }
   }
@@ -335,6 +342,7 @@ public final class FeedReaders {
     timeouts.remove(reader.timeout);
     ages.remove(reader.age);
     unfinishedBytes -= reader.heldBytes();
+    blockedCount = watch.count(); // First, or a new reader could count as blocked in its place.
     all.remove(reader.client(), reader);
   }
 }
