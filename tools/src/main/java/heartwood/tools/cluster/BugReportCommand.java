@@ -43,6 +43,26 @@ import picocli.CommandLine.Spec;
 public final class BugReportCommand implements Callable<Integer> {
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
+  /**
+   * @param adminPath where a node of an earlier release has this part on its admin port
+   */
+  private record Part(
+      String title,
+      String request,
+      Function<Reply, String> redaction,
+      @Nullable String adminPath) {}
+
+  private static final Function<Reply, String> TEXT = reply -> Redaction.text(Words.text(reply));
+  private static final List<Part> PARTS =
+      List.of(
+          new Part("threads", "RAFT REPORT threads", Words::text, null),
+          new Part("info", "INFO everything", TEXT, null),
+          new Part("settings", "CONFIG GET *", Redaction::settings, null),
+          new Part("slow commands", "SLOWLOG GET 1000", Redaction::slowCommands, null),
+          new Part("status", "RAFT REPORT status", TEXT, "/v1/status"),
+          new Part("metrics", "RAFT REPORT metrics", TEXT, "/metrics"),
+          new Part("days", "RAFT REPORT days", TEXT, "/v1/days"));
+
   @Mixin private TargetOptions connect = new TargetOptions.WithDir();
 
   @Option(
@@ -83,52 +103,52 @@ public final class BugReportCommand implements Callable<Integer> {
     return ExitCode.OK;
   }
 
+  /** Each part has its own connection, so that one that hangs does not cost the others. */
   private void collect(String name, AllNodes.Node node) {
-    try (RedisClient client = node.logIn(TIMEOUT)) {
-      add(name + " threads", client.call("RAFT", "REPORT", "THREADS"), Words::text);
-      add(
-          name + " info",
-          client.call("INFO", "everything"),
-          reply -> Redaction.text(Words.text(reply)));
-      add(name + " settings", client.call("CONFIG", "GET", "*"), Redaction::settings);
-      add(name + " slow commands", client.call("SLOWLOG", "GET", "1000"), Redaction::slowCommands);
-      addPage(name, client, "status", "/v1/status");
-      addPage(name, client, "metrics", "/metrics");
-      addPage(name, client, "days", "/v1/days");
-    } catch (IOException e) {
-      missing.add(name + ": " + FileFault.describe(e));
+    for (Part part : PARTS) {
+      try (RedisClient client = node.logIn(TIMEOUT)) {
+        collect(name + " " + part.title(), part, client);
+      } catch (IOException e) {
+        missing.add(name + ", from its " + part.title() + " on: " + FileFault.describe(e));
+        return;
+      }
     }
   }
 
-  /** A node of an earlier release has these parts only on its admin port. */
-  private void addPage(String name, RedisClient client, String part, String path)
-      throws IOException {
-    Reply reply = client.call("RAFT", "REPORT", part);
-    String address =
-        Words.error(reply) == null ? null : MemberStatus.adminAddress(client.options());
-    if (address == null) {
-      add(name + " " + part, reply, text -> Redaction.text(Words.text(text)));
+  private void collect(String title, Part part, RedisClient client) {
+    Reply reply;
+    try {
+      reply = client.call(part.request().split(" ", -1));
+    } catch (IOException e) {
+      missing.add(title + ": " + FileFault.describe(e));
       return;
     }
-    try {
-      StatusSource admin =
-          AdminPorts.source(List.of(), client.options(), connect, StatusSource.environmentToken());
-      add(name + " " + part, Redaction.text(admin.get(address, path)));
-    } catch (IOException e) {
-      missing.add(name + " " + part + ": admin port " + address + ": " + e.getMessage());
-    }
-  }
-
-  private void add(String title, Reply reply, Function<Reply, String> redaction) {
     String error = Words.error(reply);
+    String path = part.adminPath();
     if (error == null) {
-      add(title, redaction.apply(reply));
-    } else {
+      add(title, part.redaction().apply(reply));
+    } else if (path == null || !tryAddPage(title, client.options(), path)) {
       missing.add(
           title
               + ": "
               + (error.startsWith("ERR unknown") ? "its release lacks RAFT REPORT" : error));
     }
+  }
+
+  /** Returns false if the node has no admin port. */
+  private boolean tryAddPage(String title, ClientOptions node, String path) {
+    String address = MemberStatus.adminAddress(node);
+    if (address == null) {
+      return false;
+    }
+    try {
+      StatusSource admin =
+          AdminPorts.source(List.of(), node, connect, StatusSource.environmentToken());
+      add(title, Redaction.text(admin.get(address, path)));
+    } catch (IOException e) {
+      missing.add(title + ": admin port " + address + ": " + e.getMessage());
+    }
+    return true;
   }
 
   private void add(String title, String text) {
