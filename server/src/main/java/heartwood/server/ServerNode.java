@@ -145,6 +145,7 @@ public final class ServerNode implements AutoCloseable {
       return node;
     } catch (RuntimeException | Error e) {
       beforeFailedStop.run();
+      data.onFailedStart();
       boolean isDamaged = false;
       try {
         isDamaged =

@@ -9,6 +9,7 @@ import heartwood.server.config.Directives;
 import heartwood.server.config.LiveConfig;
 import heartwood.server.config.ServerConfig;
 import heartwood.server.local.SharedPassword;
+import heartwood.server.report.Incidents;
 import heartwood.server.threads.Daemons;
 import heartwood.server.users.PasswordChange;
 import heartwood.server.users.PasswordHash;
@@ -394,6 +395,10 @@ public final class PasswordSharing implements SharedPassword, AutoCloseable {
       if (!lacking.isEmpty()) {
         String names = String.join(", ", lacking);
         logger.warn("requirepass change not confirmed node={} missing=\"{}\"", self, names);
+        // The audit log makes no event of a command that has failed.
+        events.accept(
+            "%s ran CONFIG SET requirepass, not confirmed by %s (%s)"
+                .formatted(self, names, Incidents.describe(connection)));
         throw new CommandException(
             "ERR requirepass is changed, but not confirmed by "
                 + names

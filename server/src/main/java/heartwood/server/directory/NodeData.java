@@ -73,6 +73,8 @@ public final class NodeData {
   /** Whether the node has failed, and unnoticed damage may be the reason. */
   private volatile boolean isInDoubt;
 
+  private volatile boolean hasStartFailed;
+
   NodeData(
       Path directory, NodeIdentity identity, LmdbLogStore log, StateFiles files, RunningMark mark) {
     this.directory = directory;
@@ -360,6 +362,11 @@ public final class NodeData {
     return mark.wasThere();
   }
 
+  /** The node will not serve, so the next start must still learn of an earlier crash. */
+  public void onFailedStart() {
+    hasStartFailed = true;
+  }
+
   public void close() {
     VersionedStore last = files.store();
     if (last.durable().index() == last.applied().index()) { // Otherwise old entries may replay.
@@ -369,6 +376,8 @@ public final class NodeData {
     log.close();
     if (isInDoubt) {
       mark.enter(RunningMark.Phase.FAILED);
+    } else if (hasStartFailed) {
+      mark.withdraw();
     } else {
       mark.remove();
     }

@@ -85,7 +85,11 @@ public final class SlicedWrite {
 
   /** A step was just applied. Sends the reply that it has written, or goes on. */
   public void onApplied(CurrentState state, BatchReplies replies, long beginNanos) {
-    job = hasBegun() ? job : state.revision();
+    if (hasBegun()) {
+      replies.calls().onBackground();
+    } else {
+      job = state.revision();
+    }
     workNanos += System.nanoTime() - beginNanos;
     queue.onStepEnded(this);
     if (replies.isError() || !Jobs.isRunning(state.store().read(), job, state.stampMillis())) {

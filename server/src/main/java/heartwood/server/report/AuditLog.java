@@ -122,7 +122,7 @@ public final class AuditLog {
     }
     if (counts.merge(nameOf(command), 1, Integer::sum) <= MAX_EVENTS) {
       String what = command.name().endsWith("|set") ? settingsOf(args) : nameOf(command);
-      incidents.add("admin", "ran " + what + " (" + Incidents.Sender.of(caller).describe() + ")");
+      incidents.add("admin", "ran " + what + " (" + Incidents.describe(caller) + ")");
     }
   }
 

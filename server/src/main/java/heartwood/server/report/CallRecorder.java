@@ -54,6 +54,7 @@ public final class CallRecorder implements CallListener {
   private CallSource source = CallSource.CLIENT;
   private boolean isInScript;
   private boolean isDiscarded;
+  private boolean isInBackground;
 
   private static final class Call {
     final CommandSpec spec;
@@ -111,6 +112,11 @@ public final class CallRecorder implements CallListener {
     observer.reads().record(batchNanos, readCount);
   }
 
+  /** The current command runs on a reader thread or in slices, so it is no stall. */
+  public void onBackground() {
+    isInBackground = true;
+  }
+
   /** The current command is a write with this revision. */
   public void onRevision(long ofWrite) {
     revision = ofWrite;
@@ -127,6 +133,7 @@ public final class CallRecorder implements CallListener {
     unfinished.setRelease(null);
     source = CallSource.CLIENT;
     isDiscarded = false;
+    isInBackground = false;
     if (running != null || heldBytes > 0 || lastError != null) {
       held.clear();
       errors.clear();
@@ -154,13 +161,15 @@ public final class CallRecorder implements CallListener {
     }
     boolean isScript = spec.has(CommandTrait.RUNS_SCRIPT);
     if (isScript) {
-      observer.observe(spec, args, client, database, nanos, error, replyBytes, revision, source);
+      observer.observe(
+          spec, args, client, database, nanos, error, replyBytes, revision, source, isInBackground);
     }
     if (!held.isEmpty()) {
       passOn(client, isAborted ? error : null);
     }
     if (!isScript && !spec.isOnlyCarrier()) {
-      observer.observe(spec, args, client, database, nanos, error, replyBytes, revision, source);
+      observer.observe(
+          spec, args, client, database, nanos, error, replyBytes, revision, source, isInBackground);
     }
     if (error != null && !error.equals(lastError)) {
       observer.executed().error(error);
@@ -225,7 +234,8 @@ public final class CallRecorder implements CallListener {
             abort == null ? call.error : abort,
             0,
             revision,
-            sourceOf(call));
+            sourceOf(call),
+            isInBackground);
       }
     }
     held.removeIf(call -> call.hasReturned);

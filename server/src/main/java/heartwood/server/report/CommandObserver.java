@@ -74,7 +74,17 @@ public final class CommandObserver {
       long nanos,
       @Nullable String error,
       int replyBytes) {
-    observe(spec, args, caller, database, nanos, error, replyBytes, NO_REVISION, CallSource.CLIENT);
+    observe(
+        spec,
+        args,
+        caller,
+        database,
+        nanos,
+        error,
+        replyBytes,
+        NO_REVISION,
+        CallSource.CLIENT,
+        false);
     if (error != null) {
       executed.error(error);
     }
@@ -121,7 +131,8 @@ public final class CommandObserver {
                   countError(replies.next()),
                   0,
                   NO_REVISION,
-                  CallSource.FORWARDED_TRANSACTION));
+                  CallSource.FORWARDED_TRANSACTION,
+                  false));
     }
     observe(
         spec,
@@ -132,7 +143,15 @@ public final class CommandObserver {
         countError(reply),
         replyBytes,
         NO_REVISION,
-        CallSource.FORWARDED);
+        CallSource.FORWARDED,
+        false);
+  }
+
+  /** This follower has given up a command that no leader ran. {@link #forwarded} follows. */
+  public void abandoned(CommandSpec spec) {
+    if (spec.isWrite()) {
+      incidents.refusals.onError("CLUSTERDOWN");
+    }
   }
 
   private @Nullable String countError(EncodedReply ofLeader) {
@@ -144,7 +163,11 @@ public final class CommandObserver {
     return word;
   }
 
-  /** Every command that has ended passes here. The caller counts its error reply. */
+  /**
+   * Every command that has ended passes here. The caller counts its error reply.
+   *
+   * @param isInBackground whether it ran on a reader thread or in slices
+   */
   void observe(
       CommandSpec spec,
       Arguments args,
@@ -154,7 +177,8 @@ public final class CommandObserver {
       @Nullable String error,
       int replyBytes,
       long revision,
-      CallSource source) {
+      CallSource source,
+      boolean isInBackground) {
     (source.isForwarded() ? forwarded : executed).count(spec, nanos, error != null);
     slowLog.ran(spec, args, caller, nanos);
     latency.ran(spec, nanos);
@@ -169,7 +193,7 @@ public final class CommandObserver {
       measurement.ran(spec, args, nanos, replyBytes); // A script's cost goes to its declared keys.
     }
     if (spec.isAudited() || error != null || nanos >= Stalls.SLOW_NANOS) {
-      observeUnusual(spec, args, caller, nanos, error, revision, source);
+      observeUnusual(spec, args, caller, nanos, error, revision, source, isInBackground);
     }
     if (monitors.isAny() && source != CallSource.HISTORY) {
       boolean isTopLevel = source == CallSource.CLIENT || source == CallSource.FORWARDED;
@@ -186,27 +210,24 @@ public final class CommandObserver {
       long nanos,
       @Nullable String error,
       long revision,
-      CallSource source) {
+      CallSource source,
+      boolean isInBackground) {
     boolean isAudited = spec.isAudited() && !incidents.audit.isRoutine(spec, args, caller, error);
     if (isAudited) {
       AuditLog.ran(spec, args, caller, error, revision);
     }
-    // A script can return any error. Only a follower knows that it has given up on its leader.
-    if (error != null
-        && spec.isWrite()
-        && (source.isForwarded()
-            ? error.equals("CLUSTERDOWN")
-            : !spec.has(CommandTrait.RUNS_SCRIPT))) {
-      incidents.refusals.onError(error);
-    }
     if (source.isForwarded()) {
       return; // The leader reports it. Here, the victims of a stall are as slow as its cause.
+    }
+    // A script can return any error.
+    if (error != null && spec.isWrite() && !spec.has(CommandTrait.RUNS_SCRIPT)) {
+      incidents.refusals.onError(error);
     }
     if (isAudited && (error == null || error.equals("UNCERTAIN"))) {
       incidents.audit.maybeAddEvent(spec, args, caller);
     }
     if (nanos >= Stalls.SLOW_NANOS && source != CallSource.SCRIPT) {
-      incidents.stalls.onSlowCommand(spec, caller, nanos);
+      incidents.stalls.onSlowCommand(spec, caller, nanos, isInBackground);
     }
   }
 

@@ -78,6 +78,11 @@ public final class Incidents {
     add("crash", "stopped after a failure. Its log has the reason");
   }
 
+  /** How an event names a client and its user. */
+  public static String describe(Caller caller) {
+    return Sender.of(caller).describe();
+  }
+
   /** Adds an event whose subject is this node. */
   void add(String kind, String predicate) {
     events.accept(kind, node + " " + predicate);

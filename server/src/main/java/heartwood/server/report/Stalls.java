@@ -14,9 +14,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reports long or many slow commands, a slow fsync or checkpoint, and a pause of the raft loop. The
- * first stall of a minute is reported at once, because a crash may follow. So is one that is twice
- * as long as the last reported one. The others are summed up at the minute's end. Thread-safe.
+ * Reports long or many slow commands, a slow fsync or checkpoint, and a pause of the raft loop. For
+ * each cause, the first stall of a minute is reported at once, because a crash may follow. So is
+ * one that is twice as long as the last reported one. The others are summed up at the minute's end.
+ * Thread-safe.
  */
 final class Stalls {
   private static final Logger logger = LoggerFactory.getLogger(Stalls.class);
@@ -50,6 +51,15 @@ final class Stalls {
     }
   }
 
+  private enum Cause {
+    COMMAND,
+    /** Not a stall, because other commands go on. Its own period lets it hide none. */
+    BACKGROUND_COMMAND,
+    LOG_FSYNC,
+    CHECKPOINT,
+    RAFT_LOOP_STALL
+  }
+
   private record Stall(long millis, String what, Sender sender) {}
 
   /** The minute of one cause. The count, total and longest are of what is not reported yet. */
@@ -63,7 +73,7 @@ final class Stalls {
   }
 
   private final Incidents incidents;
-  private final Map<Event, Period> periods = new EnumMap<>(Event.class);
+  private final Map<Cause, Period> periods = new EnumMap<>(Cause.class);
 
   private Supplier<@Nullable Running> running = () -> null;
   private long lastRunningMillis;
@@ -115,27 +125,33 @@ final class Stalls {
 
   void onCheckpointWait(long nanos) {
     if (nanos >= STALL_MILLIS * 1_000_000) {
-      add(Event.APPLY, new Stall(nanos / 1_000_000, "a wait for a checkpoint", NO_CLIENT));
+      add(Cause.CHECKPOINT, new Stall(nanos / 1_000_000, "a wait for a checkpoint", NO_CLIENT));
     }
   }
 
-  void onSlowCommand(CommandSpec command, Caller caller, long nanos) {
+  /**
+   * @param isInBackground whether it ran on a reader thread or in slices
+   */
+  void onSlowCommand(CommandSpec command, Caller caller, long nanos, boolean isInBackground) {
     // EXEC has this flag too, but it may consist of very many quick commands.
     if (!command.has(CommandFlag.SKIP_SLOWLOG) || command.carried() != null) {
-      add(Event.COMMAND, new Stall(nanos / 1_000_000, AuditLog.nameOf(command), Sender.of(caller)));
+      add(
+          isInBackground ? Cause.BACKGROUND_COMMAND : Cause.COMMAND,
+          new Stall(nanos / 1_000_000, AuditLog.nameOf(command), Sender.of(caller)));
     }
   }
 
   /** A slow commit or apply is not reported, because it mostly follows from the other causes. */
-  void onDuration(Event cause, long nanos) {
-    if (nanos >= STALL_MILLIS * 1_000_000
-        && (cause == Event.LOG_FSYNC || cause == Event.RAFT_LOOP_STALL)) {
-      String what = cause == Event.LOG_FSYNC ? "a write to its disk" : "a pause of its main thread";
-      add(cause, new Stall(nanos / 1_000_000, what, NO_CLIENT));
+  void onDuration(Event event, long nanos) {
+    long millis = nanos / 1_000_000;
+    if (millis >= STALL_MILLIS && event == Event.LOG_FSYNC) {
+      add(Cause.LOG_FSYNC, new Stall(millis, "a write to its disk", NO_CLIENT));
+    } else if (millis >= STALL_MILLIS && event == Event.RAFT_LOOP_STALL) {
+      add(Cause.RAFT_LOOP_STALL, new Stall(millis, "a pause of its main thread", NO_CLIENT));
     }
   }
 
-  private synchronized void add(Event cause, Stall stall) {
+  private synchronized void add(Cause cause, Stall stall) {
     tick();
     long now = incidents.nowMillis();
     Period period = periods.get(cause);
@@ -161,7 +177,7 @@ final class Stalls {
     if (periods.isEmpty()) {
       return;
     }
-    for (Event cause : Event.values()) {
+    for (Cause cause : Cause.values()) {
       Period period = periods.get(cause);
       if (period != null && incidents.hasEnded(period.beginMillis)) {
         maybeReport(cause, period);
@@ -170,27 +186,40 @@ final class Stalls {
     }
   }
 
-  private void maybeReport(Event cause, Period period) {
+  private void maybeReport(Cause cause, Period period) {
     Stall longest = period.longest;
     if (longest == null
         || (longest.millis < STALL_MILLIS && period.totalMillis < STALL_TOTAL_MILLIS)) {
       return;
     }
-    boolean isCommand = cause == Event.COMMAND;
+    boolean isStall = cause != Cause.BACKGROUND_COMMAND;
+    boolean isCommand = cause == Cause.COMMAND || !isStall;
     long totalMillis = Math.max(period.totalMillis, longest.millis);
-    logger.warn(
-        "stall node={} cause={} durationMs={} command=\"{}\" client={} name=\"{}\" user={} count={} totalMs={}",
-        incidents.node(),
-        cause == Event.APPLY ? "checkpoint" : cause.word(),
-        longest.millis,
-        isCommand ? longest.what : null,
-        isCommand ? longest.sender.address() : null,
-        isCommand ? longest.sender.name() : null,
-        isCommand ? longest.sender.user() : null,
-        period.count,
-        totalMillis);
-    String text =
-        String.format(Locale.ROOT, "stalled: %s took %,d ms", longest.what, longest.millis);
+    Object[] fields = {
+      incidents.node(),
+      cause.name().toLowerCase(Locale.ROOT).replace('_', '-'),
+      longest.millis,
+      isCommand ? longest.what : null,
+      isCommand ? longest.sender.address() : null,
+      isCommand ? longest.sender.name() : null,
+      isCommand ? longest.sender.user() : null,
+      period.count,
+      totalMillis
+    };
+    String text;
+    if (isStall) {
+      logger.warn(
+          "stall node={} cause={} durationMs={} command=\"{}\" client={} name=\"{}\" user={} count={} totalMs={}",
+          fields);
+      text = String.format(Locale.ROOT, "stalled: %s took %,d ms", longest.what, longest.millis);
+    } else {
+      logger.warn(
+          "long command node={} cause={} durationMs={} command=\"{}\" client={} name=\"{}\" user={} count={} totalMs={}",
+          fields);
+      text =
+          String.format(
+              Locale.ROOT, "ran %s for %,d ms beside other commands", longest.what, longest.millis);
+    }
     if (isCommand) {
       text += " (" + longest.sender.describe() + ")";
     }
@@ -202,7 +231,7 @@ final class Stalls {
               period.count,
               totalMillis);
     }
-    incidents.add("stall", text);
+    incidents.add(isStall ? "stall" : "slow", text);
     period.reportedMillis = longest.millis;
     period.count = 0;
     period.totalMillis = 0;

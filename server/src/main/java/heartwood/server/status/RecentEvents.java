@@ -3,6 +3,7 @@ package heartwood.server.status;
 import heartwood.raft.message.NodeId;
 import heartwood.server.keyspace.event.DestructiveWrites.Total;
 import heartwood.server.keyspace.event.DestructiveWrites.Undo;
+import heartwood.server.report.Days;
 import heartwood.server.report.NodeReport.Event;
 import heartwood.server.report.SlowLog;
 import java.nio.charset.StandardCharsets;
@@ -27,7 +28,6 @@ final class RecentEvents {
   private static final int MAX_EVENTS = 50;
   private static final int MAX_SLOW = 5;
   private static final int MAX_INCIDENTS = 20;
-  private static final Set<String> INCIDENTS = Set.of("stall", "admin", "refused");
 
   private final Clock clock;
   private final SlowLog slowLog;
@@ -35,6 +35,7 @@ final class RecentEvents {
   private final ArrayDeque<Event> events = new ArrayDeque<>();
   private final ArrayDeque<Event> slowEvents = new ArrayDeque<>();
   private final ArrayDeque<Event> incidents = new ArrayDeque<>();
+  private final ArrayDeque<Event> lastCrash = new ArrayDeque<>();
   private final DataEvents dataEvents = new DataEvents();
   private final Consumer<Event> listener;
   private long lastPassedId;
@@ -54,20 +55,35 @@ final class RecentEvents {
   private Set<NodeId> voters = Set.of();
   private boolean isStalled;
 
-  RecentEvents(NodeId self, SlowLog slowLog, Clock clock, Consumer<Event> listener) {
+  /**
+   * @param earlier the events of earlier processes, the oldest first. Their last crash is kept
+   */
+  RecentEvents(
+      NodeId self,
+      SlowLog slowLog,
+      Clock clock,
+      List<Days.Event> earlier,
+      Consumer<Event> listener) {
     this.listener = listener;
     this.self = self.toString();
     this.slowLog = slowLog;
     this.clock = clock;
     this.leaderlessMillis = clock.millis();
+    earlier.stream()
+        .filter(event -> event.kind().equals("crash"))
+        .reduce((older, newer) -> newer)
+        .ifPresent(
+            last ->
+                lastCrash.add(new Event(++lastId, last.atMillis(), "crash", last.text(), null)));
     add("started", self + " started");
   }
 
   synchronized void add(String kind, String text) {
-    if (INCIDENTS.contains(kind)) {
-      add(incidents, MAX_INCIDENTS, kind, text);
-    } else {
-      add(events, MAX_EVENTS, kind, text);
+    switch (kind) {
+      case "stall", "admin", "refused" -> add(incidents, MAX_INCIDENTS, kind, text);
+      case "slow" -> add(slowEvents, MAX_SLOW, kind, text);
+      case "crash" -> add(lastCrash, 1, kind, text);
+      default -> add(events, MAX_EVENTS, kind, text);
     }
   }
 
@@ -161,8 +177,6 @@ final class RecentEvents {
         String name = new String(slow.arguments().get(0), StandardCharsets.ISO_8859_1);
         String command = name.toUpperCase(Locale.ROOT);
         add(
-            slowEvents,
-            MAX_SLOW,
             "slow",
             "Slow command: " + command + " took " + slow.micros() / 1000 + " ms on " + self);
       }
@@ -174,7 +188,7 @@ final class RecentEvents {
   }
 
   synchronized List<Event> events() {
-    return Stream.of(events, incidents, slowEvents, dataEvents.events())
+    return Stream.of(events, lastCrash, incidents, slowEvents, dataEvents.events())
         .flatMap(Collection::stream)
         .sorted(Comparator.comparingLong(Event::id))
         .toList();

@@ -146,7 +146,7 @@ public final class StatusCollector implements NodeReporter {
     clock = parts.clock();
     reads = observer.reads();
     days = new RecentDays(directory, clock, daysWriter);
-    events = new RecentEvents(self, observer.slowLog(), clock, days::onEvent);
+    events = new RecentEvents(self, observer.slowLog(), clock, days.days().events(), days::onEvent);
     keyspace = parts.engine().state().statistics();
     parts.engine().state().listeners().onDestructiveWrites(events::onDestructiveWrite);
     parts.engine().state().listeners().onUndo(events::onUndo);

@@ -50,6 +50,7 @@ class ClientTimesTest {
 
   private void ran(String name, long micros, CallSource source) {
     Caller client = new Client("10.0.0.1:" + micros, name);
-    observer.observe(get, Arguments.of("GET", "k"), client, 0, micros * 1000, null, 0, 0, source);
+    observer.observe(
+        get, Arguments.of("GET", "k"), client, 0, micros * 1000, null, 0, 0, source, false);
   }
 }

@@ -3,30 +3,27 @@ package heartwood.server.report;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import ch.qos.logback.classic.Level;
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
 import heartwood.resp.EncodedReply;
 import heartwood.server.command.Arguments;
 import heartwood.server.command.Caller;
+import heartwood.server.command.CommandSpec;
 import heartwood.server.command.CommandTable;
 import heartwood.server.command.RedisText;
 import heartwood.server.config.LiveConfig;
 import heartwood.server.config.ServerConfig;
 import heartwood.server.local.FakeNode;
+import heartwood.testsupport.LogLines;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.slf4j.LoggerFactory;
 
 class IncidentsTest {
   private static final String BY = " (user ada, client job at 127.0.0.1:1)";
@@ -34,8 +31,7 @@ class IncidentsTest {
   private record Client(String address, String name, String user) implements Caller {}
 
   private final CommandTable table = new FakeNode().table;
-  private final Logger logger = (Logger) LoggerFactory.getLogger(Stalls.class);
-  private final ListAppender<ILoggingEvent> lines = new ListAppender<>();
+  @AutoClose private final LogLines lines = new LogLines(Stalls.class).withInfo();
   private final List<String> events = new ArrayList<>();
   private Caller caller = new Client("127.0.0.1:1", "job", "ada");
   private long nowMillis = 1_000_000;
@@ -50,15 +46,6 @@ class IncidentsTest {
   @BeforeEach
   void listen() {
     observer.incidents().attachTo("n1", (kind, text) -> events.add(text));
-    lines.start();
-    logger.setLevel(Level.INFO);
-    logger.addAppender(lines);
-  }
-
-  @AfterEach
-  void stopListening() {
-    logger.detachAppender(lines);
-    logger.setLevel(null);
   }
 
   @Test
@@ -92,6 +79,24 @@ class IncidentsTest {
     passAMinute();
 
     assertThat(events).hasSize(2).allMatch(text -> text.contains("KEYS took 20 ms" + BY));
+  }
+
+  @Test
+  void commandInTheBackgroundIsNoStallAndHidesNone() {
+    CallRecorder calls = new CallRecorder(observer, table);
+    CommandSpec eval = requireNonNull(table.named("eval"));
+    calls.onBackground();
+
+    for (long seconds : new long[] {8, 4}) {
+      calls.begin(eval, caller);
+      calls.end(
+          eval, Arguments.of("eval", "body", "0"), caller, 0, seconds * 1_000_000_000, null, 0);
+    }
+
+    assertThat(events)
+        .containsExactly(
+            "n1 ran EVAL for 8,000 ms beside other commands" + BY,
+            "n1 stalled: EVAL took 4,000 ms" + BY);
   }
 
   @Test
@@ -144,7 +149,7 @@ class IncidentsTest {
 
     run("eval", 600, null, "body");
 
-    assertThat(List.of(events.get(0), lines.list.get(0).getFormattedMessage()))
+    assertThat(List.of(events.get(0), lines.all().get(0)))
         .allSatisfy(
             text -> assertThat(text).matches("[ -~]{1,250}").contains("EVAL", "<b>{}%s\"", "a??"));
   }
@@ -177,6 +182,10 @@ class IncidentsTest {
       Arguments args = Arguments.of(name, "k", "0");
       observer.forwarded(requireNonNull(table.named(name)), args, caller, 0, 0, reply, 0);
     }
+    observer.abandoned(requireNonNull(table.named("get")));
+    assertThat(events).isEmpty();
+
+    observer.abandoned(requireNonNull(table.named(name)));
 
     assertThat(events)
         .containsExactly("n1 began to refuse writes with CLUSTERDOWN: there is no leader");

@@ -45,7 +45,8 @@ class RecentEventsTest {
   private final Clock clock = Clock.fixed(Instant.EPOCH, ZoneOffset.UTC);
   private final LiveConfig config = new LiveConfig(ServerConfig.defaults(), null);
   private final SlowLog slowLog = new SlowLog(config, clock);
-  private final RecentEvents events = new RecentEvents(SELF, slowLog, clock, event -> {});
+  private final RecentEvents events =
+      new RecentEvents(SELF, slowLog, clock, List.of(), event -> {});
 
   @Test
   void slowCommandsAndFlushesDoNotPushOutAnElection() throws Exception {

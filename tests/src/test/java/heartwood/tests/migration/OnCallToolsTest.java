@@ -9,6 +9,7 @@ import heartwood.testsupport.Await;
 import heartwood.tools.client.AllNodes;
 import heartwood.tools.client.ClientOptions;
 import heartwood.tools.client.RedisClient;
+import heartwood.tools.client.Words;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -84,6 +85,23 @@ class OnCallToolsTest {
   }
 
   @Test
+  void crashOutlastsARefusedStartAndARestart() {
+    try (LocalCluster cluster = LocalCluster.of(1)) {
+      cluster.awaitVersion();
+      cluster.kill(1);
+      assertThatThrownBy(() -> cluster.start(1, "--user", "app", "no-such-rule"))
+          .hasMessageContaining("no-such-rule");
+
+      cluster.start(1);
+      cluster.stop(1);
+      cluster.start(1);
+
+      assertThat(Words.text(cluster.call(1, "RAFT", "REPORT", "status")))
+          .contains("n1 started after a crash");
+    }
+  }
+
+  @Test
   void toolsReachAllNodesDuringAnUpgradeAndNameADeadOne(@TempDir Path directory)
       throws IOException {
     try (LocalCluster cluster = LocalCluster.of(3, "--cluster-version-max", "7")) {
@@ -112,6 +130,10 @@ class OnCallToolsTest {
       }
 
       int dead = cluster.follower();
+      try (Client client = new Client(cluster.address(dead).proxyPort())) {
+        client.tryCall("EVAL", "return redis.error_reply('CLUSTERDOWN of a script')", "0");
+      }
+      assertThat(cluster.log(dead)).doesNotContain("refusing writes");
       cluster.kill(dead);
       Path file = directory.resolve("report");
 

@@ -196,6 +196,7 @@ final class ForwardingClient {
   void failUnsent() {
     for (ForwardedCommand command : commands) {
       if (command.state == State.UNSENT) {
+        shared.observer().abandoned(command.spec);
         fail(command, NoResult.NOT_EXECUTED);
       }
     }
@@ -429,6 +430,7 @@ final class ForwardingClient {
       byte[] reply = first.reply != null ? first.reply : first.ownReply();
       boolean hasRun = reply != null && !first.hasNoResult;
       if (reply == null) {
+        shared.observer().abandoned(first.spec);
         reply = NoResult.NOT_EXECUTED.reply();
       }
       takeFirst(new EncodedReply(reply, 0, reply.length));

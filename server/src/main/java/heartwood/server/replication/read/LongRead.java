@@ -131,6 +131,7 @@ final class LongRead {
     long beginNanos = System.nanoTime();
     beginCpuNanos = THREADS.getCurrentThreadCpuTime();
     calls.begin(batch.spec(operation), client());
+    calls.onBackground();
     try {
       awaitWhile(isFull);
       runner.run(batch, operation, rights, clockMillis, reply.sink());

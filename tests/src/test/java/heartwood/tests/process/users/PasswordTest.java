@@ -6,6 +6,7 @@ import heartwood.resp.Reply;
 import heartwood.tests.cluster.LocalCluster;
 import heartwood.tests.cluster.RawConnection;
 import heartwood.testsupport.Await;
+import heartwood.tools.client.Words;
 import java.io.IOException;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
@@ -43,6 +44,8 @@ class PasswordTest {
           "an error that names only n3",
           () -> String.valueOf(RawConnection.errorOf(setPassword(operator))),
           error -> error.contains("not confirmed by n3:"));
+      assertThat(Words.text(operator.ask("RAFT", "REPORT", "status")))
+          .contains("n1 ran CONFIG SET requirepass, not confirmed by n3 (user default");
     }
     requirePassword(2, "secret");
 
