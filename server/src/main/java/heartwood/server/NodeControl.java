@@ -38,10 +38,6 @@ public record NodeControl(ServerNode node) {
   }
 
   /** Whether the node's link to a peer is open. A request for a vote is lost otherwise. */
-  public boolean isConnectedTo(ServerNode peer) {
-    return isConnectedTo(peer.core().self.id());
-  }
-
   public boolean isConnectedTo(NodeId peer) {
     NodeCore core = node.core();
     AtomicBoolean isConnected = new AtomicBoolean();

@@ -70,7 +70,8 @@ class ConfigEditsTest {
   @Test
   void savedFileDoesNotUndoLaterCommands() throws Exception {
     String flags = users(true);
-    run(flags, "ACL SETUSER app on >pw", "ACL SAVE", "ACL DELUSER app");
+    assertThat(run(flags, "ACL SETUSER app on >pw", "ACL SAVE", "ACL DELUSER app"))
+        .startsWith("+OK +OK :1");
 
     assertThat(run(flags, "AUTH app pw")).startsWith("-WRONGPASS");
   }

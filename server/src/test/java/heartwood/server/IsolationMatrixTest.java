@@ -31,7 +31,7 @@ import java.util.Set;
 import java.util.function.Supplier;
 import org.assertj.core.api.SoftAssertions;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -116,20 +116,14 @@ class IsolationMatrixTest {
           new Exemption(null, "", "all keys share one history"),
           new Exemption(null, "", "limits belong to the cluster, and not to a user"));
 
-  private EveryPort cluster;
-  private IsolationMatrix matrix;
+  @AutoClose private EveryPort cluster;
+  @AutoClose private IsolationMatrix matrix;
 
   @BeforeAll
   @Timeout(300)
   void start(@TempDir Path directory) throws IOException, ConfigException {
     cluster = new EveryPort(directory);
     matrix = new IsolationMatrix(cluster);
-  }
-
-  @AfterAll
-  void stop() throws IOException {
-    matrix.close();
-    cluster.close();
   }
 
   @Test

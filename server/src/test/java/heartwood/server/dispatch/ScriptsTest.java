@@ -26,11 +26,7 @@ class ScriptsTest {
   }
 
   private String ask(String command) {
-    return ask(client, command);
-  }
-
-  private String ask(ScriptedClient asking, String command) {
-    return asking.ask(command);
+    return client.ask(command);
   }
 
   @Test
@@ -56,7 +52,7 @@ class ScriptsTest {
     client.send("EVAL_RO " + LONG_GET + " 1 k");
     rig.settle();
 
-    assertThat(ask(other, "SET k later")).isEqualTo("+OK");
+    assertThat(other.ask("SET k later")).isEqualTo("+OK");
     assertThat(client.heard).isEmpty();
 
     rig.areReadersStuck = false;

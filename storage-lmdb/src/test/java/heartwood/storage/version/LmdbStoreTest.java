@@ -178,7 +178,7 @@ class LmdbStoreTest {
             earlierRevision = index;
           }
         }
-        if (index % (entries / 4) == 0) {
+        if (index % (entries / 16) == 0) {
           store.checkpoint(); // On a busy machine, the writes would outrun the checkpoints.
         }
       }
@@ -186,7 +186,7 @@ class LmdbStoreTest {
         each.get();
       }
       readers.shutdown();
-      assertThat(store.checkpointCount()).as("checkpoints meanwhile").isGreaterThan(3);
+      assertThat(store.checkpointCount()).as("checkpoints, enough for a merge").isGreaterThan(8);
     }
   }
 

@@ -80,6 +80,11 @@ public final class ClusterLayout {
         () -> new ClusterLayout(Files.createTempDirectory("heartwood-rig"), nodeCount, moreFlags));
   }
 
+  /** The addresses of nodes 1 to N on free ports, for a test that starts its own nodes. */
+  public static List<MemberAddress> freeAddresses(int nodeCount) {
+    return new ClusterLayout(Path.of(""), nodeCount).members();
+  }
+
   /**
    * Like {@link #of}, but uses the given directory and never deletes it. The nodes do not listen on
    * their announced peer ports: a proxy forwards {@link MemberAddress#peerPort} to {@link

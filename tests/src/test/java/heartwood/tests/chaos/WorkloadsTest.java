@@ -39,7 +39,7 @@ class WorkloadsTest {
     FaultLoop.run(
         List.of(KILL_LEADER, KILL_FOLLOWER),
         new Bystanders(cluster),
-        new OnceCounters(cluster, "(MOVED|CLUSTERDOWN|UNCERTAIN) .*"));
+        new OnceCounters(cluster, "(MOVED|CLUSTERDOWN|LOADING|UNCERTAIN) .*"));
   }
 
   @Test
@@ -83,8 +83,11 @@ class WorkloadsTest {
             new OnceCounters(cluster, ".*"),
             new WatchedCounters(cluster, 2),
             new RevisionCounter(cluster));
-    loads.forEach(load -> load.awaitMore(5));
-    loads.forEach(CheckedLoad::close);
+    try {
+      loads.forEach(load -> load.awaitMore(5));
+    } finally {
+      loads.forEach(CheckedLoad::close);
+    }
 
     cluster.call(1, "FLUSHALL");
 

@@ -91,7 +91,8 @@ class AdminPortTest {
     }
     sampledWrites();
 
-    cluster.restart(1);
+    cluster.stop(1);
+    cluster.start(1);
 
     JSONObject days = new JSONObject(get("/v1/days").body());
     assertThat(days.get("events").toString())

@@ -57,7 +57,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 class ClusterPeersTest {
 
-  private final List<MemberAddress> addresses = ClusterLayout.of(3).members();
+  private final List<MemberAddress> addresses = ClusterLayout.freeAddresses(3);
   private final List<Integer> adminPorts = FreePorts.find(3);
   private final ExecutorService starters = Executors.newCachedThreadPool();
   private final Map<Integer, ServerNode> nodes = new ConcurrentHashMap<>();

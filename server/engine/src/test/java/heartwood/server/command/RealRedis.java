@@ -83,17 +83,7 @@ public final class RealRedis implements Server {
         .stream().map(String::valueOf).toList();
   }
 
-  /** Sends commands whose words are separated by spaces, and drops their replies. */
-  public void pipeline(String... lines) {
-    for (String line : lines) {
-      write(List.of(line.split(" ", -1)));
-    }
-    for (int i = 0; i < lines.length; i++) {
-      receive();
-    }
-  }
-
-  /** Like {@link #pipeline}, but does not parse the replies, so they may be very long. */
+  /** Sends commands whose words are separated by spaces. Drops their replies without parsing. */
   public void pipelineUnparsed(List<String> lines) {
     Unchecked.get(() -> wire.pipelineUnparsed(lines));
   }

@@ -30,7 +30,7 @@ import java.util.stream.Stream;
 
 /**
  * A drop-in in this JVM, started as the command starts it, and one connection. Closing it is a
- * crash.
+ * crash that tears no write, and leaves the sync mark current.
  */
 final class LoneNode implements AutoCloseable {
   static final Duration BOUND = Duration.ofMinutes(1);
@@ -83,11 +83,16 @@ final class LoneNode implements AutoCloseable {
 
   /** Checks that a login is needed, and logs in. */
   LoneNode logIn() {
-    assertThat(RawConnection.errorOf(client.ask("DBSIZE"))).startsWith("NOAUTH");
-    assertThat(RawConnection.errorOf(client.ask("AUTH", "default", "revoked")))
-        .startsWith("WRONGPASS");
-    run("AUTH rescue " + PASSWORD);
-    return this;
+    try {
+      assertThat(RawConnection.errorOf(client.ask("DBSIZE"))).startsWith("NOAUTH");
+      assertThat(RawConnection.errorOf(client.ask("AUTH", "default", "revoked")))
+          .startsWith("WRONGPASS");
+      run("AUTH rescue " + PASSWORD);
+      return this;
+    } catch (RuntimeException | AssertionError e) {
+      close();
+      throw e;
+    }
   }
 
   /** A change of the users is confirmed when a checkpoint has it. */

@@ -17,9 +17,11 @@ import java.util.List;
 import java.util.function.IntConsumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInfo;
 
 /**
  * Followers that are away for longer than the log is kept come back through a snapshot (Raft §7),
@@ -39,11 +41,18 @@ class SnapshotTest {
   /** So many that a snapshot takes dozens of pieces: time enough to be killed among them. */
   private static final int LARGE_STATE = 128;
 
-  @AutoClose
-  private final LocalCluster cluster =
-      ClusterLayout.of(3, "--log-max-bytes", "1mb", "--snapshot-max-rate", "4mb")
-          .withOwnElections()
-          .start();
+  /** Only the kill of a process can leave a piece half written. */
+  private static final String PROCESSES = "processes";
+
+  @AutoClose private LocalCluster cluster;
+
+  @BeforeEach
+  void start(TestInfo test) {
+    ClusterLayout layout =
+        ClusterLayout.of(3, "--log-max-bytes", "1mb", "--snapshot-max-rate", "4mb")
+            .withOwnElections();
+    cluster = (test.getTags().contains(PROCESSES) ? layout.asProcesses() : layout).start();
+  }
 
   @Test
   void followerBehindTheCompactedLogCatchesUpBySnapshot() throws IOException {
@@ -66,6 +75,7 @@ class SnapshotTest {
   }
 
   @Test
+  @Tag(PROCESSES)
   void followerKilledDuringASnapshotTransferResumesIt() throws IOException {
     int follower = cluster.follower();
     cluster.kill(follower);

@@ -46,7 +46,7 @@ class AddressTest {
 
   @Test
   void nodeListensOnItsAnnouncedAddress() throws IOException {
-    MemberAddress announced = ClusterLayout.of(1).members().get(0);
+    MemberAddress announced = ClusterLayout.freeAddresses(1).get(0);
     String[] flags = {"--cluster-id", "x", "--cluster-bootstrap", "yes"};
     try (ServerNode node = start("--cluster-members", announced.toString(), flags)) {
       assertThat(node.port()).isEqualTo(announced.redirectPort());

@@ -69,6 +69,9 @@ final class CatalogueTest {
       method.invoke(constructor.newInstance());
       System.out.println("the test passed");
     } catch (InvocationTargetException e) {
+      if (e.getCause() instanceof LinkageError) { // The mutant was compiled badly.
+        throw e;
+      }
       System.out.println("the test failed: " + e.getCause());
     }
     System.exit(0);

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.server.command.data.SteppedServer;
+import heartwood.storage.version.VersionedStore;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -11,6 +12,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Slow work costs more steps from cluster version 7 on. {@code tests/check sweep} times it. */
 class ComputingStepsTest extends SteppedServer {
@@ -23,41 +25,45 @@ class ComputingStepsTest extends SteppedServer {
       redis.call('ZADD', 'z', '1.2345678901234567e-300', 'a')
       """;
 
-  /** The steps of version 6 are those of release 0.5.0. */
+  /** The steps of version 6 are those of release 0.5.0, and those of version 8 of 0.7.0. */
   @ParameterizedTest
   @CsvSource(
       delimiter = ';',
       quoteCharacter = '"',
       textBlock =
           """
-          ('a'):find(long)                  ;   10 ; 2000
-          long:upper()                      ;  262 ; 1000
-          long:format()                     ;  541 ; 2000
-          tostring(5e-324)                  ;   29 ; 1000
-          tonumber('1.2345e-300')           ;   13 ; 200
-          cjson.decode('1.2345e-300')       ;   15 ; 200
-          math.sin(1e300)                   ;   11 ; 50
-          loadstring('return')              ;   19 ; 200
-          table.maxn(emptied)               ;   11 ; 1000
-          table.remove(list, 1)             ; 1011 ; 8000
-          unpack(list, 1, 4000)             ;  512 ; 4000
-          chain.absent                      ;    6 ; 100
-          pcall(error)                      ;   52 ; 100
-          redis.call('GET', long)           ;  394 ; 4000
-          redis.call('ECHO', 5e-324)        ;  144 ; 4000
-          redis.call('ZSCORE', 'z', 'a')    ;  158 ; 4000
+          ('a'):find(long)                  ;   10 ; 2000 ; 2013
+          long:upper()                      ;  262 ; 1000 ;  390
+          long:format()                     ;  541 ; 2000 ; 1544
+          tostring(5e-324)                  ;   29 ; 1000 ;  199
+          tonumber('1.2345e-300')           ;   13 ;  200 ;   59
+          cjson.decode('1.2345e-300')       ;   15 ;  200 ;   62
+          math.sin(1e300)                   ;   11 ;   50 ;   17
+          loadstring('return')              ;   19 ;  200 ;   54
+          table.maxn(emptied)               ;   11 ; 1000 ;  138
+          table.remove(list, 1)             ; 1011 ; 8000 ; 1013
+          unpack(list, 1, 4000)             ;  512 ; 4000 ; 1014
+          chain.absent                      ;    6 ;  100 ;   52
+          pcall(error)                      ;   52 ;  100 ;   69
+          redis.call('GET', long)           ;  394 ; 4000 ; 1904
+          redis.call('ECHO', 5e-324)        ;  144 ; 4000 ; 2351
+          redis.call('ZSCORE', 'z', 'a')    ;  158 ; 4000 ;  708
           """)
-  void slowWorkIsChargedFromVersion7(String expression, long oldSteps, long minSteps) {
+  void slowWorkIsChargedFromVersion7(String expression, long oldSteps, long minSteps, long steps8) {
     store.takeRules(6);
     assertThat(stepsOf(expression)).isEqualTo(oldSteps);
 
     store.takeRules(7);
     assertThat(stepsOf(expression)).isGreaterThan(minSteps);
+
+    store.takeRules(8);
+    assertThat(stepsOf(expression)).isEqualTo(steps8);
   }
 
-  @Test
-  void aHugeRangeEarnsNoSteps() {
-    store.takeRules(7);
+  @ParameterizedTest
+  @ValueSource(ints = {7, 8})
+  void aHugeRangeEarnsNoSteps(int version) {
+    store.takeRules(version);
 
     assertThat(stepsOf("pcall(unpack, math, -2^62, 2^62)")).isBetween(1L, 1000L);
   }
@@ -69,7 +75,7 @@ class ComputingStepsTest extends SteppedServer {
 
   @Test
   void everyFunctionHasAnExampleForTheSweep() throws IOException {
-    store.takeRules(7);
+    store.takeRules(VersionedStore.LAST_RULES);
     String names =
         eval(
             """

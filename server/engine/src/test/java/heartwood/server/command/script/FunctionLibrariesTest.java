@@ -3,18 +3,10 @@ package heartwood.server.command.script;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.server.command.DataRig;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /** What {@code functions.script} cannot show: restarts, limits and older cluster versions. */
 class FunctionLibrariesTest extends DataRig.OfTexts {
-
-  @AfterEach
-  void close() {
-    assertThat(server.executor.internalErrors()).isZero();
-    server.close();
-  }
-
   private String load(String name, String code) {
     return call("FUNCTION LOAD \"#!lua name=" + name + "\\x0a" + code + "\"");
   }

@@ -3,7 +3,6 @@ package heartwood.server.command.data.history.merge;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.storage.version.VersionedStore;
-import heartwood.testsupport.Sizes;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -39,7 +38,7 @@ class SlicedMergeTest {
             check(
                 type,
                 Long.getLong("merge.firstSeed", QUICK_SEEDS + 1),
-                Sizes.of("merge.seeds", 10, 30)));
+                Integer.getInteger("merge.seeds", 30)));
   }
 
   /**

@@ -42,7 +42,7 @@ class UnlinkedRangesTest {
   private long rewoundRevision;
 
   static LongStream seeds() {
-    return LongStream.rangeClosed(1, Sizes.of("unlink.seeds", 1, 30));
+    return LongStream.rangeClosed(1, Sizes.of("unlink.seeds", 2, 30));
   }
 
   @ParameterizedTest
