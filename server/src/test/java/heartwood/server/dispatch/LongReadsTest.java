@@ -55,6 +55,16 @@ class LongReadsTest {
   }
 
   @Test
+  void smallPageOfALargeRevisionRunsOnAReader() {
+    rig.upgrade();
+    long before = rig.state.applied().present().revision();
+    ask("MSET" + words(" k%1$d v"));
+
+    assertThat(ask("TIMELINE DIFF @" + before + " now COUNT 1")).contains(isOfSize(MANY));
+    assertThat(rig.longReads().begun()).isEqualTo(1);
+  }
+
+  @Test
   void othersAreServedWhileALongReadRuns() {
     fillHash();
     rig.areReadersStuck = true;

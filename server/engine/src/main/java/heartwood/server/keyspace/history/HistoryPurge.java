@@ -57,10 +57,11 @@ public final class HistoryPurge {
     FormerNames formerNames = new FormerNames(keyspace, floors, isRename);
     List<Namespaces.Span> spans =
         Namespaces.spans(past, keyspace.databases().selected(), horizon, keyspace.lastRevision());
+    byte[] anyRawKey = keyspace.layout().metadataKey(0, key); // Hashes a long name only once.
     for (int i = 0; i < spans.size(); i++) {
       Namespaces.Span span = spans.get(i);
       long floor = i == 0 ? revision : Math.min(revision, span.last() + 1);
-      byte[] rawKey = keyspace.layout().metadataKey(span.namespace(), key);
+      byte[] rawKey = KeyLayout.metadataKeyIn(span.namespace(), anyRawKey);
       long from = Math.max(horizon, floors.floorOf(rawKey));
       if (floor > from) {
         floors.add(rawKey, from, floor, MAX_VERSIONS + 1 - floors.versionCount());

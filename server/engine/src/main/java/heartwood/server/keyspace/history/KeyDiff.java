@@ -288,6 +288,11 @@ public final class KeyDiff {
     return !isHidden(moment, rawKey, key) && visible(moment, rawKey) == null;
   }
 
+  /** A page may far exceed its count, because all changes of a revision have one position. */
+  private void onRow() {
+    present.budget().requireShort(++visitedRows);
+  }
+
   private boolean isFull(long count) {
     return visitedRows >= count || !hasRoom;
   }
@@ -318,7 +323,7 @@ public final class KeyDiff {
         if (!hasRoom && endsInsideRevisions && fitsPosition(last, ofLast)) {
           return INSIDE_REVISION | ofLast << REVISION_BITS | gaps.distance(firstRevision, last);
         }
-        visitedRows++;
+        onRow();
         offerTransient(changes.key(), last);
         if (isOf(namespaceOf(second), changes.key()) || isOf(namespaceOf(first), changes.key())) {
           byte[] rawKey = KeyLayout.bytes(changes.key());
@@ -405,7 +410,7 @@ public final class KeyDiff {
         if (rows.isOfNewTime() && isFull(count)) {
           return secondRevision + (rows.millis() - firstMillis);
         }
-        visitedRows++;
+        onRow();
         if (isHidden(rows.metadataKey())) {
           continue;
         }
@@ -430,7 +435,7 @@ public final class KeyDiff {
         if (rows.isOfNewTime() && isFull(count)) {
           return firstHashPosition + rows.millis();
         }
-        visitedRows++;
+        onRow();
         if (isHidden(rows.metadataKey())) {
           continue;
         }
@@ -469,7 +474,7 @@ public final class KeyDiff {
           return here;
         }
         last = here;
-        visitedRows++;
+        onRow();
         if (!isHidden((order <= 0 ? left : right).rawKey())) {
           compare(order <= 0 ? left.visible() : null, order >= 0 ? right.visible() : null, flushed);
         }

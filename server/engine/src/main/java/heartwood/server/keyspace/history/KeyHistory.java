@@ -35,6 +35,10 @@ public final class KeyHistory {
   private final Keyspace keyspace;
   private final Past past;
   private final byte[] key;
+
+  /** The key's row in any namespace. A long name is too costly to hash again for each flush. */
+  private byte @Nullable [] anyRawKey;
+
   private int versionCount;
   private @Nullable HistoryEvent base;
   private long horizon = UNKNOWN;
@@ -286,6 +290,9 @@ public final class KeyHistory {
   }
 
   private byte[] rawKey(Namespaces.Span span) {
-    return keyspace.layout().metadataKey(span.namespace(), key);
+    if (anyRawKey == null) {
+      anyRawKey = keyspace.layout().metadataKey(span.namespace(), key);
+    }
+    return KeyLayout.metadataKeyIn(span.namespace(), anyRawKey);
   }
 }

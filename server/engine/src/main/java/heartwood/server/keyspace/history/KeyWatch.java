@@ -109,11 +109,12 @@ public final class KeyWatch {
     }
     List<Namespaces.Span> spans = Namespaces.spans(keyspace.past(), database, revision, last);
     keyspace.budget().willVisit((long) ROWS_A_NAMESPACE * spans.size());
-    return spans.stream().allMatch(span -> isUnwrittenIn(span, revision));
+    byte[] anyRawKey = keyspace.layout().metadataKey(0, entry.key); // Hashes a long name only once.
+    return spans.stream().allMatch(span -> isUnwrittenIn(span, anyRawKey, revision));
   }
 
-  private boolean isUnwrittenIn(Namespaces.Span span, long since) {
-    byte[] rawKey = keyspace.layout().metadataKey(span.namespace(), entry.key);
+  private boolean isUnwrittenIn(Namespaces.Span span, byte[] anyRawKey, long since) {
+    byte[] rawKey = KeyLayout.metadataKeyIn(span.namespace(), anyRawKey);
     Floor floor = keyspace.floor(rawKey);
     if (floor != null && floor.revision() > since) {
       return false;
