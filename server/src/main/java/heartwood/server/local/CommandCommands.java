@@ -27,6 +27,9 @@ final class CommandCommands {
   /** Only a request that repeats names can ask for more. The event loop writes each reply. */
   private static final int MAX_DESCRIPTIONS = 10_000;
 
+  /** COMMAND DOCS replies with a map. Beyond this size, it repeats no key of that map. */
+  private static final int MAX_REPEATED_DOCS = 1_000;
+
   private final CommandTable table;
 
   CommandCommands(CommandTable table) {
@@ -83,6 +86,9 @@ final class CommandCommands {
       if (command != null) {
         commands.add(command);
       }
+    }
+    if (commands.size() > MAX_REPEATED_DOCS) {
+      commands = commands.stream().distinct().toList();
     }
     reply.map(commands.size());
     commands.forEach(command -> CommandDocs.write(command, reply));

@@ -42,6 +42,13 @@ class ServerCommandsTest {
   }
 
   @Test
+  void longRequestForDocsGetsEachCommandOnce() {
+    assertThat(node.send(client, "COMMAND DOCS" + " get".repeat(1000))).startsWith("*2000\r");
+    assertThat(node.send(client, "COMMAND DOCS" + " get client".repeat(5000)))
+        .isEqualTo(node.send(client, "COMMAND DOCS get client"));
+  }
+
+  @Test
   void lastSaveIsTheLastCheckpoint() {
     assertThat(node.send(client, "LASTSAVE")).isEqualTo(":1699999997\r\n");
   }
