@@ -80,6 +80,23 @@ def random_vector() -> bytes:
     return struct.pack(f'<{DIMENSIONS}f', *random.randbytes(DIMENSIONS))
 
 
+class Reference:
+    """The machine's speed drifts between two sizes. So each search takes turns with one in an index that never grows."""
+
+    def __init__(self, ours: Measured) -> None:
+        self.ours = ours
+        ours.node.call('FT.CREATE', 'fixed', 'PREFIX', 1, 'fixed:', *SCHEMA)
+        ours.write(insert('fixed', number) for number in range(1000))
+        self.micros = self.measure(500)
+
+    def measure(self, count: int) -> float:
+        return self.ours.search(lambda: ('FT.SEARCH', 'fixed', f'@team:{{t{random.randrange(100)}}}'), 10, count)
+
+    def scaled(self, search: Callable[..., float], *arguments: object) -> float:
+        """Returns the CPU time of a search at the machine's first speed."""
+        return self.micros * statistics.median(search(*arguments) / self.measure(100) for _ in range(ROUNDS))
+
+
 class Paragraphs:
     """Words follow Zipf's law. Each of a hundred rare words is in ten paragraphs, whatever their number."""
 
@@ -116,11 +133,11 @@ class Paragraphs:
 
         return self.ours.search(line, total, max(1, int(200_000 / self.ours.search(line, total, 1))))
 
-    def pages(self) -> dict[str, float]:
-        return {'a word': self.search(lambda: random.choice(self.rare), 10),
-                'a word and a tag': self.search(lambda: f'@kind:{{all}} {random.choice(self.rare)}', 10),
-                'the newest ten': self.search(lambda: '*', self.count, 'SORTBY', 'ts', 'DESC'),
-                'an aggregation with LIMIT': self.search(lambda: '*', self.count, 'LOAD', 1, '@ts', command='FT.AGGREGATE')}
+    def pages(self) -> dict[str, Callable[[], float]]:
+        return {'a word': lambda: self.search(lambda: random.choice(self.rare), 10),
+                'a word and a tag': lambda: self.search(lambda: f'@kind:{{all}} {random.choice(self.rare)}', 10),
+                'the newest ten': lambda: self.search(lambda: '*', self.count, 'SORTBY', 'ts', 'DESC'),
+                'an aggregation with LIMIT': lambda: self.search(lambda: '*', self.count, 'LOAD', 1, '@ts', command='FT.AGGREGATE')}
 
     def tag(self, *options: object) -> float:
         return self.search(lambda: f'@kind:{{of{self.count}}}', self.smaller // 2, *options)
@@ -202,18 +219,19 @@ class Comparison:
         queries: dict[str, Callable[[], Command]] = {
             'a tag': self.ten_matches, 'a tag and a wide range': self.ten_of_a_wide_range,
             'a word': lambda: ('FT.SEARCH', 'notes', 'cat')}
-        before = {name: self.ours.search(query, 10, 500) for name, query in queries.items()}
+        reference = Reference(self.ours)
+        before = {name: reference.scaled(self.ours.search, query, 10, 100) for name, query in queries.items()}
         self.ours.write(insert('doc', number) for number in range(self.documents, 10 * self.documents))
         self.documents *= 10
         for name, query in queries.items():
-            self.report(f'{name}, 10 of {self.documents}', MAX_GROWTH * before[name], self.ours.search(query, 10, 500), is_judged=True)
+            micros = reference.scaled(self.ours.search, query, 10, 100)
+            self.report(f'{name}, 10 of {self.documents}', MAX_GROWTH * before[name], micros, is_judged=True)
 
     def paragraphs(self, texts: Paragraphs) -> None:
-        pages = []
+        pages, reference = [], Reference(self.ours)
         for count in texts.smaller, 10 * texts.smaller:
             texts.grow_to(count)
-            texts.pages()  # Warms up.
-            pages.append(texts.pages())
+            pages.append({name: reference.scaled(search) for name, search in texts.pages().items()})
             self.report(f'{texts.smaller // 2} matches, sorted (1.5 x unsorted)', 1.5 * texts.tag(), texts.tag('SORTBY', 'ts', 'DESC'), is_judged=True)
             indexed = texts.increment('text:long')
             self.report('HINCRBY beside 24 KB (2 x unindexed)', 2 * texts.increment('raw:long'), indexed, is_judged=True)
