@@ -63,7 +63,7 @@ class LastNight {
     browser.drag("#charts .ground", place - 0.05, place + 0.03);
     browser.awaitText("#interval-writers li", DEPLOY.substring(0, 15));
     browser.awaitText("#events", "MISCONF");
-    assertThat(browser.text("#events")).doesNotContain("EVAL_RO");
+    assertThat(browser.text("#events")).doesNotContain("stalled: EVAL");
     save("interval");
     browser.click("#to-activity");
     for (int i = 0; i < 5000 && !browser.text("#coverage").contains("Covers"); i++) {
@@ -94,11 +94,11 @@ class LastNight {
     send("billing-v1", 1, "EVAL", prices, "0", "19.90");
 
     long from = passTime();
-    for (long n = 1 << 20; !cluster.log(1).contains("command=\"EVAL_RO\""); n *= 2) {
+    for (long n = 1 << 20; !cluster.log(1).contains("cause=command"); n *= 2) {
       assertThat(n).as("steps without a stall").isLessThan(1L << 32);
-      send(JOB, 1, "EVAL_RO", "for i = 1, ARGV[1] do tostring(i) end", "0", "" + n);
+      send(JOB, 1, "EVAL", "for i = 1, ARGV[1] do tostring(i) end", "0", "" + n);
     }
-    incidents.add(new Incident(from, now(), "n1 stalled: EVAL_RO took .*client <img.src=x"));
+    incidents.add(new Incident(from, now(), "n1 stalled: EVAL took .*client <img.src=x"));
 
     from = passTime();
     send("ansible", 1, "CONFIG", "SET", "maxclients", "500");
