@@ -53,7 +53,7 @@ final class Stalls {
 
   private enum Cause {
     COMMAND,
-    /** Not a stall, because other commands go on. Its own period lets it hide none. */
+    /** Not a stall, because other commands go on. It has its own period, so it hides no stall. */
     BACKGROUND_COMMAND,
     LOG_FSYNC,
     CHECKPOINT,
