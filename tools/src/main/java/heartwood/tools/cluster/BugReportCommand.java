@@ -52,16 +52,15 @@ public final class BugReportCommand implements Callable<Integer> {
       Function<Reply, String> redaction,
       @Nullable String adminPath) {}
 
-  private static final Function<Reply, String> TEXT = reply -> Redaction.text(Words.text(reply));
   private static final List<Part> PARTS =
       List.of(
           new Part("threads", "RAFT REPORT threads", Words::text, null),
-          new Part("info", "INFO everything", TEXT, null),
+          new Part("info", "INFO everything", Redaction::page, null),
           new Part("settings", "CONFIG GET *", Redaction::settings, null),
           new Part("slow commands", "SLOWLOG GET 1000", Redaction::slowCommands, null),
-          new Part("status", "RAFT REPORT status", TEXT, "/v1/status"),
-          new Part("metrics", "RAFT REPORT metrics", TEXT, "/metrics"),
-          new Part("days", "RAFT REPORT days", TEXT, "/v1/days"));
+          new Part("status", "RAFT REPORT status", Redaction::page, "/v1/status"),
+          new Part("metrics", "RAFT REPORT metrics", Redaction::page, "/metrics"),
+          new Part("days", "RAFT REPORT days", Redaction::page, "/v1/days"));
 
   @Mixin private TargetOptions connect = new TargetOptions.WithDir();
 

@@ -50,6 +50,11 @@ final class Redaction {
     return shown;
   }
 
+  /** The same for a reply. */
+  static String page(Reply reply) {
+    return text(Words.text(reply));
+  }
+
   /** For the reply to CONFIG GET. A setting of a later release may be a secret too. */
   static String settings(Reply reply) {
     List<String> words = Words.list(reply).stream().map(Words::textOrEmpty).toList();
