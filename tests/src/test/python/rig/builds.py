@@ -8,7 +8,7 @@ from pathlib import Path
 
 from rig import ROOT, Failed, Skipped, require, run
 
-LAST_RELEASE = "cd3cf22c"  # 0.6.0
+LAST_RELEASE = "6bc00cbd"  # 0.7.0
 BUILD_HELP = "a commit, or the path of a heartwood command"
 JAVA = os.path.join(os.environ["JAVA_HOME"], "bin/java") if os.environ.get("JAVA_HOME") else "java"
 
