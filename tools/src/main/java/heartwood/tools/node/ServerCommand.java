@@ -109,12 +109,7 @@ public sealed class ServerCommand implements Callable<Integer> permits RedisServ
     LogSettings.apply(config);
     remarks.forEach(remark -> logger.warn("configuration warning text=\"{}\"", remark));
     Sizing.of(config).log();
-    try {
-      SelfRepair.finishInterrupted(config);
-      prepareData();
-    } finally {
-      LogSettings.flush(); // The reason for a failure must come after the log lines.
-    }
+    prepare(config);
     WarmUp.before(config, Path.of(System.getProperty("java.io.tmpdir")));
     SystemdNotifier systemd =
         SystemdNotifier.of(config.get(Directives.SUPERVISED), System.getenv("NOTIFY_SOCKET"));
@@ -151,6 +146,25 @@ public sealed class ServerCommand implements Callable<Integer> permits RedisServ
     return node.hasFailed() || new NodeControl(node).hasShutdownSaveFailed()
         ? ExitCode.FAILED
         : ExitCode.OK;
+  }
+
+  /**
+   * Does to the data directory all that the command does, and returns the running node. Signals,
+   * systemd and the end of the process are left to the caller, such as a test.
+   */
+  public ServerNode startInThisJvm() throws IOException {
+    ServerConfig config = config(new ArrayList<>());
+    prepare(config);
+    return start(config, configFile());
+  }
+
+  private void prepare(ServerConfig config) throws IOException {
+    try {
+      SelfRepair.finishInterrupted(config);
+      prepareData();
+    } finally {
+      LogSettings.flush(); // The reason for a failure must come after the log lines.
+    }
   }
 
   /** The ports open just before the start ends, and a signal in between must stop it in order. */
