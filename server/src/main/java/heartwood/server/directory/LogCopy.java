@@ -2,7 +2,7 @@ package heartwood.server.directory;
 
 import heartwood.storage.Directories;
 import heartwood.storage.DirectoryLock;
-import heartwood.storage.DiskFault;
+import heartwood.storage.DiskAccount;
 import heartwood.storage.FileFault;
 import heartwood.storage.PrivateFiles;
 import java.io.IOException;
@@ -24,9 +24,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class LogCopy {
   private static final Logger logger = LoggerFactory.getLogger(LogCopy.class);
-
-  /** The copy leaves this much of the disk free, for the repair itself. */
-  private static final long SPARE_BYTES = 64L << 20;
 
   private static final int PAGE_BYTES = 4096;
   private static final int MAX_TRIES = 3;
@@ -51,8 +48,8 @@ public final class LogCopy {
       discard(log);
       long bytes =
           filesOf(log).stream().mapToLong(file -> Directories.attributes(file).size()).sum();
-      if (DiskFault.freeBytes(log) < bytes + SPARE_BYTES) {
-        logger.warn("no space for a copy of the damaged log neededBytes={}", bytes + SPARE_BYTES);
+      if (DiskAccount.spareBytes(log) < bytes) {
+        logger.warn("no space for a copy of the damaged log neededBytes={}", bytes);
         return false;
       }
       copy(log, partialOf(log), false);

@@ -2,6 +2,7 @@ package heartwood.storage.snapshot;
 
 import heartwood.raft.message.SnapshotId;
 import heartwood.storage.Directories;
+import heartwood.storage.DiskAccount.Reservation;
 import heartwood.storage.PrivateFiles;
 import heartwood.storage.StorageException;
 import java.io.IOException;
@@ -10,6 +11,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A snapshot that is being received, chunk by chunk, in order. It must pass {@link #verify} before
@@ -37,6 +39,7 @@ public final class IncomingSnapshot implements AutoCloseable {
   private final SnapshotId id;
   private final FileChannel channel;
   private final Sync sync;
+  private @Nullable Reservation space;
   private long syncedBytes;
 
   /** Includes bytes received by an earlier process; {@link #verify} checks those too. */
@@ -63,6 +66,12 @@ public final class IncomingSnapshot implements AutoCloseable {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+  }
+
+  /** Keeps the reservation until the file is closed. */
+  IncomingSnapshot holding(Reservation reserved) {
+    space = reserved;
+    return this;
   }
 
   public SnapshotId id() {
@@ -153,6 +162,9 @@ public final class IncomingSnapshot implements AutoCloseable {
   }
 
   void closeChannel() {
+    if (space != null) {
+      space.close();
+    }
     try {
       channel.close();
     } catch (IOException e) {

@@ -5,7 +5,8 @@ import heartwood.raft.message.SnapshotId;
 import heartwood.storage.Applied;
 import heartwood.storage.Directories;
 import heartwood.storage.DirectoryLock;
-import heartwood.storage.DiskFault;
+import heartwood.storage.DiskAccount;
+import heartwood.storage.DiskAccount.Reservation;
 import heartwood.storage.PrivateFiles;
 import heartwood.storage.StorageException;
 import heartwood.storage.checked.CheckedTables;
@@ -42,9 +43,6 @@ public final class StateDirectory implements AutoCloseable {
 
   static final String POINTER = "CURRENT";
 
-  /** A copy leaves this much of the disk free, because the log must be able to grow. */
-  private static final long SPARE_BYTES = 64L << 20;
-
   private static final long CHECK_STEP_BYTES = 8 << 20;
 
   private final Path directory;
@@ -57,6 +55,9 @@ public final class StateDirectory implements AutoCloseable {
 
   /** The snapshot that was being received when the directory was opened. */
   private @Nullable IncomingSnapshot incoming;
+
+  /** The space of the last snapshot that it began to receive. A stop may leave that one open. */
+  private @Nullable Reservation receiving;
 
   private StateDirectory(Path directory, LmdbOptions options, DirectoryLock lock) {
     this.directory = directory;
@@ -300,12 +301,10 @@ public final class StateDirectory implements AutoCloseable {
    * @throws StorageException.Corrupt when a row is damaged, in this state as well as in the copy
    */
   public StagedSnapshot stage(LmdbTables tables, NodeId node) {
-    requireRoom(copyBytes(tables));
     Path copy = unusedName("offer-copy");
-    Directories.create(copy);
     boolean staged = false;
     try {
-      tables.copyTo(copy);
+      copy(tables, copy);
       Applied applied =
           checked(copy); // Read it from the copy: a later checkpoint may have followed.
       Path file = copy.resolve(DATA_FILE);
@@ -332,11 +331,9 @@ public final class StateDirectory implements AutoCloseable {
    * @throws StorageException.Full when the disk has too little free space; nothing was written
    */
   public StateCopy copy(LmdbTables tables) {
-    requireRoom(copyBytes(tables));
     Path copy = unusedName("offer-backup");
-    Directories.create(copy);
     try {
-      tables.copyTo(copy);
+      copy(tables, copy);
       return new CopiedState(copy, options).asCopy();
     } catch (IOException e) {
       Directories.delete(copy);
@@ -345,6 +342,18 @@ public final class StateDirectory implements AutoCloseable {
       Directories.delete(copy);
       throw e;
     }
+  }
+
+  private void copy(LmdbTables tables, Path copy) {
+    Reservation space = reserve(copy, copyBytes(tables), 0);
+    try (space) {
+      Directories.create(copy);
+      tables.copyTo(copy);
+    }
+  }
+
+  private Reservation reserve(Path state, long bytes, long keptBytes) {
+    return DiskAccount.reserve(directory, state.resolve(DATA_FILE), bytes, keptBytes);
   }
 
   /**
@@ -368,7 +377,8 @@ public final class StateDirectory implements AutoCloseable {
 
   /** The log grows while a copy is sent, so the copy must leave a quarter of its size for that. */
   public boolean canSpareCopy(LmdbTables tables, LongSupplier reservedBytes) {
-    return spareBytes() - copyBytes(tables) * 5 / 4 >= reservedBytes.getAsLong();
+    return DiskAccount.spareBytes(directory) - copyBytes(tables) * 5 / 4
+        >= reservedBytes.getAsLong();
   }
 
   private static long copyBytes(LmdbTables tables) {
@@ -376,12 +386,9 @@ public final class StateDirectory implements AutoCloseable {
     return tables.usedBytes() - tables.room().reusableBytes();
   }
 
-  private static StreamedState stream(LmdbTables tables, LongSupplier reservedBytes) {
-    return StreamedState.open(tables, () -> Math.max(SPARE_BYTES, reservedBytes.getAsLong()));
-  }
-
-  private long spareBytes() {
-    return DiskFault.freeBytes(directory) - SPARE_BYTES;
+  private StreamedState stream(LmdbTables tables, LongSupplier reservedBytes) {
+    long marginBytes = DiskAccount.marginBytes(directory);
+    return StreamedState.open(tables, () -> Math.max(marginBytes, reservedBytes.getAsLong()));
   }
 
   /**
@@ -389,7 +396,7 @@ public final class StateDirectory implements AutoCloseable {
    * still missing.
    */
   public long makeRoom(SnapshotId id) {
-    if (spareBytes() < id.byteCount()) {
+    if (missingBytes(id) > 0) {
       LostState.discard(directory);
     }
     return missingBytes(id);
@@ -405,7 +412,7 @@ public final class StateDirectory implements AutoCloseable {
 
   /** How much more free space a snapshot needs. */
   public long missingBytes(SnapshotId id) {
-    return Math.max(0, id.byteCount() - spareBytes());
+    return Math.max(0, id.byteCount() - DiskAccount.spareBytes(directory));
   }
 
   /** The size of the states that were set aside. */
@@ -440,9 +447,9 @@ public final class StateDirectory implements AutoCloseable {
   private LmdbTables checkedCopy(
       LmdbTables file, Path copy, long reservedBytes, DefragProgress progress) {
     long bytes = file.usedBytes() - file.room().reusableBytes();
-    requireRoom(bytes + reservedBytes);
+    Reservation space = reserve(copy, bytes, reservedBytes);
     LmdbTables opened = null;
-    try {
+    try (space) {
       Directories.create(copy);
       progress.onCopyBegun(copy.resolve(DATA_FILE), bytes);
       opened = LmdbTables.open(copy, options);
@@ -499,11 +506,19 @@ public final class StateDirectory implements AutoCloseable {
    * @throws StorageException.Full when the disk has too little free space
    */
   public IncomingSnapshot receive(SnapshotId id) {
-    requireRoom(id.byteCount());
     Path path = unusedName("incoming-" + id.lastIncludedIndex());
+    endReceiving();
+    Reservation space = reserve(path, id.byteCount(), 0);
+    receiving = space;
     Directories.create(path);
     SnapshotIdFile.write(path, id);
-    return new IncomingSnapshot(path, id);
+    return new IncomingSnapshot(path, id).holding(space);
+  }
+
+  private void endReceiving() {
+    if (receiving != null) {
+      receiving.close();
+    }
   }
 
   /**
@@ -512,19 +527,6 @@ public final class StateDirectory implements AutoCloseable {
   @Deprecated(since = "0.2.0")
   public IncomingSnapshot receive(heartwood.storage.snapshot.SnapshotId id) {
     return receive(id.toRaftId());
-  }
-
-  private void requireRoom(long bytes) {
-    try {
-      long free = Files.getFileStore(directory).getUsableSpace();
-      if (free < bytes + SPARE_BYTES) {
-        throw new StorageException.Full(
-            directory + ": " + free + " bytes free (expected: " + (bytes + SPARE_BYTES) + ")",
-            null);
-      }
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
   }
 
   /**
@@ -656,6 +658,7 @@ public final class StateDirectory implements AutoCloseable {
   /** Releases the directory. The tables must be closed. */
   @Override
   public void close() {
+    endReceiving();
     lock.close();
   }
 }

@@ -1,0 +1,110 @@
+package heartwood.storage;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The account of a disk's free space. Each copy reserves its space here, so that two copies never
+ * count on the same bytes. A tool that runs without a node needs only {@link #refusal}.
+ * Thread-safe; every method asks the file system, and may block.
+ *
+ * <pre>
+ *   spare = free - margin - what the copies of this process have reserved and not yet written
+ * </pre>
+ */
+public final class DiskAccount {
+  private static final long MAX_MARGIN_BYTES = 64 << 20;
+  private static final int MARGIN_SHARE = 16;
+
+  /** Guarded by the monitor of the class. */
+  private static final List<Reservation> reservations = new ArrayList<>();
+
+  private DiskAccount() {}
+
+  /** What every copy leaves free, so that the log can grow: a 16th of the disk, at most 64 MB. */
+  public static long marginBytes(Path directory) {
+    long diskBytes = directory.toFile().getTotalSpace(); // 0 if it is unknown.
+    return diskBytes == 0 ? MAX_MARGIN_BYTES : Math.min(MAX_MARGIN_BYTES, diskBytes / MARGIN_SHARE);
+  }
+
+  /** What a new copy in a directory may take. It is negative on a nearly full disk. */
+  public static long spareBytes(Path directory) {
+    return spareBytes(directory, 0);
+  }
+
+  /**
+   * @param keptBytes what the copy must leave free, if that is more than the margin
+   */
+  public static synchronized long spareBytes(Path directory, long keptBytes) {
+    long bytes = DiskFault.freeBytes(directory) - Math.max(keptBytes, marginBytes(directory));
+    for (Reservation each : reservations) {
+      if (each.device.equals(deviceOf(directory))) {
+        bytes -= Math.max(0, each.bytes - each.file.toFile().length());
+      }
+    }
+    return bytes;
+  }
+
+  /** Why new files of this size do not fit into a directory, as a sentence; null if they fit. */
+  public static @Nullable String refusal(Path directory, long bytes) {
+    long missingBytes = bytes - spareBytes(directory);
+    long freeBytes = DiskFault.freeBytes(directory);
+    return missingBytes <= 0
+        ? null
+        : "dir %s has %d MB free, but the new files may need %d MB beside the old ones."
+            .formatted(directory, freeBytes >> 20, ((freeBytes + missingBytes) >> 20) + 1);
+  }
+
+  /**
+   * Reserves the space for a file that the caller is about to write in or below a directory.
+   *
+   * @param keptBytes see {@link #spareBytes(Path, long)}
+   * @throws StorageException.Full if the disk cannot spare it
+   */
+  public static synchronized Reservation reserve(
+      Path directory, Path file, long bytes, long keptBytes) {
+    long missingBytes = bytes - spareBytes(directory, keptBytes);
+    if (missingBytes > 0) {
+      long free = DiskFault.freeBytes(directory);
+      throw new StorageException.Full(
+          directory + ": " + free + " bytes free (expected: " + (free + missingBytes) + ")", null);
+    }
+    Reservation reservation = new Reservation(deviceOf(directory), file, bytes);
+    reservations.add(reservation);
+    return reservation;
+  }
+
+  private static synchronized void release(Reservation reservation) {
+    reservations.remove(reservation);
+  }
+
+  private static Object deviceOf(Path directory) {
+    try {
+      return Files.getAttribute(directory, "unix:dev");
+    } catch (IOException | UnsupportedOperationException e) {
+      return directory;
+    }
+  }
+
+  /** The space of one file. Close it when the file is complete, and before it gets another name. */
+  public static final class Reservation implements AutoCloseable {
+    private final Object device;
+    private final Path file;
+    private final long bytes;
+
+    private Reservation(Object device, Path file, long bytes) {
+      this.device = device;
+      this.file = file;
+      this.bytes = bytes;
+    }
+
+    @Override
+    public void close() {
+      release(this);
+    }
+  }
+}
