@@ -496,7 +496,7 @@ def check_growth(rig: Rig, hosts: list[Host]) -> None:
 
 
 def check_salvage(rig: Rig, host: Host) -> None:
-    """A tar of the running volume starts. Root salvages a flipped bit through the entry point, and is killed twice."""
+    """A tar of the running volume starts. Root salvages a damaged row through the entry point, and is killed twice."""
     form = NO_COMMAND._replace(command="redis-server --log-max-bytes 1mb --overlay-max-bytes 1mb")
     source, volume, client = rig.directory / "live", rig.directory / "untarred", host.clients(form)()
     source.mkdir()
@@ -520,7 +520,7 @@ def check_salvage(rig: Rig, host: Host) -> None:
         assert keys_of(host.clients(form)) == expected
         rig.until("the standing warning", lambda: "name=Salvaged" in process.log.read_text())
     state = next(volume.glob("state/*/data.mdb"))
-    state.write_bytes(state.read_bytes().replace(b"that-rots", b"that-rotr"))
+    state.write_bytes(state.read_bytes().replace(b"that-rots", b"that-rotp"))  # One bit would be corrected.
     (volume / "RUNNING").write_text("1 failed")  # In place of a scrub.
     code, log = host.to_end(volume, form)
     command = log.splitlines()[-1].partition("run: heartwood ")[2]

@@ -17,7 +17,6 @@ import heartwood.server.keyspace.Keyspace;
 import heartwood.server.replication.EntryFormat;
 import heartwood.storage.Directories;
 import heartwood.storage.DirectoryLock;
-import heartwood.storage.DiskFault;
 import heartwood.storage.lmdb.FileRemains;
 import heartwood.storage.lmdb.IntactEntries;
 import heartwood.storage.lmdb.LmdbLogStore;
@@ -43,8 +42,6 @@ import org.jspecify.annotations.Nullable;
  * place. Closing removes what was not committed. Confined to one thread.
  */
 public final class Salvage implements AutoCloseable {
-  private static final long SPARE_BYTES = 64L << 20;
-
   /** What the files allow. */
   enum Need {
     /** The files do not prove that the node is alone. */
@@ -145,6 +142,14 @@ public final class Salvage implements AutoCloseable {
             + ". Restore a backup or an RDB dump. The files are unchanged.");
   }
 
+  /** Gives up the history and its pins, to save space. Must precede {@link #prepare}. */
+  public void dropHistory() {
+    StateRemains remains = source.state();
+    if (remains != null) {
+      remains.leaveOutHistory();
+    }
+  }
+
   /** Builds the new files, and describes them in lines for the user. */
   public List<String> prepare(Recovery.Options options) throws IOException {
     Configuration members = source.soleMember(config);
@@ -162,14 +167,8 @@ public final class Salvage implements AutoCloseable {
       throw impossible(
           "the state's file or its list of tables is lost, and the log no longer has its first entries");
     }
-    long neededBytes = source.estimatedBytes() + SPARE_BYTES;
     Path work = files.begin();
-    if (DiskFault.freeBytes(directory) < neededBytes) {
-      throw new StartException(
-          String.format(
-              "dir %s has %d MB free, but the new files may need %d MB beside the old ones. Free space, or copy the folder to a larger disk.",
-              directory, DiskFault.freeBytes(directory) >> 20, neededBytes >> 20));
-    }
+    SalvageSpace.require(source, directory, options);
     List<String> lines = new ArrayList<>();
     try (StateDirectory state =
         StateDirectory.create(work.resolve("state"), NodeData.stateOptions(config))) {

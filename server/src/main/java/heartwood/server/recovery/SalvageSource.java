@@ -16,6 +16,7 @@ import heartwood.storage.lmdb.FileRemains;
 import heartwood.storage.lmdb.IntactEntries;
 import heartwood.storage.snapshot.StateRemains;
 import java.util.List;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -33,7 +34,6 @@ final class SalvageSource {
   private @Nullable Configuration members;
   private long membersIndex = -1;
   private long lastIndex;
-  private long logBytes;
 
   /** The log has all entries after this one, up to {@link #lastIndex}. */
   private long lastMissingIndex;
@@ -50,7 +50,6 @@ final class SalvageSource {
         entry -> {
           lastMissingIndex = entry.index() == lastIndex + 1 ? lastMissingIndex : entry.index() - 1;
           lastIndex = entry.index();
-          logBytes += entry.payload().length;
           if (entry.kind() == EntryKind.CONFIGURATION) {
             noteMembers(entry.index(), entry.payload());
           }
@@ -136,8 +135,9 @@ final class SalvageSource {
     return lastIndex;
   }
 
+  /** Whether the replay begins without some rows, if only those of history. */
   boolean losesRows() {
-    return state != null && !state.isComplete();
+    return state != null && !state.keepsHistory();
   }
 
   /** Whether entries that the replay needs are missing, apart from the end of the journal. */
@@ -158,12 +158,11 @@ final class SalvageSource {
         && lastCheckpoint.digest() != replayed.digest();
   }
 
-  /** About the size of the new state. */
-  long estimatedBytes() {
-    double replayedShare =
-        (double) Math.max(0, lastIndex - stateIndex()) / Math.max(1, lastIndex - log.baseIndex());
-    return (long)
-        (1.25 * ((state == null ? 0 : state.bytes()) + Math.min(1, replayedShare) * logBytes));
+  /** The size of the entries that the replay applies. */
+  long replayedBytes() {
+    LongAdder bytes = new LongAdder();
+    log.forEach(entry -> bytes.add(entry.index() > stateIndex() ? entry.payload().length : 0));
+    return bytes.sum();
   }
 
   /** See {@link StateRemains#anyVersion}. */

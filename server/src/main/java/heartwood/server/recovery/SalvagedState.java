@@ -65,7 +65,7 @@ final class SalvagedState {
       progress.accept("copying the intact rows");
       remains.copyTo(tables);
     }
-    if (remains.isComplete()) {
+    if (remains.keepsHistory()) {
       return;
     }
     progress.accept("dropping incomplete keys");
@@ -74,7 +74,7 @@ final class SalvagedState {
         (lost.isEmpty() ? "" : "About " + remains.lostRowCount() + " rows of the state are lost. ")
             + "The history up to "
             + Timeline.iso(remains.applied().stamp())
-            + " and its pins are dropped.");
+            + " and its pins are dropped. Its space is free once you delete the old files.");
     if (remains.mayBeStale() || (isCopy && !remains.isProven())) {
       onStaleRows();
     } else if (!remains.isProven()) {

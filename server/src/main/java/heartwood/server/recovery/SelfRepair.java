@@ -171,8 +171,9 @@ public final class SelfRepair {
             + damage.getMessage()
             + ". "
             + reason
-            + " "
-            + SalvageMarks.advice(directory),
+            + (reason.endsWith(SalvageSpace.DROP_HISTORY)
+                ? ""
+                : " " + SalvageMarks.advice(directory)),
         damage);
   }
 }

@@ -4,6 +4,7 @@ import heartwood.storage.StorageException;
 import heartwood.storage.Table;
 import heartwood.storage.Tables;
 import heartwood.storage.TablesView;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -32,7 +33,18 @@ public final class RunTables {
 
   public RunTables(Tables tables) {
     this.list = tables.open("runs");
-    this.slots = IntStream.range(0, SLOTS).mapToObj(i -> tables.open("history-" + i)).toList();
+    this.slots = IntStream.range(0, SLOTS).mapToObj(i -> tables.open(nameOf(i))).toList();
+  }
+
+  private static String nameOf(int slot) {
+    return "history-" + slot;
+  }
+
+  /**
+   * The table to which the value of the row {@code unfinished} in the table {@code runs} points.
+   */
+  public static String nameOfUnfinished(ByteBuffer value) {
+    return nameOf(UnfinishedRun.slotIn(value));
   }
 
   Table list() {

@@ -32,7 +32,11 @@ final class UnfinishedRun {
   /** The slot of the unfinished run, or -1. */
   static int slot(TablesView view, Table table) {
     ByteBuffer row = view.get(table, key());
-    return row == null ? -1 : ChecksummedRow.decode(NAME, VERSION, row).getInt();
+    return row == null ? -1 : slotIn(row);
+  }
+
+  static int slotIn(ByteBuffer row) {
+    return ChecksummedRow.decode(NAME, VERSION, row).getInt();
   }
 
   static void put(TablesWriter writer, Table table, int slot) {

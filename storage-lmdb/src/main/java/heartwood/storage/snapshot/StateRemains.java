@@ -10,6 +10,7 @@ import heartwood.storage.Table;
 import heartwood.storage.Tables;
 import heartwood.storage.TablesWriter;
 import heartwood.storage.checked.TableProof;
+import heartwood.storage.history.RunTables;
 import heartwood.storage.lmdb.FileRemains;
 import heartwood.storage.memory.MemoryTables;
 import heartwood.storage.version.StampReset;
@@ -21,7 +22,9 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +36,8 @@ public final class StateRemains {
   private static final String META = "meta";
   private static final String RUNS = "runs";
   private static final String CURRENT = VersionedStore.CURRENT_TABLE;
+  private static final String UNDO = "undo";
+  private static final int PAGE_BYTES = 4096;
   private static final int ROWS_PER_REPORT = 1_000_000;
 
   private final FileRemains.Commit commit;
@@ -40,7 +45,13 @@ public final class StateRemains {
   private final Map<String, ByteBuffer> meta = new TreeMap<>();
   private final Map<String, Survey> tables = new TreeMap<>();
   private final Applied applied;
-  private boolean hasUnfinishedRun;
+
+  /** The table with the run of an interrupted checkpoint, or null. */
+  private @Nullable String unfinishedRun;
+
+  private boolean leavesOutHistory;
+  private Predicate<byte[]> isGarbage = key -> false;
+  private long garbageBytes;
 
   /**
    * @throws StorageException.Corrupt if the commit does not say which entries it includes
@@ -124,7 +135,7 @@ public final class StateRemains {
 
   /** Whether any current row may be outdated or missing, also outside the holes. */
   public boolean mayBeStale() {
-    Survey undo = tables.get("undo");
+    Survey undo = tables.get(UNDO);
     return (undo != null && !undo.isComplete())
         || (!current().isProven() && (current().holes.isEmpty() || current().hasStalePage));
   }
@@ -136,37 +147,99 @@ public final class StateRemains {
     return current().isProven();
   }
 
-  /** Copies the intact current rows, and those other tables that are complete. */
+  /** Whether {@link #copyTo} writes the whole state. Otherwise {@link #dropHistory} must follow. */
+  public boolean keepsHistory() {
+    return isComplete() && !leavesOutHistory;
+  }
+
+  /** Makes {@link #copyTo} write no history, even if it is intact. */
+  public void leaveOutHistory() {
+    leavesOutHistory = true;
+  }
+
+  /** Visits the keys and values of the current rows, except those of an interrupted checkpoint. */
+  public void forEachCurrent(BiConsumer<byte[], ByteBuffer> action) {
+    current()
+        .readKept(
+            (key, row) -> {
+              if (row.getLong(0) <= applied.revision()) {
+                action.accept(key, row.slice(Long.BYTES, row.limit() - Long.BYTES - Integer.BYTES));
+              }
+            });
+  }
+
+  /** Names the current rows that only history needs, such as those of deleted values. */
+  public void markGarbage(Predicate<byte[]> keys) {
+    isGarbage = keys;
+    garbageBytes = 0;
+    current().readKept((key, row) -> garbageBytes += keys.test(key) ? storedBytes(key, row) : 0);
+  }
+
+  /** Copies the intact current rows, and those other tables that are complete and needed. */
   public void copyTo(Tables target) {
-    tables.forEach(
-        (name, survey) -> {
-          if (isCopied(survey)) {
-            try (RowBatches batches = new RowBatches(target, name, true)) {
-              survey.read(
-                  (key, row, wasCorrected) -> {
-                    // The list of runs must not name those that are left out.
-                    if (!wasCorrected
-                        && (!name.equals(RUNS) || isComplete() || namesUnfinishedRun(key))) {
-                      batches.write(key, row);
-                      report("copied", name, batches.count());
-                    }
-                  });
-            }
-          }
-        });
-    copyMeta(target, isComplete()); // Without sums, the next checkpoint begins new ones.
+    boolean isWhole = keepsHistory();
+    for (Survey table : tables.values()) {
+      if (isCopied(table)) {
+        // The list of runs must not name those that are left out.
+        Predicate<byte[]> isWanted =
+            switch (table.name) {
+              case RUNS -> StateRemains::namesUnfinishedRun;
+              case CURRENT -> isGarbage.negate();
+              default -> key -> true;
+            };
+        try (RowBatches batches = new RowBatches(target, table.name, true)) {
+          table.readKept(
+              (key, row) -> {
+                if (isWhole || isWanted.test(key)) {
+                  batches.write(key, row);
+                  report("copied", table.name, batches.count());
+                }
+              });
+        }
+      }
+    }
+    copyMeta(target, isWhole); // Without sums, the next checkpoint begins new ones.
   }
 
-  /** History that will be dropped is needed only to roll a checkpoint back. */
+  /** The list of changes is copied for a while even if the runs are not: it names lost keys. */
   private boolean isCopied(Survey table) {
-    boolean isNeeded = !table.name.startsWith("history-") || hasUnfinishedRun || isComplete();
-    return table.name.equals(CURRENT)
-        || (!table.name.equals(META) && table.isComplete() && isNeeded);
+    boolean isWanted =
+        keepsHistory()
+            || (table.name.equals("changes") && !leavesOutHistory && !current().isComplete());
+    return isEssential(table) || (isWanted && !table.name.equals(META) && table.isComplete());
   }
 
-  /** The size of the rows that {@link #copyTo} writes. */
+  /** Whether the table has the current rows, or is needed to roll a checkpoint back. */
+  private boolean isEssential(Survey table) {
+    return table.name.equals(CURRENT)
+        || (table.isComplete()
+            && (table.name.equals(UNDO)
+                || table.name.equals(RUNS)
+                || table.name.equals(unfinishedRun)));
+  }
+
+  /** About the disk space of what {@link #copyTo} writes. */
   public long bytes() {
-    return tables.values().stream().filter(this::isCopied).mapToLong(table -> table.bytes).sum();
+    return bytesOf(this::isCopied) - (keepsHistory() ? 0 : garbageBytes);
+  }
+
+  /** The part of {@link #bytes} that {@link #leaveOutHistory} would save. */
+  public long historyBytes() {
+    return bytes() - (bytesOf(this::isEssential) - garbageBytes);
+  }
+
+  private long bytesOf(Predicate<Survey> chosen) {
+    return tables.values().stream().filter(chosen).mapToLong(table -> table.bytes).sum();
+  }
+
+  /** A row's share of a full leaf. A value of more than half a page has pages of its own. */
+  private static long storedBytes(byte[] key, ByteBuffer row) {
+    int pageHeaderBytes = 16;
+    long keyBytes = key.length + 10L; // With the node's header and pointer.
+    long rowsAPage = (PAGE_BYTES - pageHeaderBytes) / (keyBytes + row.remaining());
+    return rowsAPage >= 2
+        ? PAGE_BYTES / rowsAPage
+        : keyBytes + ((pageHeaderBytes - 1L + row.remaining()) / PAGE_BYTES + 1) * PAGE_BYTES;
   }
 
   private static boolean namesUnfinishedRun(byte[] key) {
@@ -218,7 +291,10 @@ public final class StateRemains {
     }
   }
 
-  /** One pass over a table. A corrected row counts as lost: the correction only shows its key. */
+  /**
+   * One pass over a table. A corrected row is kept if the table's sum holds, which proves that the
+   * correction had the right checksum to go by. Otherwise the correction only shows the row's key.
+   */
   private final class Survey implements Rows {
     final String name;
     final boolean isSearched;
@@ -244,6 +320,15 @@ public final class StateRemains {
       }
     }
 
+    void readKept(BiConsumer<byte[], ByteBuffer> action) {
+      read(
+          (key, row, wasCorrected) -> {
+            if (!wasCorrected || proof.holds()) {
+              action.accept(key, row);
+            }
+          });
+    }
+
     boolean isProven() {
       return proof.hasSum()
           ? proof.holds()
@@ -251,18 +336,23 @@ public final class StateRemains {
     }
 
     boolean isComplete() {
-      return isProven() && (name.equals(META) ? count == meta.size() : corrected.isEmpty());
+      return isProven() && (name.equals(META) ? count == meta.size() : lost().isEmpty());
     }
 
     List<Hole> lost() {
+      if (proof.holds()) {
+        return List.of();
+      }
       return isProven() ? corrected : Stream.concat(holes.stream(), corrected.stream()).toList();
     }
 
     @Override
     public void onRow(byte[] key, ByteBuffer row, boolean wasCorrected) {
       proof.add(key, row);
-      bytes += key.length + row.remaining();
-      hasUnfinishedRun |= name.equals(RUNS) && namesUnfinishedRun(key);
+      bytes += storedBytes(key, row);
+      if (name.equals(RUNS) && namesUnfinishedRun(key)) {
+        unfinishedRun = RunTables.nameOfUnfinished(row.slice(0, row.limit() - Integer.BYTES));
+      }
       report("read", name, ++count);
       if (wasCorrected) {
         corrected.add(Hole.of(key));

@@ -11,6 +11,7 @@ import heartwood.server.directory.NodeData;
 import heartwood.server.recovery.OtherPeers;
 import heartwood.server.recovery.Recovery;
 import heartwood.server.recovery.Salvage;
+import heartwood.storage.DiskFault;
 import heartwood.storage.FileFault;
 import heartwood.storage.StorageException;
 import heartwood.tools.console.ExitCode;
@@ -76,6 +77,11 @@ public final class RecoverCommand implements Callable<Integer> {
   private boolean maySalvage;
 
   @Option(
+      names = "--drop-history",
+      description = "With --salvage of a single node: leave out history and pins, to save space.")
+  private boolean dropsHistory;
+
+  @Option(
       names = "--skip-entry",
       paramLabel = "INDEX",
       description =
@@ -117,6 +123,9 @@ public final class RecoverCommand implements Callable<Integer> {
     Path local = directory;
     Path file = configFile;
     String name = newClusterId;
+    if (dropsHistory && (!maySalvage || name != null || number > 0)) {
+      throw Failure.usage("--drop-history needs --salvage, and a node without peers");
+    }
     try {
       if (local != null && file == null && number > 0 && !isConditional) {
         recoverLocal(ClusterFiles.open(local), name);
@@ -155,6 +164,9 @@ public final class RecoverCommand implements Callable<Integer> {
       if (kept == null) {
         Salvage salvage = new Salvage(config, System.err::println);
         try (salvage) {
+          if (dropsHistory) {
+            salvage.dropHistory();
+          }
           salvage
               .prepare(new Recovery.Options(maySalvage, skippedIndexes, resetsTime))
               .forEach(System.out::println);
@@ -168,6 +180,12 @@ public final class RecoverCommand implements Callable<Integer> {
           "Done. Start the node as before. The old files, and the full report of any loss, are in "
               + kept
               + ".");
+      long freeBytes = DiskFault.freeBytes(kept);
+      if (freeBytes / 2 < config.get(Directives.DISK_MIN_FREE)) {
+        System.out.printf(
+            "Only %d MB are free, so the node may refuse writes. Copy what you need of that folder, and run: rm -r %s%n",
+            freeBytes >> 20, ShellWord.of(kept));
+      }
     } catch (LogException | StorageException e) {
       throw Failure.failed(FileFault.describe(e));
     }

@@ -77,12 +77,15 @@ final class UnlinkedRanges {
   }
 
   private static Range decode(long objectId, Cursor row) {
-    byte[] rawKey = KeyLayout.bytes(row.key());
+    return decode(objectId, KeyLayout.bytes(row.key()), row.value());
+  }
+
+  static Range decode(long objectId, byte[] rawKey, ByteBuffer value) {
     byte[] object = KeyLayout.objectPosition(objectId);
     return new Range(
         rawKey,
         join(object, rawKey, HEAD_BYTES),
-        join(object, KeyLayout.bytes(row.value()), GarbageQueue.FORMAT.length));
+        join(object, KeyLayout.bytes(value), GarbageQueue.FORMAT.length));
   }
 
   private static byte[] position(long objectId, long revision) {

@@ -114,7 +114,7 @@ class FullDiskTest {
     }
   }
 
-  private static SmallDisks mounted(Path disk) {
+  static SmallDisks mounted(Path disk) {
     SmallDisks disks = new SmallDisks();
     boolean isMounted = false;
     try {

@@ -17,6 +17,7 @@ import heartwood.storage.lmdb.LmdbOptions;
 import heartwood.storage.lmdb.LmdbTables;
 import heartwood.storage.snapshot.RowBatches;
 import heartwood.storage.version.VersionedStore;
+import heartwood.tests.chaos.SmallDisks;
 import heartwood.tests.cluster.LocalCluster;
 import heartwood.tests.cluster.RawConnection;
 import heartwood.tests.cluster.Replied;
@@ -76,9 +77,76 @@ class SalvageTest {
   }
 
   @Test
+  void oneFlippedBitIsCorrectedAtTheStart() throws Exception {
+    stopAfter("SET a first", "TIMELINE PIN early now", "SET a rotting");
+    LoneNode.compactLog(directory);
+    flip(STATE, "rotting", 1);
+    Files.writeString(directory.resolve("RUNNING"), "1 failed"); // In place of a scrub.
+
+    try (LoneNode node = new LoneNode(directory)) {
+      assertThat(Replied.text(node.run("GET a"))).isEqualTo("rotting");
+      assertThat(Replied.text(node.run("AT #early GET a"))).isEqualTo("first");
+    }
+    assertThat(directory.resolve("before-rebuild")).exists();
+  }
+
+  @Test
+  void salvageWithoutHistoryCopiesNoDeletedValue() throws Exception {
+    stopAfter(
+        "SETRANGE replaced 0 " + "r".repeat(1_000_000),
+        "SET replaced small",
+        "SELECT 1",
+        "SET flushed " + "f".repeat(1_000_000),
+        "FLUSHDB",
+        "EVAL for\ti=1,9000\tdo\tredis.call('RPUSH','trimmed',('t'):rep(200)..i)end 0",
+        "LTRIM trimmed -2 -1",
+        "SET kept " + "k".repeat(10_000));
+    LoneNode.compactLog(directory);
+    assertThat(Files.size(directory.resolve(STATE))).isGreaterThan(4_000_000);
+
+    assertThat(heartwood("recover", "--salvage", "--dir", directory, "--drop-history", "--yes"))
+        .isZero();
+
+    assertThat(Files.size(directory.resolve(STATE))).isLessThan(1_000_000);
+    try (LoneNode node = new LoneNode(directory)) {
+      assertThat(Replied.text(node.run("GET replaced"))).isEqualTo("small");
+      assertThat(Replied.texts(node.run("SELECT 1", "LRANGE trimmed 0 -1")))
+          .containsExactly("t".repeat(200) + 8999, "t".repeat(200) + 9000);
+      assertThat(Replied.text(node.run("GET kept"))).isEqualTo("k".repeat(10_000));
+    }
+  }
+
+  @Test
+  @Tag("long")
+  void repairThatLacksSpaceForHistoryPrintsACommandThatWorks() throws Exception {
+    try (SmallDisks disks = FullDiskTest.mounted(directory)) {
+      stopAfter(
+          IntStream.rangeClosed(1, 81)
+              .mapToObj(i -> i <= 80 ? "SET a " + "x".repeat(100_000) + i : "SET b rotting")
+              .toArray(String[]::new));
+      LoneNode.compactLog(directory);
+      flip(STATE, "rotting", 1);
+      Files.writeString(directory.resolve("RUNNING"), "1 failed"); // In place of a scrub.
+      disks.fillBut(directory, 68 << 20);
+
+      assertThatThrownBy(() -> new LoneNode(directory))
+          .hasMessageMatching(".* History takes [789] MB of that.*")
+          .hasMessageEndingWith(
+              "heartwood recover --salvage --dir " + directory + " --drop-history");
+      assertThat(heartwood("recover", "--salvage", "--dir", directory, "--drop-history", "--yes"))
+          .isZero();
+
+      try (LoneNode node = new LoneNode(directory)) {
+        assertThat(Replied.texts(node.run("MGET a b")))
+            .containsExactly("x".repeat(100_000) + 80, "rotting");
+      }
+    }
+  }
+
+  @Test
   void keyWithADamagedRowIsDroppedWholeAndItsReadersAreNamed() throws Exception {
     stopAfter(
-        "HSET big a rotting" + "x".repeat(5000) + " b 1",
+        "HSET big a rotting" + "x".repeat(1500) + " b " + "y".repeat(1500),
         "SET other 1",
         "RPUSH queue rotting",
         "SAVE");
@@ -205,7 +273,10 @@ class SalvageTest {
     }
     flip(STATE, "rotting");
 
-    assertThat(LoneNode.salvage(directory)).startsWith("100 keys are kept").doesNotContain("doubt");
+    assertThat(LoneNode.salvage(directory))
+        .startsWith("100 keys are kept")
+        .containsOnlyOnce("\ndoubt ")
+        .contains("doubt 0 \"bad\"");
   }
 
   @Test
@@ -289,13 +360,17 @@ class SalvageTest {
     }
   }
 
-  /** Flips a bit wherever a text stands in a file. */
+  /** Flips two bits, which no checksum corrects, wherever a text stands in a file. */
   private void flip(String file, String text) throws IOException {
+    flip(file, text, 3);
+  }
+
+  private void flip(String file, String text, int bits) throws IOException {
     String bytes = Files.readString(directory.resolve(file), ISO_8859_1);
     assertThat(bytes.indexOf(text)).isPositive();
     Files.writeString(
         directory.resolve(file),
-        bytes.replace(text, (char) (text.charAt(0) ^ 1) + text.substring(1)),
+        bytes.replace(text, (char) (text.charAt(0) ^ bits) + text.substring(1)),
         ISO_8859_1);
   }
 

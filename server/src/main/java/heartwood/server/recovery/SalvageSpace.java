@@ -1,0 +1,69 @@
+package heartwood.server.recovery;
+
+import heartwood.server.StartException;
+import heartwood.server.directory.SalvageMarks;
+import heartwood.server.keyspace.DeadRows;
+import heartwood.storage.DiskFault;
+import heartwood.storage.snapshot.StateRemains;
+import java.nio.file.Path;
+import java.util.stream.Collectors;
+
+/** Decides whether the new files of a salvage fit beside the old ones. Stateless. */
+final class SalvageSpace {
+  /** The last word of the command that goes on without history. */
+  static final String DROP_HISTORY = "--drop-history";
+
+  /** For the new log, and for the pages that a repair rewrites. */
+  private static final long SPARE_BYTES = 64L << 20;
+
+  private SalvageSpace() {}
+
+  /**
+   * Keeps the rows of deleted values out of a copy without history, and checks the space for the
+   * rest. The files of an interrupted run must be deleted by now.
+   *
+   * @throws StartException if space is short. If history is the cause, it ends with a command
+   */
+  static void require(SalvageSource source, Path directory, Recovery.Options options) {
+    StateRemains state = source.state();
+    long freeBytes = DiskFault.freeBytes(directory);
+    long otherBytes = source.replayedBytes() * 5 / 4 + SPARE_BYTES;
+    if (state != null && (!state.keepsHistory() || freeBytes < otherBytes + bytesOf(state))) {
+      state.markGarbage(new DeadRows(state::forEachCurrent)::includes);
+    }
+    long neededBytes = otherBytes + (state == null ? 0 : bytesOf(state));
+    if (freeBytes >= neededBytes) {
+      return;
+    }
+    long historyBytes = state == null ? 0 : withBranches(state.historyBytes());
+    String shortage =
+        String.format(
+            "dir %s has %d MB free, but the new files may need %d MB beside the old ones. History takes %d MB of that. ",
+            directory, freeBytes >> 20, neededBytes >> 20, historyBytes >> 20);
+    long missingBytes = neededBytes - historyBytes - freeBytes;
+    if (missingBytes > 0) {
+      throw new StartException(
+          shortage
+              + "Free space, or copy the folder to a larger disk. Without history, "
+              + ((missingBytes >> 20) + 1)
+              + " MB more would do.");
+    }
+    throw new StartException(
+        shortage
+            + "Free space, or go on without history. "
+            + SalvageMarks.advice(directory)
+            + options.skippedIndexes().stream()
+                .map(index -> " --skip-entry " + index)
+                .collect(Collectors.joining())
+            + (options.resetsTime() ? " --reset-time " : " ")
+            + DROP_HISTORY);
+  }
+
+  private static long bytesOf(StateRemains state) {
+    return withBranches(state.bytes());
+  }
+
+  private static long withBranches(long leafBytes) {
+    return leafBytes + leafBytes / 16;
+  }
+}
