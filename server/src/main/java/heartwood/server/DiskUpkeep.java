@@ -16,9 +16,11 @@ import heartwood.server.directory.StateDefrag;
 import heartwood.server.directory.StateScrub;
 import heartwood.server.dispatch.EngineState;
 import heartwood.server.dispatch.FreeSpace;
+import heartwood.server.export.DumpFiles;
 import heartwood.server.keyspace.settings.SharedLimit;
 import heartwood.server.leadership.LeadershipTransfer;
 import heartwood.server.replication.apply.ReplicatedKeyspace;
+import heartwood.server.replication.apply.StateSpace;
 import heartwood.server.report.Repairs;
 import heartwood.server.threads.IdleRounds;
 import heartwood.storage.DiskFault;
@@ -26,6 +28,7 @@ import heartwood.storage.version.VersionedStore;
 import java.time.Clock;
 import java.util.List;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 
 /**
@@ -74,7 +77,7 @@ final class DiskUpkeep implements AutoCloseable {
     this.transfer = transfer;
     String name = data.identity().nodeId().toString();
     ReplicatedKeyspace keyspace = state.keyspace();
-    LongSupplier minFreeBytes = () -> config.get(Directives.DISK_MIN_FREE);
+    LongSupplier minFreeBytes = () -> DiskSpace.minFreeBytes(config.current(), data.directory());
     LongSupplier unwrittenBytes = () -> keyspace.store().overlayBytes();
     space =
         new DiskSpace(
@@ -84,12 +87,13 @@ final class DiskUpkeep implements AutoCloseable {
             data::logRoom,
             unwrittenBytes,
             data::stateBytes,
+            () -> DumpFiles.spaceOf(config.current()),
             this::onDiskSpaceChange,
             keyspace::requestDurable);
     quota =
         new DataQuota(
             () -> keyspace.applied().sharedLimits().get(SharedLimit.MAX_DATA_BYTES),
-            () -> data.stateBytes() - data.files().room().reusableBytes(),
+            data.files()::dataBytes,
             unwrittenBytes,
             keyspace::requestDurable);
     checkpoints =
@@ -111,7 +115,13 @@ final class DiskUpkeep implements AutoCloseable {
             clock::millis,
             this::stopNode);
     defrag =
-        new StateDefrag(name, data.files(), keyspace::store, minFreeBytes, this::onCopyFailure);
+        new StateDefrag(
+            name,
+            data.files(),
+            keyspace::store,
+            minFreeBytes,
+            () -> keyspace.diskLimiter().share(),
+            this::onCopyFailure);
     erasure = new Erasure(data, defrag, keyspace, node, raftLoop, apply, space::disk);
     repairs = new Repairs(name, DiskFault.nameOf(data.directory()));
     tasks = new UpkeepTasks(name);
@@ -180,9 +190,11 @@ final class DiskUpkeep implements AutoCloseable {
     return new FreeSpace(
         space::refusal,
         quota::refusal,
-        space::isTight,
+        () -> space.isTight() || defrag.missingBytes() != StateSpace.NO_COPY,
         () -> space.disk().headroomBytes(),
-        () -> space.forState(data.files().tableBytes()));
+        () -> space.forState(data.files().tableBytes(), defrag.missingBytes()),
+        space::maxCommandBytes,
+        new AtomicBoolean());
   }
 
   /** Whether the last check of the state or the log could not read its files. */

@@ -209,7 +209,12 @@ final class NodeCore {
     dumps =
         config.current().isDropIn()
             ? new DropInDumps(
-                exports, config, clock, data.warnings(), data.files()::checkCurrentRows)
+                exports,
+                config,
+                clock,
+                data.warnings(),
+                this::isAlone,
+                () -> node.status().lastIndex())
             : null;
     notifications =
         new NotificationFeed(engine.state(), engine.leadership(), engine.exchange(), node, config);
@@ -275,10 +280,11 @@ final class NodeCore {
         data.directory(),
         engine.state(),
         threads.apply(),
-        disk.space::disk,
+        disk.space,
+        disk.defrag::advice,
         BuildInfo.CURRENT.version(),
         clock,
-        data.files()::check,
+        data.files(),
         disk::onCopyFailure);
   }
 
@@ -308,8 +314,9 @@ final class NodeCore {
   private void registerCommands() {
     PubSubCommands.register(table, engine.exchange().registry());
     BackupCommands.register(table, backups);
-    DefragCommand.register(table, disk.defrag::tryBegin);
-    DefragCommand.registerErase(table, disk.erasure::advance, disk.erasure::orphans);
+    DefragCommand.register(table, engine.state().users(), disk.defrag::tryBegin);
+    DefragCommand.registerErase(
+        table, engine.state().users(), disk.erasure::advance, disk.erasure::orphans);
     ConfirmTimeCommand.register(table, engine.logClock()::tryConfirmJump);
     TrackingCommands.register(table, engine.trackingTable(), network.clients());
   }

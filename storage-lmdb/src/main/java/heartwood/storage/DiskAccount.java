@@ -39,8 +39,12 @@ public final class DiskAccount {
   /**
    * @param keptBytes what the copy must leave free, if that is more than the margin
    */
-  public static synchronized long spareBytes(Path directory, long keptBytes) {
-    long bytes = DiskFault.freeBytes(directory) - Math.max(keptBytes, marginBytes(directory));
+  public static long spareBytes(Path directory, long keptBytes) {
+    return unreservedBytes(directory) - Math.max(keptBytes, marginBytes(directory));
+  }
+
+  private static synchronized long unreservedBytes(Path directory) {
+    long bytes = DiskFault.freeBytes(directory);
     for (Reservation each : reservations) {
       if (each.device.equals(deviceOf(directory))) {
         bytes -= Math.max(0, each.bytes - each.file.toFile().length());
@@ -65,15 +69,21 @@ public final class DiskAccount {
    * @param keptBytes see {@link #spareBytes(Path, long)}
    * @throws StorageException.Full if the disk cannot spare it
    */
-  public static synchronized Reservation reserve(
+  public static Reservation reserve(Path directory, Path file, long bytes, long keptBytes) {
+    return reserveAbove(directory, file, bytes, Math.max(keptBytes, marginBytes(directory)));
+  }
+
+  /** Reserves more bytes for a file that may exist, and may take a part of the margin. */
+  public static synchronized Reservation reserveAbove(
       Path directory, Path file, long bytes, long keptBytes) {
-    long missingBytes = bytes - spareBytes(directory, keptBytes);
+    long missingBytes = bytes - (unreservedBytes(directory) - keptBytes);
     if (missingBytes > 0) {
       long free = DiskFault.freeBytes(directory);
       throw new StorageException.Full(
           directory + ": " + free + " bytes free (expected: " + (free + missingBytes) + ")", null);
     }
-    Reservation reservation = new Reservation(deviceOf(directory), file, bytes);
+    Reservation reservation =
+        new Reservation(deviceOf(directory), file, file.toFile().length() + bytes);
     reservations.add(reservation);
     return reservation;
   }

@@ -88,7 +88,8 @@ public final class BackupService implements Backups, LogHold {
     reader = Daemons.worker(data.identity().nodeId() + "-backup-read", IDLE_SECONDS);
     copies =
         new StateCopies(
-            () -> data.files().copy(() -> config.get(Directives.DISK_MIN_FREE)),
+            () ->
+                data.files().copy(() -> DiskSpace.minFreeBytes(config.current(), data.directory())),
             state::durableIndex,
             copier,
             reader,

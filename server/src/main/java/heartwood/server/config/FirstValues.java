@@ -20,7 +20,7 @@ public final class FirstValues {
     define(
         SharedSetting.HISTORY_MAX_BYTES,
         "BYTES",
-        "Size of history above which younger versions are dropped too; 0: no limit. Unless this is set, history also shrinks to fit the disks.");
+        "Bytes of writes above which younger versions are dropped too; 0: no limit. They can take twice as much on disk. Unless this is set, history also shrinks to fit the disks.");
     define(
         SharedSetting.HISTORY_MAX_VERSIONS_PER_KEY,
         "N",

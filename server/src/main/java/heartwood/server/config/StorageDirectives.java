@@ -66,7 +66,8 @@ public interface StorageDirectives {
           .live("disk-min-free", memory(0, Long.MAX_VALUE), "256mb")
           .help(
               "Minimum of free bytes on the disk and in the state's file. Below this, the leader"
-                  + " accepts only reads and deletes; 0: no limit.");
+                  + " accepts only reads and deletes; 0: no limit. Unless this is set, it is at most a"
+                  + " quarter of the disk.");
   Directive<Integer> SCRUB_INTERVAL =
       STORAGE_GROUP
           .live("scrub-interval", integer(0, Integer.MAX_VALUE), "86400")

@@ -1,8 +1,13 @@
 package heartwood.server.directory;
 
+import heartwood.server.config.Directives;
+import heartwood.server.config.ServerConfig;
 import heartwood.server.keyspace.limit.MemoryBounds;
 import heartwood.server.replication.apply.StateSpace;
+import heartwood.server.replication.apply.StateSpace.Dumps;
 import heartwood.server.report.NodeStatistics.Disk;
+import heartwood.storage.DiskAccount;
+import heartwood.storage.DiskAccount.Reservation;
 import heartwood.storage.DiskFault;
 import heartwood.storage.FileRoom;
 import java.nio.file.Path;
@@ -28,7 +33,8 @@ import org.slf4j.LoggerFactory;
  * </pre>
  *
  * <p>The log cannot use the free pages, and neither can a value that needs more adjacent pages than
- * are free. So a part of the mark must be free on the disk itself.
+ * are free. So a part of the mark must be free on the disk itself. Copies get the rest from the
+ * {@link DiskAccount}.
  */
 public final class DiskSpace {
   private static final Logger logger = LoggerFactory.getLogger(DiskSpace.class);
@@ -36,37 +42,27 @@ public final class DiskSpace {
   private static final long REFRESH_MILLIS = 500;
   private static final long MIN_REFRESH_MILLIS = 10;
 
-  /**
-   * The write speed of a fast disk, used to schedule the next check. The less room there is above
-   * the mark, the sooner that check runs.
-   */
+  /** The write speed of a fast disk. The less room is left, the sooner the next check runs. */
   private static final long MAX_BYTES_PER_MILLI = 1 << 20;
 
-  /**
-   * The extra room, as a fraction of the mark, that must be free before all writes are accepted
-   * again.
-   */
-  private static final int MARGIN = 8;
+  /** The default mark, in margins of the account: a quarter of the disk, at most 256 MB. */
+  private static final int MARGINS_A_MARK = 4;
 
-  /**
-   * The number of checks in which disk usage must not grow before a checkpoint is requested. While
-   * the disk fills up, a checkpoint might take the last free space.
-   */
+  /** Writes resume when this part of the mark is free above it. */
+  private static final int HYSTERESIS = 8;
+
+  /** While the disk fills up, a checkpoint might take its last space. It waits so many checks. */
   private static final int STEADY_REFRESHES = 4;
 
   /** The part of the mark that must be free outside the state's file. */
   private static final int RESERVE = 8;
 
-  /**
-   * With less room than this many times the mark, work that needs temporary files is done in small
-   * steps.
-   */
+  /** With less than this many marks free, work that needs temporary space takes small steps. */
   private static final int TIGHT = 16;
 
-  /** History leaves this part of the disk free above the mark, within the two bounds. */
+  /** History leaves this part of the disk free above the mark. */
   private static final int HISTORY_MARGIN = 8;
 
-  private static final long MIN_HISTORY_MARGIN_BYTES = 32 << 20;
   private static final long MAX_HISTORY_MARGIN_BYTES = 2L << 30;
 
   private final Path directory;
@@ -75,11 +71,18 @@ public final class DiskSpace {
   private final Supplier<FileRoom> logRoom;
   private final LongSupplier unwrittenBytes;
   private final LongSupplier stateBytes;
+  private final Supplier<Dumps> dumps;
   private final Runnable onChange;
   private final Runnable freePages;
   private volatile @Nullable String whyLow;
   private volatile boolean isTight;
   private volatile Disk disk = new Disk(0, 0, false);
+
+  /** What must stay free on the disk, so that writes are accepted. */
+  private volatile long keptBytes;
+
+  /** A larger command cannot be stored in both the log and the state. */
+  private volatile long maxCommandBytes = Long.MAX_VALUE;
 
   /** The result of the last check, without the size of the table. */
   private volatile @Nullable StateSpace stateSpace;
@@ -104,6 +107,7 @@ public final class DiskSpace {
       Supplier<FileRoom> logRoom,
       LongSupplier unwrittenBytes,
       LongSupplier stateBytes,
+      Supplier<Dumps> dumps,
       Runnable onChange,
       Runnable freePages) {
     this.directory = directory;
@@ -112,8 +116,16 @@ public final class DiskSpace {
     this.logRoom = logRoom;
     this.unwrittenBytes = unwrittenBytes;
     this.stateBytes = stateBytes;
+    this.dumps = dumps;
     this.onChange = onChange;
     this.freePages = freePages;
+  }
+
+  /** The mark: {@code disk-min-free} if it is set, and else one that suits the disk. May block. */
+  public static long minFreeBytes(ServerConfig config, Path directory) {
+    return config.isGiven(Directives.DISK_MIN_FREE)
+        ? config.get(Directives.DISK_MIN_FREE)
+        : MARGINS_A_MARK * DiskAccount.marginBytes(directory);
   }
 
   /**
@@ -137,7 +149,7 @@ public final class DiskSpace {
   long refresh(long freeDiskBytes) {
     long mark = minFreeBytes.getAsLong();
     boolean wasLow = isLow();
-    long wanted = wasLow ? mark + mark / MARGIN : mark;
+    long wanted = wasLow ? mark + mark / HYSTERESIS : mark;
     FileRoom state = stateRoom.get();
     long mapBytes = Math.min(state.growableBytes(), logRoom.get().growableBytes());
     long freeBytes = Math.min(freeDiskBytes, mapBytes);
@@ -152,10 +164,13 @@ public final class DiskSpace {
     if (isLow && steadyRefreshes >= STEADY_REFRESHES && roomBytes >= mark / RESERVE) {
       freePages.run(); // With less room than required above, the checkpoint itself might not fit.
     }
-    long spareBytes = Math.min(roomBytes - mark, freeBytes - reserve(mark));
+    keptBytes = Math.max(reserve(mark), mark - state.reusableBytes() + unwritten);
+    maxCommandBytes = mark > 0 ? Math.min(freeBytes, roomBytes / 2) : Long.MAX_VALUE;
+    long spareBytes = freeBytes - keptBytes;
     disk = new Disk(freeDiskBytes, Math.max(0, spareBytes), isLow);
     if (isLow != wasLow) {
-      tellOfChange(freeDiskBytes, state.reusableBytes());
+      logChange(freeDiskBytes, state.reusableBytes());
+      onChange.run();
     }
     return mark > 0 ? spareBytes : Long.MAX_VALUE;
   }
@@ -168,27 +183,46 @@ public final class DiskSpace {
     return Math.max(mark / RESERVE, Math.min(mark / 2, 2L * MemoryBounds.MAX_COMMAND_BYTES));
   }
 
-  private static @Nullable StateSpace stateSpace(long fileBytes, long freeBytes, long mark) {
+  private @Nullable StateSpace stateSpace(long fileBytes, long freeBytes, long mark) {
     long bytes = fileBytes + freeBytes;
     if (fileBytes == 0 || bytes < 0) {
       return null; // One of the two is unknown.
     }
-    long margin =
-        Math.max(
-            MIN_HISTORY_MARGIN_BYTES, Math.min(MAX_HISTORY_MARGIN_BYTES, bytes / HISTORY_MARGIN));
-    long maxBytes = Math.max(0, bytes - mark) - mark / MARGIN;
-    return new StateSpace(0, maxBytes, margin, freeBytes >= reserve(mark));
+    long margin = Math.min(MAX_HISTORY_MARGIN_BYTES, bytes / HISTORY_MARGIN);
+    return new StateSpace(
+        0,
+        Math.max(0, bytes - mark) - mark / HYSTERESIS,
+        Math.max(margin, DiskAccount.marginBytes(directory) / 2),
+        freeBytes >= reserve(mark),
+        dumps.get(),
+        0);
   }
 
-  /** The space for a state whose current rows take this much; null while it is unknown. */
-  public @Nullable StateSpace forState(long tableBytes) {
+  /** The last check's {@link StateSpace} with these two sizes; null while it is unknown. */
+  public @Nullable StateSpace forState(long tableBytes, long missingBytes) {
     StateSpace last = stateSpace;
     return last == null
         ? null
-        : new StateSpace(tableBytes, last.maxBytes(), last.marginBytes(), last.hasReserve());
+        : new StateSpace(
+            tableBytes,
+            last.maxBytes(),
+            last.marginBytes(),
+            last.hasReserve(),
+            last.dumps(),
+            missingBytes);
   }
 
-  private void tellOfChange(long freeDiskBytes, long reusableBytes) {
+  /**
+   * Reserves more space for an export, which must not make the node refuse writes. May block.
+   *
+   * @param writtenBytes its size so far. A small export needs only a small margin
+   */
+  public Reservation reserve(Path file, long bytes, long writtenBytes) {
+    long marginBytes = Math.min(writtenBytes, DiskAccount.marginBytes(directory));
+    return DiskAccount.reserveAbove(directory, file, bytes, keptBytes + marginBytes);
+  }
+
+  private void logChange(long freeDiskBytes, long reusableBytes) {
     String why = whyLow;
     if (why != null) {
       logger.warn(
@@ -202,29 +236,28 @@ public final class DiskSpace {
           freeDiskBytes,
           reusableBytes);
     }
-    onChange.run();
   }
 
   private static String why(
       long diskBytes, long mapBytes, long reusableBytes, long unwrittenBytes, long mark) {
     String left =
         mapBytes < diskBytes
-            ? mapBytes
-                + " bytes left in the map of its files (a restart of the node enlarges the map; see"
-                + " state-map-size)"
-            : diskBytes + " bytes free on the disk";
-    return left
-        + ", and "
-        + reusableBytes
-        + " free in the file of the state, of which recent writes still need "
-        + unwrittenBytes
-        + " (disk-min-free is "
-        + mark
-        + ", of which "
-        + reserve(mark)
-        + " must be free outside that file; writes resume at "
-        + (mark + mark / MARGIN)
-        + ")";
+            ? "left in the map of its files (a restart of the node enlarges the map; see state-map-size)"
+            : "free on the disk";
+    return ("%s bytes %s, and %s free in the file of the state, of which recent writes still need %s"
+            + " (disk-min-free is %s, of which %s must be free outside that file; writes resume at %s)")
+        .formatted(
+            Math.min(mapBytes, diskBytes),
+            left,
+            reusableBytes,
+            unwrittenBytes,
+            mark,
+            reserve(mark),
+            mark + mark / HYSTERESIS);
+  }
+
+  public long maxCommandBytes() {
+    return maxCommandBytes;
   }
 
   /** The result of the last check. */

@@ -53,10 +53,8 @@ public final class Erasure {
   private static final int OBJECTS_A_ROUND =
       (int) Math.min(1 << 28, Runtime.getRuntime().maxMemory() / 512);
 
-  /** The disk space that a search may always take, so that it also runs on a nearly full disk. */
-  private static final long MIN_SEARCH_BYTES = 64 << 20;
-
-  private record Request(long index, boolean isForced, boolean takesOrphans) {}
+  private record Request(
+      long index, boolean isForced, boolean takesOrphans, boolean shortensHistory) {}
 
   private final NodeData data;
   private final StateDefrag defrag;
@@ -70,7 +68,7 @@ public final class Erasure {
   private boolean isRunning;
   private @Nullable String failure;
   private @Nullable Request last;
-  private Request erased = new Request(0, false, false);
+  private Request erased = new Request(0, false, false, false);
 
   /** A snapshot of another node may have the bytes again. */
   private @Nullable VersionedStore erasedStore;
@@ -102,11 +100,13 @@ public final class Erasure {
    *
    * @param isForced whether to delete entries that the archive or a peer still needs
    * @param takesOrphans whether the caller purges the {@link #orphans}
+   * @param shortensHistory whether old history may give way to the copy of the state
    * @throws CommandException once, if the last attempt for the same request has failed
    */
   @SuppressWarnings("ReferenceEquality") // A snapshot replaces the object.
-  public synchronized String advance(long index, boolean isForced, boolean takesOrphans) {
-    Request request = new Request(index, isForced, takesOrphans);
+  public synchronized String advance(
+      long index, boolean isForced, boolean takesOrphans, boolean shortensHistory) {
+    Request request = new Request(index, isForced, takesOrphans, shortensHistory);
     String reason = failure;
     failure = null;
     if (reason != null && request.equals(last)) {
@@ -136,9 +136,9 @@ public final class Erasure {
   }
 
   /** The store reuses no pages during a search, so writes could fill the disk. */
-  static void requireSpace(Disk atStart, Disk now) {
+  static void requireSpace(Disk atStart, Disk now, long marginBytes) {
     if (atStart.freeBytes() - now.freeBytes()
-        > Math.max(MIN_SEARCH_BYTES, atStart.headroomBytes() / 2)) {
+        > Math.max(marginBytes, atStart.headroomBytes() / 2)) {
       throw new StorageException(
           "too little free space for the writes during the search for orphans");
     }
@@ -168,6 +168,9 @@ public final class Erasure {
       long revision = store.applied().revision();
       awaitOthers(() -> on(apply, () -> unfinishedJob(revision), progress), progress);
       awaitSweeps(progress);
+      if (request.shortensHistory) {
+        defrag.shortenHistory(progress); // Early, so that the next steps find free pages.
+      }
       if (request.takesOrphans
           && Feature.PURGED_ORPHANS.isIn(keyspace.applied().clusterVersion())) {
         step = "orphans";
@@ -184,6 +187,9 @@ public final class Erasure {
       store.rewriteHistory();
       await(() -> !store.isRewritingHistory(), progress);
       step = "state";
+      if (request.shortensHistory) {
+        defrag.shortenHistory(progress); // The steps since then may have taken space.
+      }
     }
 
     private void awaitSweeps(DefragProgress progress) {
@@ -196,7 +202,7 @@ public final class Erasure {
       Runnable check =
           () -> {
             progress.requireNotCancelled();
-            requireSpace(diskAtView, disk.get());
+            requireSpace(diskAtView, disk.get(), data.files().marginBytes());
           };
       try (StateView opened = keyspace.reads().awaitView(apply, check)) {
         view = opened;
@@ -272,7 +278,7 @@ public final class Erasure {
             requireSameStore();
             if (view != null) {
               view.requireNotEnded();
-              requireSpace(diskAtView, disk.get());
+              requireSpace(diskAtView, disk.get(), data.files().marginBytes());
             }
             return condition.getAsBoolean();
           },

@@ -327,7 +327,7 @@ public final class NodeData {
         new NodeSnapshots(
             identity.nodeId(),
             files,
-            () -> config.get(Directives.DISK_MIN_FREE),
+            () -> DiskSpace.minFreeBytes(config.current(), directory()),
             () -> DataOpening.hasOthers(config.current(), log),
             state.reads()::stopReaders,
             state::load,

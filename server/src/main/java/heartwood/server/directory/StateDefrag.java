@@ -1,5 +1,7 @@
 package heartwood.server.directory;
 
+import heartwood.server.replication.apply.DiskLimiter.Share;
+import heartwood.server.replication.apply.StateSpace;
 import heartwood.server.report.NodeStatistics.Defrag;
 import heartwood.server.threads.Daemons;
 import heartwood.storage.FileFault;
@@ -28,8 +30,14 @@ public final class StateDefrag implements AutoCloseable {
   /** The error of work that a stop has cancelled. */
   public static final String STOPPING = "the node is stopping";
 
+  /** Ends the error of a copy that would fit with less history. The tools add their options. */
+  public static final String SHORTEN =
+      "To go on with less of it, run heartwood defrag --shorten-history";
+
   private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
-  private static final long LARGE_GAIN_BYTES = 64 << 20;
+
+  /** How long a copy waits for a history that has stopped shrinking. */
+  private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(60);
 
   /** Work around a defragmentation, on its thread. */
   interface Job {
@@ -45,7 +53,11 @@ public final class StateDefrag implements AutoCloseable {
   private final StateFiles files;
   private final Supplier<VersionedStore> store;
   private final LongSupplier minFreeBytes;
+  private final Supplier<Share> history;
   private final Consumer<Throwable> onDamage;
+
+  /** See {@link #missingBytes}. */
+  private volatile long maxShortenedBytes = Long.MAX_VALUE;
 
   // Guarded by the monitor.
   private @Nullable DefragProgress running;
@@ -64,17 +76,27 @@ public final class StateDefrag implements AutoCloseable {
       StateFiles files,
       Supplier<VersionedStore> store,
       LongSupplier minFreeBytes,
+      Supplier<Share> history,
       Consumer<Throwable> onDamage) {
     this.node = node;
     this.files = files;
     this.store = store;
     this.minFreeBytes = minFreeBytes;
+    this.history = history;
     this.onDamage = onDamage;
   }
 
   /** Begins a defragmentation. False if one is running, or if the node is stopping. */
-  public boolean tryBegin() {
-    return tryBegin(new Job() {});
+  public boolean tryBegin(boolean shortensHistory) {
+    return tryBegin(
+        new Job() {
+          @Override
+          public void beforeCopy(DefragProgress progress) {
+            if (shortensHistory) {
+              shortenHistory(progress);
+            }
+          }
+        });
   }
 
   synchronized boolean tryBegin(Job job) {
@@ -120,24 +142,76 @@ public final class StateDefrag implements AutoCloseable {
   }
 
   private long copy(DefragProgress progress) {
-    // The log cannot be compacted during the copy, and a follower cannot refuse writes.
-    long reservedBytes = minFreeBytes.getAsLong() + store.get().overlayLimitBytes();
-    long reusableBytes = files.room().reusableBytes();
-    if (reusableBytes >= LARGE_GAIN_BYTES) {
-      // This is the way out of a full disk, and a small copy ends before much is written.
-      reservedBytes = Math.min(reservedBytes, files.usedBytes() - reusableBytes);
-    }
+    long bytes = files.dataBytes();
+    maxShortenedBytes = Long.MAX_VALUE;
     try {
-      return files.defragment(reservedBytes, progress);
+      // A small copy is the way out of a full disk, and ends before much is written.
+      boolean isWayOut = bytes <= maxWayOutBytes();
+      return files.defragment(isWayOut ? Math.min(keptBytes(), bytes) : keptBytes(), progress);
     } catch (StorageException.Full full) {
       throw new StorageException.Full(
-          full.getMessage()
-              + ". A copy of the state does not fit. New writes still reuse its "
-              + reusableBytes
-              + " bytes of free pages. To make the copy smaller, find large keys with heartwood"
-              + " usage, and remove them with heartwood erase --delete",
+          "%s. A copy of the state does not fit. New writes still reuse its %s bytes of free pages. %s"
+              .formatted(full.getMessage(), files.room().reusableBytes(), advice()),
           full.getCause());
     }
+  }
+
+  /** The log cannot be compacted during the copy, and a follower cannot refuse writes. */
+  private long keptBytes() {
+    return minFreeBytes.getAsLong() + store.get().overlayLimitBytes();
+  }
+
+  /** A copy up to this size gives at least the account's margin back, and leaves its own size. */
+  private long maxWayOutBytes() {
+    long marginBytes = files.marginBytes();
+    long spareBytes = files.spareBytes(0);
+    return Math.min(
+        files.usedBytes() - marginBytes, Math.min(spareBytes, (spareBytes + marginBytes) / 2));
+  }
+
+  private long maxCopyBytes() {
+    return Math.max(files.spareBytes(keptBytes()), maxWayOutBytes());
+  }
+
+  /** How to get disk space back from the state, as sentences. May block. */
+  public String advice() {
+    Share share = history.get();
+    long missingBytes = files.dataBytes() - maxCopyBytes();
+    String size = share.bytes() < 1 << 20 ? "" : "History takes " + (share.bytes() >> 20) + " MB. ";
+    if (missingBytes > share.bytes() || size.isEmpty()) {
+      return size
+          + "Free disk space, or find large keys with heartwood usage, and remove them with heartwood erase --delete";
+    }
+    return missingBytes > share.freeableBytes()
+        ? size
+            + "To let it give way, run CONFIG SET history-max-bytes auto, and remove the pins that TIMELINE PINS lists. "
+            + SHORTEN
+        : size + SHORTEN;
+  }
+
+  /** Lets old history give way until a copy fits. It keeps all history if that would not help. */
+  void shortenHistory(DefragProgress progress) {
+    checkpoint(progress);
+    long[] least = {Long.MAX_VALUE, 0}; // The fewest bytes that were missing, and since when.
+    await(
+        () -> {
+          maxShortenedBytes = maxCopyBytes();
+          long bytes = missingBytes();
+          if (bytes < least[0]) {
+            least[0] = bytes;
+            least[1] = System.nanoTime();
+          }
+          long waitedNanos = System.nanoTime() - least[1];
+          boolean mayHelp = bytes <= history.get().freeableBytes(); // This lags by a second or so.
+          return bytes <= 0 || waitedNanos > (mayHelp ? PATIENCE_NANOS : PATIENCE_NANOS / 12);
+        },
+        progress);
+  }
+
+  /** See {@link StateSpace#missingBytes}. Never blocks. */
+  public long missingBytes() {
+    long maxBytes = maxShortenedBytes;
+    return maxBytes == Long.MAX_VALUE ? StateSpace.NO_COPY : files.dataBytes() - maxBytes;
   }
 
   /** Frees the pages of recent deletes, and empties the overlay for the writes during the copy. */
@@ -164,6 +238,7 @@ public final class StateDefrag implements AutoCloseable {
 
   private synchronized void end(long freedBytes, String error) {
     running = null;
+    maxShortenedBytes = Long.MAX_VALUE;
     percent = 0;
     lastFreedBytes = freedBytes;
     lastError = error;

@@ -6,6 +6,7 @@ import heartwood.server.keyspace.Keyspace;
 import heartwood.server.threads.Daemons;
 import heartwood.server.threads.Stall;
 import heartwood.storage.Applied;
+import heartwood.storage.DiskAccount;
 import heartwood.storage.DiskFault;
 import heartwood.storage.FileRoom;
 import heartwood.storage.StorageException;
@@ -210,6 +211,20 @@ public final class StateFiles implements AutoCloseable {
   /** The used bytes in the state's file, or 0 while a snapshot replaces it. Never blocks. */
   long usedBytes() {
     return tables.file().usedBytes();
+  }
+
+  /** The pages that are in use, which a copy takes. Never blocks. */
+  public long dataBytes() {
+    return usedBytes() - room().reusableBytes();
+  }
+
+  /** What new files beside the state's may take: see {@link DiskAccount#spareBytes(Path, long)}. */
+  long spareBytes(long keptBytes) {
+    return DiskAccount.spareBytes(directory.current().resolveSibling(""), keptBytes);
+  }
+
+  long marginBytes() {
+    return DiskAccount.marginBytes(directory.current().resolveSibling(""));
   }
 
   /** The size of overlay that suits the data and the disk. */

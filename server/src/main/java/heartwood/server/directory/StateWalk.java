@@ -21,7 +21,7 @@ final class StateWalk {
   private boolean hasPagesLeft;
   private boolean isOfCurrentRows;
 
-  /** Checks only the rows that an export has just read, so their pages need no check. */
+  /** Checks only the table of current rows, most of whose pages an export has just read. */
   static StateWalk ofCurrentRows() {
     StateWalk walk = new StateWalk();
     walk.isOfCurrentRows = true;

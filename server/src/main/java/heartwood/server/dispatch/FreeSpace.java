@@ -6,6 +6,8 @@ import heartwood.server.command.CarriedCommands;
 import heartwood.server.command.CommandSpec;
 import heartwood.server.command.OnceRequest;
 import heartwood.server.command.spec.CommandTrait;
+import heartwood.server.keyspace.limit.MemoryBounds;
+import heartwood.server.replication.CommandBatch;
 import heartwood.server.replication.apply.StateSpace;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
@@ -21,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param isTight whether there is so little room that sweeps could fill the disk
  * @param headroomBytes how much more of the disk may be used before writes are refused
  * @param ofState the space for the state; null while that is unknown
+ * @param maxCommandBytes a larger command would fill the disk
  * @param hasRefused set when a write is refused; the engine clears it when the disk has space
  */
 public record FreeSpace(
@@ -29,6 +32,7 @@ public record FreeSpace(
     BooleanSupplier isTight,
     LongSupplier headroomBytes,
     Supplier<@Nullable StateSpace> ofState,
+    LongSupplier maxCommandBytes,
     AtomicBoolean hasRefused) {
   /** ONCE stores the reply, which can have an element for each argument of a delete. */
   private static final int MAX_ARGUMENTS_WITH_TOKEN = 32;
@@ -39,7 +43,14 @@ public record FreeSpace(
       BooleanSupplier isTight,
       LongSupplier headroomBytes,
       Supplier<@Nullable StateSpace> ofState) {
-    this(ofDisk, ofQuota, isTight, headroomBytes, ofState, new AtomicBoolean());
+    this(
+        ofDisk,
+        ofQuota,
+        isTight,
+        headroomBytes,
+        ofState,
+        () -> Long.MAX_VALUE,
+        new AtomicBoolean());
   }
 
   /** The error for a command that adds data; null while there is space for it. */
@@ -48,11 +59,20 @@ public record FreeSpace(
     return refusal != null ? refusal : ofQuota.get();
   }
 
-  /** The error that refuses a write; null if it may be logged. */
-  @Nullable String refusal(CommandSpec write, Request request) {
+  /**
+   * The error that refuses a write; null if it may be logged.
+   *
+   * @param queuedBytes the size of the earlier commands of its transaction
+   */
+  @Nullable String refusal(CommandSpec write, Request request, long queuedBytes) {
     String refusal = refusal();
     if (refusal == null) {
-      return null;
+      long maxBytes = maxCommandBytes.getAsLong();
+      return maxBytes < MemoryBounds.MAX_COMMAND_BYTES
+              && write.mayAddData()
+              && queuedBytes + CommandBatch.commandBytes(request) > maxBytes
+          ? "MISCONF The leader's disk is too full for a command of this size. It was not executed."
+          : null;
     }
     if (write.mayAddData()) {
       hasRefused.set(true);

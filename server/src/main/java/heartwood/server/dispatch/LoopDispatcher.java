@@ -433,7 +433,7 @@ public final class LoopDispatcher implements Dispatcher {
   }
 
   private Outcome write(DispatchedClient client, CommandSpec spec, Request request) {
-    String refusal = space.refusal(spec, request);
+    String refusal = space.refusal(spec, request, 0);
     if (refusal != null) {
       Verdict verdict = exemptions.fromLackOfSpace(client, spec, request);
       if (verdict != Verdict.EXEMPT) {

@@ -264,7 +264,9 @@ final class TransactionPath {
       refusal = redirection(client, spec, slot);
     }
     boolean isWriteHere = leadership.present().isSelf() && spec.isWrite();
-    return refusal == null && isWriteHere ? space.refusal(spec, request) : refusal;
+    return refusal == null && isWriteHere
+        ? space.refusal(spec, request, client.transaction().bytes())
+        : refusal;
   }
 
   /** The error if a request would make the transaction too large for a log entry. */

@@ -1,5 +1,6 @@
 package heartwood.server.export;
 
+import static heartwood.server.report.NodeReport.Warning.Severity.NOTICE;
 import static heartwood.server.report.NodeReport.Warning.Severity.WARNING;
 import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.READ;
@@ -22,13 +23,12 @@ import heartwood.storage.FileFault;
 import heartwood.storage.PrivateFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
+import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -39,7 +39,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -51,6 +51,12 @@ import org.slf4j.LoggerFactory;
 public final class DropInDumps implements Exports, AutoCloseable {
   private static final Logger logger = LoggerFactory.getLogger(DropInDumps.class);
 
+  /** The logger of a stop's verdict on the files. No {@code loglevel} hides it. */
+  public static final String VERDICT_LOGGER = "heartwood.server.export.verdict";
+
+  private static final Logger verdict = LoggerFactory.getLogger(VERDICT_LOGGER);
+
+  private static final String COSTLY = "DumpsCostly";
   private static final String FAILED = "DumpFailed";
   private static final String NOT_LOADED = "DumpNotLoaded";
   private static final String TOO_NEW = "DumpTooNew";
@@ -100,12 +106,22 @@ public final class DropInDumps implements Exports, AutoCloseable {
   private final LiveConfig config;
   private final Clock clock;
   private final StandingWarnings warnings;
-  private final Consumer<Runnable> checkCurrentRows;
+  private final BooleanSupplier isAlone;
+  private final LongSupplier lastLogIndex;
   private final ExecutorService thread =
       Executors.newSingleThreadExecutor(work -> new ScriptThread(work, "save"));
 
-  /** The last log entry that each place is known to have. Confined to {@link #thread}. */
+  // Confined to the thread, once it is open.
+  /** The last log entry that each place is known to have. */
   private final Map<Path, Long> exportedIndexes = new HashMap<>();
+
+  private final ExportRate rate = new ExportRate();
+
+  /** The end of the log at the start. The age of the data is unknown until that is applied. */
+  private long startIndex;
+
+  private boolean mayDumpBeOlder;
+  private @Nullable Path warnedOf;
 
   // Guarded by this.
   private final List<Job> jobs = new ArrayList<>();
@@ -120,22 +136,20 @@ public final class DropInDumps implements Exports, AutoCloseable {
   private boolean isStopping;
   private boolean isLooking;
 
-  /**
-   * @param checkCurrentRows throws if the table of current rows is damaged; runs its argument
-   *     between its steps
-   */
   public DropInDumps(
       NodeExports exports,
       LiveConfig config,
       Clock clock,
       StandingWarnings warnings,
-      Consumer<Runnable> checkCurrentRows) {
+      BooleanSupplier isAlone,
+      LongSupplier lastLogIndex) {
     this.exports = exports;
     this.state = exports.parts.state();
     this.config = config;
     this.clock = clock;
     this.warnings = warnings;
-    this.checkCurrentRows = checkCurrentRows;
+    this.isAlone = isAlone;
+    this.lastLogIndex = lastLogIndex;
   }
 
   /** To be called before the node applies an entry. Blocks. */
@@ -145,6 +159,7 @@ public final class DropInDumps implements Exports, AutoCloseable {
     wasAppendOnly = settings().isAppendOnly();
     config.onChange(changed -> onConfigChange());
     long revision = state.applied().present().revision();
+    startIndex = lastLogIndex.getAsLong();
     try {
       DumpFiles files = new DumpFiles(settings());
       if (files.record.revision == DumpRecord.IMPORTED) {
@@ -155,20 +170,21 @@ public final class DropInDumps implements Exports, AutoCloseable {
         boolean isLoaded = files.record.revision == DumpRecord.LOADED;
         schedule.assumeChanges(changes, isLoaded);
         rewriteSchedule.assumeChanges(changes, isLoaded);
-        if (modifiedMillis > 0 && !isLoaded) { // It may have been put back with its old time.
-          logger.warn(
-              "dump is older than the data and not loaded, to restore it name it LOAD and restart file=\"{}\"",
-              settings().rdbFile());
-        }
       }
+      mayDumpBeOlder =
+          modifiedMillis > 0 && (files.record.revision != revision || !hasApplied(startIndex));
       files.deleteDrafts();
-      files.keepDumpIfTouched(revision, false);
+      files.record.noteMode(settings().rdbFile());
       files.record.prune();
       files.record.write();
     } catch (IOException | UncheckedIOException e) { // A full disk must not stop the start.
       logger.warn("record of dumps is not updated reason=\"{}\"", FileFault.describe(e));
     }
     lookForPutBack();
+  }
+
+  private boolean hasApplied(long index) {
+    return state.store().applied().index() >= index;
   }
 
   private DumpSettings settings() {
@@ -194,9 +210,8 @@ public final class DropInDumps implements Exports, AutoCloseable {
     if (schedule.isDue(settings(), counts(), monotonicMillis())) {
       var unused = submit(new Job(Cause.SAVE_POINT, true, wasAppendOnly), CURRENT);
     } else if (rewriteSchedule.isDue(settings().forAppendOnlyFile(), counts(), monotonicMillis())) {
-      // The dump comes along, because its own save point would always fall into the pause.
-      var unused = submit(new Job(Cause.SAVE_POINT, settings().hasSavePoints(), true), CURRENT);
-    } else if (++tickCount % TICKS_A_LOOK == 0) {
+      var unused = submit(new Job(Cause.SAVE_POINT, false, true), CURRENT);
+    } else if (tickCount++ % TICKS_A_LOOK == 0) {
       isLooking = true;
       thread.execute(this::lookForPutBack);
     }
@@ -208,6 +223,7 @@ public final class DropInDumps implements Exports, AutoCloseable {
   }
 
   private void lookForPutBack() {
+    noteWritten(0);
     try {
       DumpFiles files = new DumpFiles(settings());
       List<Path> found = files.keepPutBack();
@@ -220,18 +236,11 @@ public final class DropInDumps implements Exports, AutoCloseable {
       } else {
         warnings.remove(TOO_NEW);
       }
-      if (found.isEmpty()) {
-        warnings.remove(NOT_LOADED);
-      } else {
-        warnings.put(
-            NOT_LOADED,
-            WARNING,
-            "The node has not loaded a file that was put into its directory. It is kept as %s."
-                .formatted(found.get(0)),
-            "To replace the node's data with it, rename it to %s and restart. Otherwise move it away."
-                .formatted(DumpFiles.LOAD));
+      if (hasApplied(startIndex)) {
+        adviseOnLoad(files, found);
       }
     } catch (IOException | UncheckedIOException e) {
+      warnedOf = null;
       warnings.put(
           NOT_LOADED,
           WARNING,
@@ -241,6 +250,47 @@ public final class DropInDumps implements Exports, AutoCloseable {
       synchronized (this) {
         isLooking = false;
       }
+    }
+  }
+
+  /** Only a node alone can load a file. */
+  private void adviseOnLoad(DumpFiles files, List<Path> found) throws IOException {
+    long dataMillis = state.applied().present().stampMillis();
+    Path best = found.isEmpty() || !isAlone.getAsBoolean() ? null : found.get(0);
+    if (best == null) {
+      warnings.remove(NOT_LOADED);
+    } else if (!best.equals(warnedOf)) {
+      warnings.put(
+          NOT_LOADED,
+          WARNING,
+          "The node has not loaded a file that was put into its directory. It is kept as %s. %s"
+              .formatted(best, DumpFiles.ages(best, dataMillis)),
+          "To replace the node's data with it, rename it to %s and restart. Otherwise move it away."
+              .formatted(DumpFiles.LOAD));
+    }
+    warnedOf = best;
+    long dumpRevision = files.record.revision;
+    boolean isOlder = dumpRevision >= 0 && dumpRevision < state.applied().present().revision();
+    if (mayDumpBeOlder && isOlder && isAlone.getAsBoolean()) { // It may be a restored backup.
+      logger.warn(
+          "dump is older than the data and not loaded, to restore it name it LOAD and restart file=\"{}\" ages=\"{}\"",
+          settings().rdbFile(),
+          DumpFiles.ages(settings().rdbFile(), dataMillis));
+    }
+    mayDumpBeOlder = false;
+  }
+
+  private void noteWritten(long periodicBytes) {
+    if (rate.isHighAfter(periodicBytes, monotonicMillis())) {
+      warnings.put(
+          COSTLY,
+          NOTICE,
+          "The periodic exports for Redis write about %s GB a day or more, because each has all data."
+              .formatted(ExportRate.MANY_GIGABYTES),
+          "The node is durable without them. Unless a backup needs their files, "
+              + (settings().isAppendOnly() ? "remove appendonly yes." : "set fewer save points."));
+    } else {
+      warnings.remove(COSTLY);
     }
   }
 
@@ -276,8 +326,11 @@ public final class DropInDumps implements Exports, AutoCloseable {
     if ((!writesDump && !settings().isAppendOnly()) || !state.applied().isBorn()) {
       return true;
     }
+    // A node alone has all acknowledged writes in its log, but may still be replaying it.
+    boolean hasAllWrites = isAlone.getAsBoolean();
+    long index =
+        Math.max(state.store().applied().index(), hasAllWrites ? lastLogIndex.getAsLong() : 0);
     // Docker kills after ten seconds, which should cost only the export.
-    long index = state.store().applied().index();
     long deadline = monotonicMillis() + CHECKPOINT_MILLIS;
     while (state.durableIndex() < index
         && monotonicMillis() < deadline
@@ -287,6 +340,8 @@ public final class DropInDumps implements Exports, AutoCloseable {
       }
       LockSupport.parkNanos(MILLISECONDS.toNanos(5));
     }
+    hasAllWrites &= hasApplied(index);
+    long dataMillis = state.applied().present().stampMillis();
     logger.info("saving the data for Redis before the stop");
     Job job = new Job(Cause.STOP, writesDump, settings().isAppendOnly());
     job.skipsCurrent = !options.contains("save");
@@ -294,12 +349,17 @@ public final class DropInDumps implements Exports, AutoCloseable {
     while (!result.isDone() && !hasFailed.getAsBoolean()) {
       LockSupport.parkNanos(MILLISECONDS.toNanos(5));
     }
-    if (result.isDone() && !result.isCompletedExceptionally()) {
-      logger.info("files for Redis are current");
-      return true;
+    if (!result.isDone() || result.isCompletedExceptionally()) {
+      verdict.error("files for Redis are outdated, only Heartwood has all data");
+      return false;
+    } else if (hasAllWrites) {
+      verdict.info("files for Redis are current");
+    } else {
+      verdict.warn(
+          "files for Redis may lack acknowledged writes that this node has not applied dataTime={}",
+          Instant.ofEpochMilli(dataMillis));
     }
-    logger.error("files for Redis are outdated, only Heartwood has all data");
-    return false;
+    return true;
   }
 
   private synchronized void cancelAll() {
@@ -339,7 +399,7 @@ public final class DropInDumps implements Exports, AutoCloseable {
     long index = state.store().applied().index();
     long revision = state.applied().present().revision();
     if (job.cause == Cause.STOP) {
-      files.keepDumpIfTouched(revision, false);
+      files.record.noteMode(settings.rdbFile());
       job.skipsCurrent &= !files.hasTooNewExport(); // SAVE does not write streams for Redis 6.
     }
     List<Path> places = new ArrayList<>();
@@ -353,10 +413,7 @@ public final class DropInDumps implements Exports, AutoCloseable {
     if (places.isEmpty()) {
       return;
     }
-    Staging.Parts parts =
-        exports.parts.with(
-            () -> job.isCancelled,
-            job.cause == Cause.SAVE ? exports.parts.checkState() : checkCurrentRows);
+    Staging.Parts parts = exports.parts.with(() -> job.isCancelled);
     RdbFormat origin = files.chooseOrigin(job.cause == Cause.SAVE);
     Staging staging = new Staging(parts, request.comingFrom(origin), progress -> {});
     if (!state.applied().isBorn()) {
@@ -366,56 +423,56 @@ public final class DropInDumps implements Exports, AutoCloseable {
     }
     Path partial = settings.directory().resolve(NodeExports.PARTIAL_FILE);
     try (FileChannel file = PrivateFiles.open(partial, CREATE, READ, WRITE, TRUNCATE_EXISTING)) {
-      long keyCount = staging.writeTo(file);
-      if (places.contains(settings.rdbFile())) {
-        files.keepDumpIfTouched(state.applied().present().revision(), true);
-      }
-      boolean links = false;
-      try {
-        staging.requireSpace(file.size(), (places.size() - 1) * file.size());
-      } catch (CommandException full) {
-        if (job.cause != Cause.SAVE) {
-          files.publish(partial, List.of(places.get(0)), false);
-          throw full;
-        }
-        links = true;
-        Collections.reverse(places); // The dump comes last, because each rename changes its ctime.
-      }
-      files.publish(partial, places, links);
-      if (job.writesDump) {
-        files.record.revision = revision;
-        files.record.write();
-      }
-      if (job.cause == Cause.SAVE && job.writesAppendOnly) {
-        job.appendOnlyError =
-            exports.errorOf(
-                "rewrite",
-                () -> {
-                  staging.requireSpace(file.size(), file.size());
-                  try (FileChannel copy =
-                      PrivateFiles.open(partial, CREATE, WRITE, TRUNCATE_EXISTING)) {
-                    Channels.newInputStream(file.position(0))
-                        .transferTo(Channels.newOutputStream(copy));
-                  }
-                  files.publish(partial, List.of(files.appendOnlyPlace()), false);
-                  places.add(files.appendOnlyPlace());
-                });
-      }
+      long keyCount = staging.writeTo(partial, file);
       for (Path place : places) {
-        exportedIndexes.put(place, index);
-        logger.info(
-            "data saved file={} keys={} bytes={}", place.getFileName(), keyCount, file.size());
+        NodeExports.Work publish =
+            () -> {
+              if (!place.equals(places.get(0))) {
+                copy(staging, file, partial, place, places.get(0));
+              }
+              files.publish(partial, place);
+              if (job.writesDump && place.equals(settings.rdbFile())) {
+                files.record.revision = revision;
+                files.record.write();
+              }
+              exportedIndexes.put(place, index);
+              noteWritten(job.cause == Cause.SAVE_POINT ? file.size() : 0);
+              logger.info(
+                  "data saved file={} keys={} bytes={}",
+                  place.getFileName(),
+                  keyCount,
+                  file.size());
+            };
+        if (job.cause == Cause.SAVE && place.equals(files.appendOnlyPlace())) {
+          job.appendOnlyError = exports.errorOf("rewrite", publish); // SAVE succeeds without it.
+        } else {
+          publish.run();
+        }
       }
     } finally {
       Files.deleteIfExists(partial);
     }
   }
 
-  /** The file that Redis would load comes first, in case the node is killed. */
+  /** Two dumps share one file if a copy does not fit. Redis would append to any other file. */
+  private void copy(Staging staging, FileChannel export, Path partial, Path place, Path first)
+      throws IOException {
+    try {
+      staging.copy(export, partial);
+    } catch (CommandException full) {
+      if (!first.equals(settings().rdbFile()) || !place.endsWith(NodeExports.FILE)) {
+        throw full;
+      }
+      Files.deleteIfExists(partial);
+      Files.createLink(partial, first);
+    }
+  }
+
+  /** Except for SAVE, the file that Redis would load comes first, in case the node is killed. */
   private static List<Path> placesFor(Job job, DumpSettings settings, DumpFiles files)
       throws IOException {
     List<Path> places = new ArrayList<>(job.cause == Cause.ERASE ? files.ownPlaces() : List.of());
-    if (job.writesAppendOnly && job.cause != Cause.SAVE) { // SAVE succeeds without that copy.
+    if (job.writesAppendOnly && job.cause != Cause.SAVE) {
       places.add(files.appendOnlyPlace());
     }
     if (job.writesDump) {
@@ -423,6 +480,7 @@ public final class DropInDumps implements Exports, AutoCloseable {
     }
     if (job.cause == Cause.SAVE) {
       places.add(settings.directory().resolve(NodeExports.FILE));
+      places.addAll(job.writesAppendOnly ? List.of(files.appendOnlyPlace()) : List.of());
     }
     return places.stream().distinct().toList();
   }

@@ -5,21 +5,32 @@ import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
 
 import heartwood.rdb.RdbFormat;
-import heartwood.server.config.Directives;
 import heartwood.server.config.DumpSettings;
+import heartwood.server.config.ServerConfig;
+import heartwood.server.directory.DiskSpace;
 import heartwood.server.directory.RedisFiles;
 import heartwood.server.export.DumpRecord.Kind;
+import heartwood.server.replication.apply.StateSpace.Dumps;
 import heartwood.storage.Directories;
+import heartwood.storage.DiskAccount;
+import heartwood.storage.DiskAccount.Reservation;
 import heartwood.storage.PrivateFiles;
+import heartwood.storage.StorageException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -40,12 +51,18 @@ public final class DumpFiles {
   private static final String OF_REDIS = ".before-heartwood";
   private static final String DRAFT = "dump.rdb.copy.partial";
   private static final String BASE = ".heartwood.base.rdb";
+
+  /** The field with the time of a dump: a 32-bit integer as Redis writes it, or digits. */
+  private static final Pattern SAVED =
+      Pattern.compile("(?s)\372\5ctime(?:\302(.{4})|\12(\\d{10}))");
+
   private static final int HEAD_BYTES = 1024;
   private static final int REDIS_6_VERSION = 9;
 
   private final DumpSettings settings;
   private final Path directory;
   private final Path folder;
+  private final Path base;
   final DumpRecord record;
 
   /** Runs after each change on the disk. Tests copy the directory there, as a crash leaves it. */
@@ -56,6 +73,7 @@ public final class DumpFiles {
     this.settings = settings;
     directory = settings.directory();
     folder = settings.appendOnlyFolder();
+    base = baseOf(settings);
     record = new DumpRecord(directory);
     if (!record.tryRead()) {
       adopt();
@@ -121,38 +139,43 @@ public final class DumpFiles {
         .equals(place.equals(folder) ? List.of(Kind.OWN, Kind.OWN) : List.of(Kind.OWN));
   }
 
-  /**
-   * Keeps the latest dump if it was put back with its old time, and the data has moved on.
-   *
-   * @param isFrequent false at a start or a stop. A chmod or a link looks like a copy into the same
-   *     inode, and a backup job must not fill the disk, so frequent calls keep only the last such
-   *     file
-   */
-  void keepDumpIfTouched(long revision, boolean isFrequent) throws IOException {
-    Path dump = settings.rdbFile();
-    Kind kind = record.kindOf(dump);
-    if (kind == null) {
-      return;
+  /** The space that a node's configuration asks for its exports. May block. */
+  public static Dumps spaceOf(ServerConfig config) {
+    DumpSettings redis = new DumpSettings(config);
+    if (!config.isDropIn() || !(redis.hasSavePoints() || redis.isAppendOnly())) {
+      return Dumps.NONE;
     }
-    long changed = record.dumpChanged;
-    boolean isSameInode = Files.getAttribute(dump, "unix:ino").equals(record.dumpInode);
-    if (changed == DumpRecord.changedNanos(dump)) {
-      return;
+    Path partial = redis.directory().resolve(NodeExports.PARTIAL_FILE);
+    Stream<Path> files =
+        Stream.of(partial, redis.rdbFile(), redis.singleAppendOnlyFile(), baseOf(redis));
+    return new Dumps(
+        redis.isAppendOnly() ? 3 : 2, files.mapToLong(file -> file.toFile().length()).sum());
+  }
+
+  /** For advice to load a file or folder: a sentence with its time and that of the node's data. */
+  public static String ages(Path place, long dataMillis) throws IOException {
+    long millis = 0;
+    for (Path file : Files.isDirectory(place) ? Directories.list(place) : List.of(place)) {
+      millis = Math.max(millis, savedMillis(file));
     }
-    if (kind == Kind.OWN && changed != 0 && revision != record.revision) {
-      if (isFrequent && isSameInode) {
-        Path kept = directory.resolve(nameOf(dump) + ".touched");
-        Files.deleteIfExists(kept);
-        link(dump, kept);
-        logger.warn(
-            "dump may have been put back, to restore it name it LOAD and restart file=\"{}\"",
-            kept);
-      } else {
-        keep(dump, true);
-      }
+    return "It is from %s, and the node's data from %s or later."
+        .formatted(Instant.ofEpochSecond(millis / 1000), Instant.ofEpochSecond(dataMillis / 1000));
+  }
+
+  /** A copy may have a new modification time, so a dump's own time counts. */
+  private static long savedMillis(Path file) throws IOException {
+    boolean isDump =
+        nameOf(file).contains(".rdb") && Files.isRegularFile(file) && Files.isReadable(file);
+    Matcher saved = SAVED.matcher(isDump ? headOf(file) : "");
+    if (!saved.find()) {
+      return DumpRecord.modifiedMillis(file);
     }
-    record.noteDump(dump); // Last, so that a failure is followed by another attempt.
-    record.write();
+    return saved.group(1) == null
+        ? 1000 * Long.parseLong(saved.group(2))
+        : 1000L
+            * ByteBuffer.wrap(saved.group(1).getBytes(ISO_8859_1))
+                .order(ByteOrder.LITTLE_ENDIAN)
+                .getInt();
   }
 
   /**
@@ -249,12 +272,10 @@ public final class DumpFiles {
 
   private void maybeKeep(Path place) throws IOException {
     List<Kind> kinds = kindsIn(place);
-    if (kinds.contains(null) || kinds.contains(Kind.FOUND)) {
-      keep(place, kinds.contains(null));
+    boolean isPutBack = kinds.contains(null);
+    if (!isPutBack && !kinds.contains(Kind.FOUND)) {
+      return;
     }
-  }
-
-  private void keep(Path place, boolean isPutBack) throws IOException {
     List<Path> files = filesIn(place, settings);
     boolean isFolder = place.equals(folder);
     String suffix = isByHeartwood(isFolder ? settings.manifest() : place) ? ".kept" : OF_REDIS;
@@ -279,11 +300,15 @@ public final class DumpFiles {
     try {
       Files.createLink(name, file.toRealPath());
     } catch (FileSystemException e) { // It has another owner, or the file system has no links.
-      long freeBytes = Files.getFileStore(directory).getUsableSpace();
-      if (freeBytes - 2 * Files.size(file) < settings.config().get(Directives.DISK_MIN_FREE)) {
-        throw new IOException("the disk is too full for a copy of " + file, e);
+      long keptBytes = DiskSpace.minFreeBytes(settings.config(), directory) + Files.size(file);
+      try {
+        Reservation space = DiskAccount.reserve(directory, name, Files.size(file), keptBytes);
+        try (space) {
+          Files.copy(file, name);
+        }
+      } catch (StorageException.Full full) {
+        throw new IOException("the disk is too full for a copy of " + file, full);
       }
-      Files.copy(file, name);
       Directories.sync(name);
     }
   }
@@ -312,38 +337,25 @@ public final class DumpFiles {
   List<Path> ownPlaces() throws IOException {
     record.prune();
     return record.ownFiles().stream()
-        .map(file -> file.equals(base()) ? folder : file)
+        .map(file -> file.equals(base) ? folder : file)
         .filter(place -> placesOf(settings).contains(place) || place.endsWith(NodeExports.FILE))
         .toList();
   }
 
-  private Path base() {
-    return folder.resolve(settings.singleAppendOnlyFile().getFileName() + BASE);
+  private static Path baseOf(DumpSettings redis) {
+    return redis.appendOnlyFolder().resolve(redis.singleAppendOnlyFile().getFileName() + BASE);
   }
 
-  /**
-   * Moves an export to the last place, and copies it to the others.
-   *
-   * @param links whether the places share one file, to save space. Not for an append-only file
-   */
-  void publish(Path export, List<Path> places, boolean links) throws IOException {
+  /** Moves an export to a place. */
+  void publish(Path export, Path place) throws IOException {
     record.prune(); // Each failed attempt has left a line.
+    Path file = place.equals(folder) ? base : place;
+    Path draft = file.resolveSibling(DRAFT);
     try {
-      for (int i = 0; i < places.size(); i++) {
-        Path place = places.get(i);
-        Path file = place.equals(folder) ? base() : place;
-        Path draft = file.resolveSibling(DRAFT);
-        if (i == places.size() - 1) {
-          Files.move(export, draft, REPLACE_EXISTING);
-        } else if (links) {
-          Files.createLink(draft, export);
-        } else {
-          Files.copy(export, draft, REPLACE_EXISTING);
-        }
-        replace(place, file, draft);
-        if (place.equals(folder)) {
-          replaceManifest(draft);
-        }
+      Files.move(export, draft, REPLACE_EXISTING);
+      replace(place, file, draft);
+      if (place.equals(folder)) {
+        replaceManifest(draft);
       }
     } finally {
       deleteDrafts();
@@ -353,7 +365,7 @@ public final class DumpFiles {
   }
 
   private void replaceManifest(Path draft) throws IOException {
-    String name = nameOf(base()).contains(" ") ? '"' + nameOf(base()) + '"' : nameOf(base());
+    String name = nameOf(base).contains(" ") ? '"' + nameOf(base) + '"' : nameOf(base);
     PrivateFiles.write(draft, "file " + name + " seq 1 type b\n");
     replace(folder, settings.manifest(), draft);
     for (Path part : filesIn(folder, settings)) {
@@ -374,9 +386,6 @@ public final class DumpFiles {
     } else if (isDump) {
       Files.setPosixFilePermissions(draft, PosixFilePermissions.fromString(record.dumpMode));
     }
-    if (isDump) {
-      record.dumpChanged = 0; // The rename changes it.
-    }
     Directories.sync(draft);
     record.add(Kind.OWN, file, draft);
     record.write();
@@ -384,7 +393,7 @@ public final class DumpFiles {
     maybeKeep(place);
     rename(draft, file);
     if (isDump) {
-      record.noteDump(file);
+      record.noteMode(file);
     }
   }
 

@@ -12,7 +12,6 @@ import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,8 +20,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  *   first line    the record's own modification time, {@link #revision}, {@link #origin},
- *                 {@link #incarnation}, {@link #originVersion}, {@link #dumpMode},
- *                 {@link #dumpChanged}, {@link #dumpInode}
+ *                 {@link #incarnation}, {@link #originVersion}, {@link #dumpMode}, and two zeros
+ *                 that release 0.7.0 expects
  *   each other    a {@link Kind}, the file's modification time, {@link RedisFiles#fingerprint}
  * </pre>
  *
@@ -74,12 +73,6 @@ final class DumpRecord {
   /** The dump's last known permissions. */
   String dumpMode = "rw-------";
 
-  /** The dump's last known ctime, which no copy can keep; 0 if it is not known. */
-  long dumpChanged;
-
-  /** The dump's inode number at that time. */
-  long dumpInode;
-
   DumpRecord(Path directory) {
     this.directory = directory;
   }
@@ -95,8 +88,6 @@ final class DumpRecord {
       incarnation = Long.parseLong(head[3]);
       originVersion = Integer.parseInt(head[4]);
       dumpMode = PosixFilePermissions.toString(PosixFilePermissions.fromString(head[5]));
-      dumpChanged = isCopy ? 0 : Long.parseLong(head[6]);
-      dumpInode = Long.parseLong(head[7]);
       for (String each : text.subList(1, text.size())) {
         String[] words = each.split(" ", 3);
         Line line = new Line(Kind.valueOf(words[0]), Long.parseLong(words[1]), words[2]);
@@ -116,16 +107,8 @@ final class DumpRecord {
     long millis = (System.currentTimeMillis() - 1000) | 1; // Neither cp nor tar gives this time.
     List<String> text = new ArrayList<>();
     text.add(
-        "%s %s %s %s %s %s %s %s"
-            .formatted(
-                millis,
-                revision,
-                origin,
-                incarnation,
-                originVersion,
-                dumpMode,
-                dumpChanged,
-                dumpInode));
+        "%s %s %s %s %s %s 0 0"
+            .formatted(millis, revision, origin, incarnation, originVersion, dumpMode));
     lines.forEach(line -> text.add(line.kind + " " + line.modifiedMillis + " " + line.fingerprint));
     ConfigFile.replace(directory.resolve(FILE), text);
     Files.setLastModifiedTime(directory.resolve(FILE), FileTime.fromMillis(millis));
@@ -146,14 +129,11 @@ final class DumpRecord {
     incarnation = stateIncarnation;
   }
 
-  void noteDump(Path dump) throws IOException {
-    dumpMode = PosixFilePermissions.toString(Files.getPosixFilePermissions(dump));
-    dumpChanged = changedNanos(dump);
-    dumpInode = (long) Files.getAttribute(dump, "unix:ino");
-  }
-
-  static long changedNanos(Path file) throws IOException {
-    return ((FileTime) Files.getAttribute(file, "unix:ctime")).to(TimeUnit.NANOSECONDS);
+  /** Remembers the mode of a known dump for the export after a LOAD, which takes the file away. */
+  void noteMode(Path dump) throws IOException {
+    if (kindOf(dump) != null) {
+      dumpMode = PosixFilePermissions.toString(Files.getPosixFilePermissions(dump));
+    }
   }
 
   void disown() {

@@ -14,10 +14,11 @@ import heartwood.server.command.CommandException;
 import heartwood.server.command.Connection;
 import heartwood.server.command.RawOutput;
 import heartwood.server.command.script.ScriptThread;
+import heartwood.server.directory.DiskSpace;
 import heartwood.server.directory.RedisFiles;
+import heartwood.server.directory.StateFiles;
 import heartwood.server.local.Exports;
 import heartwood.server.replication.apply.ReplicatedKeyspace;
-import heartwood.server.report.NodeStatistics.Disk;
 import heartwood.server.threads.Daemons;
 import heartwood.storage.Directories;
 import heartwood.storage.FileFault;
@@ -73,24 +74,25 @@ public final class NodeExports implements Exports, AutoCloseable {
   private long lastSaveMillis;
 
   /**
-   * @param checkState throws if the state is damaged; runs its argument between its steps
+   * @param advice how to get disk space back
    * @param onDamage stops the node, because its state cannot be read
    */
   public NodeExports(
       Path directory,
       ReplicatedKeyspace state,
       Executor apply,
-      Supplier<Disk> disk,
+      DiskSpace disk,
+      Supplier<String> advice,
       String version,
       Clock clock,
-      Consumer<Runnable> checkState,
+      StateFiles files,
       Consumer<Throwable> onDamage) {
     this.directory = directory;
     this.clock = clock;
     this.onDamage = onDamage;
     parts =
         new Staging.Parts(
-            state, apply, disk, version, new Semaphore(1, true), () -> isStopping, checkState);
+            state, apply, disk, advice, version, new Semaphore(1, true), () -> isStopping, files);
     lastSaveMillis = clock.millis();
     Directories.delete(directory.resolve(PARTIAL_FILE)); // A crash may have left it.
   }
@@ -135,7 +137,7 @@ public final class NodeExports implements Exports, AutoCloseable {
     Path partial = directory.resolve(PARTIAL_FILE);
     boolean hasRedisFile = requireReplaceable(directory.resolve(FILE));
     try (FileChannel file = PrivateFiles.open(partial, CREATE, WRITE, TRUNCATE_EXISTING)) {
-      long keyCount = new Staging(parts, request, progress -> {}).writeTo(file);
+      long keyCount = new Staging(parts, request, progress -> {}).writeTo(partial, file);
       file.force(true);
       if (hasRedisFile) {
         Directories.rename(directory.resolve(FILE), directory.resolve(REDIS_FILE));
@@ -200,7 +202,7 @@ public final class NodeExports implements Exports, AutoCloseable {
     try (FileChannel file = PrivateFiles.open(path, CREATE_NEW, READ, WRITE, DELETE_ON_CLOSE)) {
       Consumer<String> onProgress =
           progress -> writeLine(output, reportsProgress ? "+keys " + progress + "\r\n" : "\n");
-      long keyCount = new Staging(parts, request, onProgress).writeTo(file);
+      long keyCount = new Staging(parts, request, onProgress).writeTo(path, file);
       writeLine(output, "$" + file.size() + "\r\n");
       try {
         ByteBuffer chunk = ByteBuffer.allocate(CHUNK_BYTES);

@@ -19,6 +19,7 @@ import heartwood.server.search.index.Catalog;
 import heartwood.server.search.index.Index;
 import heartwood.server.search.schema.DefinitionCodec;
 import heartwood.server.types.stream.StreamType;
+import heartwood.server.types.string.StringValue;
 import java.io.OutputStream;
 import java.util.ArrayList;
 import java.util.List;
@@ -62,6 +63,7 @@ final class RdbExport {
 
   private long doneKeys;
   private long totalKeys;
+  private boolean hasMissingChunk;
 
   /**
    * @param current the keyspace of the current data
@@ -140,6 +142,11 @@ final class RdbExport {
     return doneKeys;
   }
 
+  /** Whether it has found less than the stored counts say. The writer compares the elements. */
+  boolean mayLackRows() {
+    return doneKeys != totalKeys || hasMissingChunk;
+  }
+
   void write(OutputStream out, RdbFormat format, String version) {
     doneKeys = 0;
     RdbWriter writer = RdbWriter.ofFile(out, format);
@@ -202,6 +209,7 @@ final class RdbExport {
           RdbFormat.REDIS_8_8,
           "has a stream entry of a length that servers store differently: use --for redis8.8");
     }
+    hasMissingChunk |= StringValue.lacksChunks(keyspace, entry);
     doneKeys++;
   }
 }

@@ -1,21 +1,29 @@
 package heartwood.server.export;
 
+import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.WRITE;
 import static java.util.Objects.requireNonNull;
 
 import heartwood.rdb.RdbFormat;
 import heartwood.server.command.CommandException;
+import heartwood.server.directory.DiskSpace;
+import heartwood.server.directory.StateFiles;
 import heartwood.server.local.Exports;
 import heartwood.server.replication.apply.ReplicatedKeyspace;
 import heartwood.server.replication.read.StateView;
-import heartwood.server.report.NodeStatistics.Disk;
+import heartwood.storage.DiskAccount.Reservation;
 import heartwood.storage.FileFault;
+import heartwood.storage.PrivateFiles;
+import heartwood.storage.StorageException;
 import heartwood.storage.version.VersionedStore;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
+import java.nio.file.Path;
 import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
@@ -38,20 +46,21 @@ final class Staging {
    * The parts of the node that exports use. All are thread-safe.
    *
    * @param apply the apply thread
+   * @param advice how to get disk space back
    * @param turn held while a snapshot is open, since each may keep two overlays in memory
    * @param isStopping whether the node is stopping
-   * @param checkState throws if the state is damaged; runs its argument between its steps
    */
   record Parts(
       ReplicatedKeyspace state,
       Executor apply,
-      Supplier<Disk> disk,
+      DiskSpace disk,
+      Supplier<String> advice,
       String version,
       Semaphore turn,
       BooleanSupplier isStopping,
-      Consumer<Runnable> checkState) {
-    Parts with(BooleanSupplier isCancelled, Consumer<Runnable> check) {
-      return new Parts(state, apply, disk, version, turn, isCancelled, check);
+      StateFiles files) {
+    Parts with(BooleanSupplier isCancelled) {
+      return new Parts(state, apply, disk, advice, version, turn, isCancelled, files);
     }
   }
 
@@ -65,8 +74,10 @@ final class Staging {
   /** Syncing gigabytes at once would delay the log, which is on the same disk. */
   private static final long SYNC_BYTES = 4 << 20;
 
-  /** The free space is sampled, so an export stops well before the node must refuse writes. */
-  private static final long MIN_HEADROOM_BYTES = 128 << 20;
+  /** A check of the current rows may read this much, or four times what was exported. */
+  private static final long CHEAP_CHECK_BYTES = 8 << 20;
+
+  private static final int KEY_ROW_BYTES = 64;
 
   private final Parts parts;
   private final Exports.Request request;
@@ -88,19 +99,44 @@ final class Staging {
    *
    * @throws CommandException with the reason if it cannot write the export
    */
-  long writeTo(FileChannel file) throws IOException, InterruptedException {
+  long writeTo(Path path, FileChannel file) throws IOException, InterruptedException {
     awaitRevision();
     VersionedStore source = parts.state().store();
-    long keyCount = writeFromView(file);
-    // A scan does not notice missing rows. The sums still show them afterwards.
-    parts.checkState().accept(this::check);
+    RdbExport done;
+    try {
+      done = writeFromView(new FileOutput(path, file));
+    } catch (CommandException | StorageException e) {
+      throw e;
+    } catch (RuntimeException e) { // A collection that lacks a row fails like a bug.
+      parts.files().check(this::check);
+      throw e;
+    }
+    // Only the sums of whole tables prove that no row is missing. But deleted values can make the
+    // table of current rows far larger than the data. The stored counts must then do, until the
+    // next scrub.
+    long exportedBytes = file.size() + KEY_ROW_BYTES * done.doneKeys();
+    if (!request.isCurrent() || done.mayLackRows()) {
+      parts.files().check(this::check);
+    } else if (parts.files().tableBytes() <= CHEAP_CHECK_BYTES + 4 * exportedBytes) {
+      parts.files().checkCurrentRows(this::check);
+    }
     if (parts.state().store() != source) {
       throw new CommandException("ERR a snapshot has replaced this node's state: try again");
     }
-    return keyCount;
+    return done.doneKeys();
   }
 
-  private long writeFromView(FileChannel file) throws IOException, InterruptedException {
+  /** Writes a finished export to a new file. */
+  void copy(FileChannel export, Path path) throws IOException {
+    Reservation space = reserve(path, export.size(), export.size());
+    try (space;
+        FileChannel copy = PrivateFiles.open(path, CREATE, WRITE)) {
+      FileOutput out = new FileOutput(null, copy);
+      Channels.newInputStream(export.position(0)).transferTo(out);
+    }
+  }
+
+  private RdbExport writeFromView(FileOutput file) throws IOException, InterruptedException {
     while (!parts.turn().tryAcquire(POLL_MILLIS, TimeUnit.MILLISECONDS)) {
       check();
     }
@@ -109,7 +145,7 @@ final class Staging {
       export = begun;
       write(begun, file, Objects.requireNonNullElse(request.format(), begun.oldestFormat()));
       onProgress.accept(begun.progress());
-      return begun.doneKeys();
+      return begun;
     } catch (UncheckedIOException e) {
       throw requireNonNull(e.getCause());
     } finally {
@@ -128,8 +164,8 @@ final class Staging {
     }
   }
 
-  private void write(RdbExport begun, FileChannel file, RdbFormat format) throws IOException {
-    OutputStream out = new BufferedOutputStream(new FileOutput(file), BUFFER_BYTES);
+  private void write(RdbExport begun, FileOutput file, RdbFormat format) throws IOException {
+    OutputStream out = new BufferedOutputStream(file, BUFFER_BYTES);
     try {
       begun.write(out, format, parts.version());
       out.flush();
@@ -142,15 +178,17 @@ final class Staging {
           || e.format == RdbFormat.REDIS_8_8) {
         logger.warn("data needs a format that only newer Redis loads format={}", e.format);
       }
-      write(begun, file.truncate(0), e.format);
+      file.file.truncate(0);
+      write(begun, file, e.format);
     }
   }
 
-  void requireSpace(long writtenBytes, long moreBytes) {
-    Disk disk = parts.disk().get();
-    if (disk.isLow()
-        || disk.headroomBytes() - moreBytes < Math.min(MIN_HEADROOM_BYTES, writtenBytes)) {
-      throw new CommandException("MISCONF this node's disk is too full for a copy of the data");
+  private Reservation reserve(Path path, long bytes, long writtenBytes) {
+    try {
+      return parts.disk().reserve(path, bytes, writtenBytes);
+    } catch (StorageException.Full full) {
+      throw new CommandException(
+          "MISCONF this node's disk is too full for a copy of the data. " + parts.advice().get());
     }
   }
 
@@ -166,10 +204,14 @@ final class Staging {
   }
 
   private final class FileOutput extends OutputStream {
+    /** Null if the file's space is reserved already. */
+    private final @Nullable Path path;
+
     private final FileChannel file;
     private long unsyncedBytes;
 
-    FileOutput(FileChannel file) {
+    FileOutput(@Nullable Path path, FileChannel file) {
+      this.path = path;
       this.file = file;
     }
 
@@ -180,8 +222,8 @@ final class Staging {
 
     @Override
     public void write(byte[] bytes, int offset, int length) throws IOException {
-      requireSpace(file.position(), 0);
-      try {
+      Reservation space = path == null ? null : reserve(path, length, file.position());
+      try (space) {
         for (ByteBuffer rest = ByteBuffer.wrap(bytes, offset, length); rest.hasRemaining(); ) {
           unsyncedBytes += file.write(rest);
         }

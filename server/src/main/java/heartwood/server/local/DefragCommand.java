@@ -1,11 +1,14 @@
 package heartwood.server.local;
 
+import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandException;
 import heartwood.server.command.CommandTable;
+import heartwood.server.command.Connection;
 import heartwood.server.command.Errors;
 import heartwood.server.command.Numbers;
+import heartwood.server.command.acl.Users;
 import java.util.List;
-import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /** RAFT DEFRAG and RAFT ERASE, which rewrite this node's files in the background. Stateless. */
@@ -13,19 +16,27 @@ public final class DefragCommand {
   /** Begins the work of RAFT ERASE if need be, and returns its step. */
   @FunctionalInterface
   public interface Eraser {
-    String advance(long index, boolean isForced, boolean takesOrphans);
+    String advance(long index, boolean isForced, boolean takesOrphans, boolean shortensHistory);
   }
+
+  private static final Arguments SET_HISTORY =
+      Arguments.of("timeline", "set", "history-retention", "0");
 
   private DefragCommand() {}
 
   /**
-   * @param tryBegin begins the work in the background; false if it is running already
+   * RAFT DEFRAG [SHORTEN].
+   *
+   * @param tryBegin begins the work, with SHORTEN or not; false if it is running already
    */
-  public static void register(CommandTable table, BooleanSupplier tryBegin) {
+  public static void register(CommandTable table, Users users, Predicate<Boolean> tryBegin) {
     table.connection(
         "raft|defrag",
         (args, connection, reply) -> {
-          if (!tryBegin.getAsBoolean()) {
+          boolean shortens = shortens(args, 2, users, connection);
+          if (args.count() != (shortens ? 3 : 2)) {
+            throw Errors.syntax();
+          } else if (!tryBegin.test(shortens)) {
             throw new CommandException("ERR Background defragmentation already in progress");
           }
           reply.simpleString("Background defragmentation started");
@@ -33,25 +44,27 @@ public final class DefragCommand {
   }
 
   /**
-   * RAFT ERASE index [FORCE] [ORPHANS].
+   * RAFT ERASE index [FORCE] [SHORTEN] [ORPHANS].
    *
    * @param orphans the ids whose purge the work is waiting for
    */
   public static void registerErase(
-      CommandTable table, Eraser eraser, Supplier<List<String>> orphans) {
+      CommandTable table, Users users, Eraser eraser, Supplier<List<String>> orphans) {
     table.connection(
         "raft|erase",
         (args, connection, reply) -> {
           boolean isForced = args.count() > 3 && args.is(3, "force");
           boolean takesOrphans = args.count() > 3 && args.is(args.count() - 1, "orphans");
-          if (args.count() != 3 + (isForced ? 1 : 0) + (takesOrphans ? 1 : 0)) {
+          boolean shortens = shortens(args, isForced ? 4 : 3, users, connection);
+          if (args.count()
+              != 3 + (isForced ? 1 : 0) + (shortens ? 1 : 0) + (takesOrphans ? 1 : 0)) {
             throw Errors.syntax();
           }
           long index = Numbers.requireLong(args, 2);
           if (index < 1) {
             throw new CommandException("ERR value is out of range, must be positive");
           }
-          String step = eraser.advance(index, isForced, takesOrphans);
+          String step = eraser.advance(index, isForced, takesOrphans, shortens);
           List<String> ids = takesOrphans ? orphans.get() : List.of();
           if (ids.isEmpty()) {
             reply.simpleString(step);
@@ -60,5 +73,14 @@ public final class DefragCommand {
             ids.forEach(reply::bulk);
           }
         });
+  }
+
+  /** The option drops the history of all keys, so it needs the right to change its settings. */
+  private static boolean shortens(Arguments args, int position, Users users, Connection client) {
+    boolean shortens = args.count() > position && args.is(position, "shorten");
+    if (shortens && !users.rightsOf(client.userNumber(), null).allows(SET_HISTORY)) {
+      throw new CommandException("NOPERM SHORTEN needs the right to run 'timeline|set'");
+    }
+    return shortens;
   }
 }

@@ -2,6 +2,7 @@ package heartwood.server.directory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import heartwood.server.replication.apply.StateSpace.Dumps;
 import heartwood.server.report.NodeStatistics.Disk;
 import heartwood.storage.FileRoom;
 import java.nio.file.Path;
@@ -25,6 +26,7 @@ class DiskSpaceTest {
           () -> log,
           () -> unwritten,
           () -> 4096,
+          () -> Dumps.NONE,
           () -> changes++,
           () -> wishesForPages++);
 

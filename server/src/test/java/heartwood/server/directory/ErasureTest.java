@@ -10,9 +10,10 @@ class ErasureTest {
   @ParameterizedTest
   @CsvSource({"1256, 756", "200, 136"})
   void searchEndsBeforeWritesFillTheDisk(long startMegabytes, long leastMegabytes) {
-    Erasure.requireSpace(disk(startMegabytes), disk(leastMegabytes));
+    Erasure.requireSpace(disk(startMegabytes), disk(leastMegabytes), 64 << 20);
 
-    assertThatThrownBy(() -> Erasure.requireSpace(disk(startMegabytes), disk(leastMegabytes - 1)))
+    assertThatThrownBy(
+            () -> Erasure.requireSpace(disk(startMegabytes), disk(leastMegabytes - 1), 64 << 20))
         .hasMessageStartingWith("too little free space");
   }
 

@@ -142,15 +142,15 @@ class DumpFilesTest {
     assertThat(filesIn(volume).record.ownFiles()).hasSize(1);
   }
 
-  @Test
-  void twoDumpsCanShareTheSpaceOfOne() throws IOException {
-    List<Path> places = List.of(volume.resolve("other.rdb"), volume.resolve("dump.rdb"));
+  @ParameterizedTest
+  @ValueSource(strings = {"\302\0\312\232\73", "\0121000000000"})
+  void theAgeOfADumpIsItsOwnAndNotThatOfItsCopy(String time) throws IOException {
+    Path dump =
+        Files.writeString(volume.resolve("a.rdb"), "REDIS0009\372\5ctime" + time, ISO_8859_1);
 
-    filesIn(volume).publish(Files.writeString(volume.resolve("partial"), "data"), places, true);
-    filesIn(volume).keepDumpIfTouched(1, false);
-
-    assertThat(Files.isSameFile(places.get(0), places.get(1))).isTrue();
-    assertThat(volume.toFile().list()).containsOnly("DUMPED", "dump.rdb", "other.rdb");
+    assertThat(DumpFiles.ages(dump, 1_000_000_060_999L))
+        .isEqualTo(
+            "It is from 2001-09-09T01:46:40Z, and the node's data from 2001-09-09T01:47:40Z or later.");
   }
 
   private void importFrom(String place) throws IOException {
@@ -185,7 +185,7 @@ class DumpFilesTest {
 
   private static void publish(DumpFiles files, Path place, String data) throws IOException {
     Path partial = place.resolveSibling(NodeExports.PARTIAL_FILE);
-    files.publish(Files.writeString(partial, export(data), ISO_8859_1), List.of(place), false);
+    files.publish(Files.writeString(partial, export(data), ISO_8859_1), place);
   }
 
   private static String export(String data) {

@@ -50,6 +50,20 @@ class SaveScheduleTest {
     }
   }
 
+  @Test
+  void manyGigabytesADayAreNoticedButOneLargeMinuteIsNot() {
+    ExportRate rate = new ExportRate();
+    assertThat(rate.isHighAfter(200 << 20, 0)).isFalse();
+
+    boolean isHigh = false;
+    for (int minute = 1; minute <= 60; minute++) { // This is 28 GB a day.
+      isHigh = rate.isHighAfter(20 << 20, minute * 60_000L);
+    }
+
+    assertThat(isHigh).isTrue();
+    assertThat(rate.isHighAfter(0, 180 * 60_000L)).isFalse();
+  }
+
   private long dueSecond(String points, long changes, long flushes) {
     DumpSettings settings = new DumpSettings(ServerConfig.defaults().with(Directives.SAVE, points));
     return LongStream.range(0, 1000)

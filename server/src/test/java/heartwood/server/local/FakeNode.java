@@ -133,8 +133,9 @@ public final class FakeNode
         table, new TrackingTable(() -> 0, () -> 0, new KeptMemory(MAX_LISTENER_BYTES)), this);
     BackupCommands.register(table, new FakeBackups());
     ReportCommand.register(table, Map.of());
-    DefragCommand.register(table, () -> true);
-    DefragCommand.registerErase(table, (index, isForced, takesOrphans) -> "done", List::of);
+    DefragCommand.register(table, new Users(table), shortens -> true);
+    DefragCommand.registerErase(
+        table, new Users(table), (index, isForced, takesOrphans, shortens) -> "done", List::of);
     ConfirmTimeCommand.register(table, () -> true);
     NodeCommands.register(table, ports);
     PubSubCommands.registerSubscribing(sentinelTable, new SubscriberRegistry());

@@ -10,6 +10,7 @@ import heartwood.server.keyspace.GarbageSize;
 import heartwood.server.keyspace.history.DiskLimit;
 import heartwood.server.replication.apply.DiskLimiter;
 import heartwood.server.replication.apply.StateSpace;
+import heartwood.server.replication.apply.StateSpace.Dumps;
 import heartwood.server.report.HistorySpace.Offer;
 import heartwood.server.version.ClusterVersion;
 import java.util.List;
@@ -31,6 +32,8 @@ class DiskLimitTest {
   private long maxBytes = DISK;
   private long marginBytes = DISK / 8;
   private long liveBytes;
+  private Dumps dumps = Dumps.NONE;
+  private long maxCopyBytes = -1;
   private boolean hasReserve = true;
   private boolean hasRefused;
   private boolean isConfigured;
@@ -206,6 +209,47 @@ class DiskLimitTest {
     assertThat(historyBytes()).isEqualTo(before);
   }
 
+  @Test
+  void historyLeavesSpaceForDumps() {
+    liveBytes = DISK / 10;
+    dumps = new Dumps(3, 0);
+
+    overwrite(100);
+
+    assertThat(historyBytes() + 4 * liveBytes).isBetween(DISK * 3 / 4, DISK - marginBytes / 2);
+  }
+
+  @Test
+  void historyThatHasTakenTheSpaceOfDumpsIsNotCut() {
+    liveBytes = DISK / 10;
+    overwrite(100);
+    long before = historyBytes();
+
+    dumps = new Dumps(3, 0);
+    pass(600);
+    assertThat(historyBytes()).isEqualTo(before);
+
+    overwrite(10);
+    assertThat(historyBytes()).isGreaterThan(before * 9 / 10);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aWaitingCopyCutsHistoryOnlyIfItThenFits(boolean wouldHelp) {
+    liveBytes = DISK / 10;
+    overwrite(80);
+    long before = historyBytes();
+
+    maxCopyBytes = wouldHelp ? 3 * liveBytes : liveBytes - 1;
+    pass(60);
+    assertThat(historyBytes())
+        .isBetween(wouldHelp ? liveBytes : before, wouldHelp ? 2 * liveBytes : before);
+
+    maxCopyBytes = -1;
+    overwrite(40);
+    assertThat(historyBytes()).isGreaterThan(DISK / 2);
+  }
+
   private void pinAsATenant() {
     ConfigEntry user = new ConfigEntry(0);
     user.add(
@@ -245,7 +289,10 @@ class DiskLimitTest {
     for (int count = 0; count < 100; count++) {
       replica.clockMillis = ++nowMillis;
       long tableBytes = liveBytes + GarbageSize.bytes(replica.store.read());
-      StateSpace space = new StateSpace(tableBytes, maxBytes, marginBytes, hasReserve);
+      long missingBytes =
+          maxCopyBytes < 0 ? StateSpace.NO_COPY : liveBytes + historyBytes() - maxCopyBytes;
+      StateSpace space =
+          new StateSpace(tableBytes, maxBytes, marginBytes, hasReserve, dumps, missingBytes);
       limiter.measure(() -> space, hasRefused, MILLISECONDS.toNanos(nowMillis));
       DiskLimit limit = limiter.wanted(otherVoters, isConfigured);
       if (limit != null) {

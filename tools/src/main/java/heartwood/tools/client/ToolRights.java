@@ -85,6 +85,7 @@ public final class ToolRights {
   public static final ToolRights USAGE = STATUS.and("TIMELINE USAGE *");
   public static final ToolRights BUG_REPORT =
       STATUS.and("RAFT STATUS", "RAFT MEMBERS", "RAFT REPORT part", "CONFIG GET *", "SLOWLOG GET");
+  public static final String SHORTEN = "TIMELINE SET history-retention 0";
   public static final ToolRights DEFRAG = STATUS.and("RAFT DEFRAG");
   public static final ToolRights ADD = STATUS.and("RAFT ADD member", "RAFT MEMBERS", "WAIT 1 1");
   public static final ToolRights REMOVE = STATUS.and("RAFT REMOVE 1", "RAFT MEMBERS");

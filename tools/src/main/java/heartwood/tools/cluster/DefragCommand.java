@@ -2,6 +2,7 @@ package heartwood.tools.cluster;
 
 import static heartwood.tools.console.Progress.bytesText;
 
+import heartwood.server.directory.StateDefrag;
 import heartwood.storage.FileFault;
 import heartwood.tools.client.ClientOptions;
 import heartwood.tools.client.RedisClient;
@@ -43,6 +44,12 @@ public final class DefragCommand implements Callable<Integer> {
           "All members, one at a time, the leader last. The cluster must be healthy. This is the default for a folder without an address.")
   private boolean isWholeCluster;
 
+  @Option(
+      names = "--shorten-history",
+      description =
+          "If a copy of the state does not fit, drop the oldest history of all keys, on all nodes, until it does.")
+  private boolean shortensHistory;
+
   @Mixin private TargetOptions connect = new TargetOptions.WithDir();
 
   @Spec private @Nullable CommandSpec spec;
@@ -54,7 +61,8 @@ public final class DefragCommand implements Callable<Integer> {
         directory == null
             ? connect.seeds()
             : ClusterFiles.open(directory).with(connect.ignoringPorts()).clients();
-    ToolRights.DEFRAG.require(targets);
+    (shortensHistory ? ToolRights.DEFRAG.and(ToolRights.SHORTEN) : ToolRights.DEFRAG)
+        .require(targets);
     boolean isFolder = directory != null || (connect.isNamed() && !connect.hasAddress());
     if (!isFolder && !isWholeCluster) {
       targets.forEach(this::defragment);
@@ -89,10 +97,15 @@ public final class DefragCommand implements Callable<Integer> {
 
   private void defragment(ClientOptions node) {
     try (RedisClient client = new RedisClient(node.withTimeout(PATIENCE))) {
-      Words.requireNoError(client.call("RAFT", "DEFRAG"));
+      Words.requireNoError(
+          shortensHistory
+              ? client.call("RAFT", "DEFRAG", "SHORTEN")
+              : client.call("RAFT", "DEFRAG"));
       Map<String, String> info = awaitEnd(client);
       if (!"ok".equals(info.get("defrag_last_status"))) {
-        throw Failure.failed(node.address() + ": " + info.get("defrag_last_error"));
+        String error = node.address() + ": " + info.get("defrag_last_error");
+        String options = " " + connect.arguments() + (isWholeCluster ? " --cluster" : "");
+        throw Failure.failed(error.endsWith(StateDefrag.SHORTEN) ? error + options : error);
       }
       Objects.requireNonNull(spec)
           .commandLine()

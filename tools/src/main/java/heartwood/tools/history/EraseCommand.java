@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
 import heartwood.rdb.KeyText;
+import heartwood.server.directory.StateDefrag;
 import heartwood.tools.client.ClientOptions;
 import heartwood.tools.client.RetryingClient;
 import heartwood.tools.client.TargetOptions;
@@ -11,6 +12,7 @@ import heartwood.tools.client.ToolRights;
 import heartwood.tools.console.Escapes;
 import heartwood.tools.console.ExitCode;
 import heartwood.tools.console.Failure;
+import heartwood.tools.console.ShellWord;
 import heartwood.tools.console.Terminals;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -26,6 +28,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.Spec;
 
 /** {@code heartwood erase}: preview, question, purge, each node's files, and the report. */
@@ -75,6 +78,12 @@ public final class EraseCommand implements Callable<Integer> {
               + " has a gap, and the node needs a snapshot.")
   private boolean isForced;
 
+  @Option(
+      names = "--shorten-history",
+      description =
+          "If a copy of the state does not fit, drop the oldest history of all keys, on all nodes, until it does.")
+  private boolean shortensHistory;
+
   @Spec private @Nullable CommandSpec spec;
 
   @Override
@@ -91,11 +100,12 @@ public final class EraseCommand implements Callable<Integer> {
             deletes);
     List<ClientOptions> nodes = connect.all();
     ToolRights rights = deletes ? ToolRights.ERASE.and("DEL key", "INFO") : ToolRights.ERASE;
+    rights = shortensHistory ? rights.and(ToolRights.SHORTEN) : rights;
     rights.in(databases.get(databases.size() - 1)).require(nodes);
     PrintWriter out = requireNonNull(spec).commandLine().getOut();
     try (RetryingClient cluster = RetryingClient.connectToCluster(nodes)) {
       Purge.requireSupport(cluster);
-      NodeErasures files = new NodeErasures(cluster, isForced, out);
+      NodeErasures files = new NodeErasures(cluster, isForced, shortensHistory, out);
       List<String> silent = files.silentNodes();
       Purge.Count found = purge.preview(cluster);
       preview(found, files.size(), silent, out);
@@ -152,6 +162,9 @@ public final class EraseCommand implements Callable<Integer> {
             + " log and state, and deletes the files that a repair or a recovery has put aside.");
     warnOfUnknown(found, out);
     silent.forEach(node -> out.println("WARNING: " + node + " does not answer."));
+    if (shortensHistory) {
+      out.println("WARNING: if a disk is too full, other keys lose their oldest history too.");
+    }
     if (isForced) {
       out.println("WARNING: --force deletes log entries that the archive or a node may need.");
     }
@@ -227,12 +240,31 @@ public final class EraseCommand implements Callable<Integer> {
     out.println();
     out.println("This did not reach:");
     places.forEach(place -> out.println("  - " + place));
-    left.forEach((node, reason) -> out.println("  - the files of " + node + ": " + reason));
+    String advice = StateDefrag.SHORTEN.replace("defrag", "erase") + " " + arguments();
+    left.forEach(
+        (node, reason) ->
+            out.println(
+                "  - the files of " + node + ": " + reason.replace(StateDefrag.SHORTEN, advice)));
     warnOfUnknown(purged, out);
     out.println(
         left.isEmpty()
             ? "Apart from these, the old values are in no node's log or state."
             : "The erasure is incomplete. Remove the cause, and run the same command again.");
     out.flush();
+  }
+
+  /** Those that repeat this erasure. They delete nothing, because a key may have a new value. */
+  private String arguments() {
+    List<String> words = new ArrayList<>(List.of(connect.arguments()));
+    ParseResult given = requireNonNull(spec).commandLine().getParseResult();
+    for (String name : List.of("--db", "--all", "--escaped", "--force", "--yes", "--match")) {
+      if (given.hasMatchedOption(name)) {
+        Object value = given.matchedOption(name).getValue();
+        words.add(value instanceof Boolean ? name : name + "=" + ShellWord.of(value));
+      }
+    }
+    words.addAll(keys.stream().anyMatch(key -> key.startsWith("-")) ? List.of("--") : List.of());
+    keys.forEach(key -> words.add(ShellWord.of(key)));
+    return String.join(" ", words);
   }
 }

@@ -44,6 +44,7 @@ final class NodeErasures {
 
   private final RetryingClient cluster;
   private final boolean isForced;
+  private final boolean shortensHistory;
   private final PrintWriter out;
   private List<Member> members;
 
@@ -53,7 +54,8 @@ final class NodeErasures {
   /** The last index that each member is known to have applied. */
   private final Map<Member, Long> applied = new HashMap<>();
 
-  NodeErasures(RetryingClient cluster, boolean isForced, PrintWriter out) {
+  NodeErasures(RetryingClient cluster, boolean isForced, boolean shortensHistory, PrintWriter out) {
+    this.shortensHistory = shortensHistory;
     this.cluster = cluster;
     this.isForced = isForced;
     this.out = out;
@@ -155,6 +157,9 @@ final class NodeErasures {
     List<byte[]> request = Words.of("RAFT", "ERASE", index);
     if (isForced) {
       request.add(Words.word("FORCE"));
+    }
+    if (shortensHistory) {
+      request.add(Words.word("SHORTEN"));
     }
     if (orphansRefusal == null) {
       request.add(Words.word("ORPHANS"));

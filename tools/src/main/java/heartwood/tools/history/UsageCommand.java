@@ -32,6 +32,9 @@ import picocli.CommandLine.Spec;
     description = "Shows what fills the disk: keys and history by prefix, the log and free pages.",
     footer = {"", "Example: heartwood usage -p 6379 --match 'app:*'"})
 public final class UsageCommand implements Callable<Integer> {
+  /** A smaller prefix is not worth the lines of its parts. */
+  private static final long MIN_DIVIDED_BYTES = 16 << 10;
+
   @Mixin private TargetOptions connect = new TargetOptions.WithDir();
 
   @Option(names = "--match", paramLabel = "PATTERN", description = "Only keys with this pattern.")
@@ -121,7 +124,9 @@ public final class UsageCommand implements Callable<Integer> {
           bytesText(usage.historyBytes),
           indent + patternOf(usage.name) + (line.isKey() ? "" : "*"));
     }
-    line.children().forEach(child -> addRows(table, database, child, indent + "  "));
+    if (indent.isEmpty() || usage.allBytes() >= MIN_DIVIDED_BYTES) {
+      line.children().forEach(child -> addRows(table, database, child, indent + "  "));
+    }
   }
 
   /** For {@code --escaped}. It is safe on a terminal, and between a shell's single quotes. */

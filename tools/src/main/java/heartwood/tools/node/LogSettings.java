@@ -9,6 +9,7 @@ import ch.qos.logback.core.encoder.Encoder;
 import ch.qos.logback.core.encoder.LayoutWrappingEncoder;
 import heartwood.server.config.Directives;
 import heartwood.server.config.ServerConfig;
+import heartwood.server.export.DropInDumps;
 import heartwood.server.report.AuditLog;
 import heartwood.server.report.LogOutput;
 import heartwood.storage.FileFault;
@@ -63,12 +64,12 @@ public final class LogSettings {
   }
 
   /**
-   * Applies the directive loglevel, which never hides the audit log. All nodes of this process
-   * share one level.
+   * Applies the directive loglevel, which never hides the audit log, or whether a drop-in's files
+   * for Redis are current. All nodes of this process share one level.
    */
   static void applyLevel(ServerConfig config) {
     root().setLevel(level(config.get(Directives.LOGLEVEL)));
-    audit().setLevel(Level.INFO);
+    setUnhidden(Level.INFO);
   }
 
   /**
@@ -78,13 +79,13 @@ public final class LogSettings {
   static void onlyWarningsExcept(org.slf4j.Logger kept) {
     ((Logger) kept).setLevel(root().getLevel());
     root().setLevel(Level.WARN);
-    audit().setLevel(null);
+    setUnhidden(null);
   }
 
   /** Logs nothing until the next {@link #applyLevel}. */
   public static void silence() {
     root().setLevel(Level.OFF);
-    audit().setLevel(null);
+    setUnhidden(null);
   }
 
   /** Translates a level of Redis. Redis has one more: its verbose and notice are both INFO here. */
@@ -155,7 +156,8 @@ public final class LogSettings {
     return (Logger) LoggerFactory.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME);
   }
 
-  private static Logger audit() {
-    return (Logger) LoggerFactory.getLogger(AuditLog.LOGGER_NAME);
+  private static void setUnhidden(@Nullable Level level) {
+    ((Logger) LoggerFactory.getLogger(AuditLog.LOGGER_NAME)).setLevel(level);
+    ((Logger) LoggerFactory.getLogger(DropInDumps.VERDICT_LOGGER)).setLevel(level);
   }
 }

@@ -5,6 +5,7 @@ import heartwood.server.config.RedisCommandLine;
 import heartwood.server.directory.OwnerAdvice;
 import heartwood.server.directory.RedisFiles;
 import heartwood.server.export.DumpFiles;
+import heartwood.storage.Directories;
 import heartwood.tools.console.Failure;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -93,14 +94,24 @@ final class RedisVolume {
     }
     if (!places.isEmpty()) {
       throw Failure.failed(
-          "%s %s. To replace the node's data with it, rename it to %s. To keep the node's data, move Redis' files away."
+          "%s %s. %s To replace the node's data with it, rename it to %s. To keep the node's data, move Redis' files away."
               .formatted(
                   places.get(0),
                   isByRedis
                       ? "has changed since the import, so Redis and this node may both have writes that the other lacks"
                       : "is not this node's last export, and is not loaded",
+                  DumpFiles.ages(places.get(0), lastWrittenMillis(directory.resolve("log"))),
                   directory.resolve(DumpFiles.LOAD)));
     }
+  }
+
+  private static long lastWrittenMillis(Path log) {
+    List<Path> files = Files.isDirectory(log) ? Directories.list(log) : List.of();
+    return files.stream()
+        .filter(file -> String.valueOf(file.getFileName()).startsWith("journal"))
+        .mapToLong(file -> file.toFile().lastModified())
+        .max()
+        .orElse(log.toFile().lastModified());
   }
 
   /** Fails with the way out if a file belongs to another user, as those of Redis' image do. */

@@ -19,6 +19,9 @@ class DefragCommandTest {
 
       assertThat(ToolRun.failing("defrag", "-p", node.port()))
           .contains("bytes free (expected: ", "heartwood erase --delete");
+
+      node.run("ACL SETUSER upkeep on >pw +raft|defrag", "AUTH upkeep pw");
+      assertThat(node.call("RAFT", "DEFRAG", "SHORTEN")).contains("NOPERM", "timeline|set");
     }
   }
 

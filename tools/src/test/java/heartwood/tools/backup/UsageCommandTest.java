@@ -66,6 +66,16 @@ class UsageCommandTest {
     }
   }
 
+  @Test
+  void aTinyDatabaseGetsAShortReport(@TempDir Path directory) throws Exception {
+    try (TestNode node = new TestNode(directory)) {
+      Await.until("the version", () -> node.info("raft_cluster_version") == ClusterVersion.LATEST);
+      node.call("EVAL", "for i = 0, 63 do redis.call('SET', i % 8 .. ':' .. i, 'x') end", "0");
+
+      assertThat(rows("usage -p " + node.port())).startsWith("0 64 0 *").hasSize(9);
+    }
+  }
+
   private static String run(String line) {
     return ToolRun.succeeding((Object[]) line.split(" "));
   }

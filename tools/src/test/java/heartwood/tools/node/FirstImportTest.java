@@ -29,6 +29,7 @@ import heartwood.tools.console.Failure;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -277,41 +278,28 @@ class FirstImportTest {
   }
 
   @Test
-  void theLatestDumpIsKeptWhenPutBackWithItsTime() throws Exception {
+  void aDumpThatWasCopiedWithItsTimeIsNotPutBack() throws Exception {
     environment.put("HEARTWOOD_REDIS_ENTRYPOINT", "redis");
-    run("CONFIG SET save ", "SET k good", "SAVE", "FLUSHALL");
-    Path backup =
-        Files.copy(directory.resolve("dump.rdb"), directory.resolve("b"), COPY_ATTRIBUTES);
-    Files.move(backup, directory.resolve("dump.rdb"), REPLACE_EXISTING);
+    run("CONFIG SET save ", "SET order 1", "SAVE", "SET order 2");
+    Path copy = Files.copy(directory.resolve("dump.rdb"), directory.resolve("b"), COPY_ATTRIBUTES);
+    Files.move(copy, directory.resolve("dump.rdb"), REPLACE_EXISTING); // As cp -a leaves it.
 
-    assertThat(run("INFO server").get(0)).contains("warning_DumpNotLoaded");
-    assertThat(directory.resolve("dump.rdb.put-back")).content(ISO_8859_1).contains("good");
+    assertThat(run("INFO server", "SAVE").get(0)).doesNotContain("DumpNotLoaded");
+    assertThat(directory).isDirectoryNotContaining("glob:**/dump.rdb.*");
   }
 
   @Test
-  void anExportKeepsADumpThatWasPutBackWithItsTime() throws Exception {
-    Path dump = directory.resolve("dump.rdb");
-    try (ServerNode node =
-            ServerNode.start(prepare().with(Directives.BIND, List.of("127.0.0.1")), null);
-        RedisClient client = clientOf(node)) {
-      for (String value : List.of("moved", "first", "second")) {
-        client.call("SET", "k", value);
-        client.call("SAVE");
-        Object saved = Files.getAttribute(dump, "unix:ctime");
-        Path file = value.equals("moved") ? directory.resolve("backup") : dump;
-        Files.copy(dump, file, COPY_ATTRIBUTES);
-        Files.move(file, dump, REPLACE_EXISTING);
-        while (Files.getAttribute(dump, "unix:ctime").equals(saved)) { // As cp -p or chmod does.
-          Files.setPosixFilePermissions(dump, Files.getPosixFilePermissions(dump));
-        }
-      }
-      client.call("DEL", "k");
-      client.call("SAVE");
-    }
+  void adviceToLoadADumpGivesBothAges() throws Exception {
+    environment.put("HEARTWOOD_REDIS_ENTRYPOINT", "redis");
+    run("SET k v");
+    write("dump.rdb", DUMP);
+    Files.setLastModifiedTime(directory.resolve("dump.rdb"), FileTime.fromMillis(0));
+    String ages = "It is from 1970-01-01T00:00:00Z, and the node's data from 2";
 
-    assertThat(directory.resolve("dump.rdb.put-back")).content(ISO_8859_1).contains("moved");
-    assertThat(directory.resolve("dump.rdb.touched")).content(ISO_8859_1).contains("second");
-    assertThat(directory).isDirectoryNotContaining("glob:**/dump.rdb.*-2");
+    assertThatThrownBy(this::prepare).hasMessageContainingAll(ages, "LOAD");
+
+    Files.move(directory.resolve("dump.rdb"), directory.resolve("dump.rdb.put-back"));
+    assertThat(run("INFO server").get(0)).contains("warning_DumpNotLoaded", ages);
   }
 
   @Test

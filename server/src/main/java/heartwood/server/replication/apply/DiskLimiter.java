@@ -35,6 +35,15 @@ public final class DiskLimiter {
   /** A peer's offer, and the written bytes that the peer had not applied when it measured. */
   private record Heard(long spanBytes, long lagBytes) {}
 
+  /**
+   * What history takes of this node's disk.
+   *
+   * @param freeableBytes the part that neither a pin nor {@code history-max-bytes} holds
+   */
+  public record Share(long bytes, long freeableBytes) {
+    static final Share NONE = new Share(0, 0);
+  }
+
   private final CurrentState state;
   private final Sweeper sweeper;
   private final Map<NodeId, Heard> heard = new ConcurrentHashMap<>();
@@ -42,6 +51,7 @@ public final class DiskLimiter {
   private @Nullable HistoryFit fit;
   private volatile @Nullable Offer offer;
   private volatile HistorySpace status = HistorySpace.UNKNOWN;
+  private volatile Share share = Share.NONE;
 
   DiskLimiter(CurrentState state, Sweeper sweeper) {
     this.state = state;
@@ -66,6 +76,7 @@ public final class DiskLimiter {
       state.store().refresh();
       offer = fit.measure(space, durableIndex, hasRefused, nowNanos);
       status = fit.status();
+      share = fit.share();
       maybeLog(nowNanos);
     }
   }
@@ -101,6 +112,11 @@ public final class DiskLimiter {
   /** Any thread. */
   public HistorySpace status() {
     return status;
+  }
+
+  /** Any thread. */
+  public Share share() {
+    return share;
   }
 
   /** Takes a peer's gossip. Any thread. */

@@ -18,6 +18,9 @@ final class HistoryFit {
    * If another program takes space, the target falls, but the ceiling stops at the state's size. A
    * cut would not shrink the file, and the space may come back. From there the ceiling sinks only
    * with new writes, or to end a lasting refusal of writes.
+   *
+   * History does not grow into the space of a drop-in's dumps, but is never cut for them either.
+   * Only an operator's request cuts it to where a copy of the state fits.
    */
 
   /** How long writes are refused before history makes up for space that others have taken. */
@@ -67,6 +70,7 @@ final class HistoryFit {
   private boolean wantsCut;
   private boolean wasPinned;
   private HistorySpace status = HistorySpace.UNKNOWN;
+  private DiskLimiter.Share share = DiskLimiter.Share.NONE;
 
   HistoryFit(VersionedStore store, Sweeper sweeper) {
     this.store = store;
@@ -88,33 +92,42 @@ final class HistoryFit {
     long spanBytes = sweeper.retention().keptBytes();
     DiskLimit limit = DiskLimit.read(store.read());
     long limitBytes = limit.spanBytes();
-    status =
-        sweeper
-            .retention()
-            .status(
-                historyBytes,
-                Math.max(0, space.targetBytes() - liveBytes),
-                usedBytes > space.maxBytes() - space.marginBytes() / 2);
+    long roomyBytes = space.targetBytes() - space.dumpBytes(liveBytes);
+    status = sweeper.retention().status(historyBytes, Math.max(0, roomyBytes - liveBytes));
+    share = new DiskLimiter.Share(historyBytes, status.reclaimableBytes());
+    if (usedBytes > space.maxBytes() - space.marginBytes() / 2) {
+      // History has not given way to another program, or on a learner, so it must hide no warning.
+      status = new HistorySpace(status.limitedBy(), status.capacityBytes(), 0, status.heldBy());
+    }
 
-    ceilingBytes -= Math.max(0, writtenBytes - seenWrittenBytes) / 2;
+    long sunkBytes = ceilingBytes - Math.max(0, writtenBytes - seenWrittenBytes) / 2;
+    ceilingBytes = Math.min(ceilingBytes, Math.max(space.targetBytes(), sunkBytes));
     seenWrittenBytes = writtenBytes;
-    ceilingBytes = Math.max(space.targetBytes(), Math.min(ceilingBytes, expectedBytes));
+    ceilingBytes = Math.max(roomyBytes, Math.min(ceilingBytes, expectedBytes));
     boolean canMakeSpace = space.hasReserve() && liveBytes < space.maxBytes();
     boolean isUrgent = maybeMakeSpace(space, canMakeSpace, hasRefused, nowNanos);
     followLimit(limitBytes);
 
-    long excessBytes = usedBytes - ceilingBytes;
+    long missingBytes = space.missingBytes();
+    boolean isForCopy = missingBytes != StateSpace.NO_COPY && missingBytes <= share.freeableBytes();
+    long allowedBytes = ceilingBytes;
+    if (isForCopy) { // A quarter of what would fit is for the writes until the copy begins.
+      allowedBytes =
+          Math.min(allowedBytes, usedBytes - missingBytes - (historyBytes - missingBytes) / 4);
+      isUrgent = true;
+    }
+    long excessBytes = usedBytes - allowedBytes;
     long leastBytes = space.marginBytes() / LEAST_SPAN;
     boolean mayCut = historyBytes > 0 && !limit.isForbidden() && !wasPinned;
-    boolean hasSpare = expectedBytes < ceilingBytes;
+    boolean hasSpare = expectedBytes < allowedBytes;
     peakSpanBytes = Math.min(limitBytes, hasSpare ? spanBytes : Math.max(peakSpanBytes, spanBytes));
     long offered = peakSpanBytes;
     long marginBytes =
         ceilingBytes > space.targetBytes() ? restoredMargin(space) : space.marginBytes();
-    if (excessBytes <= marginBytes / TOLERANCE) {
+    if (excessBytes <= marginBytes / TOLERANCE && !(isForCopy && missingBytes > 0)) {
       boost = 1;
       wantsCut = false;
-      offered = Math.max(offered, spanBytes + ceilingBytes - expectedBytes);
+      offered = Math.max(offered, spanBytes + allowedBytes - expectedBytes);
     } else if (mayCut && (isUrgent || offered > leastBytes) && isCutDone(durableIndex)) {
       wantsCut = true;
       offered = (long) (spanBytes * (1 - (double) boost * excessBytes / historyBytes));
@@ -163,6 +176,10 @@ final class HistoryFit {
       store.requestCheckpoint();
     }
     return sweptIndex >= 0 && durableIndex >= sweptIndex;
+  }
+
+  DiskLimiter.Share share() {
+    return share;
   }
 
   /** The result of the last measurement. */

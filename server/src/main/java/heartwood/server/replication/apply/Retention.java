@@ -52,13 +52,8 @@ final class Retention {
     return past.writtenBytes(store.applied().revision()) - past.writtenBytes(past.horizon());
   }
 
-  /**
-   * What limits a history that takes this much of its capacity on this node's disk.
-   *
-   * @param isOverfull whether the disk fills up although history should give way. It does not for
-   *     another program, or for a learner
-   */
-  HistorySpace status(long storedBytes, long capacityBytes, boolean isOverfull) {
+  /** What limits a history that takes this much of its capacity on this node's disk. */
+  HistorySpace status(long storedBytes, long capacityBytes) {
     HistorySettings settings = settings();
     long stampMillis = store.applied().stamp();
     long spanBytes = spanBytes(settings);
@@ -83,7 +78,7 @@ final class Retention {
         && (settings.maxBytes() == 0 || settings.maxBytes() > capacityBytes)) {
       heldBy = HistorySpace.MAX_BYTES;
     }
-    boolean givesWay = Feature.DISK_LIMIT.isIn(store.rules()) && !isForbidden && !isOverfull;
+    boolean givesWay = Feature.DISK_LIMIT.isIn(store.rules()) && !isForbidden;
     return new HistorySpace(
         limitedBy, capacityBytes, givesWay ? storedBytes - pinnedBytes : 0, heldBy);
   }

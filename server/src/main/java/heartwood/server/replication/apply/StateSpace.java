@@ -7,9 +7,39 @@ package heartwood.server.replication.apply;
  * @param maxBytes a state of up to this size leaves enough space to accept writes; may be negative
  * @param marginBytes the part of that which stays free for checkpoints, merges and bursts
  * @param hasReserve whether enough is free outside the state's file. If not, no smaller state helps
+ * @param missingBytes by how much the state is too large for a copy that may shorten history;
+ *     negative if that copy fits, and {@link #NO_COPY} without one
  */
-public record StateSpace(long tableBytes, long maxBytes, long marginBytes, boolean hasReserve) {
+public record StateSpace(
+    long tableBytes,
+    long maxBytes,
+    long marginBytes,
+    boolean hasReserve,
+    Dumps dumps,
+    long missingBytes) {
+  public static final long NO_COPY = Long.MIN_VALUE;
+
+  /**
+   * A drop-in's files for Redis.
+   *
+   * @param count how many copies of the live data exist during an export
+   * @param presentBytes what they take now
+   */
+  public record Dumps(int count, long presentBytes) {
+    public static final Dumps NONE = new Dumps(0, 0);
+  }
+
+  public StateSpace(long tableBytes, long maxBytes, long marginBytes, boolean hasReserve) {
+    this(tableBytes, maxBytes, marginBytes, hasReserve, Dumps.NONE, NO_COPY);
+  }
+
   long targetBytes() {
     return maxBytes - marginBytes;
+  }
+
+  /** What history leaves below the target. It keeps a quarter, because the dumps may never fit. */
+  long dumpBytes(long liveBytes) {
+    long wantedBytes = dumps.count * liveBytes - dumps.presentBytes;
+    return Math.max(0, Math.min(wantedBytes, (targetBytes() - liveBytes) / 4 * 3));
   }
 }

@@ -21,6 +21,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Rows of a state that rot on a disk. */
 @Tag("slow")
@@ -89,7 +91,7 @@ class DamagedRowTest {
     try (LocalCluster cluster = LocalCluster.of(3)) {
       cluster.awaitVersion();
       int victim = fillAndStopAFollower(cluster);
-      restartWithoutARow(cluster, victim);
+      restartWithoutARow(cluster, victim, "rots:7:");
       try (RawConnection client = cluster.connect(victim)) {
         cluster.awaitServing(client);
         requireNoAnswer(client, "SAVE");
@@ -98,7 +100,7 @@ class DamagedRowTest {
       requireRepair(cluster, victim);
 
       cluster.stop(victim);
-      restartWithoutARow(cluster, victim);
+      restartWithoutARow(cluster, victim, "rots:7:");
       try (RawConnection client = cluster.connect(victim % 3 + 1)) {
         cluster.awaitServing(client);
         client.call("SET", "key:7", "other", "NX");
@@ -109,13 +111,42 @@ class DamagedRowTest {
     }
   }
 
+  /** Deleted values make the table too large for a check of its sum. */
+  @ParameterizedTest
+  @ValueSource(strings = {"in-a-key", "in-a-field", "in-a-chunk", "in-history"})
+  void anExportFindsMissingRowsOfItsDataAndReadsNoOthers(String lost) throws IOException {
+    try (LocalCluster cluster = LocalCluster.of(1)) {
+      cluster.awaitVersion();
+      cluster.call(1, "SET", "old", "in-history" + "x".repeat(10 << 20));
+      cluster.call(
+          1, "MSET", "old", "", "key", "in-a-key", "long", "in-a-chunk" + "x".repeat(9000));
+      cluster.call(1, "HSET", "hash", "kept", "x".repeat(100), "lost", "in-a-field");
+      cluster.stop(1);
+      restartWithoutARow(cluster, 1, lost);
+
+      try (RawConnection client = cluster.connect(1)) {
+        cluster.awaitServing(client);
+        if (lost.equals("in-history")) {
+          assertThat(client.call("SAVE")).isEqualTo(new Reply.SimpleString("OK"));
+          return;
+        }
+        requireNoAnswer(client, "SAVE");
+      }
+      cluster.awaitExit(1);
+      assertThat(cluster.directory(1).resolve("dump.rdb")).doesNotExist();
+      assertThat(cluster.directory(1).resolve("state/DAMAGED"))
+          .content()
+          .contains("table current: ");
+    }
+  }
+
   @Test
   void damageThatABackupFindsIsRepaired() throws IOException {
     TestLog.current().allowErrors("copy for a backup cannot be read");
     try (LocalCluster cluster = LocalCluster.of(3)) {
       cluster.awaitVersion();
       int victim = fillAndStopAFollower(cluster);
-      restartWithoutARow(cluster, victim);
+      restartWithoutARow(cluster, victim, "rots:7:");
       try (RawConnection client = cluster.connect(victim)) {
         cluster.awaitServing(client);
         Await.until("a copy", () -> hasCopy(client));
@@ -130,7 +161,7 @@ class DamagedRowTest {
     return !(client.ask("RAFT", "COPY") instanceof Reply.Null);
   }
 
-  private static void restartWithoutARow(LocalCluster cluster, int node) {
+  private static void restartWithoutARow(LocalCluster cluster, int node, String text) {
     try (StateDirectory directory =
             StateDirectory.open(cluster.directory(node).resolve("state"), LmdbOptions.forState());
         LmdbTables tables = directory.openTables()) {
@@ -139,7 +170,7 @@ class DamagedRowTest {
           TableCursor rows = reader.cursor(current);
           TablesWriter writer = tables.write()) {
         for (boolean isOn = rows.first(); isOn; isOn = rows.next()) {
-          if (StandardCharsets.ISO_8859_1.decode(rows.value()).toString().contains("rots:7:")) {
+          if (StandardCharsets.ISO_8859_1.decode(rows.value()).toString().contains(text)) {
             writer.delete(current, rows.key());
           }
         }

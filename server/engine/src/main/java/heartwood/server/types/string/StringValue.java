@@ -66,6 +66,20 @@ public final class StringValue implements Value {
     return new StringValue(keyspace, entry);
   }
 
+  /**
+   * Whether a key holds a string that was written whole, and has lost a chunk. In a string that was
+   * edited, a missing chunk may stand for zeros.
+   */
+  public static boolean lacksChunks(Keyspace keyspace, KeyEntry entry) {
+    if (!(entry.requireType() instanceof StringType) || !entry.hasObject() || entry.isLarge()) {
+      return false;
+    }
+    long[] storedBytes = {0};
+    new StringValue(keyspace, entry)
+        .forEachStored(0, entry.size(), (part, at) -> storedBytes[0] += part.remaining());
+    return storedBytes[0] != entry.size();
+  }
+
   public boolean exists() {
     return entry.exists();
   }
