@@ -416,7 +416,7 @@ def check_first_start(rig: Rig, host: Host) -> None:
     staging, marker = volume.path / "import.partial", volume.path / "IMPORTED"
 
     def has_some_keys() -> bool:
-        return subprocess.run(["grep", "-rqsF", "bulk:", staging / "log"]).returncode == 0
+        return subprocess.run(["grep", "-rqsF", "bulk:", staging / "new/log"]).returncode == 0
 
     for moment, condition, pause in ("start", staging.exists, 0.01), ("middle", has_some_keys, 0.05), ("end", marker.exists, 0.001):
         process = host.start(volume.path, form)

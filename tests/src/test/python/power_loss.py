@@ -322,7 +322,7 @@ def restore(machine: Machine) -> Iterator[object]:
     source, writes = filled_node(machine)
     file = source.directory / "backup"
     machine.start("backup", "--to", file, "-p", source.port).finish()
-    work = "restore.partial/node"
+    work = "restore.partial/new"
     steps = [f"{work}/state/*/data.mdb", f"{work}/state/*/lock.mdb", f"{work}/log.new", f"{work}/log", "state", "log"]
     for step in itertools.cycle(range(len(steps))):
         machine.rig.kill_all()

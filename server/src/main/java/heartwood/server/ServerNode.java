@@ -25,6 +25,7 @@ import heartwood.server.founding.ClusterIds;
 import heartwood.server.local.NodeCommands;
 import heartwood.server.local.NodeServices;
 import heartwood.server.local.ReportCommand;
+import heartwood.server.recovery.SelfRepair;
 import heartwood.server.replication.apply.FailedEntry;
 import heartwood.server.start.CannotStartException;
 import heartwood.server.start.FirstStart;
@@ -98,7 +99,7 @@ public final class ServerNode implements AutoCloseable {
    * cluster-peers}; an interrupt ends the wait.
    *
    * @param configFile the file that CONFIG REWRITE writes, or null
-   * @throws StartException if the node must not or cannot start. Its data is unchanged then
+   * @throws StartException if the node must not or cannot start. It has lost no data then
    */
   public static ServerNode start(ServerConfig config, @Nullable Path configFile) {
     return start(config, configFile, Clock.systemUTC());
@@ -117,11 +118,14 @@ public final class ServerNode implements AutoCloseable {
       ServerConfig config, @Nullable Path configFile, Clock clock, Runnable beforeFailedStop) {
     requireStartable(config);
     try {
+      NodeData.finishInterrupted(config);
       NodeData data =
           NodeData.exists(config)
-              ? NodeData.open(config, new LeaderSearch(config))
+              ? SelfRepair.open(config, new LeaderSearch(config))
               : FirstStart.createData(config);
-      return start(config, configFile, clock, data, beforeFailedStop);
+      ServerNode node = start(config, configFile, clock, data, beforeFailedStop);
+      SelfRepair.onStarted(config);
+      return node;
     } catch (UnusableDirectoryException | CannotStartException e) {
       throw new StartException(String.valueOf(e.getMessage()), e);
     }

@@ -2,6 +2,7 @@ package heartwood.tools;
 
 import heartwood.server.BuildInfo;
 import heartwood.server.StartException;
+import heartwood.server.directory.UnusableDirectoryException;
 import heartwood.storage.FileFault;
 import heartwood.storage.StorageException;
 import heartwood.tools.backup.ArchiveCommand;
@@ -222,7 +223,9 @@ public final class Main implements Runnable {
       err.println("heartwood: " + failure.getMessage());
       return failure.exitCode();
     }
-    if (e instanceof StartException || e instanceof StorageException.Unsupported) {
+    if (e instanceof StartException
+        || e instanceof UnusableDirectoryException
+        || e instanceof StorageException.Unsupported) {
       err.println("heartwood: " + e.getMessage());
     } else if (e instanceof IOException || e instanceof UncheckedIOException) {
       err.println("heartwood: " + FileFault.describe(e));

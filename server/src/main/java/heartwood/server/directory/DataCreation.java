@@ -32,12 +32,23 @@ final class DataCreation {
       throw new StorageException.WrongDirectory(directory + ": is a file, not a directory");
     } else if (!Files.isWritable(directory)) {
       throw new StorageException.WrongDirectory(
-          directory + ": not a writable directory" + OwnerAdvice.of(directory));
+          directory + ": not a writable directory" + FileOwner.advice(directory));
     }
   }
 
   static void requireMayCreate(ServerConfig config, Path directory) {
-    RecoveryMark.requireNoneCutShort(directory);
+    if (NodeFile.RESTORE_WORK.isIn(directory)) {
+      throw new UnusableDirectoryException(
+          "dir "
+              + directory
+              + ": a restore is running, or was interrupted. Let it finish, or run heartwood restore again.");
+    }
+    if (NodeFile.RECOVERY_WORK.isIn(directory)) {
+      throw new UnusableDirectoryException(
+          "dir "
+              + directory
+              + ": a recovery was interrupted, and log.recovered is incomplete. No recovery has moved the log: put it back, and run heartwood recover again.");
+    }
     if (ListenAddress.hasPeers(config)) {
       return; // The peers decide.
     }
@@ -47,8 +58,8 @@ final class DataCreation {
       throw new UnusableDirectoryException(
           "dir %s: the node's data is missing, and Redis' files lack all writes since their import. If an import was interrupted, start heartwood redis-server again. Otherwise restore a backup into another directory, or delete %s to import Redis' files again."
                   .formatted(directory, RedisFiles.IMPORTED)
-              + (Files.exists(directory.resolve("state"))
-                  ? " " + SalvageMarks.advice(directory)
+              + (Files.exists(NodeFile.STATE.in(directory))
+                  ? " " + SalvageAdvice.of(directory)
                   : ""));
     } else if (ClusterIds.expected(config).isPresent()) {
       throw new UnusableDirectoryException(
@@ -86,18 +97,18 @@ final class DataCreation {
 
   static NodeData create(
       ServerConfig config, Path directory, NodeIdentity identity, Configuration configuration) {
-    if (!Files.notExists(directory.resolve("log"))) { // A volume may have been mounted meanwhile.
+    if (!Files.notExists(NodeFile.LOG.in(directory))) { // A volume may have been mounted meanwhile.
       throw new UnusableDirectoryException(
           "dir "
               + directory
               + ": a log already exists, or the directory cannot be read. Start the node again.");
     }
     StateFiles.create(
-        directory.resolve("state"),
+        NodeFile.STATE.in(directory),
         new Applied(0, 0, 0, 0, 0, ConfigurationCodec.encode(configuration)),
         NodeData.stateOptions(config));
     LmdbLogStore log =
-        LmdbLogStore.create(directory.resolve("log"), identity, NodeData.logOptions(config));
+        LmdbLogStore.create(NodeFile.LOG.in(directory), identity, NodeData.logOptions(config));
     return DataOpening.open(config, directory, identity, log, RunningMark.set(directory));
   }
 

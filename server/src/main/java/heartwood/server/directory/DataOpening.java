@@ -31,25 +31,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Opens a data directory, and begins the repair of what is damaged. Stateless.
+ * Opens a data directory, and carries out those steps of the {@link StartPlan} that need peers.
+ * Stateless.
  *
  * <pre>
- *   found                      with nodes that can repair it          without them
- *   a doubtful RunningMark     check the whole state first            the same
- *   log damaged                copy it, salvage it, become a suspect  refuse
- *   log unreadable, or no      salvage it if the others have a        refuse
- *     space for the copy         leader, and otherwise refuse
- *   log older than the state   become a suspect                       warn
- *   state damaged or missing   put it aside, and get a snapshot       refuse
- *   state unreadable, twice    the same                               refuse
- *   sound state put aside      take it back                           take it back
- *   state condemned            refuse                                 refuse
+ *   a doubtful RunningMark     check the whole state first
+ *   a failed read              try once more, before it counts as damage
+ *   log older than the state   become a suspect; without peers, warn
+ *   sound state put aside      take it back
  * </pre>
  *
- * <p>After a refusal, {@code SelfRepair} may rebuild the state of a node without peers. {@link
- * NodeData#noteDamage} leaves the marks for the next start. Raft's {@code LogRepair} replaces
- * single entries while the node runs, and {@link FileWatch} looks after what was put aside. A
- * supervisor repeats a refused start, so the node returns when the cause has passed.
+ * <p>{@link NodeData#noteDamage} leaves the marks for the next start. Raft's {@code LogRepair}
+ * replaces single entries while the node runs, and {@link FileWatch} looks after what was put
+ * aside.
  */
 final class DataOpening {
   private static final Logger logger = LoggerFactory.getLogger(DataOpening.class);
@@ -60,7 +54,7 @@ final class DataOpening {
 
   static NodeData reopenMarked(ServerConfig config, Path directory, NodeData.Peers peers) {
     RunningMark mark;
-    DirectoryLock lock = DirectoryLock.acquire(directory.resolve("log"));
+    DirectoryLock lock = DirectoryLock.acquire(NodeFile.LOG.in(directory));
     try {
       mark = RunningMark.set(directory);
     } finally {
@@ -91,7 +85,7 @@ final class DataOpening {
           withSecondTry(
               () ->
                   LmdbLogStore.open(
-                      directory.resolve("log"),
+                      NodeFile.LOG.in(directory),
                       identity -> requireOurs(config, directory, identity),
                       NodeData.logOptions(config)));
     } catch (LogException.Corrupt damage) {
@@ -118,35 +112,15 @@ final class DataOpening {
    */
   private static LmdbLogStore salvageLog(
       ServerConfig config, Path directory, LogException.Corrupt damage, NodeData.Peers peers) {
-    LogSalvage salvage = LogSalvage.of(directory.resolve("log"), NodeData.logOptions(config));
-    if (salvage == null || !salvage.isRepairable()) {
-      if (DiskFault.mayPass(damage)) {
-        throw damage;
-      }
-      if (membersInState(config, directory).members().size() == 1) {
-        throw new UnusableDirectoryException(
-            "dir "
-                + directory
-                + ": the log cannot be read ("
-                + damage.getMessage()
-                + "). Acknowledged writes may be missing, so the node does not start. "
-                + SalvageMarks.advice(directory),
-            damage);
-      }
-      throw new UnusableDirectoryException(
-          "dir "
-              + directory
-              + ": the log cannot be read ("
-              + damage.getMessage()
-              + "). Acknowledged writes may be missing, and no other nodes can repair this log, so"
-              + " the node does not start. If it is the only node, "
-              + (salvage == null ? "" : "keep what is intact with heartwood recover --salvage, or ")
-              + "restore a backup. Otherwise replace it. "
-              + replacement(config),
-          damage);
+    LogSalvage salvage = LogSalvage.of(NodeFile.LOG.in(directory), NodeData.logOptions(config));
+    StartPlan plan = planFor(damage, salvage != null && salvage.isRepairable(), config);
+    if (salvage == null || plan.step() != StartPlan.Step.REPAIR_LOG) {
+      throw DiskFault.mayPass(damage)
+          ? damage
+          : new UnusableDirectoryException(plan.refusal(), damage);
     }
     requireOurs(config, directory, salvage.identity());
-    boolean isCopied = LogCopy.tryPutAside(directory.resolve("log"), salvage.isSuspect());
+    boolean isCopied = LogCopy.tryPutAside(NodeFile.LOG.in(directory), salvage.isSuspect());
     if ((DiskFault.mayPass(damage) || !isCopied)
         && !peers.haveLeader(salvage.identity(), membersInState(config, directory))) {
       throw new UnusableDirectoryException(
@@ -166,7 +140,7 @@ final class DataOpening {
 
   private static Configuration membersInState(ServerConfig config, Path directory) {
     try (StateDirectory state =
-            StateDirectory.open(directory.resolve("state"), NodeData.stateOptions(config));
+            StateDirectory.open(NodeFile.STATE.in(directory), NodeData.stateOptions(config));
         LmdbTables tables = state.openTables()) {
       return ConfigurationCodec.decode(VersionedStore.appliedOf(tables).configuration());
     } catch (StorageException e) {
@@ -174,18 +148,11 @@ final class DataOpening {
     }
   }
 
-  /** Tells the operator how to replace this node. */
-  private static String replacement(ServerConfig config) {
-    if (ListenAddress.hasPeers(config)) {
-      return "Move the contents of the directory away and start the node: it joins under a new number. If a majority of the cluster is lost, see heartwood recover.";
-    }
-    int number = config.get(Directives.NODE_ID);
-    return "Remove the node with heartwood cluster remove "
-        + number
-        + " (or RAFT REMOVE "
-        + number
-        + " on another node), and add a new one with heartwood cluster add (or RAFT ADD). If a"
-        + " majority of the cluster is lost, see heartwood recover.";
+  /** {@code SelfRepair} looks closer at a refused node, which may be alone. */
+  private static StartPlan planFor(
+      RuntimeException damage, boolean canPeersRepair, ServerConfig config) {
+    StartPlan.Need need = canPeersRepair ? StartPlan.Need.PEERS : StartPlan.Need.OPERATOR;
+    return StartPlan.of(damage, need, StartPlan.Origin.OWN, config);
   }
 
   private static void requireOurs(ServerConfig config, Path directory, NodeIdentity identity) {
@@ -224,7 +191,7 @@ final class DataOpening {
     StateFiles files = null;
     try {
       new FoundingFile(directory).delete();
-      files = openState(config, directory.resolve("state"), log, mark);
+      files = openState(config, NodeFile.STATE.in(directory), log, mark);
       Applied applied = files.store().applied();
       maybeSuspectStaleLog(directory, files, log);
       if (!applied.isLost() && LogVerdict.reconcile(applied, log) == LogVerdict.DISCARD) {
@@ -234,16 +201,17 @@ final class DataOpening {
       }
       return new NodeData(directory, identity, log, files, mark);
     } catch (StorageException.Corrupt damage) {
-      boolean isReplaceable =
-          damage instanceof StorageException.Condemned || hasOthers(config, log);
+      String refusal = planFor(damage, hasOthers(config, log), config).refusal();
       log.close();
       throw new UnusableDirectoryException(
-          "dir "
-              + directory
-              + ": the state cannot be used ("
-              + damage.getMessage()
-              + "), so the node does not start. The log and the votes are sound. "
-              + (isReplaceable ? replacement(config) : SalvageMarks.advice(directory)),
+          refusal.isEmpty() // Even an empty state cannot be opened.
+              ? "dir "
+                  + directory
+                  + ": "
+                  + damage.getMessage()
+                  + ". "
+                  + StartPlan.replacement(config)
+              : refusal,
           damage);
     } catch (RuntimeException e) {
       if (files != null) {
@@ -281,10 +249,8 @@ final class DataOpening {
       ServerConfig config, Path path, LmdbLogStore log, RunningMark mark) {
     try {
       return withSecondTry(() -> openCheckedFiles(config, path, log, mark));
-    } catch (StorageException.Condemned wrong) {
-      throw wrong;
     } catch (StorageException.Corrupt damage) {
-      if (!hasOthers(config, log)) {
+      if (planFor(damage, hasOthers(config, log), config).step() != StartPlan.Step.FETCH_STATE) {
         throw damage;
       }
       logger.error(
@@ -376,7 +342,7 @@ final class DataOpening {
         && (last == null ? isOneOfSeveral : last.members().size() > 1);
   }
 
-  private static @Nullable Configuration lastConfiguration(LmdbLogStore log) {
+  static @Nullable Configuration lastConfiguration(LmdbLogStore log) {
     Configuration last = null;
     try {
       for (long index = log.baseIndex() + 1; index <= log.lastIndex(); ) {

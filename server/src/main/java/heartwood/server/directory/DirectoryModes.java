@@ -12,7 +12,6 @@ import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -29,10 +28,6 @@ public final class DirectoryModes {
   private static final int OTHERS_WRITE = 022;
   private static final int OTHERS_ENTER = 011;
 
-  private static final Pattern OURS =
-      Pattern.compile(
-          "(log|state)(\\.new)?|log\\.recovered|log-before-recovery.*|recoveries\\.txt|RUNNING|METERED|(PASSWORD|FOUNDING|CONFIGURED|RECENT).*");
-
   private DirectoryModes() {}
 
   static void tighten(ServerConfig config) {
@@ -41,7 +36,7 @@ public final class DirectoryModes {
       return;
     }
     List<Path> children = Directories.list(directory);
-    List<Path> ours = children.stream().filter(DirectoryModes::isOurs).toList();
+    List<Path> ours = NodeFile.list(directory, file -> file.mode() == NodeFile.Mode.ENFORCED);
     List<Path> changed = new ArrayList<>();
     boolean isShared =
         isSticky(directory)
@@ -95,9 +90,5 @@ public final class DirectoryModes {
     } catch (IOException | UnsupportedOperationException e) {
       return 0;
     }
-  }
-
-  private static boolean isOurs(Path child) {
-    return OURS.matcher(String.valueOf(child.getFileName())).matches();
   }
 }

@@ -50,11 +50,11 @@ public final class FileWatch {
   public void step() {
     checkLog();
     mayHaveOldFiles =
-        mayHaveOldFiles && SalvageMarks.updateWarning(data.directory(), data.warnings());
+        mayHaveOldFiles && SalvageAdvice.updateWarning(data.directory(), data.warnings());
     if (mayHaveLogAside
         && (data.log().suspectTerm() == 0
             || (needsSpace.getAsBoolean() && hasLeader.getAsBoolean()))) {
-      LogCopy.discard(data.directory().resolve("log"));
+      LogCopy.discard(NodeFile.LOG.in(data.directory()));
       mayHaveLogAside = false;
     }
     if (hasLeader.getAsBoolean()) {

@@ -33,7 +33,7 @@ public final class FoundingFile {
 
   public FoundingFile(Path directory) {
     this.directory = directory;
-    this.file = directory.resolve("FOUNDING");
+    this.file = NodeFile.FOUNDING.in(directory);
   }
 
   /**

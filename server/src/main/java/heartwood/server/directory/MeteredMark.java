@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
  * heap before the node opens its data, so it looks at this file. Stateless.
  */
 public final class MeteredMark {
-  private static final String FILE = "METERED";
+  private static final String FILE = NodeFile.METERED.fileName();
 
   private MeteredMark() {}
 
@@ -25,7 +25,7 @@ public final class MeteredMark {
   public static boolean isMetered(ServerConfig config) {
     Path directory = Path.of(config.get(Directives.DIR));
     return Feature.COMMAND_BUDGET.isIn(config.get(Directives.CLUSTER_VERSION_MAX))
-        && (Files.exists(directory.resolve(FILE)) || !Files.exists(directory.resolve("log")));
+        && (Files.exists(directory.resolve(FILE)) || !Files.exists(NodeFile.LOG.in(directory)));
   }
 
   /** A failure is only logged, because the node works without the file. */

@@ -1,9 +1,13 @@
 package heartwood.server.directory;
 
+import heartwood.raft.log.HardState;
+import heartwood.raft.log.LogBatch;
 import heartwood.raft.log.LogException;
 import heartwood.raft.log.NodeIdentity;
 import heartwood.raft.message.Configuration;
 import heartwood.raft.message.ConfigurationCodec;
+import heartwood.raft.message.EntryKind;
+import heartwood.raft.message.LogEntry;
 import heartwood.raft.message.Member;
 import heartwood.raft.message.NodeId;
 import heartwood.server.config.Directives;
@@ -11,8 +15,10 @@ import heartwood.server.config.ListenAddress;
 import heartwood.server.config.LiveConfig;
 import heartwood.server.config.MemberAddress;
 import heartwood.server.config.ServerConfig;
+import heartwood.server.replication.EntryFormat;
 import heartwood.server.replication.apply.ReplicatedKeyspace;
 import heartwood.server.report.StandingWarnings;
+import heartwood.server.version.Feature;
 import heartwood.storage.Directories;
 import heartwood.storage.DirectoryLock;
 import heartwood.storage.DiskFault;
@@ -25,6 +31,7 @@ import heartwood.storage.version.VersionedStore;
 import java.io.File;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -32,34 +39,17 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * A node's data directory: its identity, its log and its state.
- *
- * <pre>
- *   dir/log/            the journal: the newest records; LMDB: entries, votes, identity
- *   dir/log/damaged/    the files of a damaged log, until it is repaired: {@link LogCopy}
- *   dir/state/          LMDB: the state at one applied index, and a file that names the current one
- *   dir/RUNNING         exists while a process uses the directory, and after a crash: {@link RunningMark}
- *   dir/METERED         exists if a heap below 1 GB is enough for the log: {@link MeteredMark}
- *   dir/PASSWORD        the last password that was set while the cluster was running
- *   dir/CONFIGURED      the users and shared settings of a drop-in's last start
- *   dir/BACKUP          when the last backup was made, and how far the archive reaches
- *   dir/RECENT          the events and charts of the dashboard; nothing depends on it
- *   dir/IMPORTED        exists if the data began as that of a Redis here: {@link RedisFiles}
- *   dir/DUMPED          in a drop-in, which dumps and append-only files the node knows
- *   dir/ORIGIN          identifies the files of a drop-in, to recognize a copy
- *   dir/before-salvage-N  the old files of a salvage: {@link SalvageMarks}
- *   dir/FOUNDING        exists only while the node founds a cluster: {@link FoundingFile}
- * </pre>
+ * A node's data directory: its identity, its log and its state. {@link NodeFile} lists its files.
  *
  * <p>A directory is created once, with an explicit setting ({@link DataCreation}). An existing one
  * is opened, or refused if it belongs to another node ({@link DataOpening}).
  */
 public final class NodeData {
-  /** The logs that a recovery keeps, and the copies that an interrupted one leaves behind. */
-  private static final String RECOVERY_LOGS =
-      "log-before-recovery(-\\d+)?|log\\.(salvaged|recovered).*";
+  private static final Logger logger = LoggerFactory.getLogger(NodeData.class);
 
   private final Path directory;
   private final NodeIdentity identity;
@@ -106,7 +96,7 @@ public final class NodeData {
     Path directory = directoryOf(config);
     try {
       DirectoryModes.tighten(config);
-      return Files.exists(directory.resolve("log"))
+      return Files.exists(NodeFile.LOG.in(directory))
           ? DataOpening.reopenMarked(config, directory, peers)
           : DataCreation.create(config, directory);
     } catch (LogException | StorageException | UncheckedIOException e) {
@@ -128,7 +118,25 @@ public final class NodeData {
 
   /** Whether the directory has a node's log. */
   public static boolean exists(ServerConfig config) {
-    return Files.exists(directoryOf(config).resolve("log"));
+    return Files.exists(NodeFile.LOG.in(directoryOf(config)));
+  }
+
+  /**
+   * See {@link Replacement#finishInterrupted}.
+   *
+   * @throws UnusableDirectoryException if a replacement is running, or cannot be finished
+   */
+  public static Replacement.@Nullable Finished finishInterrupted(ServerConfig config) {
+    try {
+      return Replacement.finishInterrupted(directoryOf(config));
+    } catch (StorageException | UncheckedIOException e) {
+      throw unusable(directoryOf(config), e);
+    }
+  }
+
+  /** Opens the log alone. */
+  public static LmdbLogStore openLog(ServerConfig config) {
+    return LmdbLogStore.open(NodeFile.LOG.in(directoryOf(config)), logOptions(config));
   }
 
   /**
@@ -138,17 +146,16 @@ public final class NodeData {
    */
   public static void requireAvailable(ServerConfig config) {
     Path directory = directoryOf(config);
-    if (Files.exists(directory.resolve(SalvageMarks.READY))) {
-      throw new UnusableDirectoryException(
-          "dir " + directory + ": a salvage was interrupted. " + SalvageMarks.advice(directory));
-    }
     try {
-      if (Files.exists(directory.resolve("log"))) {
-        DirectoryLock.acquire(directory.resolve("log")).close();
+      if (Replacement.isCommitted(directory)) {
+        return; // The start finishes it first.
+      }
+      if (Files.exists(NodeFile.LOG.in(directory))) {
+        DirectoryLock.acquire(NodeFile.LOG.in(directory)).close();
       } else {
         DataCreation.requireMayCreate(config, directory);
         DataCreation.requireWritable(directory);
-        StateFiles.requireUnused(directory.resolve("state"), stateOptions(config));
+        StateFiles.requireUnused(NodeFile.STATE.in(directory), stateOptions(config));
       }
     } catch (StorageException | UncheckedIOException e) {
       throw unusable(directory, e);
@@ -164,10 +171,18 @@ public final class NodeData {
     return Path.of(config.get(Directives.DIR)).toAbsolutePath().normalize();
   }
 
-  private static UnusableDirectoryException unusable(Path directory, RuntimeException cause) {
+  /** Explains a failure to the operator. */
+  public static UnusableDirectoryException unusable(Path directory, RuntimeException cause) {
     String disk = DiskFault.describe(directory, cause);
-    return new UnusableDirectoryException(
-        "dir " + directory + ": " + (disk == null ? FileFault.describe(cause) : disk), cause);
+    String reason = disk == null ? FileFault.describe(cause) : disk;
+    if (cause.getCause() instanceof AccessDeniedException denied && denied.getFile() != null) {
+      Path file = Path.of(denied.getFile());
+      while (!Files.exists(file) && file.getParent() != null) { // Its folder may be closed.
+        file = file.getParent();
+      }
+      reason += ". The node cannot use " + file + FileOwner.advice(file);
+    }
+    return new UnusableDirectoryException("dir " + directory + ": " + reason, cause);
   }
 
   /** The address of this node in the configuration, or null. */
@@ -226,7 +241,7 @@ public final class NodeData {
 
   /** The size of the log's files, which keep space for more entries. May block. */
   public long logFileBytes() {
-    return bytesOf(directory().resolve("log").toFile());
+    return bytesOf(NodeFile.LOG.in(directory()).toFile());
   }
 
   /** A file that is deleted meanwhile counts as empty. */
@@ -260,6 +275,30 @@ public final class NodeData {
   /** The cluster's configuration in the state at the start. The log may contain a later one. */
   public Configuration configuration() {
     return configuration;
+  }
+
+  /** Whether the newest membership in the files has no other member. Reads the log. */
+  public boolean isAlone() {
+    Configuration logged = DataOpening.lastConfiguration(log);
+    return (logged == null ? configuration : logged).members().size() == 1;
+  }
+
+  /**
+   * Logs a gap in the revisions of a copy, before the node starts. The source of the copy may have
+   * gone on, and clients may have stored its revisions as fencing tokens. A member gets those
+   * revisions from its leader instead. Durable on return.
+   */
+  public void maybeSkipRevisions(ServerConfig config) {
+    if (Feature.COPY_GAPS.isIn(config.get(Directives.CLUSTER_VERSION_MAX)) && isAlone()) {
+      long term = Math.max(log.hardState().currentTerm(), store().applied().term()) + 1;
+      byte[] gap = EntryFormat.revisionGap(System.currentTimeMillis());
+      log.write(
+          new LogBatch(
+              List.of(new LogEntry(log.lastIndex() + 1, term, EntryKind.COMMANDS, gap)),
+              new HardState(term, null, log.hardState().commitIndex())));
+      logger.info(
+          "data is a copy, skipping the revisions that its source may have used dir={}", directory);
+    }
   }
 
   /** The address of this node: from its own settings, or from the cluster's configuration. */
@@ -308,10 +347,10 @@ public final class NodeData {
     for (Throwable cause = failure; isAlone && cause != null; cause = cause.getCause()) {
       if (cause instanceof StorageException.Corrupt) {
         return " The next start rebuilds the state if that loses nothing. "
-            + SalvageMarks.advice(directory);
+            + SalvageAdvice.of(directory);
       }
       if (cause instanceof LogException.Corrupt) {
-        return " " + SalvageMarks.advice(directory);
+        return " " + SalvageAdvice.of(directory);
       }
     }
     return "";
@@ -336,8 +375,8 @@ public final class NodeData {
   }
 
   /**
-   * Deletes the snapshots, and what repairs and recoveries have put aside. Returns the copies of
-   * the state that are still in use.
+   * Deletes the snapshots, and the old files of repairs and replacements. Returns the copies of the
+   * state that are still in use.
    */
   List<Path> discardOldCopies() {
     if (log.suspectTerm() != 0) {
@@ -348,10 +387,10 @@ public final class NodeData {
       present.withdraw();
       present.discardReceived();
     }
-    LogCopy.discard(directory.resolve("log"));
-    SalvageMarks.leftovers(directory).forEach(Directories::delete);
-    Directories.list(directory).stream()
-        .filter(child -> String.valueOf(child.getFileName()).matches(RECOVERY_LOGS))
+    LogCopy.discard(NodeFile.LOG.in(directory));
+    NodeFile.list(
+            directory,
+            file -> file.lifetime() == NodeFile.Lifetime.UNTIL_ERASED && file.holdsValues())
         .forEach(Directories::delete);
     Directories.sync(directory);
     return files.discardStatesAside();

@@ -9,9 +9,7 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A file in the log's directory that describes the recovery that wrote the log. The recovery writes
- * it last, so a log with this file is complete. The file stays in the directory when that is
- * renamed. Immutable.
+ * A file in the log's directory that describes the recovery that wrote the log. Immutable.
  *
  * <pre>
  *   log/RECOVERY   UTF-8: the new cluster's name, and below it the line for recoveries.txt
@@ -22,11 +20,6 @@ import org.jspecify.annotations.Nullable;
  * @param line a description of the recovery
  */
 public record RecoveryMark(String clusterName, String line) {
-  /** The directory in which a recovery writes the new log, before it replaces the old one. */
-  public static final String UNFINISHED = "log.recovered";
-
-  /** The directory in which a restore builds the node's files. */
-  public static final String RESTORING = "restore.partial";
 
   private static final String FILE = "RECOVERY";
 
@@ -58,32 +51,11 @@ public record RecoveryMark(String clusterName, String line) {
   }
 
   /**
-   * Throws if a recovery was interrupted between its two renames. All data still exists then, so
-   * the node must not start with a new log, and need not be replaced. Also throws during a restore.
-   */
-  static void requireNoneCutShort(Path directory) {
-    if (Files.exists(directory.resolve(RESTORING))) {
-      throw new UnusableDirectoryException(
-          "dir "
-              + directory
-              + ": a restore is running, or was interrupted. Let it finish, or run heartwood restore again.");
-    }
-    if (Files.exists(directory.resolve(UNFINISHED))) {
-      throw new UnusableDirectoryException(
-          "dir "
-              + directory
-              + ": a recovery was interrupted, and the log is in "
-              + UNFINISHED
-              + ". Run heartwood recover again: it continues from there.");
-    }
-  }
-
-  /**
    * Explains why a log belongs to a different cluster from the configured one. Empty if the reason
    * is unknown.
    */
   static String renamed(Path directory) {
-    RecoveryMark mark = RecoveryMark.read(directory.resolve("log"));
+    RecoveryMark mark = RecoveryMark.read(NodeFile.LOG.in(directory));
     return mark == null
         ? ""
         : " A recovery has made cluster "

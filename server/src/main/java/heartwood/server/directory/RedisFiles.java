@@ -19,7 +19,7 @@ public final class RedisFiles {
   private static final Logger logger = LoggerFactory.getLogger(RedisFiles.class);
 
   /** The file that marks a directory whose Redis files {@code heartwood redis-server} imported. */
-  public static final String IMPORTED = "IMPORTED";
+  public static final String IMPORTED = NodeFile.IMPORTED.fileName();
 
   private static final int TAIL_BYTES = 4096;
 

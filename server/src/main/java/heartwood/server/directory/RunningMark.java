@@ -57,7 +57,7 @@ final class RunningMark {
 
   /** Creates the file. The process must already own the directory. */
   static RunningMark set(Path directory) {
-    Path file = directory.resolve("RUNNING");
+    Path file = NodeFile.RUNNING.in(directory);
     try {
       String found = Files.exists(file) ? read(file) : null;
       boolean isCheckWanted = found != null && (endedInDoubt(found) || hasCrashed(file, found));

@@ -147,7 +147,7 @@ public final class StateFiles implements AutoCloseable {
                   ? " belongs to a node that had lost its state"
                   : " holds the state of index " + index)
               + ", but its log is missing. In a cluster, replace the node, with an empty directory. If this is the only node, restore a backup, or salvage it. "
-              + SalvageMarks.advice(path.resolveSibling("")));
+              + SalvageAdvice.of(path.resolveSibling("")));
     }
   }
 

@@ -1,7 +1,6 @@
 package heartwood.server.export;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
 
 import heartwood.rdb.RdbFormat;
@@ -9,6 +8,7 @@ import heartwood.server.config.DumpSettings;
 import heartwood.server.config.ServerConfig;
 import heartwood.server.directory.DiskSpace;
 import heartwood.server.directory.RedisFiles;
+import heartwood.server.directory.Replacement;
 import heartwood.server.export.DumpRecord.Kind;
 import heartwood.server.replication.apply.StateSpace.Dumps;
 import heartwood.storage.Directories;
@@ -76,17 +76,20 @@ public final class DumpFiles {
     base = baseOf(settings);
     record = new DumpRecord(directory);
     if (!record.tryRead()) {
-      adopt();
+      adopt(false);
       noteOrigin(directory.resolve(NodeExports.FILE + OF_REDIS));
     }
   }
 
   /** Takes over the files that were imported, and the dump of an earlier release. */
-  private void adopt() throws IOException {
+  private void adopt(boolean isAllImported) throws IOException {
     List<Path> files = new ArrayList<>(filesOf(settings));
     files.add(directory.resolve(NodeExports.FILE));
     for (Path file : files.stream().distinct().filter(Files::isReadable).toList()) {
-      if (isByHeartwood(file) || RedisFiles.isImported(directory, file)) {
+      if (isByHeartwood(file)
+          || (isAllImported
+              ? filesOf(settings).contains(file)
+              : RedisFiles.isImported(directory, file))) {
         if (record.kindOf(file) == null) {
           record.add(Kind.FOUND, file, file);
         }
@@ -179,12 +182,13 @@ public final class DumpFiles {
   }
 
   /**
-   * To be called when an import is committed, so that no present file counts as put back.
+   * Writes the record for an import into the folder of its new files. No present file then counts
+   * as put back.
    *
    * @param isDumpCurrent whether Redis would load the imported data from these files
    */
-  public void onImported(boolean isDumpCurrent) throws IOException {
-    adopt();
+  public void onImported(Path newFiles, boolean isDumpCurrent) throws IOException {
+    adopt(true);
     Path loaded = directory.resolve(LOAD);
     for (Path file : Files.isDirectory(loaded) ? Directories.list(loaded) : List.of(loaded)) {
       noteOrigin(file);
@@ -192,7 +196,7 @@ public final class DumpFiles {
     record.disown();
     record.incarnation = -1;
     record.revision = isDumpCurrent ? DumpRecord.IMPORTED : DumpRecord.LOADED;
-    record.write();
+    record.writeTo(newFiles);
   }
 
   /** Whether a drop-in has run in a directory. */
@@ -279,7 +283,7 @@ public final class DumpFiles {
     List<Path> files = filesIn(place, settings);
     boolean isFolder = place.equals(folder);
     String suffix = isByHeartwood(isFolder ? settings.manifest() : place) ? ".kept" : OF_REDIS;
-    Path kept = freeName(directory, nameOf(place) + (isPutBack ? PUT_BACK : suffix));
+    Path kept = Replacement.freeName(directory, nameOf(place) + (isPutBack ? PUT_BACK : suffix));
     record.write(); // A full disk must fail here, or each attempt would add a name.
     Path draft = directory.resolve("dump.rdb.kept.partial");
     Directories.delete(draft);
@@ -311,15 +315,6 @@ public final class DumpFiles {
       }
       Directories.sync(name);
     }
-  }
-
-  /** The name itself, or the first of NAME-2, NAME-3 and so on that is not in use. */
-  public static Path freeName(Path directory, String name) {
-    Path path = directory.resolve(name);
-    for (int number = 2; Files.exists(path, NOFOLLOW_LINKS); number++) {
-      path = directory.resolve(name + "-" + number);
-    }
-    return path;
   }
 
   /**

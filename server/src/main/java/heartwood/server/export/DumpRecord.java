@@ -104,14 +104,18 @@ final class DumpRecord {
   }
 
   void write() throws IOException {
+    writeTo(directory);
+  }
+
+  void writeTo(Path folder) throws IOException {
     long millis = (System.currentTimeMillis() - 1000) | 1; // Neither cp nor tar gives this time.
     List<String> text = new ArrayList<>();
     text.add(
         "%s %s %s %s %s %s 0 0"
             .formatted(millis, revision, origin, incarnation, originVersion, dumpMode));
     lines.forEach(line -> text.add(line.kind + " " + line.modifiedMillis + " " + line.fingerprint));
-    ConfigFile.replace(directory.resolve(FILE), text);
-    Files.setLastModifiedTime(directory.resolve(FILE), FileTime.fromMillis(millis));
+    ConfigFile.replace(folder.resolve(FILE), text);
+    Files.setLastModifiedTime(folder.resolve(FILE), FileTime.fromMillis(millis));
   }
 
   /** Notes the contents that a file has, or is about to get from a draft. */

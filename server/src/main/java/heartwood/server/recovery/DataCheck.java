@@ -3,10 +3,11 @@ package heartwood.server.recovery;
 import heartwood.raft.log.LogException;
 import heartwood.raft.log.NodeIdentity;
 import heartwood.raft.message.LogEntry;
-import heartwood.server.StartException;
-import heartwood.server.config.Directives;
 import heartwood.server.config.ServerConfig;
+import heartwood.server.directory.FileOwner;
 import heartwood.server.directory.NodeData;
+import heartwood.server.directory.NodeFile;
+import heartwood.server.directory.UnusableDirectoryException;
 import heartwood.storage.FileFault;
 import heartwood.storage.StorageException;
 import heartwood.storage.lmdb.LmdbLogStore;
@@ -38,31 +39,47 @@ public final class DataCheck {
    *
    * @param told receives the findings, line by line
    * @return whether the data is complete and a node can start from it
-   * @throws StartException if the data is missing, in use, or of another version
+   * @throws UnusableDirectoryException if the data is missing, in use, or of another version
    */
   public static boolean run(ServerConfig config, Consumer<String> told) {
-    Path directory = Path.of(config.get(Directives.DIR)).toAbsolutePath().normalize();
-    if (!Files.isDirectory(directory.resolve("log"))) {
-      throw new StartException(
+    try {
+      NodeData.finishInterrupted(config);
+      if (check(config, told)) {
+        return true;
+      }
+      boolean isRepairable = SelfRepair.isRepairableCopy(config);
+      if (isRepairable) {
+        told.accept(
+            "this is a copy of a running node. A start repairs it, to one moment from during the copy");
+      }
+      return isRepairable;
+    } finally {
+      FileOwner.keep(NodeData.directoryOf(config));
+    }
+  }
+
+  private static boolean check(ServerConfig config, Consumer<String> told) {
+    Path directory = NodeData.directoryOf(config);
+    if (!Files.isDirectory(NodeFile.LOG.in(directory))) {
+      throw new UnusableDirectoryException(
           "dir "
               + directory
               + " has no node's data: name the node's configuration file, or its directory with"
               + " --dir");
     }
-    try (LmdbLogStore log =
-        LmdbLogStore.open(directory.resolve("log"), NodeData.logOptions(config))) {
+    try (LmdbLogStore log = NodeData.openLog(config)) {
       NodeIdentity identity = log.identity();
       told.accept(
           String.format(
               "%s: data of %s, cluster %016x, incarnation %016x",
               directory, identity.nodeId(), identity.clusterId(), identity.incarnation()));
       boolean isSound = checkLog(log, told);
-      return checkState(config, directory.resolve("state"), log, told) && isSound;
+      return checkState(config, NodeFile.STATE.in(directory), log, told) && isSound;
     } catch (LogException.Corrupt damage) {
       told.accept("log: damaged: " + damage.getMessage());
       return false;
     } catch (LogException | StorageException e) {
-      throw new StartException(FileFault.describe(e), e);
+      throw new UnusableDirectoryException(FileFault.describe(e), e);
     }
   }
 

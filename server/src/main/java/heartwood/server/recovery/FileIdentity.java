@@ -2,9 +2,13 @@ package heartwood.server.recovery;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import heartwood.server.config.ConfigFile;
+import heartwood.server.directory.NodeFile;
+import heartwood.server.directory.StartPlan.Origin;
 import heartwood.storage.Directories;
 import heartwood.storage.FileFault;
 import heartwood.storage.PrivateFiles;
+import heartwood.storage.lmdb.BirthTime;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -16,20 +20,25 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells a copy of a running drop-in from the files that the node itself has left. Stateless.
+ * Tells a copy of a drop-in's files from those that the node itself has left. The answer is a hint:
+ * it may miss a copy, and the operator can then declare one. Stateless.
  *
  * <pre>
  *   dir/ORIGIN.anchor   empty, created at each start
- *   dir/ORIGIN          four lines: the anchor's ctime, its mtime, some inode numbers, a checksum
+ *   dir/ORIGIN          four lines: the anchor's ctime, its mtime, some inode numbers, a checksum;
+ *                       or one word during a start: "copy" or "checking"
  * </pre>
  *
- * No tool can copy a ctime, but chown changes it too. Inode numbers change in a copy, but on some
- * file systems also with a remount. So only both together prove a copy. Devices and paths do not
- * count, because they change with a reboot or a new container.
+ * No tool can copy a ctime, but chown changes it too. An anchor that was created after its record
+ * is a copy. Where the file system has no birth times, new inode numbers stand in for that. A copy
+ * into the emptied folder may get the old ones, and is then missed.
  */
 final class FileIdentity {
   private static final Logger logger = LoggerFactory.getLogger(FileIdentity.class);
-  private static final String FILE = "ORIGIN";
+  private static final String FILE = NodeFile.ORIGIN.fileName();
+  private static final List<String> COPY = List.of("copy");
+  private static final List<String> CHECKING = List.of("checking");
+
   private static final String ANCHOR = "ORIGIN.anchor";
 
   private FileIdentity() {}
@@ -48,6 +57,24 @@ final class FileIdentity {
     }
   }
 
+  /** The files count as a copy until {@link #forget}. Durable on return. */
+  static void noteCopy(Path directory) {
+    note(directory, COPY);
+  }
+
+  /** The files count as the node's own until {@link #forget}. */
+  static void noteCheck(Path directory) {
+    note(directory, CHECKING);
+  }
+
+  private static void note(Path directory, List<String> word) {
+    try {
+      ConfigFile.replace(directory.resolve(FILE), word);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
   static void forget(Path directory) {
     try {
       Files.deleteIfExists(directory.resolve(FILE));
@@ -57,32 +84,34 @@ final class FileIdentity {
     }
   }
 
-  static boolean isCopy(Path directory) {
+  /**
+   * @param isDropIn whether a running node would have left a record, so that its absence is a sign
+   */
+  static Origin originOf(Path directory, boolean isDropIn) {
     List<String> then = recorded(directory);
     List<String> now = describe(directory);
-    return wasRunning(directory)
-        && !then.isEmpty()
-        && !now.isEmpty()
-        && Instant.parse(now.get(0)).isAfter(Instant.parse(then.get(0)))
-
-        // tar may get the old inodes, but it truncates the mtime.
-        && (!now.get(2).equals(then.get(2))
-            || Instant.parse(now.get(1)).isBefore(Instant.parse(then.get(1))));
+    if (then.equals(COPY)
+        || (then.size() > 1 && !now.isEmpty() && provesCopy(directory, then, now))) {
+      return wasRunning(directory) ? Origin.LIVE_COPY : Origin.STOPPED_COPY;
+    }
+    boolean hasChanged = then.isEmpty() ? isDropIn : !then.equals(now) && !then.equals(CHECKING);
+    return hasChanged && wasRunning(directory) ? Origin.UNSURE : Origin.OWN;
   }
 
-  /** Whether the files need the full check. The source may have stopped during the copy. */
-  static boolean mayBeCopy(Path directory, boolean isDropIn) {
-    List<String> then = recorded(directory);
-    return then.isEmpty() ? isDropIn && wasRunning(directory) : !then.equals(describe(directory));
-  }
-
-  static boolean isRecorded(Path directory) {
-    return !recorded(directory).isEmpty();
+  private static boolean provesCopy(Path directory, List<String> then, List<String> now) {
+    Instant recordedAt = Instant.parse(then.get(0));
+    if (!Instant.parse(now.get(0)).isAfter(recordedAt)) {
+      return false;
+    }
+    Instant born = BirthTime.of(directory.resolve(ANCHOR));
+    boolean hasOtherInodes = !now.get(2).equals(then.get(2));
+    boolean isTruncatedByTar = Instant.parse(now.get(1)).isBefore(Instant.parse(then.get(1)));
+    return born == null ? hasOtherInodes || isTruncatedByTar : born.isAfter(recordedAt);
   }
 
   private static boolean wasRunning(Path directory) {
     try {
-      return !Files.readString(directory.resolve("RUNNING"), ISO_8859_1).contains("failed");
+      return !Files.readString(NodeFile.RUNNING.in(directory), ISO_8859_1).contains("failed");
     } catch (IOException missing) {
       return false;
     }
@@ -91,6 +120,9 @@ final class FileIdentity {
   private static List<String> recorded(Path directory) {
     try {
       List<String> lines = Files.readAllLines(directory.resolve(FILE));
+      if (lines.equals(COPY) || lines.equals(CHECKING)) {
+        return lines;
+      }
       return lines.size() == 4 && lines.get(3).equals("" + lines.subList(0, 3).hashCode())
           ? lines.subList(0, 3)
           : List.of();

@@ -1,8 +1,9 @@
 package heartwood.server.recovery;
 
-import heartwood.server.StartException;
 import heartwood.server.config.ServerConfig;
+import heartwood.server.directory.NodeData;
 import heartwood.server.directory.RecoveryMark;
+import heartwood.server.directory.UnusableDirectoryException;
 import heartwood.server.report.HotKeys.Options;
 import java.io.UncheckedIOException;
 import java.util.List;
@@ -20,7 +21,7 @@ final class InterruptedRecovery implements Recovery {
   InterruptedRecovery(
       RecoveryFiles files, RecoveryMark mark, ServerConfig config, Options options) {
     if (!mark.line().endsWith(SkippedEntries.note(options.skippedIndexes()))) {
-      throw new StartException(
+      throw new UnusableDirectoryException(
           "an earlier recovery is not finished. Finish it without --skip-entry and --reset-time, and then recover again. It did: "
               + mark.line());
     }
@@ -54,16 +55,18 @@ final class InterruptedRecovery implements Recovery {
   public List<String> carryOut(String newClusterId) {
     requireSameName(newClusterId);
     try {
-      files.finish(mark);
+      if (!files.isNoted(mark)) {
+        files.note(mark.line());
+      }
     } catch (UncheckedIOException e) {
-      throw files.explain(e);
+      throw NodeData.unusable(files.directory(), e);
     }
     return RecoveredLog.maybeApply(config, files, options);
   }
 
   private void requireSameName(String newClusterId) {
     if (!newClusterId.equals(mark.clusterName())) {
-      throw new StartException(
+      throw new UnusableDirectoryException(
           String.format(
               "dir %s: an earlier recovery, as cluster %s, is not finished. Run heartwood recover"
                   + " with --new-cluster-id %s, and put cluster-id %s into the node's configuration,"

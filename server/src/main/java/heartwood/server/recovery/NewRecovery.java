@@ -10,11 +10,13 @@ import heartwood.raft.message.ConfigurationCodec;
 import heartwood.raft.message.EntryKind;
 import heartwood.raft.message.LogEntry;
 import heartwood.raft.message.Member;
-import heartwood.server.StartException;
 import heartwood.server.config.Directives;
 import heartwood.server.config.ServerConfig;
 import heartwood.server.directory.NodeData;
+import heartwood.server.directory.NodeFile;
 import heartwood.server.directory.RecoveryMark;
+import heartwood.server.directory.Replacement;
+import heartwood.server.directory.UnusableDirectoryException;
 import heartwood.server.founding.ClusterIds;
 import heartwood.server.replication.EntryFormat;
 import heartwood.server.report.HotKeys.Options;
@@ -27,6 +29,7 @@ import heartwood.storage.snapshot.LogVerdict;
 import heartwood.storage.snapshot.StateDirectory;
 import heartwood.storage.version.VersionedStore;
 import java.io.UncheckedIOException;
+import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
@@ -80,7 +83,7 @@ final class NewRecovery implements Recovery {
     this.foundLastIndex = log.lastIndex();
     this.verdict = LogVerdict.judge(applied, log);
     if (verdict == LogVerdict.REFUSE) {
-      throw new StartException(
+      throw new UnusableDirectoryException(
           String.format(
               "dir %s: entries are missing between the state and the log: the state ends with entry"
                   + " %d, the log begins after entry %d. Recover from another surviving node, or"
@@ -104,7 +107,7 @@ final class NewRecovery implements Recovery {
   static NewRecovery of(ServerConfig config, RecoveryFiles files, Options options) {
     Applied applied = appliedOf(config, files);
     if (applied.isLost()) {
-      throw new StartException(
+      throw new UnusableDirectoryException(
           "dir "
               + files.directory()
               + ": the state is lost, and the node was waiting for a snapshot from its leader. Recover from another surviving node, or restore a backup.");
@@ -143,7 +146,7 @@ final class NewRecovery implements Recovery {
         return VersionedStore.appliedOf(tables);
       }
     } catch (StorageException.Corrupt damage) {
-      throw new StartException(
+      throw new UnusableDirectoryException(
           "dir "
               + files.directory()
               + ": the state cannot be used ("
@@ -233,25 +236,28 @@ final class NewRecovery implements Recovery {
   public List<String> carryOut(String newClusterId) {
     long newId = NodeData.clusterId(newClusterId);
     if (ClusterIds.haveSameName(newId, identity.clusterId())) {
-      throw new StartException("the new cluster needs a name that differs from the old one");
+      throw new UnusableDirectoryException(
+          "the new cluster needs a name that differs from the old one");
     }
     if (newClusterId.isBlank() || newClusterId.indexOf('\n') >= 0) {
-      throw new StartException("the new cluster's name must be one line, and not empty");
+      throw new UnusableDirectoryException(
+          "the new cluster's name must be one line, and not empty");
     }
-    try {
-      files.removeUnfinished();
-      write(newId);
+    try (Replacement next = new Replacement(files.directory(), Replacement.Kind.RECOVERY)) {
+      Path log = NodeFile.LOG.in(next.folder());
+      write(newId, log);
       RecoveryMark mark =
           new RecoveryMark(newClusterId, line(newClusterId, newId) + skipped.note());
-      mark.write(files.recovered());
-      files.finish(mark);
+      mark.write(log);
+      files.note(mark.line(), next.folder());
+      next.commit();
     } catch (LogException | StorageException | UncheckedIOException e) {
-      throw files.explain(e);
+      throw NodeData.unusable(files.directory(), e);
     }
     return RecoveredLog.maybeApply(config, files, options);
   }
 
-  private void write(long newId) {
+  private void write(long newId, Path target) {
     NodeIdentity renewed =
         new NodeIdentity(newId, identity.nodeId(), new SecureRandom().nextLong() & Long.MAX_VALUE);
     long term = Math.max(hardState.currentTerm(), applied.term()) + 1;
@@ -262,8 +268,7 @@ final class NewRecovery implements Recovery {
             files.log(), applied, NodeData.logOptions(config), options.maySalvage())) {
       LmdbLogStore old = survivor.store();
       requireAsFound(old);
-      try (LmdbLogStore fresh =
-          LmdbLogStore.create(files.recovered(), renewed, NodeData.logOptions(config))) {
+      try (LmdbLogStore fresh = LmdbLogStore.create(target, renewed, NodeData.logOptions(config))) {
         fresh.reset(applied.index(), applied.term());
         HardState meanwhile = new HardState(term, null, applied.index());
         for (long next = applied.index() + 1; next < index; next = fresh.lastIndex() + 1) {
@@ -299,7 +304,7 @@ final class NewRecovery implements Recovery {
    */
   private void requireAsFound(LmdbLogStore log) {
     if (log.lastIndex() != foundLastIndex || !log.hardState().equals(hardState)) {
-      throw new StartException(
+      throw new UnusableDirectoryException(
           String.format(
               "dir %s: the node has run since the plan was made: its log ends with entry %d"
                   + " (expected: %d). Stop the node, and run heartwood recover again.",
@@ -312,7 +317,7 @@ final class NewRecovery implements Recovery {
     @Nullable Member told = NodeData.addressOf(config, identity.nodeId());
     Member self = told == null ? before.member(identity.nodeId()) : told;
     if (self == null) {
-      throw new StartException(
+      throw new UnusableDirectoryException(
           "cluster-members must have the address of node " + identity.nodeId().number());
     }
     return self;

@@ -1,12 +1,13 @@
 package heartwood.server.recovery;
 
 import heartwood.raft.log.LogException;
-import heartwood.server.StartException;
 import heartwood.server.command.Moment;
 import heartwood.server.command.Timeline;
 import heartwood.server.command.script.ScriptThread;
 import heartwood.server.config.ServerConfig;
+import heartwood.server.directory.FileOwner;
 import heartwood.server.directory.NodeData;
+import heartwood.server.directory.UnusableDirectoryException;
 import heartwood.server.keyspace.limit.HeapTooSmallException;
 import heartwood.storage.StorageException;
 import heartwood.storage.lmdb.LmdbLogStore;
@@ -46,10 +47,12 @@ final class RecoveredLog {
             StateDirectory.open(files.state(), NodeData.stateOptions(config))) {
       ScriptThread.run(() -> recovered.apply(log, directory));
     } catch (LogException | StorageException | UncheckedIOException e) {
-      throw files.explain(e);
-    } catch (StartException | HeapTooSmallException e) {
-      throw new StartException(
+      throw NodeData.unusable(files.directory(), e);
+    } catch (UnusableDirectoryException | HeapTooSmallException e) {
+      throw new UnusableDirectoryException(
           e.getMessage() + "\nThe new log is in place. Recover again, under another name.", e);
+    } finally {
+      FileOwner.keep(files.directory());
     }
     return recovered.report;
   }

@@ -2,11 +2,14 @@ package heartwood.server.recovery;
 
 import heartwood.raft.log.LogException;
 import heartwood.raft.log.NodeIdentity;
-import heartwood.server.StartException;
 import heartwood.server.config.Directives;
 import heartwood.server.config.ServerConfig;
+import heartwood.server.directory.FileOwner;
 import heartwood.server.directory.NodeData;
+import heartwood.server.directory.NodeFile;
 import heartwood.server.directory.RecoveryMark;
+import heartwood.server.directory.Replacement;
+import heartwood.server.directory.UnusableDirectoryException;
 import heartwood.server.founding.ClusterIds;
 import heartwood.storage.StorageException;
 import heartwood.storage.lmdb.LmdbLogStore;
@@ -27,8 +30,9 @@ import org.jspecify.annotations.Nullable;
  * possible number of these. Committed entries that this node never received are lost. A log is
  * dropped only if a normal start would also drop it, because it does not continue from the state.
  *
- * <p>If a run is interrupted, the next one finishes it, under the name from the first run. {@link
- * RecoveryFiles} explains how.
+ * <p>The new log has the entries that the state lacks, a membership of this node alone, and a new
+ * incarnation. Its new cluster id keeps the old members away. If a run is interrupted after its
+ * commit, the next one finishes it, under the name from the first run.
  *
  * <p>Confined.
  */
@@ -46,7 +50,7 @@ public sealed interface Recovery permits NewRecovery, InterruptedRecovery {
    * Reads a node's data. Makes only the changes that a normal start makes, and changes no log
    * entry.
    *
-   * @throws StartException if the node is running, or its data cannot start a cluster
+   * @throws UnusableDirectoryException if the node is running, or its data cannot start a cluster
    */
   static Recovery of(ServerConfig config) {
     return of(config, new Options(false, Set.of(), false));
@@ -56,12 +60,19 @@ public sealed interface Recovery permits NewRecovery, InterruptedRecovery {
     RecoveryFiles files =
         new RecoveryFiles(Path.of(config.get(Directives.DIR)).toAbsolutePath().normalize());
     try {
-      RecoveryMark begun = files.cutShort(config.get(Directives.CLUSTER_ID));
+      Replacement.Finished finished = NodeData.finishInterrupted(config);
+      RecoveryMark begun =
+          finished != null && finished.kind() == Replacement.Kind.RECOVERY
+              ? RecoveryMark.read(files.log())
+              : files.cutShort(config.get(Directives.CLUSTER_ID));
+      if (!NodeData.exists(config) && NodeFile.RECOVERY_WORK.isIn(files.directory())) {
+        NodeData.requireAvailable(config); // It explains that.
+      }
       return begun == null
           ? NewRecovery.of(config, files, options)
           : new InterruptedRecovery(files, begun, config, options);
     } catch (LogException.Corrupt e) {
-      throw new StartException(
+      throw new UnusableDirectoryException(
           "dir "
               + files.directory()
               + ": "
@@ -72,7 +83,9 @@ public sealed interface Recovery permits NewRecovery, InterruptedRecovery {
                   : " With --salvage, the entries before the damage are kept."),
           e);
     } catch (LogException | StorageException | UncheckedIOException e) {
-      throw files.explain(e);
+      throw NodeData.unusable(files.directory(), e);
+    } finally {
+      FileOwner.keep(files.directory());
     }
   }
 
@@ -80,11 +93,12 @@ public sealed interface Recovery permits NewRecovery, InterruptedRecovery {
    * Whether the directory has the data of a cluster with another name, or an unfinished recovery.
    * Does not open the state, which a node that is not to be recovered may repair by itself.
    *
-   * @throws StartException if the node is running, or its log cannot be read
+   * @throws UnusableDirectoryException if the node is running, or its log cannot be read
    */
   static boolean isNeeded(ServerConfig config, String newClusterId) {
     RecoveryFiles files = new RecoveryFiles(NodeData.directoryOf(config));
     try {
+      NodeData.finishInterrupted(config);
       if (files.cutShort("") != null) {
         return true;
       }
@@ -94,7 +108,7 @@ public sealed interface Recovery permits NewRecovery, InterruptedRecovery {
       long clusterId = identityOf(files, config).clusterId();
       return !ClusterIds.haveSameName(clusterId, NodeData.clusterId(newClusterId));
     } catch (LogException | StorageException | UncheckedIOException e) {
-      throw files.explain(e);
+      throw NodeData.unusable(files.directory(), e);
     }
   }
 
@@ -121,7 +135,7 @@ public sealed interface Recovery permits NewRecovery, InterruptedRecovery {
    * Describes what was found and what the recovery will do, in sentences for the operator who must
    * decide.
    *
-   * @throws StartException if an earlier run used another name
+   * @throws UnusableDirectoryException if an earlier run used another name
    */
   List<String> plan(String newClusterId);
 
@@ -131,7 +145,7 @@ public sealed interface Recovery permits NewRecovery, InterruptedRecovery {
    * @param newClusterId the new cluster's name, which the node's configuration must contain from
    *     now on
    * @return what the operator must know in addition to the plan
-   * @throws StartException if the recovery is impossible, or impossible under this name
+   * @throws UnusableDirectoryException if the recovery is impossible, or impossible under this name
    */
   List<String> carryOut(String newClusterId);
 }

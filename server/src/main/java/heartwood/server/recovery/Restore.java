@@ -5,7 +5,6 @@ import heartwood.raft.log.LogBatch;
 import heartwood.raft.log.NodeIdentity;
 import heartwood.raft.message.ConfigurationCodec;
 import heartwood.raft.message.EntryKind;
-import heartwood.server.StartException;
 import heartwood.server.auth.PasswordFile;
 import heartwood.server.command.Moment;
 import heartwood.server.command.Timeline;
@@ -14,12 +13,16 @@ import heartwood.server.config.Directives;
 import heartwood.server.config.ServerConfig;
 import heartwood.server.directory.MeteredMark;
 import heartwood.server.directory.NodeData;
+import heartwood.server.directory.NodeFile;
+import heartwood.server.directory.Replacement;
+import heartwood.server.directory.UnusableDirectoryException;
 import heartwood.server.founding.ClusterIds;
 import heartwood.server.keyspace.CommandContext;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.history.Pins;
 import heartwood.server.keyspace.settings.HistorySettings;
 import heartwood.server.replication.EntryFormat;
+import heartwood.server.threads.Daemons;
 import heartwood.server.types.DataTypes;
 import heartwood.server.users.PasswordChange;
 import heartwood.storage.Applied;
@@ -75,20 +78,25 @@ public final class Restore implements AutoCloseable {
   private final ServerConfig config;
   private final RestoredCluster cluster;
   private final long oldClusterId;
-  private final RestoreFiles files;
+  private final Replacement files;
+  private final Thread cleaner;
   private final StateDirectory directory;
   private @Nullable RestoredState state;
 
   /**
    * @param config of the node that will run the directory
-   * @throws StartException if the directory is not empty, or the configuration does not fit
+   * @throws UnusableDirectoryException if the directory is not empty, or the configuration does not
+   *     fit
    */
   public Restore(ServerConfig config, long oldClusterId) {
     this.config = config;
     this.oldClusterId = oldClusterId;
     cluster = RestoredCluster.of(config, oldClusterId);
-    files = new RestoreFiles(NodeData.directoryOf(config));
-    directory = StateDirectory.create(files.work().resolve("state"), NodeData.stateOptions(config));
+    files = new Replacement(NodeData.directoryOf(config), Replacement.Kind.RESTORE);
+    cleaner = new Thread(files::close, "remove-partial-restore");
+    Runtime.getRuntime().addShutdownHook(cleaner);
+    directory =
+        StateDirectory.create(NodeFile.STATE.in(files.folder()), NodeData.stateOptions(config));
   }
 
   /** Where the caller writes the state of the backup. */
@@ -98,7 +106,7 @@ public final class Restore implements AutoCloseable {
 
   /** A place for a temporary file of the caller. */
   public Path scratchFile() {
-    return files.work().resolve("scratch");
+    return files.folder().resolve("scratch");
   }
 
   /**
@@ -123,7 +131,7 @@ public final class Restore implements AutoCloseable {
     UserTable users = UserTable.of(Objects.requireNonNull(state).store().read());
     boolean isLineInUse = users.defaultUser().replacedChange() < 0;
     if (change.number() > 0 || (isLineInUse && !change.requirepass().isEmpty())) {
-      PasswordFile.restore(files.work(), change, config);
+      PasswordFile.restore(files.folder(), change, config);
     }
   }
 
@@ -147,7 +155,8 @@ public final class Restore implements AutoCloseable {
    * Makes the replayed state that of a new cluster. The directory is complete on return.
    *
    * @param mayMissKeys whether a moment before the backup may lack keys that have no history
-   * @throws StartException if the backup does not have the moment, or a time has no keys
+   * @throws UnusableDirectoryException if the backup does not have the moment, or a time has no
+   *     keys
    */
   public Result found(long nowMillis, boolean mayMissKeys) {
     RestoredState restored = Objects.requireNonNull(state);
@@ -156,19 +165,19 @@ public final class Restore implements AutoCloseable {
     boolean isPinned = tryPin(restored.store(), moment, nowMillis);
     Result result = result(restored, settled, nowMillis, isPinned);
     if (restored.endsAtTime() && result.keys() == 0 && result.omissions().isEmpty()) {
-      throw new StartException(
+      throw new UnusableDirectoryException(
           "the cluster held no key at that time. If you do mean an empty cluster, use --at @"
               + moment.revision()
               + ".");
     }
     restored.store().checkpoint();
-    MeteredMark.update(files.work(), restored.store());
-    writeLog(files.work(), cluster.identity(), restored.applied(), config);
+    MeteredMark.update(files.folder(), restored.store());
+    writeLog(files.folder(), cluster.identity(), restored.applied(), config);
     closeStore();
     Directories.sync(directory.dataFile());
     Directories.sync(directory.current());
     directory.close();
-    new RecoveryFiles(files.work())
+    new RecoveryFiles(files.folder())
         .note(
             String.format(
                 "RESTORE revision %d of cluster %s as cluster %s%s",
@@ -176,7 +185,7 @@ public final class Restore implements AutoCloseable {
                 ClusterIds.text(oldClusterId),
                 ClusterIds.text(cluster.identity().clusterId()),
                 restored.skipped().note()));
-    files.publish();
+    files.commit();
     return result;
   }
 
@@ -254,7 +263,7 @@ public final class Restore implements AutoCloseable {
   static void writeLog(
       Path directory, NodeIdentity identity, Applied applied, ServerConfig config) {
     try (LmdbLogStore log =
-        LmdbLogStore.create(directory.resolve("log"), identity, NodeData.logOptions(config))) {
+        LmdbLogStore.create(NodeFile.LOG.in(directory), identity, NodeData.logOptions(config))) {
       log.reset(applied.index(), applied.term());
       log.write(new LogBatch(List.of(), new HardState(applied.term(), null, applied.index())));
     }
@@ -270,6 +279,7 @@ public final class Restore implements AutoCloseable {
 
   @Override
   public void close() {
+    Daemons.tryRemoveHook(cleaner);
     try (files) {
       closeStore();
       directory.close();

@@ -4,11 +4,11 @@ import heartwood.raft.log.NodeIdentity;
 import heartwood.raft.message.Configuration;
 import heartwood.raft.message.Member;
 import heartwood.raft.message.NodeId;
-import heartwood.server.StartException;
 import heartwood.server.config.Directives;
 import heartwood.server.config.ListenAddress;
 import heartwood.server.config.ServerConfig;
 import heartwood.server.directory.NodeData;
+import heartwood.server.directory.UnusableDirectoryException;
 import heartwood.server.founding.ClusterIds;
 import java.security.SecureRandom;
 import java.util.List;
@@ -20,22 +20,22 @@ import java.util.List;
 record RestoredCluster(NodeIdentity identity, Configuration configuration) {
   /**
    * @param config of the node that will run the restored directory
-   * @throws StartException if the node could meet the old cluster under the same id, or if other
-   *     nodes with this configuration could found a second cluster
+   * @throws UnusableDirectoryException if the node could meet the old cluster under the same id, or
+   *     if other nodes with this configuration could found a second cluster
    */
   static RestoredCluster of(ServerConfig config, long oldClusterId) {
     if (ClusterIds.expected(config).isPresent()) {
-      throw new StartException(
+      throw new UnusableDirectoryException(
           "a restore founds a cluster with a new id: remove cluster-expect-id");
     }
     if (config.get(Directives.CLUSTER_MEMBERS).size() > 1) {
-      throw new StartException(
+      throw new UnusableDirectoryException(
           "the restored cluster begins with one node: list only this one in cluster-members, and add the others later");
     }
     SecureRandom random = new SecureRandom();
     long clusterId = clusterId(config, random.nextLong());
     if (clusterId == oldClusterId) {
-      throw new StartException(
+      throw new UnusableDirectoryException(
           "cluster-id "
               + config.get(Directives.CLUSTER_ID)
               + " is the name of the old cluster, whose nodes must not reach the restored one: choose another");

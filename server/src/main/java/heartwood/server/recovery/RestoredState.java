@@ -2,11 +2,11 @@ package heartwood.server.recovery;
 
 import heartwood.raft.message.EntryKind;
 import heartwood.raft.message.LogEntry;
-import heartwood.server.StartException;
 import heartwood.server.command.Moment;
 import heartwood.server.command.Timeline;
 import heartwood.server.config.LiveConfig;
 import heartwood.server.config.ServerConfig;
+import heartwood.server.directory.UnusableDirectoryException;
 import heartwood.server.keyspace.CommandContext;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.RevisionGaps;
@@ -90,7 +90,7 @@ public final class RestoredState {
   /**
    * Applies as much of an entry as lies before the moment. Ignores an entry that the state has.
    *
-   * @throws StartException if entries are missing before it, or it cannot be applied
+   * @throws UnusableDirectoryException if entries are missing before it, or it cannot be applied
    */
   public void apply(LogEntry entry) {
     long nextIndex = applied().index() + 1;
@@ -98,7 +98,7 @@ public final class RestoredState {
       return;
     }
     if (entry.index() > nextIndex) {
-      throw new StartException(
+      throw new UnusableDirectoryException(
           "entries " + nextIndex + " to " + (entry.index() - 1) + " are missing");
     }
     LogEntry kept = skipped.filter(entry);
@@ -109,7 +109,7 @@ public final class RestoredState {
       if (failed == null || e instanceof HeapTooSmallException) {
         throw e;
       }
-      throw new StartException(
+      throw new UnusableDirectoryException(
           String.format(
               "entry %d cannot be applied (command: %s): %s. To go on without it, use --skip-entry %d.",
               failed.index(), failed.command(), failed.reason(), failed.index()),
@@ -201,7 +201,7 @@ public final class RestoredState {
     keyspace.load(store);
     RevisionGaps.Gap gap = keyspace.gaps().around(lastRevision);
     if (gap != null) {
-      throw new StartException(gap.explain(lastRevision));
+      throw new UnusableDirectoryException(gap.explain(lastRevision));
     }
   }
 

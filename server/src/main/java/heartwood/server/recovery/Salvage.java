@@ -1,16 +1,21 @@
 package heartwood.server.recovery;
 
+import static java.util.Objects.requireNonNull;
+
 import heartwood.raft.log.LogException;
 import heartwood.raft.log.NodeIdentity;
 import heartwood.raft.message.Configuration;
 import heartwood.raft.message.EntryKind;
-import heartwood.server.StartException;
 import heartwood.server.command.Moment;
 import heartwood.server.command.script.ScriptThread;
 import heartwood.server.config.Directives;
 import heartwood.server.config.ServerConfig;
+import heartwood.server.directory.FileOwner;
 import heartwood.server.directory.NodeData;
-import heartwood.server.directory.SalvageMarks;
+import heartwood.server.directory.Replacement;
+import heartwood.server.directory.StartPlan.Need;
+import heartwood.server.directory.StartPlan.Origin;
+import heartwood.server.directory.UnusableDirectoryException;
 import heartwood.server.founding.ClusterIds;
 import heartwood.server.keyspace.CommandContext;
 import heartwood.server.keyspace.Keyspace;
@@ -42,21 +47,11 @@ import org.jspecify.annotations.Nullable;
  * place. Closing removes what was not committed. Confined to one thread.
  */
 public final class Salvage implements AutoCloseable {
-  /** What the files allow. */
-  enum Need {
-    /** The files do not prove that the node is alone. */
-    PEERS,
-    /** A new state. The log stays, and nothing is lost. */
-    REBUILD,
-    /** A new log, which lacks only its end. */
-    TRUNCATION,
-    CONSENT
-  }
 
   private final ServerConfig config;
   private final Path directory;
   private final Consumer<String> progress;
-  private final SalvageFiles files;
+  private @Nullable Replacement files;
   private final List<AutoCloseable> opened = new ArrayList<>();
   private final SalvageSource source;
   private final boolean isLogSound;
@@ -74,13 +69,12 @@ public final class Salvage implements AutoCloseable {
     Path log = directory.resolve("log");
     Path state = directory.resolve("state");
     if (!Files.exists(log) && !Files.exists(state)) {
-      throw new StartException(
+      throw new UnusableDirectoryException(
           "dir " + directory + " has no node's data. For a local cluster, add --node.");
     }
-    files = new SalvageFiles(directory);
-    opened.add(files);
     try {
-      isCopy = FileIdentity.isCopy(directory);
+      Origin origin = FileIdentity.originOf(directory, false);
+      isCopy = origin == Origin.LIVE_COPY;
       FileRemains file = null;
       if (Files.exists(state)) {
         opened.add(DirectoryLock.acquire(state));
@@ -97,7 +91,7 @@ public final class Salvage implements AutoCloseable {
       IntactEntries entries = new IntactEntries(log);
       opened.add(entries);
       source = new SalvageSource(entries, file, progress);
-      if (!isCopy) {
+      if (!origin.isCopy()) {
         FileIdentity.forget(directory); // The damage is in place, and stays so in a later copy.
       }
     } catch (IOException | RuntimeException e) {
@@ -107,9 +101,7 @@ public final class Salvage implements AutoCloseable {
   }
 
   private static boolean isLogSound(ServerConfig config) {
-    try (LmdbLogStore log =
-        LmdbLogStore.open(
-            NodeData.directoryOf(config).resolve("log"), NodeData.logOptions(config))) {
+    try (LmdbLogStore log = NodeData.openLog(config)) {
       log.verify();
       return true;
     } catch (LogException.Corrupt damage) {
@@ -119,7 +111,7 @@ public final class Salvage implements AutoCloseable {
 
   Need need() {
     if (source.soleMember(config) == null) {
-      return Need.PEERS;
+      return Need.OPERATOR;
     } else if (source.losesRows() || source.hasGap()) {
       return Need.CONSENT;
     } else if (isLogSound) {
@@ -128,15 +120,21 @@ public final class Salvage implements AutoCloseable {
     return source.log.isJournalGapless() ? Need.TRUNCATION : Need.CONSENT;
   }
 
-  /** Says why the files of a copy are not one moment. */
-  String mismatch() {
-    return source.losesRows() || source.state() == null
-        ? "The state was copied while a checkpoint changed it"
-        : "Entries are missing before later ones, because the log changed while it was copied";
+  SalvageSource source() {
+    return source;
   }
 
-  static StartException impossible(String reason) {
-    return new StartException(
+  /** Whether the files were copied from a running node. */
+  boolean isCopy() {
+    return isCopy;
+  }
+
+  boolean isLogSound() {
+    return isLogSound;
+  }
+
+  static UnusableDirectoryException impossible(String reason) {
+    return new UnusableDirectoryException(
         "nothing can be salvaged: "
             + reason
             + ". Restore a backup or an RDB dump. The files are unchanged.");
@@ -154,20 +152,22 @@ public final class Salvage implements AutoCloseable {
   public List<String> prepare(Recovery.Options options) throws IOException {
     Configuration members = source.soleMember(config);
     if (members == null) {
-      throw new StartException(
+      throw new UnusableDirectoryException(
           "dir "
               + directory
               + ": its files do not prove that this node is the only member. Use heartwood recover CONFIG --new-cluster-id NAME, or restore a backup.");
     }
     if (!options.maySalvage() && need() != Need.REBUILD) {
-      throw new StartException("dir " + directory + " is damaged. Add --salvage.");
+      throw new UnusableDirectoryException("dir " + directory + " is damaged. Add --salvage.");
     }
     StateRemains remains = source.state();
     if (remains == null ? source.log.baseIndex() > 0 : remains.lostRowCount() == Long.MAX_VALUE) {
       throw impossible(
           "the state's file or its list of tables is lost, and the log no longer has its first entries");
     }
-    Path work = files.begin();
+    Replacement next = new Replacement(directory, Replacement.Kind.SALVAGE);
+    files = next;
+    Path work = next.folder();
     SalvageSpace.require(source, directory, options);
     List<String> lines = new ArrayList<>();
     try (StateDirectory state =
@@ -184,8 +184,7 @@ public final class Salvage implements AutoCloseable {
       }
       Directories.sync(state.current());
     }
-    files.requireMovable();
-    files.keepOwner(); // The user may end the process at the prompt.
+    next.requireCommittable();
     return lines;
   }
 
@@ -200,7 +199,7 @@ public final class Salvage implements AutoCloseable {
       salvaged.replay(state);
       state.skipped().requireAllFound(source.stateIndex(), state.applied().index());
       if (report.isAllInDoubt() && !options.maySalvage()) {
-        throw new StartException("the log does not replay to the last checkpoint.");
+        throw new UnusableDirectoryException("the log does not replay to the last checkpoint.");
       }
       if (need() == Need.REBUILD
           && !options.resetsTime()
@@ -215,7 +214,7 @@ public final class Salvage implements AutoCloseable {
               store.rules(), System.currentTimeMillis(), new SecureRandom().nextLong());
       state.append(state.applied().term() + 1, EntryKind.COMMANDS, renewal);
       salvaged.protectUsers(state);
-      if (files.keepDumps()) {
+      if (KeptDumps.link(directory, work.resolveSibling("dumps"))) {
         report.onOtherLoss(
             "The RDB dumps are kept with the old files, because they may hold what is lost.");
       }
@@ -229,7 +228,7 @@ public final class Salvage implements AutoCloseable {
       Keyspace result = Restore.load(store);
       result.begin(
           store.read(), new CommandContext(state.applied().stamp(), 0, state.applied().revision()));
-      return report.write(work.resolveSibling(SalvageMarks.REPORT), result);
+      return report.write(work.resolveSibling(Replacement.REPORT), result);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -257,19 +256,21 @@ public final class Salvage implements AutoCloseable {
 
   /** Durable on return. Returns the folder with the old files. */
   public Path commit() throws IOException {
-    return files.commit();
-  }
-
-  /**
-   * Finishes a committed salvage that was interrupted. Returns the folder with the old files, or
-   * null if there is no such salvage.
-   */
-  public static @Nullable Path maybeFinish(ServerConfig config) {
-    return SalvageFiles.maybeFinish(NodeData.directoryOf(config));
+    closeOldFiles();
+    return requireNonNull(requireNonNull(files).commit());
   }
 
   @Override
   public void close() throws IOException {
+    Replacement next = files;
+    try (next) {
+      closeOldFiles();
+    } finally {
+      FileOwner.keep(directory);
+    }
+  }
+
+  private void closeOldFiles() throws IOException {
     for (AutoCloseable each : opened) {
       try {
         each.close();
@@ -277,5 +278,6 @@ public final class Salvage implements AutoCloseable {
         throw new IOException(e.getMessage(), e);
       }
     }
+    opened.clear();
   }
 }

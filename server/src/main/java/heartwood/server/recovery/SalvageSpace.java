@@ -1,15 +1,18 @@
 package heartwood.server.recovery;
 
-import heartwood.server.StartException;
-import heartwood.server.directory.SalvageMarks;
+import heartwood.server.config.ServerConfig;
+import heartwood.server.directory.NodeData;
+import heartwood.server.directory.SalvageAdvice;
+import heartwood.server.directory.UnusableDirectoryException;
 import heartwood.server.keyspace.DeadRows;
 import heartwood.storage.DiskFault;
 import heartwood.storage.snapshot.StateRemains;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.stream.Collectors;
 
 /** Decides whether the new files of a salvage fit beside the old ones. Stateless. */
-final class SalvageSpace {
+public final class SalvageSpace {
   /** The last word of the command that goes on without history. */
   static final String DROP_HISTORY = "--drop-history";
 
@@ -22,7 +25,8 @@ final class SalvageSpace {
    * Keeps the rows of deleted values out of a copy without history, and checks the space for the
    * rest. The files of an interrupted run must be deleted by now.
    *
-   * @throws StartException if space is short. If history is the cause, it ends with a command
+   * @throws UnusableDirectoryException if space is short. If history is the cause, it ends with a
+   *     command
    */
   static void require(SalvageSource source, Path directory, Recovery.Options options) {
     StateRemains state = source.state();
@@ -42,21 +46,37 @@ final class SalvageSpace {
             directory, freeBytes >> 20, neededBytes >> 20, historyBytes >> 20);
     long missingBytes = neededBytes - historyBytes - freeBytes;
     if (missingBytes > 0) {
-      throw new StartException(
+      throw new UnusableDirectoryException(
           shortage
               + "Free space, or copy the folder to a larger disk. Without history, "
               + ((missingBytes >> 20) + 1)
               + " MB more would do.");
     }
-    throw new StartException(
+    throw new UnusableDirectoryException(
         shortage
             + "Free space, or go on without history. "
-            + SalvageMarks.advice(directory)
+            + SalvageAdvice.of(directory)
             + options.skippedIndexes().stream()
                 .map(index -> " --skip-entry " + index)
                 .collect(Collectors.joining())
             + (options.resetsTime() ? " --reset-time " : " ")
             + DROP_HISTORY);
+  }
+
+  /** Tells the operator of a stopped node how to free the space of its history. */
+  public static String advice(ServerConfig config) throws IOException {
+    try (Salvage old = new Salvage(config, step -> {})) {
+      StateRemains state = old.source().state();
+      if (state == null) {
+        return "Free space.";
+      }
+      state.markGarbage(new DeadRows(state::forEachCurrent)::includes);
+      return "History takes %d MB of the old data. Free space, or drop that history, delete the old files that this leaves, and start again. %s %s"
+          .formatted(
+              withBranches(state.historyBytes()) >> 20,
+              SalvageAdvice.of(NodeData.directoryOf(config)),
+              DROP_HISTORY);
+    }
   }
 
   private static long bytesOf(StateRemains state) {

@@ -1,14 +1,16 @@
 package heartwood.server.recovery;
 
 import heartwood.raft.log.LogException;
-import heartwood.server.ServerNode;
-import heartwood.server.StartException;
 import heartwood.server.config.ServerConfig;
 import heartwood.server.directory.NodeData;
-import heartwood.server.directory.SalvageMarks;
+import heartwood.server.directory.NodeFile;
+import heartwood.server.directory.SalvageAdvice;
+import heartwood.server.directory.StartPlan;
+import heartwood.server.directory.StartPlan.Need;
+import heartwood.server.directory.StartPlan.Origin;
+import heartwood.server.directory.StartPlan.Step;
 import heartwood.server.directory.StateFiles;
 import heartwood.server.directory.UnusableDirectoryException;
-import heartwood.server.founding.ClusterIds;
 import heartwood.storage.DiskFault;
 import heartwood.storage.FileFault;
 import heartwood.storage.StorageException;
@@ -19,87 +21,115 @@ import heartwood.storage.snapshot.StateDirectory;
 import heartwood.storage.version.VersionedStore;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Starts a node, and repairs what a node without peers may repair unasked. Stateless.
- *
- * <pre>
- *   state damaged or missing, and the log has what it lacks   rebuild the state
- *   a copy of a running drop-in                               check everything first
- *     and only the end of its log is missing                  salvage it
- *   any other damage                                          refuse, and name the command
- * </pre>
+ * Opens the data of a node for its start. It checks a copy first, and carries out those steps of
+ * the {@link StartPlan} that a node takes without peers. Stateless.
  */
 public final class SelfRepair {
   private static final Logger logger = LoggerFactory.getLogger(SelfRepair.class);
 
   private SelfRepair() {}
 
-  /** Must run before anything else looks at the directory. */
-  public static void finishInterrupted(ServerConfig config) {
+  /**
+   * @throws UnusableDirectoryException if the node must not or cannot start
+   */
+  public static NodeData open(ServerConfig config, NodeData.Peers peers) {
+    Path directory = NodeData.directoryOf(config);
     try {
-      Path kept = Salvage.maybeFinish(config);
-      if (kept != null) {
-        logger.warn("interrupted repair finished oldFiles={}", kept);
+      Origin origin = FileIdentity.originOf(directory, config.isDropIn());
+      if (origin != Origin.OWN) {
+        check(config, origin);
       }
-    } catch (InvalidPathException e) {
-      return; // The start explains that.
+      if (!origin.isCopy()) {
+        FileIdentity.forget(directory); // Further damage is in place, also in a later copy.
+      }
+      NodeData data = openOrRepair(config, peers, origin);
+      try {
+        if (origin.isCopy()) {
+          data.maybeSkipRevisions(config);
+          FileIdentity.forget(directory);
+        }
+        return data;
+      } catch (RuntimeException e) {
+        data.onFailedStart();
+        data.close();
+        throw e;
+      }
+    } catch (LogException | StorageException | UncheckedIOException e) {
+      throw NodeData.unusable(directory, e);
+    }
+  }
+
+  /** Lets the next start recognize a copy of a drop-in's files. Call it when the node runs. */
+  public static void onStarted(ServerConfig config) {
+    if (config.isDropIn()) {
+      FileIdentity.record(NodeData.directoryOf(config));
     }
   }
 
   /**
-   * @param start called once more after a repair
-   * @throws StartException if the node must not or cannot start
+   * Makes the next start treat the files of a stopped node as a copy, whatever their metadata says.
+   *
+   * @throws UnusableDirectoryException if the node is running, or is not alone
    */
-  public static ServerNode start(ServerConfig config, Supplier<ServerNode> start) {
-    ServerNode.requireStartable(config);
+  public static void declareCopy(ServerConfig config) throws IOException {
     Path directory = NodeData.directoryOf(config);
-    try {
-      if (NodeData.exists(config) && FileIdentity.mayBeCopy(directory, config.isDropIn())) {
-        logger.info("data may be a copy, checking the whole log and state dir={}", directory);
-        if (!FileIdentity.isRecorded(directory)) {
-          FileIdentity.record(
-              directory); // A probe that kills a long check must not do so for ever.
-        }
-        RuntimeException damage = findDamage(config, FileIdentity.isCopy(directory));
-        if (damage != null) {
-          tryRepair(config, damage);
-        }
+    try (Salvage salvage = new Salvage(config, step -> {})) {
+      if (salvage.need() == Need.OPERATOR) {
+        throw new UnusableDirectoryException(
+            "dir "
+                + directory
+                + ": its files do not prove that this node is the only member. Use heartwood recover CONFIG --new-cluster-id NAME.");
       }
-      FileIdentity.forget(
-          directory); // Any further damage is damage in place, also in a later copy.
-    } catch (LogException | StorageException | UncheckedIOException e) {
-      throw new RecoveryFiles(directory).explain(e);
+      FileIdentity.noteCopy(directory);
     }
-    ServerNode node;
-    try {
-      node = start.get();
-    } catch (StartException refusal) {
-      Throwable cause =
-          refusal.getCause() instanceof UnusableDirectoryException unusable
-              ? unusable.getCause()
-              : null;
-      if (!(cause instanceof StorageException.Corrupt damage) || !tryRepair(config, damage)) {
-        throw refusal;
-      }
-      node = start.get();
-    }
-    if (config.isDropIn()) {
-      FileIdentity.record(directory);
-    }
-    return node;
   }
 
-  private static @Nullable RuntimeException findDamage(ServerConfig config, boolean isCopy) {
-    Path state = NodeData.directoryOf(config).resolve("state");
+  private static void check(ServerConfig config, Origin origin) {
+    Path directory = NodeData.directoryOf(config);
+    logger.info("data may be a copy, checking the whole log and state dir={}", directory);
+    try {
+      if (origin.isCopy()) {
+        FileIdentity.noteCopy(directory); // A repair or a crash must not hide it.
+      } else {
+        FileIdentity.noteCheck(
+            directory); // A probe that kills a long check must not do so for ever.
+      }
+    } catch (UncheckedIOException e) { // The disk may be full.
+      logger.warn(
+          "file cannot be updated file={} reason=\"{}\"", NodeFile.ORIGIN, FileFault.describe(e));
+    }
+    RuntimeException damage = findDamage(config, origin == Origin.LIVE_COPY);
+    if (!origin.isCopy()) {
+      FileIdentity.forget(directory);
+    }
+    if (damage != null) {
+      tryRepair(config, damage, origin);
+    }
+  }
+
+  private static NodeData openOrRepair(ServerConfig config, NodeData.Peers peers, Origin origin) {
+    try {
+      return NodeData.open(config, peers);
+    } catch (UnusableDirectoryException refusal) {
+      if (!(refusal.getCause() instanceof RuntimeException damage)
+          || !(damage instanceof StorageException.Corrupt || damage instanceof LogException.Corrupt)
+          || !tryRepair(config, damage, origin)) {
+        throw refusal;
+      }
+      return NodeData.open(config, peers);
+    }
+  }
+
+  private static @Nullable RuntimeException findDamage(ServerConfig config, boolean isLiveCopy) {
+    Path state = NodeFile.STATE.in(NodeData.directoryOf(config));
     try {
       if (LostState.isMissing(state)) {
         return new StorageException.Corrupt(state + " holds no state");
@@ -107,43 +137,55 @@ public final class SelfRepair {
       StateFiles.readThrough(state, NodeData.stateOptions(config));
       try (StateDirectory directory = StateDirectory.open(state, NodeData.stateOptions(config));
           LmdbTables tables = directory.openTables();
-          LmdbLogStore log =
-              LmdbLogStore.open(state.resolveSibling("log"), NodeData.logOptions(config))) {
+          LmdbLogStore log = NodeData.openLog(config)) {
         long applied = VersionedStore.appliedOf(tables).index();
         if (applied < log.baseIndex()) {
           return new StorageException.Corrupt("the state ends before the log begins");
         }
         // In place, the running node drops a damaged entry that its state includes.
         NewRecovery.forEachEntry(
-            log, isCopy ? log.baseIndex() : applied, log.lastIndex(), entry -> {});
+            log, isLiveCopy ? log.baseIndex() : applied, log.lastIndex(), entry -> {});
         return null;
       }
     } catch (StorageException.Corrupt | LogException.Corrupt damage) {
-      if (DiskFault.mayPass(damage) && isCopy) {
+      if (DiskFault.mayPass(damage) && isLiveCopy) {
         throw damage;
       }
       return damage;
     }
   }
 
-  /** Returns false if the rules for a cluster apply. */
-  private static boolean tryRepair(ServerConfig config, RuntimeException damage) {
-    if (DiskFault.mayPass(damage) || damage instanceof StorageException.Condemned) {
+  /** Whether a start would accept the files as a copy of a running node, and repair them. */
+  static boolean isRepairableCopy(ServerConfig config) {
+    RuntimeException damage =
+        FileIdentity.originOf(NodeData.directoryOf(config), false) == Origin.LIVE_COPY
+            ? findDamage(config, true)
+            : null;
+    if (damage == null || !StartPlan.mayRepairAlone(damage)) {
       return false;
     }
-    Path directory = NodeData.directoryOf(config);
-    boolean isCopy = FileIdentity.isCopy(directory);
-    String reason;
+    try (Salvage salvage = new Salvage(config, step -> {})) {
+      return StartPlan.of(damage, salvage.need(), Origin.LIVE_COPY, config).step() != Step.REFUSE;
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** Returns false if the rules for a cluster apply. */
+  private static boolean tryRepair(ServerConfig config, RuntimeException damage, Origin origin) {
+    if (!StartPlan.mayRepairAlone(damage)) {
+      return false;
+    }
+    StartPlan plan;
     try (Salvage salvage =
         new Salvage(config, step -> logger.info("repair in progress step=\"{}\"", step))) {
-      Salvage.Need need = salvage.need();
-      if (need == Salvage.Need.PEERS) {
+      if (salvage.need() == Need.OPERATOR) {
         return false;
       }
-      if (need == Salvage.Need.REBUILD
-          || (need == Salvage.Need.TRUNCATION && isCopy && ClusterIds.expected(config).isEmpty())) {
+      plan = StartPlan.of(damage, salvage.need(), origin, config);
+      if (plan.step() != Step.REFUSE) {
         List<String> lines =
-            salvage.prepare(new Recovery.Options(need == Salvage.Need.TRUNCATION, Set.of(), false));
+            salvage.prepare(new Recovery.Options(plan.step() == Step.TRUNCATE, Set.of(), false));
         logger.warn(
             "files repaired damage=\"{}\" oldFiles={} result=\"{}\"",
             damage.getMessage(),
@@ -151,29 +193,20 @@ public final class SelfRepair {
             String.join(" ", lines));
         return true;
       }
-      reason =
-          isCopy && need == Salvage.Need.CONSENT
-              ? "This is a copy of a running node. "
-                  + salvage.mismatch()
-                  + ". Use another copy, or rename this copy's RDB dump to LOAD and start again."
-              : "A repair may lose data, so the node does not start.";
     } catch (IOException
         | UncheckedIOException
         | LogException
         | StorageException
-        | StartException e) {
-      reason = "The repair has failed: " + FileFault.describe(e);
+        | UnusableDirectoryException e) {
+      Path directory = NodeData.directoryOf(config);
+      String reason = FileFault.describe(e);
+      throw new UnusableDirectoryException(
+          "dir %s: %s. The repair has failed: %s".formatted(directory, damage.getMessage(), reason)
+              + (reason.endsWith(SalvageSpace.DROP_HISTORY)
+                  ? ""
+                  : " " + SalvageAdvice.of(directory)),
+          damage);
     }
-    throw new StartException(
-        "dir "
-            + directory
-            + ": "
-            + damage.getMessage()
-            + ". "
-            + reason
-            + (reason.endsWith(SalvageSpace.DROP_HISTORY)
-                ? ""
-                : " " + SalvageMarks.advice(directory)),
-        damage);
+    throw new UnusableDirectoryException(plan.refusal(), damage);
   }
 }

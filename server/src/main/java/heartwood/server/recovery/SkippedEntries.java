@@ -3,7 +3,6 @@ package heartwood.server.recovery;
 import heartwood.raft.message.EntryKind;
 import heartwood.raft.message.LogEntry;
 import heartwood.raft.message.MalformedException;
-import heartwood.server.StartException;
 import heartwood.server.command.Arguments;
 import heartwood.server.command.BlockedRetry;
 import heartwood.server.command.CarriedCommands;
@@ -11,6 +10,7 @@ import heartwood.server.command.CommandSpec;
 import heartwood.server.command.CommandTable;
 import heartwood.server.command.Timeline;
 import heartwood.server.command.spec.KeyPositions;
+import heartwood.server.directory.UnusableDirectoryException;
 import heartwood.server.replication.CommandHeader;
 import heartwood.server.replication.EntryFormat;
 import java.util.ArrayList;
@@ -47,7 +47,8 @@ final class SkippedEntries {
       return entry;
     }
     if (entry.kind() != EntryKind.COMMANDS) {
-      throw new StartException("entry " + entry.index() + " cannot be skipped: it has no commands");
+      throw new UnusableDirectoryException(
+          "entry " + entry.index() + " cannot be skipped: it has no commands");
     }
     List<String> lines = new ArrayList<>();
     skipped.put(entry.index(), lines);
@@ -122,7 +123,7 @@ final class SkippedEntries {
   void requireAllFound(long stateIndex, long lastIndex) {
     for (long index : indexes) {
       if (!skipped.containsKey(index)) {
-        throw new StartException(
+        throw new UnusableDirectoryException(
             "entry "
                 + index
                 + " cannot be skipped: "

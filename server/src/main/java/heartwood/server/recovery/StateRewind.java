@@ -1,10 +1,10 @@
 package heartwood.server.recovery;
 
-import heartwood.server.StartException;
 import heartwood.server.command.CommandException;
 import heartwood.server.command.Moment;
 import heartwood.server.command.SlicedRewind;
 import heartwood.server.command.Timeline;
+import heartwood.server.directory.UnusableDirectoryException;
 import heartwood.server.keyspace.CommandContext;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.limit.ImportRunningException;
@@ -30,7 +30,7 @@ final class StateRewind {
    * Finds a moment in the state's history.
    *
    * @param mayMissKeys whether to go on if the history lacks something
-   * @throws StartException if the history does not have the moment
+   * @throws UnusableDirectoryException if the history does not have the moment
    */
   StateRewind(VersionedStore store, Moment moment, boolean mayMissKeys) {
     this.store = store;
@@ -46,17 +46,17 @@ final class StateRewind {
     try {
       point = new Timeline(keyspace).find(moment, base.stamp());
     } catch (CommandException e) {
-      throw new StartException(tooEarly + ", and not in its history: " + e.reply());
+      throw new UnusableDirectoryException(tooEarly + ", and not in its history: " + e.reply());
     }
     if (point.revision() == 0) {
-      throw new StartException("the moment is before the cluster's first write");
+      throw new UnusableDirectoryException("the moment is before the cluster's first write");
     }
     ExactRewind keys = new ExactRewind(keyspace, point.revision(), point.stampMillis());
     keys.visitUnknownKeys(omissions::addKey);
     keys.excludedPatterns().forEach(omissions::addPattern);
     new FunctionLibraries(keyspace).loadedAfter(point.revision()).forEach(omissions::addLibrary);
     if (!mayMissKeys && !omissions.lines().isEmpty()) {
-      throw new StartException(
+      throw new UnusableDirectoryException(
           tooEarly
               + ". Its history has the moment, except for:\n  "
               + String.join("\n  ", omissions.lines())
@@ -90,7 +90,8 @@ final class StateRewind {
       return expiredKeyCount;
     } catch (ImportRunningException e) {
       keyspace.discard();
-      throw new StartException("the backup was made during an import, so it cannot be rewound");
+      throw new UnusableDirectoryException(
+          "the backup was made during an import, so it cannot be rewound");
     }
   }
 

@@ -1,10 +1,10 @@
 package heartwood.server.recovery;
 
 import heartwood.raft.message.EntryKind;
-import heartwood.server.StartException;
 import heartwood.server.command.Timeline;
 import heartwood.server.command.once.OnceExecutor;
 import heartwood.server.command.once.OnceTokens;
+import heartwood.server.directory.UnusableDirectoryException;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.history.Pins;
 import heartwood.server.keyspace.job.Jobs;
@@ -36,12 +36,12 @@ final class TimeReset {
   }
 
   /**
-   * @throws StartException if log time is not ahead
+   * @throws UnusableDirectoryException if log time is not ahead
    */
   static String plan(long stampMillis) {
     long nowMillis = System.currentTimeMillis();
     if (stampMillis <= nowMillis) {
-      throw new StartException(notAhead(stampMillis, nowMillis));
+      throw new UnusableDirectoryException(notAhead(stampMillis, nowMillis));
     }
     return String.format(
         "Log time goes back from %s to this machine's clock, %s. All history and all pins are dropped. Expired keys do not return.",

@@ -15,7 +15,6 @@ import heartwood.server.replication.CommandHeader;
 import heartwood.server.replication.EntryFormat;
 import heartwood.storage.StorageException;
 import heartwood.storage.lmdb.LmdbLogStore;
-import java.nio.file.Path;
 import java.util.Set;
 
 /** Recognizes the data of a stopped single node that no client has written to. Stateless. */
@@ -28,10 +27,10 @@ public final class UnusedData {
 
   /** Only a complete log proves it: a state without keys may be the result of FLUSHALL. */
   public static boolean isIn(ServerConfig config) {
-    Path folder = NodeData.directoryOf(config).resolve("log");
+
     try {
       long lastIndex;
-      try (LmdbLogStore log = LmdbLogStore.open(folder, NodeData.logOptions(config))) {
+      try (LmdbLogStore log = NodeData.openLog(config)) {
         if (log.baseIndex() > 0 || hasWrites(log)) {
           return false;
         }
@@ -39,8 +38,7 @@ public final class UnusedData {
       }
       NodeData data = NodeData.open(config);
       try {
-        return data.configuration().members().size() == 1
-            && data.store().applied().index() <= lastIndex;
+        return data.isAlone() && data.store().applied().index() <= lastIndex;
       } finally {
         data.close();
       }

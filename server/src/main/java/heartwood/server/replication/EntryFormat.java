@@ -10,7 +10,7 @@ import java.util.zip.CRC32C;
  * The payload of a log entry: a batch of client commands under one stamp. Big endian. Stateless.
  *
  * <pre>
- *    0  format     1   1, or 2 if the version is above 0
+ *    0  format     1   1, or 2 if the version is above 0, or 3 if the entry has a kind
  *    1  flags      1   1: delete expired keys after the commands; 2: set the budget;
  *                      4: take a new incarnation and a gap of revisions from the seed;
  *                      8: the names of clients follow the commands; 16: resume after a cut;
@@ -25,6 +25,8 @@ import java.util.zip.CRC32C;
  *       or, without flags and commands: {@code SubscriberReport}…, since cluster version 6
  *       or, with flag 1 only: the factor for the size of history(4), in percent, since version 7
  *       or, with flag 1 only: the {@code DiskLimit} of history(8), since version 8
+ *       or, in format 3, without flags and commands: kind(1), since version 9
+ *                      1: skip the revisions up to the time in the seed
  *
  *   command = header arguments        see {@link CommandHeader} and {@code Arguments}
  * </pre>
@@ -55,6 +57,11 @@ public final class EntryFormat {
   private static final byte FIRST_FORMAT = 1;
 
   private static final byte FORMAT = 2;
+
+  /** The format of entries whose first byte after the header names their kind. */
+  private static final byte KIND_FORMAT = 3;
+
+  private static final byte REVISION_GAP = 1;
   private static final int VERSION_OFFSET = 2;
   private static final int STAMP_OFFSET = 4;
   private static final int SEED_OFFSET = 12;
@@ -77,8 +84,8 @@ public final class EntryFormat {
 
   /** Throws if the payload is damaged, or only a later release can apply it. */
   public static void requireIntact(byte[] payload) {
-    if (payload.length < HEADER_BYTES || payload[0] < FIRST_FORMAT || payload[0] > FORMAT) {
-      throw new MalformedException("entry format: not 1 or 2");
+    if (payload.length < HEADER_BYTES || payload[0] < FIRST_FORMAT || payload[0] > KIND_FORMAT) {
+      throw new MalformedException("entry format: not 1, 2 or 3");
     }
     if (Bytes.getInt(payload, CHECKSUM_OFFSET) != checksum(payload)) {
       throw new MalformedException("entry checksum does not match");
@@ -113,6 +120,20 @@ public final class EntryFormat {
     return Feature.ORDERED_RESTORES.isIn(maxVersion)
         ? newIncarnation(Feature.ORDERED_RESTORES, clockMillis * 1000 + Math.floorMod(random, 1000))
         : newIncarnation(Feature.NEW_INCARNATION, random);
+  }
+
+  /** The payload of an entry that skips revisions as a new incarnation does, but keeps the old. */
+  public static byte[] revisionGap(long clockMillis) {
+    byte[] payload = new byte[HEADER_BYTES + 1];
+    payload[HEADER_BYTES] = REVISION_GAP;
+    seal(payload, 0, Feature.COPY_GAPS.since(), 0, clockMillis * 1000, 0);
+    payload[0] = KIND_FORMAT;
+    Bytes.putInt(payload, CHECKSUM_OFFSET, checksum(payload));
+    return payload;
+  }
+
+  public static boolean skipsRevisions(byte[] payload) {
+    return payload[0] == KIND_FORMAT && payload[HEADER_BYTES] == REVISION_GAP;
   }
 
   private static byte[] newIncarnation(Feature rule, long seed) {
@@ -183,7 +204,7 @@ public final class EntryFormat {
   public static boolean hasSubscribers(byte[] payload) {
     return commandCount(payload) == 0
         && payload[1] == 0
-        && payload.length > HEADER_BYTES
+        && payload.length > commandsOffset(payload)
         && Feature.SCRIPTS_SEE_SUBSCRIBERS.isIn(version(payload));
   }
 
@@ -225,7 +246,7 @@ public final class EntryFormat {
 
   /** Where the first command begins. */
   public static int commandsOffset(byte[] payload) {
-    return HEADER_BYTES + (setsBudget(payload) ? Long.BYTES : 0);
+    return HEADER_BYTES + (setsBudget(payload) ? Long.BYTES : payload[0] == KIND_FORMAT ? 1 : 0);
   }
 
   public static int commandCount(byte[] payload) {

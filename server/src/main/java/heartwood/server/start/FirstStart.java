@@ -19,6 +19,7 @@ import heartwood.server.founding.Step;
 import heartwood.server.net.probe.ProbeClient;
 import heartwood.server.net.probe.ProbeListener;
 import heartwood.server.net.tls.ProbeTls;
+import heartwood.server.recovery.SelfRepair;
 import heartwood.storage.FileFault;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -86,7 +87,7 @@ public final class FirstStart {
       if (ListenAddress.hasPeers(config)) {
         Place place = awaitPlace(config);
         return place == null
-            ? NodeData.open(config, new LeaderSearch(config))
+            ? SelfRepair.open(config, new LeaderSearch(config))
             : NodeData.create(config, place.identity(), place.configuration());
       }
       if (config.get(Directives.CLUSTER_BOOTSTRAP) && !config.get(Directives.CLUSTER_JOIN)) {

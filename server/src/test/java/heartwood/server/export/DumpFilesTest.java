@@ -9,6 +9,7 @@ import heartwood.server.config.Directives;
 import heartwood.server.config.DumpSettings;
 import heartwood.server.config.ServerConfig;
 import heartwood.server.directory.RedisFiles;
+import heartwood.server.directory.Replacement;
 import heartwood.storage.Directories;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -112,7 +113,7 @@ class DumpFilesTest {
   void theLastDumpBeforeALoadIsKept() throws IOException {
     publish(filesIn(volume), volume.resolve("dump.rdb"), "today");
 
-    filesIn(volume).onImported(false);
+    filesIn(volume).onImported(volume, false);
     publish(filesIn(volume), volume.resolve("dump.rdb"), "last week");
 
     assertThat(loaded(volume.resolve("dump.rdb.kept"))).isEqualTo(export("today"));
@@ -169,7 +170,7 @@ class DumpFilesTest {
       lines.add(RedisFiles.fingerprint(volume.relativize(file), file));
     }
     Files.write(volume.resolve(RedisFiles.IMPORTED), lines);
-    filesIn(volume).onImported(true);
+    filesIn(volume).onImported(volume, true);
   }
 
   private static String loaded(Path place) throws IOException {
@@ -201,7 +202,7 @@ class DumpFilesTest {
   }
 
   private Path copy(CopyOption... options) {
-    Path copy = DumpFiles.freeName(volume.resolveSibling(""), "copy");
+    Path copy = Replacement.freeName(volume.resolveSibling(""), "copy");
     try (Stream<Path> files = Files.walk(volume)) {
       for (Path file : files.toList()) {
         Files.copy(file, copy.resolve(volume.relativize(file)), options);

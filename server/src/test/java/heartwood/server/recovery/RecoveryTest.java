@@ -14,7 +14,6 @@ import heartwood.raft.message.EntryKind;
 import heartwood.raft.message.LogEntry;
 import heartwood.raft.message.Member;
 import heartwood.raft.message.NodeId;
-import heartwood.server.StartException;
 import heartwood.server.config.ConfigReader;
 import heartwood.server.config.ServerConfig;
 import heartwood.server.directory.NodeData;
@@ -38,10 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/**
- * Node 2 of three survives. A process that died is modelled by taking the last steps back, in the
- * order of {@link RecoveryFiles}.
- */
+/** Node 2 of three survives. A run of 0.7.0 that died is modelled by taking its last steps back. */
 class RecoveryTest {
   private static final int NODE = 2;
 
@@ -245,7 +241,7 @@ class RecoveryTest {
     log(7, 1, 1, 9);
 
     assertThatThrownBy(() -> Recovery.of(config))
-        .isInstanceOf(StartException.class)
+        .isInstanceOf(UnusableDirectoryException.class)
         .hasMessageContaining("the state ends with entry 5, the log begins after entry 7")
         .hasMessageContaining("restore a backup");
   }
@@ -258,7 +254,7 @@ class RecoveryTest {
     append(10, 1);
 
     assertThatThrownBy(() -> recovery.carryOut("new"))
-        .isInstanceOf(StartException.class)
+        .isInstanceOf(UnusableDirectoryException.class)
         .hasMessageContaining("its log ends with entry 10 (expected: 9)");
 
     assertThat(names()).containsExactly("log", "state");
@@ -278,7 +274,6 @@ class RecoveryTest {
 
     Recovery recovery = Recovery.of(config);
     assertThat(recovery.begunAs()).isNull();
-    assertThat(names()).as("planning").contains("log.recovered");
     recovery.carryOut("second");
 
     try (LmdbLogStore log = openLog("log")) {
@@ -299,7 +294,7 @@ class RecoveryTest {
     Recovery recovery = Recovery.of(config);
     assertThat(recovery.begunAs()).isEqualTo("new");
     assertThat(recovery.plan("new")).anyMatch(line -> line.contains("interrupted"));
-    assertThat(names()).as("planning").contains("log.recovered").doesNotContain("log");
+
     recovery.carryOut("new");
 
     requireRecoveredOnceAs("new");
@@ -355,10 +350,11 @@ class RecoveryTest {
     Recovery recovery = Recovery.of(config);
 
     assertThatThrownBy(() -> recovery.plan("other"))
-        .isInstanceOf(StartException.class)
+        .isInstanceOf(UnusableDirectoryException.class)
         .hasMessageContaining("--new-cluster-id new");
-    assertThatThrownBy(() -> recovery.carryOut("other")).isInstanceOf(StartException.class);
-    assertThat(names()).contains("log.recovered").doesNotContain("log");
+    assertThatThrownBy(() -> recovery.carryOut("other"))
+        .isInstanceOf(UnusableDirectoryException.class);
+    requireRecoveredOnceAs("new");
   }
 
   @Test
@@ -368,7 +364,7 @@ class RecoveryTest {
     rename("log", "log.recovered"); // It has no mark.
 
     assertThatThrownBy(() -> Recovery.of(config))
-        .isInstanceOf(StartException.class)
+        .isInstanceOf(UnusableDirectoryException.class)
         .hasMessageContaining("is incomplete");
   }
 
@@ -400,7 +396,8 @@ class RecoveryTest {
     state(5, 1);
     log(0, 0, 1, 9);
 
-    assertThatThrownBy(() -> recover(config, "new\nline")).isInstanceOf(StartException.class);
+    assertThatThrownBy(() -> recover(config, "new\nline"))
+        .isInstanceOf(UnusableDirectoryException.class);
 
     assertThat(names()).containsExactly("log", "state");
   }
@@ -408,22 +405,16 @@ class RecoveryTest {
   // ---- A start meanwhile ----
 
   @Test
-  void startDuringAnInterruptedRecoveryReportsWhereTheLogIs() throws Exception {
+  void aStartFinishesAnInterruptedRecovery() throws Exception {
     state(0, 0); // Nothing is checkpointed yet: all that there is, is in the log.
     log(0, 0, 1, 9);
     recover(config, "new");
     rename("log", "log.recovered");
-    ServerConfig bootstrap =
-        ConfigReader.read(List.of("--dir", directory.toString(), "--node-id", "" + NODE));
 
-    for (ServerConfig each : List.of(config, bootstrap)) {
-      assertThatThrownBy(() -> NodeData.open(each))
-          .isInstanceOf(UnusableDirectoryException.class)
-          .hasMessageContaining("log.recovered")
-          .hasMessageContaining("Run heartwood recover again")
-          .hasMessageNotContaining("lost its disk");
-    }
-    assertThat(names()).doesNotContain("log");
+    NodeData.requireAvailable(configOf("new"));
+    NodeData.finishInterrupted(configOf("new"));
+
+    requireRecoveredOnceAs("new");
   }
 
   @Test

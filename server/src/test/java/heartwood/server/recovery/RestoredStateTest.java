@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import heartwood.raft.message.EntryKind;
 import heartwood.raft.message.LogEntry;
-import heartwood.server.StartException;
 import heartwood.server.command.Moment;
+import heartwood.server.directory.UnusableDirectoryException;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.replication.EntryFormat;
 import heartwood.storage.Applied;
@@ -29,7 +29,7 @@ class RestoredStateTest {
       state.apply(new LogEntry(2, 2, EntryKind.COMMANDS, EntryFormat.newIncarnation(4, 0, 7)));
 
       assertThatThrownBy(() -> state.settle(false, () -> {}))
-          .isInstanceOf(StartException.class)
+          .isInstanceOf(UnusableDirectoryException.class)
           .hasMessageContaining("@50 is a revision of another cluster");
     } finally {
       state.store().close();

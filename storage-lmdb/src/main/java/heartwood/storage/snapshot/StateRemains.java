@@ -22,6 +22,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -166,6 +167,17 @@ public final class StateRemains {
                 action.accept(key, row.slice(Long.BYTES, row.limit() - Long.BYTES - Integer.BYTES));
               }
             });
+  }
+
+  /** Whether an interrupted checkpoint has written a current row whose key passes a test. */
+  public boolean hasLaterRow(Predicate<byte[]> keys) {
+    AtomicBoolean isFound = new AtomicBoolean();
+    current()
+        .readKept(
+            (key, row) ->
+                isFound.compareAndSet(
+                    false, row.getLong(0) > applied.revision() && keys.test(key)));
+    return isFound.get();
   }
 
   /** Names the current rows that only history needs, such as those of deleted values. */

@@ -54,7 +54,7 @@ class FeatureVersionsTest {
           """);
 
   /** The features of the next version. A new feature goes here. */
-  private static final String UNRELEASED = "";
+  private static final String UNRELEASED = "COPY_GAPS";
 
   @Test
   void everyFeatureHasItsPinnedVersion() {

@@ -4,13 +4,13 @@ import static java.nio.file.StandardOpenOption.CREATE_NEW;
 import static java.nio.file.StandardOpenOption.WRITE;
 
 import heartwood.raft.message.MalformedException;
-import heartwood.server.StartException;
 import heartwood.server.backup.Backups.Point;
 import heartwood.server.backup.EntryBlock;
 import heartwood.server.command.Moment;
 import heartwood.server.command.Timeline;
 import heartwood.server.command.script.ScriptThread;
 import heartwood.server.config.ServerConfig;
+import heartwood.server.directory.UnusableDirectoryException;
 import heartwood.server.keyspace.limit.HeapTooSmallException;
 import heartwood.server.recovery.Restore;
 import heartwood.server.recovery.RestoredState;
@@ -422,7 +422,7 @@ final class Restorer {
         EntryBlock.decode(block.payload()).forEach(state::apply);
         progress.add(block.payload().length);
       }
-    } catch (MalformedException | StartException e) {
+    } catch (MalformedException | UnusableDirectoryException e) {
       throw Failure.failed(
           segment.name() + ", after entry " + state.applied().index() + ": " + e.getMessage());
     }

@@ -1,16 +1,18 @@
 package heartwood.tools.cluster;
 
 import heartwood.raft.log.LogException;
-import heartwood.server.StartException;
 import heartwood.server.config.ConfigException;
 import heartwood.server.config.ConfigReader;
 import heartwood.server.config.Directives;
 import heartwood.server.config.ListenAddress;
 import heartwood.server.config.ServerConfig;
 import heartwood.server.directory.NodeData;
+import heartwood.server.directory.Replacement;
+import heartwood.server.directory.UnusableDirectoryException;
 import heartwood.server.recovery.OtherPeers;
 import heartwood.server.recovery.Recovery;
 import heartwood.server.recovery.Salvage;
+import heartwood.server.recovery.SelfRepair;
 import heartwood.storage.DiskFault;
 import heartwood.storage.FileFault;
 import heartwood.storage.StorageException;
@@ -42,7 +44,7 @@ import picocli.CommandLine.Parameters;
     mixinStandardHelpOptions = true,
     footer = {
       "",
-      "For a node without peers, use --salvage, --reset-time or --skip-entry with --dir or CONFIG.",
+      "For a node without peers, use --salvage, --copy, --reset-time or --skip-entry with --dir or CONFIG.",
       "For a cluster on this machine, use --dir and --node.",
       "Otherwise use the node's CONFIG file, or its HEARTWOOD_ variables, and --new-cluster-id.",
       "Stop all nodes of the cluster first. Choose the surviving node with the longest log.",
@@ -80,6 +82,12 @@ public final class RecoverCommand implements Callable<Integer> {
       names = "--drop-history",
       description = "With --salvage of a single node: leave out history and pins, to save space.")
   private boolean dropsHistory;
+
+  @Option(
+      names = "--copy",
+      description =
+          "Declare that a single node's directory is a restored copy. Its next start skips revisions, so that no fencing token repeats.")
+  private boolean isCopy;
 
   @Option(
       names = "--skip-entry",
@@ -127,14 +135,22 @@ public final class RecoverCommand implements Callable<Integer> {
       throw Failure.usage("--drop-history needs --salvage, and a node without peers");
     }
     try {
-      if (local != null && file == null && number > 0 && !isConditional) {
+      if (isCopy
+          && (name != null
+              || number > 0
+              || isConditional
+              || maySalvage
+              || resetsTime
+              || !skippedIndexes.isEmpty())) {
+        throw Failure.usage("--copy takes only --dir or CONFIG");
+      } else if (local != null && file == null && number > 0 && !isConditional) {
         recoverLocal(ClusterFiles.open(local), name);
       } else if (local == null && name != null) {
         recoverConfigured(file, name);
       } else if (name == null
           && number == 0
           && !isConditional
-          && (maySalvage || resetsTime || !skippedIndexes.isEmpty())) {
+          && (isCopy || maySalvage || resetsTime || !skippedIndexes.isEmpty())) {
         salvage();
       } else {
         throw Failure.usage(USAGE);
@@ -142,7 +158,7 @@ public final class RecoverCommand implements Callable<Integer> {
       return ExitCode.OK;
     } catch (ConfigException e) {
       throw Failure.usage(e.reason());
-    } catch (StartException e) {
+    } catch (UnusableDirectoryException e) {
       throw Failure.failed(String.valueOf(e.getMessage()));
     }
   }
@@ -160,7 +176,17 @@ public final class RecoverCommand implements Callable<Integer> {
       throw Failure.usage(USAGE);
     }
     try {
-      Path kept = Salvage.maybeFinish(config);
+      Replacement.Finished finished = NodeData.finishInterrupted(config);
+      if (isCopy) {
+        SelfRepair.declareCopy(config);
+        System.out.println(
+            "Done. Start the node as before. It checks its files as a copy, and skips the revisions that its source may have used.");
+        return;
+      }
+      Path kept =
+          finished != null && finished.kind() == Replacement.Kind.SALVAGE
+              ? finished.oldFiles()
+              : null;
       if (kept == null) {
         Salvage salvage = new Salvage(config, System.err::println);
         try (salvage) {

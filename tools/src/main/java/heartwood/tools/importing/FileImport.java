@@ -14,10 +14,8 @@ import java.util.function.Consumer;
  *
  * @param file an RDB file, an append-only file or a manifest
  * @param loadsTruncated whether to leave out an incomplete command at the end, as Redis does
- * @param flushes whether the node may have data, which is deleted first
  */
-public record FileImport(
-    Path file, boolean loadsTruncated, boolean skipsUnsupported, boolean flushes) {
+public record FileImport(Path file, boolean loadsTruncated, boolean skipsUnsupported) {
   /**
    * @param spool where a gzipped file is unpacked
    * @param out receives the report
@@ -37,10 +35,7 @@ public record FileImport(
       SourceCheck check = new SourceCheck(settings, cluster);
       source.check(check);
       check.requireImportable();
-      if (flushes) { // If one fails, the import refuses the node that is not empty.
-        cluster.call("FLUSHALL");
-        cluster.call("FUNCTION", "FLUSH");
-      }
+
       BatchWriter writer = BatchWriter.open(cluster, settings, source.name(), source.shardCount());
       Unsupported unsupported = new Unsupported(settings, writer);
       source.copy(writer, unsupported);

@@ -2,7 +2,7 @@ package heartwood.tools.node;
 
 import heartwood.server.config.DumpSettings;
 import heartwood.server.config.RedisCommandLine;
-import heartwood.server.directory.OwnerAdvice;
+import heartwood.server.directory.FileOwner;
 import heartwood.server.directory.RedisFiles;
 import heartwood.server.export.DumpFiles;
 import heartwood.storage.Directories;
@@ -117,7 +117,7 @@ final class RedisVolume {
   /** Fails with the way out if a file belongs to another user, as those of Redis' image do. */
   static void require(boolean isAllowed, String action, Path file) throws IOException {
     if (!isAllowed) {
-      throw Failure.failed("cannot " + action + " " + file + OwnerAdvice.of(file));
+      throw Failure.failed("cannot " + action + " " + file + FileOwner.advice(file));
     }
   }
 }

@@ -11,7 +11,6 @@ import heartwood.server.config.ListenAddress;
 import heartwood.server.config.ServerConfig;
 import heartwood.server.config.Sizing;
 import heartwood.server.directory.NodeData;
-import heartwood.server.recovery.SelfRepair;
 import heartwood.server.start.StartCheck;
 import heartwood.tools.cluster.ProcessFaults;
 import heartwood.tools.console.ExitCode;
@@ -109,7 +108,7 @@ public sealed class ServerCommand implements Callable<Integer> permits RedisServ
     LogSettings.apply(config);
     remarks.forEach(remark -> logger.warn("configuration warning text=\"{}\"", remark));
     Sizing.of(config).log();
-    prepare(config);
+    prepare();
     WarmUp.before(config, Path.of(System.getProperty("java.io.tmpdir")));
     SystemdNotifier systemd =
         SystemdNotifier.of(config.get(Directives.SUPERVISED), System.getenv("NOTIFY_SOCKET"));
@@ -154,13 +153,13 @@ public sealed class ServerCommand implements Callable<Integer> permits RedisServ
    */
   public ServerNode startInThisJvm() throws IOException {
     ServerConfig config = config(new ArrayList<>());
-    prepare(config);
+    prepare();
     return start(config, configFile());
   }
 
-  private void prepare(ServerConfig config) throws IOException {
+  private void prepare() throws IOException {
     try {
-      SelfRepair.finishInterrupted(config);
+
       prepareData();
     } finally {
       LogSettings.flush(); // The reason for a failure must come after the log lines.
@@ -203,10 +202,7 @@ public sealed class ServerCommand implements Callable<Integer> permits RedisServ
       ServerConfig config, @Nullable Path configFile, Runnable beforeFailedStop) {
     LogSettings.apply(config);
     try {
-      ServerNode node =
-          SelfRepair.start(
-              config,
-              () -> ServerNode.start(config, configFile, Clock.systemUTC(), beforeFailedStop));
+      ServerNode node = ServerNode.start(config, configFile, Clock.systemUTC(), beforeFailedStop);
       node.onConfigChange(LogSettings::applyLevel);
       return node;
     } finally {

@@ -1,6 +1,7 @@
 package heartwood.tools.node;
 
 import heartwood.server.config.RedisCommandLine;
+import heartwood.server.directory.NodeFile;
 import heartwood.server.directory.RedisFiles;
 import heartwood.server.export.DumpFiles;
 import heartwood.storage.DirectoryLock;
@@ -41,8 +42,8 @@ final class StrayData {
     folders.add(Path.of("").toAbsolutePath());
     for (Path folder : folders) {
       if (!Files.isSameFile(folder, redis.directory())) {
-        if (Files.exists(folder.resolve("log").resolve(DirectoryLock.FILE_NAME))) {
-          found.add(folder.resolve("log"));
+        if (Files.exists(NodeFile.LOG.in(folder).resolve(DirectoryLock.FILE_NAME))) {
+          found.add(NodeFile.LOG.in(folder));
         }
         found.addAll(RedisFiles.in(folder));
       }

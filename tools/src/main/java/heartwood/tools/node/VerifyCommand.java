@@ -1,9 +1,9 @@
 package heartwood.tools.node;
 
-import heartwood.server.StartException;
 import heartwood.server.config.ConfigException;
 import heartwood.server.config.ConfigReader;
 import heartwood.server.config.ServerConfig;
+import heartwood.server.directory.UnusableDirectoryException;
 import heartwood.server.recovery.DataCheck;
 import heartwood.tools.backup.BackupCheck;
 import heartwood.tools.console.ExitCode;
@@ -65,7 +65,7 @@ public final class VerifyCommand implements Callable<Integer> {
       return isSound ? ExitCode.OK : ExitCode.FAILED;
     } catch (ConfigException e) {
       throw Failure.usage(e.reason());
-    } catch (StartException e) {
+    } catch (UnusableDirectoryException e) {
       throw Failure.failed(String.valueOf(e.getMessage()));
     }
   }

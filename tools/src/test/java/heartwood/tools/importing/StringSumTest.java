@@ -69,7 +69,7 @@ class StringSumTest {
             ConfigReader.read(
                 SingleNode.flags(directory.resolve("node"), "--cluster-enabled", "no")),
             null)) {
-      new FileImport(file, false, false, false)
+      new FileImport(file, false, false)
           .run(
               node,
               ClientOptions.of("127.0.0.1", node.port()),

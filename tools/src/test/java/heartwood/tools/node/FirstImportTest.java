@@ -15,6 +15,7 @@ import heartwood.server.config.Directives;
 import heartwood.server.config.RedisCommandLine;
 import heartwood.server.config.ServerConfig;
 import heartwood.server.directory.NodeData;
+import heartwood.server.directory.NodeFile;
 import heartwood.server.export.DumpFiles;
 import heartwood.server.net.socket.LoopbackPorts;
 import heartwood.storage.Directories;
@@ -59,13 +60,13 @@ class FirstImportTest {
   @Test
   void importsOnceAndKeepsTheDumpOfRedis() throws Exception {
     write("dump.rdb", DUMP);
-    write(FirstImport.STAGING + "/log/left-by-a-crash", "");
+    write(NodeFile.IMPORT_WORK.fileName() + "/log/left-by-a-crash", "");
 
     assertThat(run("GET k", "FLUSHALL")).containsExactly("dump", "OK");
     assertThat(run("GET k", "SAVE", "SAVE")).containsExactly("", "OK", "OK");
 
     assertThat(directory.resolve("dump.rdb.before-heartwood")).content(ISO_8859_1).isEqualTo(DUMP);
-    assertThat(directory.resolve(FirstImport.STAGING)).doesNotExist();
+    assertThat(directory.resolve(NodeFile.IMPORT_WORK.fileName())).doesNotExist();
     prepare(); // The node's own dump is no change by Redis.
     write("appendonly.aof", APPEND);
     assertThatThrownBy(this::prepare).hasMessageContaining("has changed since the import");
@@ -76,7 +77,7 @@ class FirstImportTest {
     write("dump.rdb", DUMP);
     write("appendonly.aof", APPEND + APPEND + "*1\r\n$5\r\nMULTI\r\n" + APPEND + "*1\r\n$4\r\nEX");
     prepare("--appendonly", "yes");
-    Path staging = Files.createDirectory(directory.resolve(FirstImport.STAGING));
+    Path staging = Files.createDirectory(directory.resolve(NodeFile.IMPORT_WORK.fileName()));
     Files.move(directory.resolve("log"), staging.resolve("log"));
 
     assertThat(run("GET k")).containsExactly("xx");
@@ -235,13 +236,13 @@ class FirstImportTest {
 
   @Test
   void aSecondProcessLeavesARunningImportAlone() throws IOException {
-    write(FirstImport.STAGING + "/log/in-use", "");
-    DirectoryLock lock = DirectoryLock.acquire(directory.resolve(FirstImport.STAGING));
+    write(NodeFile.IMPORT_WORK.fileName() + "/log/in-use", "");
+    DirectoryLock lock = DirectoryLock.acquire(directory.resolve(NodeFile.IMPORT_WORK.fileName()));
 
     try (lock) {
       assertThatThrownBy(this::prepare).isInstanceOf(Failure.class).hasMessageContaining("in use");
     }
-    assertThat(directory.resolve(FirstImport.STAGING + "/log/in-use")).exists();
+    assertThat(directory.resolve(NodeFile.IMPORT_WORK.fileName() + "/log/in-use")).exists();
   }
 
   @Test

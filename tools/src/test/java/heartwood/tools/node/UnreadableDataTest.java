@@ -7,6 +7,8 @@ import heartwood.server.ServerNode;
 import heartwood.server.StartException;
 import heartwood.server.config.ConfigReader;
 import heartwood.server.config.ServerConfig;
+import heartwood.server.directory.NodeData;
+import heartwood.storage.lmdb.LmdbLogStore;
 import heartwood.testsupport.SingleNode;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -52,6 +54,9 @@ class UnreadableDataTest {
 
   @Test
   void aNodeThatHasLostItsStateRefusesToStartAndSaysWhy() throws IOException {
+    try (LmdbLogStore log = NodeData.openLog(config)) {
+      log.compact(log.lastIndex()); // Otherwise the log would rebuild the state.
+    }
     Path state = directory.resolve("state");
     Path file =
         state.resolve(Files.readString(state.resolve("CURRENT")).strip()).resolve("data.mdb");
@@ -60,7 +65,7 @@ class UnreadableDataTest {
     assertThatThrownBy(() -> ServerNode.start(config, null))
         .isInstanceOf(StartException.class)
         .hasMessageContaining("the state cannot be used")
-        .hasMessageContaining("The log and the votes are sound.");
+        .hasMessageEndingWith("heartwood recover --salvage --dir " + directory);
 
     assertThat(Files.readAllBytes(file)).isEqualTo(ruined);
   }

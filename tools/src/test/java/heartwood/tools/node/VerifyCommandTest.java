@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import heartwood.server.ServerNode;
-import heartwood.server.StartException;
 import heartwood.server.config.ConfigReader;
 import heartwood.server.config.ServerConfig;
+import heartwood.server.directory.UnusableDirectoryException;
 import heartwood.server.recovery.DataCheck;
 import heartwood.storage.Directories;
 import heartwood.storage.Table;
@@ -61,7 +61,7 @@ class VerifyCommandTest {
       assertThat(node.hasFailed()).isFalse();
 
       assertThatThrownBy(() -> DataCheck.run(config, told::add))
-          .isInstanceOf(StartException.class)
+          .isInstanceOf(UnusableDirectoryException.class)
           .hasMessageContaining("in use");
     }
   }
@@ -121,7 +121,8 @@ class VerifyCommandTest {
     runNode();
     Directories.delete(directory.resolve("state"));
 
-    assertThatThrownBy(() -> DataCheck.run(config, told::add)).isInstanceOf(StartException.class);
+    assertThatThrownBy(() -> DataCheck.run(config, told::add))
+        .isInstanceOf(UnusableDirectoryException.class);
   }
 
   private void runNode() throws Exception {

@@ -368,9 +368,15 @@ public final class Keyspace {
     return state().gaps();
   }
 
-  /** Stores another incarnation, drawn from the seed. It takes effect at the next load. */
-  public void writeNewIncarnation(WriteTxn txn, long seed, RevisionGaps.Gap gap) {
-    state().writeNewIncarnation(txn, seed, gap);
+  /**
+   * Stores a gap. It takes effect at the next load.
+   *
+   * @param renews whether to draw another incarnation from the seed too
+   */
+  public void writeGap(WriteTxn txn, RevisionGaps.Gap gap, boolean renews, long seed) {
+    int old = (int) incarnation();
+    int drawn = (int) seed == old ? ~old : (int) seed;
+    state().writeGap(txn, gap, renews ? drawn : old);
   }
 
   public CommandContext context() {

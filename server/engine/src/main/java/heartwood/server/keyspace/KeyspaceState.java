@@ -78,16 +78,15 @@ record KeyspaceState(
     return secret;
   }
 
-  /** Writes an incarnation that differs from the current one, and its gap, into the first row. */
-  void writeNewIncarnation(WriteTxn txn, long seed, RevisionGaps.Gap gap) {
+  /** Writes a further gap, and the incarnation after it, into the first row. */
+  void writeGap(WriteTxn txn, RevisionGaps.Gap gap, int nextIncarnation) {
     byte[] key = KeyLayout.metaKey(KeyLayout.META_CLUSTER);
     ByteBuffer former = Objects.requireNonNull(txn.get(key)).value();
     byte[] allGaps = gaps.encodeWith(gap);
     byte[] row = new byte[GAPS_OFFSET + allGaps.length];
     System.arraycopy(allGaps, 0, row, GAPS_OFFSET, allGaps.length);
     former.get(former.position(), row, 0, INCARNATION_OFFSET);
-    int drawn = (int) seed;
-    KeyLayout.putInt(row, INCARNATION_OFFSET, drawn == (int) incarnation ? ~drawn : drawn);
+    KeyLayout.putInt(row, INCARNATION_OFFSET, nextIncarnation);
     txn.put(key, row);
   }
 

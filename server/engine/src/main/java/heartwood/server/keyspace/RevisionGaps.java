@@ -7,7 +7,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The revision numbers that restores and recoveries have skipped. Immutable.
+ * The revision numbers that restores, recoveries and copies have skipped. Immutable.
  *
  * <p>A lost cluster may have used numbers after the last one that survived, and clients may have
  * stored them. The new cluster continues at a number from the clock, which grows by 200,000 a

@@ -281,6 +281,9 @@ public enum Feature {
   /** A purge also clears what the rows of the current value keep of removed elements. */
   PURGED_REMAINS(7),
 
+  /** An entry can skip revisions and keep the incarnation, as a restored copy needs. */
+  COPY_GAPS(9),
+
   /** A purge reaches rows that no kept version points to, and a revision leaves fewer of them. */
   PURGED_ORPHANS(8),
 

@@ -452,7 +452,10 @@ public final class ReplicatedKeyspace implements StateMachine {
     if (!state.isInitialized()) {
       initialize(seed);
     } else if (EntryFormat.renewsIncarnation(payload)) {
-      renewIncarnation(seed, EntryFormat.version(payload));
+      skipRevisions(payload);
+    }
+    if (EntryFormat.skipsRevisions(payload)) {
+      skipRevisions(payload);
     }
     Keyspace keyspace = state.keyspace();
     long storedBefore = keyspace.writer().storedItemCount();
@@ -567,14 +570,17 @@ public final class ReplicatedKeyspace implements StateMachine {
     applied.setIncarnation(state.keyspace().incarnation(), state.keyspace().gaps());
   }
 
-  /** After a recovery, the cluster must not reuse the numbers of revisions that were lost. */
-  private void renewIncarnation(long seed, int entryVersion) {
+  /**
+   * After a recovery or a copy, the cluster must not reuse the numbers of revisions that were lost.
+   */
+  private void skipRevisions(byte[] payload) {
+    long seed = EntryFormat.seed(payload);
     RevisionGaps.Gap gap =
-        Feature.ORDERED_RESTORES.isIn(entryVersion)
+        Feature.ORDERED_RESTORES.isIn(EntryFormat.version(payload))
             ? RevisionGaps.until(state.revision(), seed)
             : RevisionGaps.draw(state.revision(), seed);
     WriteTxn txn = state.store().write(state.nextRevisionAfter(gap));
-    state.keyspace().writeNewIncarnation(txn, seed, gap);
+    state.keyspace().writeGap(txn, gap, EntryFormat.renewsIncarnation(payload), seed);
     SubscriberTable.nodes(txn)
         .forEach(node -> SubscriberTable.apply(txn, SubscriberReport.none(node)));
     applied.setSubscriberNodes(List.of());

@@ -3,6 +3,7 @@ package heartwood.tests.process.disk;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.server.StartException;
+import heartwood.server.directory.UnusableDirectoryException;
 import heartwood.storage.Directories;
 import heartwood.tests.cluster.Replied;
 import heartwood.testsupport.Sizes;
@@ -190,7 +191,7 @@ class LoneDamageTest {
     String report;
     try {
       report = LoneNode.salvage(directory);
-    } catch (StartException e) {
+    } catch (UnusableDirectoryException e) {
       assertThat(e).hasMessageStartingWith("nothing can be salvaged");
       assertThat(fault).contains(" state");
 

@@ -11,7 +11,6 @@ import heartwood.server.config.ConfigReader;
 import heartwood.server.config.ServerConfig;
 import heartwood.server.recovery.Recovery;
 import heartwood.server.recovery.Salvage;
-import heartwood.server.recovery.SelfRepair;
 import heartwood.storage.Directories;
 import heartwood.storage.lmdb.LmdbLogStore;
 import heartwood.storage.lmdb.LmdbOptions;
@@ -41,8 +40,7 @@ final class LoneNode implements AutoCloseable {
 
   LoneNode(Path directory, String... flags) throws Exception {
     ServerConfig config = config(directory, flags);
-    SelfRepair.finishInterrupted(config);
-    node = SelfRepair.start(config, () -> ServerNode.start(config, null));
+    node = ServerNode.start(config, null);
     Await.until(
         "the version", BOUND, () -> node.hasFailed() || new NodeControl(node).isServingUnder(node));
     if (node.hasFailed()) {

@@ -1,0 +1,327 @@
+package heartwood.server.directory;
+
+import static heartwood.server.directory.NodeFile.BEFORE_LOAD;
+import static heartwood.server.directory.NodeFile.BEFORE_REBUILD;
+import static heartwood.server.directory.NodeFile.BEFORE_RECOVERY;
+import static heartwood.server.directory.NodeFile.IMPORT_WORK;
+import static heartwood.server.directory.NodeFile.LOG;
+import static heartwood.server.directory.NodeFile.RECOVERY_WORK;
+import static heartwood.server.directory.NodeFile.RESTORE_WORK;
+import static heartwood.server.directory.NodeFile.SALVAGE_WORK;
+import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
+
+import heartwood.storage.Directories;
+import heartwood.storage.DirectoryLock;
+import heartwood.storage.FileFault;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Replaces the log or the state of a stopped node. Every tool and repair does that through this
+ * class. Closing removes what was not committed. Confined to one thread, but any may close it.
+ *
+ * <pre>
+ *   dir/WORK/new    1. the caller builds the new files here. The lock of WORK keeps nodes out
+ *   dir/NAME.ready  2. renamed from WORK: the commit
+ *   dir/log, …      3. each old file moves into NAME.ready, and the new one takes its place
+ *   dir/before-…    4. renamed from NAME.ready, if the kind keeps the old files
+ * </pre>
+ *
+ * <p>The process may die between any two steps. Before the commit, the old files are untouched.
+ * After it, {@link #finishInterrupted} does the rest. The new files get the owner of the old ones.
+ */
+public final class Replacement implements AutoCloseable {
+  private static final Logger logger = LoggerFactory.getLogger(Replacement.class);
+
+  /**
+   * For tests: runs after each step of this thread or of one that it starts, where a kill would
+   * leave the same files.
+   */
+  public static final ThreadLocal<@Nullable Runnable> AFTER_STEP = new InheritableThreadLocal<>();
+
+  /** A salvage that loses something writes this file beside {@link #folder}. */
+  public static final String REPORT = "REPORT.txt";
+
+  private static final String NEW = "new";
+
+  /** Who replaces the files. */
+  public enum Kind {
+    RECOVERY(RECOVERY_WORK, "log.ready", "recoveries.txt log"),
+    RESTORE(
+        RESTORE_WORK, "restore.ready", "state METERED PASSWORD PASSWORD.copy recoveries.txt log"),
+    IMPORT(IMPORT_WORK, "import.ready", "IMPORTED DUMPED state log"),
+    /** 0.7.0 has used the name {@code load.ready} for another layout. */
+    LOAD(IMPORT_WORK, "loaded.ready", "IMPORTED DUMPED state log"),
+    /** Also a rebuild of the state, which keeps the log. */
+    SALVAGE(SALVAGE_WORK, "salvage.ready", "state log");
+
+    private final NodeFile work;
+    private final String ready;
+    private final String parts;
+
+    Kind(NodeFile work, String ready, String parts) {
+      this.work = work;
+      this.ready = ready;
+      this.parts = parts;
+    }
+
+    /** What may move into the directory. The log is last, because it makes that a node's. */
+    private List<String> parts() {
+      return List.of(parts.split(" ", -1));
+    }
+  }
+
+  private final Path directory;
+  private final Kind kind;
+  private final Path work;
+  private final boolean isDirectoryNew;
+  private final DirectoryLock lock;
+  private boolean isCommitted;
+  private boolean isClosed;
+
+  /**
+   * Begins with an empty {@link #folder}. Creates the directory if it is missing.
+   *
+   * @throws UnusableDirectoryException if the files cannot be replaced
+   */
+  public Replacement(Path directory, Kind kind) {
+    this.directory = directory;
+    this.kind = kind;
+    work = kind.work.in(directory);
+    isDirectoryNew = Files.notExists(directory);
+    if (kind == Kind.RESTORE) {
+      requireEmpty();
+    }
+    // A salvage learns only later whether the log stays.
+    requireMovable(kind == Kind.SALVAGE ? List.of("state") : kind.parts());
+    Directories.create(work);
+    lock = DirectoryLock.acquire(work);
+    try {
+      if (kind == Kind.RESTORE) { // An interrupted one may have moved some files up.
+        kind.parts().forEach(name -> FileTrees.delete(directory.resolve(name)));
+        if (isDirectoryNew) {
+          FileOwner.inherit(directory);
+        }
+      }
+      emptyWork(work);
+      Directories.create(folder());
+      FileOwner.keep(directory);
+    } catch (RuntimeException e) {
+      lock.close();
+      throw e;
+    }
+    afterStep();
+  }
+
+  /** No node has seen the files of an interrupted restore, so another restore may discard them. */
+  private void requireEmpty() {
+    Path ready = directory.resolve(kind.ready);
+    if (Files.exists(ready) && !LOG.isIn(directory)) {
+      DirectoryLock.acquire(ready).close();
+      Directories.rename(ready, work);
+    }
+    boolean wasInterrupted = Files.exists(work) && !LOG.isIn(directory);
+    for (Path child : isDirectoryNew ? List.<Path>of() : Directories.list(directory)) {
+      String name = String.valueOf(child.getFileName());
+      if (!name.equals("lost+found")
+          && !child.equals(work)
+          && !(wasInterrupted && kind.parts().contains(name))) {
+        throw new UnusableDirectoryException(
+            "dir %s is not empty: it has %s. A restore overwrites nothing. Choose a new directory, or move the contents away."
+                .formatted(directory, name));
+      }
+    }
+  }
+
+  private void requireMovable(List<String> names) {
+    for (String name : names) {
+      Path part = directory.resolve(name);
+      if (Files.isDirectory(part) && FileTrees.isLinkOrMount(part)) {
+        throw new UnusableDirectoryException(
+            part
+                + " is a link or a mount point, so it cannot be replaced. The files are unchanged. Copy the data folder with cp -aL, and use the copy.");
+      }
+    }
+  }
+
+  /** Where the caller builds the new files, under the names that they will have. */
+  public Path folder() {
+    return work.resolve(NEW);
+  }
+
+  /** Checks that the new files can be committed. Call it before a prompt, which may never end. */
+  public void requireCommittable() {
+    requireMovable(
+        kind.parts().stream().filter(name -> Files.exists(folder().resolve(name))).toList());
+    FileOwner.keep(directory);
+  }
+
+  /**
+   * Puts the new files in place. Their contents must be durable, and the old log must be closed.
+   * Durable on return.
+   *
+   * @return where the old files are kept, or null if this kind keeps none
+   */
+  public synchronized @Nullable Path commit() {
+    if (isClosed) {
+      throw new UnusableDirectoryException("the command was interrupted.");
+    }
+    DirectoryLock ofLog = LOG.isIn(directory) ? DirectoryLock.acquire(LOG.in(directory)) : null;
+    try (ofLog) {
+      requireCommittable();
+      Directories.sync(folder());
+      Directories.sync(work);
+      afterStep();
+      move(work, directory.resolve(kind.ready));
+      isCommitted = true;
+      return finish(directory, kind);
+    }
+  }
+
+  /**
+   * Finishes a committed replacement, and deletes the files of one that was not committed. To be
+   * called before anything else reads the directory.
+   *
+   * @return what it has finished, or null
+   * @throws heartwood.storage.StorageException.WrongDirectory if a replacement is running
+   */
+  public static @Nullable Finished finishInterrupted(Path directory) {
+    ReleasedReplacements.finish(directory);
+    Finished finished = null;
+    for (Kind kind : Kind.values()) {
+      Path ready = directory.resolve(kind.ready);
+      if (Files.exists(ready)) {
+        DirectoryLock lock = DirectoryLock.acquire(ready);
+        try (lock) {
+          finished = new Finished(kind, finish(directory, kind));
+        }
+        logger.warn(
+            "interrupted replacement finished kind={} oldFiles={}", kind, finished.oldFiles());
+      }
+      // Without a log, these folders explain why the node must not start empty.
+      if (kind.work.isIn(directory) && (LOG.isIn(directory) || kind.work == IMPORT_WORK)) {
+        discard(kind.work.in(directory));
+      }
+    }
+    return finished;
+  }
+
+  /**
+   * @param oldFiles as {@link #commit} returns them
+   */
+  public record Finished(Kind kind, @Nullable Path oldFiles) {}
+
+  /** Whether {@link #finishInterrupted} will move files into the directory. */
+  static boolean isCommitted(Path directory) {
+    return ReleasedReplacements.isCommitted(directory)
+        || Stream.of(Kind.values()).anyMatch(kind -> Files.exists(directory.resolve(kind.ready)));
+  }
+
+  private static void discard(Path work) {
+    try {
+      DirectoryLock lock = DirectoryLock.acquire(work);
+      try (lock) {
+        FileTrees.delete(work);
+      }
+    } catch (UncheckedIOException e) { // It may belong to root. The node needs nothing in it.
+      logger.warn(
+          "files of an interrupted command cannot be deleted reason=\"{}\"", FileFault.describe(e));
+    }
+  }
+
+  /** Each step shows by its files whether it is done, so any number of runs may share the work. */
+  private static @Nullable Path finish(Path directory, Kind kind) {
+    Path ready = directory.resolve(kind.ready);
+    if (kind == Kind.LOAD) { // They describe the old data.
+      for (NodeFile file : List.of(NodeFile.BACKUP, NodeFile.RUNNING, NodeFile.LOAD)) {
+        if (Files.notExists(file.in(ready), NOFOLLOW_LINKS)) {
+          move(file.in(directory), file.in(ready));
+        }
+      }
+    }
+    for (String name : kind.parts()) {
+      Path fresh = ready.resolve(NEW).resolve(name);
+      if (Files.exists(fresh)) {
+        move(directory.resolve(name), ready.resolve(name));
+        move(fresh, directory.resolve(name));
+      }
+    }
+    FileTrees.delete(ready.resolve(NEW));
+    Path kept = placeOfOldFiles(directory, kind);
+    if (kept != null) {
+      move(kind == Kind.RECOVERY ? LOG.in(ready) : ready, kept);
+    }
+    FileTrees.delete(ready);
+    return kept;
+  }
+
+  private static @Nullable Path placeOfOldFiles(Path directory, Kind kind) {
+    if (kind == Kind.RECOVERY || kind == Kind.LOAD) {
+      return freeName(directory, (kind == Kind.LOAD ? BEFORE_LOAD : BEFORE_RECOVERY).fileName());
+    } else if (kind != Kind.SALVAGE) {
+      return null;
+    } else if (Files.exists(directory.resolve(kind.ready).resolve(REPORT))) {
+      return firstFree(number -> directory.resolve("before-salvage-" + number));
+    }
+    // A bad disk must not fill up with the states of its rebuilds.
+    FileTrees.delete(BEFORE_REBUILD.in(directory));
+    return BEFORE_REBUILD.in(directory);
+  }
+
+  /** The name itself, or the first of NAME-2, NAME-3 and so on that is not in use. */
+  public static Path freeName(Path directory, String name) {
+    return firstFree(number -> directory.resolve(number == 1 ? name : name + "-" + number));
+  }
+
+  private static Path firstFree(IntFunction<Path> names) {
+    return IntStream.iterate(1, number -> number + 1)
+        .mapToObj(names)
+        .filter(path -> !Files.exists(path, NOFOLLOW_LINKS))
+        .findFirst()
+        .orElseThrow();
+  }
+
+  /** One step. Does nothing if the file is missing. */
+  static void move(Path from, Path to) {
+    if (Files.exists(from, NOFOLLOW_LINKS)) {
+      FileTrees.move(from, to);
+      afterStep();
+    }
+  }
+
+  private static void afterStep() {
+    Optional.ofNullable(AFTER_STEP.get()).ifPresent(Runnable::run);
+  }
+
+  private static void emptyWork(Path work) {
+    Directories.list(work).stream()
+        .filter(child -> !child.endsWith(DirectoryLock.FILE_NAME))
+        .forEach(FileTrees::delete);
+  }
+
+  @Override
+  public synchronized void close() {
+    if (isClosed) {
+      return;
+    }
+    isClosed = true;
+    try (lock) {
+      if (!isCommitted) {
+        FileTrees.delete(work);
+      }
+      FileOwner.keep(directory);
+      if (isDirectoryNew && Directories.list(directory).isEmpty()) {
+        FileTrees.delete(directory);
+      }
+    }
+  }
+}

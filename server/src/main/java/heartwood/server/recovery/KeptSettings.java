@@ -1,0 +1,184 @@
+package heartwood.server.recovery;
+
+import heartwood.raft.log.NodeIdentity;
+import heartwood.raft.message.Configuration;
+import heartwood.raft.message.ConfigurationCodec;
+import heartwood.raft.message.EntryKind;
+import heartwood.raft.message.LogEntry;
+import heartwood.server.command.Arguments;
+import heartwood.server.command.CommandSpec;
+import heartwood.server.command.CommandTable;
+import heartwood.server.command.Moment;
+import heartwood.server.config.Directives;
+import heartwood.server.config.ServerConfig;
+import heartwood.server.directory.NodeData;
+import heartwood.server.directory.NodeFile;
+import heartwood.server.directory.UnusableDirectoryException;
+import heartwood.server.founding.ClusterIds;
+import heartwood.server.keyspace.KeyLayout;
+import heartwood.server.keyspace.LostRows;
+import heartwood.server.keyspace.settings.HistorySettings;
+import heartwood.server.keyspace.settings.SettingRow;
+import heartwood.server.replication.CommandHeader;
+import heartwood.server.replication.EntryFormat;
+import heartwood.server.version.Feature;
+import heartwood.storage.Applied;
+import heartwood.storage.Directories;
+import heartwood.storage.lmdb.LmdbTables;
+import heartwood.storage.snapshot.StateDirectory;
+import heartwood.storage.snapshot.StateRemains;
+import heartwood.storage.version.VersionedStore;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/**
+ * Builds a node without keys that has the identity, users and settings of a stopped one. A dump has
+ * none of these, and without its users a node could be open to anyone. The old files may be
+ * damaged, as long as they prove the users. Confined to one thread.
+ */
+public final class KeptSettings {
+  private static final Set<String> COMMANDS =
+      Set.of("config|set", "timeline|set", "acl|load", "acl|setuser", "acl|deluser");
+
+  private final ServerConfig config;
+  private final SalvageSource source;
+  private final SecureRandom random = new SecureRandom();
+  private final Map<byte[], byte[]> rows = new TreeMap<>(Arrays::compareUnsigned);
+
+  private KeptSettings(ServerConfig config, SalvageSource source) {
+    this.config = config;
+    this.source = source;
+  }
+
+  /**
+   * Writes a log and a state into an empty folder.
+   *
+   * @param skipsRevisions whether clients may have stored revisions of the old data
+   * @throws UnusableDirectoryException if the node is not alone, or its users are lost
+   */
+  public static void write(
+      ServerConfig config, Path folder, boolean skipsRevisions, Consumer<String> progress)
+      throws IOException {
+    try (Salvage old = new Salvage(config, progress)) {
+      Configuration members = old.source().soleMember(config);
+      if (members == null) {
+        throw new UnusableDirectoryException(
+            "only a single node can load a dump, but this node's data may belong to a cluster with other members. Move the file away, and use heartwood import.");
+      }
+      KeptSettings kept = new KeptSettings(config, old.source());
+      kept.readRows(old.isCopy(), old.isLogSound());
+      kept.build(folder, members, skipsRevisions);
+    }
+  }
+
+  private void readRows(boolean isCopy, boolean isLogSound) {
+    StateRemains state = source.state();
+    boolean areUsersInDoubt = false;
+    if (state != null) {
+      LostRows lost = new LostRows();
+      state.holes().forEach(lost::add);
+      areUsersInDoubt =
+          lost.mayInclude(KeyLayout.USER)
+              || (state.mayBeStale() && !isCopy)
+              || state.lostRowCount() == Long.MAX_VALUE;
+      state.forEachCurrent(
+          (key, value) -> {
+            if (isKept(key)) {
+              rows.put(key, KeyLayout.bytes(value));
+            }
+          });
+
+      areUsersInDoubt |= state.hasLaterRow(KeptSettings::isKept);
+    }
+    // A change of the users is acknowledged only when a checkpoint has it.
+    areUsersInDoubt |=
+        !source.includesLastCheckpoint() && (source.hasGap() || (!isLogSound && !isCopy));
+    if (areUsersInDoubt) {
+      throw new UnusableDirectoryException(
+          "the old files do not prove its users and settings. If the node still starts without LOAD, start and stop it once. Otherwise, to load the dump with only the users and settings of the configuration, move log and state away.");
+    }
+  }
+
+  private static boolean isKept(byte[] key) {
+    return key[0] == KeyLayout.USER
+        || (key[0] == KeyLayout.META
+            && Stream.of(SettingRow.values()).anyMatch(row -> Arrays.equals(row.rawKey(), key)));
+  }
+
+  private void build(Path folder, Configuration members, boolean skipsRevisions) {
+    StateRemains remains = source.state();
+    Applied old = remains == null ? new Applied(0, 0, 0, 0, 0, new byte[0]) : remains.applied();
+    try (StateDirectory directory =
+        StateDirectory.create(NodeFile.STATE.in(folder), NodeData.stateOptions(config))) {
+      try (LmdbTables tables = directory.openTables()) {
+        long index = Math.max(old.index(), source.lastIndex());
+        VersionedStore.initialize(
+            tables, new Applied(index, old.term(), 0, 0, 0, ConfigurationCodec.encode(members)));
+      }
+      RestoredState state = new RestoredState(directory.openTables(), new Moment.Now(), Set.of());
+      try (VersionedStore store = state.store()) {
+        int version = config.get(Directives.CLUSTER_VERSION_MAX);
+        byte[] first = new byte[EntryFormat.HEADER_BYTES];
+        EntryFormat.seal(first, 0, version, 0, random.nextLong(), 0);
+        state.append(old.term() + 1, EntryKind.COMMANDS, first);
+        state.write(keyspace -> rows.forEach(keyspace.writer()::putRow));
+        // This derives the exclusions, whose old row refers to revisions and objects.
+        state.write(
+            keyspace ->
+                keyspace.history().change(HistorySettings.read(keyspace.reads()), keyspace));
+        CommandTable table = ReplayCommands.table();
+        source.log.forEach(entry -> replaySettings(entry, table, state));
+        // A gap ends at the clock's number. Only earlier gaps of a wrong clock can be above that.
+        while (skipsRevisions
+            && Feature.NEW_INCARNATION.isIn(version)
+            && store.applied().revision() <= Math.max(old.revision(), Integer.MAX_VALUE)) {
+          state.append(
+              store.applied().term(),
+              EntryKind.COMMANDS,
+              EntryFormat.newIncarnation(version, System.currentTimeMillis(), random.nextLong()));
+        }
+        store.checkpoint();
+        Restore.writeLog(folder, identity(members), store.applied(), config);
+      }
+      Directories.sync(directory.current());
+    }
+  }
+
+  /** Applies the changes that the last checkpoint lacks, each as an entry of its own. */
+  private void replaySettings(LogEntry entry, CommandTable table, RestoredState state) {
+    if (entry.index() > source.stateIndex() && entry.kind() == EntryKind.COMMANDS) {
+      byte[] payload = entry.payload();
+      int offset = EntryFormat.commandsOffset(payload);
+      for (int i = 0; i < EntryFormat.commandCount(payload); i++) {
+        CommandSpec spec = table.byId(CommandHeader.commandId(payload, offset));
+        int end = CommandHeader.decodeArguments(payload, offset, new Arguments());
+        if (spec != null && COMMANDS.contains(spec.name())) {
+          byte[] alone =
+              EntryFormat.replaceCommands(payload, Arrays.copyOfRange(payload, offset, end), 1);
+          state.append(
+              Math.max(entry.term() + 1, state.applied().term()), EntryKind.COMMANDS, alone);
+        }
+        offset = end;
+      }
+    }
+  }
+
+  private NodeIdentity identity(Configuration members) {
+    NodeIdentity old = source.log.identity();
+    String name = config.get(Directives.CLUSTER_ID);
+    return old != null
+        ? old
+        : new NodeIdentity(
+            ClusterIds.expected(config)
+                .orElse(name.isEmpty() ? random.nextLong() : NodeData.clusterId(name)),
+            members.members().iterator().next().id(),
+            random.nextLong() & Long.MAX_VALUE);
+  }
+}

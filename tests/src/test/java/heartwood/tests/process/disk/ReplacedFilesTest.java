@@ -1,0 +1,288 @@
+package heartwood.tests.process.disk;
+
+import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import heartwood.server.ServerNode;
+import heartwood.server.StartException;
+import heartwood.server.directory.NodeFile;
+import heartwood.server.directory.Replacement;
+import heartwood.server.net.socket.LoopbackPorts;
+import heartwood.storage.Directories;
+import heartwood.tests.cluster.Replied;
+import heartwood.tools.Main;
+import heartwood.tools.node.RedisServerCommand;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/**
+ * Runs each real replacement, copies the folder after each of its steps as a kill would leave it,
+ * and starts a node on each copy. Run as root, the folder belongs to another user.
+ */
+@Tag("slow")
+class ReplacedFilesTest {
+  private static final int OTHER_USER = 12345;
+  private static final boolean IS_ROOT = "root".equals(System.getProperty("user.name"));
+
+  private final Path root;
+  private final Path directory;
+
+  enum Kind {
+    RECOVER,
+    RESTORE,
+    IMPORT,
+    LOAD,
+    REBUILD,
+    SALVAGE
+  }
+
+  ReplacedFilesTest(@TempDir Path root) {
+    this.root = root;
+    directory = root.resolve("data");
+  }
+
+  @AfterEach
+  void removeHook() {
+    Replacement.AFTER_STEP.remove();
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void aKillAfterAnyStepLeavesTheOldDataOrTheNew(Kind kind) throws Exception {
+    prepare(kind);
+    if (IS_ROOT) {
+      program("chown", "-R", OTHER_USER + ":" + OTHER_USER, directory);
+    }
+    List<Path> copies = new ArrayList<>();
+    Replacement.AFTER_STEP.set(
+        () -> {
+          Path copy = root.resolve("killed-" + copies.size());
+          program("cp", "-a", directory, copy);
+          copies.add(copy);
+        });
+
+    replace(kind, directory);
+
+    removeHook();
+    assertThat(copies).hasSizeGreaterThan(4);
+    for (Path copy : copies) {
+      boolean isCommitted = copies.indexOf(copy) > 1;
+      if (kind != Kind.IMPORT) { // Only the node itself imports.
+        assertOwnedByTheOtherUser(copy);
+      }
+      if (!isCommitted) {
+        if (kind == Kind.RESTORE) {
+          assertThatThrownBy(() -> new LoneNode(copy)).hasMessageContaining("restore again");
+        }
+        replace(kind, copy);
+      }
+      try (LoneNode node = new LoneNode(copy)) {
+        if (kind != Kind.IMPORT) {
+          node.logIn();
+        }
+        boolean isFromDump = kind == Kind.IMPORT || kind == Kind.LOAD;
+        assertThat(Replied.text(node.run("GET k")))
+            .as("%s", copy)
+            .isEqualTo(isFromDump ? "saved" : "last");
+      }
+      assertThat(Directories.list(copy)).allMatch(file -> NodeFile.of(file) != null);
+      assertThat(copy).isDirectoryNotContaining("glob:**.{partial,ready,recovered}");
+      assertThat(NodeFile.LOAD.in(copy)).doesNotExist();
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"RECOVER", "LOAD", "SALVAGE"})
+  void aLinkedLogIsRefusedAndStays(Kind kind) throws Exception {
+    prepare(kind);
+    Path log = directory.resolve("log");
+    Files.createSymbolicLink(log, Files.move(log, root.resolve("other-disk")));
+
+    assertThatThrownBy(() -> replace(kind, directory))
+        .hasMessageMatching("(?s).*link or a mount point.*cp -aL.*");
+
+    assertThat(log).isSymbolicLink();
+    program("cp", "-aL", directory, root.resolve("copy"));
+    replace(kind, root.resolve("copy"));
+  }
+
+  @Test
+  void noNodeStartsDuringAReplacement() throws Exception {
+    prepare(Kind.RECOVER);
+
+    Replacement running = new Replacement(directory, Replacement.Kind.SALVAGE);
+
+    try (running) {
+      assertThatThrownBy(() -> new LoneNode(directory))
+          .isInstanceOf(StartException.class)
+          .hasMessageContaining("in use");
+    }
+  }
+
+  @Test
+  void aLoadNeedsNoSoundLogAndKeepsUsersAndSettings() throws Exception {
+    long revision;
+    try (LoneNode node = new LoneNode(directory)) {
+      node.run("SET k saved", "SAVE", "ACL SETUSER default >secret", "SET k last");
+      node.run("CONFIG SET history-exclude-pattern cache:*");
+      revision = revisionOf(node, "k");
+    }
+    Path killed = root.resolve("killed"); // Only its log has the setting.
+    program("cp", "-a", directory, killed);
+    new LoneNode(directory).node.close();
+    Files.write(directory.resolve("log/data.mdb"), new byte[0]);
+
+    for (Path each : List.of(directory, killed)) {
+      Files.move(each.resolve("dump.rdb"), each.resolve("LOAD"));
+      replace(Kind.LOAD, each);
+
+      try (LoneNode node = new LoneNode(each).logIn()) {
+        assertThat(node.run("CONFIG GET history-exclude-pattern").toString()).contains("cache:*");
+        assertThat(revisionOf(node, "k")).isGreaterThan(revision);
+        node.run("SET cache:1 first");
+        long first = revisionOf(node, "cache:1");
+        node.run("SET cache:1 second");
+        assertThat(node.client.ask("AT", "@" + first, "GET", "cache:1").toString())
+            .contains("exclude");
+      }
+    }
+  }
+
+  @Test
+  void aLoadDoesNotOpenANodeWhoseUsersAreLost() throws Exception {
+    prepare(Kind.LOAD);
+    LoneNode.compactLog(directory);
+    Directories.delete(directory.resolve("state"));
+
+    assertThatThrownBy(() -> replace(Kind.LOAD, directory))
+        .hasMessageContaining("move log and state away");
+
+    Files.move(directory.resolve("log"), root.resolve("away"));
+    replace(Kind.LOAD, directory);
+  }
+
+  @Test
+  void aRestoredCopyRepeatsNoRevision() throws Exception {
+    Path backup = root.resolve("backup");
+    long revision;
+    try (LoneNode node = new LoneNode(directory)) {
+      node.run("SET k old");
+      program("cp", "-a", directory, backup);
+      node.run("SET k 1", "SET k 2", "SET k 3", "SET k 4", "SET k 5");
+      revision = revisionOf(node, "k");
+    }
+
+    for (boolean isDeclared : List.of(false, true)) {
+      Directories.list(directory).forEach(Directories::delete);
+      program("cp", "-a", backup + "/.", directory);
+      if (isDeclared) { // As in a snapshot of the volume, nothing shows the copy.
+        Files.delete(directory.resolve("ORIGIN"));
+        heartwood("recover", "--copy", "--dir", directory);
+      }
+      try (LoneNode node = new LoneNode(directory)) {
+        assertThat(Replied.text(node.run("SET k new GET"))).isEqualTo("old");
+        assertThat(revisionOf(node, "k")).isGreaterThan(revision);
+        revision = revisionOf(node, "k");
+      }
+    }
+    try (LoneNode node = new LoneNode(directory)) { // The next start is an ordinary one.
+      node.run("SET k newer");
+      assertThat(revisionOf(node, "k")).isBetween(revision + 1, revision + 100);
+    }
+  }
+
+  private static long revisionOf(LoneNode node, String key) {
+    return Replied.number(Replied.elements(node.run("TIMELINE REVISION " + key)).get(0));
+  }
+
+  private void prepare(Kind kind) throws Exception {
+    Path dump = root.resolve("saved.rdb");
+    try (LoneNode node = new LoneNode(directory)) {
+      node.run("SET k saved", "SAVE", "SET k last");
+      Files.copy(directory.resolve("dump.rdb"), dump);
+      node.run("ACL SETUSER default >secret");
+      if (kind == Kind.RESTORE) {
+        heartwood("backup", "--to", root.resolve("backup"), "-p", node.node.port(), "-a", "secret");
+      }
+      node.node.close();
+    }
+    if (kind == Kind.RESTORE || kind == Kind.IMPORT) {
+      Directories.list(directory).forEach(Directories::delete);
+    }
+    if (kind == Kind.IMPORT || kind == Kind.LOAD) {
+      Files.copy(dump, directory.resolve(kind == Kind.LOAD ? "LOAD" : "dump.rdb"));
+    } else if (kind == Kind.REBUILD) {
+      Directories.delete(directory.resolve("state"));
+    } else if (kind == Kind.SALVAGE) {
+      Files.delete(directory.resolve("log/data.mdb"));
+    }
+  }
+
+  private void replace(Kind kind, Path target) throws Exception {
+    switch (kind) {
+      case RECOVER ->
+          heartwood(
+              "recover",
+              Files.writeString(root.resolve("node.conf"), "dir " + target),
+              "--new-cluster-id",
+              "new",
+              "--yes");
+      case RESTORE -> heartwood("restore", root.resolve("backup"), "--dir", target);
+      case IMPORT, LOAD ->
+          new RedisServerCommand(
+                  List.of(
+                      "--dir",
+                      target.toString(),
+                      "--port",
+                      "" + LoopbackPorts.reserve(),
+                      "--bind",
+                      "127.0.0.1"))
+              .startInThisJvm()
+              .close();
+      case REBUILD -> ServerNode.start(LoneNode.config(target), null).close();
+      case SALVAGE -> heartwood("recover", "--salvage", "--dir", target, "--yes");
+    }
+  }
+
+  private static void assertOwnedByTheOtherUser(Path copy) throws IOException {
+    try (Stream<Path> files = IS_ROOT ? Files.walk(copy) : Stream.empty()) {
+      for (Path file : files.toList()) {
+        assertThat(Files.getAttribute(file, "unix:uid", NOFOLLOW_LINKS))
+            .as("%s", file)
+            .isEqualTo(OTHER_USER);
+      }
+    }
+  }
+
+  private static void heartwood(Object... words) {
+    String[] arguments = Stream.of(words).map(String::valueOf).toArray(String[]::new);
+    StringWriter errors = new StringWriter();
+    int exitCode =
+        Main.commandLineFor(arguments).setErr(new PrintWriter(errors, true)).execute(arguments);
+    assertThat(exitCode).as("%s", errors).isZero();
+  }
+
+  /** Another process copies, because closing a lock's file in this one would release the lock. */
+  private static void program(Object... words) {
+    try {
+      Process process = new ProcessBuilder(Stream.of(words).map(String::valueOf).toList()).start();
+      process.onExit().join(); // cp fails if a running node has deleted a draft meanwhile.
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+}
