@@ -1,104 +1,75 @@
 package heartwood.server.recovery;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import heartwood.server.command.Arguments;
 import heartwood.server.command.BlockedRetry;
 import heartwood.server.command.CarriedCommands;
 import heartwood.server.command.CommandSpec;
 import heartwood.server.command.CommandTable;
-import heartwood.server.command.InternalCommand;
-import heartwood.server.command.spec.AclCategory;
 import heartwood.server.command.spec.CommandTrait;
 import heartwood.server.command.spec.KeyPositions;
-import heartwood.server.command.transaction.TransactionRequest;
-import heartwood.server.keyspace.KeyLayout;
-import heartwood.server.keyspace.KeyspaceRepair;
-import heartwood.server.keyspace.LostRows;
 import heartwood.server.replication.apply.Replay;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Locale;
-import java.util.Map;
+import java.util.Set;
 
 /**
- * Finds the commands that may act differently in a replay, because data is lost. All keys that such
- * a command names or looks up are in doubt, and so are the later commands that use them. Confined
- * to one thread.
+ * Puts every key in doubt that a replay names or looks up, once data is lost. Confined to one
+ * thread.
+ *
+ * <p>A command need not read lost data to act differently. A lost key changes how many revisions an
+ * entry takes, and revisions seed the randomness of all later commands, and decide each WATCH.
  */
 final class DoubtfulWrites implements Replay.Observer {
+  /** The data decides which keys these change. */
+  private static final Set<String> WIDE_WRITES = Set.of("rewind", "ft.dropindex");
+
   private final CommandTable table = ReplayCommands.table();
-  private final LostRows lost;
   private final SalvageReport report;
 
-  /** The databases and keys of the present command. */
-  private final List<Map.Entry<Integer, byte[]>> keys = new ArrayList<>();
-
-  private boolean isDoubtful;
-  private boolean hasScript;
-  private boolean doubtsAll;
-
-  DoubtfulWrites(LostRows lost, SalvageReport report) {
-    this.lost = lost;
+  DoubtfulWrites(SalvageReport report) {
     this.report = report;
-    doubtsAll = KeyspaceRepair.affectsAllCommands(lost);
-  }
-
-  /** A lost entry may have written any key. */
-  void onLostEntries() {
-    doubtsAll = true;
   }
 
   @Override
-  public void onLookup(int database, byte[] key, byte[] rawKey) {
-    keys.add(Map.entry(database, key.clone()));
-    isDoubtful |= lost.covers(rawKey);
+  public void onLookup(int database, byte[] key) {
+    report.onDoubtfulKey(database, key.clone());
   }
 
-  @Override
-  public void onWideRead() {
-    isDoubtful = true;
-  }
-
+  /** The arguments count too, because the replay may refuse a command that had run. */
   @Override
   public void onCommandEnd(CommandSpec spec, Arguments arguments, int database) {
-    addNamedKeys(spec, arguments, database);
-    if (doubtsAll || isDoubtful || keys.stream().anyMatch(key -> report.names(key.getValue()))) {
-      keys.forEach(key -> report.onDoubtfulKey(key.getKey(), key.getValue()));
-      if (hasScript) {
-        report.onOtherLoss(
-            "Scripts may have read lost data. Keys that they used without declaring them may be wrong, and cannot be named.");
-      }
-    }
-    keys.clear();
-    isDoubtful = false;
-    hasScript = false;
-  }
-
-  private void addNamedKeys(CommandSpec spec, Arguments arguments, int database) {
-    CarriedCommands carried = spec.carried();
-    if (BlockedRetry.is(spec) && !BlockedRetry.isFence(arguments)) {
-      carried = BlockedRetry.carried(table);
-    }
+    CarriedCommands carried =
+        BlockedRetry.is(spec) && !BlockedRetry.isFence(arguments)
+            ? BlockedRetry.carried(table)
+            : spec.carried();
     if (carried != null) {
-      // WATCH compares revisions, which shift when fewer keys expire.
-      isDoubtful |= spec.name().equals("exec") && TransactionRequest.watchesKeys(arguments);
-      carried.forEach(arguments, this::addNamedKeys);
+      carried.forEach(arguments, this::onCommandEnd);
       return;
     }
     KeyPositions positions = new KeyPositions();
     spec.findKeys(arguments, positions);
     for (int i = 0; i < positions.count(); i++) {
-      byte[] key = arguments.bytes(positions.position(i));
-      keys.add(Map.entry(database, key));
+      report.onDoubtfulKey(database, arguments.bytes(positions.position(i)));
     }
-    hasScript |= spec.has(CommandTrait.RUNS_SCRIPT);
-    isDoubtful |= spec.isIn(AclCategory.HISTORY);
-    boolean mayDiffer =
-        spec.name().equals("rewind")
-            || spec.id() == InternalCommand.DROP_SLICE.id()
-            || (spec.has(CommandTrait.WRITES_ALL_KEYS) && lost.mayInclude(KeyLayout.USER));
-    if (mayDiffer && positions.count() == 0) {
-      report.onAllInDoubt(
-          "the log has a " + spec.name().toUpperCase(Locale.ROOT) + " that may need lost data");
+    if (positions.count() > 0 && (spec.name().equals("move") || spec.name().equals("copy"))) {
+      doubtTarget(arguments, positions.position(positions.count() - 1));
+    } else if (spec.has(CommandTrait.RUNS_SCRIPT)) {
+      report.onOtherLoss(
+          "Scripts were replayed. Keys that they used without declaring them may be wrong, and cannot all be named.");
+    } else if (positions.count() == 0
+        && (spec.has(CommandTrait.WRITES_ALL_KEYS) || WIDE_WRITES.contains(spec.name()))) {
+      report.onAllInDoubt("the replayed log has a " + spec.name().toUpperCase(Locale.ROOT));
+    }
+  }
+
+  /** In MOVE and COPY, a number after the last key is the database that gets this key. */
+  private void doubtTarget(Arguments arguments, int lastKey) {
+    for (int i = lastKey + 1; i < arguments.count(); i++) {
+      String word = new String(arguments.bytes(i), ISO_8859_1);
+      if (word.matches("[0-9]{1,2}")) {
+        report.onDoubtfulKey(Integer.parseInt(word), arguments.bytes(lastKey));
+      }
     }
   }
 }

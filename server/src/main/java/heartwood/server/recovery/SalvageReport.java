@@ -14,7 +14,6 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -34,10 +33,6 @@ final class SalvageReport implements KeyspaceRepair.Findings {
 
   private final Set<Key> lost = new LinkedHashSet<>();
   private final Set<Key> doubtful = new LinkedHashSet<>();
-
-  /** The names of both, without databases, because SWAPDB changes those. */
-  private final Set<ByteBuffer> names = new HashSet<>();
-
   private final Set<String> sentences = new LinkedHashSet<>();
   private boolean isAllInDoubt;
   private long bytes;
@@ -60,9 +55,7 @@ final class SalvageReport implements KeyspaceRepair.Findings {
       onAllInDoubt("too many are affected to follow each");
       return;
     }
-    ByteBuffer name = ByteBuffer.wrap(key);
-    names.add(name);
-    bytes += keys.add(new Key(database, name)) ? BYTES_A_KEY + key.length : 0;
+    bytes += keys.add(new Key(database, ByteBuffer.wrap(key))) ? BYTES_A_KEY + key.length : 0;
   }
 
   @Override
@@ -78,10 +71,6 @@ final class SalvageReport implements KeyspaceRepair.Findings {
 
   boolean isAllInDoubt() {
     return isAllInDoubt;
-  }
-
-  boolean names(byte[] key) {
-    return names.contains(ByteBuffer.wrap(key));
   }
 
   /** Writes the file, durably, and returns the lines of the preview. */

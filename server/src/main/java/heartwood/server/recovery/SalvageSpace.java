@@ -5,6 +5,7 @@ import heartwood.server.directory.NodeData;
 import heartwood.server.directory.SalvageAdvice;
 import heartwood.server.directory.UnusableDirectoryException;
 import heartwood.server.keyspace.DeadRows;
+import heartwood.storage.DiskAccount;
 import heartwood.storage.DiskFault;
 import heartwood.storage.snapshot.StateRemains;
 import java.io.IOException;
@@ -17,7 +18,7 @@ public final class SalvageSpace {
   static final String DROP_HISTORY = "--drop-history";
 
   /** For the new log, and for the pages that a repair rewrites. */
-  private static final long SPARE_BYTES = 64L << 20;
+  private static final long MIN_SPARE_BYTES = 16L << 20;
 
   private SalvageSpace() {}
 
@@ -31,7 +32,9 @@ public final class SalvageSpace {
   static void require(SalvageSource source, Path directory, Recovery.Options options) {
     StateRemains state = source.state();
     long freeBytes = DiskFault.freeBytes(directory);
-    long otherBytes = source.replayedBytes() * 5 / 4 + SPARE_BYTES;
+    long otherBytes =
+        source.replayedBytes() * 5 / 4
+            + Math.max(MIN_SPARE_BYTES, DiskAccount.marginBytes(directory));
     if (state != null && (!state.keepsHistory() || freeBytes < otherBytes + bytesOf(state))) {
       state.markGarbage(new DeadRows(state::forEachCurrent)::includes);
     }

@@ -153,7 +153,7 @@ final class SalvagedState {
 
   /** Applies the log. A copy ends at its first gap, so that it is one moment of its source. */
   void replay(RestoredState state) {
-    DoubtfulWrites doubts = new DoubtfulWrites(lost, report);
+    DoubtfulWrites doubts = new DoubtfulWrites(report);
     MovedCuts cuts =
         new MovedCuts(
             source.losesRows() || source.hasGap() ? Set.of(source.stateIndex() + 1) : Set.of());
@@ -172,7 +172,6 @@ final class SalvagedState {
           }
           if (entry.index() > at.index() + 1) {
             reportLost(entry.index() - at.index() - 1 + " entries", at);
-            doubts.onLostEntries();
             state.replay().observe(doubts);
             state
                 .replay()

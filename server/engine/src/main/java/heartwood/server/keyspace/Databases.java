@@ -71,7 +71,6 @@ public final class Databases {
 
   /** The number of keys in the selected database, without expired ones. */
   public long size() {
-    keyspace.onWideRead();
     keyspace.writer().flush();
     NamespaceCounts counted = namespaces().counted(selected, keyspace.reads());
     MomentGuard guard = keyspace.guard();

@@ -491,20 +491,11 @@ public final class Keyspace {
 
   /** Sees on which keys a command depends. */
   public interface ReadObserver {
-    void onLookup(int database, byte[] key, byte[] rawKey);
-
-    /** The command scans or counts the keys, or reads history. */
-    void onWideRead();
+    void onLookup(int database, byte[] key);
   }
 
   public void observe(ReadObserver newObserver) {
     observer = newObserver;
-  }
-
-  void onWideRead() {
-    if (observer != null) {
-      observer.onWideRead();
-    }
   }
 
   /** Finds a key of the selected database. */
@@ -528,7 +519,7 @@ public final class Keyspace {
     byte[] rawKey = layout().metadataKey(counts.namespace, key);
     writer.recorder().onFind(rawKey);
     if (observer != null) {
-      observer.onLookup(databases.numberOf(counts), key, rawKey);
+      observer.onLookup(databases.numberOf(counts), key);
     }
     KeyEntry entry = new KeyEntry(key, rawKey, counts);
     Row row = reads().get(rawKey);
@@ -561,7 +552,6 @@ public final class Keyspace {
 
   /** Walks over the keys of the selected database. */
   public KeyScan scan() {
-    onWideRead();
     writer.flush();
     return new KeyScan(this, databases.counts().namespace);
   }
@@ -610,7 +600,6 @@ public final class Keyspace {
    * @param stampMillis hides keys and fields that have expired by this time; 0 hides none
    */
   public Keyspace at(long revision, long stampMillis) {
-    onWideRead();
     ReadTxn view = past().at(revision);
     Keyspace then = new Keyspace(types);
     then.budget.copyLimitsOf(budget);

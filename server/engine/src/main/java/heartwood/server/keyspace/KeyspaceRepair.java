@@ -63,13 +63,6 @@ public final class KeyspaceRepair {
     return KeyLayout.metaKey(KeyLayout.META_CLUSTER);
   }
 
-  /** Whether rows may be lost on which any command can depend. */
-  public static boolean affectsAllCommands(LostRows lost) {
-    return Stream.of(KeyLayout.SCRIPT, KeyLayout.USER, KeyLayout.ONCE_TOKEN)
-            .anyMatch(table -> lost.mayInclude(table))
-        || lacksSettings(lost);
-  }
-
   private static boolean lacksSettings(LostRows lost) {
     return Stream.of(SettingRow.values()).anyMatch(row -> lost.covers(row.rawKey()))
         || lost.mayInclude(KeyLayout.META, KeyLayout.META_EXCLUSIONS)

@@ -1,16 +1,21 @@
 package heartwood.tests.process.disk;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import heartwood.resp.Reply;
 import heartwood.server.StartException;
 import heartwood.server.directory.UnusableDirectoryException;
 import heartwood.storage.Directories;
+import heartwood.storage.lmdb.FileRemains;
 import heartwood.tests.cluster.Replied;
 import heartwood.testsupport.Sizes;
 import heartwood.testsupport.TestLog;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -34,6 +39,10 @@ class LoneDamageTest {
           "bit",
           "bit",
           "bit",
+          "two-bits",
+          "live-row",
+          "live-row",
+          "live-row",
           "header-bit",
           "branch-bit",
           "count-bit",
@@ -56,7 +65,7 @@ class LoneDamageTest {
     for (long seed = Long.getLong("test.seed", 1); left > 0; seed++) {
       Random random = new Random(seed);
       Path home = root.resolve("seed-" + seed);
-      TokenModel model = fill(home, random, seed % 4 != 0, seed % 3 == 0);
+      SalvageLoad load = fill(home, random, seed % 4 != 0, seed % 3 == 0);
       for (int i = 0; i < FAULTS_A_NODE && left-- > 0; i++) {
         Path directory = home.resolve("damaged");
         LoneNode.copy(home.resolve("sound"), directory);
@@ -64,7 +73,7 @@ class LoneDamageTest {
         Files.writeString(directory.resolve("RUNNING"), "1 failed"); // In place of a scrub.
         String fault = "seed " + seed + ": " + harm(directory, home.resolve("older"), random);
         try {
-          outcomes.merge(recover(directory, model, fault), 1, Integer::sum);
+          outcomes.merge(recover(directory, load, fault, i % 5 == 4), 1, Integer::sum);
         } catch (Exception | AssertionError e) {
           throw new AssertionError(fault, e);
         }
@@ -83,23 +92,24 @@ class LoneDamageTest {
     }
   }
 
-  private static TokenModel fill(
+  private static SalvageLoad fill(
       Path home, Random random, boolean compactsLog, boolean stopsInOrder) throws Exception {
     Path directory = home.resolve("sound");
-    TokenModel model = new TokenModel(random);
+    SalvageLoad load = new SalvageLoad(random);
     try (LoneNode node = new LoneNode(directory)) {
       node.run(
           "ACL SETUSER default >revoked",
           "SET flushed 1",
           random.nextBoolean() ? "FLUSHALL" : "DEL flushed",
           "FT.CREATE all PREFIX 1 hash: SCHEMA f TAG");
+      load.prepare(node);
       for (int i = 0; i < 4; i++) {
-        model.write(node, i == 0 ? 3000 : 100);
+        load.tokens.write(node, i == 0 ? 3000 : 100);
         node.checkpoint();
       }
       LoneNode.copy(directory.resolve("state"), home.resolve("older/state"));
       LoneNode.copy(directory.resolve("log"), home.resolve("older/log"));
-      model.write(node, 100);
+      load.tokens.write(node, 100);
       node.run("ACL SETUSER default resetpass >secret");
       node.node.close();
     }
@@ -107,14 +117,12 @@ class LoneDamageTest {
       LoneNode.compactLog(directory);
     }
     try (LoneNode node = new LoneNode(directory).logIn()) {
-      for (int i = 0; i < 100; i++) {
-        model.write(node, 1);
-      }
+      load.writeTail(node);
       if (stopsInOrder) {
         node.node.close();
       }
     }
-    return model;
+    return load;
   }
 
   private static String harm(Path directory, Path older, Random random) throws IOException {
@@ -132,6 +140,9 @@ class LoneDamageTest {
         Path gone = random.nextBoolean() ? file : file.getName(0);
         Directories.delete(directory.resolve(gone));
         return gone + " deleted";
+      }
+      if (fault.equals("live-row")) {
+        return "two bits in row " + harmRow(directory.resolve(LoneNode.STATE), random);
       }
       byte[] now = Files.readAllBytes(directory.resolve(file));
       byte[] then =
@@ -161,6 +172,8 @@ class LoneDamageTest {
       byte bit = (byte) (1 << random.nextInt(8));
       switch (fault) {
         case "bit", "branch-bit" -> now[used[random.nextInt(used.length)]] ^= bit;
+        case "two-bits" ->
+            now[used[random.nextInt(used.length)]] ^= (byte) (3 << random.nextInt(7));
         case "header-bit" -> now[at + random.nextInt(16)] ^= bit;
         case "count-bit" -> now[at + 12] ^= bit;
         case "other-page" ->
@@ -178,9 +191,30 @@ class LoneDamageTest {
     }
   }
 
-  private String recover(Path directory, TokenModel model, String fault) throws Exception {
+  /** Most of a file is free or history, so the other faults rarely hit a key. */
+  private static String harmRow(Path file, Random random) throws IOException {
+    List<String> rows = new ArrayList<>();
+    try (FileRemains remains = requireNonNull(FileRemains.open(file.resolveSibling("")))) {
+      remains
+          .commits()
+          .get(0)
+          .walk("current", (key, row, wasCorrected) -> rows.add(ISO_8859_1.decode(row).toString()));
+    }
+    int number = random.nextInt(rows.size());
+    char[] harmed = rows.get(number).toCharArray();
+    int at = random.nextInt(harmed.length);
+    harmed[at] = (char) (harmed[at] ^ 3);
+    Files.writeString(
+        file,
+        Files.readString(file, ISO_8859_1).replace(rows.get(number), new String(harmed)),
+        ISO_8859_1);
+    return number + " of the state";
+  }
+
+  private String recover(Path directory, SalvageLoad load, String fault, boolean dropsHistory)
+      throws Exception {
     try (LoneNode node = new LoneNode(directory).logIn()) {
-      assertThat(differences(model.values(), TokenModel.read(node))).isEmpty();
+      assertThat(differences(load.values(), WholeKeys.read(node))).isEmpty();
       assertThat(directory.resolve("before-salvage-1")).doesNotExist();
       return Files.exists(directory.resolve("before-rebuild")) ? "rebuilt itself" : "harmless";
     } catch (StartException refusal) {
@@ -190,7 +224,7 @@ class LoneDamageTest {
     }
     String report;
     try {
-      report = LoneNode.salvage(directory);
+      report = LoneNode.salvage(directory, dropsHistory);
     } catch (UnusableDirectoryException e) {
       assertThat(e).hasMessageStartingWith("nothing can be salvaged");
       assertThat(fault).contains(" state");
@@ -201,15 +235,15 @@ class LoneDamageTest {
           : "beyond salvage";
     }
     try (LoneNode node = new LoneNode(directory).logIn()) {
-      String outcome = judge(node, model, report);
+      String outcome = judge(node, load, report);
       node.run("SET later 1");
       return outcome;
     }
   }
 
-  private String judge(LoneNode node, TokenModel model, String report) throws IOException {
-    Map<String, List<String>> found = TokenModel.read(node);
-    List<String> wrong = differences(model.values(), found);
+  private String judge(LoneNode node, SalvageLoad load, String report) throws IOException {
+    Map<String, List<Reply>> found = WholeKeys.read(node);
+    List<String> wrong = differences(load.values(), found);
     long missing =
         count(
             report,
@@ -219,12 +253,10 @@ class LoneDamageTest {
     long outdated =
         report.contains("Any entries") || report.contains("state is older")
             ? Long.MAX_VALUE
-            : 2 * count(report, "(\\d+) (?:entries|records) of the log");
+            : SalvageLoad.KEYS_AN_ENTRY * count(report, "(\\d+) (?:entries|records) of the log");
     for (String key : wrong) {
-      boolean isNamed = report.contains(" 0 \"" + key + "\"\n");
-      boolean isEarlier =
-          model.moments.stream()
-              .anyMatch(moment -> Objects.equals(moment.get(key), found.get(key)));
+      boolean isNamed = report.contains(" " + key + "\n");
+      boolean isEarlier = load.hasHad(key, found.get(key));
       assertThat(
               isNamed
                   || (!found.containsKey(key) && missing-- > 0)
@@ -234,13 +266,13 @@ class LoneDamageTest {
     }
     if (!report.contains("Search indexes")) {
       assertThat(Replied.number(Replied.elements(node.run("FT.SEARCH all * LIMIT 0 0")).get(0)))
-          .isEqualTo(found.keySet().stream().filter(key -> key.startsWith("hash:")).count());
+          .isEqualTo(found.keySet().stream().filter(key -> key.startsWith("0 \"hash:")).count());
     }
     if (!wrong.isEmpty()) {
       doubtedCount +=
-          found.keySet().stream().filter(key -> report.contains('"' + key + '"')).count();
-      keyCount += model.values().size();
-      rightCount += model.values().keySet().stream().filter(key -> !wrong.contains(key)).count();
+          found.keySet().stream().filter(key -> report.contains(" " + key + "\n")).count();
+      keyCount += load.values().size();
+      rightCount += load.values().keySet().stream().filter(key -> !wrong.contains(key)).count();
     }
     return report.contains("ALL keys")
         ? "salvaged, all in doubt"
@@ -256,7 +288,7 @@ class LoneDamageTest {
   }
 
   private static List<String> differences(
-      Map<String, List<String>> expected, Map<String, List<String>> found) {
+      Map<String, List<Reply>> expected, Map<String, List<Reply>> found) {
     return Stream.concat(expected.keySet().stream(), found.keySet().stream())
         .distinct()
         .filter(key -> !Objects.equals(expected.get(key), found.get(key)))

@@ -34,6 +34,7 @@ import java.util.stream.Stream;
 final class LoneNode implements AutoCloseable {
   static final Duration BOUND = Duration.ofMinutes(1);
   static final String PASSWORD = "made-up";
+  static final String STATE = "state/state-0/data.mdb";
 
   final ServerNode node;
   final RawConnection client;
@@ -107,7 +108,14 @@ final class LoneNode implements AutoCloseable {
 
   /** Returns the report, which is empty if nothing is lost. */
   static String salvage(Path directory) throws Exception {
+    return salvage(directory, false);
+  }
+
+  static String salvage(Path directory, boolean dropsHistory) throws Exception {
     try (Salvage salvage = new Salvage(config(directory), step -> {})) {
+      if (dropsHistory) {
+        salvage.dropHistory();
+      }
       salvage.prepare(new Recovery.Options(true, Set.of(), false));
       Path report = salvage.commit().resolve("REPORT.txt");
       return Files.exists(report) ? Files.readString(report) : "";

@@ -1,5 +1,6 @@
 package heartwood.tests.process.disk;
 
+import static heartwood.tests.process.disk.LoneNode.STATE;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -46,8 +47,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** What a node without peers repairs by itself, and what heartwood recover keeps of the rest. */
 @Tag("slow")
 class SalvageTest {
-  private static final String STATE = "state/state-0/data.mdb";
-
   private final Path directory;
 
   SalvageTest(@TempDir Path root) {
@@ -165,14 +164,40 @@ class SalvageTest {
     flip(STATE, "rotting");
 
     assertThat(LoneNode.salvage(directory))
-        .contains("lost 0 \"big\"", "doubt 0 \"heir\"", "doubt 0 \"done\"")
-        .doesNotContain("\"other\"");
+        .contains("lost 0 \"big\"", "doubt 0 \"heir\"", "doubt 0 \"done\"");
     assertThat(directory.resolve("before-salvage-1/dumps/dump.rdb")).exists();
     try (LoneNode node = new LoneNode(directory)) {
       assertThat(Replied.texts(node.run("KEYS *"))).containsExactly("other");
       assertThat(Replied.text(node.run("GET other"))).isEqualTo("2");
       assertThat(Replied.lastRevision(node.client)).isGreaterThan(revision + 1_000_000);
     }
+  }
+
+  @Test
+  void everyKeyThatTheReplayMayUseIsNamedInItsDatabase() throws Exception {
+    stopAfter("SADD tickets 1 2 3", "SET moved rotting", "SET left 1", "MSET b 1 c 1 d 1 e 1 f 1");
+    LoneNode.compactLog(directory);
+    try (LoneNode node = new LoneNode(directory)) {
+      node.run("SPOP tickets", "WATCH moved", "MULTI", "MOVE moved 7", "EXEC");
+      node.run("SELECT 7", "COPY moved copied REPLACE DB 8");
+    }
+    flip(STATE, "rotting");
+
+    assertThat(LoneNode.salvage(directory))
+        .contains("doubt 0 \"tickets\"", "doubt 7 \"moved\"", "doubt 8 \"copied\"")
+        .doesNotContain("\"left\"");
+  }
+
+  @Test
+  void replayedSwapOfDatabasesPutsAllKeysInDoubt() throws Exception {
+    stopAfter("SET a rotting");
+    LoneNode.compactLog(directory);
+    try (LoneNode node = new LoneNode(directory)) {
+      node.run("SWAPDB 0 1");
+    }
+    flip(STATE, "rotting");
+
+    assertThat(LoneNode.salvage(directory)).contains("ALL keys are in doubt");
   }
 
   @ParameterizedTest

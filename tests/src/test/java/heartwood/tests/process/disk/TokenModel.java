@@ -58,7 +58,8 @@ final class TokenModel {
     moments.add(Map.copyOf(values));
   }
 
-  private String next() {
+  /** The next command, which the caller must send. */
+  String next() {
     Type type = TYPES.get(random.nextInt(TYPES.size()));
     int number = random.nextInt(random.nextBoolean() ? 2 : KEYS_A_TYPE);
     String key = type.name + ":" + number;

@@ -49,10 +49,6 @@ public final class TransactionRequest {
     return request;
   }
 
-  public static boolean watchesKeys(Arguments request) {
-    return request.length(WATCHED) > 0;
-  }
-
   /** Whether a condition holds for all watched keys. */
   static boolean allWatched(Arguments request, Predicate<WatchedKey> condition) {
     ByteBuffer source = request.slice(WATCHED);
