@@ -96,6 +96,18 @@ tests:
         exp_samples:
           - { labels: '{alertname="HeartwoodNoLeader", severity="critical", cluster="a"}', value: 1 }
 
+  - name: a node that stays blocked is critical, and one long script is not
+    interval: 15s
+    input_series:
+      - { series: 'up{job="heartwood", instance="a1"}', values: 1x9 }
+      - { series: 'heartwood_node_blocked_seconds{instance="a1"}', values: 0 5+15x8 }
+      - { series: 'heartwood_node_blocked_seconds{instance="a2"}', values: 0 0 0 0 8 0x4 }
+    promql_expr_test:
+      - eval_time: 1m
+        expr: count by (alertname, severity, instance) (ALERTS{alertstate="firing"})
+        exp_samples:
+          - { labels: '{alertname="HeartwoodNodeBlocked", severity="critical", instance="a1"}', value: 1 }
+
   - name: no voter to spare
     interval: 1m
     input_series:

@@ -97,6 +97,13 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} has a stalled disk or thread, or lacks data or a link, so it is neither ready nor spare."
           action: "Run heartwood status for the cause. Stop no other node meanwhile."
+      # The metric spans the retries of a client, so the alert needs no "for".
+      - alert: HeartwoodNodeBlocked
+        expr: heartwood_node_blocked_seconds > 15
+        labels: { severity: critical }
+        annotations:
+          summary: "A command has blocked {{ $labels.instance }} for {{ $value | humanizeDuration }}: reads and writes wait."
+          action: "heartwood status names the command, its script and its client. Stop that client. A restart would run the command again."
       - alert: HeartwoodLogOutputStalled
         expr: heartwood_log_output_wait_seconds > 3
         for: 1m

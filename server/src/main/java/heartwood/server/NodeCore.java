@@ -328,6 +328,17 @@ final class NodeCore {
 
   /** Starts Raft, and applies the entries that are known to be committed. Opens no port. */
   void start() {
+    // A command may take minutes to replay, and only the log can name it until the ports are open.
+    ScheduledExecutorService loops = threads.clients();
+    Future<?> watch = loops.scheduleAtFixedRate(observer.incidents()::tick, 1, 1, TimeUnit.SECONDS);
+    try {
+      startParts();
+    } finally {
+      watch.cancel(false);
+    }
+  }
+
+  private void startParts() {
     if (dumps != null) {
       dumps.open();
       disk.erasure.rewriteDumpsWith(dumps::rewriteAll);

@@ -10,11 +10,13 @@ import heartwood.server.local.NodeServices;
 import heartwood.server.local.SharedPassword;
 import heartwood.server.net.NodeNetwork;
 import heartwood.server.net.ProxyCaller;
+import heartwood.server.report.NodeReport.Warning;
 import heartwood.server.status.ClusterState;
 import heartwood.server.status.NodeCounters;
 import heartwood.server.status.NodeParts;
 import heartwood.server.status.OwnAddress;
 import heartwood.server.status.StatusCollector;
+import java.util.List;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.BiConsumer;
@@ -70,6 +72,7 @@ final class Observability {
             network.clients()::count,
             this::adminPort);
     core.observer.incidents().attachTo(name, status::onEvent);
+    core.observer.incidents().blockage().warnIn(core.data.warnings());
     if (core.data.wasInterrupted()) {
       core.observer.incidents().onStartAfterCrash();
     }
@@ -114,12 +117,16 @@ final class Observability {
         core.dumps == null ? core.exports : core.dumps,
         password,
         core.engine.logins(),
-        () ->
-            Stream.concat(
-                    core.data.warnings().stream(),
-                    adminPort() == 0 ? status.urgentWarnings() : Stream.empty())
-                .distinct(),
+        this::warnings,
         core.clock);
+  }
+
+  /** A node alone checks itself even without an admin port, and then has no other way to say so. */
+  private NodeServices.Warnings warnings() {
+    List<Warning> all = adminPort() == 0 ? status.urgentWarnings() : null;
+    Stream<Warning> shown =
+        Stream.concat(core.data.warnings().stream(), Stream.ofNullable(all).flatMap(List::stream));
+    return new NodeServices.Warnings(shown.distinct().toList(), all != null);
   }
 
   /** Called by one thread, once a second. */

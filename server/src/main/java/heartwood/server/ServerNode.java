@@ -265,6 +265,7 @@ public final class ServerNode implements AutoCloseable {
     }
     ConfiguredUsers.warnOfDifferences(
         core.config.current(), users.configuredUsers(), core.engine.logins());
+    observability.status.onServing();
     core.network.listen(core.self, core.config.current());
     password.onStarted();
     access.check(Runnable::run);
@@ -447,11 +448,14 @@ public final class ServerNode implements AutoCloseable {
       }
       isClosed = true;
     }
-    if (!hasFailed) {
+    if (hasFailed) {
+      observability.status.onStopping();
+    } else {
       if (transfersLeadership
           && !core.transfer.beforeTheEnd(core.network.transport()::isConnected)) {
         logger.warn("leadership transfer before stopping failed node={}", data.identity().nodeId());
       }
+      observability.status.onStopping();
       core.network.finish(FINISH_MILLIS);
       if (core.dumps != null && !core.dumps.beforeStop(shutdownOptions, this::hasFailed)) {
         hasShutdownSaveFailed = isShutdownRequested.get() && shutdownOptions.contains("save");

@@ -136,6 +136,10 @@ final class Metrics {
         "raft_work_wait_seconds",
         "The age of the oldest unfinished log write, apply or late checkpoint slice",
         raft.vitals().waitMillis() / 1000.0);
+    text.gauge(
+        "node_blocked_seconds",
+        "For how long a command, or a series of long ones, has kept all others waiting; 0 until one has run for 3 seconds",
+        statistics.blockedMillis() / 1000.0);
     LogOutput output = LogOutput.present();
     text.gauge(
         "log_output_wait_seconds",

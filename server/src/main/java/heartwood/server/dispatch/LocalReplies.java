@@ -13,6 +13,7 @@ import heartwood.server.dispatch.client.ReplyQueue;
 import heartwood.server.replication.NoResult;
 import heartwood.server.report.CommandMeter;
 import heartwood.server.report.CommandObserver;
+import heartwood.server.report.Refusal;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -144,6 +145,10 @@ public final class LocalReplies {
       return Outcome.AWAITS_REPLIES;
     }
     observer.rejected(spec, message);
+    // Probes and handshakes also send commands before a login, but none on data.
+    if (message.equals(ErrorReplies.NO_AUTH) && spec != null && (spec.isRead() || spec.isWrite())) {
+      observer.incidents().refusals().add(Refusal.NOAUTH, client.address(), null, "");
+    }
     client
         .query()
         .end(); // If this refuses the dispatcher's question, the client's command ends too.

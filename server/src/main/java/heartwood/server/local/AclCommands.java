@@ -2,6 +2,7 @@ package heartwood.server.local;
 
 import heartwood.resp.ReplySink;
 import heartwood.server.command.Arguments;
+import heartwood.server.command.Caller;
 import heartwood.server.command.ClientState;
 import heartwood.server.command.CommandAction.ChangeUsers;
 import heartwood.server.command.CommandException;
@@ -21,6 +22,9 @@ import heartwood.server.command.acl.UserLines;
 import heartwood.server.command.acl.UserWrites;
 import heartwood.server.command.spec.AclCategory;
 import heartwood.server.config.LiveConfig;
+import heartwood.server.keyspace.Rights;
+import heartwood.server.report.Refusal;
+import heartwood.server.report.Refusals;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.util.ArrayList;
@@ -29,6 +33,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /** ACL: shows this node's copy of the users, and prepares their changes for the log. */
 final class AclCommands {
@@ -46,8 +51,12 @@ final class AclCommands {
   private final AclFile file;
   private final SecureRandom random = new SecureRandom();
 
+  /** Null on a simulated node. */
+  private @Nullable Refusals refusals;
+
   AclCommands(CommandTable table, NodeServices node) {
     this(table, node.logins(), node.config(), node.clock());
+    refusals = node.controls().observer().incidents().refusals();
   }
 
   AclCommands(CommandTable table, Logins logins, LiveConfig config, Clock clock) {
@@ -58,8 +67,19 @@ final class AclCommands {
     this.file = new AclFile(config, table, logins);
   }
 
+  private void onDenied(Denial denial, String user, Rights.Place place, Caller caller) {
+    log.onDenied(denial, user, place, caller);
+    if (refusals != null) {
+      refusals.add(
+          denial.reason() == Denial.Reason.AUTH ? Refusal.WRONGPASS : Refusal.NOPERM,
+          caller.address(),
+          logins.users().table().named(user) == null ? null : user,
+          caller.name());
+    }
+  }
+
   void register() {
-    logins.users().onDenied(log);
+    logins.users().onDenied(this::onDenied);
     table.connection("acl|whoami", (args, connection, reply) -> reply.bulk(connection.user()));
     table.connection("acl|users", this::users);
     table.connection("acl|list", (args, connection, reply) -> bulks(lines(), reply));

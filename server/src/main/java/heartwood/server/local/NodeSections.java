@@ -68,19 +68,22 @@ final class NodeSections {
     lines.put("sizing_io_threads", sizing.clientLoops());
     lines.put("sizing_busy_poll_us", sizing.pollMicros());
     // For a node without an admin port. Clients would parse a value with "=" as a list of fields.
-    node.warnings()
-        .get()
+    NodeServices.Warnings warnings = node.warnings().get();
+    warnings
+        .shown()
         .forEach(
             each ->
                 lines.put(
                     "warning_" + each.name(),
                     (each.text() + " " + each.remedy()).replace('=', ' ')));
     List<String> critical =
-        node.warnings()
-            .get()
+        warnings.shown().stream()
             .filter(each -> each.severity() == Warning.Severity.CRITICAL)
             .map(Warning::name)
             .toList();
+    if (warnings.isComplete()) {
+      lines.put("warnings_complete", true);
+    }
     if (!critical.isEmpty()) {
       lines.put("critical_warnings", String.join(" ", critical));
     }

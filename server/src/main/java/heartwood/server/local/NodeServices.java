@@ -7,8 +7,8 @@ import heartwood.server.report.NodeReport.Warning;
 import heartwood.server.report.NodeStatistics;
 import heartwood.server.report.SlowLog;
 import java.time.Clock;
+import java.util.List;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /**
  * The parts of the node that its commands need. All parts are thread-safe.
@@ -27,8 +27,15 @@ public record NodeServices(
     Exports exports,
     SharedPassword password,
     Logins logins,
-    Supplier<Stream<Warning>> warnings,
+    Supplier<Warnings> warnings,
     Clock clock) {
+  /**
+   * The warnings for INFO.
+   *
+   * @param isComplete false if these are only the standing ones
+   */
+  public record Warnings(List<Warning> shown, boolean isComplete) {}
+
   /** Returns a copy with another port's client registry. */
   public NodeServices withClients(ClientRegistry others) {
     return new NodeServices(

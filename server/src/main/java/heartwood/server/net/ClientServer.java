@@ -12,6 +12,7 @@ import heartwood.server.net.socket.OpenFiles;
 import heartwood.server.net.socket.Sockets;
 import heartwood.server.net.tls.NodeTls;
 import heartwood.server.net.tls.TlsPort;
+import heartwood.server.report.Refusal;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.channel.Channel;
@@ -23,6 +24,7 @@ import io.netty.channel.RecvByteBufAllocator;
 import io.netty.channel.ServerChannelRecvByteBufAllocator;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.epoll.Epoll;
+import io.netty.util.NetUtil;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -99,7 +101,7 @@ final class ClientServer {
               @Override
               protected void initChannel(Channel accepted) {
                 addTls(accepted);
-                String refusal = refusal(accepted);
+                Refusal refusal = refusal(accepted);
                 if (refusal == null) {
                   sockets.keepAlive(accepted, config.get(Directives.TCP_KEEPALIVE));
                   accepted
@@ -127,21 +129,31 @@ final class ClientServer {
     }
   }
 
-  private @Nullable String refusal(Channel accepted) {
+  private @Nullable Refusal refusal(Channel accepted) {
     if (accepted.remoteAddress() instanceof InetSocketAddress from
         && !NetworkRules.acceptsClient(
             config.current(), from.getAddress(), !logins(accepted).isOpen())) {
-      return "-" + NetworkRules.denial(config.current()) + "\r\n";
+      return Refusal.PROTECTED_MODE;
+    } else if (connections.count() >= config.get(Directives.MAXCLIENTS)) {
+      return Refusal.MAXCLIENTS;
     }
-    return connections.count() >= config.get(Directives.MAXCLIENTS) || !OpenFiles.hasRoom(accepted)
-        ? "-ERR max number of clients reached\r\n"
-        : null;
+    return OpenFiles.hasRoom(accepted) ? null : Refusal.OPEN_FILES;
   }
 
-  private void refuse(Channel accepted, String refusal) {
+  private void refuse(Channel accepted, Refusal kind) {
     connections.statistics().rejectedConnections.increment();
+    String address =
+        accepted.remoteAddress() instanceof InetSocketAddress from
+            ? NetUtil.toSocketAddressString(from)
+            : null;
+    connections.refusals().add(kind, address, null, "");
+    boolean isDenied = kind == Refusal.PROTECTED_MODE;
+    String refusal =
+        isDenied
+            ? "-" + NetworkRules.denial(config.current()) + "\r\n"
+            : "-ERR max number of clients reached\r\n";
     // The node spends no handshake on a client that it has no room for.
-    if (tls.isOn(TlsPort.CLIENTS) && refusal.startsWith("-DENIED")) {
+    if (tls.isOn(TlsPort.CLIENTS) && isDenied) {
       accepted.pipeline().addLast(new DeferredRefusal(refusal));
       return;
     }

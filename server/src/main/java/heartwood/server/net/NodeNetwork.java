@@ -34,6 +34,8 @@ import heartwood.server.net.peer.PeerNetwork;
 import heartwood.server.net.socket.UnixSocketFile;
 import heartwood.server.net.tls.NodeTls;
 import heartwood.server.pubsub.SubscriberCounts;
+import heartwood.server.report.Refusal;
+import heartwood.server.report.Refusals;
 import heartwood.server.threads.NodeThreads;
 import heartwood.server.trace.Tracer;
 import heartwood.storage.FileFault;
@@ -155,6 +157,8 @@ public final class NodeNetwork {
     ClientService data = new ClientService(table, engine.exchange().registry());
     clients = new Connections(shared, data, config, clock, traffic, quota);
     sentinelClients = new Connections(shared, sentinel, config, clock, traffic, quota);
+    Refusals refusals = clients.refusals();
+    peers.tls().onRefusedClient(host -> refusals.add(Refusal.TLS, host, null, ""));
     clientServer = newServer(clientLoops, clients);
     sentinelServer = newServer(clientLoops, sentinelClients);
     peerServer =

@@ -9,6 +9,7 @@ import heartwood.server.command.HistoryRead;
 import heartwood.server.command.spec.CommandTrait;
 import heartwood.server.keyspace.event.CallListener;
 import heartwood.server.report.CommandObserver.CallSource;
+import heartwood.server.report.RunningCommand.Code;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
@@ -40,7 +41,7 @@ public final class CallRecorder implements CallListener {
   private @Nullable Caller caller;
 
   /** The current command, unless it is quick. Other threads read it. */
-  private final AtomicReference<Stalls.@Nullable Running> unfinished = new AtomicReference<>();
+  private final AtomicReference<@Nullable RunningCommand> unfinished = new AtomicReference<>();
 
   /** The innermost call that has not returned. */
   private @Nullable Call running;
@@ -84,7 +85,7 @@ public final class CallRecorder implements CallListener {
 
   /** Makes this the recorder whose commands are reported as stalls while they still run. */
   public void watchForStalls() {
-    observer.incidents().stalls.watch(unfinished::get);
+    observer.incidents().blockage().watch(unfinished::get);
   }
 
   /** A client's command begins. {@link #end} or {@link #cancel} must follow. */
@@ -92,9 +93,22 @@ public final class CallRecorder implements CallListener {
     isInScript = spec.has(CommandTrait.RUNS_SCRIPT);
     caller = client;
     if (!spec.isQuick()) {
-      unfinished.setRelease(new Stalls.Running(spec, client));
+      unfinished.setRelease(new RunningCommand(spec, client));
     }
     revision = CommandObserver.NO_REVISION;
+  }
+
+  /** A command from the log begins, which has no client on this node unless one has begun it. */
+  public void beginLogged(CommandSpec spec) {
+    if (caller == null && !spec.isQuick()) {
+      unfinished.setRelease(new RunningCommand(spec, null));
+    }
+  }
+
+  public void endLogged() {
+    if (caller == null) {
+      unfinished.setRelease(null);
+    }
   }
 
   /** The current command has read the past. To be called just before {@link #end}. */
@@ -179,6 +193,10 @@ public final class CallRecorder implements CallListener {
 
   @Override
   public void onCall(int commandId, Request request, int database) {
+    RunningCommand outermost = unfinished.getPlain();
+    if (outermost != null && outermost.command.isOnlyCarrier()) {
+      outermost.command = table.requireId(commandId);
+    }
     Caller client = caller;
     if (client == null) {
       return;
@@ -211,6 +229,32 @@ public final class CallRecorder implements CallListener {
     heldBytes += CALL_BYTES + Arguments.encodedBytes(call.args);
     if (!call.spec.has(CommandTrait.RUNS_SCRIPT)) {
       held.add(call);
+    }
+  }
+
+  @Override
+  public void onScript(byte[] sha1) {
+    onCode(new Code(sha1, null));
+  }
+
+  @Override
+  public void onFunction(String name) {
+    onCode(new Code(null, name));
+  }
+
+  private void onCode(Code code) {
+    RunningCommand outermost = unfinished.getPlain();
+    if (outermost != null) {
+      outermost.code = code;
+      outermost.isInCode = true;
+    }
+  }
+
+  @Override
+  public void onScriptEnd() {
+    RunningCommand outermost = unfinished.getPlain();
+    if (outermost != null) {
+      outermost.isInCode = false;
     }
   }
 

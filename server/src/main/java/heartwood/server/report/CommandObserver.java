@@ -150,7 +150,7 @@ public final class CommandObserver {
   /** This follower has given up a command that no leader ran. {@link #forwarded} follows. */
   public void abandoned(CommandSpec spec) {
     if (spec.isWrite()) {
-      incidents.refusals.onError("CLUSTERDOWN");
+      incidents.refusals().onWriteError("CLUSTERDOWN");
     }
   }
 
@@ -221,7 +221,7 @@ public final class CommandObserver {
     }
     // A script can return any error.
     if (error != null && spec.isWrite() && !spec.has(CommandTrait.RUNS_SCRIPT)) {
-      incidents.refusals.onError(error);
+      incidents.refusals().onWriteError(error);
     }
     if (isAudited && (error == null || error.equals("UNCERTAIN"))) {
       incidents.audit.maybeAddEvent(spec, args, caller);
@@ -238,7 +238,7 @@ public final class CommandObserver {
    */
   public void rejected(@Nullable CommandSpec spec, String message) {
     if (spec == null || spec.isWrite() || spec.name().equals("exec")) {
-      incidents.refusals.onError(ErrorCounts.wordOf(message));
+      incidents.refusals().onWriteError(ErrorCounts.wordOf(message));
     }
     returned(spec, message);
   }

@@ -3,14 +3,15 @@ package heartwood.server.report;
 import heartwood.server.command.Caller;
 import heartwood.server.command.LogText;
 import java.time.Clock;
+import java.time.Instant;
 import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Gives stalls, administrative commands, refused writes and crashes a log line and an event. Events
- * are stored and go into bug reports, so they hold no keys, values, scripts or passwords.
- * Thread-safe.
+ * Gives stalls, administrative commands, refusals and crashes a log line and an event. Events are
+ * stored and go into bug reports, so they hold no keys, values, scripts or passwords. Thread-safe.
  */
 public final class Incidents {
   private static final Logger logger = LoggerFactory.getLogger(Incidents.class);
@@ -21,9 +22,10 @@ public final class Incidents {
   private static final int MAX_NAME_LENGTH = 64;
 
   final Stalls stalls = new Stalls(this);
-  final RefusedWrites refusals = new RefusedWrites(this);
   final AuditLog audit = new AuditLog(this);
 
+  private final Refusals refusals = new Refusals(this);
+  private final Blockage blockage = new Blockage(this);
   private final Clock clock;
   private volatile String node = "";
   private volatile BiConsumer<String, String> events = (kind, text) -> {};
@@ -42,10 +44,18 @@ public final class Incidents {
     events = listener;
   }
 
-  /** Reports what the rate limits have held back. To be called every few seconds. */
+  public Refusals refusals() {
+    return refusals;
+  }
+
+  public Blockage blockage() {
+    return blockage;
+  }
+
+  /** Looks for a blockage, and reports what the rate limits have held back. Once a second. */
   public void tick() {
     stalls.tick();
-    stalls.maybeReportRunning();
+    blockage.tick();
     refusals.tick();
     audit.tick();
   }
@@ -66,7 +76,6 @@ public final class Incidents {
   public void onStartAfterCrash() {
     startedAfterCrash = true;
     logger.warn("starting after a crash, a kill or a power loss node={}", node);
-    add("crash", "started after a crash, a kill or a power loss");
   }
 
   public boolean startedAfterCrash() {
@@ -81,6 +90,17 @@ public final class Incidents {
   /** How an event names a client and its user. */
   public static String describe(Caller caller) {
     return Sender.of(caller).describe();
+  }
+
+  /** How an event names a point in time. */
+  public static String timeOf(long millis) {
+    return Instant.ofEpochSecond(millis / 1000).toString();
+  }
+
+  /** A name that a client has chosen, as short and printable text. */
+  static String shown(String name) {
+    return LogText.printable(
+        name.length() > MAX_NAME_LENGTH ? name.substring(0, MAX_NAME_LENGTH) + "..." : name);
   }
 
   /** Adds an event whose subject is this node. */
@@ -102,18 +122,16 @@ public final class Incidents {
   }
 
   /** A client as it was at one moment, in short and printable text. */
-  record Sender(String user, String address, String name) {
+  record Sender(@Nullable String user, String address, String name) {
     static Sender of(Caller caller) {
       return new Sender(shown(caller.user()), caller.address(), shown(caller.name()));
     }
 
-    private static String shown(String name) {
-      return LogText.printable(
-          name.length() > MAX_NAME_LENGTH ? name.substring(0, MAX_NAME_LENGTH) + "..." : name);
-    }
-
     String describe() {
-      return "user " + user + ", client " + (name.isEmpty() ? "" : name + " at ") + address;
+      return (user == null ? "" : "user " + user + ", ")
+          + "client "
+          + (name.isEmpty() ? "" : name + " at ")
+          + address;
     }
   }
 }

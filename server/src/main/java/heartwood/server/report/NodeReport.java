@@ -268,6 +268,9 @@ public record NodeReport(
    */
   public record Warning(
       String name, Severity severity, @Nullable String node, String text, String remedy) {
+    /** The one warning that makes a cluster unhealthy: a command keeps all others waiting. */
+    public static final String NODE_BLOCKED = "NodeBlocked";
+
     /** From the most urgent to the least. */
     public enum Severity {
       CRITICAL,
@@ -300,8 +303,8 @@ public record NodeReport(
    * An event that an operator may want to know about later.
    *
    * @param id an increasing number, which starts again when the node is restarted
-   * @param kind started, elected, leaderless, voters, silent, back, snapshot, slow, disk, fault,
-   *     password, flush, rewind or purge
+   * @param kind started, stopped, down, elected, leaderless, voters, silent, back, snapshot, slow,
+   *     stall, admin, refused, crash, disk, repair, fault, password, flush, rewind or purge
    * @param text the event in a sentence
    * @param change the details of a flush, rewind or purge; null for the other kinds
    */

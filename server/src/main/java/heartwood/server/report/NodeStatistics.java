@@ -29,6 +29,9 @@ public interface NodeStatistics {
 
   boolean startedAfterCrash();
 
+  /** See {@link Blockage#millis}. */
+  long blockedMillis();
+
   History history();
 
   SharedLimit.Values sharedLimits();

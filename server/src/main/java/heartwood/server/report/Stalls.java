@@ -3,12 +3,13 @@ package heartwood.server.report;
 import heartwood.server.command.Caller;
 import heartwood.server.command.CommandSpec;
 import heartwood.server.command.spec.CommandFlag;
+import heartwood.server.command.spec.CommandTrait;
 import heartwood.server.report.Incidents.Sender;
 import heartwood.server.report.LatencyEvents.Event;
+import heartwood.server.report.RunningCommand.Code;
 import java.util.EnumMap;
 import java.util.Locale;
 import java.util.Map;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,26 +31,7 @@ final class Stalls {
   /** Slow commands are a stall once they have taken a tenth of a minute. */
   private static final long STALL_TOTAL_MILLIS = 6000;
 
-  /** A command is reported before its end after so long, because an operator may kill the node. */
-  private static final long RUNNING_MILLIS = 3000;
-
   private static final Sender NO_CLIENT = new Sender("", "", "");
-
-  /** A call that has not ended. */
-  static final class Running {
-    private final CommandSpec command;
-    private final Caller caller;
-
-    /** When a tick first saw it; 0 before. */
-    private long seenMillis;
-
-    private boolean isReported;
-
-    Running(CommandSpec command, Caller caller) {
-      this.command = command;
-      this.caller = caller;
-    }
-  }
 
   private enum Cause {
     COMMAND,
@@ -60,7 +42,11 @@ final class Stalls {
     RAFT_LOOP_STALL
   }
 
-  private record Stall(long millis, String what, Sender sender) {}
+  private record Stall(long millis, String what, Sender sender, Code code) {
+    Stall(long millis, String what) {
+      this(millis, what, NO_CLIENT, RunningCommand.NO_CODE);
+    }
+  }
 
   /** The minute of one cause. The count, total and longest are of what is not reported yet. */
   private static final class Period {
@@ -75,57 +61,13 @@ final class Stalls {
   private final Incidents incidents;
   private final Map<Cause, Period> periods = new EnumMap<>(Cause.class);
 
-  private Supplier<@Nullable Running> running = () -> null;
-  private long lastRunningMillis;
-
   Stalls(Incidents incidents) {
     this.incidents = incidents;
   }
 
-  synchronized void watch(Supplier<@Nullable Running> ofApplyThread) {
-    running = ofApplyThread;
-  }
-
-  /** Reports the apply thread's command if several calls have found it, at most once a minute. */
-  synchronized void maybeReportRunning() {
-    Running call = running.get();
-    if (call == null || call.isReported) {
-      return;
-    }
-    long now = incidents.nowMillis();
-    if (call.seenMillis == 0) {
-      call.seenMillis = now;
-    }
-    long millis = now - call.seenMillis;
-    if (millis < RUNNING_MILLIS || !incidents.hasEnded(lastRunningMillis)) {
-      return;
-    }
-    call.isReported = true;
-    lastRunningMillis = now;
-    String name = AuditLog.nameOf(call.command);
-    Sender sender = Sender.of(call.caller);
-    logger.warn(
-        "stall node={} cause={} durationMs={} command=\"{}\" client={} name=\"{}\" user={}",
-        incidents.node(),
-        "running-command",
-        millis,
-        name,
-        sender.address(),
-        sender.name(),
-        sender.user());
-    incidents.add(
-        "stall",
-        String.format(
-            Locale.ROOT,
-            "stalled: %s was still running after %,d ms (%s)",
-            name,
-            millis,
-            sender.describe()));
-  }
-
   void onCheckpointWait(long nanos) {
     if (nanos >= STALL_MILLIS * 1_000_000) {
-      add(Cause.CHECKPOINT, new Stall(nanos / 1_000_000, "a wait for a checkpoint", NO_CLIENT));
+      add(Cause.CHECKPOINT, new Stall(nanos / 1_000_000, "a wait for a checkpoint"));
     }
   }
 
@@ -135,9 +77,13 @@ final class Stalls {
   void onSlowCommand(CommandSpec command, Caller caller, long nanos, boolean isInBackground) {
     // EXEC has this flag too, but it may consist of very many quick commands.
     if (!command.has(CommandFlag.SKIP_SLOWLOG) || command.carried() != null) {
+      Code code =
+          command.has(CommandTrait.RUNS_SCRIPT) && !isInBackground
+              ? incidents.blockage().codeOf(caller)
+              : RunningCommand.NO_CODE;
       add(
           isInBackground ? Cause.BACKGROUND_COMMAND : Cause.COMMAND,
-          new Stall(nanos / 1_000_000, AuditLog.nameOf(command), Sender.of(caller)));
+          new Stall(nanos / 1_000_000, AuditLog.nameOf(command), Sender.of(caller), code));
     }
   }
 
@@ -145,9 +91,9 @@ final class Stalls {
   void onDuration(Event event, long nanos) {
     long millis = nanos / 1_000_000;
     if (millis >= STALL_MILLIS && event == Event.LOG_FSYNC) {
-      add(Cause.LOG_FSYNC, new Stall(millis, "a write to its disk", NO_CLIENT));
+      add(Cause.LOG_FSYNC, new Stall(millis, "a write to its disk"));
     } else if (millis >= STALL_MILLIS && event == Event.RAFT_LOOP_STALL) {
-      add(Cause.RAFT_LOOP_STALL, new Stall(millis, "a pause of its main thread", NO_CLIENT));
+      add(Cause.RAFT_LOOP_STALL, new Stall(millis, "a pause of its main thread"));
     }
   }
 
@@ -204,24 +150,26 @@ final class Stalls {
       isCommand ? longest.sender.name() : null,
       isCommand ? longest.sender.user() : null,
       period.count,
-      totalMillis
+      totalMillis,
+      longest.code.script(),
+      longest.code.function()
     };
     String text;
     if (isStall) {
       logger.warn(
-          "stall node={} cause={} durationMs={} command=\"{}\" client={} name=\"{}\" user={} count={} totalMs={}",
+          "stall node={} cause={} durationMs={} command=\"{}\" client={} name=\"{}\" user={} count={} totalMs={} script={} function={}",
           fields);
       text = String.format(Locale.ROOT, "stalled: %s took %,d ms", longest.what, longest.millis);
     } else {
       logger.warn(
-          "long command node={} cause={} durationMs={} command=\"{}\" client={} name=\"{}\" user={} count={} totalMs={}",
+          "long command node={} cause={} durationMs={} command=\"{}\" client={} name=\"{}\" user={} count={} totalMs={} script={} function={}",
           fields);
       text =
           String.format(
               Locale.ROOT, "ran %s for %,d ms beside other commands", longest.what, longest.millis);
     }
     if (isCommand) {
-      text += " (" + longest.sender.describe() + ")";
+      text += longest.code.describe() + " (" + longest.sender.describe() + ")";
     }
     if (totalMillis - longest.millis >= STALL_MILLIS) {
       text +=

@@ -53,6 +53,19 @@ final class HealthSummary {
     };
   }
 
+  /** The health while a command blocks this node. A lost leader or majority matters more. */
+  Health whileBlocked() {
+    Health health = health();
+    return health.state() == State.WAITING
+        ? health
+        : new Health(
+            State.WAITING,
+            "A command blocks " + self + ". Reads and writes wait.",
+            self + " runs no other command until that one ends.",
+            "The warning names it.",
+            health.mayFail());
+  }
+
   private Health ofMember() {
     Set<NodeId> voters = diagnosis.voters();
     Set<NodeId> silent = diagnosis.silent();

@@ -277,6 +277,11 @@ public final class NodeCounters implements NodeStatistics {
   }
 
   @Override
+  public long blockedMillis() {
+    return commands.incidents().blockage().millis();
+  }
+
+  @Override
   public boolean startedAfterCrash() {
     return commands.incidents().startedAfterCrash();
   }

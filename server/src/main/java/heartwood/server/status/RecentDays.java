@@ -66,6 +66,11 @@ final class RecentDays {
   /** Invariant: a subset of the groups' events. */
   private final Set<Event> unsaved = new LinkedHashSet<>();
 
+  /** What the file said at the start, including lines that are too old to keep. */
+  private long lastLineMillis;
+
+  private long stopMillis;
+
   private int eventCount;
   private long firstUnsavedMillis = Long.MAX_VALUE;
   private long currentMillis;
@@ -90,6 +95,10 @@ final class RecentDays {
     try {
       long atMillis = Long.parseLong(words[1]);
       long number = Long.parseLong(words[3]);
+      lastLineMillis = Math.max(lastLineMillis, atMillis);
+      if (words[0].equals("e") && List.of("started", "stopped").contains(words[2])) {
+        stopMillis = words[2].equals("stopped") ? atMillis : 0;
+      }
       if (words[0].equals("e") && isKept(atMillis)) {
         tryKeep(new Event(atMillis, words[2], number, words[4]));
       } else if (words[0].equals("m") && isKept(atMillis)) {
@@ -103,6 +112,11 @@ final class RecentDays {
     } catch (NumberFormatException | IndexOutOfBoundsException e) {
       return; // Another release has written this line.
     }
+  }
+
+  /** What the file knows about the end of the last process. */
+  synchronized Downtime downtime() {
+    return stopMillis == 0 ? new Downtime(lastLineMillis, false) : new Downtime(stopMillis, true);
   }
 
   /** Begins to save. A start that fails before this leaves the directory as it was. */

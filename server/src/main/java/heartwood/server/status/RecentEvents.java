@@ -42,6 +42,7 @@ final class RecentEvents {
   private long lastId;
   private @Nullable String leader;
   private long leaderlessMillis;
+  private boolean hasHadLeader;
   private long lastSlowId;
 
   /**
@@ -95,6 +96,11 @@ final class RecentEvents {
     listener.accept(queue.getLast());
   }
 
+  /** Adds an event of an earlier process, which only {@link RecentDays} keeps. */
+  void addEarlier(long atMillis, String kind, String text) {
+    listener.accept(new Event(0, atMillis, kind, text, null));
+  }
+
   synchronized void onDestructiveWrite(Total total, String user, long revision, long stampMillis) {
     dataEvents.add(++lastId, total, user, revision, stampMillis);
   }
@@ -116,10 +122,10 @@ final class RecentEvents {
           leader.equals(self) ? self + " no longer leads" : self + " lost its leader " + leader);
     } else if (newLeader != null && !newLeader.equals(leader)) {
       double seconds = Math.max(0, clock.millis() - leaderlessMillis) / 1000.0;
-      String after =
-          leader == null
-              ? String.format(Locale.ROOT, ", after %.2f s without a leader", seconds)
-              : "";
+      // This process does not know for how long the cluster had no leader before its start.
+      String since = hasHadLeader ? ", after %.2f s without a leader" : ", %.2f s after %s started";
+      String after = leader == null ? String.format(Locale.ROOT, since, seconds, self) : "";
+      hasHadLeader = true;
       add("elected", newLeader + " leads in term " + term + after);
     }
     leader = newLeader;

@@ -39,6 +39,7 @@ import java.lang.management.OperatingSystemMXBean;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -88,11 +89,15 @@ public final class StatusCollector implements NodeReporter {
   private final RecentDays days;
   private final DurationMeter reads;
   private final DiskTrend diskTrend = new DiskTrend();
+  private final Downtime downtime;
+  private final StandingWarnings standing;
   private final Warnings rules;
   private final IdleRounds warningRounds = new IdleRounds(5);
   private final AtomicLong reportCount = new AtomicLong();
   private volatile Load load = NO_LOAD;
   private volatile NodeReport.@Nullable DiskForecast diskForecast;
+
+  /** What the rules have last found; null before the first sample. */
   private volatile @Nullable List<NodeReport.Warning> warnings;
 
   /** The writes up to the last sample; -1 before the first. Confined to the sampling thread. */
@@ -124,7 +129,8 @@ public final class StatusCollector implements NodeReporter {
       StandingWarnings standing,
       IntSupplier clientCount,
       IntSupplier ownAdminPort) {
-    rules = new Warnings(standing, parts.config().get(Directives.DIR));
+    this.standing = standing;
+    rules = new Warnings(parts.config().get(Directives.DIR));
     this.version = version;
     this.clusterState = clusterState;
     this.statistics = statistics;
@@ -146,6 +152,7 @@ public final class StatusCollector implements NodeReporter {
     clock = parts.clock();
     reads = observer.reads();
     days = new RecentDays(directory, clock, daysWriter);
+    downtime = days.downtime().orLastEntry(log, clock.millis());
     events = new RecentEvents(self, observer.slowLog(), clock, days.days().events(), days::onEvent);
     keyspace = parts.engine().state().statistics();
     parts.engine().state().listeners().onDestructiveWrites(events::onDestructiveWrite);
@@ -153,6 +160,16 @@ public final class StatusCollector implements NodeReporter {
     leadership.onChange(this::onLeadership);
     faults.onFault(events::onFault);
     statistics.repairs().onEvent(text -> events.add("repair", text));
+  }
+
+  /** The node is about to open its ports. */
+  public void onServing() {
+    downtime.report(self.toString(), statistics.startedAfterCrash(), clock.millis(), events);
+  }
+
+  /** The node is about to close its ports. */
+  public void onStopping() {
+    events.add("stopped", self + " stopped");
   }
 
   /** Begins to save the events and samples. */
@@ -168,12 +185,25 @@ public final class StatusCollector implements NodeReporter {
     Daemons.awaitEnd(daysWriter, 5);
   }
 
-  /** The warnings of the last sample, without notices. Any thread. */
-  public Stream<NodeReport.Warning> urgentWarnings() {
+  /** The warnings without notices; null before the first sample. Any thread. */
+  public @Nullable List<NodeReport.Warning> urgentWarnings() {
     reportCount.incrementAndGet();
-    return Stream.ofNullable(warnings)
-        .flatMap(List::stream)
-        .filter(each -> each.severity() != NodeReport.Warning.Severity.NOTICE);
+    List<NodeReport.Warning> all = allWarnings();
+    return all == null
+        ? null
+        : all.stream()
+            .filter(each -> each.severity() != NodeReport.Warning.Severity.NOTICE)
+            .toList();
+  }
+
+  /** The rules may be five seconds old, but a standing warning shows at once. */
+  private @Nullable List<NodeReport.Warning> allWarnings() {
+    List<NodeReport.Warning> found = warnings;
+    return found == null
+        ? null
+        : Stream.concat(standing.stream(), found.stream())
+            .sorted(Comparator.comparing(NodeReport.Warning::severity))
+            .toList();
   }
 
   /** Adds an event. Any thread. */
@@ -271,12 +301,13 @@ public final class StatusCollector implements NodeReporter {
   private NodeReport newReport() {
     RaftStatus raft = clusterState.raft();
     Leadership present = leadership.present();
+    HealthSummary summary = new HealthSummary(clusterState.diagnosis());
     return new NodeReport(
         clock.millis(),
         self.toString(),
         cluster,
         version,
-        new HealthSummary(clusterState.diagnosis()).health(),
+        statistics.blockedMillis() > 0 ? summary.whileBlocked() : summary.health(),
         raft(raft, present),
         log(raft),
         members(),
@@ -284,7 +315,7 @@ public final class StatusCollector implements NodeReporter {
         history(),
         data(),
         upkeep(),
-        warnings,
+        allWarnings(),
         probe.entries(),
         events.events(),
         faults.present());

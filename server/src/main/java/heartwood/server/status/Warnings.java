@@ -24,7 +24,6 @@ import heartwood.server.report.NodeReport.Warning.Severity;
 import heartwood.server.report.NodeStatistics;
 import heartwood.server.report.RaftStatus;
 import heartwood.server.report.Repairs;
-import heartwood.server.report.StandingWarnings;
 import heartwood.server.version.ClusterVersion;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -135,11 +134,9 @@ final class Warnings {
   private long seenDroppedAuditLines;
   private long auditLossEndSecond;
 
-  private final StandingWarnings standing;
   private final String directory;
 
-  Warnings(StandingWarnings standing, String directory) {
-    this.standing = standing;
+  Warnings(String directory) {
     this.directory = Path.of(directory).toAbsolutePath().normalize().toString();
   }
 
@@ -147,7 +144,6 @@ final class Warnings {
   List<Warning> check(NodeReport report, Facts facts) {
     Upkeep upkeep = requireNonNull(report.upkeep());
     found.clear();
-    standing.stream().forEach(found::add);
     checkSpace(report, upkeep, facts.history());
     checkHeldHistory(report.node(), facts.history());
     checkSnapshot(report.node(), facts.repairs().obstacle());

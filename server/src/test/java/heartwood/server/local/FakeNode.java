@@ -53,7 +53,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -126,7 +125,7 @@ public final class FakeNode
             new NoExports(),
             this,
             logins,
-            Stream::empty,
+            () -> new NodeServices.Warnings(List.of(), false),
             clock);
     PubSubCommands.register(table, new SubscriberRegistry(MAX_LISTENER_BYTES));
     TrackingCommands.register(
@@ -359,6 +358,11 @@ public final class FakeNode
   @Override
   public Disk disk() {
     return new Disk(1 << 30, 1 << 29, false);
+  }
+
+  @Override
+  public long blockedMillis() {
+    return 0;
   }
 
   @Override

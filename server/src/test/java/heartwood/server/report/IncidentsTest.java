@@ -136,6 +136,99 @@ class IncidentsTest {
   }
 
   @Test
+  void retriedScriptIsOneBlockageAlsoWithoutItsClient() {
+    StandingWarnings warnings = new StandingWarnings("n1");
+    Blockage blockage = observer.incidents().blockage();
+    blockage.warnIn(warnings);
+    CallRecorder calls = new CallRecorder(observer, table);
+    calls.watchForStalls();
+
+    for (int retry = 0; retry < 5; retry++) {
+      calls.beginLogged(requireNonNull(table.named("evalsha")));
+      calls.onScript(new byte[] {0x1f, 0x2e});
+      for (int second = 0; second < 8; second++) {
+        passASecond();
+        assertThat(blockage.isInLongScript()).isTrue();
+        assertThat(warnings.stream()).hasSize(retry > 0 || second >= 3 ? 1 : 0);
+      }
+      calls.endLogged();
+    }
+    assertThat(blockage.millis()).isEqualTo(39_000);
+    assertThat(warnings.stream().map(NodeReport.Warning::text))
+        .containsExactly(
+            "n1 is blocked since 1970-01-01T00:16:41Z by EVALSHA in script 1f2e. Other commands wait.");
+    assertThat(blockage.isInLongScript()).isFalse();
+    passASecond();
+    passASecond();
+
+    assertThat(warnings.stream()).isEmpty();
+    assertThat(blockage.millis()).isZero();
+    assertThat(events)
+        .containsExactly(
+            "n1 stalled: EVALSHA was still running after 3,000 ms in script 1f2e",
+            "n1 was blocked from 1970-01-01T00:16:41Z to 1970-01-01T00:17:20Z");
+  }
+
+  @Test
+  void transactionIsBlamedOnAFunctionOnlyIfThatTakesTheTime() {
+    CallRecorder calls = new CallRecorder(observer, table);
+    calls.watchForStalls();
+
+    for (boolean hasEnded : new boolean[] {true, false}) {
+      calls.begin(requireNonNull(table.named("exec")), caller);
+      calls.onFunction("purge");
+      if (hasEnded) {
+        calls.onScriptEnd();
+      }
+      passAMinute();
+      passAMinute();
+      assertThat(observer.incidents().blockage().isInLongScript()).isEqualTo(!hasEnded);
+      calls.cancel();
+    }
+
+    assertThat(events)
+        .containsExactly(
+            "n1 stalled: EXEC was still running after 60,000 ms" + BY,
+            "n1 stalled: EXEC was still running after 60,000 ms in function purge" + BY);
+  }
+
+  @Test
+  void stallThatHasEndedNamesItsScript() {
+    CallRecorder calls = new CallRecorder(observer, table);
+    calls.watchForStalls();
+    CommandSpec eval = requireNonNull(table.named("eval"));
+
+    calls.begin(eval, caller);
+    calls.onScript(new byte[] {0x1f});
+    calls.onScriptEnd();
+    calls.end(eval, Arguments.of("eval", "body", "0"), caller, 0, 900_000_000, null, 0);
+
+    assertThat(events).containsExactly("n1 stalled: EVAL took 900 ms in script 1f" + BY);
+  }
+
+  @Test
+  void probeWithAWrongPasswordDoesNotHideALockedOutApplication() {
+    Refusals refusals = observer.incidents().refusals();
+    for (int second = 0; second < 3600; second++) {
+      if (second % 10 == 0) {
+        refusals.add(Refusal.WRONGPASS, "probe:1", null, "");
+      }
+      for (int i = 0; i < 20 && second > 1800; i++) {
+        refusals.add(Refusal.WRONGPASS, caller);
+      }
+      passASecond();
+    }
+    passAMinute();
+
+    String why = " with WRONGPASS: the user or password is wrong, or the user is disabled";
+    assertThat(events)
+        .containsExactly(
+            "n1 began to refuse logins" + why + " (client probe:1)",
+            "n1 began to refuse far more logins" + why + BY,
+            "n1 refused 36,340 logins with WRONGPASS within 3,600 s, and none since");
+  }
+
+  @Test
   void firstUsersOfAClusterAreNoClientsCommand() {
     run("acl|load", 0, null, "first");
     run("acl|load", 0, null, "always");
@@ -223,6 +316,11 @@ class IncidentsTest {
     nowMillis += millis;
     Arguments args = Arguments.of((name + " " + words).split("[| ]", -1));
     observer.ran(requireNonNull(table.named(name)), args, caller, 0, millis * 1_000_000, error, 0);
+  }
+
+  private void passASecond() {
+    nowMillis += 1000;
+    observer.incidents().tick();
   }
 
   private void passAMinute() {

@@ -53,6 +53,23 @@ class RecentDaysTest {
   }
 
   @Test
+  void stopOrLastSignOfLifeIsKnownAfterAWeek() {
+    long stopMillis = millis;
+    event("stopped", "n1 stopped");
+    save();
+    millis += 7 * 86_400_000L;
+    days = new RecentDays(directory, clock, writer::add);
+    assertThat(days.downtime()).isEqualTo(new Downtime(stopMillis, true));
+
+    days.open();
+    event("started", "n1 started");
+    save();
+
+    assertThat(new RecentDays(directory, clock, writer::add).downtime())
+        .isEqualTo(new Downtime(stopMillis + 7 * 86_400_000L, false));
+  }
+
+  @Test
   void minutesWithOnlyProbesWaitForAMinuteWithWork() {
     for (int i = 0; i < 600; i++) {
       second(0);

@@ -14,7 +14,6 @@ import heartwood.server.report.NodeReport.Health;
 import heartwood.server.report.NodeReport.Percentiles;
 import heartwood.server.report.NodeReport.Warning;
 import heartwood.server.report.Repairs;
-import heartwood.server.report.StandingWarnings;
 import heartwood.server.version.ClusterVersion;
 import java.util.List;
 import java.util.function.Consumer;
@@ -29,7 +28,7 @@ class WarningsTest {
 
   /** The leader n1 of a cluster that is just within every threshold. */
   private static final class Node {
-    final Warnings warnings = new Warnings(new StandingWarnings("n1"), "data");
+    final Warnings warnings = new Warnings("data");
     boolean isDiskLow;
     List<VoterLinks.Link> brokenLinks = List.of();
     long headroomBytes = 100;

@@ -55,6 +55,8 @@ class LastNight {
     save("three-hours");
     browser.click("#moreevents");
     incidents.forEach(this::find);
+    showHours(12);
+    browser.awaitText("#events", "n1 was down from");
     assertThat(browser.evaluate("document.querySelector('main img')")).isEqualTo("null");
     browser.click("#moreevents");
 
@@ -94,7 +96,7 @@ class LastNight {
     send("billing-v1", 1, "EVAL", prices, "0", "19.90");
 
     long from = passTime();
-    for (long n = 1 << 20; !cluster.log(1).contains("cause=command"); n *= 2) {
+    for (long n = 1 << 20; !hasStalledByJob(); n *= 2) {
       assertThat(n).as("steps without a stall").isLessThan(1L << 32);
       send(JOB, 1, "EVAL", "for i = 1, ARGV[1] do tostring(i) end", "0", "" + n);
     }
@@ -120,9 +122,18 @@ class LastNight {
     from = passTime();
     cluster.kill(3);
     cluster.start(3);
-    incidents.add(new Incident(from, now(), "n3 started after a crash"));
+    incidents.add(new Incident(from, now(), "n3 started after a crash.*It was down from"));
+
+    from = passTime();
+    send("billing-v3", 300, "AUTH", "billing", "outdated");
+    incidents.add(new Incident(from, now(), "refuse logins with WRONGPASS.*client billing-v3"));
     passTime();
     return deployMillis;
+  }
+
+  /** On a busy machine, an earlier command may have stalled too. */
+  private boolean hasStalledByJob() {
+    return cluster.log(1).lines().anyMatch(line -> line.matches(".*cause=command.*<img.*"));
   }
 
   private void awaitReplyToWrite(String word) throws IOException {

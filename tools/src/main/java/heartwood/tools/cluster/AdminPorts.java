@@ -16,7 +16,7 @@ public final class AdminPorts {
   private static final int DEFAULT_PORT = 7301;
 
   public static final String HINT =
-      "heartwood server has a dashboard, warnings and metrics only with an admin port: start it with --admin-port "
+      "heartwood server has a dashboard and metrics only with an admin port: start it with --admin-port "
           + DEFAULT_PORT
           + ".";
 

@@ -60,7 +60,8 @@ record ClusterStatus(
       }
       MemberStatus known = reported.get(options.address());
       MemberStatus member = known == null ? MemberStatus.ask(options.withTimeout(TIMEOUT)) : known;
-      found.put(member.address(), member);
+      // A member that was asked at its proxy port may have sent a report too.
+      found.put(member.address(), reported.getOrDefault(member.address(), member));
       for (String address : member.members()) {
         int colon = address.lastIndexOf(':');
         open.add(
@@ -139,7 +140,7 @@ record ClusterStatus(
     return this;
   }
 
-  /** Whether all members reply, know a leader and are fit. */
+  /** Whether all members reply, know a leader, are fit, and are not blocked. */
   boolean isHealthy() {
     return leader() != null && members.stream().allMatch(MemberStatus::isReady);
   }
@@ -196,6 +197,11 @@ record ClusterStatus(
     return reports.nodes().isEmpty() && members.stream().anyMatch(MemberStatus::isReachable);
   }
 
+  /** The warnings of the members that have sent no report. */
+  List<NodeReport.Warning> infoWarnings() {
+    return members.stream().flatMap(member -> member.infoWarnings().stream()).toList();
+  }
+
   /** Says whose warnings this tool could not read, although the member replies, and why. */
   List<String> unknownWarningLines() {
     Map<String, String> addressesByReason = new LinkedHashMap<>();
@@ -212,6 +218,9 @@ record ClusterStatus(
 
   /** Empty if they are known. */
   private String whyWarningsAreUnknown(MemberStatus member) {
+    if (member.areInfoWarningsComplete()) {
+      return "";
+    }
     String reason = "no admin port was found.";
     for (NodeSight node : reports.nodes()) {
       NodeReport report = node.report();
@@ -253,10 +262,7 @@ record ClusterStatus(
     return commitIndex - member.appliedIndex();
   }
 
-  /**
-   * @param ofInfo the warnings of members without an admin port
-   */
-  String json(PlainAddresses plain, List<NodeReport.Warning> ofInfo) {
+  String json(PlainAddresses plain) {
     List<Object> rows = new ArrayList<>();
     for (MemberStatus member : members) {
       Map<String, @Nullable Object> row = new LinkedHashMap<>();
@@ -281,8 +287,12 @@ record ClusterStatus(
     all.put("healthy", isHealthy());
     all.put("leader", leader == null ? null : leader.address());
     all.put("health", health());
-    boolean isKnown = reports.reports().stream().anyMatch(report -> report.warnings() != null);
-    all.put("warnings", isKnown ? reports.warnings() : ofInfo.isEmpty() ? null : ofInfo);
+    List<NodeReport.Warning> warnings = new ArrayList<>(reports.warnings());
+    warnings.addAll(infoWarnings());
+    boolean isKnown =
+        reports.reports().stream().anyMatch(report -> report.warnings() != null)
+            || members.stream().anyMatch(MemberStatus::areInfoWarningsComplete);
+    all.put("warnings", isKnown || !warnings.isEmpty() ? warnings : null);
     all.put("members", rows);
     all.put("connect", plain);
     return JsonText.of(all);

@@ -12,6 +12,7 @@ import heartwood.tools.client.RedisClient;
 import heartwood.tools.client.RejectedException;
 import heartwood.tools.client.ServerError;
 import heartwood.tools.client.Words;
+import heartwood.tools.status.ClusterReports;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,6 +29,9 @@ import org.jspecify.annotations.Nullable;
  * @param hasLeader whether the member knows a leader
  * @param unfitness why a member that replied is not fit
  * @param members the addresses of all members that this one knows
+ * @param isBlocked whether a command keeps all others waiting
+ * @param infoWarnings the warnings in its INFO; empty if it has sent a report
+ * @param areInfoWarningsComplete false if INFO has only the standing ones
  */
 record MemberStatus(
     String host,
@@ -40,7 +44,10 @@ record MemberStatus(
     long appliedIndex,
     boolean hasLeader,
     Problem unfitness,
-    List<String> members) {
+    List<String> members,
+    boolean isBlocked,
+    List<Warning> infoWarnings,
+    boolean areInfoWarningsComplete) {
   /** The problem messages for a member that requires a password. */
   private static final String WANTS_PASSWORD =
       "requires a password: use -a, or the environment variable REDISCLI_AUTH";
@@ -52,7 +59,7 @@ record MemberStatus(
   /** Asks a member for its status. Without a reply in time it is unreachable. */
   static MemberStatus ask(ClientOptions options) {
     try (RedisClient client = new RedisClient(options)) {
-      Reply reply = client.call("INFO", "raft");
+      Reply reply = client.call("INFO", "raft", "server");
       if (reply instanceof Reply.SimpleError error) {
         boolean isLocked = ServerError.of(error.message()).is("NOAUTH");
         String locked = options.password().isEmpty() ? WANTS_PASSWORD : REFUSES_PASSWORD;
@@ -76,27 +83,18 @@ record MemberStatus(
     }
   }
 
-  /**
-   * The warnings of a node alone. A member of a cluster gives only its standing ones. INFO has each
-   * remedy as a part of the text, and lacks the name of the node.
-   */
-  static List<Warning> warnings(ClientOptions options) {
-    try (RedisClient client = new RedisClient(options.withTimeout(ClusterStatus.TIMEOUT))) {
-      Map<String, String> info =
-          Words.infoFields(Words.requireNoError(client.call("INFO", "server")));
-      List<String> critical = List.of(info.getOrDefault("critical_warnings", "").split(" ", -1));
-      return info.entrySet().stream()
-          .filter(field -> field.getKey().startsWith("warning_"))
-          .map(
-              field -> {
-                String name = field.getKey().substring("warning_".length());
-                Severity severity = critical.contains(name) ? Severity.CRITICAL : Severity.WARNING;
-                return new Warning(name, severity, options.address(), field.getValue(), "");
-              })
-          .toList();
-    } catch (IOException e) {
-      return List.of(); // The table of members shows why.
-    }
+  /** INFO has each remedy as a part of the text, and lacks the name of the node. */
+  private static List<Warning> warningsIn(Map<String, String> info, String address) {
+    List<String> critical = List.of(info.getOrDefault("critical_warnings", "").split(" ", -1));
+    return info.entrySet().stream()
+        .filter(field -> field.getKey().startsWith("warning_"))
+        .map(
+            field -> {
+              String name = field.getKey().substring("warning_".length());
+              Severity severity = critical.contains(name) ? Severity.CRITICAL : Severity.WARNING;
+              return new Warning(name, severity, address, field.getValue(), "");
+            })
+        .toList();
   }
 
   /** Older nodes name it only to users who may read the configuration. */
@@ -125,7 +123,10 @@ record MemberStatus(
         0,
         false,
         Problem.NONE,
-        List.of());
+        List.of(),
+        false,
+        List.of(),
+        false);
   }
 
   /**
@@ -156,11 +157,14 @@ record MemberStatus(
         report.log().applied(),
         report.raft().leader() != null,
         unfitnessOf(report.raft().problem()),
-        members.stream().sorted().toList());
+        members.stream().sorted().toList(),
+        ClusterReports.isBlocked(report),
+        List.of(),
+        false);
   }
 
   /**
-   * Reads the status from the fields of INFO raft. A member that was asked at another port, or by
+   * Reads the status from the fields of INFO. A member that was asked at another port, or by
    * another name, gets the address that its peers list.
    */
   static MemberStatus of(String askedHost, int askedPort, Map<String, String> fields) {
@@ -189,7 +193,10 @@ record MemberStatus(
         number(fields, "raft_applied_index"),
         isTrue(fields.getOrDefault("raft_has_leader", "")),
         unfitnessOf(fields.get("raft_problem")),
-        members.stream().sorted().toList());
+        members.stream().sorted().toList(),
+        fields.containsKey("warning_" + Warning.NODE_BLOCKED),
+        warningsIn(fields, ClientOptions.of(host, port).address()),
+        isTrue(fields.getOrDefault("warnings_complete", "")));
   }
 
   private static Problem unfitnessOf(@Nullable String word) {
@@ -216,11 +223,14 @@ record MemberStatus(
   }
 
   boolean isReady() {
-    return hasLeader && unfitness == Problem.NONE;
+    return hasLeader && unfitness == Problem.NONE && !isBlocked;
   }
 
   /** Why the member did not reply, or is not fit. Empty if all is well. */
   String remark() {
+    if (isBlocked) {
+      return "a command blocks it";
+    }
     return unfitness == Problem.NONE ? problem : unfitness.describe("it");
   }
 

@@ -1,6 +1,5 @@
 package heartwood.tools.cluster;
 
-import heartwood.server.report.NodeReport.Warning;
 import heartwood.tools.client.ClientOptions;
 import heartwood.tools.client.PlainAddresses;
 import heartwood.tools.client.TargetOptions;
@@ -113,12 +112,8 @@ public final class StatusCommand implements Callable<Integer> {
 
   private static int show(ClusterStatus status, List<ClientOptions> nodes, boolean isJson) {
     PlainAddresses plain = status.plainAddresses(nodes);
-    List<Warning> ofInfo =
-        status.hasNoAdminPort()
-            ? nodes.stream().flatMap(node -> MemberStatus.warnings(node).stream()).toList()
-            : List.of();
     if (isJson) {
-      System.out.println(status.json(plain, ofInfo));
+      System.out.println(status.json(plain));
     } else {
       plain.lines().forEach(System.out::println);
       System.out.print(status.table());
@@ -134,7 +129,7 @@ public final class StatusCommand implements Callable<Integer> {
           .anyMatch(each -> each.name().equals("HistoryShort"))) {
         HistoryLines.writers(nodes).ifPresent(System.out::println);
       }
-      ofInfo.forEach(each -> System.out.println("Warning: " + each.text()));
+      status.infoWarnings().forEach(each -> System.out.println("Warning: " + each.text()));
       status.unknownWarningLines().forEach(System.out::println);
       if (status.hasNoAdminPort()) {
         System.out.println(AdminPorts.HINT);

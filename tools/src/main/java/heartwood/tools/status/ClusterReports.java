@@ -89,13 +89,13 @@ public record ClusterReports(long atMillis, List<NodeSight> nodes) {
     for (NodeReport report : reports()) {
       report.events().stream()
           .filter(event -> event.kind().equals("crash"))
-          .mapToLong(Event::atMillis)
-          .filter(at -> report.atMillis() - at < Duration.ofDays(1).toMillis())
-          .max()
+          .filter(event -> report.atMillis() - event.atMillis() < Duration.ofDays(1).toMillis())
+          .max(comparingLong(Event::atMillis))
           .ifPresent(
-              at ->
-                  lines.add(
-                      report.node() + " reported a crash at " + Instant.ofEpochMilli(at) + "."));
+              last -> {
+                Instant at = Instant.ofEpochMilli(last.atMillis());
+                lines.add(report.node() + " reported a crash at " + at + ". " + last.text() + ".");
+              });
     }
     return lines;
   }
@@ -178,6 +178,12 @@ public record ClusterReports(long atMillis, List<NodeSight> nodes) {
     NodeReport main = main();
     return main != null
         && main.health().state() == State.HEALTHY
-        && nodes.stream().allMatch(node -> node.report() != null);
+        && nodes.stream().allMatch(node -> node.report() != null && !isBlocked(node.report()));
+  }
+
+  /** Whether a command keeps all others waiting on a node. */
+  public static boolean isBlocked(NodeReport report) {
+    return report.warnings() != null
+        && report.warnings().stream().anyMatch(each -> each.name().equals(Warning.NODE_BLOCKED));
   }
 }

@@ -54,9 +54,21 @@ class MemberStatusTest {
     assertThat(status.isHealthy()).isFalse();
     assertThat(status.sentence()).startsWith("degraded: 1 of 2 members reply");
     assertThat(status.table()).contains("unreachable").contains("Connection refused");
-    assertThat(status.json(PlainAddresses.of(List.of()), List.of()))
+    assertThat(status.json(PlainAddresses.of(List.of())))
         .startsWith("{\"healthy\":false,\"leader\":\"127.0.0.1:7001\"")
         .contains("\"reachable\":false,\"problem\":\"Connection refused\"");
+  }
+
+  @Test
+  void blockedMemberMakesTheClusterDegraded() {
+    Map<String, String> info =
+        Map.of("raft_role", "leader", "raft_has_leader", "1", "warning_NodeBlocked", "By EVAL.");
+
+    ClusterStatus status = status(MemberStatus.of("127.0.0.1", 7001, info));
+
+    assertThat(status.isHealthy()).isFalse();
+    assertThat(status.table()).contains("a command blocks it");
+    assertThat(status.json(PlainAddresses.of(List.of()))).contains("\"text\":\"By EVAL.\"");
   }
 
   @Test
@@ -73,7 +85,7 @@ class MemberStatusTest {
 
     assertThat(status.sentence())
         .isEqualTo("down: 1 of 1 members reply, none of them is the leader.");
-    assertThat(status.json(PlainAddresses.of(List.of()), List.of())).contains("\"leader\":null");
+    assertThat(status.json(PlainAddresses.of(List.of()))).contains("\"leader\":null");
   }
 
   @Test

@@ -57,7 +57,14 @@ class StatusCommandTest {
       for (Object[] words :
           new Object[][] {{"status", "-p", node.port()}, {"status", "-p", node.port(), "--json"}}) {
         Await.until(
-            "the warning", PATIENCE, () -> ToolRun.allOutput(words).contains("Redis' files"));
+            "the warning, and no doubt of it",
+            PATIENCE,
+            () -> {
+              String output = ToolRun.allOutput(words);
+              return output.contains("Redis' files")
+                  && !output.contains("Warnings unknown")
+                  && !output.contains("\"warningsKnown\":false");
+            });
       }
     }
   }
@@ -172,7 +179,7 @@ class StatusCommandTest {
     assertThat(status.sentence())
         .isEqualTo(
             "healthy: 1 of 1 members reply, the leader of term 1 is " + options.address() + ".");
-    assertThat(status.json(PlainAddresses.of(List.of()), List.of()))
+    assertThat(status.json(PlainAddresses.of(List.of())))
         .contains("\"title\":\"Healthy. n1 leads.\"", "\"node\":1,");
   }
 

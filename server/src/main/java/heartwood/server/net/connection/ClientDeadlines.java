@@ -2,6 +2,7 @@ package heartwood.server.net.connection;
 
 import heartwood.server.command.ClientState;
 import heartwood.server.config.OutputLimits;
+import heartwood.server.report.Refusal;
 
 /**
  * Disconnects a client that takes too long: to log in, to send a command, to read its replies, or
@@ -79,6 +80,7 @@ final class ClientDeadlines {
   private void cutBeforeLogin(String reason) {
     if (!client.isGone()) {
       server.statistics().disconnectionsBeforeLogin.increment();
+      server.refusals().add(Refusal.NO_LOGIN, client.address(), null, "");
       client.cut(reason);
     }
   }
@@ -96,8 +98,8 @@ final class ClientDeadlines {
     } else if (overSoftSinceMillis == 0) {
       overSoftSinceMillis = nowMillis;
     } else if (nowMillis - overSoftSinceMillis > limit.softSeconds() * 1000) {
-      server.statistics().disconnectionsByOutputLimit.increment();
-      client.cut("unread replies exceeded the soft client-output-buffer-limit for too long");
+      client.cutAtOutputLimit(
+          "unread replies exceeded the soft client-output-buffer-limit for too long");
     }
     if (client.unansweredCount() > 0
         || waiting > 0

@@ -6,6 +6,7 @@ import heartwood.server.command.ClientState;
 import heartwood.server.dispatch.client.HeldPushes;
 import heartwood.server.pubsub.Push;
 import heartwood.server.report.Monitors.Monitor;
+import heartwood.server.report.Refusal;
 import heartwood.server.tracking.Invalidation;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -37,7 +38,7 @@ final class ClientPushes implements Monitor {
         .subscriptions()
         .lossListener(
             () ->
-                client.cut(
+                drop(
                     "one command caused too many notifications, or a pattern took too many steps"));
     state
         .tracking()
@@ -52,8 +53,13 @@ final class ClientPushes implements Monitor {
   /** Any thread. */
   private void push(int bytes, Runnable sending) {
     if (!context.pushes().tryAdd(bytes, () -> client.guard(sending))) {
-      client.cut("the push message queue is full");
+      drop("the push message queue is full");
     }
+  }
+
+  private void drop(String reason) {
+    client.reportDrop(Refusal.PUSHES);
+    client.cut(reason);
   }
 
   private void send(Push push) {
@@ -95,6 +101,7 @@ final class ClientPushes implements Monitor {
   private void dropMonitor() {
     if (context.dispatcher().observer().monitors().remove(this)) {
       server.statistics().disconnectionsByOutputLimit.increment();
+      client.reportDrop(Refusal.SLOW_CLIENT);
       logger.warn("monitor disconnected, it reads too slowly client={}", client.address());
       client.close();
     }

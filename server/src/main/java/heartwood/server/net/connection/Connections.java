@@ -10,6 +10,7 @@ import heartwood.server.config.LiveConfig;
 import heartwood.server.config.OutputLimits;
 import heartwood.server.keyspace.limit.MemoryBounds;
 import heartwood.server.local.ClientRegistry;
+import heartwood.server.report.Refusals;
 import heartwood.server.tracking.TrackingTable;
 import java.time.Clock;
 import java.util.Map;
@@ -25,6 +26,7 @@ public final class Connections implements ClientRegistry {
   private final ClientService service;
   private final TrackingTable trackingTable;
   private final TrafficCounters statistics;
+  private final Refusals refusals;
   private final SlowReaders slowReaders;
   private final Map<Long, SocketClient> clients = new ConcurrentSkipListMap<>();
   private final ClientQuota quota;
@@ -46,6 +48,7 @@ public final class Connections implements ClientRegistry {
     this.service = service;
     this.trackingTable = node.engine().trackingTable();
     this.statistics = statistics;
+    this.refusals = node.engine().observer().incidents().refusals();
     this.slowReaders = new SlowReaders(node.replyMemory());
     this.quota = quota;
     rates = new UserRates(config.get(Directives.USER_RATE_LIMIT));
@@ -194,6 +197,10 @@ public final class Connections implements ClientRegistry {
 
   public TrafficCounters statistics() {
     return statistics;
+  }
+
+  public Refusals refusals() {
+    return refusals;
   }
 
   long nowMillis() {

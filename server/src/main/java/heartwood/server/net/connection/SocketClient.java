@@ -8,6 +8,7 @@ import heartwood.server.command.Connection;
 import heartwood.server.command.Moment;
 import heartwood.server.command.PortKind;
 import heartwood.server.command.RawOutput;
+import heartwood.server.report.Refusal;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.CompositeByteBuf;
 import io.netty.buffer.Unpooled;
@@ -43,6 +44,7 @@ final class SocketClient extends LoopClient implements Connection {
   private volatile long lastRequestMillis;
   private volatile @Nullable CommandSpec lastCommand;
   private volatile long queryBytes;
+  private volatile boolean isDropReported;
   private boolean isFlushListed;
 
   private boolean isClosing;
@@ -210,8 +212,7 @@ final class SocketClient extends LoopClient implements Connection {
     socket.flush();
     long waiting = replyBytes(); // Usually 0, which saves looking up the limit.
     if (waiting > 0 && server.outputLimit(this).isOverHard(waiting)) {
-      server.statistics().disconnectionsByOutputLimit.increment();
-      cut("unread replies exceed the hard client-output-buffer-limit");
+      cutAtOutputLimit("unread replies exceed the hard client-output-buffer-limit");
     } else if (waiting > ReplyMemory.SMALL_BYTES && context().replyMemory().isOverflowing()) {
       cutForRoom();
     } else if (waiting > 0) {
@@ -223,6 +224,7 @@ final class SocketClient extends LoopClient implements Connection {
   void evict(String reason) {
     isClosing = true; // Input that still arrives begins in the middle of a request.
     server.statistics().evictedClients.increment();
+    reportDrop(Refusal.CLIENT_MEMORY);
     logger.warn(
         "client evicted client={} user={} requestBytes={} reason=\"{}\"",
         address(),
@@ -234,6 +236,7 @@ final class SocketClient extends LoopClient implements Connection {
 
   /** Disconnects the client because its unread replies use memory that other clients need. */
   void cutForRoom() {
+    reportDrop(Refusal.CLIENT_MEMORY);
     logger.warn(
         "client disconnected, its unread replies use too much memory client={} waitingBytes={}",
         address(),
@@ -252,6 +255,20 @@ final class SocketClient extends LoopClient implements Connection {
     if ((includesAll || isDependent) && !(state.frozenAt() instanceof Moment.Resolved)) {
       socket.flush();
       cut("this node reaches no leader");
+    }
+  }
+
+  void cutAtOutputLimit(String reason) {
+    server.statistics().disconnectionsByOutputLimit.increment();
+    reportDrop(isSubscriber() ? Refusal.SLOW_SUBSCRIBER : Refusal.SLOW_CLIENT);
+    cut(reason);
+  }
+
+  /** Counts this client once, although more messages may arrive before it closes. Any thread. */
+  void reportDrop(Refusal kind) {
+    if (!isDropReported) {
+      isDropReported = true;
+      server.refusals().add(kind, this);
     }
   }
 

@@ -23,6 +23,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -282,6 +283,11 @@ public final class NodeTls implements AutoCloseable {
     }
     connections.add(channel, port, null, List.of(), null);
     return true;
+  }
+
+  /** The listener gets the host of each client that TLS has refused, on any thread. */
+  public void onRefusedClient(Consumer<String> listener) {
+    failures(TlsPort.CLIENTS).onRefused(listener);
   }
 
   TlsFailures failures(TlsPort port) {

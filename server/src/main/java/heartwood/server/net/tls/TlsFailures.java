@@ -8,6 +8,7 @@ import java.util.HashSet;
 import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import javax.net.ssl.SSLException;
@@ -37,9 +38,15 @@ public final class TlsFailures {
   private final Set<String> logged = new HashSet<>();
   private long periodStartNanos = System.nanoTime();
   private long count;
+  private Consumer<String> listener = host -> {};
 
   TlsFailures(TlsPort port) {
     this.port = port;
+  }
+
+  /** The listener gets the host of each refused connection. */
+  synchronized void onRefused(Consumer<String> newListener) {
+    listener = newListener;
   }
 
   synchronized void refused(@Nullable SocketAddress from, String reason) {
@@ -49,6 +56,7 @@ public final class TlsFailures {
       logged.clear();
     }
     String host = from instanceof InetSocketAddress socket ? socket.getHostString() : "?";
+    listener.accept(host);
     if (logged.size() < MAX_LINES_PER_PERIOD && logged.add(host + " " + reason)) {
       logger.warn("connection refused port={} host={} reason=\"{}\"", port, host, reason);
     }

@@ -642,6 +642,7 @@ public final class ReplicatedKeyspace implements StateMachine {
       throw new MalformedException("command id " + id + " is unknown to this version");
     }
     running = spec;
+    replies.calls().beginLogged(spec);
     boolean isRetry = BlockedRetry.is(spec);
     ReplySink kept = null;
     if (isRetry && BlockedRetry.isFence(arguments)) {
@@ -687,6 +688,7 @@ public final class ReplicatedKeyspace implements StateMachine {
     listeners.followFlags();
     listeners.reportDestructiveWrites(user);
     reads.onChanged();
+    replies.calls().endLogged();
     running = null;
     return end;
   }

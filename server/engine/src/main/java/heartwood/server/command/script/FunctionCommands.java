@@ -52,9 +52,6 @@ final class FunctionCommands {
     table.read("function|list", FunctionCommands::list);
     table.read("function|dump", FunctionCommands::dump);
     table.read("function|stats", FunctionCommands::stats);
-    table.connection(
-        "function|kill",
-        (args, connection, reply) -> reply.error("NOTBUSY No scripts in execution right now."));
   }
 
   /** FCALL function numkeys [key ...] [arg ...] */
@@ -77,9 +74,12 @@ final class FunctionCommands {
           Script script =
               compiled.get(
                   library.getBytes(UTF_8), code, keyspace.budget(), Script::compileLibrary);
+          keyspace.calls().onFunction(name);
           try (ScriptBudget budget = ScriptBudget.open(keyspace)) {
             new ScriptRun(table, keyspace, budget, isRead, isRead)
                 .callFunction(script, name, args, keyCount, reply);
+          } finally {
+            keyspace.calls().onScriptEnd();
           }
         });
   }

@@ -39,9 +39,6 @@ public final class ScriptCommands {
     table.read("script|exists", commands::exists);
     table.write("script|flush", ScriptCommands::flush);
     table.connection(
-        "script|kill",
-        (args, connection, reply) -> reply.error("NOTBUSY No scripts in execution right now."));
-    table.connection(
         "script|debug",
         (args, connection, reply) ->
             reply.error("ERR SCRIPT DEBUG is not supported: scripts run on every node"));
@@ -137,9 +134,12 @@ public final class ScriptCommands {
       return;
     }
     boolean isReadOnly = isRead || script.isReadOnly();
+    keyspace.calls().onScript(sha1);
     try (ScriptBudget budget = ScriptBudget.open(keyspace)) {
       new ScriptRun(table, keyspace, budget, isRead, isReadOnly)
           .run(script, sha1, args, keyCount, reply);
+    } finally {
+      keyspace.calls().onScriptEnd();
     }
   }
 

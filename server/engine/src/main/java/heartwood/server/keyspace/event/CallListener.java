@@ -24,6 +24,14 @@ public interface CallListener {
    */
   default void onReturn(@Nullable String error) {}
 
+  /** A script begins. The array does not change. */
+  default void onScript(byte[] sha1) {}
+
+  default void onFunction(String name) {}
+
+  /** The script or function has ended. */
+  default void onScriptEnd() {}
+
   /** The revision is discarded, so none of its commands has any effect. */
   default void onDiscard() {}
 }

@@ -1,0 +1,53 @@
+package heartwood.server.report;
+
+import heartwood.server.command.Caller;
+import heartwood.server.command.CommandSpec;
+import java.util.HexFormat;
+import org.jspecify.annotations.Nullable;
+
+/** One run of a command that may take long. Its thread writes it, and any thread may read it. */
+final class RunningCommand {
+  /** A script by its SHA-1, or a function by its name. Immutable. */
+  static final class Code {
+    private final byte @Nullable [] sha1;
+    private final @Nullable String function;
+
+    Code(byte @Nullable [] sha1, @Nullable String function) {
+      this.sha1 = sha1;
+      this.function = function;
+    }
+
+    @Nullable String script() {
+      return sha1 == null ? null : HexFormat.of().formatHex(sha1);
+    }
+
+    @Nullable String function() {
+      return function == null ? null : Incidents.shown(function);
+    }
+
+    /** The words that follow a command's name. */
+    String describe() {
+      return sha1 != null
+          ? " in script " + script()
+          : function != null ? " in function " + function() : "";
+    }
+  }
+
+  static final Code NO_CODE = new Code(null, null);
+
+  /** Null if this node only replicates or replays the command. */
+  final @Nullable Caller caller;
+
+  /** The client's command, as soon as a carrier has begun it. */
+  volatile CommandSpec command;
+
+  /** The last script or function that has begun. A transaction may have many. */
+  volatile Code code = NO_CODE;
+
+  volatile boolean isInCode;
+
+  RunningCommand(CommandSpec command, @Nullable Caller caller) {
+    this.command = command;
+    this.caller = caller;
+  }
+}
