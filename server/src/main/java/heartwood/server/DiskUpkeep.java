@@ -7,6 +7,7 @@ import heartwood.server.config.Directives;
 import heartwood.server.config.LiveConfig;
 import heartwood.server.directory.CheckpointSchedule;
 import heartwood.server.directory.DataQuota;
+import heartwood.server.directory.DiskSample;
 import heartwood.server.directory.DiskSpace;
 import heartwood.server.directory.Erasure;
 import heartwood.server.directory.FileWatch;
@@ -23,7 +24,9 @@ import heartwood.server.replication.apply.ReplicatedKeyspace;
 import heartwood.server.replication.apply.StateSpace;
 import heartwood.server.report.Repairs;
 import heartwood.server.threads.IdleRounds;
+import heartwood.storage.DiskAccount;
 import heartwood.storage.DiskFault;
+import heartwood.storage.FileRoom;
 import heartwood.storage.version.VersionedStore;
 import java.time.Clock;
 import java.util.List;
@@ -82,12 +85,7 @@ final class DiskUpkeep implements AutoCloseable {
     space =
         new DiskSpace(
             data.directory(),
-            minFreeBytes,
-            data.files()::room,
-            data::logRoom,
-            unwrittenBytes,
-            data::stateBytes,
-            () -> DumpFiles.spaceOf(config.current()),
+            freeBytes -> sample(minFreeBytes.getAsLong(), freeBytes),
             this::onDiskSpaceChange,
             keyspace::requestDurable);
     quota =
@@ -145,6 +143,19 @@ final class DiskUpkeep implements AutoCloseable {
     scrub.start(data::noteSound); // It paces itself, on its own thread.
   }
 
+  private DiskSample sample(long markBytes, long freeBytes) {
+    FileRoom room = data.files().room();
+    return new DiskSample(
+        markBytes,
+        DiskAccount.marginBytes(data.directory()),
+        freeBytes,
+        Math.min(room.growableBytes(), data.logRoom().growableBytes()),
+        data.stateBytes(),
+        room.reusableBytes(),
+        state.keyspace().store().overlayBytes(),
+        DumpFiles.spaceOf(config.current()));
+  }
+
   private void measure() {
     VersionedStore store = state.keyspace().store();
     List<Object> inputs =
@@ -190,10 +201,10 @@ final class DiskUpkeep implements AutoCloseable {
     return new FreeSpace(
         space::refusal,
         quota::refusal,
-        () -> space.isTight() || defrag.missingBytes() != StateSpace.NO_COPY,
+        () -> space.sample().isTight() || defrag.missingBytes() != StateSpace.NO_COPY,
         () -> space.disk().headroomBytes(),
-        () -> space.forState(data.files().tableBytes(), defrag.missingBytes()),
-        space::maxCommandBytes,
+        () -> space.sample().forState(data.files().tableBytes(), defrag.missingBytes()),
+        () -> space.sample().maxCommandBytes(),
         new AtomicBoolean());
   }
 

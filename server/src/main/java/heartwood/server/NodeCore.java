@@ -281,7 +281,7 @@ final class NodeCore {
         engine.state(),
         threads.apply(),
         disk.space,
-        disk.defrag::advice,
+        disk.defrag::exportAdvice,
         BuildInfo.CURRENT.version(),
         clock,
         data.files(),

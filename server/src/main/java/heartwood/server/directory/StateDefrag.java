@@ -142,16 +142,14 @@ public final class StateDefrag implements AutoCloseable {
   }
 
   private long copy(DefragProgress progress) {
-    long bytes = files.dataBytes();
+    boolean hasTried = maxShortenedBytes != Long.MAX_VALUE;
     maxShortenedBytes = Long.MAX_VALUE;
     try {
-      // A small copy is the way out of a full disk, and ends before much is written.
-      boolean isWayOut = bytes <= maxWayOutBytes();
-      return files.defragment(isWayOut ? Math.min(keptBytes(), bytes) : keptBytes(), progress);
+      return files.defragment(files.dataBytes() <= maxWayOutBytes() ? 0 : keptBytes(), progress);
     } catch (StorageException.Full full) {
       throw new StorageException.Full(
           "%s. A copy of the state does not fit. New writes still reuse its %s bytes of free pages. %s"
-              .formatted(full.getMessage(), files.room().reusableBytes(), advice()),
+              .formatted(full.getMessage(), files.room().reusableBytes(), advice(!hasTried)),
           full.getCause());
     }
   }
@@ -161,7 +159,10 @@ public final class StateDefrag implements AutoCloseable {
     return minFreeBytes.getAsLong() + store.get().overlayLimitBytes();
   }
 
-  /** A copy up to this size gives at least the account's margin back, and leaves its own size. */
+  /**
+   * A small copy is the way out of a full disk, and ends before much is written. It must give the
+   * account's margin back, and leave as much free as it takes.
+   */
   private long maxWayOutBytes() {
     long marginBytes = files.marginBytes();
     long spareBytes = files.spareBytes(0);
@@ -173,39 +174,47 @@ public final class StateDefrag implements AutoCloseable {
     return Math.max(files.spareBytes(keptBytes()), maxWayOutBytes());
   }
 
-  /** How to get disk space back from the state, as sentences. May block. */
-  public String advice() {
+  /** How to get the space for an export, as sentences. May block. */
+  public String exportAdvice() {
+    long gainedBytes = files.usedBytes() - Math.min(files.dataBytes(), maxCopyBytes());
+    long liveBytes = files.dataBytes() - history.get().bytes();
+    return advice(files.spareBytes(minFreeBytes.getAsLong()) + gainedBytes >= liveBytes);
+  }
+
+  /**
+   * @param mayShorten false if a defrag with less history would not help
+   */
+  private String advice(boolean mayShorten) {
     Share share = history.get();
     long missingBytes = files.dataBytes() - maxCopyBytes();
     String size = share.bytes() < 1 << 20 ? "" : "History takes " + (share.bytes() >> 20) + " MB. ";
-    if (missingBytes > share.bytes() || size.isEmpty()) {
-      return size
-          + "Free disk space, or find large keys with heartwood usage, and remove them with heartwood erase --delete";
+    if (missingBytes > share.freeableBytes() && missingBytes <= share.bytes()) {
+      size +=
+          "To let it give way, run CONFIG SET history-max-bytes auto, and remove the pins that TIMELINE PINS lists. ";
     }
-    return missingBytes > share.freeableBytes()
-        ? size
-            + "To let it give way, run CONFIG SET history-max-bytes auto, and remove the pins that TIMELINE PINS lists. "
-            + SHORTEN
-        : size + SHORTEN;
+    return mayShorten && missingBytes <= share.bytes() && !size.isEmpty()
+        ? size + SHORTEN
+        : size
+            + "Free disk space, or find large keys with heartwood usage, and remove them with heartwood erase --delete";
   }
 
   /** Lets old history give way until a copy fits. It keeps all history if that would not help. */
   void shortenHistory(DefragProgress progress) {
     checkpoint(progress);
-    long[] least = {Long.MAX_VALUE, 0}; // The fewest bytes that were missing, and since when.
-    await(
-        () -> {
-          maxShortenedBytes = maxCopyBytes();
-          long bytes = missingBytes();
-          if (bytes < least[0]) {
-            least[0] = bytes;
-            least[1] = System.nanoTime();
-          }
-          long waitedNanos = System.nanoTime() - least[1];
-          boolean mayHelp = bytes <= history.get().freeableBytes(); // This lags by a second or so.
-          return bytes <= 0 || waitedNanos > (mayHelp ? PATIENCE_NANOS : PATIENCE_NANOS / 12);
-        },
-        progress);
+    long leastBytes = Long.MAX_VALUE;
+    long shrunkNanos = 0;
+    while (true) {
+      maxShortenedBytes = maxCopyBytes();
+      long bytes = missingBytes();
+      shrunkNanos = bytes < leastBytes ? System.nanoTime() : shrunkNanos;
+      leastBytes = Math.min(leastBytes, bytes);
+      boolean mayHelp = bytes <= history.get().freeableBytes(); // This lags by a second or so.
+      if (bytes <= 0 || System.nanoTime() - shrunkNanos > PATIENCE_NANOS / (mayHelp ? 1 : 12)) {
+        return;
+      }
+      progress.requireNotCancelled();
+      LockSupport.parkNanos(POLL_NANOS);
+    }
   }
 
   /** See {@link StateSpace#missingBytes}. Never blocks. */

@@ -21,12 +21,16 @@ class DiskSpaceTest {
   private final DiskSpace space =
       new DiskSpace(
           Path.of(""),
-          () -> MARK,
-          () -> state,
-          () -> log,
-          () -> unwritten,
-          () -> 4096,
-          () -> Dumps.NONE,
+          freeBytes ->
+              new DiskSample(
+                  MARK,
+                  0,
+                  freeBytes,
+                  Math.min(state.growableBytes(), log.growableBytes()),
+                  4096,
+                  state.reusableBytes(),
+                  unwritten,
+                  Dumps.NONE),
           () -> changes++,
           () -> wishesForPages++);
 
