@@ -296,8 +296,7 @@ public final class NodeData {
           new LogBatch(
               List.of(new LogEntry(log.lastIndex() + 1, term, EntryKind.COMMANDS, gap)),
               new HardState(term, null, log.hardState().commitIndex())));
-      logger.info(
-          "data is a copy, skipping the revisions that its source may have used dir={}", directory);
+      logger.info("skipping the revisions that earlier data may have used dir={}", directory);
     }
   }
 

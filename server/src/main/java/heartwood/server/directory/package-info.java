@@ -11,7 +11,8 @@
  * used page on the free list; {@code heartwood verify} finds it. A node that has lost {@code
  * log/data.mdb} cannot recognize a peer that returns empty under its old id, but the others can.
  *
- * <p>Begin with {@code NodeData}, which lists the files.
+ * <p>Begin with {@code NodeFile}, which lists the files. {@code Replacement} is the only way to
+ * replace the log or the state, and {@code StartPlan} decides what a start does about damage.
  */
 @NullMarked
 package heartwood.server.directory;

@@ -227,7 +227,7 @@ public final class EraseCommand implements Callable<Integer> {
             "the stored replies of ONCE, until once-retention has passed",
             "earlier backups, the archive, and the disks of nodes that were removed",
             "RDB files and AOFs, such as dump.rdb in a node's directory",
-            "the folder before-load of a drop-in, which rewrites only its own latest exports",
+            "the dumps that a drop-in has kept, such as dump.rdb.kept: it rewrites only its latest exports",
             "values in the body of a script or function",
             "the text logs, the audit log, and the logs of your applications"));
     if (orphansObstacle != null) {

@@ -181,7 +181,8 @@ final class FirstImport {
     List<String> fingerprints = fingerprints();
     Path kept;
     try (Replacement next = new Replacement(directory, kind)) {
-      if (NodeFile.LOG.isIn(directory) || NodeFile.STATE.isIn(directory)) {
+      boolean hasOldData = NodeFile.LOG.isIn(directory) || NodeFile.STATE.isIn(directory);
+      if (hasOldData) {
         KeptSettings.write(
             config,
             next.folder(),
@@ -189,6 +190,11 @@ final class FirstImport {
             step -> logger.info("reading the old users and settings step=\"{}\"", step));
       }
       copy(source, next.folder());
+      if (isLoad && !hasOldData) { // The operator may have moved it away.
+        NodeData loaded = NodeData.open(redis.configForImport(next.folder(), ""));
+        loaded.maybeSkipRevisions(config);
+        loaded.close();
+      }
       if (!isLoad && !fingerprints().equals(fingerprints)) {
         throw Failure.failed(source + " has changed during the import. Stop Redis first.");
       } else if (!isLoad && NodeData.exists(config) && !UnusedData.isIn(config)) {

@@ -173,6 +173,10 @@ class ReplacedFilesTest {
 
     Files.move(directory.resolve("log"), root.resolve("away"));
     replace(Kind.LOAD, directory);
+    try (LoneNode node = new LoneNode(directory)) {
+      node.run("SET k new");
+      assertThat(revisionOf(node, "k")).isGreaterThan(1_000_000);
+    }
   }
 
   @Test
