@@ -5,10 +5,11 @@ import { html, say, set } from '../svg.js';
 import { conflictPages, makeMerged, makeRow, makeWrites, mergeOf } from './damage.js';
 import { button, byId, counted } from './elements.js';
 import { drawGroups } from './groups.js';
-import { batchesOf, copyBeside, treat } from './rewind.js';
+import { batchesOf, commandOf, copyBeside, treat } from './rewind.js';
 import { searchedBytes } from './scan.js';
 
 const LISTED_KEYS = 200;
+const LISTED_REMEDIES = 10;
 
 /** The outcomes of a treatment that found no old value. */
 const GONE = ['expired', 'purged', 'trimmed', 'excluded'];
@@ -24,8 +25,9 @@ const GONE = ['expired', 'purged', 'trimmed', 'excluded'];
  * @param {Plan} plan
  * @param {import('./rewind.js').Tally} tally
  * @param {((action: () => Promise<any>, onConflict?: string) => Promise<any>) | null} write runs a treatment. Null in a preview, which offers none
+ * @param {string} addresses of the members' ports for clients
  */
-export function drawConflicts(plan, { conflicts, conflictCount }, write) {
+export function drawConflicts(plan, { conflicts, conflictCount }, write, addresses) {
   conflicts.forEach(conflict => Object.assign(conflict, { isMerged: ['merge', 'subtract'].includes(plan.onConflict) }));
   const list = some => byId('conflict-list').replaceChildren(...some.filter(({ state }) => !state).toSorted(byLoss).slice(0, LISTED_KEYS)
     .map(conflict => new ConflictLine(plan, conflict, write, draw).element));
@@ -35,6 +37,7 @@ export function drawConflicts(plan, { conflicts, conflictCount }, write) {
   });
   function draw() {
     drawTitle(plan, conflicts, conflictCount - conflicts.length, write === null);
+    drawObstacles(conflicts, addresses);
     drawGroups(conflicts, { list, treat: write && treatGroup });
   }
   say(byId('groups-error'), '');
@@ -56,16 +59,35 @@ function drawTitle(plan, conflicts, unlistedCount, isPreview) {
   const keptCount = conflicts.filter(({ state }) => state === 'kept').length;
   const overwrittenCount = plan.onConflict === 'restore' ? 0 : open.filter(isOverwritten).length;
   const left = open.length + unlistedCount - overwrittenCount;
-  const fate = plan.onConflict === 'restore' ? '. Those writes would be lost.' : `, and ${isPreview ? 'would stay' : left === 1 ? 'stays' : 'stay'} damaged.`;
+  const [blockedCount, doubtCount] = ['undo', 'doubt'].map(name => (plan.onConflict === 'restore' ? 0 : open.filter(({ cause }) => cause === name).length));
+  const writtenCount = left - blockedCount - doubtCount;
+  const fate = plan.onConflict === 'restore' ? '. Those writes would be lost.' : `, and ${isPreview ? 'would stay' : writtenCount === 1 ? 'stays' : 'stay'} damaged.`;
   const were = keyCount => counted(keyCount, 'key was', 'keys were');
   say(byId('conflicts-title'), [
-    left > 0 && `${were(left)} written since${fate}`,
+    writtenCount > 0 && `${were(writtenCount)} written since${fate}`,
+    blockedCount > 0 && `An earlier undo is in the way in ${counted(blockedCount, 'key')}.`,
+    doubtCount > 0 && `${counted(doubtCount, 'key is', 'keys are')} in doubt.`,
     overwrittenCount > 0 && `${were(overwrittenCount)} overwritten by good writes.`,
     keptCount > 0 && `${were(keptCount)} kept.`,
     left + overwrittenCount === 0 && 'No conflict is left.'
   ].filter(Boolean).join(' '));
   set(byId('conflicts-title'), { class: left === 0 ? null : 'alarm' });
   byId('conflicts-note').hidden = left + overwrittenCount === 0;
+}
+
+/**
+ * Names the earlier undos that are in the way, each with the command that gets past it.
+ *
+ * @param {Conflict[]} conflicts
+ */
+function drawObstacles(conflicts, addresses) {
+  const byCommand = new Map(conflicts.filter(({ state, obstacle }) => obstacle && !state)
+    .map(({ obstacle }) => [commandOf(obstacle.remedy, addresses), obstacle]));
+  byId('conflict-obstacles').replaceChildren(...[...byCommand].slice(0, LISTED_REMEDIES).map(([command, { revision, remedy }]) =>
+    html('p', { class: 'note' }, `The undo at @${revision} took other writes. `,
+      remedy.onConflict === 'restore' ? 'To go back before both, and drop the key’s good writes since:' : 'To get past it:',
+      html('br', {}), html('code', {}, command))),
+  byCommand.size > LISTED_REMEDIES ? html('p', { class: 'note' }, 'Then open this undo again, to list the other keys.') : '');
 }
 
 /**
@@ -197,10 +219,12 @@ class ConflictLine {
   #advice(whole, canMerge, parts) {
     const [, , before, , now] = whole ?? [];
     const isCounter = [before, now].every(value => value?.[0] === 'string' && /^\d+$/.test(value[4][0]));
+    const { obstacle } = this.#conflict;
     const kinds = [whole, ...parts].map(unit => unit?.[0]);
     return [
       kinds.includes('move') && 'The damage moved data here, and its source does not come back. This may be the only copy.',
-      kinds.includes('doubt') && 'A later write depended on the damaged value, so a merge may not undo everything.',
+      obstacle && `The undo at @${obstacle.revision} took other writes to this key, so its old value may hold their damage.`,
+      !obstacle && kinds.includes('doubt') && 'A later write depended on the damaged value, so a merge may not undo everything.',
       isCounter && BigInt(now[4][0]) < BigInt(before[4][0]) && 'If this is a counter and you keep it, it can hand out old ids again.',
       canMerge && parts.length > 0 && this.#conflict.isRecreated && 'The key was created again. If it is another record now, a merge blends the two.',
       canMerge && !this.#conflict.isMerged && (parts.length ? 'A merge restores all other parts, and leaves the listed ones as they are now.'

@@ -12,6 +12,7 @@ const CAUSES = {
   incremented: 'incremented since',
   amended: 'changed since',
   doubt: 'in doubt: a later write may depend on the damage',
+  undo: 'an earlier undo is in the way',
   move: 'may hold the only copy of moved data',
   unknown: 'written since'
 };
@@ -55,7 +56,7 @@ function makeGroup({ database, prefix, cause, conflicts }, { list, treat }) {
     await treat(conflicts, value).catch(error => say(byId('groups-error'), error.message));
     byId('conflicts').inert = false;
   }, text);
-  const canMerge = !['overwritten', 'move'].includes(cause) && conflicts.some(({ isMerged, type }) => !isMerged && type !== 'list');
+  const canMerge = !['overwritten', 'move', 'undo'].includes(cause) && conflicts.some(({ isMerged, type }) => !isMerged && type !== 'list');
   const name = button({ title: 'List these keys below' }, () => {
     byId('conflict-groups').querySelectorAll('[aria-current]').forEach(other => set(other, { 'aria-current': null }));
     set(name, { 'aria-current': true });

@@ -184,7 +184,8 @@ export class RestoreDialog {
     if (job === this.#job) {
       byId('conflicts').hidden = job.tally.conflictCount === 0;
       drawMerges(job.plan, job.tally);
-      drawConflicts(job.plan, job.tally, mayWrite ? (action, onConflict) => this.#write(job, action, onConflict) : null);
+      drawConflicts(job.plan, job.tally, mayWrite ? (action, onConflict) => this.#write(job, action, onConflict) : null,
+        this.#listener.addresses());
     }
   }
 
@@ -286,9 +287,11 @@ async function intervalText(plan) {
 /** @param {Tally} tally */
 function linesOf(tally, hasRun) {
   const rank = line => Object.keys(OUTCOMES).indexOf(line.outcome);
+  const hasDoubts = tally.conflicts.some(({ cause }) => cause === 'doubt' || cause === 'undo');
+  const textOf = outcome => (outcome === 'skipped' && hasDoubts ? 'kept (in conflict)' : OUTCOMES[outcome].at(hasRun ? -1 : 0));
   return tally.lines.toSorted((one, other) => one.database - other.database || rank(one) - rank(other))
     .map(({ database, outcome, keyCount, examples }) => html('tr', {},
-      html('td', {}, String(database)), html('td', {}, count(keyCount)), html('td', {}, OUTCOMES[outcome].at(hasRun ? -1 : 0)),
+      html('td', {}, String(database)), html('td', {}, count(keyCount)), html('td', {}, textOf(outcome)),
       html('td', {}, html('code', {}, examples.slice(0, EXAMPLES).map(quoted).join(' ')))));
 }
 

@@ -18,6 +18,9 @@ const KEPT_CONFLICTS = 200_000;
 const BATCH_BYTES = 2000;
 const KEPT_MERGES = 200;
 
+/** Among so many keys in doubt, it looks for an earlier undo that is in the way. */
+const EXPLAINED_DOUBTS = 1000;
+
 /** The outcomes of keys that get another value, or are deleted. */
 const CHANGED = ['restored', 'merged', 'deleted'];
 
@@ -51,7 +54,8 @@ const TIMEOUT_SECONDS = 600;
  * @property {string} type
  * @property {number} loss how many of its elements stay damaged
  * @property {boolean} isRecreated
- * @property {string} cause
+ * @property {string} cause as REWIND names it, or `undo` if an earlier undo is in the way
+ * @property {{revision: number, remedy: Plan}} [obstacle] that undo, and the plan that gets past it
  * @property {boolean} [isMerged]
  * @property {string} [state] how the user has settled it
  */
@@ -152,6 +156,25 @@ export async function* pages(plan, isDryRun, tally) {
       cursor = next;
       yield;
     } while (cursor !== '0');
+  }
+  const doubts = plan.onConflict === 'restore' ? [] : tally.conflicts.filter(({ cause }) => cause === 'doubt');
+  for (const conflict of doubts.slice(0, EXPLAINED_DOUBTS)) {
+    await findObstacle(plan, conflict);
+  }
+}
+
+/**
+ * @param {Plan} plan
+ * @param {Conflict} conflict
+ */
+async function findObstacle(plan, conflict) {
+  const { database, key } = conflict;
+  const words = ['TIMELINE', 'CONFLICTS', key, `@${plan.to}`, `@${plan.until}`, ...writerWords(plan), ...(plan.isOnlyRewound ? ['ONLYREWOUND'] : []), 'OBSTACLE'];
+  const [, [row]] = await call(words, { database }).catch(() => ['0', []]); // An older node lacks the option.
+  if (row) {
+    const [revision, to, until, action] = row;
+    const remedy = action === 'restore' ? { database, pattern: literal(key), to, until, onConflict: 'restore' } : { ...plan, to, until };
+    Object.assign(conflict, { cause: 'undo', obstacle: { revision, remedy } });
   }
 }
 

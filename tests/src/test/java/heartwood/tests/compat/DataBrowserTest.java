@@ -10,6 +10,7 @@ import heartwood.tests.cluster.LocalCluster;
 import heartwood.tests.rig.ClusterPerClass;
 import heartwood.testsupport.Await;
 import heartwood.testsupport.Installed;
+import heartwood.tools.Main;
 import java.util.List;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
@@ -748,6 +749,26 @@ class DataBrowserTest extends ClusterPerClass {
       assertThat(client.mget("sold:" + i, "price:" + i, "log:" + i))
           .containsExactly("101", "7", "100");
     }
+  }
+
+  @Test
+  void earlierUndoThatIsInTheWayIsNamedWithTheCommandThatGetsPastIt() {
+    run("RPUSH jobs a");
+    String before = now();
+    run("CLIENT SETNAME bad", "RPUSH jobs bad", "CLIENT SETNAME good", "RPUSH jobs b");
+    run("CLIENT SETNAME worse", "RPUSH jobs worse", "CLIENT SETNAME good");
+    run("REWIND jobs TO " + before + " UNTIL now CLIENT worse");
+    long undo = lastRevisionOf("jobs");
+
+    load("to=" + before.substring(1) + "&until=" + undo + "&in=0&client=bad");
+
+    page.awaitTexts("#conflicts-title", "An earlier undo is in the way in 1 key.");
+    assertThat(browser.text("#conflict-obstacles")).contains("The undo at @" + undo);
+    assertThat(browser.text("#restore-rows")).doesNotContain("written since");
+    String command = browser.text("#conflict-obstacles code").replace("'", "") + " --yes";
+    String[] words = command.substring("heartwood ".length()).split(" ", -1);
+    assertThat(Main.commandLineFor(words).execute(words)).isZero();
+    assertThat(client.lrange("jobs", 0, -1)).containsExactly("a");
   }
 
   @Test

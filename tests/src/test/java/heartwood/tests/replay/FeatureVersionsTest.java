@@ -54,7 +54,7 @@ class FeatureVersionsTest {
           """);
 
   /** The features of the next version. A new feature goes here. */
-  private static final String UNRELEASED = "COPY_GAPS";
+  private static final String UNRELEASED = "COPY_GAPS FINISHED_UNDOS";
 
   @Test
   void everyFeatureHasItsPinnedVersion() {

@@ -38,6 +38,9 @@ final class Losses {
 
   private final List<String> overwritten = new ArrayList<>();
 
+  /** The keys that an earlier undo keeps damaged, and not a later write. */
+  final Obstacles obstacles = new Obstacles();
+
   Losses(boolean staysDamaged) {
     this.staysDamaged = staysDamaged;
   }
@@ -60,12 +63,12 @@ final class Losses {
   }
 
   long keyCount() {
-    return keyCount + overwrittenCount;
+    return keyCount + overwrittenCount + obstacles.keyCount();
   }
 
   /** Reads the values of the keys that it names. Empty if there are no conflicts. */
   List<String> lines(Rewind rewind, boolean isPreview) {
-    List<String> lines = new ArrayList<>();
+    List<String> lines = new ArrayList<>(obstacles.lines());
     if (overwrittenCount > 0) {
       lines.add(
           "Good writes have overwritten the damage in "

@@ -2,6 +2,7 @@ package heartwood.tools.history;
 
 import heartwood.resp.Reply;
 import heartwood.server.keyspace.rewind.Cause;
+import heartwood.server.keyspace.rewind.Obstacle;
 import heartwood.server.keyspace.rewind.ValueRestorer.Outcome;
 import heartwood.tools.client.RetryingClient;
 import heartwood.tools.client.Words;
@@ -171,6 +172,28 @@ record Rewind(
     return explains && onConflict != OnConflict.RESTORE
         ? new Pages<>(key.database(), command, 0, BadWrite::of, List.of())
         : Collections.emptyIterator();
+  }
+
+  /** The earlier undo that keeps a key in doubt; null if there is none, or the node is too old. */
+  @Nullable Obstacle obstacle(Key key) {
+    if (key.cause() != Cause.DOUBT || onConflict == OnConflict.RESTORE) {
+      return null;
+    }
+    List<byte[]> command = conflictsOf(key, 1);
+    command.add(Words.word("OBSTACLE"));
+    if (!(call(key.database(), command) instanceof Reply.Array page)) {
+      return null;
+    }
+    List<Reply> rows = Words.list(page.elements().get(1));
+    if (rows.isEmpty()) {
+      return null;
+    }
+    List<Reply> row = Words.list(rows.get(0));
+    return new Obstacle(
+        Words.number(row.get(0)),
+        Words.number(row.get(1)),
+        Words.number(row.get(2)),
+        Words.text(row.get(3)).equals("restore"));
   }
 
   private List<byte[]> conflictsOf(Key key, int pageSize) {

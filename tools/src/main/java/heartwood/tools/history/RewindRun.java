@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import heartwood.rdb.KeyText;
+import heartwood.server.keyspace.rewind.Obstacle;
 import heartwood.server.keyspace.rewind.ValueRestorer.Outcome;
 import heartwood.tools.console.ExitCode;
 import heartwood.tools.console.Output;
@@ -183,6 +184,9 @@ final class RewindRun {
           }
           progress.add(1);
           compare.accept(key);
+          if (key.hasConflicts()) {
+            addConflict(key, tally.losses());
+          }
           if (options.lists && isPreview == options.isDryRun) {
             String outcome = key.outcome().name().toLowerCase(Locale.ROOT);
             say("%d %s %s", database, outcome, KeyText.quoteWhole(key.name()));
@@ -207,6 +211,23 @@ final class RewindRun {
           Tally.keys(tally.revivedCount()));
     }
     return tally;
+  }
+
+  private void addConflict(Rewind.Key key, Losses losses) {
+    Obstacle obstacle = rewind.obstacle(key);
+    if (obstacle == null) {
+      losses.add(key);
+      return;
+    }
+    long to = obstacle.toRevision();
+    long until = obstacle.untilRevision();
+    String command =
+        obstacle.restoresKey()
+            ? program
+                + Selection.optionsOf(key.database(), key.name())
+                + (" --to @" + to + " --until @" + until + " --on-conflict restore")
+            : commandOf(rewind.between(to, until));
+    losses.obstacles.add(key, obstacle, command);
   }
 
   /** The file that a pass writes. A restore ends its conflicts, so the preview's file stays. */

@@ -113,6 +113,18 @@ final class Selection {
         + excluded.stream().map(each -> option("--exclude", each)).collect(joining());
   }
 
+  /** The options that select one key, for a shell. */
+  static String optionsOf(int database, byte[] key) {
+    StringBuilder pattern = new StringBuilder();
+    for (byte each : key) {
+      boolean isPlain = each >= ' ' && each <= '~' && "*?[]\\".indexOf(each) < 0;
+      pattern.append(isPlain ? Character.toString(each) : "\\x%02x".formatted(each));
+    }
+    return (pattern.length() > key.length ? " --escaped" : "")
+        + option("--match", pattern)
+        + (" --db " + database);
+  }
+
   String authorOptions() {
     return option("--by", user)
         + option("--client", client)

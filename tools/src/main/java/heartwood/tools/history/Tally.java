@@ -67,9 +67,6 @@ final class Tally {
     if (row.count++ < NAMED) {
       row.examples.add(KeyText.quote(key.name()));
     }
-    if (key.hasConflicts()) {
-      losses.add(key);
-    }
     return true;
   }
 

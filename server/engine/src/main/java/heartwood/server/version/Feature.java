@@ -278,6 +278,9 @@ public enum Feature {
   /** An undo names the keys in which an earlier undo may have left no trace. */
   UNDO_SEQUENCES(7),
 
+  /** An undo reads past the writes that earlier undos have removed. */
+  FINISHED_UNDOS(9),
+
   /** A purge also clears what the rows of the current value keep of removed elements. */
   PURGED_REMAINS(7),
 

@@ -14,7 +14,7 @@ public enum Cause {
   INCREMENTED,
   /** A good write has built on the damage in another way. */
   AMENDED,
-  /** See {@link Doubts}. */
+  /** See {@link Doubts}, or an earlier undo is an {@link Obstacle}. */
   DOUBT,
   /** See {@link MoveCheck}. */
   MOVE;

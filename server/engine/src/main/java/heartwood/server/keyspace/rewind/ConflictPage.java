@@ -130,6 +130,12 @@ public final class ConflictPage {
     return Units.FIRST;
   }
 
+  /** The earlier undo that keeps the key in doubt, if there is one. */
+  public @Nullable Obstacle obstacle() {
+    past.at(past.scope.toRevision()); // Throws if the history was purged.
+    return Obstacle.find(past, this::complete);
+  }
+
   private WholeTrace trace() {
     WholeTrace trace = new WholeTrace(past, new KnownMoves());
     complete(trace::advance);
@@ -160,6 +166,12 @@ public final class ConflictPage {
       return;
     }
     UndoneKey.Version before = past.before(run);
+    if (form == Form.PREVIEW && past.fallback != 0 && run.isWrittenLater()) {
+      if (!isSettled(run, before) && !isSame(now(), trace.wholeValue())) {
+        addFallback("key", null, run, this::keyAt);
+      }
+      return;
+    }
     boolean isOver = past.keyspace.clock().isDue(before.entry().goneAt());
     boolean mayBeListed = isOver ? trace.outlivesOldValue(now().entry()) : run.isWrittenLater();
     if (form == Form.PREVIEW) {
@@ -212,6 +224,16 @@ public final class ConflictPage {
             cause));
   }
 
+  /** Previews a unit that gets the value of {@link UndoneKey#fallback}. */
+  private void addFallback(
+      String kind, byte @Nullable [] name, WriteRun run, UndoSums.Values values) {
+    add(
+        kind,
+        name,
+        run,
+        revision -> values.at(revision == run.before() ? past.fallback : revision));
+  }
+
   private @Nullable ShownValue keyAt(long revision) {
     return ShownValue.of(past.at(revision));
   }
@@ -257,7 +279,9 @@ public final class ConflictPage {
     KeyEntry now = now().entry();
     long expiry = trace.mergedExpiry(now);
     boolean isDue = past.keyspace.clock().isDue(expiry);
-    if (!isDue && expiry != now.expiry()) {
+    if (!isDue && expiry != now.expiry() && trace.fallsBackInExpiry(now)) {
+      addFallback("expiry", null, trace.expiry, this::keyAt);
+    } else if (!isDue && expiry != now.expiry()) {
       add("expiry", null, trace.expiry.exists() ? trace.expiry : trace.key, this::keyAt);
     }
     return !isDue;
@@ -345,6 +369,16 @@ public final class ConflictPage {
                 revision == run.before()
                     ? shown(type, repaired, 0)
                     : shown(type, past.unitsAt(revision, type).get(id, slice), revision));
+      }
+    } else if (verdict == Verdict.CONFLICT && form == Form.PREVIEW && past.fallback != 0) {
+      Unit was = past.unitsAt(past.fallback, type).get(id, slice);
+      if (!Unit.isSame(was, now)) {
+        Unit any = was != null ? was : requireNonNull(now);
+        addFallback(
+            any.kind(),
+            any.name(),
+            run,
+            revision -> shown(type, past.unitsAt(revision, type).get(id, slice), revision));
       }
     } else if (verdict == listed) {
       Unit any = now;

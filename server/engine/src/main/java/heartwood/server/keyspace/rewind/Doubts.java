@@ -128,11 +128,23 @@ final class Doubts {
     boolean hasOutlived = was.expiry() != is.expiry() && past.keyspace.clock().isDue(was.expiry());
     isFound = isRead || hasOutlived;
     if (type instanceof MemberType) {
-      mayRunEmpty = hasExpiry && (isEmptied || was.size() < neededSize);
+      boolean hasLostAllFields =
+          past.rules.doubtsEmptyValues()
+              && was.goneAt() != was.expiry()
+              && past.keyspace.clock().isDue(was.goneAt());
+      mayRunEmpty = hasExpiry && (isEmptied || (hasLostAllFields ? 0 : was.size()) < neededSize);
     } else if (type instanceof UnitType units) {
       mayRunEmpty = !was.exists() && neededSize > 0;
       KeyEntry next = nextAddition == 0 ? null : past.at(nextAddition).entry();
       isFound |= units.outlastsMerge(was, is, next, past.keyspace.stampOf(after));
+      // A merge that has no unit to restore does not bring the last id of a deleted stream back.
+      isFound |=
+          past.rules.doubtsEmptyValues()
+              && was.exists()
+              && was.size() == 0
+              && !is.exists()
+              && next == null
+              && neededSize > 0;
     }
   }
 }

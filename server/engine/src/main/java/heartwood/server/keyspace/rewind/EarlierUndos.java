@@ -41,6 +41,9 @@ public final class EarlierUndos {
   private final List<UndoRecord> others = new ArrayList<>();
   private boolean isCut;
 
+  /** The undos up to this revision no longer matter: see {@link OpenDamage}. */
+  long closedUntil;
+
   EarlierUndos(UndoneKey past) {
     this.past = past;
   }
@@ -88,7 +91,58 @@ public final class EarlierUndos {
       return null;
     }
     UndoRecord last = UndoRecord.lastAt(past.keyspace, revision);
-    return last != null && last.revision() == revision ? last.scope() : null;
+    if (last == null || last.revision() != revision) {
+      return null;
+    }
+    Long start = last.startOf(past.key);
+    return start == null ? last.scope() : last.scope().after(start);
+  }
+
+  /** Whether the recorded undo that wrote the key in a revision left no conflict in it. */
+  boolean isFinished(long revision) {
+    UndoRecord undo = requireNonNull(UndoRecord.lastAt(past.keyspace, revision));
+    // An older record does not say. Only RESTORE replaces a whole key despite a conflict.
+    return undo.openKeys() == null
+        ? past.recorded.markOf(revision).replacesKey()
+            && undo.scope().policy() != UndoScope.Policy.RESTORE
+        : undo.startOf(past.key) == null;
+  }
+
+  /** Whether it pays to find the {@link OpenDamage}, and whether that can be done. */
+  boolean mayHaveClosedWrites() {
+    return past.scope.hasAuthor()
+        && !past.scope.isOnlyRewound()
+        && !areCut()
+        && (haveOthers() || lastBefore(past.scope.untilRevision() + 1) != 0);
+  }
+
+  /**
+   * The last undo that ended before a revision, or 0. Also 0 if another took other writes later.
+   */
+  long lastBefore(long revision) {
+    long last =
+        covering().stream()
+            .mapToLong(UndoRecord::revision)
+            .filter(each -> each < revision)
+            .findFirst()
+            .orElse(0);
+    return haveOthersAfter(last) ? 0 : last;
+  }
+
+  /** Whether an undo after a moment took a write, even if that undo was taken back. */
+  boolean haveTakenAfter(long moment, long written) {
+    past.keyspace.budget().onSteps(covering().size());
+    return covering().stream()
+        .anyMatch(undo -> undo.revision() > moment && past.isIn(undo.scope(), written));
+  }
+
+  /** The undos in force that may have taken a write to the key which this one does not take. */
+  List<UndoRecord> thatTookOtherWrites() {
+    return haveOthersAfter(0)
+        ? others.stream()
+            .filter(undo -> tookWrite(undo, undo.scope().toRevision(), Long.MAX_VALUE))
+            .toList()
+        : List.of();
   }
 
   /** Whether the undo of one revision took another revision as damage. */
@@ -148,7 +202,11 @@ public final class EarlierUndos {
 
   /** Whether an undo that is in force took writes that this one does not take. */
   boolean haveOthers() {
-    return !covering().isEmpty() && !others.isEmpty();
+    return haveOthersAfter(closedUntil);
+  }
+
+  private boolean haveOthersAfter(long revision) {
+    return !covering().isEmpty() && !others.isEmpty() && others.get(0).revision() > revision;
   }
 
   /** Whether such an undo took a revision. */

@@ -75,6 +75,8 @@ final class KeyUndo {
 
   private @Nullable Facts facts;
 
+  private boolean isLeftOpen;
+
   KeyUndo(UndoneKey past, UnitMerge.Place place, @Nullable KnownMoves moves) {
     this.past = past;
     this.place = place;
@@ -131,6 +133,7 @@ final class KeyUndo {
       comparedCount = 0;
       position = ValueComparison.BEGINNING;
     }
+    trace.updateFallback();
     Phase last;
     do {
       last = phase;
@@ -267,7 +270,7 @@ final class KeyUndo {
   }
 
   private Facts readFacts() {
-    UndoneKey.Version before = past.before(trace.key);
+    UndoneKey.Version before = merge == null ? trace.wholeValue() : past.before(trace.key);
     KeyEntry now = past.keyspace.find(past.key);
     boolean isRecreated =
         trace.key.isWrittenLater()
@@ -295,6 +298,10 @@ final class KeyUndo {
 
   /** Whether the whole key must keep its value. */
   boolean isKept() {
+    return staysInConflict() && past.fallback == 0;
+  }
+
+  private boolean staysInConflict() {
     return trace.key.isWrittenLater() && past.scope.policy() != UndoScope.Policy.RESTORE;
   }
 
@@ -309,7 +316,7 @@ final class KeyUndo {
       return true;
     }
     return merge == null
-        ? !isKept() && !past.keyspace.clock().isDue(facts.before().entry().goneAt())
+        ? !staysInConflict() && !past.keyspace.clock().isDue(facts.before().entry().goneAt())
         : merge.conflicts() == 0 && !past.keyspace.clock().isDue(facts.expiry());
   }
 
@@ -320,14 +327,17 @@ final class KeyUndo {
     long elements = before.type() instanceof ScalarType ? 1 : Math.max(1, before.size());
     boolean isEqualByChance =
         outcome == ValueRestorer.Outcome.UNCHANGED && Verdict.needsProof(past, trace.key);
-    outcome = isEqualByChance && isKept() ? ValueRestorer.Outcome.SKIPPED : outcome;
+    outcome = isEqualByChance && staysInConflict() ? ValueRestorer.Outcome.SKIPPED : outcome;
     boolean isSkipped =
         outcome == ValueRestorer.Outcome.SKIPPED
             || (outcome == ValueRestorer.Outcome.EXPIRED && trace.outlivesOldValue(facts.now()));
     boolean isConflict =
         isSkipped || isEqualByChance || (outcome.isWrite() && trace.key.isWrittenLater());
     return result(
-        outcome, isConflict ? 1 : 0, isSkipped ? elements : 0, requireNonNull(facts).causeOfKey());
+        outcome,
+        isConflict ? 1 : 0,
+        isSkipped || (isConflict && past.fallback != 0) ? elements : 0,
+        requireNonNull(facts).causeOfKey());
   }
 
   /** Switches a merged key. Returns null if the author has not written the key. */
@@ -343,7 +353,12 @@ final class KeyUndo {
     }
     conflicts = Math.max(conflicts, trace.isInDoubt() ? 1 : 0); // A doubt is not a further unit.
     ValueRestorer.Outcome outcome = ValueRestorer.Outcome.MERGED;
-    if (!merged.hasRestored() && known.ofExpiry() != Verdict.RESTORED) {
+    boolean restoresExpiry =
+        known.ofExpiry() == Verdict.RESTORED
+            || (past.fallback != 0
+                && known.now().exists()
+                && known.expiry() != known.now().expiry());
+    if (!merged.hasRestored() && !restoresExpiry) {
       outcome = conflicts > 0 ? ValueRestorer.Outcome.SKIPPED : ValueRestorer.Outcome.UNCHANGED;
     } else if (past.keyspace.clock().isDue(known.expiry())) {
       outcome = ValueRestorer.Outcome.EXPIRED;
@@ -358,6 +373,16 @@ final class KeyUndo {
             .and(trace.isInDoubt() ? Cause.DOUBT : Cause.NONE)
             .and(past.keepsMoves ? Cause.MOVE : Cause.NONE);
     return result(outcome, conflicts, conflicts, cause);
+  }
+
+  /** After the switch: whether it wrote the key despite a conflict. */
+  boolean isLeftOpen() {
+    return isLeftOpen;
+  }
+
+  /** The units that the switch wrote have no damage from after this revision. */
+  long start() {
+    return Math.max(past.scope.toRevision(), trace.fallback());
   }
 
   private void switchKey(Merge merged, Facts known) {
@@ -381,6 +406,7 @@ final class KeyUndo {
       ValueRestorer.Outcome outcome, long conflicts, long loss, Cause cause) {
     Facts known = requireNonNull(facts);
     KeyEntry before = known.before().entry();
+    isLeftOpen = outcome.isWrite() && conflicts > 0;
     KeyType type = before.exists() ? before.type() : known.now().type();
     return new ValueRestorer.Result(
         outcome,

@@ -53,6 +53,7 @@ public abstract sealed class RewindJob permits RestoreJob, UndoJob {
   private static final int KNOWS_UNDOS = 8;
   private static final int LISTS_CAUSES = 16;
   private static final int CHECKS_SEQUENCES = 32;
+  private static final int SKIPS_FINISHED_UNDOS = 64;
 
   /**
    * What a command asks for.
@@ -177,12 +178,7 @@ public abstract sealed class RewindJob permits RestoreJob, UndoJob {
     ByteBuffer in = job.storedBytes();
     ByteBuffer rest = in.duplicate().position(HEAD_BYTES);
     int flags = in.get();
-    UndoRules rules =
-        (flags & READS_MARKS) == 0
-            ? UndoRules.VERSION_4
-            : (flags & KNOWS_UNDOS) == 0
-                ? UndoRules.VERSION_5
-                : (flags & CHECKS_SEQUENCES) == 0 ? UndoRules.VERSION_6 : UndoRules.VERSION_7;
+    UndoRules rules = rulesIn(flags);
     long credit = rest.hasRemaining() ? rest.getLong() : 0;
     UndoScope scope = rest.hasRemaining() ? UndoScope.decode(rest, rules) : null;
     Mode mode =
@@ -201,6 +197,15 @@ public abstract sealed class RewindJob permits RestoreJob, UndoJob {
             : new UndoJob(keyspace, job, head, operations).resume(credit, rest);
     found.next = in.getInt();
     return found;
+  }
+
+  private static UndoRules rulesIn(int flags) {
+    if ((flags & CHECKS_SEQUENCES) != 0) {
+      return (flags & SKIPS_FINISHED_UNDOS) == 0 ? UndoRules.VERSION_7 : UndoRules.VERSION_9;
+    } else if ((flags & READS_MARKS) != 0) {
+      return (flags & KNOWS_UNDOS) == 0 ? UndoRules.VERSION_5 : UndoRules.VERSION_6;
+    }
+    return UndoRules.VERSION_4;
   }
 
   /** Gives the only key of a new job the old value of another. The key must not exist. */
@@ -385,6 +390,7 @@ public abstract sealed class RewindJob permits RestoreJob, UndoJob {
             | (head.rules().readsMarks() ? READS_MARKS : 0)
             | (head.rules().knowsEarlierUndos() ? KNOWS_UNDOS : 0)
             | (head.rules().checksSequences() ? CHECKS_SEQUENCES : 0)
+            | (head.rules().skipsFinishedUndos() ? SKIPS_FINISHED_UNDOS : 0)
             | (mode.listsCauses() ? LISTS_CAUSES : 0)
             | (head.restoresIndexes() ? RESTORES_INDEXES : 0));
     out.flag(mode.listsKeys()).number(mode.cursor()).number(mode.untilRevision());
@@ -398,7 +404,7 @@ public abstract sealed class RewindJob permits RestoreJob, UndoJob {
     return target(number).key;
   }
 
-  private RewindTarget target(int number) {
+  final RewindTarget target(int number) {
     RewindTarget target = targets[number];
     if (target == null) {
       target = readPart(number);

@@ -30,6 +30,7 @@ final class StringMerge implements Merge {
   private @Nullable BytesType type;
   private Verdict verdict = Verdict.STAYS;
   private boolean hasSubtracted;
+  private boolean hasFallenBack;
 
   /** The new value; null to delete the key. */
   private byte @Nullable [] result;
@@ -79,10 +80,13 @@ final class StringMerge implements Merge {
     Long repaired = Increments.shift(string.numberAt(past.keyspace.lastRevision()), excess, 0L);
     if (excess != null
         && repaired != null
-        && !run.mayBeAbsent(repaired, at -> past.at(at).entry().exists())) {
+        && !run.mayBeAbsent(past, repaired, at -> past.at(at).entry().exists())) {
       hasSubtracted = excess != 0;
       verdict = hasSubtracted ? Verdict.RESTORED : Verdict.STAYS;
       result = repaired.toString().getBytes(StandardCharsets.US_ASCII);
+    } else if (verdict == Verdict.CONFLICT && past.fallback != 0) {
+      result = bytesOf(past.at(past.fallback));
+      hasFallenBack = !hasValueAt(trace.top, result);
     }
   }
 
@@ -112,7 +116,7 @@ final class StringMerge implements Merge {
 
   @Override
   public boolean hasRestored() {
-    return verdict == Verdict.RESTORED;
+    return verdict == Verdict.RESTORED || hasFallenBack;
   }
 
   @Override

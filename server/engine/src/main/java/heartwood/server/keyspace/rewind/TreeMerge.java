@@ -102,6 +102,7 @@ final class TreeMerge implements Merge {
       mergeBelow(member, now);
     } else if (verdict == Verdict.CONFLICT || (verdict == Verdict.RESTORED && !hasParent)) {
       onConflict(run);
+      maybeFallBack(now, hasParent);
       if (now.shape(path) == Shape.BRANCH) {
         mergeBelow(member, now);
       }
@@ -111,6 +112,13 @@ final class TreeMerge implements Merge {
       restoreBranch(member, now);
     } else {
       restoreLeaf(member, now);
+    }
+  }
+
+  private void maybeFallBack(Tree now, boolean hasParent) {
+    if (past.fallback != 0 && hasParent && !isSame(at(past.fallback), now)) {
+      now.copy(path, at(past.fallback));
+      hasRestored = true;
     }
   }
 

@@ -9,6 +9,8 @@ import heartwood.server.keyspace.limit.Slice;
 import heartwood.server.keyspace.rewind.RewindTarget.Phase;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -112,9 +114,20 @@ final class UndoJob extends RewindJob {
                 && results.stream().anyMatch(each -> each.result().outcome().isWrite()));
     if (isRecorded && !mode.isDryRun()) {
       List<byte[]> keys = results.stream().map(KeyResult::key).toList();
-      UndoRecord.write(keyspace, scope, scope.patterns().isEmpty() ? keys : List.of());
+      UndoRecord.write(keyspace, scope, scope.patterns().isEmpty() ? keys : List.of(), openKeys());
     }
     return results;
+  }
+
+  private Map<Long, Long> openKeys() {
+    Map<Long, Long> starts = new TreeMap<>();
+    for (int i = 0; i < head.keyCount(); i++) {
+      KeyUndo undo = target(i).undo;
+      if (undo != null && undo.isLeftOpen()) {
+        starts.put(UndoRecord.hashOf(key(i)), undo.start());
+      }
+    }
+    return starts;
   }
 
   @Override

@@ -2,11 +2,13 @@ package heartwood.server.keyspace.rewind;
 
 import heartwood.server.keyspace.KeyLayout;
 import heartwood.server.keyspace.Keyspace;
+import heartwood.storage.Hash64;
 import heartwood.storage.Row;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,19 +20,35 @@ import org.jspecify.annotations.Nullable;
  *   01 │ 2A   →   revision 8 │ {@link UndoScope} │ first 8 │ database 4 │ hash of a named key 4 …
  * </pre>
  *
+ * <p>From cluster version 9, the open keys stand before the database:
+ *
+ * <pre>
+ *   -2 4 │ length 4 │ (hash of a key 8 │ start 8) …
+ * </pre>
+ *
  * @param first the revision of the first in an unbroken series of equal records
  * @param keyHashes sorted; empty if patterns choose the keys
+ * @param openKeys the keys that the page wrote and left with a conflict, each with the revision
+ *     after which it took the damage out of all units that it wrote. Null before cluster version 9
  */
-record UndoRecord(long revision, UndoScope scope, long first, int database, int[] keyHashes) {
+record UndoRecord(
+    long revision,
+    UndoScope scope,
+    long first,
+    int database,
+    int[] keyHashes,
+    @Nullable ByteBuffer openKeys) {
   static final byte[] ROW = KeyLayout.metaKey(KeyLayout.META_UNDO);
 
   /** The most records that one command reads. */
   static final int MAX_COUNT = 10_000;
 
   private static final int ANY_DATABASE = -1;
+  private static final int HAS_OPEN_KEYS = -2;
 
   /** Records a page of an undo, whose database is selected. */
-  static void write(Keyspace keyspace, UndoScope scope, List<byte[]> namedKeys) {
+  static void write(
+      Keyspace keyspace, UndoScope scope, List<byte[]> namedKeys, Map<Long, Long> openKeys) {
     long revision = keyspace.context().revision();
     StateWriter out = new StateWriter().number(revision);
     if (scope.rules().checksSequences()) {
@@ -44,7 +62,12 @@ record UndoRecord(long revision, UndoScope scope, long first, int database, int[
                   && Arrays.equals(last.keyHashes, hashes)
               ? last.first
               : revision;
-      out.rest(scope.toBuffer()).number(first).count(database);
+      out.rest(scope.toBuffer()).number(first);
+      if (scope.rules().skipsFinishedUndos()) {
+        out.count(HAS_OPEN_KEYS).count(openKeys.size() * 2 * Long.BYTES);
+        openKeys.forEach((hash, start) -> out.number(hash).number(start));
+      }
+      out.count(database);
       Arrays.stream(hashes).forEach(out::count);
     } else {
       out.rest(scope.with(List.of()).toBuffer());
@@ -58,9 +81,32 @@ record UndoRecord(long revision, UndoScope scope, long first, int database, int[
     UndoScope scope = UndoScope.decode(in, UndoRules.VERSION_6);
     long first = in.hasRemaining() ? in.getLong() : revision;
     int database = in.hasRemaining() ? in.getInt() : ANY_DATABASE;
+    ByteBuffer openKeys = null;
+    if (database == HAS_OPEN_KEYS) {
+      openKeys = ByteBuffer.wrap(StateWriter.bytesIn(in));
+      database = in.getInt();
+    }
     int[] hashes = new int[in.remaining() / Integer.BYTES];
     in.asIntBuffer().get(hashes);
-    return new UndoRecord(revision, scope, first, database, hashes);
+    return new UndoRecord(revision, scope, first, database, hashes, openKeys);
+  }
+
+  static long hashOf(byte[] key) {
+    return Hash64.hash(0, key);
+  }
+
+  /** The start of a key that this page wrote and left open; otherwise null. */
+  @Nullable Long startOf(byte[] key) {
+    if (openKeys == null || !openKeys.hasRemaining()) {
+      return null;
+    }
+    long hash = hashOf(key);
+    for (int offset = 0; offset < openKeys.limit(); offset += 2 * Long.BYTES) {
+      if (openKeys.getLong(offset) == hash) {
+        return openKeys.getLong(offset + Long.BYTES);
+      }
+    }
+    return null;
   }
 
   static @Nullable UndoRecord lastAt(Keyspace keyspace, long revision) {

@@ -11,11 +11,14 @@ public enum UndoRules {
   VERSION_4,
   VERSION_5,
   VERSION_6,
-  VERSION_7;
+  VERSION_7,
+  VERSION_9;
 
   /** The rules of a command that begins now. */
   public static UndoRules of(Keyspace keyspace) {
-    if (keyspace.has(Feature.RECORDED_UNDOS)) {
+    if (keyspace.has(Feature.FINISHED_UNDOS)) {
+      return VERSION_9;
+    } else if (keyspace.has(Feature.RECORDED_UNDOS)) {
       return keyspace.has(Feature.UNDO_SEQUENCES) ? VERSION_7 : VERSION_6;
     }
     return keyspace.has(Feature.WRITE_MARKS) ? VERSION_5 : VERSION_4;
@@ -88,11 +91,21 @@ public enum UndoRules {
 
   /** Whether a trace knows each time that a key got a value back, and not only the last. */
   boolean seesReturningValues() {
-    return this == VERSION_7;
+    return compareTo(VERSION_7) >= 0;
   }
 
   /** Whether it considers earlier undos that did not write a unit, and expiries of emptied keys. */
   boolean checksSequences() {
-    return this == VERSION_7;
+    return compareTo(VERSION_7) >= 0;
+  }
+
+  /** Whether an old value without live units can put a merged key in doubt. */
+  boolean doubtsEmptyValues() {
+    return compareTo(VERSION_9) >= 0;
+  }
+
+  /** Whether it reads only the {@link OpenDamage}, and records the keys that it leaves open. */
+  boolean skipsFinishedUndos() {
+    return compareTo(VERSION_9) >= 0;
   }
 }

@@ -120,6 +120,20 @@ public record UndoScope(
     return with(Stream.concat(Stream.of(match), excluded.stream()).toList());
   }
 
+  /** The same scope, with a later start. */
+  UndoScope after(long revision) {
+    return new UndoScope(
+        revision,
+        toStampMillis,
+        untilRevision,
+        policy,
+        user,
+        client,
+        isOnlyRewound,
+        rules,
+        patterns);
+  }
+
   UndoScope with(List<GlobPattern> otherPatterns) {
     return new UndoScope(
         toRevision,

@@ -63,6 +63,12 @@ final class UndoneKey {
    */
   long revivedUntilMillis;
 
+  /**
+   * See {@link OpenDamage#fallback}. A unit with a conflict still gets its value of that revision,
+   * and stays a conflict. It is 0 once a client has written the key again.
+   */
+  long fallback;
+
   private final RevisionAuthors authors;
   private final Map<Long, Units> open = new HashMap<>();
 
@@ -124,6 +130,16 @@ final class UndoneKey {
   /** Whether a revision removed expired keys or fields, which no client has asked for. */
   boolean isSweep(long revision) {
     return KeyHistory.firstOperationOf(keyspace, revision) == ExpirySweep.OPERATION;
+  }
+
+  /** Whether a client caused an event, and not an expiry. */
+  boolean isWrite(HistoryEvent newer, HistoryEvent older) {
+    long written = newer.revision();
+    boolean wasThere = older.type() != null && isThereAt(older, written);
+    return (newer.type() != null || wasThere)
+        && (rules.readsMarks()
+            ? recorded.commandOf(written) != ExpirySweep.OPERATION
+            : !isSweep(written));
   }
 
   /** Whether a revision inside a run is part of the damage. */

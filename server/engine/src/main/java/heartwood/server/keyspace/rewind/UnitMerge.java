@@ -269,6 +269,9 @@ final class UnitMerge implements Merge {
         Unit repaired = Verdict.subtracted(past, type, id, run, was, is, slice);
         if (repaired == null) {
           onConflict(run.cause(past));
+          if (past.fallback != 0 && tryFallBack(id, is, slice)) {
+            return;
+          }
         } else if (!Unit.isSame(repaired, is)) {
           hasRestored = true;
           hasSubtracted = true;
@@ -284,6 +287,17 @@ final class UnitMerge implements Merge {
     if (needsJournal()) {
       set(is, null, now, slice); // A packed value was copied at the beginning.
     }
+  }
+
+  private boolean tryFallBack(byte[] id, @Nullable Unit is, Slice slice) {
+    Units then = past.unitsAt(past.fallback, type);
+    Unit was = then.get(id, slice);
+    if (Unit.isSame(was, is)) {
+      return false;
+    }
+    hasRestored = true;
+    set(was, needsJournal() ? null : is, then, slice);
+    return true;
   }
 
   /** No journal names the units that clients have unlinked, but their rows are still stored. */

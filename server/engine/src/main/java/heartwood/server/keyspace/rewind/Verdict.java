@@ -86,7 +86,7 @@ enum Verdict {
       return null;
     }
     Long repaired = Increments.shift(Units.integerIn(type, now), excess, 0L);
-    return run.mayBeAbsent(repaired, at -> past.unitsAt(at, type).get(id, slice) != null)
+    return run.mayBeAbsent(past, repaired, at -> past.unitsAt(at, type).get(id, slice) != null)
         ? null
         : Units.withInteger(type, now != null ? now : before, repaired);
   }

@@ -2,11 +2,11 @@ package heartwood.server.keyspace.rewind;
 
 import static heartwood.server.keyspace.rewind.Increments.Numbers.NONE;
 
-import heartwood.server.keyspace.ExpirySweep;
 import heartwood.server.keyspace.KeyEntry;
 import heartwood.server.keyspace.KeyType;
 import heartwood.server.keyspace.ValueComparison;
 import heartwood.server.keyspace.history.HistoryEvent;
+import heartwood.server.keyspace.history.LaterWrites;
 import heartwood.server.keyspace.limit.Slice;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
@@ -46,6 +46,12 @@ final class WholeTrace {
   private final Doubts doubts;
   private final Expirations expirations;
 
+  /** Null if no earlier undo can have closed a write, and once the start is known. */
+  private @Nullable OpenDamage open;
+
+  /** See {@link OpenDamage#fallback}. */
+  private long fallback;
+
   /** The events after this revision are done. */
   private long revision;
 
@@ -69,7 +75,12 @@ final class WholeTrace {
     top = past.keyspace.lastRevision();
     revision = top;
     followedTop = top;
+    past.undos.closedUntil = 0;
+    past.fallback = 0;
     past.start = rules.checksSequences() ? past.undos.start() : past.start;
+    if (rules.skipsFinishedUndos() && past.undos.mayHaveClosedWrites()) {
+      open = new OpenDamage(past, top);
+    }
     searched =
         rules.limitsLaterWrites() && past.scope.hasAuthor() ? past.scope.untilRevision() : FOUND;
     key = WriteRun.of(past.scope);
@@ -104,6 +115,11 @@ final class WholeTrace {
     for (int count = rules.seesReturningValues() ? in.get() : 0; count > 0; count--) {
       past.earlierReplacements.add(in.getLong());
     }
+    if (rules.skipsFinishedUndos()) {
+      past.undos.closedUntil = in.getLong();
+      fallback = in.getLong();
+      open = StateWriter.flagIn(in) ? new OpenDamage(past, in) : null;
+    }
     moves = known != null && checksMoves() ? new MoveCheck(past, known, in) : null;
   }
 
@@ -128,6 +144,12 @@ final class WholeTrace {
       out.flags(past.earlierReplacements.size());
       past.earlierReplacements.forEach(out::number);
     }
+    if (rules.skipsFinishedUndos()) {
+      out.number(past.undos.closedUntil).number(fallback).flag(open != null);
+    }
+    if (open != null) {
+      open.encode(out);
+    }
     if (moves != null) {
       moves.encode(out);
     }
@@ -144,7 +166,7 @@ final class WholeTrace {
 
   /** Returns false if the slice is used up before the trace is complete. */
   boolean advance(Slice slice) {
-    if (!searchAuthor(slice)) {
+    if (!searchAuthor(slice) || !skipClosedWrites(slice)) {
       return false;
     }
     while (revision > past.floor()) {
@@ -158,7 +180,7 @@ final class WholeTrace {
       return true;
     }
     past.start = past.undos.haveOthers() ? past.start : key.before();
-    if (past.undos.areCut()) {
+    if (past.undos.areCut() || fallsBackAsWhole()) {
       key.onDoubt();
     }
     if (key.isWrittenLater() && mergedType() == null) {
@@ -179,6 +201,39 @@ final class WholeTrace {
       expiry.onLaterWrite(() -> false);
     }
     return true;
+  }
+
+  private boolean skipClosedWrites(Slice slice) {
+    OpenDamage damage = open;
+    if (damage == null || revision <= past.floor()) {
+      return true;
+    } else if (!damage.advance(slice)) {
+      return false;
+    }
+    open = null;
+    past.start = damage.start();
+    past.undos.closedUntil = damage.start();
+    fallback = past.scope.policy() == UndoScope.Policy.RESTORE ? 0 : damage.fallback();
+    updateFallback();
+    if (past.undos.haveOthers() && damage.isAllSinceStart()) {
+      key.onDamage(damage.lastDamage());
+      key.onDamage(past.start + 1);
+      if (string != null) {
+        string.giveUp();
+      }
+      revision = past.floor();
+    }
+    return true;
+  }
+
+  /** Sets {@link UndoneKey#fallback} for the present revision. */
+  void updateFallback() {
+    past.fallback = fallback == 0 || LaterWrites.exist(past.keyspace, past.key, top) ? 0 : fallback;
+  }
+
+  /** See {@link OpenDamage#fallback}. */
+  long fallback() {
+    return fallback;
   }
 
   /** Spares a key that the author has not written the walk through its later versions. */
@@ -214,7 +269,7 @@ final class WholeTrace {
     boolean takesType =
         typeCode == NO_TYPE || (past.mergesAcrossDamage() && past.mergedType(typeCode) == null);
     typeCode = takesType && type != null ? type.code() : typeCode;
-    boolean isWrite = isWrite(newer, older);
+    boolean isWrite = past.isWrite(newer, older);
     if (string != null) {
       string.onEvent(newer, older);
     }
@@ -312,7 +367,7 @@ final class WholeTrace {
             if (string != null) {
               string.onLaterEvent(newer, older);
             }
-            if (isWrite(newer, older)) {
+            if (past.isWrite(newer, older)) {
               takeLaterWrite(newer, older);
             }
             return true;
@@ -330,16 +385,6 @@ final class WholeTrace {
     }
   }
 
-  /** Whether a client caused an event, and not an expiry. */
-  private boolean isWrite(HistoryEvent newer, HistoryEvent older) {
-    long written = newer.revision();
-    boolean wasThere = older.type() != null && past.isThereAt(older, written);
-    return (newer.type() != null || wasThere)
-        && (rules.readsMarks()
-            ? past.recorded.commandOf(written) != ExpirySweep.OPERATION
-            : !past.isSweep(written));
-  }
-
   /**
    * The type by whose units the key is merged. Null if the key is one unit, or if restoring it as a
    * whole has the same result.
@@ -350,6 +395,9 @@ final class WholeTrace {
     }
     if ((past.keepsMoves && !past.scope.hasAuthor()) || past.undos.areCut()) {
       return null; // No trace reads which units the moves or the earlier undo have taken.
+    }
+    if (fallsBackAsWhole()) {
+      return null;
     }
     boolean isOver =
         past.keyspace.clock().isDue(past.before(key).entry().goneAt())
@@ -374,6 +422,11 @@ final class WholeTrace {
     return past.mergesAcrossDamage() && (now.exists() || key.isWrittenLater());
   }
 
+  /** The value that the key gets as a whole, unless it is kept. */
+  UndoneKey.Version wholeValue() {
+    return fallback != 0 && key.isWrittenLater() ? past.at(fallback) : past.before(key);
+  }
+
   /** Why the key is a conflict as a whole, if it is one. */
   Cause causeOfKey() {
     Cause cause = past.keepsMoves ? Cause.MOVE : key.cause(past);
@@ -386,13 +439,29 @@ final class WholeTrace {
 
   /** Why its expiry is a conflict, if it is one. */
   Cause causeOfExpiry() {
+    if (rules.skipsFinishedUndos() && expiry.cause(past) == Cause.DOUBT) {
+      return Cause.DOUBT;
+    }
     return expiry.isReplaced() && expiry.cause(past) == Cause.OVERWRITTEN
         ? Cause.OVERWRITTEN
         : Cause.AMENDED;
   }
 
+  /** Whether the old damage is beyond a sure repair, which must not stop that of the new damage. */
+  private boolean fallsBackAsWhole() {
+    return past.fallback != 0
+        && (isInDoubt() || past.keyspace.clock().isDue(past.before(key).entry().goneAt()));
+  }
+
+  boolean fallsBackInExpiry(KeyEntry now) {
+    return past.fallback != 0 && Verdict.ofExpiry(past, expiry, now) == Verdict.CONFLICT;
+  }
+
   /** The expiry that a merge gives the key. */
   long mergedExpiry(KeyEntry now) {
+    if (fallsBackInExpiry(now)) {
+      return past.at(past.fallback).entry().expiry();
+    }
     return !now.exists() || Verdict.ofExpiry(past, expiry, now) == Verdict.RESTORED
         ? past.at((expiry.exists() ? expiry : key).before()).entry().expiry()
         : now.expiry();

@@ -191,9 +191,9 @@ final class WriteRun {
   }
 
   /** Whether a counter may owe its existence to undone writes alone, and should be absent. */
-  boolean mayBeAbsent(@Nullable Long repaired, LongPredicate existsAt) {
+  boolean mayBeAbsent(UndoneKey past, @Nullable Long repaired, LongPredicate existsAt) {
     long proof = keptAt == NONE ? Math.min(before, oldestWrite - 1) : keptAt;
-    return isInDoubt
+    return (isInDoubt || (hasOtherUndo && past.rules.skipsFinishedUndos()))
         && Long.valueOf(0).equals(repaired)
         && (proof == UNKNOWN || !existsAt.test(proof));
   }
@@ -227,9 +227,10 @@ final class WriteRun {
     } else if (isInDoubt && !isWrittenLater) {
       return Cause.DOUBT;
     }
-    return isWrittenLater && increments != null && increments.arePure() && !past.subtracts()
-        ? Cause.INCREMENTED
-        : Cause.AMENDED;
+    if (isWrittenLater && increments != null && increments.arePure() && !past.subtracts()) {
+      return Cause.INCREMENTED;
+    }
+    return isInDoubt && past.rules.skipsFinishedUndos() ? Cause.DOUBT : Cause.AMENDED;
   }
 
   /** Whether the damage may have reached the unit. */

@@ -50,6 +50,10 @@
  * {@code INCRBY 5}. An undo of both leaves the counter alone. A later undo of only the second must
  * not subtract 5, so it reports a conflict.
  *
+ * <p>These rules apply only to the part of a key's history that is still open. {@code OpenDamage}
+ * finds where it starts, so an undo by author never reads the incidents that finished undos have
+ * closed. Where an earlier undo still causes a conflict, {@code Obstacle} names it.
+ *
  * <h2>The rest</h2>
  *
  * {@code RecordedWrites} says whether a write replaced a value or built on it; {@code LegacyRules}

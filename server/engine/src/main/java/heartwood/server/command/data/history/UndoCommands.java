@@ -17,6 +17,7 @@ import heartwood.server.keyspace.history.KeyDiff;
 import heartwood.server.keyspace.history.RevisionAuthors;
 import heartwood.server.keyspace.name.GlobPattern;
 import heartwood.server.keyspace.rewind.ConflictPage;
+import heartwood.server.keyspace.rewind.Obstacle;
 import heartwood.server.keyspace.rewind.ShownValue;
 import heartwood.server.keyspace.rewind.UndoScope;
 import heartwood.server.keyspace.rewind.UndoneWrites;
@@ -143,13 +144,15 @@ final class UndoCommands {
     boolean isOnlyRewound = false;
     ConflictPage.Form form = ConflictPage.Form.CONFLICTS;
     boolean listsWrites = false;
+    boolean findsObstacle = false;
     TimelineCommands.PageOptions keys = new TimelineCommands.PageOptions();
     byte[] cursor = {};
     long count = TimelineCommands.DEFAULT_COUNT;
     for (int i = 5; i < args.count(); i++) {
       // In a transaction that writes, all nodes run this, so older ones must know the option.
       boolean knowsAll = keyspace.has(Feature.WRITE_MARKS) || !keyspace.isWriting();
-      boolean takesForm = knowsAll && form == ConflictPage.Form.CONFLICTS && !listsWrites;
+      boolean takesForm =
+          knowsAll && form == ConflictPage.Form.CONFLICTS && !listsWrites && !findsObstacle;
       if (options.tryTake(args, i)) {
         i++;
       } else if (takesForm && args.is(i, "withsums")) {
@@ -160,6 +163,10 @@ final class UndoCommands {
         form = ConflictPage.Form.PREVIEW;
       } else if (takesForm && args.is(i, "writes")) {
         listsWrites = true;
+      } else if (takesForm
+          && args.is(i, "obstacle")
+          && (keyspace.has(Feature.FINISHED_UNDOS) || !keyspace.isWriting())) {
+        findsObstacle = true;
       } else if (knowsAll && args.is(i, "match") && i + 1 < args.count()) {
         keys.pattern = new GlobPattern(args.bytes(++i));
       } else if (knowsAll && args.is(i, "exclude") && i + 1 < args.count()) {
@@ -193,6 +200,9 @@ final class UndoCommands {
     ConflictPage conflicts = new ConflictPage(keyspace, scope, operations, args.bytes(2), form);
     if (!conflicts.accepts(cursor)) {
       throw new CommandException(Errors.INVALID_CURSOR);
+    } else if (findsObstacle) {
+      replyObstacle(conflicts.obstacle(), reply);
+      return;
     }
     byte[] next = conflicts.page(cursor, count);
     reply.array(2);
@@ -200,6 +210,19 @@ final class UndoCommands {
     reply.array(conflicts.found().size());
     for (ConflictPage.Conflict each : conflicts.found()) {
       replyConflict(each, form, reply);
+    }
+  }
+
+  private static void replyObstacle(@Nullable Obstacle obstacle, ReplySink reply) {
+    reply.array(2);
+    reply.bulk("0");
+    reply.array(obstacle == null ? 0 : 1);
+    if (obstacle != null) {
+      reply.array(4);
+      reply.integer(obstacle.undoRevision());
+      reply.integer(obstacle.toRevision());
+      reply.integer(obstacle.untilRevision());
+      reply.bulk(obstacle.restoresKey() ? "restore" : "repeat");
     }
   }
 

@@ -18,7 +18,7 @@ class FinishedUndoTest {
   private static final String SUBTRACT = "CLIENT bad ONCONFLICT SUBTRACT";
   private static final int SLICE_BYTES = 300;
 
-  private final IncidentServer server = new IncidentServer();
+  private IncidentServer server = new IncidentServer();
 
   @ParameterizedTest
   @ValueSource(strings = {BAD, "ONCONFLICT KEEP", "ONCONFLICT MERGE"})
@@ -157,6 +157,7 @@ class FinishedUndoTest {
     "SET other 1, ZINCRBY k # n, true"
   })
   void aCounterThatOnlyUndoneWritesCreatedIsNamed(String good, String add, boolean isNamed) {
+    server = new IncidentServer(8); // Version 9 restores the key: see SecondIncidentTest.
     long to = server.write("good", good);
     long first = server.write("worse", add.replace("#", "-1"));
     long until = server.write("bad", add.replace("#", "1"));
@@ -201,12 +202,33 @@ class FinishedUndoTest {
 
   @Test
   void anUndoThatRestoredAWholeStreamDoesNotEndItsDoubts() {
+    server = new IncidentServer(8); // Version 9 restores the key: see SecondIncidentTest.
     long to = server.write("good", "SET other 1");
     server.write("bad", "XADD k 1-1 f 1");
     long until = server.write("worse", "XADD k 2-1 f 2");
     undo(to, until, "CLIENT worse");
 
     assertThat(undo(to, until, SUBTRACT)).isEqualTo(Map.of("k", "doubt"));
+  }
+
+  @Test
+  void anEmptyStreamThatLostItsLastIdIsInDoubt() {
+    long to = server.write("good", "XADD k MAXLEN 0 7-1 f 1");
+    long until = server.write("bad", "DEL k");
+    server.write("good", "XGROUP CREATE k g 0 MKSTREAM");
+
+    assertThat(undo(to, until, "ONCONFLICT MERGE")).isEqualTo(Map.of("k", "doubt"));
+  }
+
+  @Test
+  void anExpiryThatOnlyFoundABadFieldIsInDoubt() {
+    long to = server.write("good", "HSET k a 1; HPEXPIRE k 50 FIELDS 1 a");
+    long until = server.write("bad", "HSET k a 2");
+    server.data.stampMillis += 100;
+    server.write("good", "EXPIRE k 900");
+    server.write("good", "HSET k b 1");
+
+    assertThat(undo(to, until, BAD)).isEqualTo(Map.of("k", "doubt"));
   }
 
   @Test
@@ -248,6 +270,7 @@ class FinishedUndoTest {
 
   @Test
   void theUndoOfAnotherWriterDoesNotEndTheDamage() {
+    server = new IncidentServer(8); // Version 9 restores the key: see SecondIncidentTest.
     long to = server.write("good", "SET k right");
     server.write("bad", "SET k first");
     undo(to, server.write("other", "SET k other"), "CLIENT other");

@@ -32,6 +32,14 @@ final class IncidentServer {
   final DataServer data = new DataServer(store);
 
   IncidentServer() {
+    this(VersionedStore.LAST_RULES);
+  }
+
+  IncidentServer(int clusterVersion) {
+    store.takeRules(clusterVersion);
+  }
+
+  void upgrade() {
     store.takeRules(VersionedStore.LAST_RULES);
   }
 

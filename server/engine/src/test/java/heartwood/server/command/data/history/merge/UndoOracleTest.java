@@ -2,6 +2,8 @@ package heartwood.server.command.data.history.merge;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import heartwood.server.command.data.history.merge.SequenceOracle.NewDamage;
+import heartwood.storage.version.VersionedStore;
 import heartwood.testsupport.commands.Incident;
 import java.util.Map;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -9,6 +11,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@link OracleSeeds} says how to choose the seeds of each type. */
 class UndoOracleTest {
+  /** With 8, the incidents in a row only count what the rules of release 0.7.0 restore. */
+  private static final int VERSION =
+      Integer.getInteger("oracle.clusterVersion", VersionedStore.LAST_RULES);
+
   @ParameterizedTest
   @ValueSource(strings = {"string", "list", "hash", "set", "zset", "stream", "json"})
   void eachKeyEqualsTheReplayWithoutTheBadWriterOrIsNamed(String type) {
@@ -27,9 +33,33 @@ class UndoOracleTest {
     Map<String, Integer> outcomes =
         OracleSeeds.run(
             seed -> UndoSequence.draw(type, seed),
-            (steps, seed) -> new SequenceOracle().check(steps, seed));
+            (steps, seed) -> new SequenceOracle(VERSION).check(steps, seed));
 
     System.out.println(type + " keys in sequences: " + outcomes);
     assertThat(outcomes).containsKeys("right", "named");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"string", "list", "hash", "set", "zset", "stream", "json"})
+  void ofThreeIncidentsInARowEachUndoRestoresWhatOnlyItsDamageWrote(String type) {
+    Map<String, Integer> outcomes =
+        OracleSeeds.run(
+            seed -> UndoSequence.drawIncidents(type, seed),
+            (steps, seed) -> {
+              SequenceOracle oracle = new SequenceOracle(VERSION);
+              oracle.check(steps, seed);
+              return oracle.newDamage.stream().map(UndoOracleTest::judge).toList();
+            });
+
+    System.out.println(type + " keys with new damage after an undo: " + outcomes);
+    assertThat(outcomes).containsKey("restored");
+  }
+
+  private static String judge(NewDamage key) {
+    if (VERSION != 8) {
+      assertThat(key.isRestored()).as("is restored: %s", key).isTrue();
+      assertThat(key.wasRight() && key.isNamed()).as("is named needlessly: %s", key).isFalse();
+    }
+    return !key.isRestored() ? "not restored" : key.isNamed() ? "restored and named" : "restored";
   }
 }

@@ -17,6 +17,9 @@ final class UndoSequence {
 
   static final String ANYONE = "";
 
+  /** The policy of a REWIND without UNTIL and other options. */
+  static final String PLAIN = "";
+
   /** Steps are 10 ms apart. Their numbers stay when a failure is shrunk. */
   sealed interface Step {
     int number();
@@ -64,6 +67,38 @@ final class UndoSequence {
 
   static List<Step> draw(String type, long seed) {
     return new UndoSequence(type, seed).draw();
+  }
+
+  /** Three incidents in a row on the same keys, each with its undo. */
+  static List<Step> drawIncidents(String type, long seed) {
+    UndoSequence sequence = new UndoSequence(type, seed);
+    sequence.write(2 + sequence.random.nextInt(4), "good");
+    // In these seeds, the last incident's writer is at work from the beginning.
+    boolean beginsEarly = seed % 5 == 0;
+    sequence.write(beginsEarly ? 2 : 0, "bad");
+    for (int i = 0; i < 3; i++) {
+      sequence.addIncident(i == 2 ? "bad" : sequence.pick("bad", "worse", "admin"), !beginsEarly);
+    }
+    return sequence.steps;
+  }
+
+  /** An undo by author reaches back before all incidents. Any other takes only its incident. */
+  private void addIncident(String author, boolean mayBePlain) {
+    write(random.nextInt(2) * random.nextInt(3), "good");
+    int to = next() - 1;
+    if (author.equals("admin")) {
+      steps.add(new Write(next(), author, new Command("FLUSHDB")));
+    } else {
+      write(1 + random.nextInt(5), author, author, author, pick(author, "good"));
+    }
+    int until = next() - 1;
+    write(random.nextInt(2) * random.nextInt(3), "good");
+    steps.add(
+        switch (random.nextInt(mayBePlain ? 6 : 5)) {
+          case 0 -> new Undo(next(), "*", to, until, ANYONE, policy());
+          case 5 -> new Undo(next(), "*", to, next() - 1, ANYONE, PLAIN);
+          default -> new Undo(next(), "*", 0, next() - 1, author, policy());
+        });
   }
 
   private List<Step> draw() {

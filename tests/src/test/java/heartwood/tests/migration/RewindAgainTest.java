@@ -1,0 +1,115 @@
+package heartwood.tests.migration;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import heartwood.tests.cluster.LocalCluster;
+import heartwood.tests.cluster.Replied;
+import heartwood.testsupport.Await;
+import java.io.IOException;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** {@code heartwood rewind} after an earlier undo. The tests run the commands that it prints. */
+@Tag("slow")
+@NullMarked
+class RewindAgainTest extends MigrationRig {
+  @AutoClose private static final LocalCluster CLUSTER = LocalCluster.of(1);
+
+  @Override
+  LocalCluster cluster() {
+    return CLUSTER;
+  }
+
+  @Test
+  void badDeployIsUndoneAfterAFlushWas() {
+    String output = undoFlushAndThenDeploy(heartwood);
+
+    assertThat(output).contains("Changed 2 keys").doesNotContain("WARNING", "incomplete");
+    assertThat(Replied.texts(heartwood.call("MGET", "a", "b"))).containsExactly("100", "100");
+  }
+
+  @Test
+  @Tag("long")
+  void olderClusterVersionNamesTheUndoAndALaterStart() throws IOException {
+    try (LocalCluster old = LocalCluster.of(1, "--cluster-version-max", "8");
+        Client client = new Client(old.address(1).proxyPort())) {
+      Await.until(
+          "version 8",
+          Client.BOUND,
+          () -> "8".equals(old.info(1, "raft").get("raft_cluster_version")));
+
+      String output = undoFlushAndThenDeploy(client);
+
+      assertThat(output).contains("earlier undo is in the way in 2 keys").doesNotContain("later w");
+      assertThat(runAdvice(output, "To get past it")).contains("Changed 2 keys");
+      assertThat(Replied.texts(client.call("MGET", "a", "b"))).containsExactly("100", "100");
+    }
+  }
+
+  @Test
+  void intervalThatBeginsInsideAnEarlierOneIsWidened() {
+    heartwood.run("CLIENT SETNAME good", "SET stock 100");
+    String early = now(heartwood);
+    heartwood.run("CLIENT SETNAME bad", "DECRBY stock 5", "SET junk 1");
+    String late = now(heartwood);
+    heartwood.run("INCRBY stock 5", "CLIENT SETNAME good", "DECR stock");
+    rewind(heartwood, "--client bad --on-conflict subtract --to " + early);
+    heartwood.run("CLIENT SETNAME bad", "INCRBY stock 70", "CLIENT SETNAME good", "DECR stock");
+
+    String output = rewind(heartwood, "--client bad --on-conflict subtract --to " + late);
+
+    assertThat(output).contains("earlier undo is in the way in 1 key").doesNotContain("later w");
+    assertThat(runAdvice(output, "To get past it")).doesNotContain("incomplete");
+    assertThat(Replied.texts(heartwood.call("MGET", "stock"))).containsExactly("98");
+  }
+
+  @Test
+  void keyThatTwoIncidentsShareGoesBackBeforeBoth() {
+    String before = now(heartwood);
+    heartwood.run("CLIENT SETNAME good", "RPUSH jobs* a", "RPUSH jobs2 a");
+    heartwood.run("CLIENT SETNAME bad", "RPUSH jobs* bad", "CLIENT SETNAME good", "RPUSH jobs* b");
+    heartwood.run("CLIENT SETNAME worse", "RPUSH jobs* worse", "CLIENT SETNAME good");
+    rewind(heartwood, "--client worse --to " + before);
+    heartwood.run("RPUSH jobs2 b");
+
+    String output = rewind(heartwood, "--client bad --to " + before);
+
+    assertThat(output).contains("earlier undo is in the way in 1 key");
+    assertThat(runAdvice(output, "DROP the key's good writes")).contains("Changed 1 key");
+    assertThat(Replied.texts(heartwood.call("LRANGE", "jobs*", "0", "-1"))).containsExactly("a");
+    assertThat(Replied.number(heartwood.call("LLEN", "jobs2"))).isEqualTo(2);
+    assertThat(rewind(heartwood, "--client bad --to " + before)).contains("Nothing to undo");
+  }
+
+  /** Returns the output of the second undo. */
+  private static String undoFlushAndThenDeploy(Client client) {
+    client.run("MSET a 100 b 100");
+    String before = now(client);
+    client.run("SET other 1");
+    String beforeFlush = now(client);
+    client.run("FLUSHALL");
+    rewind(client, "--all --to " + beforeFlush);
+    client.run("CLIENT SETNAME billing-v2", "MSET a 0 b 0");
+    return rewind(client, "--client billing-v2* --on-conflict subtract --to " + before);
+  }
+
+  /** Runs the command on the line after a text. None of its quoted words has a space. */
+  private static String runAdvice(String output, String text) {
+    List<String> lines = output.substring(output.lastIndexOf(text)).lines().toList();
+    Stream<String> words = Stream.of((lines.get(1).strip() + " --yes").split(" ", -1));
+    return new ToolRun(words.skip(1).map(word -> word.replace("'", "")).toArray()).expect(0);
+  }
+
+  private static String rewind(Client client, String options) {
+    String line = "rewind --yes -p " + client.port + " " + options;
+    return new ToolRun((Object[]) line.split(" ", -1)).expect(0);
+  }
+
+  private static String now(Client client) {
+    return "@" + Replied.number(Replied.elements(client.call("TIMELINE", "NOW")).get(0));
+  }
+}
