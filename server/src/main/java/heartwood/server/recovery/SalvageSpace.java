@@ -2,6 +2,7 @@ package heartwood.server.recovery;
 
 import heartwood.server.config.ServerConfig;
 import heartwood.server.directory.NodeData;
+import heartwood.server.directory.NodeFile;
 import heartwood.server.directory.SalvageAdvice;
 import heartwood.server.directory.UnusableDirectoryException;
 import heartwood.server.keyspace.DeadRows;
@@ -68,18 +69,19 @@ public final class SalvageSpace {
 
   /** Tells the operator of a stopped node how to free the space of its history. */
   public static String advice(ServerConfig config) throws IOException {
-    try (Salvage old = new Salvage(config, step -> {})) {
-      StateRemains state = old.source().state();
-      if (state == null) {
-        return "Free space.";
+    Path directory = NodeData.directoryOf(config);
+    long historyBytes = 0;
+    try (Salvage old = NodeFile.STATE.isIn(directory) ? new Salvage(config, step -> {}) : null) {
+      StateRemains state = old == null ? null : old.source().state();
+      if (state != null) {
+        state.markGarbage(new DeadRows(state::forEachCurrent)::includes);
+        historyBytes = withBranches(state.historyBytes());
       }
-      state.markGarbage(new DeadRows(state::forEachCurrent)::includes);
-      return "History takes %d MB of the old data. Free space, or drop that history, delete the old files that this leaves, and start again. %s %s"
-          .formatted(
-              withBranches(state.historyBytes()) >> 20,
-              SalvageAdvice.of(NodeData.directoryOf(config)),
-              DROP_HISTORY);
     }
+    return historyBytes >> 20 == 0
+        ? "Free space, or copy the folder to a larger disk."
+        : "History takes %d MB of the old data. Free space, or drop that history, delete the old files that this leaves, and start again. %s %s"
+            .formatted(historyBytes >> 20, SalvageAdvice.of(directory), DROP_HISTORY);
   }
 
   private static long bytesOf(StateRemains state) {

@@ -18,6 +18,7 @@ import heartwood.server.recovery.SalvageSpace;
 import heartwood.server.recovery.UnusedData;
 import heartwood.storage.Directories;
 import heartwood.storage.DirectoryLock;
+import heartwood.storage.DiskFault;
 import heartwood.storage.FileFault;
 import heartwood.storage.StorageException;
 import heartwood.tools.client.ClientOptions;
@@ -112,12 +113,14 @@ final class FirstImport {
         | UncheckedIOException
         | Failure e) {
       String reason = FileFault.describe(e);
-      boolean lacksSpace =
-          reason.matches("(?s).*(MISCONF|No space left|disk is full).*")
-              && NodeFile.STATE.isIn(directory);
-      throw Failure.failed(
-          "cannot load %s: %s".formatted(source, reason)
-              + (lacksSpace ? "\n" + SalvageSpace.advice(redis.config()) : ""));
+      if (reason.matches(
+          "(?s).*(MISCONF|No space left|disk is full).*")) { // Its advice is for a running node.
+        reason =
+            "its data does not fit into the %d MB that are free. %s"
+                .formatted(
+                    DiskFault.freeBytes(directory) >> 20, SalvageSpace.advice(redis.config()));
+      }
+      throw Failure.failed("cannot load %s: %s".formatted(source, reason));
     }
     if (isFolder) { // Exports keep the layout that Redis had.
       Directories.create(redis.dumpSettings().appendOnlyFolder());
