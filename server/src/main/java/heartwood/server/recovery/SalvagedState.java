@@ -40,6 +40,7 @@ final class SalvagedState {
   private final boolean isCopy;
   private final LostRows lost = new LostRows();
   private boolean areUsersInDoubt;
+  private boolean hasStaleRows;
 
   /**
    * @param isCopy whether the files were copied from a running node, so that their parts may be of
@@ -83,12 +84,18 @@ final class SalvagedState {
     }
     edit(directory, this::prepareRows);
     edit(directory, this::repairRows);
+    if (hasStaleRows) {
+      progress.accept("reading every value");
+      edit(directory, (store, editor) -> BrokenKeys.addTo(lost, store));
+      edit(directory, this::repairRows);
+    }
     try (LmdbTables tables = directory.openTables()) {
       remains.dropHistory(tables);
     }
   }
 
   private void onStaleRows() {
+    hasStaleRows = true;
     areUsersInDoubt = true;
     report.onAllInDoubt("the state has pages of different moments, and nothing shows which ones");
   }

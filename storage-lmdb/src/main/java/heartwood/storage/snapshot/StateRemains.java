@@ -37,6 +37,7 @@ public final class StateRemains {
   private static final String META = "meta";
   private static final String RUNS = "runs";
   private static final String CURRENT = VersionedStore.CURRENT_TABLE;
+  private static final String CHANGES = "changes";
   private static final String UNDO = "undo";
   private static final int PAGE_BYTES = 4096;
   private static final int ROWS_PER_REPORT = 1_000_000;
@@ -217,17 +218,18 @@ public final class StateRemains {
   private boolean isCopied(Survey table) {
     boolean isWanted =
         keepsHistory()
-            || (table.name.equals("changes") && !leavesOutHistory && !current().isComplete());
+            || (table.name.equals(CHANGES) && !leavesOutHistory && !current().isComplete());
     return isEssential(table) || (isWanted && !table.name.equals(META) && table.isComplete());
   }
 
-  /** Whether the table has the current rows, or is needed to roll a checkpoint back. */
+  /** Whether the table has the current rows, rolls a checkpoint back, or exposes outdated keys. */
   private boolean isEssential(Survey table) {
     return table.name.equals(CURRENT)
         || (table.isComplete()
             && (table.name.equals(UNDO)
                 || table.name.equals(RUNS)
-                || table.name.equals(unfinishedRun)));
+                || table.name.equals(unfinishedRun)
+                || (table.name.equals(CHANGES) && mayBeStale())));
   }
 
   /** About the disk space of what {@link #copyTo} writes. */

@@ -32,6 +32,7 @@ import java.nio.file.attribute.FileTime;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
@@ -264,6 +265,31 @@ class SalvageTest {
     assertThat(LoneNode.salvage(directory)).contains("ALL keys are in doubt", "lost 0 \"a\"");
     try (LoneNode node = new LoneNode(directory).logIn()) {
       assertThat(Replied.number(node.run("DBSIZE"))).isZero();
+    }
+  }
+
+  @Test
+  void keyWhoseRowsAreOfDifferentMomentsIsDropped() throws Exception {
+    stopAfter("EVAL for\ti=1,900\tdo\tredis.call('RPUSH','list',i)end 0", "HSET whole a 1");
+    LoneNode.compactLog(directory);
+    List<byte[]> elements = new ArrayList<>();
+    try (FileRemains file =
+        requireNonNull(FileRemains.open(directory.resolve(STATE).getParent()))) {
+      file.commits().get(0).walk("current", (key, row, wasCorrected) -> elements.add(key));
+    }
+    elements.removeIf(key -> key[0] != KeyLayout.objectPosition(0)[0]);
+    try (LmdbTables tables =
+        LmdbTables.open(directory.resolve(STATE).getParent(), LmdbOptions.forState())) {
+      for (byte[] key : elements.subList(0, 2)) { // One for each of LMDB's two commits.
+        try (RowBatches rows = new RowBatches(tables, "current", false)) {
+          rows.write(key, null);
+        }
+      }
+    }
+
+    assertThat(LoneNode.salvage(directory)).contains("ALL keys are in doubt", "lost 0 \"list\"");
+    try (LoneNode node = new LoneNode(directory).logIn()) {
+      assertThat(Replied.texts(node.run("KEYS *"))).containsExactly("whole");
     }
   }
 
