@@ -115,11 +115,11 @@ public final class Replacement implements AutoCloseable {
       emptyWork(work);
       Directories.create(folder());
       FileOwner.keep(directory);
-    } catch (RuntimeException e) {
+      afterStep();
+    } catch (RuntimeException | Error e) {
       lock.close();
       throw e;
     }
-    afterStep();
   }
 
   /** No node has seen the files of an interrupted restore, so another restore may discard them. */

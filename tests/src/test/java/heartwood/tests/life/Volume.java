@@ -1,0 +1,116 @@
+package heartwood.tests.life;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import heartwood.testsupport.ProcessRun;
+import heartwood.testsupport.Unchecked;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * A node's data folder. A shell does all work on it, as an operator's would. This JVM must not open
+ * the files of a running node either, because closing one releases the node's locks.
+ */
+final class Volume implements AutoCloseable {
+  private static final String OTHER_USER = "4711";
+
+  final Path home;
+  final boolean isOnSmallDisk;
+  final List<Path> links = new ArrayList<>();
+  Path path;
+  private final List<Path> mounts = new ArrayList<>();
+  private boolean hasOtherOwner;
+  private int folderCount;
+
+  Volume(Path home, boolean isOnSmallDisk) {
+    this.home = home;
+    this.isOnSmallDisk = isOnSmallDisk;
+    path = home;
+    sh(
+        "chmod 755 . && mkdir disk"
+            + (isOnSmallDisk ? " && mount -t tmpfs -o size=256m life disk" : ""));
+    path = newFolder("disk/data");
+  }
+
+  /** Runs a script in the folder. */
+  String sh(String script) {
+    ProcessRun run = ProcessRun.of(new ProcessBuilder("sh", "-c", script).directory(path.toFile()));
+    assertThat(run.exitCode()).as("%s%n%s", script, run.output()).isZero();
+    return run.output();
+  }
+
+  Path newFolder(String name) {
+    return Unchecked.get(() -> Files.createDirectory(home.resolve(name + ++folderCount)));
+  }
+
+  /** The relative paths of all files, also behind links. */
+  List<String> files() {
+    return sh("find -L . -type f -printf '%P\\n' 2>/dev/null; true").lines().sorted().toList();
+  }
+
+  /** Goes on in a new folder, which a script fills. The script gets the folder as $new. */
+  void replace(String script) {
+    Path next = newFolder("disk/data");
+    if (isOnSmallDisk) { // It has no space for both.
+      Path spare = newFolder("spare");
+      sh("new=" + spare + "; " + script);
+      empty();
+      sh("cp -a %1$s/. %2$s && rm -r %1$s".formatted(spare, next));
+    } else {
+      sh("new=" + next + "; " + script);
+      empty();
+    }
+    path = next;
+    giveToOwner();
+  }
+
+  void empty() {
+    mounts.forEach(mount -> sh("umount --lazy " + mount));
+    mounts.clear();
+    links.clear();
+    sh("find . -mindepth 1 -delete; rm -rf ../part*");
+  }
+
+  /** Moves a subfolder elsewhere on the disk, and leaves a link or a mount in its place. */
+  void moveOut(String name, boolean isMount) {
+    Path part = path.resolve(name);
+    if (Files.exists(part) && !links.contains(part) && !mounts.contains(part)) {
+      String leave = isMount ? "mkdir %1$s && mount --bind %2$s %1$s" : "ln -s %2$s %1$s";
+      sh(("mv -T %1$s %2$s && " + leave).formatted(part, newFolder("disk/part")));
+      (isMount ? mounts : links).add(part);
+      giveToOwner();
+    }
+  }
+
+  void chown() {
+    hasOtherOwner = true;
+    sh("chown -R %1$s:%1$s . && chmod 700 .".formatted(OTHER_USER));
+    giveToOwner();
+  }
+
+  /** A node in this JVM runs as root, but stands for a service of the folder's owner. */
+  void giveToOwner() {
+    if (hasOtherOwner) {
+      sh("find .. -mindepth 1 -user 0 -exec chown -h %1$s:%1$s {} +".formatted(OTHER_USER));
+    }
+  }
+
+  void checkOwnerHasAccess() {
+    if (hasOtherOwner) {
+      String asOwner = "setpriv --clear-groups --reuid %1$s --regid %1$s ".formatted(OTHER_USER);
+      assertThat(sh(asOwner + "find -L . ! -writable 2>&1; true"))
+          .as("files that the service cannot use")
+          .isEmpty();
+    }
+  }
+
+  @Override
+  public void close() {
+    empty();
+    if (isOnSmallDisk) {
+      sh("umount --lazy " + path.getParent());
+    }
+  }
+}
