@@ -280,8 +280,8 @@ public final class DumpFiles {
     if (!isPutBack && !kinds.contains(Kind.FOUND)) {
       return;
     }
-    List<Path> files = filesIn(place, settings);
     boolean isFolder = place.equals(folder);
+    List<Path> files = isFolder ? partsOfFolder() : filesIn(place, settings);
     String suffix = isByHeartwood(isFolder ? settings.manifest() : place) ? ".kept" : OF_REDIS;
     Path kept = Replacement.freeName(directory, nameOf(place) + (isPutBack ? PUT_BACK : suffix));
     record.write(); // A full disk must fail here, or each attempt would add a name.
@@ -298,6 +298,19 @@ public final class DumpFiles {
     rename(draft, kept);
     record.write();
     logger.info("file kept under another name file=\"{}\" as=\"{}\"", place, kept);
+  }
+
+  /**
+   * Redis 7 makes a single append-only file the base of its folder, under the same name. It never
+   * changes that file, so {@link #filesIn} can leave it out, as released records do.
+   */
+  private List<Path> partsOfFolder() {
+    List<Path> parts = new ArrayList<>(filesIn(folder, settings));
+    Path moved = folder.resolve(nameOf(settings.singleAppendOnlyFile()));
+    if (Files.exists(moved)) {
+      parts.add(moved);
+    }
+    return parts;
   }
 
   private void link(Path file, Path name) throws IOException {
@@ -363,7 +376,7 @@ public final class DumpFiles {
     String name = nameOf(base).contains(" ") ? '"' + nameOf(base) + '"' : nameOf(base);
     PrivateFiles.write(draft, "file " + name + " seq 1 type b\n");
     replace(folder, settings.manifest(), draft);
-    for (Path part : filesIn(folder, settings)) {
+    for (Path part : partsOfFolder()) {
       if (record.kindOf(part) == Kind.KEPT) {
         Files.delete(part); // Redis would reuse its name, and append to it.
         afterStep.run();

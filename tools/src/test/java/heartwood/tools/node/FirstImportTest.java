@@ -133,6 +133,21 @@ class FirstImportTest {
   }
 
   @Test
+  void aFolderThatRedis7MadeOfOneFileIsKeptWithThatFile() throws Exception {
+    run("SET k old");
+    write("appendonlydir/appendonly.aof", DUMP);
+    write("appendonlydir/appendonly.aof.1.incr.aof", APPEND);
+    write(
+        "appendonlydir/appendonly.aof.manifest",
+        "file appendonly.aof seq 1 type b\nfile appendonly.aof.1.incr.aof seq 1 type i\n");
+
+    assertThat(run("GET k")).containsExactly("old");
+    Files.move(directory.resolve("appendonlydir.put-back"), directory.resolve(DumpFiles.LOAD));
+
+    assertThat(run("GET k")).containsExactly("dumpx");
+  }
+
+  @Test
   void redisRecipesForTheAppendOnlyFileBeginARewrite() throws Exception {
     List<String> replies =
         run(
