@@ -11,11 +11,13 @@ import heartwood.raft.message.EntryKind;
 import heartwood.raft.message.LogEntry;
 import heartwood.raft.message.Member;
 import heartwood.server.config.Directives;
+import heartwood.server.config.ListenAddress;
 import heartwood.server.config.ServerConfig;
 import heartwood.server.directory.NodeData;
 import heartwood.server.directory.NodeFile;
 import heartwood.server.directory.RecoveryMark;
 import heartwood.server.directory.Replacement;
+import heartwood.server.directory.SalvageAdvice;
 import heartwood.server.directory.UnusableDirectoryException;
 import heartwood.server.founding.ClusterIds;
 import heartwood.server.replication.EntryFormat;
@@ -26,9 +28,11 @@ import heartwood.storage.StorageException;
 import heartwood.storage.lmdb.LmdbLogStore;
 import heartwood.storage.lmdb.LmdbTables;
 import heartwood.storage.snapshot.LogVerdict;
+import heartwood.storage.snapshot.LostState;
 import heartwood.storage.snapshot.StateDirectory;
 import heartwood.storage.version.VersionedStore;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.ArrayList;
@@ -139,6 +143,9 @@ final class NewRecovery implements Recovery {
 
   /** A state that was marked as damaged, or put aside, is used if it passes a full check. */
   private static Applied appliedOf(ServerConfig config, RecoveryFiles files) {
+    if (Files.exists(files.log()) && LostState.isMissing(files.state())) {
+      throw unusable(config, new StorageException.Corrupt(files.state() + " holds no state"));
+    }
     try (StateDirectory state = StateDirectory.open(files.state(), NodeData.stateOptions(config))) {
       state.recheck();
       state.tryTakeBack(0);
@@ -146,14 +153,18 @@ final class NewRecovery implements Recovery {
         return VersionedStore.appliedOf(tables);
       }
     } catch (StorageException.Corrupt damage) {
-      throw new UnusableDirectoryException(
-          "dir "
-              + files.directory()
-              + ": the state cannot be used ("
-              + damage.getMessage()
-              + "). Recover from another surviving node, or restore a backup.",
-          damage);
+      throw unusable(config, damage);
     }
+  }
+
+  private static UnusableDirectoryException unusable(
+      ServerConfig config, StorageException.Corrupt damage) {
+    Path directory = NodeData.directoryOf(config);
+    return new UnusableDirectoryException(
+        "dir %s: the state cannot be used (%s). Recover from another surviving node, or restore a backup."
+                .formatted(directory, damage.getMessage())
+            + (ListenAddress.isAlone(config) ? " " + SalvageAdvice.of(directory) : ""),
+        damage);
   }
 
   @Override

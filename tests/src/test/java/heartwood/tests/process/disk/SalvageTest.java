@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import heartwood.server.ServerNode;
 import heartwood.server.keyspace.KeyLayout;
 import heartwood.server.keyspace.Keyspace;
+import heartwood.server.recovery.Recovery;
 import heartwood.server.types.DataTypes;
 import heartwood.storage.Applied;
 import heartwood.storage.Directories;
@@ -388,6 +389,15 @@ class SalvageTest {
                       "SET b 1 EXAT " + (Instant.now().getEpochSecond() + 3600), "EXISTS a b")))
           .isEqualTo(2);
     }
+  }
+
+  @Test
+  void recoveryWithoutAStateNamesTheSalvage() throws Exception {
+    stopAfter("SET a 1");
+    Directories.delete(directory.resolve("state"));
+
+    assertThatThrownBy(() -> Recovery.of(LoneNode.config(directory)))
+        .hasMessageEndingWith("--salvage --dir " + directory);
   }
 
   @Test
