@@ -19,7 +19,9 @@ class CheckpointScheduleTest {
   private static final long MB = 1 << 20;
   private static final byte[] KEY = {3, 0};
 
-  @AutoClose private final VersionedStore store = StrictStore.stepped(128 * MB);
+  /** Of version 0, because an upgrade requests a checkpoint. */
+  @AutoClose private final VersionedStore store = StrictStore.stepped(128 * MB, 0);
+
   private ServerConfig config = ServerConfig.defaults();
   private long overlayBytes = 128 * MB;
   private long diskBytes = 100_000 * MB;

@@ -11,7 +11,7 @@ class AdminCommandsTest {
   private static final String TENANT = "~app:* +@read +@write +@history";
   private static final String ERASE = "TIMELINE SET history-retention 0";
 
-  private final DispatchRig rig = new DispatchRig().lead();
+  private DispatchRig rig = new DispatchRig().lead();
 
   private ScriptedClient alice(String rules) {
     rig.ask(rig.proxiedClient(), "ACL SETUSER alice on nopass " + rules);
@@ -30,14 +30,12 @@ class AdminCommandsTest {
     "~app:* +@all, +OK"
   })
   void onlyAdminAllOrItsNameAllowsErasingHistory(String rules, String reply) {
-    rig.upgrade();
-
     assertThat(rig.ask(alice(rules), ERASE)).startsWith(reply);
   }
 
   @Test
   void leaderRefusesWhatAFollowerOfAnEarlierReleaseForwards() {
-    rig.upgradeTo(3);
+    rig = DispatchRig.atVersion(3).lead();
     ScriptedClient alice = alice(TENANT);
     alice.viaFollower();
 
@@ -47,7 +45,7 @@ class AdminCommandsTest {
   @ParameterizedTest
   @CsvSource({"3, 1", "4, 0"})
   void loggedCommandHasTheRightsOfItsClusterVersion(int version, int allowed) {
-    rig.upgradeTo(version);
+    rig = DispatchRig.atVersion(version).lead();
     ScriptedClient alice = alice(TENANT + " +eval");
     String asks = "return(redis.acl_check_cmd('timeline','set','a','b')and(1)or(0))";
 

@@ -147,7 +147,7 @@ class AuthorsTest {
 
   @Test
   void authorsBeginWithClusterVersion4() {
-    DispatchRig old = new DispatchRig().lead().upgradeTo(3);
+    DispatchRig old = DispatchRig.atVersion(3).lead();
     ScriptedClient client = old.proxiedClient();
 
     assertThat(old.ask(client, "CLIENT SETNAME v1", "SET k 1", "HISTORY k WITHAUTHOR"))

@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class BlockedCostTest {
   private static final String PUSH = "redis.call('RPUSH','q','a','b')";
 
-  private final DispatchRig rig = new DispatchRig().lead().upgrade();
+  private final DispatchRig rig = new DispatchRig().lead();
   private final ScriptedClient writer = rig.client();
 
   private long rowReadsOf(String commands) {

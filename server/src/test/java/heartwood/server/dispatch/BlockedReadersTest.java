@@ -10,7 +10,7 @@ class BlockedReadersTest {
   private static final String A1 = "*1 *2 $1 s *1 *2 $3 1-0 *2 $1 f $1 a";
   private static final String B2 = "*1 *2 $1 s *1 *2 $3 2-0 *2 $1 f $1 b";
 
-  private final DispatchRig rig = new DispatchRig().lead().upgrade();
+  private final DispatchRig rig = new DispatchRig().lead();
   private final ScriptedClient reader = rig.client();
   private final ScriptedClient second = rig.client();
   private final ScriptedClient third = rig.client();

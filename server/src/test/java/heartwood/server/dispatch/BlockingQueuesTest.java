@@ -29,7 +29,7 @@ class BlockingQueuesTest {
   private static final int LISTS = 4;
   private static final Pattern JOB = Pattern.compile("job\\d+");
 
-  private final DispatchRig rig = new DispatchRig().lead().upgrade();
+  private final DispatchRig rig = new DispatchRig().lead();
   private final List<ScriptedClient> workers = new ArrayList<>();
   private final List<ScriptedClient> bosses = List.of(rig.client(), rig.client());
 

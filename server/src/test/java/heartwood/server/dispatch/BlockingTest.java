@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Clients that wait for elements of lists, or for members of sorted sets. */
 class BlockingTest {
-  private final DispatchRig rig = new DispatchRig().lead().upgrade();
+  private final DispatchRig rig = new DispatchRig().lead();
   private final ScriptedClient worker = rig.client();
   private final ScriptedClient other = rig.client();
 

@@ -34,7 +34,7 @@ class ClientMemoryTest {
   private static final int MANY_COUNT = 10_000;
   private static final String MANY = keys(MANY_COUNT);
 
-  private final DispatchRig rig = DispatchRig.withBacklog(LONG_BYTES).lead().upgrade();
+  private final DispatchRig rig = DispatchRig.withBacklog(LONG_BYTES).lead();
   private final KeptMemory blocked = rig.engine.blockedMemory();
   private final KeptMemory queued = rig.engine.transactionMemory();
 

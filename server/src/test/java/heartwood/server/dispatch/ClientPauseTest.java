@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class ClientPauseTest {
   private static final long HOUR_MILLIS = 3_600_000;
 
-  private final DispatchRig rig = new DispatchRig().lead().upgrade();
+  private final DispatchRig rig = new DispatchRig().lead();
   private final ClientPause pause = rig.engine.pause();
 
   private void look() {

@@ -16,19 +16,22 @@ class ClusterBudgetTest {
   @BeforeEach
   void lead() {
     rig.budgetBytes = 8 * MB;
-    rig.lead().upgrade();
+    rig.lead();
   }
 
   @Test
   void leaderThatHasLoggedABudgetStillRaisesTheVersion() {
-    DispatchRig upgraded = new DispatchRig().lead().upgradeTo(3).upgrade();
+    DispatchRig upgraded = DispatchRig.atVersion(3).lead().upgrade();
 
     assertThat(upgraded.state.applied().clusterVersion()).isEqualTo(ClusterVersion.LATEST);
   }
 
   @Test
   void theEntryThatRaisesTheVersionSetsTheBudget() {
-    assertThat(budget()).isEqualTo(8 * MB);
+    DispatchRig old = DispatchRig.atVersion(2).lead();
+    old.budgetBytes = 8 * MB;
+
+    assertThat(old.upgrade().state.applied().budgetBytes()).isEqualTo(8 * MB);
   }
 
   @Test
@@ -59,7 +62,7 @@ class ClusterBudgetTest {
   void anUnchangedBudgetIsNotLoggedAgain() {
     long revision = rig.state.applied().present().revision();
 
-    rig.upgrade();
+    rig.report();
 
     assertThat(rig.state.applied().present().revision()).isEqualTo(revision);
   }

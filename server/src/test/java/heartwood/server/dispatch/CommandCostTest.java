@@ -210,7 +210,7 @@ class CommandCostTest {
 
   /** Counts a leader's durable writes: those to its log, and the slices of checkpoints. */
   private static final class Syncs {
-    final DispatchRig rig = new DispatchRig().lead().upgrade();
+    final DispatchRig rig = new DispatchRig().lead();
     private final ScriptedClient client = rig.client();
 
     Syncs() {
@@ -241,7 +241,6 @@ class CommandCostTest {
     private final DataServer server;
 
     Heap() {
-      store.takeRules(VersionedStore.LAST_RULES);
       server = new DataServer(store);
     }
 

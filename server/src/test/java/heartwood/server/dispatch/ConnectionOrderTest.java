@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** No command takes effect before an earlier one of its connection. */
 class ConnectionOrderTest {
-  private final DispatchRig rig = new DispatchRig().lead().upgrade();
+  private final DispatchRig rig = new DispatchRig().lead();
   private final ScriptedClient client = rig.proxiedClient();
 
   /** The messages that the other nodes have not confirmed yet. */

@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ConnectionTest {
   private static final String VALUE = "v".repeat(100_000);
 
-  private final DispatchRig rig = new DispatchRig().lead().upgrade();
+  private final DispatchRig rig = new DispatchRig().lead();
   private final ScriptedClient client = rig.proxiedClient();
   private final ScriptedClient other = rig.proxiedClient();
   private final List<Throwable> faults = new ArrayList<>();
@@ -61,7 +61,7 @@ class ConnectionTest {
 
   @Test
   void timeSplitsNoPipelineAndIsReadAfterTheEarlierCommands() {
-    DispatchRig node = new DispatchRig().lead().upgrade();
+    DispatchRig node = new DispatchRig().lead();
     node.isTimeBroken = false;
     node.isDiskStuck = true;
     long index = node.log.lastIndex();

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 /** Which writes the state machine reports for the node's events. */
 class DestructiveWritesTest {
-  private final DispatchRig rig = new DispatchRig().lead().upgrade();
+  private final DispatchRig rig = new DispatchRig().lead();
   private final List<String> reported = new ArrayList<>();
 
   @BeforeEach

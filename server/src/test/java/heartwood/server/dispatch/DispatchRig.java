@@ -165,6 +165,9 @@ final class DispatchRig implements NodeListener {
   /** How many lookups of rows have missed the overlay. */
   long rowReadCount;
 
+  /** The cluster version: that of a new state, of what peers accept, and of node 3's entries. */
+  private int version;
+
   private int clientCount;
 
   /** The monotonic clock is the test's; the time of day is as far as {@link #clockMillis}. */
@@ -175,19 +178,25 @@ final class DispatchRig implements NodeListener {
   }
 
   DispatchRig(long leaderWaitMillis) {
-    this(leaderWaitMillis, 1 << 30);
+    this(ClusterVersion.LATEST, leaderWaitMillis, 1 << 30);
   }
 
   /** The flags configure the commands about the connection. */
   static DispatchRig withFlags(String... flags) {
-    return new DispatchRig(1_000_000, 1 << 30, flags);
+    return new DispatchRig(ClusterVersion.LATEST, 1_000_000, 1 << 30, flags);
+  }
+
+  /** A cluster that keeps an old version until {@link #upgrade}. All others have the latest. */
+  static DispatchRig atVersion(int version) {
+    return new DispatchRig(version, 1_000_000, 1 << 30);
   }
 
   static DispatchRig withBacklog(long bytes) {
-    return new DispatchRig(1_000_000, bytes);
+    return new DispatchRig(ClusterVersion.LATEST, 1_000_000, bytes);
   }
 
-  private DispatchRig(long leaderWaitMillis, long backlogBytes, String... flags) {
+  private DispatchRig(int version, long leaderWaitMillis, long backlogBytes, String... flags) {
+    this.version = version;
     TestLog.current().failOnErrors();
     this.leaderWaitMillis = leaderWaitMillis;
     for (int number = 1; number <= 3; number++) {
@@ -293,6 +302,7 @@ final class DispatchRig implements NodeListener {
             Keyspace.rowKinds(),
             OVERLAY_BYTES,
             () -> Long.MAX_VALUE);
+    opened.takeRules(version);
     opened.stopCachingRows(); // The cache would hide lookups from the count.
     return opened;
   }
@@ -475,22 +485,24 @@ final class DispatchRig implements NodeListener {
     settle();
   }
 
-  /** Becomes leader, by the vote of node 2, and says what time it is. */
+  /** Becomes leader, by the vote of node 2, and logs the time and the command budget. */
   DispatchRig lead() {
     isPeerUp = true;
     for (int i = 0; i < MAX_TICKS && !node.isLeader(); i++) {
       node.tick();
       settle();
     }
-    return this;
+    return report();
   }
 
   /** All members say that they know the latest version of the cluster, and it is raised. */
   DispatchRig upgrade() {
-    return upgradeTo(ClusterVersion.LATEST);
+    version = ClusterVersion.LATEST;
+    return report();
   }
 
-  DispatchRig upgradeTo(int version) {
+  /** The peers report the version and the budget that they accept. */
+  DispatchRig report() {
     engine.onGossip(PEER, clockMillis, version, budgetBytes);
     engine.onGossip(RIVAL, clockMillis, version, budgetBytes);
     tick();
@@ -522,7 +534,8 @@ final class DispatchRig implements NodeListener {
   void followNext(List<CommandBatch> batches, long stampMillis) {
     long term = node.core().currentTerm();
     long last = node.core().lastIndex();
-    byte[] payload = new EntryProposal(batches, 0, 0, stampMillis, 1, outcome -> {}).payload();
+    byte[] payload =
+        new EntryProposal(batches, 0, version, stampMillis, 1, outcome -> {}).payload();
     LogEntry entry = new LogEntry(last + 1, term, EntryKind.COMMANDS, payload);
     node.receive(
         RIVAL,
@@ -533,7 +546,7 @@ final class DispatchRig implements NodeListener {
   /** Node 3, as leader of a later term, replaces this entry and all behind it by one. */
   void followEntry(long index, long leaderCommit) {
     long term = node.core().currentTerm() + 1;
-    byte[] time = new EntryProposal(List.of(), 0, 0, clockMillis, 1, outcome -> {}).payload();
+    byte[] time = new EntryProposal(List.of(), 0, version, clockMillis, 1, outcome -> {}).payload();
     LogEntry entry = new LogEntry(index, term, EntryKind.COMMANDS, time);
     node.receive(
         RIVAL,

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 class DroppedMessageTest {
   private static final byte[] CHANNEL = "news".getBytes(UTF_8);
 
-  private final DispatchRig rig = new DispatchRig().lead().upgrade();
+  private final DispatchRig rig = new DispatchRig().lead();
   private final MessageExchange follower =
       new MessageExchange(() -> 0, new KeptMemory(Long.MAX_VALUE));
   private final long term = rig.node.core().currentTerm();

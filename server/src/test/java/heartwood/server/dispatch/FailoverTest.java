@@ -20,7 +20,7 @@ class FailoverTest {
   private static final String UNCERTAIN = "-" + ErrorReplies.UNCERTAIN;
   private static final String NOT_EXECUTED = "-" + ErrorReplies.NOT_EXECUTED;
 
-  private final DispatchRig rig = new DispatchRig().lead().upgrade().follow();
+  private final DispatchRig rig = new DispatchRig().lead().follow();
   private final PlayedLeader leader = rig.leader;
   private final ScriptedClient client = rig.proxiedClient();
 
@@ -296,7 +296,7 @@ class FailoverTest {
 
   @Test
   void beforeClusterVersion3ALostReplyIsUncertain() {
-    DispatchRig old = new DispatchRig().lead().follow();
+    DispatchRig old = DispatchRig.atVersion(2).lead().follow();
     ScriptedClient writer = old.proxiedClient().send("INCR n");
     old.settle();
 

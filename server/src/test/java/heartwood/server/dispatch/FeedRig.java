@@ -12,7 +12,7 @@ import java.util.Map;
 
 /** A leader for tests of the change feed, and a parser of its replies. Confined. */
 final class FeedRig {
-  final DispatchRig node = new DispatchRig().lead().upgrade();
+  final DispatchRig node = new DispatchRig().lead();
   private final ScriptedClient admin = node.proxiedClient();
 
   /** An entry of the feed. No field of a test has a space. */

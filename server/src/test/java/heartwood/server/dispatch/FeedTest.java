@@ -218,10 +218,7 @@ class FeedTest {
 
   @Test
   void loggedReadOfTheNameFindsNoKeyBeforeClusterVersion3() {
-    DispatchRig old = new DispatchRig().lead();
-    old.engine.onGossip(DispatchRig.PEER, old.clockMillis, 2, old.budgetBytes);
-    old.engine.onGossip(DispatchRig.RIVAL, old.clockMillis, 2, old.budgetBytes);
-    old.tick();
+    DispatchRig old = DispatchRig.atVersion(2).lead();
 
     ScriptedClient client = old.proxiedClient().send("MULTI", "SET a 1", ALL, "EXEC", ALL);
     old.settle();

@@ -34,7 +34,7 @@ class FrozenConnectionTest {
   /** What a command is answered; a second passes after it. */
   private String call(String command) {
     client.run(command);
-    rig.clockMillis += SECOND;
+    rig.advance(SECOND);
     assertThat(client.heard).as(command).isNotEmpty();
     return client.heard.remove(client.heard.size() - 1);
   }
@@ -102,7 +102,7 @@ class FrozenConnectionTest {
   @Test
   void ttlsAreFrozenToo() {
     call("SET brief 1 PX 1500");
-    rig.clockMillis += 10 * SECOND;
+    rig.advance(10 * SECOND);
     call("GET foo");
 
     assertThat(call("CLIENT ASOF " + (beforeMillis + 3400))).isEqualTo("+OK");
@@ -287,7 +287,6 @@ class FrozenConnectionTest {
 
   @Test
   void loginWhosePasswordChangesWhileItsMomentIsResolvedGrantsNothing() {
-    rig.upgrade();
     assertThat(call("ACL SETUSER ann on >old")).isEqualTo("+OK");
     ScriptedClient ann = rig.unknownClient();
     rig.areHeartbeatsLost = true;

@@ -21,7 +21,7 @@ class HeldWorkTest {
   @BeforeEach
   void lead(@TempDir Path directory) {
     rig = DispatchRig.withFlags("--aclfile", directory.resolve("users.acl").toString());
-    rig.lead().upgrade();
+    rig.lead();
     admin = rig.proxiedClient();
     rig.ask(admin, "ACL SETUSER operator on nopass +@all");
     operator = rig.loggedIn("operator");
@@ -45,7 +45,7 @@ class HeldWorkTest {
 
   @Test
   void changeOfUsersThatWasRefusedWhileHeldIsForgotten() {
-    DispatchRig node = DispatchRig.withFlags().lead().upgrade();
+    DispatchRig node = DispatchRig.withFlags().lead();
     node.ask(node.client(), "ACL SETUSER operator on nopass +@all");
     ScriptedClient client = node.loggedIn("operator");
     node.isPeerUp = false;

@@ -22,7 +22,7 @@ class HistoryReadsTest {
   /** What a command is answered; a second passes after it. */
   private String call(String command) {
     client.run(command);
-    rig.clockMillis += SECOND;
+    rig.advance(SECOND);
     assertThat(client.heard).as(command).isNotEmpty();
     return client.heard.remove(client.heard.size() - 1);
   }
@@ -45,7 +45,7 @@ class HistoryReadsTest {
     apply("SET k old");
     long before = revision();
     long millis = rig.clockMillis;
-    rig.clockMillis += SECOND;
+    rig.advance(SECOND);
     apply("SET k new");
 
     assertThat(call("AT " + millis + " GET k")).isEqualTo("$3 old");
@@ -87,7 +87,7 @@ class HistoryReadsTest {
   void keyIsVisibleAtTimesBeforeItsExpiry() {
     long begin = rig.clockMillis;
     apply("SET k 1 PX 5000", "SET other 1", "SET other 2");
-    rig.clockMillis += 10 * SECOND;
+    rig.advance(10 * SECOND);
     for (String whatLands : List.of("nothing", "a later entry", "the removal")) {
       if (whatLands.equals("a later entry")) {
         apply("SET other 3");
@@ -239,7 +239,7 @@ class HistoryReadsTest {
   @Test
   void errorsOfTheInnerCommandArePassedThrough() {
     apply("SET k 1");
-    rig.clockMillis += SECOND;
+    rig.advance(SECOND);
 
     assertThat(call("AT -1s GET")).isEqualTo("-ERR wrong number of arguments for 'get' command");
     assertThat(call("AT -1s NOSUCH x"))
@@ -279,7 +279,7 @@ class HistoryReadsTest {
     apply("SET foo old");
     long before = revision();
     long millis = rig.clockMillis;
-    rig.clockMillis += SECOND;
+    rig.advance(SECOND);
     apply("SET foo new");
     long rounds = rig.readRounds();
 
@@ -327,7 +327,7 @@ class HistoryReadsTest {
   @Test
   void leaderAdvancesLogTimePastTheRequestedTimeBeforeReading() {
     apply("SET k old");
-    rig.clockMillis += SECOND;
+    rig.advance(SECOND);
     long asked = rig.clockMillis;
 
     assertThat(call("AT -0s GET k")).isEqualTo("$3 old");
@@ -388,7 +388,7 @@ class HistoryReadsTest {
     rig.settle();
     assertThat(client.heard).isEmpty();
 
-    rig.clockMillis += 5 * SECOND;
+    rig.advance(5 * SECOND);
     rig.context.tick();
     rig.settle();
 
@@ -448,7 +448,7 @@ class HistoryReadsTest {
   @Test
   void logTimeKeepsAdvancingWhenTheClockIsSetBack() {
     apply("SET k old");
-    long stamp = rig.state.stampMillis();
+    long stamp = rig.state.stampMillis() + SECOND;
     rig.clockMillis -= 3600 * SECOND;
 
     apply("SET k new");

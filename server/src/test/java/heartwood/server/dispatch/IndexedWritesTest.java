@@ -6,11 +6,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import heartwood.server.command.Arguments;
 import heartwood.server.replication.CommandBatch;
 import heartwood.server.replication.EntryProposal;
+import heartwood.server.version.ClusterVersion;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class IndexedWritesTest {
-  private final DispatchRig rig = new DispatchRig().lead().upgrade();
+  private final DispatchRig rig = new DispatchRig().lead();
   private final ScriptedClient client = rig.proxiedClient();
 
   @Test
@@ -29,6 +30,7 @@ class IndexedWritesTest {
     CommandBatch batch = new CommandBatch();
     batch.addWrite(client.atNode(), requireNonNull(rig.engine.table().lookup(write)), write);
     return rig.state.isUnburdened()
-        && rig.state.appliesQuickly(new EntryProposal(List.of(batch), 0, 0, 0, 0, entry -> {}));
+        && rig.state.appliesQuickly(
+            new EntryProposal(List.of(batch), 0, ClusterVersion.LATEST, 0, 0, entry -> {}));
   }
 }

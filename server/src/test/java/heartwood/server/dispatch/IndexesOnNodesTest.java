@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class IndexesOnNodesTest {
   private static final String CREATE = "FT.CREATE i PREFIX 1 d: SCHEMA t TAG";
 
-  private final DispatchRig rig = new DispatchRig().lead().upgrade();
+  private final DispatchRig rig = new DispatchRig().lead();
   private final ScriptedClient client = rig.proxiedClient();
 
   IndexesOnNodesTest() {
@@ -187,7 +187,7 @@ class IndexesOnNodesTest {
 
   @Test
   void olderClusterVersionHasNoIndexes() {
-    DispatchRig old = new DispatchRig().lead().upgradeTo(Feature.SEARCH.since() - 1);
+    DispatchRig old = DispatchRig.atVersion(Feature.SEARCH.since() - 1).lead();
 
     for (String command : List.of(CREATE, "FT.DROPINDEX i DD")) {
       assertThat(old.ask(old.proxiedClient(), command)).contains("version");

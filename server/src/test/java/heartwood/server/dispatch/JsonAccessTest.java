@@ -8,12 +8,13 @@ import org.junit.jupiter.api.Test;
 class JsonAccessTest {
   private static final String SCRIPT = "EVAL return(redis.call('json.set','k','$','1')) 0";
 
-  private final DispatchRig rig = new DispatchRig().lead();
-  private final ScriptedClient admin = rig.proxiedClient();
+  private DispatchRig rig = new DispatchRig().lead();
+  private ScriptedClient admin = rig.proxiedClient();
 
   @Test
   void documentsNeedClusterVersionFour() {
-    rig.upgradeTo(3);
+    rig = DispatchRig.atVersion(3).lead();
+    admin = rig.proxiedClient();
 
     assertThat(rig.ask(admin, "JSON.SET k $ 1")).contains("works when all nodes");
     assertThat(rig.ask(admin, SCRIPT)).contains("Unknown Redis command");
@@ -27,7 +28,6 @@ class JsonAccessTest {
 
   @Test
   void theCategoryGrantsJsonCommandsOnTheUsersKeys() {
-    rig.upgrade();
     rig.ask(admin, "ACL SETUSER alice on nopass ~a:* +@json", "JSON.SET b $ 2");
     ScriptedClient alice = rig.loggedIn("alice");
 

@@ -24,7 +24,7 @@ class KeyIsolationTest {
   private final TenantRequests requests = new TenantRequests(SEED);
 
   private static final class Node {
-    final DispatchRig rig = new DispatchRig().lead().upgrade();
+    final DispatchRig rig = new DispatchRig().lead();
     final String oldValue;
     final String value;
 

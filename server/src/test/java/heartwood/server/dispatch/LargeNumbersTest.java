@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * results.
  */
 class LargeNumbersTest {
-  private final DispatchRig rig = new DispatchRig().lead().upgradeTo(5);
+  private final DispatchRig rig = DispatchRig.atVersion(5).lead();
   private final ScriptedClient client = rig.proxiedClient();
 
   @ParameterizedTest

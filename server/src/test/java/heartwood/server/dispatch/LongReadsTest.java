@@ -47,7 +47,7 @@ class LongReadsTest {
 
   @Test
   void aLongScriptIsCompiledOnAReader() {
-    DispatchRig node = new DispatchRig().lead().upgrade();
+    DispatchRig node = new DispatchRig().lead();
 
     assertThat(node.ask(node.client(), "EVAL_RO return(1)--" + "x".repeat(20_000) + " 0"))
         .isEqualTo(":1");
@@ -56,7 +56,6 @@ class LongReadsTest {
 
   @Test
   void smallPageOfALargeRevisionRunsOnAReader() {
-    rig.upgrade();
     long before = rig.state.applied().present().revision();
     ask("MSET" + words(" k%1$d v"));
 

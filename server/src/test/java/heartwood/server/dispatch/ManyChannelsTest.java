@@ -16,7 +16,7 @@ class ManyChannelsTest {
   private static final List<String> NAMES =
       IntStream.range(0, 5000).mapToObj(i -> "c" + i).toList();
 
-  private final DispatchRig rig = new DispatchRig().lead().upgrade();
+  private final DispatchRig rig = new DispatchRig().lead();
   private final ScriptedClient client = rig.client();
 
   @Test

@@ -20,7 +20,7 @@ class MergingRewindTest extends UndoExamples {
   private final ScriptedClient client = rig.proxiedClient();
 
   MergingRewindTest() {
-    super(new DispatchRig().lead().upgrade());
+    super(new DispatchRig().lead());
   }
 
   @Test
@@ -323,7 +323,7 @@ class MergingRewindTest extends UndoExamples {
   @ParameterizedTest
   @CsvSource({"k TO @0 UNTIL now BY u", "MATCH * TO @0 UNTIL now BY u", "MATCH * TO @0 EXCLUDE k"})
   void clusterVersion3KnowsNoneOfTheOptions(String arguments) {
-    DispatchRig old = new DispatchRig().lead().upgradeTo(3);
+    DispatchRig old = DispatchRig.atVersion(3).lead();
 
     ScriptedClient caller = old.proxiedClient().send("REWIND " + arguments);
     old.settle();

@@ -9,7 +9,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A write with a mistyped moment is refused before it is logged. */
 class MistypedMomentTest {
-  private final DispatchRig rig = new DispatchRig().lead();
+  private DispatchRig rig = new DispatchRig().lead();
 
   @ParameterizedTest
   @ValueSource(
@@ -27,7 +27,6 @@ class MistypedMomentTest {
         "TIMELINE PURGE k BEFORE 30s"
       })
   void missingMinusSignChangesNothing(String command) {
-    rig.upgrade();
     call("SET k v");
     long index = rig.state.appliedIndex();
 
@@ -41,6 +40,7 @@ class MistypedMomentTest {
 
   @Test
   void leaderOfAnOlderClusterVersionAndAFollowerRefuseItToo() {
+    rig = DispatchRig.atVersion(0).lead();
     assertThat(call("REWIND k TO 30s")).endsWith("write -30s");
     rig.follow();
     assertThat(call("REWIND k TO 30s")).endsWith("write -30s");
@@ -48,7 +48,6 @@ class MistypedMomentTest {
 
   @Test
   void transactionsAndScriptsDoNotGetAroundTheCheck() {
-    rig.upgrade();
     call("SET k v");
 
     assertThat(call("MULTI", "REWIND k TO 30s", "EXEC")).startsWith("-EXECABORT");
@@ -69,7 +68,6 @@ class MistypedMomentTest {
 
   @Test
   void keysMayLookLikeMomentsAndReadsTakeAnyTime() {
-    rig.upgrade();
     call("MSET to 1 until 1 30s 1");
 
     assertThat(call("AT 30s DBSIZE")).isEqualTo(":0");

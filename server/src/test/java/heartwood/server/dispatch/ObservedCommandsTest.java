@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Which commands reach the statistics and the audit log, and when. Scripts here have no spaces. */
 class ObservedCommandsTest {
-  private final DispatchRig rig = new DispatchRig().lead().upgrade();
+  private final DispatchRig rig = new DispatchRig().lead();
   private final ScriptedClient client = rig.client();
   @AutoClose private final LogLines audited = new LogLines("heartwood.audit").withInfo();
 

@@ -7,7 +7,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class OnceTest {
-  private final DispatchRig rig = new DispatchRig().lead().upgrade();
+  private final DispatchRig rig = new DispatchRig().lead();
   private final long beginMillis = rig.clockMillis;
 
   private String once(String text, String command) {
@@ -227,7 +227,7 @@ class OnceTest {
 
   @Test
   void onceWaitsForClusterVersion3() {
-    DispatchRig old = new DispatchRig().lead();
+    DispatchRig old = DispatchRig.atVersion(2).lead();
     ScriptedClient client = old.client().send(once("a", "INCR n"));
     old.settle();
 

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 
 /** Batches of reads whose replies a reader computes, while the apply thread goes on. */
 class ParallelReadsTest {
-  private final DispatchRig rig = new DispatchRig().lead().upgrade();
+  private final DispatchRig rig = new DispatchRig().lead();
   private final ScriptedClient client = rig.proxiedClient();
   private final ScriptedClient other = rig.proxiedClient();
 

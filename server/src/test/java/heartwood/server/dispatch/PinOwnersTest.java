@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 class PinOwnersTest {
   private static final String PINNED = "*5";
 
-  private final DispatchRig rig = new DispatchRig().lead().upgradeTo(3);
+  private final DispatchRig rig = DispatchRig.atVersion(3).lead();
   private final ScriptedClient admin = rig.proxiedClient();
 
   private ScriptedClient tenant(String name) {

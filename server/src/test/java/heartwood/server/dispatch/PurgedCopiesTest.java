@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A purge also covers the copies of a value outside its history. */
 class PurgedCopiesTest {
-  private final DispatchRig rig = new DispatchRig().lead().upgrade();
+  private final DispatchRig rig = new DispatchRig().lead();
   private final ScriptedClient client = rig.proxiedClient();
 
   @ParameterizedTest

@@ -26,7 +26,7 @@ class QuotaRefusalsTest {
       ft.dropindex ft.aliasdel
       """;
 
-  private final DispatchRig rig = new DispatchRig().lead().upgrade();
+  private final DispatchRig rig = new DispatchRig().lead();
   private final ScriptedClient client = rig.proxiedClient();
   private int tokenCount;
 

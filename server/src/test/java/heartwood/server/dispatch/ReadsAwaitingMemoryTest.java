@@ -123,7 +123,6 @@ class ReadsAwaitingMemoryTest {
 
   @Test
   void messageWaitsForLogTimeBehindItsClientsReadButNotForMemory() {
-    rig.upgrade();
     ask("SET brief 1 PX 100");
     rig.clockMillis += 200;
     rig.isDiskStuck = true;
@@ -140,7 +139,6 @@ class ReadsAwaitingMemoryTest {
 
   @Test
   void readDoesNotSeeWhatFollowedALaterPublishOfItsClient() {
-    rig.upgrade();
     ask("SET job 1");
     rig.fillReplyMemory(client, true);
     client.send("GET job", "PUBLISH done job");

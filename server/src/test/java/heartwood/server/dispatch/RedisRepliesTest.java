@@ -10,7 +10,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Replies in transactions and scripts, and what observers see of them, as in Redis. */
 class RedisRepliesTest {
-  private final DispatchRig rig = new DispatchRig().lead().upgrade();
+  private final DispatchRig rig = new DispatchRig().lead();
   private final ScriptedClient client = rig.proxiedClient();
 
   private String lastReply(String commands) {
@@ -41,7 +41,7 @@ class RedisRepliesTest {
         "CONFIG SET notify-keyspace-events KEAoca | -ERR CONFIG SET failed | +OK"
       })
   void loggedRepliesChangeWithClusterVersion8(String command, String before, String after) {
-    DispatchRig old = new DispatchRig().lead().upgradeTo(7);
+    DispatchRig old = DispatchRig.atVersion(7).lead();
 
     assertThat(old.ask(old.client(), command)).startsWith(before);
     assertThat(lastReply(command)).startsWith(after);

@@ -12,7 +12,7 @@ class RevisionsTest {
   private static final String RAN = "*1 +OK";
   private static final String CHANGED = "*-1";
 
-  private final DispatchRig rig = new DispatchRig().lead().upgrade();
+  private final DispatchRig rig = new DispatchRig().lead();
   private final ScriptedClient admin = rig.proxiedClient();
 
   @Test
@@ -222,7 +222,7 @@ class RevisionsTest {
 
   @Test
   void bothNeedClusterVersion4() {
-    DispatchRig old = new DispatchRig().lead().upgradeTo(3);
+    DispatchRig old = DispatchRig.atVersion(3).lead();
     ScriptedClient client = old.client();
 
     assertThat(old.ask(client, "TIMELINE REVISION k")).contains("when all nodes");

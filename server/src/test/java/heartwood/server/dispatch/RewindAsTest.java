@@ -12,7 +12,7 @@ class RewindAsTest {
   /** More elements than a packed collection has. */
   private static final int LARGE = 130;
 
-  private final DispatchRig rig = new DispatchRig().lead().upgrade();
+  private final DispatchRig rig = new DispatchRig().lead();
   private final ScriptedClient admin = rig.proxiedClient();
 
   @ParameterizedTest
@@ -107,7 +107,7 @@ class RewindAsTest {
 
   @Test
   void clusterVersion3DoesNotKnowTheForm() {
-    DispatchRig old = new DispatchRig().lead().upgradeTo(3);
+    DispatchRig old = DispatchRig.atVersion(3).lead();
 
     assertThat(old.ask(old.proxiedClient(), "SET k 1", "REWIND k TO now AS old"))
         .isEqualTo("-ERR syntax error");

@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** REWIND … UNTIL undoes an interval, and keeps what clients have written since. */
 class RewindUntilTest {
-  private DispatchRig rig = new DispatchRig().lead().upgrade();
+  private DispatchRig rig = new DispatchRig().lead();
 
   @ParameterizedTest
   @ValueSource(strings = {"DB", "MATCH *", "bad corrected removed made taken"})
@@ -95,10 +95,7 @@ class RewindUntilTest {
 
   @Test
   void clusterVersion3TakesAnExpiredFieldForAWriteAndListsNoMissingKeys() {
-    rig = new DispatchRig().lead();
-    rig.engine.onGossip(DispatchRig.PEER, rig.clockMillis, 3, rig.budgetBytes);
-    rig.engine.onGossip(DispatchRig.RIVAL, rig.clockMillis, 3, rig.budgetBytes);
-    rig.tick();
+    rig = DispatchRig.atVersion(3).lead();
     call("HSET k f good short lived|HPEXPIRE k 1000 FIELDS 1 short");
     String interval = interval("HSET k f bad");
     awaitSweep();

@@ -20,7 +20,7 @@ class ScriptFlagsTest {
       redis.register_function{function_name='frees', callback=run, flags={'allow-oom'}}
       """;
 
-  private final DispatchRig rig = new DispatchRig().lead().upgrade();
+  private final DispatchRig rig = new DispatchRig().lead();
 
   /** Calls a script by its text and by its SHA-1, and a function, after the trouble has begun. */
   private List<ScriptedClient> callEachWay(String flags, String function, Runnable trouble) {

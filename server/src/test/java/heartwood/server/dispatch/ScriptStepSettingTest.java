@@ -7,7 +7,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class ScriptStepSettingTest {
-  private final DispatchRig rig = new DispatchRig().lead().upgrade();
+  private final DispatchRig rig = new DispatchRig().lead();
   private final ScriptedClient client = rig.proxiedClient();
 
   @ParameterizedTest

@@ -22,7 +22,7 @@ class ScriptsTest {
 
   @BeforeEach
   void lead() {
-    rig.lead().upgrade();
+    rig.lead();
   }
 
   private String ask(String command) {
@@ -91,7 +91,7 @@ class ScriptsTest {
 
   @Test
   void theRingOfVersion7BecomesTheLruOrder() {
-    DispatchRig old = new DispatchRig().lead().upgradeTo(7);
+    DispatchRig old = DispatchRig.atVersion(7).lead();
     ScriptedClient user = old.client();
     for (int i = 0; i < ScriptBodies.MAX_PASSING + 10; i++) {
       user.send("EVAL return(" + i + ") 0");

@@ -10,7 +10,7 @@ class SearchCursorTest {
   private static final String OPEN = "FT.AGGREGATE i * LOAD 1 n WITHCURSOR COUNT 1 MAXIDLE 500";
   private static final String LOST = "-Cursor not found";
 
-  private final DispatchRig rig = new DispatchRig().lead().upgrade();
+  private final DispatchRig rig = new DispatchRig().lead();
   private final ScriptedClient client = rig.proxiedClient();
 
   @BeforeEach

@@ -47,7 +47,7 @@ class SearchModelTest {
 
   private static final List<String> INDEXES = List.of("hashes", "documents");
 
-  private final DispatchRig rig = new DispatchRig().lead().upgrade();
+  private final DispatchRig rig = new DispatchRig().lead();
   private final ScriptedClient client = rig.proxiedClient();
   private final Random random = new Random(1);
   private final RandomRecords records = new RandomRecords(random);

@@ -24,7 +24,7 @@ class SlicedRewindTest {
   private static final byte ELEMENTS = 0x03;
   private static final byte JOBS = 0x45;
 
-  private final DispatchRig rig = new DispatchRig().lead().upgrade();
+  private final DispatchRig rig = new DispatchRig().lead();
   private final ScriptedClient client = rig.proxiedClient();
 
   @BeforeEach

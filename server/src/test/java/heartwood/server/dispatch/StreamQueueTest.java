@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Test;
 
 /** Clients that block in XREADGROUP CLAIM. */
 class StreamQueueTest {
-  private final DispatchRig rig = new DispatchRig().lead().upgrade();
+  private final DispatchRig rig = new DispatchRig().lead();
   private final ScriptedClient worker = rig.client();
   private final ScriptedClient other = rig.client();
 
@@ -47,7 +47,7 @@ class StreamQueueTest {
 
   @Test
   void searchForIdleEntriesContinuesAfterTheUpgradeToVersion8() {
-    DispatchRig old = new DispatchRig().lead().upgradeTo(7);
+    DispatchRig old = DispatchRig.atVersion(7).lead();
     old.ask(
         old.client(),
         "EVAL for\ti=1,2100\tdo\tredis.call('XADD','s',i,'f','v')end 0",

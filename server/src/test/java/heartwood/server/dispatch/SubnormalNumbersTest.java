@@ -23,7 +23,7 @@ class SubnormalNumbersTest {
           FT.AGGREGATE i * APPLY 5e-324 AS x GROUPBY 0 REDUCE TOLIST 1 @x  | 4.94065645841e-324
           """)
   void subnormalNumberIsRoundedFromItsExactValue(String command, String exact) {
-    DispatchRig rig = new DispatchRig().lead().upgradeTo(Feature.EXACT_SUBNORMALS.since() - 1);
+    DispatchRig rig = DispatchRig.atVersion(Feature.EXACT_SUBNORMALS.since() - 1).lead();
     ScriptedClient client = rig.proxiedClient();
     rig.ask(client, "FT.CREATE i SCHEMA n NUMERIC", "HSET k n 5e-324");
 

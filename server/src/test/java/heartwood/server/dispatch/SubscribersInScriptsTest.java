@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 
 /** What scripts and transactions see of the subscribers and the server. */
 class SubscribersInScriptsTest {
-  private final DispatchRig rig = new DispatchRig().lead().upgradeTo(5);
+  private final DispatchRig rig = DispatchRig.atVersion(5).lead();
   private final SubscriberRegistry registry = rig.engine.exchange().registry();
   private final ScriptedClient client = rig.proxiedClient();
 

@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Sweeps cost few entries and checkpoints, and stay prompt for clients that listen. */
 @SuppressWarnings("deprecation") // Uses the store's test hooks.
 class SweepCostTest {
-  private final DispatchRig rig = new DispatchRig().lead().upgradeTo(7);
+  private final DispatchRig rig = DispatchRig.atVersion(7).lead();
   private final ScriptedClient client = rig.proxiedClient();
 
   @Test

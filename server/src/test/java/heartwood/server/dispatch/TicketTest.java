@@ -10,7 +10,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A forwarded command runs only where its node watches for it in the log. */
 class TicketTest {
-  private final DispatchRig rig = new DispatchRig().lead().upgrade();
+  private final DispatchRig rig = new DispatchRig().lead();
   private final ScriptedClient worker = rig.proxiedClient();
 
   TicketTest() {

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** What clients hear about their copies of keys. An exclamation mark stands before it. */
 class TrackingTest {
-  private final DispatchRig rig = new DispatchRig().lead().upgrade();
+  private final DispatchRig rig = new DispatchRig().lead();
 
   private ScriptedClient tracking(Mode mode, boolean isNoLoop) {
     return rig.proxiedClient().track(mode, isNoLoop);

@@ -13,7 +13,7 @@ class TransactionLoginTest {
 
   @BeforeEach
   void logIn() {
-    rig.lead().upgrade();
+    rig.lead();
     last(admin, "ACL SETUSER alice on >a ~* +@all", "ACL SETUSER bob on >b ~b:* +@all -select");
     assertThat(last(client, "AUTH alice a")).isEqualTo("+OK");
   }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.Test;
 
 class TransactionTest {
-  private final DispatchRig rig = new DispatchRig().lead().upgrade();
+  private final DispatchRig rig = new DispatchRig().lead();
 
   @Test
   void aTransactionIsOneEntryAndOneRevision() {
@@ -203,7 +203,7 @@ class TransactionTest {
 
   @Test
   void transactionsAreRefusedUntilAllNodesSupportThem() {
-    DispatchRig old = new DispatchRig().lead();
+    DispatchRig old = DispatchRig.atVersion(0).lead();
     ScriptedClient client = old.client();
 
     client.send("MULTI", "SET n 1", "EXEC", "GET n");
@@ -216,10 +216,7 @@ class TransactionTest {
 
   @Test
   void commandOfALaterClusterVersionAbortsItsTransaction() {
-    DispatchRig older = new DispatchRig().lead();
-    older.engine.onGossip(DispatchRig.PEER, older.clockMillis, 1, older.budgetBytes);
-    older.engine.onGossip(DispatchRig.RIVAL, older.clockMillis, 1, older.budgetBytes);
-    older.tick();
+    DispatchRig older = DispatchRig.atVersion(1).lead();
 
     ScriptedClient sender = older.client().send("MULTI", "SET k v", "BLPOP q 0", "EXEC");
     older.settle();

@@ -27,12 +27,14 @@ class TurnsTest {
   /** A write whose reply says how many scripts have run before it. */
   private static final String COUNT = "INCRBY runs 0";
 
-  private final DispatchRig rig = new DispatchRig().lead();
+  private DispatchRig rig = new DispatchRig().lead();
   private final List<ScriptedClient> crowd = new ArrayList<>();
-  private final ScriptedClient other = rig.proxiedClient();
+  private ScriptedClient other = rig.proxiedClient();
 
   private void start(int version) {
-    rig.upgradeTo(version).engine.limitSteps(BUDGET);
+    rig = DispatchRig.atVersion(version).lead();
+    rig.engine.limitSteps(BUDGET);
+    other = rig.proxiedClient();
     rig.ask(other, "ACL SETUSER hog on nopass ~* +@all");
     other.heard.clear();
     for (int i = 0; i < CLIENTS; i++) {

@@ -33,13 +33,13 @@ final class Twins {
 
   private record Result(String replies, long steps, long digest) {}
 
-  final DispatchRig leader = new DispatchRig().lead();
+  final DispatchRig leader;
 
   /** The commands that were sent, by the index of their first entry. */
   private final NavigableMap<Long, String> sent = new TreeMap<>();
 
   Twins(int clusterVersion) {
-    leader.upgradeTo(clusterVersion);
+    leader = DispatchRig.atVersion(clusterVersion).lead();
   }
 
   /** Pipelines commands on a new connection, and returns the replies. */

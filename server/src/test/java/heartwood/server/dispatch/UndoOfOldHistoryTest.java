@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 /** An undo of writes from before cluster version 5, which have no marks. */
 class UndoOfOldHistoryTest extends UndoExamples {
   UndoOfOldHistoryTest() {
-    super(new DispatchRig().lead().upgradeTo(4));
+    super(DispatchRig.atVersion(4).lead());
   }
 
   @Test

@@ -13,7 +13,7 @@ class UndoRulesTest extends UndoExamples {
   private static final String BY = "CLIENT bad*";
 
   UndoRulesTest() {
-    super(new DispatchRig().lead().upgrade());
+    super(new DispatchRig().lead());
   }
 
   @ParameterizedTest

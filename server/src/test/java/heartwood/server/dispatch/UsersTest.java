@@ -54,7 +54,7 @@ class UsersTest {
     rig.engine
         .logins()
         .attachTo(new Logins.Sources(() -> requirepass, () -> "open-sesame", spread));
-    rig.lead().upgrade();
+    rig.lead();
   }
 
   private void ok(String command) {

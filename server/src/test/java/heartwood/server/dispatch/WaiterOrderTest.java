@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class WaiterOrderTest {
   private static final List<String> KEYS = List.of("a", "b", "c", "d");
 
-  private final DispatchRig rig = new DispatchRig().lead().upgrade();
+  private final DispatchRig rig = new DispatchRig().lead();
 
   @ParameterizedTest
   @CsvSource({

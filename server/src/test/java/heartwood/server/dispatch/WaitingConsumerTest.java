@@ -10,7 +10,7 @@ class WaitingConsumerTest extends UndoExamples {
   private final ScriptedClient worker = rig.proxiedClient();
 
   WaitingConsumerTest() {
-    super(new DispatchRig().lead().upgrade());
+    super(new DispatchRig().lead());
   }
 
   @BeforeEach
@@ -84,7 +84,7 @@ class WaitingConsumerTest extends UndoExamples {
 
   @Test
   void retryOfClusterVersion5CreatesNoConsumer() {
-    DispatchRig old = new DispatchRig().lead().upgradeTo(5);
+    DispatchRig old = DispatchRig.atVersion(5).lead();
     ScriptedClient other = old.client().send("XADD s 1 f v", "XGROUP CREATE s g 0");
     old.settle();
 

@@ -67,7 +67,7 @@ class WakeUpTest {
           "XREADGROUP GROUP G me BLOCK 0 COUNT 1 STREAMS K >",
           "XREADGROUP GROUP G me BLOCK 0 COUNT 1 CLAIM N STREAMS K >");
 
-  private final DispatchRig rig = new DispatchRig().lead().upgrade();
+  private final DispatchRig rig = new DispatchRig().lead();
   private final ScriptedClient writer = rig.proxiedClient();
 
   private ScriptedClient send(ScriptedClient client, String commands) {

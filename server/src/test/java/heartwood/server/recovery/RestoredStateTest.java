@@ -41,7 +41,7 @@ class RestoredStateTest {
     VersionedStore.initialize(tables, new Applied(0, 0, 0, 0, 0, new byte[0]));
     try (VersionedStore store =
         VersionedStore.open(tables, Keyspace.rowKinds(), 1 << 24, () -> Long.MAX_VALUE)) {
-      store.takeRules(3);
+      store.takeRules(VersionedStore.LAST_RULES);
       WriteTxn txn = store.write(1);
       Keyspace.initialize(txn, new byte[16], 16);
       txn.commit();

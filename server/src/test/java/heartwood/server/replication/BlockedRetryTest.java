@@ -12,6 +12,7 @@ import heartwood.server.replication.EntryProposal.Tries;
 import heartwood.server.replication.apply.ForwardOutcomes.Outcome;
 import heartwood.server.replication.apply.Origin;
 import heartwood.server.replication.apply.WatchedCommand;
+import heartwood.server.version.ClusterVersion;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -84,7 +85,7 @@ class BlockedRetryTest {
                 new Tries(1, List.of(first), List.of(0)),
                 new Tries(2, List.of(first, second, third), List.of(0, 0, 0))),
             0,
-            1,
+            ClusterVersion.LATEST,
             1000,
             42,
             outcome -> {});
@@ -111,7 +112,13 @@ class BlockedRetryTest {
 
     follower.follow(
         new EntryProposal(
-            List.of(leader.batch("c LPUSH q a")), List.of(both), 0, 2, 1000, 42, outcome -> {}));
+            List.of(leader.batch("c LPUSH q a")),
+            List.of(both),
+            0,
+            ClusterVersion.LATEST,
+            1000,
+            42,
+            outcome -> {}));
     assertThat(origin.outcomeOf(second)).isEqualTo(Outcome.OPEN);
     follower.beginTerm(2);
 

@@ -21,6 +21,7 @@ import heartwood.server.replication.read.Reads;
 import heartwood.server.report.CommandObserver;
 import heartwood.server.report.SlowLog;
 import heartwood.server.types.DataCommands;
+import heartwood.server.version.ClusterVersion;
 import heartwood.storage.Tables;
 import heartwood.storage.memory.MemoryTables;
 import heartwood.storage.version.VersionedStore;
@@ -144,11 +145,13 @@ final class Replica {
   }
 
   static EntryProposal entry(long stampMillis, CommandBatch... batches) {
-    return new EntryProposal(List.of(batches), 0, 0, stampMillis, 42, outcome -> {});
+    return new EntryProposal(
+        List.of(batches), 0, ClusterVersion.LATEST, stampMillis, 42, outcome -> {});
   }
 
   static EntryProposal sweep(long stampMillis) {
-    return new EntryProposal(List.of(), EntryFormat.SWEEP, 0, stampMillis, 42, outcome -> {});
+    return new EntryProposal(
+        List.of(), EntryFormat.SWEEP, ClusterVersion.LATEST, stampMillis, 42, outcome -> {});
   }
 
   /** Applies an entry of these operations that was proposed here. */

@@ -300,7 +300,7 @@ class SweepTest {
   /** One that held a single field once. */
   private static Replica emptied() {
     Replica replica = new Replica();
-    replica.write(NOON, "a HSET h f v", "a DEL h");
+    replica.write(NOON, hashOf(600), "a DEL h"); // Too large to be packed.
     replica.lead(sweep(NOON + DAY));
     return replica;
   }

@@ -13,6 +13,7 @@ import heartwood.storage.StorageException;
 import heartwood.storage.WriteTxn;
 import heartwood.storage.lmdb.LmdbOptions;
 import heartwood.storage.lmdb.LmdbTables;
+import heartwood.storage.version.TestVersions;
 import heartwood.storage.version.VersionedStore;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -324,6 +325,7 @@ class StateDirectoryTest {
   }
 
   private static VersionedStore open(StateDirectory directory) {
-    return VersionedStore.openStepped(directory.openTables(), KINDS, 1 << 20, () -> Long.MAX_VALUE);
+    return VersionedStore.openStepped(
+        TestVersions.latest(directory.openTables()), KINDS, 1 << 20, () -> Long.MAX_VALUE);
   }
 }

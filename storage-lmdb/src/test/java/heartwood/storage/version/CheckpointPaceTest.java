@@ -25,7 +25,8 @@ class CheckpointPaceTest {
   @Test
   void checkpointSpeedsUpSoonerWhenTheOverlayIsNearlyFull() {
     try (VersionedStore store =
-        VersionedStore.openStepped(new MemoryTables(), KINDS, 16 * MIB, () -> Long.MAX_VALUE)) {
+        VersionedStore.openStepped(
+            TestVersions.latest(new MemoryTables()), KINDS, 16 * MIB, () -> Long.MAX_VALUE)) {
       put(store, 1, "a", "x".repeat(12 * MIB));
       applied(store, 1);
       assertThat(store.isBehind(0.5)).isFalse();
@@ -39,7 +40,8 @@ class CheckpointPaceTest {
   @Test
   void checkpointSpeedsUpWhenReplayWouldTakeTooLong() {
     try (VersionedStore store =
-        VersionedStore.openStepped(new MemoryTables(), KINDS, 16 * MIB, () -> Long.MAX_VALUE)) {
+        VersionedStore.openStepped(
+            TestVersions.latest(new MemoryTables()), KINDS, 16 * MIB, () -> Long.MAX_VALUE)) {
       store.limitOverlays(16 * MIB, 1000);
       store.addReplayNanos(600);
       applied(store, 1);
@@ -53,7 +55,8 @@ class CheckpointPaceTest {
   @Test
   void writesAreDelayedMoreAndMoreBeforeTheOverlayIsFull() {
     // The log is never durable, so the checkpoint does not advance.
-    try (VersionedStore store = VersionedStore.open(new MemoryTables(), KINDS, 16 * MIB, () -> 0)) {
+    try (VersionedStore store =
+        VersionedStore.open(TestVersions.latest(new MemoryTables()), KINDS, 16 * MIB, () -> 0)) {
       put(store, 1, "a", "x".repeat(8 * MIB));
       applied(store, 1);
       List<Long> delays = new ArrayList<>();
@@ -70,7 +73,8 @@ class CheckpointPaceTest {
 
   @Test
   void aReplayIsNotDelayed() {
-    try (VersionedStore store = VersionedStore.open(new MemoryTables(), KINDS, 16 * MIB, () -> 0)) {
+    try (VersionedStore store =
+        VersionedStore.open(TestVersions.latest(new MemoryTables()), KINDS, 16 * MIB, () -> 0)) {
       store.expectReplay(3);
       put(store, 1, "a", "x".repeat(8 * MIB));
       applied(store, 1);
@@ -96,7 +100,8 @@ class CheckpointPaceTest {
   @Test
   void theLimitGrowsAtOnceAndShrinksWithEachCheckpoint() {
     try (VersionedStore store =
-        VersionedStore.openStepped(new MemoryTables(), KINDS, 16 * MIB, () -> Long.MAX_VALUE)) {
+        VersionedStore.openStepped(
+            TestVersions.latest(new MemoryTables()), KINDS, 16 * MIB, () -> Long.MAX_VALUE)) {
       store.limitOverlays(32 * MIB, 0);
       put(store, 1, "a", "x".repeat(9 * MIB));
       applied(store, 1);

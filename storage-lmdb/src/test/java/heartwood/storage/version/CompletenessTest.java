@@ -36,13 +36,13 @@ class CompletenessTest {
 
   CompletenessTest(@TempDir Path temp) {
     this.temp = temp;
-    state = new RandomState(temp.resolve("state"), 1);
+    state = new RandomState(temp.resolve("state"), 1, 0); // Sums begin with an upgrade.
   }
 
   @Test
   void aScrubBesideAllKindsOfWritesRaisesNoAlarm() {
     for (int seed = 1; seed <= Sizes.of("scrub.seeds", 1, 10); seed++) {
-      try (RandomState busy = new RandomState(temp.resolve("seed-" + seed), seed)) {
+      try (RandomState busy = new RandomState(temp.resolve("seed-" + seed), seed, 0)) {
         scrubBesideWrites(busy, new SplittableRandom(seed));
       }
     }

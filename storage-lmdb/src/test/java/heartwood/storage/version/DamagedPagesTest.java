@@ -54,8 +54,7 @@ class DamagedPagesTest {
   }
 
   private void create(int rules) throws IOException {
-    try (RandomState state = new RandomState(temp.resolve("state"), 1)) {
-      state.store.takeRules(rules);
+    try (RandomState state = new RandomState(temp.resolve("state"), 1, rules)) {
       state.checkpoints(3, 150);
       state.finishBackgroundWork();
       older = Files.readAllBytes(state.directory.dataFile());

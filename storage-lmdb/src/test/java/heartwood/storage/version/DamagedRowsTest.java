@@ -75,7 +75,8 @@ class DamagedRowsTest {
   }
 
   private VersionedStore open() {
-    return VersionedStore.openStepped(tables, KINDS, LIMIT, () -> Long.MAX_VALUE);
+    return VersionedStore.openStepped(
+        TestVersions.latest(tables), KINDS, LIMIT, () -> Long.MAX_VALUE);
   }
 
   private record Place(String table, byte[] key, byte[] row) {}

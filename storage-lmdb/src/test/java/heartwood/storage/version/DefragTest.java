@@ -54,7 +54,9 @@ class DefragTest {
   private void open() {
     directory = StateDirectory.open(path, LmdbOptions.forState());
     tables = new MovableTables(directory.openTables());
-    store = VersionedStore.openStepped(tables, KINDS, 1 << 20, () -> Long.MAX_VALUE);
+    store =
+        VersionedStore.openStepped(
+            TestVersions.latest(tables), KINDS, 1 << 20, () -> Long.MAX_VALUE);
   }
 
   @AfterEach

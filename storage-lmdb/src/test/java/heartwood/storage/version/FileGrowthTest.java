@@ -34,7 +34,9 @@ class FileGrowthTest {
 
   private void open() {
     tables = LmdbTables.open(directory, LmdbOptions.forState());
-    store = VersionedStore.openStepped(tables, KINDS, 64 << 20, () -> Long.MAX_VALUE);
+    store =
+        VersionedStore.openStepped(
+            TestVersions.latest(tables), KINDS, 64 << 20, () -> Long.MAX_VALUE);
   }
 
   @AfterEach
@@ -84,7 +86,9 @@ class FileGrowthTest {
     requireSmallPages(scratch);
     store.close();
     tables = LmdbTables.open(directory, LmdbOptions.forState());
-    store = VersionedStore.open(tables, KINDS, 64 << 20, () -> Long.MAX_VALUE); // Large slices.
+    store =
+        VersionedStore.open(
+            TestVersions.latest(tables), KINDS, 64 << 20, () -> Long.MAX_VALUE); // Large slices.
     RowText.put(store, 1, "last", "1");
     applied(store, 1);
     store.checkpoint();

@@ -77,7 +77,9 @@ class LmdbStoreTest {
     @Test
     void checkpointsRunConcurrentlyWithTheApplyThread() {
       VersionedStore store =
-          kept(VersionedStore.open(tables(), KINDS, LIMIT, durableLogIndex::get));
+          kept(
+              VersionedStore.open(
+                  TestVersions.latest(tables()), KINDS, LIMIT, durableLogIndex::get));
       SplittableRandom random = new SplittableRandom(5);
       String[] model = new String[2000];
       for (int index = 1; index <= 30_000; index++) {
@@ -106,7 +108,9 @@ class LmdbStoreTest {
     void aFileCopiedBetweenTwoSlicesHasThePreviousCheckpoint() {
       Tables tables = tables();
       VersionedStore store =
-          kept(VersionedStore.openStepped(tables, KINDS, LIMIT, durableLogIndex::get));
+          kept(
+              VersionedStore.openStepped(
+                  TestVersions.latest(tables), KINDS, LIMIT, durableLogIndex::get));
       for (int round = 1; round <= 2; round++) {
         String[] rows = new String[200];
         for (int i = 0; i < rows.length; i += 2) {
@@ -143,7 +147,9 @@ class LmdbStoreTest {
     @Test
     void concurrentReadersSeeTheirRevisionAndItsHistory() throws Exception {
       VersionedStore store =
-          kept(VersionedStore.open(tables(), KINDS, 8 * LIMIT, durableLogIndex::get));
+          kept(
+              VersionedStore.open(
+                  TestVersions.latest(tables()), KINDS, 8 * LIMIT, durableLogIndex::get));
       ExecutorService readers = Executors.newFixedThreadPool(2);
       List<Future<?>> checked = new ArrayList<>();
       SplittableRandom random = new SplittableRandom(7);

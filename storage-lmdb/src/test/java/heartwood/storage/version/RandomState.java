@@ -17,10 +17,16 @@ final class RandomState implements AutoCloseable {
 
   private final SplittableRandom random;
   StateDirectory directory;
+  private final int rules;
   MovableTables tables;
   VersionedStore store;
 
   RandomState(Path path, long seed) {
+    this(path, seed, VersionedStore.LAST_RULES);
+  }
+
+  RandomState(Path path, long seed, int rules) {
+    this.rules = rules;
     this.random = new SplittableRandom(seed);
     StateDirectory.create(path, OPTIONS).close();
     directory = StateDirectory.open(path, OPTIONS);
@@ -30,7 +36,9 @@ final class RandomState implements AutoCloseable {
   private void open() {
     tables = new MovableTables(directory.openTables());
     try {
-      store = VersionedStore.openStepped(tables, KINDS, 16 << 20, () -> Long.MAX_VALUE);
+      store =
+          VersionedStore.openStepped(
+              TestVersions.atVersion(rules, tables), KINDS, 16 << 20, () -> Long.MAX_VALUE);
     } catch (StorageException e) {
       tables.close();
       throw e;

@@ -107,7 +107,9 @@ class SliceReadAheadTest {
     Preloader preloader =
         proxy(Preloader.class, (self, method, pages) -> reported.addAndGet((long) pages[0]));
 
-    store = VersionedStore.open(onDisk(), KINDS, 64 << 20, () -> Long.MAX_VALUE, preloader);
+    store =
+        VersionedStore.open(
+            TestVersions.latest(onDisk()), KINDS, 64 << 20, () -> Long.MAX_VALUE, preloader);
 
     assertThat(reported).hasValue(rows);
   }
@@ -144,7 +146,8 @@ class SliceReadAheadTest {
   }
 
   private VersionedStore open() {
-    return VersionedStore.openStepped(onDisk(), KINDS, 64 << 20, () -> Long.MAX_VALUE);
+    return VersionedStore.openStepped(
+        TestVersions.latest(onDisk()), KINDS, 64 << 20, () -> Long.MAX_VALUE);
   }
 
   private Tables onDisk() {

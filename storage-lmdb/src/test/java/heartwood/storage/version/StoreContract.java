@@ -35,7 +35,13 @@ abstract class StoreContract {
   }
 
   VersionedStore store() {
-    return kept(VersionedStore.openStepped(tables(), KINDS, LIMIT, durableLogIndex::get));
+    return storeAtVersion(VersionedStore.LAST_RULES);
+  }
+
+  VersionedStore storeAtVersion(int rules) {
+    return kept(
+        VersionedStore.openStepped(
+            TestVersions.atVersion(rules, tables()), KINDS, LIMIT, durableLogIndex::get));
   }
 
   VersionedStore crash(VersionedStore store) {

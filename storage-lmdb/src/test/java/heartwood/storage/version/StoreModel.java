@@ -71,7 +71,7 @@ final class StoreModel {
   StoreModel(StoreContract contract, long seed) {
     this.contract = contract;
     this.random = new SplittableRandom(seed);
-    this.store = contract.store();
+    this.store = contract.storeAtVersion(0); // It is upgraded on the way.
     byRevision.put(0L, rows);
     byIndex.put(0L, entry());
   }

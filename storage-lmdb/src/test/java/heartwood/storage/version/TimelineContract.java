@@ -149,7 +149,9 @@ abstract class TimelineContract extends StoreContract {
   void compactionKeepsUpWithWrites() {
     Tables tables = tables();
     VersionedStore store =
-        kept(VersionedStore.openStepped(tables, KINDS, LIMIT, durableLogIndex::get));
+        kept(
+            VersionedStore.openStepped(
+                TestVersions.latest(tables), KINDS, LIMIT, durableLogIndex::get));
     for (int i = 1; i <= 300; i++) {
       writeEntry(store, i);
       if (i > 200) {

@@ -34,7 +34,8 @@ class TombstoneCostTest {
 
   @AutoClose
   private final VersionedStore store =
-      VersionedStore.open(new MemoryTables(), KINDS, 1L << 30, durableLogIndex::get);
+      VersionedStore.open(
+          TestVersions.latest(new MemoryTables()), KINDS, 1L << 30, durableLogIndex::get);
 
   private long revision;
 

@@ -32,7 +32,8 @@ class TombstoneModelTest {
   private static final int MAX_SNAPSHOTS = 4;
 
   private final VersionedStore store =
-      VersionedStore.openStepped(new MemoryTables(), KINDS, 1L << 30, () -> Long.MAX_VALUE);
+      VersionedStore.openStepped(
+          TestVersions.latest(new MemoryTables()), KINDS, 1L << 30, () -> Long.MAX_VALUE);
 
   /** The live rows, by revision. */
   private final List<BitSet> history = new ArrayList<>(List.of(new BitSet()));

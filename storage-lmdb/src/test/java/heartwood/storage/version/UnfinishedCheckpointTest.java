@@ -52,7 +52,8 @@ class UnfinishedCheckpointTest {
   }
 
   private VersionedStore open() {
-    return VersionedStore.openStepped(tables, KINDS, 16 << 20, () -> Long.MAX_VALUE);
+    return VersionedStore.openStepped(
+        TestVersions.latest(tables), KINDS, 16 << 20, () -> Long.MAX_VALUE);
   }
 
   private void write(long revision, boolean deletes) {

@@ -9,6 +9,7 @@ import heartwood.storage.Past;
 import heartwood.storage.ReadTxn;
 import heartwood.storage.Row;
 import heartwood.storage.Store;
+import heartwood.storage.Tables;
 import heartwood.storage.WriteTxn;
 import heartwood.storage.memory.MemoryTables;
 import heartwood.storage.version.VersionedStore;
@@ -34,7 +35,7 @@ public final class StrictStore implements Store {
   /** The cluster's version. */
   public int rules = VersionedStore.LAST_RULES;
 
-  private final VersionedStore real = stepped(1 << 30);
+  private final VersionedStore real = stepped(1 << 30, 0); // An upgrade would checkpoint.
   private final ReadTxn view = strict(ReadTxn.class, real.read(), true);
   private final List<byte[]> lent = new ArrayList<>();
   private final NavigableSet<byte[]> deadKeys = new TreeSet<>(Arrays::compareUnsigned);
@@ -52,10 +53,22 @@ public final class StrictStore implements Store {
   /** Committed by its caller, but still open in the real store. */
   private @Nullable WriteTxn held;
 
-  /** A plain store in memory, whose caller runs the checkpoints. */
+  /** A plain store in memory, of the latest cluster version. Its caller runs the checkpoints. */
   public static VersionedStore stepped(long overlayBytes) {
-    return VersionedStore.openStepped(
-        new MemoryTables(), Keyspace.rowKinds(), overlayBytes, () -> Long.MAX_VALUE);
+    return stepped(new MemoryTables(), overlayBytes, VersionedStore.LAST_RULES);
+  }
+
+  public static VersionedStore stepped(long overlayBytes, int clusterVersion) {
+    return stepped(new MemoryTables(), overlayBytes, clusterVersion);
+  }
+
+  public static VersionedStore stepped(Tables tables, long overlayBytes, int clusterVersion) {
+    VersionedStore store =
+        VersionedStore.openStepped(tables, Keyspace.rowKinds(), overlayBytes, () -> Long.MAX_VALUE);
+    if (clusterVersion > store.rules()) {
+      store.takeRules(clusterVersion);
+    }
+    return store;
   }
 
   /** All rows, as text, to compare states. */

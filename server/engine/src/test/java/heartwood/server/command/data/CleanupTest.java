@@ -13,14 +13,13 @@ class CleanupTest extends SteppedServer {
   private static final String OVER_BUDGET =
       "-ERR the command needs more than 1 MB of memory (command-budget), nothing was written";
 
-  private void fill(int clusterVersion, int count, String arguments) {
-    store.takeRules(clusterVersion);
+  private void fill(int count, String arguments) {
     run("EVAL \"for i=1," + count + " do redis.call(" + arguments + ") end\" 0");
     server.endEntry();
   }
 
   private void neglectGroup(int count) {
-    fill(VersionedStore.LAST_RULES, count, "'XADD', 's', i, 'f', 'secret' .. i .. '.'");
+    fill(count, "'XADD', 's', i, 'f', 'secret' .. i .. '.'");
     run("XGROUP CREATE s g 0", "XREADGROUP GROUP g ann STREAMS s >");
     server.setBudget(1 << 20);
   }
@@ -118,9 +117,11 @@ class CleanupTest extends SteppedServer {
 
   @Test
   void xinfoGroupsReadsNoConsumerOnceAnOldGroupGetsANewOne() {
+    startAtVersion(6);
     run("XGROUP CREATE s g 0 MKSTREAM", "XADD s 1 f v", "XREADGROUP GROUP g ann STREAMS s >");
-    fill(6, 100, "'XGROUP', 'CREATECONSUMER', 's', 'g', i");
-    fill(VersionedStore.LAST_RULES, 1, "'XGROUP', 'CREATECONSUMER', 's', 'g', 'new'");
+    fill(100, "'XGROUP', 'CREATECONSUMER', 's', 'g', i");
+    store.takeRules(VersionedStore.LAST_RULES);
+    fill(1, "'XGROUP', 'CREATECONSUMER', 's', 'g', 'new'");
 
     assertThat(call("XINFO GROUPS s")).contains("\"consumers\", 102, \"pending\", 1,");
     assertThat(server.keyspace.budget().visitedRows()).isLessThan(5);
@@ -156,7 +157,8 @@ class CleanupTest extends SteppedServer {
         "'RPUSH', 'k', ''       | SORT k ALPHA STORE out"
       })
   void onlyWhatCannotFitIsRefusedBeforeTheWork(String add, String command) {
-    fill(6, 1100, add.replace(" N", " struct.pack('H', i)"));
+    startAtVersion(6);
+    fill(1100, add.replace(" N", " struct.pack('H', i)"));
     long fitting = 1 << 19;
     for (long step = fitting / 2; step >= 256; step /= 2) {
       server.setBudget(fitting - step);

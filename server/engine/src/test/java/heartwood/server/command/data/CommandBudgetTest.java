@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import heartwood.server.command.CommandLine;
 import heartwood.server.command.DataServer;
 import heartwood.server.keyspace.limit.HeapTooSmallException;
-import heartwood.storage.version.VersionedStore;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -23,7 +22,6 @@ class CommandBudgetTest extends SteppedServer {
 
   @BeforeEach
   void setBudget() {
-    store.takeRules(VersionedStore.LAST_RULES);
     server.setBudget(1 << 20);
   }
 

@@ -7,7 +7,6 @@ import heartwood.rdb.RdbWriter;
 import heartwood.server.command.CommandLine;
 import heartwood.server.command.Payloads;
 import heartwood.server.command.TreeSink;
-import heartwood.storage.version.VersionedStore;
 import heartwood.testsupport.Seeds;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
@@ -15,7 +14,6 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.SplittableRandom;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** DUMP and RESTORE with history and the budget. {@code dump.script} has their replies. */
@@ -30,11 +28,6 @@ class DumpCommandsTest extends SteppedServer {
           "HSET k f v g w",
           "HSET k f v g w; HPEXPIREAT k 4000000000000 FIELDS 1 f",
           "XADD k 1-0 f v; XADD k 2-0 g w; XGROUP CREATE k g 0; XREADGROUP GROUP g c STREAMS k >");
-
-  @BeforeEach
-  void useTheLatestRules() {
-    store.takeRules(VersionedStore.LAST_RULES);
-  }
 
   @Test
   void aDumpOfThePastRestoresTheOldValue() {

@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import heartwood.server.command.RealRedis;
 import heartwood.server.command.Replies;
 import heartwood.server.command.Server;
-import heartwood.storage.version.VersionedStore;
 import heartwood.testsupport.RealServer;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -16,7 +15,6 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -52,11 +50,6 @@ class DumpInteropTest extends SteppedServer {
 
   DumpInteropTest(RealServer other) {
     redis = RealRedis.start(other, "--enable-debug-command", "yes");
-  }
-
-  @BeforeEach
-  void useTheLatestRules() {
-    store.takeRules(VersionedStore.LAST_RULES);
   }
 
   /** The commands that build the key k. "300 times" repeats one, with # for its number. */

@@ -14,7 +14,6 @@ import heartwood.server.command.transaction.CommandQueue;
 import heartwood.server.command.transaction.TransactionCommands;
 import heartwood.server.command.transaction.TransactionRequest;
 import heartwood.storage.WriteTxn;
-import heartwood.storage.version.VersionedStore;
 import heartwood.testsupport.Sizes;
 import java.io.IOException;
 import java.io.InputStream;
@@ -99,7 +98,6 @@ class EveryWriteBudgetTest extends SteppedServer {
 
   private Example prepare(CommandSpec spec) {
     Example example = requireNonNull(EXAMPLES.get(spec.name()), "no example of " + spec.name());
-    store.takeRules(VersionedStore.LAST_RULES);
     for (String line : example.setup()) {
       for (int i = 0; i < (line.contains("#") ? REPEATS : 1); i++) {
         assertThat(server.call(words(line, i)).toString()).as(line).doesNotStartWith("-");

@@ -3,8 +3,6 @@ package heartwood.server.command.data;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.server.command.CommandLine;
-import heartwood.storage.version.VersionedStore;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -13,11 +11,6 @@ class ImportCommandsTest extends SteppedServer {
   private static final String LATER = "4000000000000";
 
   private int position;
-
-  @BeforeEach
-  void useTheLatestRules() {
-    store.takeRules(VersionedStore.LAST_RULES);
-  }
 
   @Test
   void anImportNeedsAnEmptyClusterOrReplace() {

@@ -30,7 +30,7 @@ class NewOptionsUpgradeTest extends SteppedServer {
           XREADGROUP GROUP g c CLAIM 0 STREAMS s > | syntax error
           """)
   void failsUntilVersionThree(String command, String error) {
-    store.takeRules(2);
+    startAtVersion(2);
     run("SET k v", "GEOADD z 1 1 a", "XADD s 1 f v", "XGROUP CREATE s g 0");
 
     assertThat(call(command)).isEqualTo("-ERR " + error);
@@ -42,7 +42,7 @@ class NewOptionsUpgradeTest extends SteppedServer {
   @ParameterizedTest
   @ValueSource(strings = {"HISTORY k FROM 10m", "TIMELINE RESOLVE 10m", "TIMELINE DIFF 10m now"})
   void errorThatAScriptCanStoreGetsItsHintFromVersionFourOn(String command) {
-    store.takeRules(3);
+    startAtVersion(3);
     assertThat(call(command)).isEqualTo("-ERR invalid time '10m'");
 
     store.takeRules(4);

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import heartwood.server.command.DataServer;
-import heartwood.storage.version.VersionedStore;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -22,7 +21,6 @@ class PackedCollectionsTest extends SteppedServer {
   private static final String LONG = "x".repeat(65);
 
   PackedCollectionsTest() {
-    store.takeRules(VersionedStore.LAST_RULES);
     server.sweepRows = 0;
   }
 
@@ -96,7 +94,7 @@ class PackedCollectionsTest extends SteppedServer {
   @Test
   void smallSetInRowsHasPagesBeforeVersion7() {
     SteppedServer stepped = new SteppedServer() {};
-    stepped.store.takeRules(6);
+    stepped.startAtVersion(6);
     DataServer old = stepped.server;
     old.ask("SADD k" + many(29, " #" + "x".repeat(40)));
 

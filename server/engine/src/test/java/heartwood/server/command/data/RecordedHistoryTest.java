@@ -87,7 +87,6 @@ class RecordedHistoryTest {
     RandomSmallCollections small = new RandomSmallCollections(seed);
     RandomBits bits = new RandomBits(commands, feature -> true);
     RandomQueueCommands queues = new RandomQueueCommands(commands, feature -> true);
-    store.takeRules(VersionedStore.LAST_RULES);
     for (int i = 0; i < COMMANDS; i++) {
       server.call(
           switch (commands.random.nextInt(17)) {

@@ -15,7 +15,7 @@ class RestoreRulesTest extends SteppedServer {
     String restore = "RESTORE k 0 " + quoted("1f01020166016701760177" + footer);
     String restoreFunctions = "FUNCTION RESTORE " + quoted(footer);
 
-    store.takeRules(3);
+    startAtVersion(3);
     assertThat(call(restore)).contains("version or checksum are wrong");
     assertThat(call(restoreFunctions)).contains("version or checksum are wrong");
 
@@ -30,7 +30,7 @@ class RestoreRulesTest extends SteppedServer {
     String restore =
         "RESTORE k 0 " + quoted("0f00020500000900bf19716a2aad5725"); // It states 2 entries.
 
-    store.takeRules(3);
+    startAtVersion(3);
     assertThat(call(restore)).isEqualTo("-ERR Bad data format");
 
     store.takeRules(4);

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.server.command.CommandLine;
 import heartwood.server.command.DataServer;
-import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.StrictStore;
 import heartwood.storage.Table;
 import heartwood.storage.TableCursor;
@@ -20,17 +19,26 @@ import org.junit.jupiter.api.AfterEach;
 
 /** For tests of what is left of the past, in answers and on disk: commands over a stepped store. */
 public abstract class SteppedServer {
-  private final Tables tables;
-  public final VersionedStore store;
-  public final DataServer server;
+  private Tables tables;
+  public VersionedStore store;
+  public DataServer server;
 
   protected SteppedServer() {
     this(new MemoryTables());
   }
 
   protected SteppedServer(Tables tables) {
-    this.tables = tables;
-    store = VersionedStore.openStepped(tables, Keyspace.rowKinds(), 1 << 20, () -> Long.MAX_VALUE);
+    open(tables, VersionedStore.LAST_RULES);
+  }
+
+  /** Begins again with an empty state of an old cluster version. The default is the latest. */
+  public final void startAtVersion(int clusterVersion) {
+    open(new MemoryTables(), clusterVersion);
+  }
+
+  private void open(Tables empty, int clusterVersion) {
+    tables = empty;
+    store = StrictStore.stepped(empty, 1 << 20, clusterVersion);
     server = new DataServer(store);
   }
 

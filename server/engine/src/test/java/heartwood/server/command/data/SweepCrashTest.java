@@ -4,7 +4,7 @@ import static heartwood.testsupport.Texts.remaining;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.server.command.DataServer;
-import heartwood.server.keyspace.Keyspace;
+import heartwood.server.keyspace.StrictStore;
 import heartwood.storage.Cursor;
 import heartwood.storage.memory.MemoryTables;
 import heartwood.storage.version.VersionedStore;
@@ -104,8 +104,7 @@ class SweepCrashTest {
   }
 
   private VersionedStore open() {
-    return VersionedStore.openStepped(
-        tables, Keyspace.rowKinds(), OVERLAY_BYTES, () -> Long.MAX_VALUE);
+    return StrictStore.stepped(tables, OVERLAY_BYTES, VersionedStore.LAST_RULES);
   }
 
   /** Database and time are the entry's own, as in the log. */

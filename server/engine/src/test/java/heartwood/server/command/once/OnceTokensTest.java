@@ -32,7 +32,7 @@ class OnceTokensTest {
       MemoryTables tables = new MemoryTables();
       VersionedStore.initialize(tables, new Applied(0, 0, 0, 0, 0, new byte[0]));
       store = VersionedStore.openStepped(tables, Keyspace.rowKinds(), 1 << 24, () -> 0);
-      store.takeRules(3);
+      store.takeRules(VersionedStore.LAST_RULES);
       WriteTxn txn = store.write(++revision);
       Keyspace.initialize(txn, new byte[16], 16);
       keyspace.meter().writeBudget(txn, 1 << 20);

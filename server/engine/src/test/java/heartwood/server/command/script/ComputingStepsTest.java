@@ -4,7 +4,6 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.server.command.data.SteppedServer;
-import heartwood.storage.version.VersionedStore;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -50,7 +49,7 @@ class ComputingStepsTest extends SteppedServer {
           redis.call('ZSCORE', 'z', 'a')    ;  158 ; 4000 ;  708
           """)
   void slowWorkIsChargedFromVersion7(String expression, long oldSteps, long minSteps, long steps8) {
-    store.takeRules(6);
+    startAtVersion(6);
     assertThat(stepsOf(expression)).isEqualTo(oldSteps);
 
     store.takeRules(7);
@@ -63,7 +62,7 @@ class ComputingStepsTest extends SteppedServer {
   @ParameterizedTest
   @ValueSource(ints = {7, 8})
   void aHugeRangeEarnsNoSteps(int version) {
-    store.takeRules(version);
+    startAtVersion(version);
 
     assertThat(stepsOf("pcall(unpack, math, -2^62, 2^62)")).isBetween(1L, 1000L);
   }
@@ -75,7 +74,6 @@ class ComputingStepsTest extends SteppedServer {
 
   @Test
   void everyFunctionHasAnExampleForTheSweep() throws IOException {
-    store.takeRules(VersionedStore.LAST_RULES);
     String names =
         eval(
             """

@@ -31,7 +31,6 @@ class JsonArraysTest extends SteppedServer {
           return cjson.new().encode(cjson.decode('[]'))                     ; []
           """)
   void scriptsAndFunctionsKeepArrays(String code, String expected) {
-    store.takeRules(8);
     String library = "#!lua name=l\nredis.register_function('f', function() " + ON + code + " end)";
     reply("FUNCTION", "LOAD", library);
 
@@ -41,7 +40,7 @@ class JsonArraysTest extends SteppedServer {
 
   @Test
   void version7HasNeitherTheSettingNorTheMark() {
-    store.takeRules(7);
+    startAtVersion(7);
 
     assertThat(reply("EVAL", ON, "0")).contains("attempt to call");
     assertThat(reply("EVAL", "return cjson.new().decode_array_with_array_mt()", "0"))

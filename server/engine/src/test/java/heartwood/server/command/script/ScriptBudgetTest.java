@@ -23,16 +23,20 @@ class ScriptBudgetTest {
   private static final String OVER_BUDGET =
       "-ERR (script used up its budget of \\d+ bytes|.* \\(command-budget\\)), nothing was written";
 
-  private final VersionedStore store = StrictStore.stepped(1 << 30);
-  private final DataServer server = new DataServer(store);
+  private VersionedStore store = StrictStore.stepped(1 << 30);
+  private DataServer server = new DataServer(store);
 
   @AfterEach
   void nothingFailedBecauseOfABug() {
     assertThat(server.executor.internalErrors()).isZero();
   }
 
+  private void startAtVersion(int clusterVersion) {
+    store = StrictStore.stepped(1 << 30, clusterVersion);
+    server = new DataServer(store);
+  }
+
   private void setBudget(long bytes) {
-    store.takeRules(3);
     server.setBudget(bytes);
   }
 
@@ -115,10 +119,11 @@ class ScriptBudgetTest {
   @Test
   void garbageCountsOnlyBelowClusterVersion3() {
     String script = "local s = '' for i = 1, 10000 do s = s .. '0123456789' end return #s";
-    store.takeRules(2);
+    startAtVersion(2);
     assertThat(eval(script))
         .isEqualTo("-ERR script used up its budget of 268435456 bytes, nothing was written");
 
+    store.takeRules(3);
     setBudget(1 << 20);
 
     assertThat(eval(script)).isEqualTo("100000");
@@ -219,7 +224,7 @@ class ScriptBudgetTest {
   @Test
   void largeIntegerKeysAreJsonObjectsFromClusterVersion3() {
     String script = "return cjson.encode({[1700000000123] = 1}) == '{\"1700000000123\":1}'";
-    store.takeRules(2);
+    startAtVersion(2);
     assertThat(eval(script)).contains("excessively sparse array");
 
     store.takeRules(3);

@@ -14,7 +14,7 @@ class IndexRebuildTest extends SteppedServer {
 
   @Test
   void indexOfVersion5AnswersAlikeWhileItGetsPostings() {
-    store.takeRules(5);
+    startAtVersion(5);
     run("FT.CREATE i SCHEMA t TEXT");
     IntStream.range(0, 100).forEach(i -> run("HSET d" + i + " t g" + i / 3 + TEXT));
     String answer = call(SEARCH);

@@ -2,7 +2,6 @@ package heartwood.server.search.find;
 
 import heartwood.server.command.TreeSink;
 import heartwood.server.command.data.SteppedServer;
-import heartwood.storage.version.VersionedStore;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 
@@ -11,10 +10,6 @@ abstract class SearchServer extends SteppedServer {
   static final String CREATE =
       "FT.CREATE idx PREFIX 1 p: SCHEMA city TAG INDEXMISSING age NUMERIC bio TEXT home GEO"
           + " v VECTOR FLAT 6 TYPE FLOAT32 DIM 1 DISTANCE_METRIC L2";
-
-  SearchServer() {
-    store.takeRules(VersionedStore.LAST_RULES);
-  }
 
   /** A command that replies with the total and the first keys. */
   static String keys(String query) {

@@ -10,7 +10,6 @@ import heartwood.server.keyspace.KeyLayout;
 import heartwood.server.keyspace.rewind.ExactRewind;
 import heartwood.server.search.schema.Field;
 import heartwood.server.search.text.TermPattern;
-import heartwood.storage.version.VersionedStore;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -25,7 +24,6 @@ class IndexUpkeepTest extends SteppedServer {
       "FT.CREATE i PREFIX 1 d: SCHEMA t TAG INDEXMISSING n NUMERIC";
 
   IndexUpkeepTest() {
-    store.takeRules(VersionedStore.LAST_RULES);
     server.sweepRows = 10_000;
   }
 

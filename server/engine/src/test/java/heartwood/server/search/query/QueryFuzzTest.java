@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.server.command.CommandLine;
 import heartwood.server.command.data.SteppedServer;
-import heartwood.storage.version.VersionedStore;
 import heartwood.testsupport.Sizes;
 import java.util.List;
 import java.util.Random;
@@ -37,7 +36,6 @@ class QueryFuzzTest extends SteppedServer {
 
   @Test
   void everyQueryIsAnsweredOrRefused() {
-    store.takeRules(VersionedStore.LAST_RULES);
     server.setBudget(16 << 20);
     run(
         Samples.CREATE,

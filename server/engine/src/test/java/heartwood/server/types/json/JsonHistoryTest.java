@@ -13,22 +13,15 @@ import heartwood.server.command.transaction.TransactionCommands;
 import heartwood.server.command.transaction.TransactionRequest;
 import heartwood.server.keyspace.author.Author;
 import heartwood.server.keyspace.job.JobLimits;
-import heartwood.storage.version.VersionedStore;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Documents in history. In this class, a backtick stands for a quote of JSON. */
 class JsonHistoryTest extends SteppedServer {
   private int sliceCount;
-
-  @BeforeEach
-  void useTheLatestRules() {
-    store.takeRules(VersionedStore.LAST_RULES);
-  }
 
   @Test
   void historyOfAKeyShowsItsDocuments() {

@@ -7,7 +7,6 @@ import heartwood.server.command.CommandLine;
 import heartwood.server.command.DataServer;
 import heartwood.server.command.Payloads;
 import heartwood.server.command.data.SteppedServer;
-import heartwood.storage.version.VersionedStore;
 import heartwood.testsupport.Seeds;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -35,7 +34,6 @@ class JsonPayloadTest extends SteppedServer {
   @ParameterizedTest
   @ValueSource(ints = {3, 4})
   void bothEncodingsAreRestoredAndDumpedAsText(int encoding) {
-    store.takeRules(VersionedStore.LAST_RULES);
 
     assertThat(restore(server, body(encoding, sample(encoding)))).isEqualTo("OK");
 
@@ -45,7 +43,7 @@ class JsonPayloadTest extends SteppedServer {
 
   @Test
   void olderClusterVersionsRefuseADocumentAsTheValueOfAModule() {
-    store.takeRules(3);
+    startAtVersion(3);
 
     for (int encoding = 3; encoding <= 5; encoding++) {
       assertThat(restore(server, body(encoding, sample(encoding))))
@@ -57,7 +55,6 @@ class JsonPayloadTest extends SteppedServer {
 
   @Test
   void anInvalidDocumentLeavesTheOldValue() {
-    store.takeRules(VersionedStore.LAST_RULES);
     run("SET k old");
 
     assertThat(restore(server, body(3, "[1,".getBytes(UTF_8))))
@@ -70,7 +67,6 @@ class JsonPayloadTest extends SteppedServer {
 
   @Test
   void theDigitsOfFloatsCountAgainstTheBudget() {
-    store.takeRules(VersionedStore.LAST_RULES);
     server.setBudget(1 << 20);
 
     // The exact value of each of these doubles has 751 digits.

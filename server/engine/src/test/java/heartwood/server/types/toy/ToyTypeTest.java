@@ -37,7 +37,6 @@ class ToyTypeTest {
   @BeforeEach
   void writeTwoNotes() {
     DataCommands.register(table, TYPES);
-    store.takeRules(VersionedStore.LAST_RULES);
     call("NOTE k a");
     first = server.revision;
     call("NOTE k b");

@@ -4,7 +4,6 @@ import static heartwood.testsupport.Texts.joined;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.server.command.data.SteppedServer;
-import heartwood.storage.version.VersionedStore;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -14,7 +13,6 @@ class SortedSetHistoryTest extends SteppedServer {
 
   @BeforeEach
   void removeMostMembers() {
-    store.takeRules(VersionedStore.LAST_RULES);
     String members = joined(1500, "", i -> " " + i + " m" + i);
     filled = run("ZADD z 700 secret" + members);
     run("ZREMRANGEBYSCORE z 2 1497");

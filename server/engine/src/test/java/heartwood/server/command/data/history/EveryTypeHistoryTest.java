@@ -3,7 +3,6 @@ package heartwood.server.command.data.history;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.server.command.data.SteppedServer;
-import heartwood.storage.version.VersionedStore;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -27,7 +26,6 @@ class EveryTypeHistoryTest extends SteppedServer {
   })
   void everyTypeSupportsHistoryReadDiffCopyRewindAndPurge(
       String type, String writes, String change, String read) {
-    store.takeRules(VersionedStore.LAST_RULES);
     run(writes.replace("LONG", "x".repeat(3000)).split(";", -1));
     long then = server.revision;
     String old = call(read);

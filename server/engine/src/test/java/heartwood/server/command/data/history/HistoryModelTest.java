@@ -61,8 +61,8 @@ class HistoryModelTest {
   @ParameterizedTest
   @ValueSource(longs = {11, 12, 13, 14, 15})
   void historicalReadsOfTheVersionedStoreMatchTheModel(long seed) {
-    VersionedStore versioned = StrictStore.stepped(OVERLAY_BYTES);
-    versioned.takeRules(seed == 11 ? 0 : VersionedStore.LAST_RULES);
+    VersionedStore versioned =
+        StrictStore.stepped(OVERLAY_BYTES, seed == 11 ? 0 : VersionedStore.LAST_RULES);
     store = versioned;
     ours = new DataServer(store);
     run(

@@ -27,8 +27,6 @@ class OrphansTest extends SteppedServer {
 
   @Test
   void aValueThatTheLastCommandOfItsRevisionDropsIsNeverStored() {
-    upgrade();
-
     run("MSET k " + LARGE + " k small");
 
     quiet();
@@ -38,12 +36,13 @@ class OrphansTest extends SteppedServer {
   @ParameterizedTest
   @ValueSource(ints = {1, 1000})
   void theSearchFindsExactlyTheOrphansInRoundsOfAnySize(int objectsARound) {
-    store.takeRules(7);
+    startAtVersion(7);
+    server.sweepRows = 1000;
     long first = run("SET kept " + PADDING);
     IntStream.range(0, 30)
         .forEach(i -> run("MSET k " + LARGE + " k small", "SET kept " + i + PADDING));
     assertThat(call("TIMELINE PURGE * ORPHANS")).isEqualTo("-ERR syntax error");
-    upgrade();
+    store.takeRules(VersionedStore.LAST_RULES);
 
     assertThat(purgeOrphans(objectsARound)).isEqualTo(30);
 
@@ -55,7 +54,6 @@ class OrphansTest extends SteppedServer {
   @ParameterizedTest
   @ValueSource(strings = {"DEL k", "HDEL k field"})
   void aCollectionThatATrimHasCutOffIsFound(String removal) {
-    upgrade();
     run("HSET k field " + LARGE, removal);
     IntStream.range(0, 1010).forEach(i -> run("INCR k"));
     run("TIMELINE SET history-max-versions-per-key 2", "DEL k", "TIMELINE PURGE k");
@@ -69,7 +67,6 @@ class OrphansTest extends SteppedServer {
 
   @Test
   void aKeyThatOneRevisionTrimmedAndFlushedIsPurged() {
-    upgrade();
     run("TIMELINE SET history-max-versions-per-key 1", "SET k old");
     run("EVAL \"redis.call('SET', 'k', ARGV[1]) redis.call('FLUSHDB')\" 0 " + MARKER);
 
@@ -81,7 +78,6 @@ class OrphansTest extends SteppedServer {
 
   @Test
   void theFormerNameOfAFlushedValueDoesNotReadItsPurgedRows() {
-    upgrade();
     long written = run("HSET a field " + LARGE);
     run("EVAL \"redis.call('RENAME', 'a', 'b') redis.call('FLUSHDB')\" 0", "TIMELINE PURGE b");
 
@@ -92,7 +88,6 @@ class OrphansTest extends SteppedServer {
 
   @Test
   void aWrongIdDeletesNoCurrentValue() {
-    upgrade();
     long written = run("SET k " + LARGE);
     String key =
         HexFormat.of().formatHex(server.keyspace.layout().metadataKey(0, new byte[] {'k'}), 0, 15);
@@ -105,10 +100,6 @@ class OrphansTest extends SteppedServer {
     assertThat(at(written, "GET k")).startsWith("-PURGED");
     assertThat(call("GET k")).contains(LARGE);
     assertThat(call("TIMELINE PURGE * ORPHANS 03")).isEqualTo("-ERR invalid id of an orphan");
-  }
-
-  private void upgrade() {
-    store.takeRules(VersionedStore.LAST_RULES);
   }
 
   private int purgeOrphans(int objectsARound) {

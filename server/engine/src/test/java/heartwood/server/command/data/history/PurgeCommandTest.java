@@ -8,7 +8,6 @@ import heartwood.server.command.CommandSpec;
 import heartwood.server.command.DataServer;
 import heartwood.server.command.data.SteppedServer;
 import heartwood.server.command.spec.AclCategory;
-import heartwood.storage.version.VersionedStore;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -133,7 +132,7 @@ class PurgeCommandTest extends SteppedServer {
 
     assertThat(at(first, "HGET was f")).startsWith("-PURGED");
     assertThat(at(first, "KEYS *")).isEqualTo("[]");
-    assertThat(call("HISTORY was")).startsWith("-PURGED");
+    assertThat(call("HISTORY was")).isEqualTo("[]");
     assertThat(call("TIMELINE DIFF @" + first + " now")).contains("string").doesNotContain("was");
     quiet();
     assertThat(isOnDisk("secret")).isFalse();
@@ -156,7 +155,6 @@ class PurgeCommandTest extends SteppedServer {
     "XADD was 1 f secret, XDEL k 1"
   })
   void purgeFollowsEveryValueThroughRenameAndMove(String writes, String removal) {
-    store.takeRules(VersionedStore.LAST_RULES);
     server.sweepRows = 1000;
     String many = joined(1500, " ", i -> i + " m" + i);
     long first = run(writes.replace("LONG", LONG).replace("MANY", many).split(";", -1));
@@ -173,7 +171,6 @@ class PurgeCommandTest extends SteppedServer {
 
   @Test
   void purgeLeavesCopiesAndEqualValuesOfOtherNames() {
-    store.takeRules(VersionedStore.LAST_RULES);
     long first = run("MSET original 1 equal 1", "COPY original k", "MSET equal 2 k 1");
 
     run("TIMELINE PURGE k");
@@ -183,7 +180,7 @@ class PurgeCommandTest extends SteppedServer {
 
   @Test
   void version3FollowsOnlyPackedHashes() {
-    store.takeRules(3);
+    startAtVersion(3);
     long first = run("SET string text", "SET hash text");
     run("RENAME string k", "DEL hash", "HSET hash f " + LONG, "RENAME hash k");
 

@@ -62,7 +62,6 @@ class PurgeModelTest {
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4, 5, 6, 8, 10})
   void nodesReplyAlikeRegardlessOfPurgeProgress(long seed) {
-    removing.takeRules(keeping.rules());
     isLimited = seed % 2 == 0;
     random = new SplittableRandom(seed);
     horizon = any.revision;

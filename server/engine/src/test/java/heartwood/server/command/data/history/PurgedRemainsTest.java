@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.server.command.data.SteppedServer;
-import heartwood.storage.version.VersionedStore;
 import heartwood.testsupport.commands.RemovedMarkers;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,10 +16,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** After a purge, no row has a removed element, and all that remains reads as before. */
 @NullMarked
 class PurgedRemainsTest extends SteppedServer {
-  PurgedRemainsTest() {
-    store.takeRules(VersionedStore.LAST_RULES);
-  }
-
   @ParameterizedTest
   @MethodSource("heartwood.testsupport.commands.RemovedMarkers#cases")
   void noRowHasTheMarker(RemovedMarkers.Case example) {

@@ -3,7 +3,6 @@ package heartwood.server.command.data.history;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.server.command.data.SteppedServer;
-import heartwood.storage.version.VersionedStore;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
@@ -16,10 +15,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 @NullMarked
 class TimelineUsageTest extends SteppedServer {
   private static final int LARGE = 100_000;
-
-  TimelineUsageTest() {
-    store.takeRules(VersionedStore.LAST_RULES);
-  }
 
   @ParameterizedTest
   @CsvSource({

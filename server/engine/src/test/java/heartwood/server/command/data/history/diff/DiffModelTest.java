@@ -73,7 +73,7 @@ class DiffModelTest extends DiffRig {
   /** With blocks of one entry, a trim of more than ten unlinks them. */
   @Test
   void followsUnlinkedRanges() {
-    store.takeRules(4);
+    startAtVersion(4);
     server.write(
         DataServer.TABLE.get(InternalCommand.SET_STREAM_BLOCK_SIZE).id(),
         Arguments.of("CONFIG", "SET", "stream-node-max-entries", "1"));
@@ -83,7 +83,6 @@ class DiffModelTest extends DiffRig {
   /** Another test checks that the examples have every write command. */
   @Test
   void followsEveryWriteCommand() throws IOException {
-    store.takeRules(VersionedStore.LAST_RULES);
     try (InputStream in = SteppedServer.class.getResourceAsStream("write-examples.txt")) {
       String given = "";
       for (String line : new String(requireNonNull(in).readAllBytes(), UTF_8).lines().toList()) {
@@ -139,6 +138,7 @@ class DiffModelTest extends DiffRig {
                 Pattern.compile("#")
                     .matcher(edits.get(1 + random.nextInt(edits.size() - 1)))
                     .replaceAll(each -> "" + random.nextInt(1300)));
+    startAtVersion(4);
     for (int version : new int[] {4, VersionedStore.LAST_RULES}) {
       store.takeRules(version);
       long whole = run("FLUSHALL", edits.get(0)) + 1;
@@ -161,7 +161,9 @@ class DiffModelTest extends DiffRig {
 
   /** The first quarter is history without footprints. */
   private void follow(Supplier<byte[][]> next) {
-    store.takeRules(4);
+    if (store.rules() > 4) {
+      startAtVersion(4);
+    }
     for (int i = 1; i <= STEPS; i++) {
       if (i == STEPS / 4) {
         store.takeRules(VersionedStore.LAST_RULES);

@@ -15,13 +15,11 @@ import heartwood.server.keyspace.author.Author;
 import heartwood.server.keyspace.diff.DiffCursor;
 import heartwood.server.keyspace.diff.DiffPage;
 import heartwood.storage.version.StoreSnapshot;
-import heartwood.storage.version.VersionedStore;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -29,11 +27,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** TIMELINE SHOW: its replies, its cost, and what it must not show. */
 class ShowCommandTest extends DiffRig {
-  @BeforeEach
-  void useTheLatestRules() {
-    store.takeRules(VersionedStore.LAST_RULES);
-  }
-
   @Test
   void replyHasTheAuthorAndBothValues() {
     run("HSET h a 1 b 2");

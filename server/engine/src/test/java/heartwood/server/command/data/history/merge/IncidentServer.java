@@ -28,15 +28,16 @@ final class IncidentServer {
   private static final String SCRIPT =
       "local i = 1 while ARGV[i] do redis.pcall(unpack(ARGV, i + 1, i + ARGV[i])) i = i + 1 + ARGV[i] end";
 
-  private final VersionedStore store = StrictStore.stepped(1 << 28);
-  final DataServer data = new DataServer(store);
+  private final VersionedStore store;
+  final DataServer data;
 
   IncidentServer() {
     this(VersionedStore.LAST_RULES);
   }
 
   IncidentServer(int clusterVersion) {
-    store.takeRules(clusterVersion);
+    store = StrictStore.stepped(1 << 28, clusterVersion);
+    data = new DataServer(store);
   }
 
   void upgrade() {

@@ -19,11 +19,12 @@ final class MergeServer {
   private static final byte UNLINKED = 0x4D;
   private static final Author UNNAMED = new Author("default", "");
 
-  final VersionedStore store = StrictStore.stepped(1 << 20);
-  final DataServer server = new DataServer(store);
+  final VersionedStore store;
+  final DataServer server;
 
   MergeServer(int clusterVersion) {
-    store.takeRules(clusterVersion);
+    store = StrictStore.stepped(1 << 20, clusterVersion);
+    server = new DataServer(store);
   }
 
   Object call(String line) {
