@@ -66,9 +66,9 @@
     <!-- LMDB's binding reads the address of a direct buffer. -->
     <jvm.opens>--add-opens java.base/java.nio=ALL-UNNAMED --add-opens java.base/sun.nio.ch=ALL-UNNAMED</jvm.opens>
     <jvm.extra></jvm.extra>
-    <!-- Off, as in the launcher. Netty's default samples at random, and its report fails whichever
-         test runs at the next collection. -Dtest.leaks=paranoid tracks every buffer. -->
-    <test.leaks>disabled</test.leaks>
+    <!-- Netty's own leak detector, for nodes as processes: its ERROR in such a node's log fails the node's test.
+         In the tests' JVM it would blame whichever test runs at the next collection, so OpenBuffers replaces it. -->
+    <test.leaks>simple</test.leaks>
     <!-- After so long a test hangs. Long runs need more: mvn verify -Dtest=KillTest -Drounds=200 "-Dtest.limit=3 h" -->
     <test.limit>10 m</test.limit>
     <excludedGroups>nothing</excludedGroups>
@@ -325,7 +325,7 @@
         <configuration>
           <!-- Test classes run side by side, in processes of their own: they know nothing of each other. -->
           <forkCount>${test.forks}</forkCount>
-          <argLine>@{coverage.agent} ${jvm.opens} ${jvm.extra} ${test.jvm} ${test.memory} ${test.stack} -Xmx${test.heap} -Dio.netty.leakDetection.level=${test.leaks}</argLine>
+          <argLine>@{coverage.agent} ${jvm.opens} ${jvm.extra} ${test.jvm} ${test.memory} ${test.stack} -Xmx${test.heap} -Dio.netty.leakDetection.level=disabled</argLine>
           <!-- Tests expect the C library's errors in English, and clients without the user's password. -->
           <environmentVariables>
             <LANGUAGE>en</LANGUAGE>
@@ -342,7 +342,7 @@
           </properties>
           <systemPropertyVariables>
             <!-- Of nodes that tests start as processes: they live for seconds, so only hot code is compiled. -->
-            <heartwood.node.flags>${jvm.opens} ${jvm.extra} -Xmx512m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:Tier3InvocationThreshold=1500 -XX:Tier3MinInvocationThreshold=1000 -XX:Tier3CompileThreshold=8000 -XX:-UsePerfData -Dio.netty.jfr.enabled=false -Dio.netty.leakDetection.level=${test.leaks}</heartwood.node.flags>
+            <heartwood.node.flags>${jvm.opens} ${jvm.extra} -Xmx512m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:Tier3InvocationThreshold=1500 -XX:Tier3MinInvocationThreshold=1000 -XX:Tier3CompileThreshold=8000 -XX:-UsePerfData -Dio.netty.jfr.enabled=false -Dio.netty.leakDetection.level=${test.leaks} -Dio.netty.leakDetection.samplingInterval=32</heartwood.node.flags>
             <!-- Logs go to files here. NodeLogs, which JUnit detects, prints their ends when a test fails. -->
             <heartwood.node.logs>${project.build.directory}/node-logs</heartwood.node.logs>
             <test.long>${test.long}</test.long>

@@ -9,12 +9,18 @@ import io.netty.handler.codec.http.HttpObjectAggregator;
 import io.netty.handler.codec.http.HttpServerCodec;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 class RequestDeadlineTest {
   private final EmbeddedChannel channel =
       new EmbeddedChannel(
           new HttpServerCodec(), new HttpObjectAggregator(100), new RequestDeadline());
+
+  @AfterEach
+  void releaseBuffers() {
+    channel.finishAndReleaseAll();
+  }
 
   @Test
   void tricklingRequestIsDisconnected() {

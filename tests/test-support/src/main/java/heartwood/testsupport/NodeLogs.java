@@ -28,7 +28,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Gives each test class a {@link TestLog}, and each test that runs beside others of its class.
  * Fails a test whose nodes have logged an error, and prints the log of a test that has failed.
- * JUnit finds this extension by itself. Thread-safe.
+ * Fails a class that has {@link OpenBuffers leaked a buffer}. JUnit finds this extension by itself.
+ * Thread-safe.
  *
  * <p>Maven sets the system property {@code heartwood.node.logs}. The whole JVM then logs to a file
  * in that directory, and not to the console.
@@ -43,7 +44,17 @@ public final class NodeLogs
   private static final InheritableThreadLocal<@Nullable Consumer<String>> COPY =
       new InheritableThreadLocal<>();
 
+  /** Only modules that run nodes have this class. */
+  private static final String BUFFER_TRACKING = "heartwood.tests.cluster.BufferTracking";
+
   static {
+    if (ClassLoader.getSystemResource(BUFFER_TRACKING.replace('.', '/') + ".class") != null) {
+      try {
+        Class.forName(BUFFER_TRACKING);
+      } catch (ClassNotFoundException e) {
+        throw new IllegalStateException(e);
+      }
+    }
     LoggerContext logback = (LoggerContext) LoggerFactory.getILoggerFactory();
     ToTestLog toTestLog = new ToTestLog(encoder(logback));
     toTestLog.setContext(logback);
@@ -131,12 +142,24 @@ public final class NodeLogs
             : shared;
     store.put(TestLog.class, log);
     TestLog former = TestLog.makeCurrent(log);
+    log.buffers.begin(nameOf(context));
     AutoCloseable end =
         () -> {
           TestLog.makeCurrent(former);
-          check(context, log.endTest());
+          TestLog.Report report = log.endTest();
+          log.buffers.begin(nameOf(context.getParent().orElse(context)));
+          String leaks = log == shared ? "" : log.buffers.end();
+          check(context, report);
+          if (!leaks.isEmpty()) {
+            throw new AssertionError(leaks);
+          }
         };
     store.put(context.getUniqueId(), end);
+  }
+
+  private static String nameOf(ExtensionContext context) {
+    return context.getTestClass().map(Class::getSimpleName).orElse("")
+        + context.getTestMethod().map(method -> "." + method.getName()).orElse("");
   }
 
   private static void check(ExtensionContext context, TestLog.Report report) {

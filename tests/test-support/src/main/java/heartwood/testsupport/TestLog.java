@@ -43,6 +43,9 @@ public final class TestLog {
   private final List<String> errors = new ArrayList<>();
   private final List<String> allowedErrors = new ArrayList<>();
   private boolean failsOnErrors;
+  private boolean hasLoggedError;
+
+  final OpenBuffers buffers = new OpenBuffers();
 
   /**
    * The log of one test.
@@ -58,6 +61,10 @@ public final class TestLog {
   public static TestLog current() {
     TestLog log = CURRENT.get();
     return log == null ? new TestLog() : log;
+  }
+
+  static @Nullable TestLog ofThread() {
+    return CURRENT.get();
   }
 
   /** Gives the calling thread, and those that it creates, this log. Returns its former one. */
@@ -90,6 +97,7 @@ public final class TestLog {
     }
     jvmEvents.addLast(event);
     if (isError) {
+      hasLoggedError = true;
       addError(event);
     }
   }
@@ -122,6 +130,10 @@ public final class TestLog {
     }
     errors.removeIf(error -> !failsOnErrors || isAllowed(error));
     Report report = new Report(ends.toString(), List.copyOf(errors));
+    if (hasLoggedError) {
+      buffers.excuseTest();
+    }
+    hasLoggedError = false;
     jvmEvents.clear();
     errors.clear();
     allowedErrors.clear();

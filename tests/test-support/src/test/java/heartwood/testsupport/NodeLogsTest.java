@@ -1,6 +1,7 @@
 package heartwood.testsupport;
 
 import static java.nio.file.StandardOpenOption.APPEND;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -11,6 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Phaser;
 import java.util.stream.IntStream;
+import org.assertj.core.api.InstanceOfAssertFactories;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -20,6 +22,7 @@ import org.junit.platform.engine.discovery.DiscoverySelectors;
 import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
 import org.junit.platform.launcher.core.LauncherFactory;
 import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
+import org.junit.platform.launcher.listeners.TestExecutionSummary.Failure;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -38,8 +41,22 @@ class NodeLogsTest {
     assertThat(failedTestsOf(ConcurrentSample.class)).containsExactly("logsAnError()");
   }
 
-  /** Runs a class as Maven does. */
+  @Test
+  void aPlantedLeakFailsItsClassAndNamesItsTest() {
+    assertThat(failuresOf(LeakingSample.class))
+        .singleElement()
+        .extracting(Failure::getException, InstanceOfAssertFactories.THROWABLE)
+        .hasMessageStartingWith("Netty buffers never released: 1\nLeakingSample.dropsABuffer ");
+  }
+
   private static List<String> failedTestsOf(Class<?> sample) {
+    return failuresOf(sample).stream()
+        .map(failure -> failure.getTestIdentifier().getDisplayName())
+        .toList();
+  }
+
+  /** Runs a class as Maven does. */
+  private static List<Failure> failuresOf(Class<?> sample) {
     SummaryGeneratingListener listener = new SummaryGeneratingListener();
     LauncherFactory.create()
         .execute(
@@ -52,9 +69,32 @@ class NodeLogsTest {
                     "junit.jupiter.execution.parallel.config.fixed.parallelism", "2")
                 .build(),
             listener);
-    return listener.getSummary().getFailures().stream()
-        .map(failure -> failure.getTestIdentifier().getDisplayName())
-        .toList();
+    return listener.getSummary().getFailures();
+  }
+
+  static class LeakingSample {
+    private static final Object STILL_IN_USE = new Object();
+
+    @Test
+    void dropsABuffer() {
+      OpenBuffers.track(new Object());
+    }
+
+    @Test
+    void releasesItsBuffer() {
+      requireNonNull(OpenBuffers.track(new Object())).run();
+    }
+
+    @Test
+    void keepsABuffer() {
+      OpenBuffers.track(STILL_IN_USE);
+    }
+
+    @Test
+    void dropsABufferWhileANodeFails() {
+      OpenBuffers.track(new Object());
+      logger.error("disk failed");
+    }
   }
 
   /** Maven does not run a nested class by itself. */
