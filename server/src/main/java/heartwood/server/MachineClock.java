@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
+import java.time.Instant;
 
 /**
  * The clocks of a real node. On Linux, the uptime counts a suspend and the monotonic clock does
@@ -30,6 +31,12 @@ final class MachineClock implements NodeClock {
   @Override
   public long wallMillis() {
     return wall.millis();
+  }
+
+  @Override
+  public long wallMicros() {
+    Instant now = wall.instant();
+    return now.getEpochSecond() * 1_000_000 + now.getNano() / 1000;
   }
 
   @Override

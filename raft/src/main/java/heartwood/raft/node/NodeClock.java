@@ -43,6 +43,11 @@ public interface NodeClock {
   /** The time of day. It may be set forward or back. */
   long wallMillis();
 
+  /** The same clock in microseconds. */
+  default long wallMicros() {
+    return wallMillis() * 1000;
+  }
+
   /**
    * Grows by the length of each suspend of the machine, if the system shows that. Only differences
    * have a meaning. It may read a file of {@code /proc}.

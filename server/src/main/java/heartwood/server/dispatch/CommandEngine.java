@@ -166,6 +166,7 @@ public final class CommandEngine {
             raftLoop,
             apply,
             logClock::millis,
+            clock::wallMicros,
             () -> state.store().isFull(),
             state.applied()::clusterVersion,
             completion,

@@ -65,7 +65,11 @@ final class TimeReset {
       state.write(keyspace -> Jobs.sweep(keyspace.writes(), Long.MAX_VALUE));
     }
     state.write(this::dropPins);
-    state.write(keyspace -> lowerTokenFloor(keyspace, nowMillis));
+    state.write(
+        keyspace -> {
+          lowerTokenFloor(keyspace, nowMillis);
+          keyspace.scriptClock().clear();
+        });
     store.raiseHorizon(Long.MAX_VALUE);
     sweep(); // The authors of the dropped history have leases in the old time.
     report.addAll(FutureTimestamps.find(store, nowMillis));

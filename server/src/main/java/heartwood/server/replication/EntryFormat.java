@@ -17,7 +17,8 @@ import java.util.zip.CRC32C;
  *                      the top three bits: the scale of the {@link StepBudget}, or 0 for none
  *    2  version    2   the cluster version by which the entry is applied
  *    4  stamp      8   milliseconds since 1970 by the leader's clock
- *   12  seed       8   seed for the random numbers of the commands
+ *   12  seed       8   seed for the random numbers of the commands. Since version 9, its low
+ *                      10 bits are also the microsecond for scripts: see {@code ScriptClock}
  *   20  count      4   commands that follow
  *   24  checksum   4   CRC-32C of bytes 0..23 and of all that follows
  *   28  command…, or with flag 2 only: budget(8), in bytes

@@ -54,7 +54,10 @@ class FeatureVersionsTest {
           """);
 
   /** The features of the next version. A new feature goes here. */
-  private static final String UNRELEASED = "COPY_GAPS FINISHED_UNDOS";
+  private static final String UNRELEASED =
+      """
+      COPY_GAPS FINISHED_UNDOS RISING_SCRIPT_TIME INDEPENDENT_RANDOM
+      """;
 
   @Test
   void everyFeatureHasItsPinnedVersion() {

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 class TimeResetTest {
   private static final Recovery.Options RESET = new Recovery.Options(false, Set.of(), true);
+  private static final String SCRIPT_SECONDS = "return redis.call('TIME')[1]";
 
   private final Path directory;
   private final Path source;
@@ -88,6 +89,7 @@ class TimeResetTest {
     assertThat(node.call("GET", "hour")).as("while the jump is held").isEqualTo("x");
     node.run("RAFT CONFIRMTIME", "CONFIG SET once-retention 1h", "SET lock x EX 3600");
     node.run("HSET h f v g w", "HEXPIRE h 3600 FIELDS 1 f", "XADD events * a b");
+    node.call("EVAL", SCRIPT_SECONDS, "0");
     oldRevision = node.now();
     node.run("TIMELINE PIN kept now");
     return node;
@@ -100,6 +102,8 @@ class TimeResetTest {
       assertThat(node.call("MGET", "dated", "lock", "hour")).isEqualTo("x x (nil)");
       assertThat(node.call("AT", oldRevision, "GET", "lock")).startsWith("(error) COMPACTED");
       assertThat(node.call("TIMELINE", "PINS")).isEmpty();
+      assertThat(Long.parseLong(node.call("EVAL", SCRIPT_SECONDS, "0")))
+          .isLessThanOrEqualTo(clock.instant().getEpochSecond() + 3600);
       assertThat(node.call("ONCE", sweptToken, "INCR", "counter")).startsWith("(error) UNCERTAIN");
       clock.advance(Duration.ofMinutes(20));
       assertThat(node.call("ONCE", clock.millis() + "-fresh", "INCR", "counter")).isEqualTo("2");

@@ -9,8 +9,15 @@ public final class CommandRandom {
 
   private long state;
 
-  void begin(CommandContext context) {
+  /**
+   * @param isIndependent false in old entries, where a command draws the numbers of the command
+   *     before it, shifted by one
+   */
+  void begin(CommandContext context, boolean isIndependent) {
     state = context.seed() + context.revision() * GOLDEN_GAMMA;
+    if (isIndependent) {
+      state = next();
+    }
   }
 
   public long next() {

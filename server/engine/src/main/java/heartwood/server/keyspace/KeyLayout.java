@@ -53,6 +53,7 @@ import org.jspecify.annotations.Nullable;
  *              42 │ 02                                         → number of floors
  *              42 │ 03                                         → the budget, see RevisionMeter
  *              42 │ 04                                         → the term of a cut, see EntrySteps
+ *              42 │ 05                                         → see ScriptClock
  *              42 │ 10 or 11 │ number 2                        → see RecentCreations
  *              42 │ 20 │ slot 2                                → see PurgedSlots
  *              42 │ 30, 31 or 32 │ …                           → see GarbageSize
@@ -130,6 +131,7 @@ public final class KeyLayout {
   static final byte COUNTER_NEXT_OBJECT = 1;
   static final byte COUNTER_FLOORS = 2;
   static final byte COUNTER_BUDGET = 3;
+  static final byte COUNTER_SCRIPT_TIME = 5;
   static final byte COUNTER_CREATIONS = 0x10;
   static final byte COUNTER_SWAPS = 0x11;
   static final byte COUNTER_PURGES = 0x20;

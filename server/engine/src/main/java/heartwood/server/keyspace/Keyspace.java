@@ -70,6 +70,7 @@ public final class Keyspace {
   private final RevisionMeter meter = new RevisionMeter();
   private final EntrySteps steps = new EntrySteps();
   private final CommandClock clock = new CommandClock();
+  private final ScriptClock scriptClock = new ScriptClock(this);
   private final CommandRandom random = new CommandRandom();
   private final KeyspaceEvents events = new KeyspaceEvents(this);
   private final KeyspaceChanges changes = new KeyspaceChanges();
@@ -146,6 +147,7 @@ public final class Keyspace {
     boolean isInitialized = load(store.read());
     scripts.load(store.read());
     steps.load(store.read());
+    scriptClock.load(store.read());
     past = store.past();
     clusterVersion = store::rules;
     return isInitialized;
@@ -187,6 +189,7 @@ public final class Keyspace {
     copyVersionAndBudget(other);
     changes.followSnapshotOf(other.changes);
     scripts.followSnapshotOf(other.scripts);
+    scriptClock.followSnapshotOf(other.scriptClock);
     loaded = snapshot;
     past = pastOfSnapshot;
   }
@@ -233,7 +236,8 @@ public final class Keyspace {
     meter.begin(writeTxn != null);
     context = commandContext;
     clock.begin(commandContext);
-    random.begin(commandContext);
+    scriptClock.begin();
+    random.begin(commandContext, has(Feature.INDEPENDENT_RANDOM));
     budget.begin(writeTxn != null);
     steps.beginCommand();
     writer.begin();
@@ -341,6 +345,7 @@ public final class Keyspace {
   public void endEntry(WriteTxn txn, int sweepRows, long horizon) {
     meter.endEntry();
     steps.write(txn);
+    scriptClock.write(txn);
     KeyspaceState ended = state();
     ended.nextObjectId().write(txn, KeyLayout.COUNTER_NEXT_OBJECT);
     ended.namespaces().writeCounts(txn);
@@ -390,6 +395,10 @@ public final class Keyspace {
 
   public CommandClock clock() {
     return clock;
+  }
+
+  public ScriptClock scriptClock() {
+    return scriptClock;
   }
 
   public CommandRandom random() {

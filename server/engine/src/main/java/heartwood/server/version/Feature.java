@@ -310,7 +310,13 @@ public enum Feature {
   HOTKEYS_HINT(8),
 
   /** {@code cjson} can mark arrays with a metatable, so that an empty one stays an array. */
-  CJSON_ARRAYS(8);
+  CJSON_ARRAYS(8),
+
+  /** Each logged script gets a later microsecond from TIME than the one before it. */
+  RISING_SCRIPT_TIME(9),
+
+  /** The commands of an entry draw random numbers that are independent of each other. */
+  INDEPENDENT_RANDOM(9);
 
   private final int since;
 

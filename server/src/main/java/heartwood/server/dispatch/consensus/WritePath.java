@@ -3,6 +3,7 @@ package heartwood.server.dispatch.consensus;
 import heartwood.raft.core.SplitMix64;
 import heartwood.raft.node.RaftNode;
 import heartwood.server.dispatch.turns.WriteQueue;
+import heartwood.server.keyspace.ScriptClock;
 import heartwood.server.keyspace.history.DiskLimit;
 import heartwood.server.replication.CommandBatch;
 import heartwood.server.replication.Cut;
@@ -71,6 +72,7 @@ public final class WritePath {
   private final Executor raftLoop;
   private final Executor apply;
   private final LongSupplier clockMillis;
+  private final LongSupplier wallMicros;
   private final BooleanSupplier isStateFull;
   private final IntSupplier clusterVersion;
   private final BatchCompletion completion;
@@ -108,6 +110,7 @@ public final class WritePath {
 
   /**
    * @param blocked the blocked clients, which need this write path themselves
+   * @param wallMicros the clock that a plain TIME reads
    * @param isStateFull whether the state has no memory for more entries: then proposals wait
    * @param clusterVersion the version of the applied state, see {@code ClusterVersion}
    */
@@ -118,6 +121,7 @@ public final class WritePath {
       Executor raftLoop,
       Executor apply,
       LongSupplier clockMillis,
+      LongSupplier wallMicros,
       BooleanSupplier isStateFull,
       IntSupplier clusterVersion,
       BatchCompletion completion,
@@ -128,6 +132,7 @@ public final class WritePath {
     this.raftLoop = raftLoop;
     this.apply = apply;
     this.clockMillis = clockMillis;
+    this.wallMicros = wallMicros;
     this.isStateFull = isStateFull;
     this.clusterVersion = clusterVersion;
     this.completion = completion;
@@ -406,9 +411,12 @@ public final class WritePath {
 
   private EntryProposal propose(
       List<CommandBatch> batches, List<Tries> tries, int flags, int version, long stampMillis) {
+    long seed = seeds.nextLong();
+    if (Feature.RISING_SCRIPT_TIME.isIn(version)) {
+      seed = ScriptClock.seedAt(seed, stampMillis, wallMicros.getAsLong());
+    }
     return propose(
-        new EntryProposal(
-            batches, tries, flags, version, stampMillis, seeds.nextLong(), this::onFate));
+        new EntryProposal(batches, tries, flags, version, stampMillis, seed, this::onFate));
   }
 
   private EntryProposal propose(EntryProposal proposal) {

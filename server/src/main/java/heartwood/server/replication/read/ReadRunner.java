@@ -43,6 +43,7 @@ final class ReadRunner {
 
   private final ReadableState state;
   private final Cursors cursors;
+  private final ReadTimes times;
   private final SplitMix64 seeds;
   private final Arguments arguments = new Arguments();
   private @Nullable Keyspace history;
@@ -66,7 +67,8 @@ final class ReadRunner {
         throw new LongReadException();
       };
 
-  ReadRunner(ReadableState state, Cursors cursors, long seed) {
+  ReadRunner(ReadableState state, Cursors cursors, ReadTimes times, long seed) {
+    this.times = times;
     this.cursors = cursors;
     this.state = state;
     this.seeds = new SplitMix64(seed);
@@ -74,7 +76,7 @@ final class ReadRunner {
 
   /** A runner for another thread. */
   ReadRunner forkTo(ReaderSnapshot snapshot) {
-    return new ReadRunner(snapshot, cursors, seeds.nextLong());
+    return new ReadRunner(snapshot, cursors, times, seeds.nextLong());
   }
 
   /** Lets a read that needs much memory go on, once this action has returned. */
@@ -120,6 +122,7 @@ final class ReadRunner {
     CommandContext context =
         new CommandContext(
             stamp, seeds.nextLong(), state.revision(), Math.max(stamp, clockMillis), rights, null);
+    state.keyspace().scriptClock().countReadsIn(times);
     execute(state.keyspace(), spec, database, state.rows(), context, reply);
   }
 

@@ -67,7 +67,7 @@ public final class Reads {
     longReads = new LongReads(readers, replies.unobserved(), counters);
     long seed = clockMillis.getAsLong(); // Deterministic in the simulation.
     cursors = new Cursors(clockMillis);
-    runner = new ReadRunner(state, cursors, seed);
+    runner = new ReadRunner(state, cursors, new ReadTimes(clockMillis), seed);
     answers = new ReadAnswers(state, runner, replies, counters, longReads);
     scheduler =
         new ReadScheduler(

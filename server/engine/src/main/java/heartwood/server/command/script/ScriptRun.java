@@ -335,10 +335,10 @@ final class ScriptRun {
     } else if (args.is(0, "echo") && args.count() == 2) {
       reply.bulk(args.slice(1));
     } else if (args.is(0, "time") && args.count() == 1) {
-      long millis = keyspace.clock().nowMillis();
+      long micros = keyspace.scriptClock().nowMicros();
       reply.array(2);
-      reply.bulk(Long.toString(millis / 1000));
-      reply.bulk(Long.toString(millis % 1000 * 1000));
+      reply.bulk(Long.toString(micros / 1_000_000));
+      reply.bulk(Long.toString(micros % 1_000_000));
     } else if (args.is(0, "select") && args.count() == 2) {
       select(args, reply);
     } else if (args.is(0, "info") && keyspace.has(Feature.SCRIPTS_SEE_SUBSCRIBERS)) {
