@@ -164,7 +164,8 @@ public final class ServerNode implements AutoCloseable {
         node.hasFailed |= isDamaged;
         node.closeNow();
       }
-      String advice = data.adviceFor(e, data.configuration().members().size() == 1);
+      String advice =
+          data.adviceFor(e, NodeData.isAlone(data.configuration(), data.identity().nodeId()));
       if (!advice.isEmpty()) {
         throw new StartException(FileFault.describe(e) + "." + advice, e);
       }

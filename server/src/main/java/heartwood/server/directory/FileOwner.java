@@ -4,12 +4,11 @@ import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
 import heartwood.storage.FileFault;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFileAttributes;
-import java.util.List;
-import java.util.Optional;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,31 +27,30 @@ public final class FileOwner {
    * a lock or a new journal file of root would keep the node from starting.
    */
   public static void keep(Path directory) {
-    Stream.of(NodeFile.LOG.in(directory), NodeFile.STATE.in(directory))
-        .filter(Files::exists)
+    boolean isRestore = NodeFile.RESTORE_WORK.isIn(directory);
+    Stream.of(NodeFile.LOG.in(directory), NodeFile.STATE.in(directory), directory)
+        .limit(isRestore ? 3 : 2)
+        .filter(model -> isRoot() && Files.exists(model) && !ownerOf(model).startsWith("0:"))
         .findFirst()
-        .or(() -> Optional.of(directory).filter(NodeFile.RESTORE_WORK::isIn))
-        .filter(model -> isRoot() && !ownerOf(model).startsWith("0:"))
         .ifPresent(
-            model -> {
-              for (Path top :
-                  NodeFile.list(directory, file -> file.mode() != NodeFile.Mode.SHARED)) {
-                give(FileTrees.list(top), model);
-              }
-            });
+            model ->
+                give(
+                    NodeFile.list(directory, file -> file.mode() != NodeFile.Mode.SHARED).stream()
+                        .flatMap(top -> FileTrees.list(top).stream()),
+                    model));
   }
 
   /** A directory that root has just created belongs to the owner of the one above it. */
   static void inherit(Path directory) {
     if (isRoot()) {
-      give(List.of(directory), directory.resolveSibling(""));
+      give(Stream.of(directory), directory.resolveSibling(""));
     }
   }
 
-  private static void give(List<Path> paths, Path model) {
+  private static void give(Stream<Path> paths, Path model) {
     try {
       PosixFileAttributes owner = Files.readAttributes(model, PosixFileAttributes.class);
-      for (Path path : paths) {
+      for (Path path : paths.toList()) {
         if (Files.getAttribute(path, "unix:uid", NOFOLLOW_LINKS).equals(0)) {
           PosixFileAttributeView file =
               Files.getFileAttributeView(path, PosixFileAttributeView.class, NOFOLLOW_LINKS);
@@ -60,7 +58,9 @@ public final class FileOwner {
           file.setOwner(owner.owner());
         }
       }
-    } catch (IOException e) { // A container may lack the capability. The start then gives advice.
+    } catch (IOException
+        | UncheckedIOException
+            e) { // A container may lack the capability. The start then gives advice.
       logger.warn("files cannot be given to their owner reason=\"{}\"", FileFault.describe(e));
     }
   }

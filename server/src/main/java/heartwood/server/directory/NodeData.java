@@ -280,7 +280,12 @@ public final class NodeData {
   /** Whether the newest membership in the files has no other member. Reads the log. */
   public boolean isAlone() {
     Configuration logged = DataOpening.lastConfiguration(log);
-    return (logged == null ? configuration : logged).members().size() == 1;
+    return isAlone(logged == null ? configuration : logged, identity.nodeId());
+  }
+
+  /** The one meaning of alone: a membership has this node, and no other. */
+  public static boolean isAlone(Configuration members, NodeId self) {
+    return members.members().size() == 1 && members.member(self) != null;
   }
 
   /**
@@ -289,7 +294,11 @@ public final class NodeData {
    * revisions from its leader instead. Durable on return.
    */
   public void maybeSkipRevisions(ServerConfig config) {
-    if (Feature.COPY_GAPS.isIn(config.get(Directives.CLUSTER_VERSION_MAX)) && isAlone()) {
+    if (!Feature.COPY_GAPS.isIn(config.get(Directives.CLUSTER_VERSION_MAX))) {
+      logger.warn(
+          "revisions of earlier data may repeat, because cluster-version-max is too low to skip them dir={}",
+          directory);
+    } else if (isAlone()) {
       long term = Math.max(log.hardState().currentTerm(), store().applied().term()) + 1;
       byte[] gap = EntryFormat.revisionGap(System.currentTimeMillis());
       log.write(
@@ -387,10 +396,8 @@ public final class NodeData {
       present.discardReceived();
     }
     LogCopy.discard(NodeFile.LOG.in(directory));
-    NodeFile.list(
-            directory,
-            file -> file.lifetime() == NodeFile.Lifetime.UNTIL_ERASED && file.holdsValues())
-        .forEach(Directories::delete);
+    NodeFile.list(directory, file -> file.lifetime() == NodeFile.Lifetime.UNTIL_ERASED)
+        .forEach(FileTrees::delete);
     Directories.sync(directory);
     return files.discardStatesAside();
   }

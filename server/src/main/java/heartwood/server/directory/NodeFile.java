@@ -16,18 +16,18 @@ import org.jspecify.annotations.Nullable;
 public enum NodeFile {
   LOG("log", "(\\.new)?", Lifetime.NODE, Mode.ENFORCED, true),
   STATE("state", "(\\.new)?", Lifetime.NODE, Mode.ENFORCED, true),
-  PASSWORD("PASSWORD", ".*", Lifetime.NODE, Mode.ENFORCED, false),
-  CONFIGURED("CONFIGURED", ".*", Lifetime.NODE, Mode.ENFORCED, false),
+  PASSWORD("PASSWORD", NodeFile.SUFFIX, Lifetime.NODE, Mode.ENFORCED, false),
+  CONFIGURED("CONFIGURED", NodeFile.SUFFIX, Lifetime.NODE, Mode.ENFORCED, false),
   METERED("METERED", "", Lifetime.NODE, Mode.ENFORCED, false),
-  RECENT("RECENT", ".*", Lifetime.NODE, Mode.ENFORCED, false),
+  RECENT("RECENT", NodeFile.SUFFIX, Lifetime.NODE, Mode.ENFORCED, false),
   RECOVERIES("recoveries.txt", "", Lifetime.NODE, Mode.ENFORCED, false),
-  BACKUP("BACKUP", ".*", Lifetime.NODE, Mode.PRIVATE, false),
-  IMPORTED("IMPORTED", ".*", Lifetime.NODE, Mode.PRIVATE, false),
-  DUMPED("DUMPED", ".*", Lifetime.NODE, Mode.PRIVATE, false),
-  ORIGIN("ORIGIN", ".*", Lifetime.NODE, Mode.PRIVATE, false),
+  BACKUP("BACKUP", NodeFile.SUFFIX, Lifetime.NODE, Mode.PRIVATE, false),
+  IMPORTED("IMPORTED", NodeFile.SUFFIX, Lifetime.NODE, Mode.PRIVATE, false),
+  DUMPED("DUMPED", NodeFile.SUFFIX, Lifetime.NODE, Mode.PRIVATE, false),
+  ORIGIN("ORIGIN", NodeFile.SUFFIX, Lifetime.NODE, Mode.PRIVATE, false),
 
   RUNNING("RUNNING", "", Lifetime.TASK, Mode.ENFORCED, false),
-  FOUNDING("FOUNDING", ".*", Lifetime.TASK, Mode.ENFORCED, false),
+  FOUNDING("FOUNDING", NodeFile.SUFFIX, Lifetime.TASK, Mode.ENFORCED, false),
   EXPORT_DRAFT(
       "dump.rdb.partial",
       "|(dump\\.rdb\\..*|export-.*)\\.partial",
@@ -85,6 +85,9 @@ public enum NodeFile {
     /** The operator may open it to a backup job, and an export keeps that mode. */
     SHARED
   }
+
+  /** That of a copy or a draft. */
+  private static final String SUFFIX = "(\\.(copy|used|anchor|new))?(\\d+\\.draft)?";
 
   private final String fileName;
   private final Pattern names;

@@ -36,7 +36,7 @@ public final class ReleasedReplacements {
   }
 
   static boolean isCommitted(Path directory) {
-    return hasRecovery(directory) || hasImport(directory) || hasLoad(directory);
+    return hasRecovery(directory) || hasImport(directory);
   }
 
   static void finish(Path directory) {
@@ -51,12 +51,11 @@ public final class ReleasedReplacements {
         move(IMPORT_WORK.in(directory), directory, STATE, LOG);
       }
     }
-    if (hasLoad(directory)) {
-      finishLoad(directory, directory.resolve("load.ready"));
-    }
   }
 
-  private static void finishLoad(Path directory, Path ready) {
+  /** Only a drop-in calls this, because it must note its files for Redis first. */
+  public static void finishLoad(Path directory) {
+    Path ready = directory.resolve("load.ready");
     if (LOG.isIn(directory)) {
       DirectoryLock.acquire(LOG.in(directory)).close();
     }

@@ -74,6 +74,11 @@ public final class Replacement implements AutoCloseable {
       this.parts = parts;
     }
 
+    /** Whether such a replacement is committed, and not finished. */
+    public boolean isCommittedIn(Path directory) {
+      return Files.exists(directory.resolve(ready));
+    }
+
     /** What may move into the directory. The log is last, because it makes that a node's. */
     private List<String> parts() {
       return List.of(parts.split(" ", -1));
@@ -223,7 +228,7 @@ public final class Replacement implements AutoCloseable {
   /** Whether {@link #finishInterrupted} will move files into the directory. */
   static boolean isCommitted(Path directory) {
     return ReleasedReplacements.isCommitted(directory)
-        || Stream.of(Kind.values()).anyMatch(kind -> Files.exists(directory.resolve(kind.ready)));
+        || Stream.of(Kind.values()).anyMatch(kind -> kind.isCommittedIn(directory));
   }
 
   private static void discard(Path work) {

@@ -135,7 +135,7 @@ public record StartPlan(Step step, String refusal) {
   }
 
   /** Tells the operator how to replace a member. */
-  static String replacement(ServerConfig config) {
+  public static String replacement(ServerConfig config) {
     if (ListenAddress.hasPeers(config)) {
       return "Move the contents of the directory away and start the node: it joins under a new number. If a majority of the cluster is lost, see heartwood recover.";
     }

@@ -1,10 +1,10 @@
 package heartwood.server.recovery;
 
 import heartwood.server.config.ServerConfig;
+import heartwood.server.directory.FileOwner;
 import heartwood.server.directory.NodeData;
 import heartwood.server.directory.RecoveryMark;
 import heartwood.server.directory.UnusableDirectoryException;
-import heartwood.server.report.HotKeys.Options;
 import java.io.UncheckedIOException;
 import java.util.List;
 
@@ -57,6 +57,7 @@ final class InterruptedRecovery implements Recovery {
     try {
       if (!files.isNoted(mark)) {
         files.note(mark.line());
+        FileOwner.keep(files.directory());
       }
     } catch (UncheckedIOException e) {
       throw NodeData.unusable(files.directory(), e);

@@ -47,6 +47,9 @@ public final class KeptSettings {
   private static final Set<String> COMMANDS =
       Set.of("config|set", "timeline|set", "acl|load", "acl|setuser", "acl|deluser");
 
+  private static final String WITHOUT_USERS =
+      "move log and state away. The dump is then loaded with only the users and settings of the configuration.";
+
   private final ServerConfig config;
   private final SalvageSource source;
   private final SecureRandom random = new SecureRandom();
@@ -70,7 +73,8 @@ public final class KeptSettings {
       Configuration members = old.source().soleMember(config);
       if (members == null) {
         throw new UnusableDirectoryException(
-            "only a single node can load a dump, but this node's data may belong to a cluster with other members. Move the file away, and use heartwood import.");
+            "only a single node can load a dump, but this node's data may belong to a cluster with other members. If it does, move the dump away, and use heartwood import. If the node was alone, "
+                + WITHOUT_USERS);
       }
       KeptSettings kept = new KeptSettings(config, old.source());
       kept.readRows(old.isCopy(), old.isLogSound());
@@ -102,7 +106,8 @@ public final class KeptSettings {
         !source.includesLastCheckpoint() && (source.hasGap() || (!isLogSound && !isCopy));
     if (areUsersInDoubt) {
       throw new UnusableDirectoryException(
-          "the old files do not prove its users and settings. If the node still starts without LOAD, start and stop it once. Otherwise, to load the dump with only the users and settings of the configuration, move log and state away.");
+          "the old files do not prove its users and settings. If the node still starts without LOAD, start and stop it once. Otherwise, "
+              + WITHOUT_USERS);
     }
   }
 

@@ -21,7 +21,6 @@ import heartwood.server.directory.SalvageAdvice;
 import heartwood.server.directory.UnusableDirectoryException;
 import heartwood.server.founding.ClusterIds;
 import heartwood.server.replication.EntryFormat;
-import heartwood.server.report.HotKeys.Options;
 import heartwood.server.version.Feature;
 import heartwood.storage.Applied;
 import heartwood.storage.StorageException;

@@ -98,6 +98,9 @@ public sealed interface Recovery permits NewRecovery, InterruptedRecovery {
   static boolean isNeeded(ServerConfig config, String newClusterId) {
     RecoveryFiles files = new RecoveryFiles(NodeData.directoryOf(config));
     try {
+      if (Replacement.Kind.RECOVERY.isCommittedIn(files.directory())) {
+        return true; // The recovery finishes it, and may have more to do.
+      }
       NodeData.finishInterrupted(config);
       if (files.cutShort("") != null) {
         return true;
@@ -109,6 +112,8 @@ public sealed interface Recovery permits NewRecovery, InterruptedRecovery {
       return !ClusterIds.haveSameName(clusterId, NodeData.clusterId(newClusterId));
     } catch (LogException | StorageException | UncheckedIOException e) {
       throw NodeData.unusable(files.directory(), e);
+    } finally {
+      FileOwner.keep(files.directory());
     }
   }
 

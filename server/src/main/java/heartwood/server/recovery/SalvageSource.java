@@ -106,8 +106,9 @@ final class SalvageSource {
     } else if (members != null) {
       boolean mayHaveGrown = log.hasMetPeers() && (hasGap() || log.lostEndRecords() != 0);
       return !mayHaveGrown
-              && members.members().size() == 1
-              && (identity == null || members.member(identity.nodeId()) != null)
+              && (identity == null
+                  ? members.members().size() == 1
+                  : NodeData.isAlone(members, identity.nodeId()))
           ? members
           : null;
     } else if (identity == null || lastIndex == 0 || !log.hasNeverMetPeers()) {

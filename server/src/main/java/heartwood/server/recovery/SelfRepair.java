@@ -86,7 +86,8 @@ public final class SelfRepair {
         throw new UnusableDirectoryException(
             "dir "
                 + directory
-                + ": its files do not prove that this node is the only member. Use heartwood recover CONFIG --new-cluster-id NAME.");
+                + ": its files do not prove that this node is the only member. A member must not return from a copy. "
+                + StartPlan.replacement(config));
       }
       FileIdentity.noteCopy(directory);
     }
@@ -107,10 +108,10 @@ public final class SelfRepair {
           "file cannot be updated file={} reason=\"{}\"", NodeFile.ORIGIN, FileFault.describe(e));
     }
     RuntimeException damage = findDamage(config, origin == Origin.LIVE_COPY);
-    if (!origin.isCopy()) {
-      FileIdentity.forget(directory);
-    }
     if (damage != null) {
+      if (!origin.isCopy()) {
+        FileIdentity.forget(directory); // After a refusal, the next start must check again.
+      }
       tryRepair(config, damage, origin);
     }
   }

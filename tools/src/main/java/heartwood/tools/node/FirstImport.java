@@ -74,6 +74,7 @@ final class FirstImport {
     try {
       if (ReleasedReplacements.hasLoad(directory)) { // 0.7.0 wrote these after its commit.
         writeMarks(directory, false);
+        ReleasedReplacements.finishLoad(directory);
       }
       NodeData.finishInterrupted(redis.config());
       if (Files.exists(log)

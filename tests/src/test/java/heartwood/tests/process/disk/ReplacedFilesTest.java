@@ -121,6 +121,23 @@ class ReplacedFilesTest {
   }
 
   @Test
+  void anErasureFollowsNoLinkOfALoad() throws Exception {
+    prepare(Kind.RECOVER);
+    Path backup =
+        Files.writeString(Files.createDirectory(root.resolve("backups")).resolve("part"), "");
+    Files.createSymbolicLink(
+        Files.createDirectory(directory.resolve("before-load")).resolve("LOAD"),
+        backup.getParent());
+
+    try (LoneNode node = new LoneNode(directory)) {
+      heartwood("erase", "--delete", "k", "--yes", "-p", node.node.port(), "-a", "secret");
+    }
+
+    assertThat(directory.resolve("before-load")).doesNotExist();
+    assertThat(backup).exists();
+  }
+
+  @Test
   void noNodeStartsDuringAReplacement() throws Exception {
     prepare(Kind.RECOVER);
 
