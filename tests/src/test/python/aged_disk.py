@@ -14,7 +14,7 @@ from pathlib import Path
 
 import redis
 
-from rig import HOST, Rig, require, require_linux, run
+from rig import Rig, require, require_linux, run
 from rig.builds import LAST_RELEASE, launcher_of
 from rig.cluster import three_members
 from rig.servers import Node, retry
@@ -44,6 +44,7 @@ def aged(rig: Rig, options: argparse.Namespace) -> None:
 
 
 def upgraded(rig: Rig, options: argparse.Namespace) -> None:
+    rig.allow_errors("files for Redis are outdated", of="upgraded")  # The release has left no space for them.
     age_and_repair(drop_in(rig, "upgraded", "--appendonly", "yes"), options, [*launcher_of(LAST_RELEASE), "redis-server"])
 
 
@@ -55,11 +56,12 @@ def age_and_repair(node: Node, options: argparse.Namespace, first_program: list[
         write(node, count, count * VALUE_BYTES, "live")
         write(node, 20, options.traffic * MB, may_wait=bool(first_program))
         assert node.info("history_limited_by") == "disk"
-        span, values = node.info("history_written_bytes"), node.call("MGET", "live:0", f"live:{count - 1}", "key:0")
+        span, values = settled_span(node), node.call("MGET", "live:0", f"live:{count - 1}", "key:0")
         node.process.stop()
 
     def start(what: str) -> None:
-        node.start()
+        if node.process.poll() is not None:
+            node.start()
         node.await_reply()
         assert node.call("MGET", "live:0", f"live:{count - 1}", "key:0") == values and node.call("DBSIZE") >= count + 20
         free, history = shutil.disk_usage(node.directory).free, node.info("history_bytes")
@@ -68,15 +70,11 @@ def age_and_repair(node: Node, options: argparse.Namespace, first_program: list[
     with mounted(node, copy_of(image)):
         start("before SAVE")
         node.await_version()
-        time.sleep(3)  # The leader measures its disk once a second.
-        assert node.info("history_written_bytes") >= span * 0.99, "the start has dropped history"
-        try:
-            node.call("SAVE")
-        except redis.ResponseError as error:
-            assert first_program and "History takes" in str(error), error
-            follow(node, str(error), "-p", node.port)
-            node.call("SAVE")
-        assert first_program or node.info("aof_last_bgrewrite_status") == "ok"
+        assert (kept := settled_span(node)) >= span * 0.99, f"the start has left {kept} of {span} bytes of history"
+        if failure := try_save(node):
+            assert first_program and "History takes" in failure, failure
+            follow(node, failure, "-p", node.port)
+            assert not try_save(node)
         node.process.stop()
         dump = shutil.copy(node.directory / "dump.rdb", image.with_suffix(".rdb"))
     with mounted(node, copy_of(image)):
@@ -90,16 +88,51 @@ def age_and_repair(node: Node, options: argparse.Namespace, first_program: list[
     with mounted(node, copy_of(image)):
         (node.directory / "dump.rdb").unlink(missing_ok=True)
         shutil.copy(dump, node.directory / "LOAD")
+        if refusal := try_start(node):
+            assert "History takes" in refusal and "delete the old files" in refusal, refusal
+            follow(node, refusal, "--yes")
+            for folder in node.directory.glob("before-salvage*"):
+                shutil.rmtree(folder)
         start("after LOAD")
         assert not (node.directory / "LOAD").exists()
+        if failure := try_save(node):
+            shutil.rmtree(re.findall(r"delete (\S+before-load)", failure)[0])
+            assert not try_save(node)
         node.process.stop()
     with mounted(node, image):
         damage(next(node.directory.glob("state/*/data.mdb")))
         (node.directory / "RUNNING").write_text("1 failed")  # In place of a scrub.
-        refusal = subprocess.run([*node.program, "--bind", HOST, "--dir", str(node.directory), *map(str, node.flags)], capture_output=True, text=True, timeout=600, check=False)
-        follow(node, refusal.stdout + refusal.stderr, "--yes")
+        follow(node, try_start(node), "--yes")
+        for folder in node.directory.glob("before-salvage*"):  # As the salvage advises.
+            shutil.rmtree(folder)
         start("after the salvage")
+        assert not try_save(node)
         node.process.stop()
+
+
+def try_start(node: Node) -> str:
+    """Returns what a node prints that refuses to start."""
+    node.rig.clear_logs(node.name)
+    node.start()
+    node.process.is_watched = False
+    node.rig.until("the start", lambda: node.process.poll() is not None or node.accepts("EXISTS", "any"), seconds=600)
+    return "" if node.process.poll() is None else node.process.log.read_text()
+
+
+def try_save(node: Node) -> str:
+    """Returns the last logged error if SAVE, or its copy to the append-only file, fails."""
+    if node.accepts("SAVE") and node.info("aof_last_bgrewrite_status") == "ok":
+        return ""
+    return str(node.rig.until("the error", lambda: re.findall(r'export failed .* error="(.*)"', node.process.log.read_text()))[-1])
+
+
+def settled_span(node: Node) -> int:
+    """The written bytes of history, once the leader has stopped cutting it. It measures its disk once a second."""
+    last, span = -1, node.info("history_written_bytes")
+    while span != last:
+        time.sleep(4)
+        last, span = span, node.info("history_written_bytes")
+    return int(span)
 
 
 def damage(state: Path) -> None:
@@ -228,7 +261,7 @@ def write(node: Node, count: int, total_bytes: int, prefix: str = "key", rate: i
     with node.client() as client:
         for number in range(total_bytes // VALUE_BYTES // 10 + 1):
             time.sleep(max(0.0, began + number * 10 * VALUE_BYTES / (rate * MB) - time.monotonic()))
-            values = {f"{prefix}:{(10 * number + i) % count}": os.urandom(VALUE_BYTES) for i in range(10)}
+            values: dict[str | bytes, bytes] = {f"{prefix}:{(10 * number + i) % count}": os.urandom(VALUE_BYTES) for i in range(10)}
             if may_wait:
                 retry(node.rig, "a write", lambda: client.mset(values))
             else:

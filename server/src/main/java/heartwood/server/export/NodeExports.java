@@ -15,6 +15,7 @@ import heartwood.server.command.Connection;
 import heartwood.server.command.RawOutput;
 import heartwood.server.command.script.ScriptThread;
 import heartwood.server.directory.DiskSpace;
+import heartwood.server.directory.NodeFile;
 import heartwood.server.directory.RedisFiles;
 import heartwood.server.directory.StateFiles;
 import heartwood.server.local.Exports;
@@ -33,6 +34,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Clock;
+import java.util.List;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -60,6 +62,7 @@ public final class NodeExports implements Exports, AutoCloseable {
   private static final int MARKED_BYTES = 32;
 
   private final Path directory;
+  private final Supplier<String> advice;
   private final Clock clock;
   private final Consumer<Throwable> onDamage;
   final Staging.Parts parts;
@@ -88,11 +91,12 @@ public final class NodeExports implements Exports, AutoCloseable {
       StateFiles files,
       Consumer<Throwable> onDamage) {
     this.directory = directory;
+    this.advice = advice;
     this.clock = clock;
     this.onDamage = onDamage;
     parts =
         new Staging.Parts(
-            state, apply, disk, advice, version, new Semaphore(1, true), () -> isStopping, files);
+            state, apply, disk, version, new Semaphore(1, true), () -> isStopping, files);
     lastSaveMillis = clock.millis();
     Directories.delete(directory.resolve(PARTIAL_FILE)); // A crash may have left it.
   }
@@ -240,6 +244,8 @@ public final class NodeExports implements Exports, AutoCloseable {
       error = e.reply();
       if (error.equals(Staging.STOPPING)) {
         return error;
+      } else if (error.equals(Staging.FULL)) { // By now, the partial file takes no space.
+        error += ". " + spaceAdvice();
       }
     } catch (StorageException.Corrupt damage) {
       onDamage.accept(damage);
@@ -252,6 +258,16 @@ public final class NodeExports implements Exports, AutoCloseable {
     }
     logger.warn("export failed kind={} error=\"{}\"", kind, error.replaceAll("\".*\"", "…"));
     return error;
+  }
+
+  /** The old files of a load or a repair may have all history, and go before the node's own. */
+  private String spaceAdvice() {
+    Set<NodeFile> kinds =
+        Set.of(NodeFile.BEFORE_LOAD, NodeFile.BEFORE_SALVAGE, NodeFile.BEFORE_REBUILD);
+    List<Path> old = NodeFile.list(directory, kinds::contains);
+    return old.isEmpty()
+        ? advice.get()
+        : "If you no longer need the former data and its history, delete " + old.get(0);
   }
 
   private void start(String name, Runnable work) {

@@ -30,7 +30,6 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -46,7 +45,6 @@ final class Staging {
    * The parts of the node that exports use. All are thread-safe.
    *
    * @param apply the apply thread
-   * @param advice how to get disk space back
    * @param turn held while a snapshot is open, since each may keep two overlays in memory
    * @param isStopping whether the node is stopping
    */
@@ -54,16 +52,16 @@ final class Staging {
       ReplicatedKeyspace state,
       Executor apply,
       DiskSpace disk,
-      Supplier<String> advice,
       String version,
       Semaphore turn,
       BooleanSupplier isStopping,
       StateFiles files) {
     Parts with(BooleanSupplier isCancelled) {
-      return new Parts(state, apply, disk, advice, version, turn, isCancelled, files);
+      return new Parts(state, apply, disk, version, turn, isCancelled, files);
     }
   }
 
+  static final String FULL = "MISCONF this node's disk is too full for a copy of the data";
   static final String STOPPING = "ERR the node is stopping";
 
   private static final long POLL_MILLIS = 10;
@@ -187,8 +185,7 @@ final class Staging {
     try {
       return parts.disk().reserve(path, bytes, writtenBytes);
     } catch (StorageException.Full full) {
-      throw new CommandException(
-          "MISCONF this node's disk is too full for a copy of the data. " + parts.advice().get());
+      throw new CommandException(FULL);
     }
   }
 
