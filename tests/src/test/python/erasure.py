@@ -3,7 +3,7 @@ import itertools
 from collections.abc import Iterable, Sequence
 
 from rig import HOST, Rig, run
-from rig.builds import launcher_of
+from rig.builds import RELEASE_0_6, launcher_of
 from rig.servers import Node, encode, start_server
 
 BATCH = 1000
@@ -54,7 +54,7 @@ def erase_many(rig: Rig, count: int) -> None:
 
 
 def open_old_purges(rig: Rig) -> None:
-    node = start_server(rig, "old", program=server_of("2g", launcher_of("cd3cf22c")))
+    node = start_server(rig, "old", program=server_of("2g", launcher_of(RELEASE_0_6)))
     node.await_version()
     send_all(node, (["HSET", f"{n:0385}", "mail", MARKER] for n in range(OLD_PURGES)))
     send_all(node, (["TIMELINE", "PURGE", f"{n:0385}"] for n in range(OLD_PURGES)))

@@ -9,6 +9,7 @@ from pathlib import Path
 from rig import ROOT, Failed, Skipped, require, run
 
 LAST_RELEASE = "6bc00cbd"  # 0.7.0
+RELEASE_0_6 = "cd3cf22c"  # Its history ignores the disk, and its drop-in keeps no files for Redis.
 BUILD_HELP = "a commit, or the path of a heartwood command"
 JAVA = os.path.join(os.environ["JAVA_HOME"], "bin/java") if os.environ.get("JAVA_HOME") else "java"
 
