@@ -53,6 +53,21 @@ class BatchingTest {
     assertThat(times).isSorted().doesNotHaveDuplicates();
   }
 
+  /** The clock stands still, so only the stored time lets a restarted node agree. */
+  @Test
+  void aNodeThatRestartsFromItsCheckpointGoesOnFromTheLastTime() {
+    Twins twins = new Twins(ClusterVersion.LATEST);
+    for (int i = 0; i < 3; i++) {
+      twins.send(Collections.nCopies(2, List.of(LOGGED_TIME.split(" ", -1))));
+    }
+
+    twins.requireEqual(
+        twin -> {
+          twin.store.checkpoint();
+          twin.restart();
+        });
+  }
+
   @Test
   void timeStandsStillWithinATransaction() {
     long now = rig.clockMillis * 1000;
