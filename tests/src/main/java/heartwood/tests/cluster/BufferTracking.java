@@ -2,6 +2,7 @@ package heartwood.tests.cluster;
 
 import heartwood.testsupport.OpenBuffers;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.util.ResourceLeakDetector;
 import io.netty.util.ResourceLeakDetectorFactory;
 import io.netty.util.ResourceLeakTracker;
@@ -36,8 +37,16 @@ final class BufferTracking extends ResourceLeakDetectorFactory {
 
     @Override
     public @Nullable ResourceLeakTracker<T> track(T buffer) {
-      Runnable onRelease = isExempt() ? null : OpenBuffers.track(buffer);
+      Runnable onRelease = isExempt() || isConstant(buffer) ? null : OpenBuffers.track(buffer);
       return onRelease == null ? null : new Tracker<>(onRelease);
+    }
+
+    /** Netty's codecs keep unpooled buffers in static fields, for the life of the JVM. */
+    private static boolean isConstant(Object buffer) {
+      return buffer instanceof ByteBuf bytes
+          && bytes.alloc() instanceof UnpooledByteBufAllocator
+          && StackWalker.getInstance()
+              .walk(frames -> frames.anyMatch(frame -> frame.getMethodName().equals("<clinit>")));
     }
 
     /**

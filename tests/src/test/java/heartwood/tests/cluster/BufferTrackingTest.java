@@ -3,7 +3,9 @@ package heartwood.tests.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.testsupport.OpenBuffers;
+import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.Unpooled;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
@@ -32,6 +34,19 @@ class BufferTrackingTest {
 
     assertThat(OpenBuffers.takeLeaks())
         .contains("never released: 1\nBufferTrackingTest.aLeakInsideANodeNamesTheTestThatRanIt");
+  }
+
+  @Test
+  void aConstantThatAnEndedThreadHasInitializedIsNoLeak() throws InterruptedException {
+    Thread first = new Thread(() -> Constants.BYTES.clear());
+    first.start();
+    first.join();
+
+    assertThat(OpenBuffers.takeLeaks()).isEmpty();
+  }
+
+  private static final class Constants {
+    static final ByteBuf BYTES = Unpooled.directBuffer(1);
   }
 
   @Test
