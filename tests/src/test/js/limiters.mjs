@@ -1,7 +1,7 @@
 // Sends requests through published limiters and locks, and prints how many each one admits.
 // Each allows LIMIT, and refills too slowly to matter.
 //
-//   node limiters.mjs PORT-OR-SOCKET LIMIT REQUESTS IN-FLIGHT...
+//   node limiters.mjs PORT-OR-SOCKET LIMIT IN-FLIGHT...
 import { createRequire } from 'node:module';
 import { SlidingWindowRateLimiter } from 'sliding-window-rate-limiter';
 
@@ -15,7 +15,7 @@ const Redlock = require('redlock');
 
 const DAY_MILLIS = 86_400_000;
 const [address, ...numbers] = process.argv.slice(2);
-const [limit, requests, ...flights] = numbers.map(Number);
+const [limit, ...flights] = numbers.map(Number);
 const redis = new Redis({
   ...(address.startsWith('/') ? { path: address } : { host: '127.0.0.1', port: Number(address) }),
   retryStrategy: () => null,
@@ -33,7 +33,7 @@ redlock.on('clientError', (/** @type {Error} */ error) => {
   throw error;
 });
 
-/** @type {Record<string, (key: string, number: number) => Promise<boolean>>} */
+/** @type {Record<string, (key: string, progress: number) => Promise<boolean>>} */
 const libraries = {
   'sliding-window-rate-limiter': async (key) => 'token' in (await window.reserve(key, limit)),
   'redis-bucket': async (key) => (await leaky(key)).allow,
@@ -51,8 +51,8 @@ const libraries = {
       retryInterval: 0,
     }).tryAcquire(),
   // LIMIT locks, for each of which several consecutive requests compete.
-  redlock: (key, number) =>
-    redlock.lock(`${key}:${Math.floor((number * limit) / requests)}`, DAY_MILLIS).then(
+  redlock: (key, progress) =>
+    redlock.lock(`${key}:${Math.floor(progress * limit)}`, DAY_MILLIS).then(
       () => true,
       (/** @type {Error} */ error) => (error.name === 'LockError' ? false : Promise.reject(error)),
     ),
@@ -61,11 +61,12 @@ const libraries = {
 for (const [name, admits] of Object.entries(libraries)) {
   for (const inFlight of flights) {
     const key = `${name}:${inFlight}`;
+    const requests = Math.max(2 * limit, inFlight);
     let sent = 0;
     let admitted = 0;
     const worker = async () => {
       while (sent < requests) {
-        if (await admits(key, sent++)) {
+        if (await admits(key, sent++ / requests)) {
           admitted++;
         }
       }

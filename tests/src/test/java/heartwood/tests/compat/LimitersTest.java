@@ -12,7 +12,6 @@ import org.junit.jupiter.api.Test;
 @Tag("long")
 class LimitersTest {
   private static final int LIMIT = 100;
-  private static final int REQUESTS = 1000;
   private static final int LIBRARIES = 6;
 
   @Test
@@ -40,7 +39,7 @@ class LimitersTest {
   }
 
   private static void requireExactLimits(Object address) {
-    assertThat(NodeScript.run("limiters.mjs", address, LIMIT, REQUESTS, 1, 20, 1000).lines())
+    assertThat(NodeScript.run("limiters.mjs", address, LIMIT, 1, 20, 1000).lines())
         .hasSize(3 * LIBRARIES)
         .allMatch(line -> line.endsWith(" admitted=" + LIMIT));
   }
