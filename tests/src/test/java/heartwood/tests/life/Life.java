@@ -92,7 +92,11 @@ final class Life implements AutoCloseable {
   }
 
   void live(List<Step> steps) {
-    NodeLogs.copyTo(this::onLogLine, () -> run(steps));
+    try {
+      NodeLogs.copyTo(this::onLogLine, () -> run(steps));
+    } finally {
+      diary.accept(volume.sh("echo kilobytes: $(du -skL * 2>&1)"));
+    }
     assertThat(errors).as("logged errors").isEmpty();
   }
 
