@@ -190,6 +190,9 @@ final class Operator {
     remove("log state");
     volume.links.clear();
     oracle.logins = Set.of(Oracle.ANYONE);
+    if (service.settings.containsKey("cluster-version-max")) {
+      oracle.highestRevision = 0; // Only version 9 can skip revisions without the old files.
+    }
   }
 
   private void removeDumps(String names) {
