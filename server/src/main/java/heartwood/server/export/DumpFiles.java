@@ -152,7 +152,9 @@ public final class DumpFiles {
     Stream<Path> files =
         Stream.of(partial, redis.rdbFile(), redis.singleAppendOnlyFile(), baseOf(redis));
     return new Dumps(
-        redis.isAppendOnly() ? 3 : 2, files.mapToLong(file -> file.toFile().length()).sum());
+        redis.isAppendOnly() ? 3 : 2,
+        files.mapToLong(file -> file.toFile().length()).sum(),
+        DiskAccount.marginBytes(redis.directory()));
   }
 
   /** For advice to load a file or folder: a sentence with its time and that of the node's data. */

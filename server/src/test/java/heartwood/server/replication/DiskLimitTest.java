@@ -210,9 +210,9 @@ class DiskLimitTest {
   }
 
   @Test
-  void historyLeavesSpaceForDumps() {
+  void historyLeavesSpaceForDumpsAndTheirMargin() {
     liveBytes = DISK / 10;
-    dumps = new Dumps(3, 0);
+    dumps = new Dumps(2, 0, DISK);
 
     overwrite(100);
 
@@ -225,7 +225,7 @@ class DiskLimitTest {
     overwrite(100);
     long before = historyBytes();
 
-    dumps = new Dumps(3, 0);
+    dumps = new Dumps(3, 0, 0);
     pass(600);
     assertThat(historyBytes()).isEqualTo(before);
 

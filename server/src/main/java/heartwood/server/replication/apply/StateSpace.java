@@ -24,9 +24,10 @@ public record StateSpace(
    *
    * @param count how many copies of the live data exist during an export
    * @param presentBytes what they take now
+   * @param marginBytes an export also leaves its own size free, up to this
    */
-  public record Dumps(int count, long presentBytes) {
-    public static final Dumps NONE = new Dumps(0, 0);
+  public record Dumps(int count, long presentBytes, long marginBytes) {
+    public static final Dumps NONE = new Dumps(0, 0, 0);
   }
 
   public StateSpace(long tableBytes, long maxBytes, long marginBytes, boolean hasReserve) {
@@ -39,7 +40,8 @@ public record StateSpace(
 
   /** What history leaves below the target. It keeps a quarter, because the dumps may never fit. */
   long dumpBytes(long liveBytes) {
-    long wantedBytes = dumps.count * liveBytes - dumps.presentBytes;
+    long wantedBytes =
+        dumps.count * liveBytes + Math.min(liveBytes, dumps.marginBytes) - dumps.presentBytes;
     return Math.max(0, Math.min(wantedBytes, (targetBytes() - liveBytes) / 4 * 3));
   }
 }
