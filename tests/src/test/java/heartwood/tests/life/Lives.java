@@ -118,6 +118,7 @@ public final class Lives {
     try (ScratchDirectory home = ScratchDirectory.create("life");
         Life life = new Life(seed, home.path(), lastRelease, diary::add)) {
       life.live(plan);
+      System.out.println("passed: seed " + seed);
       return true;
     } catch (RuntimeException | AssertionError e) {
       List<String> events = List.copyOf(diary);
