@@ -161,13 +161,13 @@ public final class StateDefrag implements AutoCloseable {
 
   /**
    * A small copy is the way out of a full disk, and ends before much is written. It must give the
-   * account's margin back, and leave as much free as it takes.
+   * account's margin back, and leave half as much free as it takes.
    */
   private long maxWayOutBytes() {
     long marginBytes = files.marginBytes();
     long spareBytes = files.spareBytes(0);
     return Math.min(
-        files.usedBytes() - marginBytes, Math.min(spareBytes, (spareBytes + marginBytes) / 2));
+        files.usedBytes() - marginBytes, Math.min(spareBytes, (spareBytes + marginBytes) / 3 * 2));
   }
 
   private long maxCopyBytes() {
