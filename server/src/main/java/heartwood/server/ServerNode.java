@@ -266,8 +266,8 @@ public final class ServerNode implements AutoCloseable {
     }
     ConfiguredUsers.warnOfDifferences(
         core.config.current(), users.configuredUsers(), core.engine.logins());
-    observability.status.onServing();
     core.network.listen(core.self, core.config.current());
+    observability.status.onServing();
     password.onStarted();
     access.check(Runnable::run);
     reportRewrittenFiles();

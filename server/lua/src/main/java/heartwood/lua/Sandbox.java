@@ -83,7 +83,7 @@ public final class Sandbox {
    *
    * @param seed the seed for {@code math.random}; Redis uses 0
    */
-  public LuaState start(Meter meter, int seed) {
+  public LuaState start(Meter meter, long seed) {
     LuaTable own = globals.copy();
     own.set("_G", own);
     own.makeReadOnly();

@@ -201,6 +201,9 @@ public final class StateDefrag implements AutoCloseable {
   /** Lets old history give way until a copy fits. It keeps all history if that would not help. */
   void shortenHistory(DefragProgress progress) {
     checkpoint(progress);
+    if (maxShortenedBytes == Long.MAX_VALUE && files.dataBytes() <= maxCopyBytes()) {
+      return;
+    }
     long leastBytes = Long.MAX_VALUE;
     long shrunkNanos = 0;
     while (true) {

@@ -71,7 +71,8 @@ public record FreeSpace(
       return maxBytes < MemoryBounds.MAX_COMMAND_BYTES
               && write.mayAddData()
               && queuedBytes + CommandBatch.commandBytes(request) > maxBytes
-          ? "MISCONF The leader's disk is too full for a command of this size. It was not executed."
+          ? "MISCONF The leader's disk is too full for a command of this size. It was not executed. Send at most %d bytes at once, or free disk space."
+              .formatted(maxBytes)
           : null;
     }
     if (write.mayAddData()) {

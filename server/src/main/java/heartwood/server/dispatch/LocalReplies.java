@@ -15,6 +15,7 @@ import heartwood.server.report.CommandMeter;
 import heartwood.server.report.CommandObserver;
 import heartwood.server.report.Refusal;
 import java.util.Arrays;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,6 +23,8 @@ import org.jspecify.annotations.Nullable;
  * connection. Each waits for its turn in the client's {@link ReplyQueue}. Confined to the loop.
  */
 public final class LocalReplies {
+  private static final Pattern BEFORE_LOGIN = Pattern.compile("ping|command|client");
+
   private static final int OK_BYTES = "+OK\r\n".length();
 
   private final ReplyScratch scratch;
@@ -145,8 +148,10 @@ public final class LocalReplies {
       return Outcome.AWAITS_REPLIES;
     }
     observer.rejected(spec, message);
-    // Probes and handshakes also send commands before a login, but none on data.
-    if (message.equals(ErrorReplies.NO_AUTH) && spec != null && (spec.isRead() || spec.isWrite())) {
+    // Probes and handshakes send these before a login, and then go on.
+    if (message.equals(ErrorReplies.NO_AUTH)
+        && spec != null
+        && !BEFORE_LOGIN.matcher(spec.name()).lookingAt()) {
       observer.incidents().refusals().add(Refusal.NOAUTH, client.address(), null, "");
     }
     client

@@ -13,6 +13,7 @@ import heartwood.server.command.data.DataType;
 import heartwood.server.command.script.LibraryPortability;
 import heartwood.server.keyspace.KeyEntry;
 import heartwood.server.keyspace.Keyspace;
+import heartwood.server.keyspace.history.ScalarType;
 import heartwood.server.keyspace.script.FunctionLibraries;
 import heartwood.server.local.Exports;
 import heartwood.server.search.index.Catalog;
@@ -62,6 +63,7 @@ final class RdbExport {
   private final List<String> warnings = new ArrayList<>();
 
   private long doneKeys;
+  private long doneElements;
   private long totalKeys;
   private boolean hasMissingChunk;
 
@@ -142,6 +144,10 @@ final class RdbExport {
     return doneKeys;
   }
 
+  long doneElements() {
+    return doneElements;
+  }
+
   /** Whether it has found less than the stored counts say. The writer compares the elements. */
   boolean mayLackRows() {
     return doneKeys != totalKeys || hasMissingChunk;
@@ -149,6 +155,7 @@ final class RdbExport {
 
   void write(OutputStream out, RdbFormat format, String version) {
     doneKeys = 0;
+    doneElements = 0;
     RdbWriter writer = RdbWriter.ofFile(out, format);
     writer.aux(MARK, version);
     writer.aux("heartwood-revision", Long.toString(keyspace.context().revision()));
@@ -175,6 +182,7 @@ final class RdbExport {
 
   private void write(int database, byte[] key, RdbWriter writer, RdbFormat format) {
     KeyEntry entry = keyspace.find(key);
+    doneElements += entry.type() instanceof ScalarType ? 0 : entry.size();
     boolean hasFieldExpiries = DataType.of(entry).hasFieldExpiries(keyspace, entry);
     if (hasFieldExpiries && !format.hasFieldExpiries()) {
       throw new NeedsNewerFormat(

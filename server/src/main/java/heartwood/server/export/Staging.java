@@ -75,7 +75,7 @@ final class Staging {
   /** A check of the current rows may read this much, or four times what was exported. */
   private static final long CHEAP_CHECK_BYTES = 8 << 20;
 
-  private static final int KEY_ROW_BYTES = 64;
+  private static final int ROW_BYTES = 64;
 
   private final Parts parts;
   private final Exports.Request request;
@@ -112,7 +112,7 @@ final class Staging {
     // Only the sums of whole tables prove that no row is missing. But deleted values can make the
     // table of current rows far larger than the data. The stored counts must then do, until the
     // next scrub.
-    long exportedBytes = file.size() + KEY_ROW_BYTES * done.doneKeys();
+    long exportedBytes = file.size() + ROW_BYTES * (done.doneKeys() + done.doneElements());
     if (!request.isCurrent() || done.mayLackRows()) {
       parts.files().check(this::check);
     } else if (parts.files().tableBytes() <= CHEAP_CHECK_BYTES + 4 * exportedBytes) {

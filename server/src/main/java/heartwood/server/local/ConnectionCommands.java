@@ -22,6 +22,8 @@ import heartwood.server.config.NetworkRules;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.Rights;
 import heartwood.server.report.AuditLog;
+import heartwood.server.report.Refusal;
+import heartwood.server.report.Refusals;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -34,8 +36,12 @@ final class ConnectionCommands {
   private final Logins logins;
   private final ClientRegistry clients;
 
+  /** Null on a simulated node. */
+  private @Nullable Refusals refusals;
+
   ConnectionCommands(NodeServices node) {
     this(node.logins(), node.clients(), () -> node.cluster().topology().leads());
+    refusals = node.controls().observer().incidents().refusals();
   }
 
   ConnectionCommands(Logins logins, ClientRegistry clients, BooleanSupplier leads) {
@@ -236,6 +242,9 @@ final class ConnectionCommands {
     Greeting greeting = Greeting.parse(args, state.version());
     String refusal = refusal(greeting, state);
     if (refusal != null) {
+      if (refusals != null && refusal.startsWith("NOAUTH")) {
+        refusals.add(Refusal.NOAUTH, connection.address(), null, "");
+      }
       reply.error(refusal);
       return;
     }

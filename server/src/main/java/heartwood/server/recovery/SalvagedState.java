@@ -187,6 +187,9 @@ final class SalvagedState {
                     Long.MAX_VALUE);
           }
           state.apply(entry);
+          if (state.hasSkipped()) { // The report lists the keys of the skipped commands.
+            state.replay().observe(doubts);
+          }
           if (!source.losesRows() && !state.hasSkipped() && source.contradicts(state.applied())) {
             report.onAllInDoubt("the log does not replay to the last checkpoint");
           }

@@ -16,13 +16,20 @@ import org.slf4j.LoggerFactory;
  * cannot, because all nodes run the command and none is slower than its peers. Thread-safe.
  *
  * <p>A client that retries such a command causes one blockage, not many short ones. So a blockage
- * ends only when two ticks in a row have not found the command of the tick before.
+ * ends only when two ticks in a row have not found the command of the tick before. Many clients can
+ * also block a node with commands of a second or two. That is a <i>series</i>: each tick finds a
+ * command, and every few ticks one of them lasts from a tick to the next.
  */
 public final class Blockage {
   private static final Logger logger = LoggerFactory.getLogger(Blockage.class);
 
   /** Counted from the first tick that has found the command. */
   private static final long BLOCKED_MILLIS = 3000;
+
+  /** A series needs this many long commands, with at most this much time between them. */
+  private static final int SERIES_COUNT = 3;
+
+  private static final long SERIES_GAP_MILLIS = 5000;
 
   private static final String REMEDY =
       "It cannot be killed, and a restart runs it again. Stop its client, and see 'Blocked' in docs/on-call.md.";
@@ -42,6 +49,11 @@ public final class Blockage {
 
   private long lastBlockedMillis;
   private boolean wasFree;
+
+  /** The long commands of the present series, and when a tick last found one. */
+  private int seriesCount;
+
+  private long seriesMillis;
 
   /** Whether the present blockage has had a log line and an event, which come once a minute. */
   private boolean isReported;
@@ -89,11 +101,19 @@ public final class Blockage {
     RunningCommand call = running.get();
     long now = incidents.nowMillis();
     boolean isSame = call != null && call.equals(seen);
+    if (call == null || now - seriesMillis > SERIES_GAP_MILLIS) {
+      seriesCount = 0;
+    }
+    if (isSame) {
+      seriesCount += wasFree ? 1 : 0;
+      seriesMillis = now;
+    }
+    boolean isSeries = seriesCount >= SERIES_COUNT;
     if (!isSame) {
       seen = call;
       seenMillis = now;
       seenCode = RunningCommand.NO_CODE;
-      if (wasFree) {
+      if (wasFree && !isSeries) {
         end();
       }
     }
@@ -101,7 +121,9 @@ public final class Blockage {
     if (call != null && call.isInCode) {
       seenCode = call.code;
     }
-    if (call != null && isSame && (beginMillis != 0 || now - seenMillis >= BLOCKED_MILLIS)) {
+    if (call != null
+        && isSame
+        && (beginMillis != 0 || isSeries || now - seenMillis >= BLOCKED_MILLIS)) {
       onBlocked(call, now);
     }
   }

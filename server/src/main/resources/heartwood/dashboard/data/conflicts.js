@@ -85,7 +85,7 @@ function drawObstacles(conflicts, addresses) {
     .map(({ obstacle }) => [commandOf(obstacle.remedy, addresses), obstacle]));
   byId('conflict-obstacles').replaceChildren(...[...byCommand].slice(0, LISTED_REMEDIES).map(([command, { revision, remedy }]) =>
     html('p', { class: 'note' }, `The undo at @${revision} took other writes. `,
-      remedy.onConflict === 'restore' ? 'To go back before both, and drop the key’s good writes since:' : 'To get past it:',
+      remedy.onConflict === 'restore' ? 'To go back before both as far as history reaches, and drop the key’s good writes since:' : 'To get past it:',
       html('br', {}), html('code', {}, command))),
   byCommand.size > LISTED_REMEDIES ? html('p', { class: 'note' }, 'Then open this undo again, to list the other keys.') : '');
 }

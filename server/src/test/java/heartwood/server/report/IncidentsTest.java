@@ -169,6 +169,27 @@ class IncidentsTest {
             "n1 was blocked from 1970-01-01T00:16:41Z to 1970-01-01T00:17:20Z");
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void manyScriptsOfASecondBlockANodeUnlessItIsIdleBetweenThem(boolean isBackToBack) {
+    Blockage blockage = observer.incidents().blockage();
+    CallRecorder calls = new CallRecorder(observer, table);
+    calls.watchForStalls();
+
+    for (int run = 0; run < 30; run++) {
+      calls.beginLogged(requireNonNull(table.named("evalsha")));
+      passASecond();
+      if (run % 3 == 0) { // One in three runs of 1.3 s spans two ticks.
+        passASecond();
+      }
+      assertThat(blockage.millis() > 0).as("run %d", run).isEqualTo(isBackToBack && run >= 6);
+      calls.endLogged();
+      if (!isBackToBack) {
+        passASecond();
+      }
+    }
+  }
+
   @Test
   void transactionIsBlamedOnAFunctionOnlyIfThatTakesTheTime() {
     CallRecorder calls = new CallRecorder(observer, table);

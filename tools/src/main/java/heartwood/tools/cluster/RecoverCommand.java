@@ -6,6 +6,7 @@ import heartwood.server.config.ConfigReader;
 import heartwood.server.config.Directives;
 import heartwood.server.config.ListenAddress;
 import heartwood.server.config.ServerConfig;
+import heartwood.server.directory.DiskSpace;
 import heartwood.server.directory.NodeData;
 import heartwood.server.directory.Replacement;
 import heartwood.server.directory.UnusableDirectoryException;
@@ -207,7 +208,7 @@ public final class RecoverCommand implements Callable<Integer> {
               + kept
               + ".");
       long freeBytes = DiskFault.freeBytes(kept);
-      if (freeBytes / 2 < config.get(Directives.DISK_MIN_FREE)) {
+      if (freeBytes / 2 < DiskSpace.minFreeBytes(config, kept)) {
         System.out.printf(
             "Only %d MB are free, so the node may refuse writes. Copy what you need of that folder, and run: rm -r %s%n",
             freeBytes >> 20, ShellWord.of(kept));

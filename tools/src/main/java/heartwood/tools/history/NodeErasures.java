@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -172,7 +173,10 @@ final class NodeErasures {
         try {
           Reply reply = client.call(request);
           trouble = Words.error(reply);
-          if (reply instanceof Reply.Array page) {
+          if ("ERR syntax error".equals(trouble)
+              && request.removeIf(word -> Arrays.equals(word, Words.word("SHORTEN")))) {
+            continue; // A node of 0.7.0 erases if its copy fits.
+          } else if (reply instanceof Reply.Array page) {
             List<String> ids = page.elements().stream().map(Words::text).toList();
             if (!ids.equals(purgedIds)) {
               RewindCommand.require(purgeOrphans(ids), "TIMELINE PURGE");

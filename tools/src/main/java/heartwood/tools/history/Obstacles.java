@@ -60,7 +60,7 @@ final class Obstacles {
               + (group.keyCount > NAMED_KEYS ? " and more" : "")
               + (": the undo at @" + group.obstacle.undoRevision() + " took other writes. ")
               + (group.obstacle.restoresKey()
-                  ? "To go back before both, and DROP the key's good writes since:"
+                  ? "To go back before both as far as history reaches, and DROP the key's good writes since:"
                   : "To get past it:"));
       lines.add("    " + each.getKey());
     }

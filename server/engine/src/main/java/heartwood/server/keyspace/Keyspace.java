@@ -416,8 +416,9 @@ public final class Keyspace {
   }
 
   /** A seed for a script's random number generator. */
-  public int randomSeed() {
-    return (int) random.next();
+  public long randomSeed() {
+    long seed = random.next();
+    return has(Feature.INDEPENDENT_RANDOM) ? seed : seed & 0xffff_ffffL;
   }
 
   public ReadBudget budget() {

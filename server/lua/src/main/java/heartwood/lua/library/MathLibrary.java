@@ -128,7 +128,9 @@ final class MathLibrary {
   }
 
   private static Object seed(Arguments call) {
-    call.state().attachment(Random.class, Random::new).seed((int) call.integer(1));
+    call.state()
+        .attachment(Random.class, Random::new)
+        .seed(Integer.toUnsignedLong((int) call.integer(1)));
     return Values.NONE;
   }
 }

@@ -14,8 +14,9 @@ public final class Random {
     seed(0);
   }
 
-  public void seed(int seed) {
-    state = ((long) seed << 16 | 0x330E) & MASK;
+  /** The low 32 bits act as in srand48. The next 16 vary the bits that srand48 leaves constant. */
+  public void seed(long seed) {
+    state = (seed << 16 | (0x330E ^ (seed >>> 32 & 0xffff))) & MASK;
   }
 
   /** Returns a number from 0 (inclusive) to 1 (exclusive). */

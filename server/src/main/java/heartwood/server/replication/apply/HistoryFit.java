@@ -19,7 +19,8 @@ final class HistoryFit {
    * cut would not shrink the file, and the space may come back. From there the ceiling sinks only
    * with new writes, or to end a lasting refusal of writes.
    *
-   * History does not grow into the space of a drop-in's dumps, but is never cut for them either.
+   * History does not grow into the space of a drop-in's dumps, and is not cut for them either. If it has
+   * taken that space already, it only does not grow back after it has shrunk.
    * Only an operator's request cuts it to where a copy of the state fits.
    */
 

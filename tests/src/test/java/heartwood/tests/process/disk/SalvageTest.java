@@ -191,6 +191,26 @@ class SalvageTest {
   }
 
   @Test
+  void keysAfterASkippedEntryAreInDoubt() throws Exception {
+    long skipped;
+    try (LoneNode node = new LoneNode(directory)) {
+      node.run("SADD tickets 1 2 3", "SET bad 1");
+      skipped =
+          Long.parseLong(
+              requireNonNull(Replied.fields(node.run("INFO raft")).get("raft_applied_index")));
+      node.run("SPOP tickets");
+    }
+
+    assertThat(
+            heartwood("recover", "--skip-entry", skipped, "--salvage", "--dir", directory, "--yes"))
+        .isZero();
+
+    assertThat(directory.resolve("before-salvage-1/REPORT.txt"))
+        .content()
+        .contains("doubt 0 \"tickets\"");
+  }
+
+  @Test
   void replayedSwapOfDatabasesPutsAllKeysInDoubt() throws Exception {
     stopAfter("SET a rotting");
     LoneNode.compactLog(directory);
