@@ -1,5 +1,6 @@
 package heartwood.server.recovery;
 
+import heartwood.server.config.Directives;
 import heartwood.server.config.ServerConfig;
 import heartwood.server.directory.FileOwner;
 import heartwood.server.directory.NodeData;
@@ -67,6 +68,12 @@ final class InterruptedRecovery implements Recovery {
 
   private void requireSameName(String newClusterId) {
     if (!newClusterId.equals(mark.clusterName())) {
+      if (files.cutShort(config.get(Directives.CLUSTER_ID))
+          == null) { // The next run is a new recovery.
+        throw new UnusableDirectoryException(
+            "dir %s: this run has only finished an interrupted recovery, as cluster %s. To recover as %s, repeat this command."
+                .formatted(files.directory(), mark.clusterName(), newClusterId));
+      }
       throw new UnusableDirectoryException(
           String.format(
               "dir %s: an earlier recovery, as cluster %s, is not finished. Run heartwood recover"

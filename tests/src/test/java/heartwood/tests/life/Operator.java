@@ -118,10 +118,11 @@ final class Operator {
         new Advice(HELPS, "[Rr]un heartwood (\\w+) again", m -> tool(last(m.group(1)))),
         new Advice(HELPS, "recover with --new-cluster-id (\\w+)", m -> recover(m.group(1))),
         new Advice(HELPS, "choose another$", m -> service.settings.put("cluster-id", newName())),
+        new Advice(HELPS, "repeat this command", m -> {}),
         new Advice(HELPS, "Copy the data folder with cp -aL", m -> volume.replace("cp -aL . $new")),
         new Advice(HELPS, "[Mm]ove the contents (of the directory )?away", m -> volume.empty()),
         new Advice(HELPS, "rename this copy's RDB dump to LOAD", m -> lose(this::loadOwnDump)),
-        new Advice(HELPS, "configuration, move log and state away", m -> lose(this::loseUsers)),
+        new Advice(HELPS, "[Mm]ove log and state away", m -> lose(this::loseUsers)),
         new Advice(HELPS, "(/\\S+) has changed since the import", m -> loadOfRedis(m.group(1))),
         new Advice(HELPS, "move Redis' files away", m -> removeDumps("dump.rdb appendonly*")));
     return all;
