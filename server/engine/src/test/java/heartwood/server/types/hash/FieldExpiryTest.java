@@ -470,6 +470,7 @@ class FieldExpiryTest extends DataRig.OfTrees {
     for (int i = 0; i < 300; i++) {
       Keyspace past = new Keyspace(DataTypes.ALL);
       ReadTxn rows = requireNonNull(states.get(i));
+      past.load(server.store); // For its cluster version, on which the random fields depend.
       past.load(rows);
       assertThat(answers(new CommandExecutor(past), rows, contexts.get(i)))
           .as("state %d", i)
