@@ -83,6 +83,10 @@ public final class Replacement implements AutoCloseable {
     private List<String> parts() {
       return List.of(parts.split(" ", -1));
     }
+
+    private List<String> partsIn(Path folder) {
+      return parts().stream().filter(name -> Files.exists(folder.resolve(name))).toList();
+    }
   }
 
   private final Path directory;
@@ -107,7 +111,7 @@ public final class Replacement implements AutoCloseable {
       requireEmpty();
     }
     // A salvage learns only later whether the log stays.
-    requireMovable(kind == Kind.SALVAGE ? List.of("state") : kind.parts());
+    requireMovable(directory, kind == Kind.SALVAGE ? List.of("state") : kind.parts());
     Directories.create(work);
     lock = DirectoryLock.acquire(work);
     try {
@@ -147,7 +151,7 @@ public final class Replacement implements AutoCloseable {
     }
   }
 
-  private void requireMovable(List<String> names) {
+  private static void requireMovable(Path directory, List<String> names) {
     for (String name : names) {
       Path part = directory.resolve(name);
       if (Files.isDirectory(part) && FileTrees.isLinkOrMount(part)) {
@@ -165,8 +169,7 @@ public final class Replacement implements AutoCloseable {
 
   /** Checks that the new files can be committed. Call it before a prompt, which may never end. */
   public void requireCommittable() {
-    requireMovable(
-        kind.parts().stream().filter(name -> Files.exists(folder().resolve(name))).toList());
+    requireMovable(directory, kind.partsIn(folder()));
     FileOwner.keep(directory);
   }
 
@@ -207,6 +210,7 @@ public final class Replacement implements AutoCloseable {
       if (Files.exists(ready)) {
         DirectoryLock lock = DirectoryLock.acquire(ready);
         try (lock) {
+          requireMovable(directory, kind.partsIn(ready.resolve(NEW))); // Mounts may have changed.
           finished = new Finished(kind, finish(directory, kind));
         }
         logger.warn(
