@@ -102,8 +102,9 @@ final class Life implements AutoCloseable {
 
   /** Called on the nodes' threads. */
   private void onLogLine(String line) {
-    if (line.contains(" ERROR ") && operator.harms.isEmpty()) {
-      errors.add(line);
+    if (line.contains(" ERROR ")) {
+      operator.lastError = line;
+      errors.addAll(operator.harms.isEmpty() ? List.of(line) : List.of());
     }
     if (!line.contains(" INFO ")) {
       diary.accept(line);

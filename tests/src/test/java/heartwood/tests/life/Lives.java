@@ -79,7 +79,7 @@ public final class Lives {
     System.exit(failedCount > 0 || lacksPairs ? 1 : 0);
   }
 
-  /** Prefers a step that makes a new pair, and then one that can begin such a pair. */
+  /** Prefers a step that makes a new pair, then one that begins one, then one that allows one. */
   private List<Step> draw(long seed, int stepCount) {
     Random random = new Random(seed * 7919);
     List<Step> plan = new ArrayList<>();
@@ -96,10 +96,14 @@ public final class Lives {
               .toList();
       List<Step> last = plan.subList(Math.max(0, plan.size() - 1), plan.size());
       List<Step> preferred =
-          prefer(choices, step -> !last.isEmpty() && missing.contains(List.of(last.get(0), step)));
-      if (preferred.size() == choices.size()) {
-        preferred = prefer(choices, step -> missing.stream().anyMatch(pair -> pair.get(0) == step));
-      }
+          prefer(
+              choices,
+              List.of(
+                  step -> !last.isEmpty() && missing.contains(List.of(last.get(0), step)),
+                  step -> canBeginMissingPair(step, plan),
+                  step ->
+                      kinds.stream()
+                          .anyMatch(then -> canBeginMissingPair(then, step.after(plan)))));
       Step next = preferred.get(random.nextInt(preferred.size()));
       last.forEach(step -> missing.remove(List.of(step, next)));
       plan.add(next);
@@ -107,10 +111,21 @@ public final class Lives {
     return plan;
   }
 
-  private static List<Step> prefer(List<Step> choices, Predicate<Step> isPreferred) {
-    return choices.stream().anyMatch(isPreferred)
-        ? choices.stream().filter(isPreferred).toList()
-        : choices;
+  private boolean canBeginMissingPair(Step first, List<Step> plan) {
+    return first.isPossibleAfter(plan)
+        && kinds.stream()
+            .anyMatch(
+                next ->
+                    missing.contains(List.of(first, next))
+                        && next.isPossibleAfter(first.after(plan)));
+  }
+
+  private static List<Step> prefer(List<Step> choices, List<Predicate<Step>> wishes) {
+    return wishes.stream()
+        .map(wish -> choices.stream().filter(wish).toList())
+        .filter(steps -> !steps.isEmpty())
+        .findFirst()
+        .orElse(choices);
   }
 
   private boolean tryLive(long seed, List<Step> plan) {

@@ -78,6 +78,7 @@ final class Operator {
   Runnable putCopyBack = () -> {};
 
   int refusalCount;
+  volatile String lastError = "";
 
   private final Volume volume;
   private final Service service;
@@ -279,11 +280,13 @@ final class Operator {
       try {
         check();
       } catch (UncheckedIOException | AssertionError e) {
-        if (!started.hasFailed() || !hasCauseForLoss() || seen.size() > MAX_TRIES) {
+        if (!started.hasFailed() || !hasCauseForLoss()) {
           throw e;
         }
-        seen.add("failure " + seen.size());
         end(control -> {});
+        if (!seen.add("a failure")) { // A supervisor has restarted it in vain.
+          follow(lastError.strip().replaceFirst("\"$", ""), seen);
+        }
       }
     }
     return requireNonNull(client);
@@ -346,7 +349,7 @@ final class Operator {
     assertThat(warnings).as("warnings without a cause").isEmpty();
     if (notLoaded == null) {
       assertThat(keysOfRedis).as("Redis' writes are ignored without a warning").isNull();
-      mayHaveStrayDump = false;
+      mayHaveStrayDump &= volume.sh("ls").contains(".put-back"); // Its warning may come later.
     } else if (keysOfRedis != null && random.nextInt(4) > 0) {
       loadOfRedis(first("/\\S+\\w", notLoaded).group());
       mayHaveStrayDump = true;

@@ -68,14 +68,14 @@ enum Step {
         };
   }
 
+  List<Step> after(List<Step> earlier) {
+    return Stream.concat(earlier.stream(), Stream.of(this)).toList();
+  }
+
   /** Whether any life can have the other step right after this one. */
   boolean canPrecede(Step next) {
-    return List.of(List.of(COPY, SAVE, BACKUP), List.of(COPY, SAVE, BACKUP, GROW)).stream()
-        .anyMatch(
-            earlier ->
-                isPossibleAfter(earlier)
-                    && next.isPossibleAfter(
-                        Stream.concat(earlier.stream(), Stream.of(this)).toList()));
+    return Stream.of(List.of(COPY, SAVE, BACKUP), List.of(COPY, SAVE, BACKUP, GROW))
+        .anyMatch(earlier -> isPossibleAfter(earlier) && next.isPossibleAfter(after(earlier)));
   }
 
   /** How often it is drawn. Processes and clusters are costly. */
