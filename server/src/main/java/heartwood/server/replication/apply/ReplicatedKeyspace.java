@@ -452,10 +452,10 @@ public final class ReplicatedKeyspace implements StateMachine {
     if (!state.isInitialized()) {
       initialize(seed);
     } else if (EntryFormat.renewsIncarnation(payload)) {
-      skipRevisions(payload);
+      skipRevisions(payload, seed);
     }
     if (EntryFormat.skipsRevisions(payload)) {
-      skipRevisions(payload);
+      skipRevisions(payload, seed);
     }
     Keyspace keyspace = state.keyspace();
     long storedBefore = keyspace.writer().storedItemCount();
@@ -573,8 +573,7 @@ public final class ReplicatedKeyspace implements StateMachine {
   /**
    * After a recovery or a copy, the cluster must not reuse the numbers of revisions that were lost.
    */
-  private void skipRevisions(byte[] payload) {
-    long seed = EntryFormat.seed(payload);
+  private void skipRevisions(byte[] payload, long seed) {
     RevisionGaps.Gap gap =
         Feature.ORDERED_RESTORES.isIn(EntryFormat.version(payload))
             ? RevisionGaps.until(state.revision(), seed)
