@@ -766,6 +766,7 @@ class DataBrowserTest extends ClusterPerClass {
     assertThat(browser.text("#conflict-obstacles")).contains("The undo at @" + undo);
     assertThat(browser.text("#restore-rows")).doesNotContain("written since");
     String command = browser.text("#conflict-obstacles code").replace("'", "") + " --yes";
+    closeDialog();
     String[] words = command.substring("heartwood ".length()).split(" ", -1);
     assertThat(Main.commandLineFor(words).execute(words)).isZero();
     assertThat(client.lrange("jobs", 0, -1)).containsExactly("a");
