@@ -70,6 +70,7 @@ final class NodeSettings {
         () -> config.get(Directives.ASOF_MAX_WAIT),
         () -> config.get(Directives.READ_STALENESS_MAX),
         () -> config.get(Directives.LONG_READ_MAX_MS),
+        () -> config.get(Directives.SCRIPT_TRIALS),
         () ->
             switch (config.get(Directives.PARALLEL_READS)) {
               case "always" -> Policy.ALWAYS;

@@ -73,6 +73,7 @@ final class Observability {
             this::adminPort);
     core.observer.incidents().attachTo(name, status::onEvent);
     core.observer.incidents().blockage().warnIn(core.data.warnings());
+    core.observer.incidents().scripts().warnIn(core.data.warnings());
     if (core.data.wasInterrupted()) {
       core.observer.incidents().onStartAfterCrash();
     }

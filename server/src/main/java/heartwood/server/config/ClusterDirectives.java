@@ -148,6 +148,12 @@ public interface ClusterDirectives {
       CLUSTER_GROUP
           .live("long-read-max-ms", integer(1, 3_600_000), "30000")
           .help("Milliseconds after which a read of very many rows ends with an error.");
+  Directive<Boolean> SCRIPT_TRIALS =
+      CLUSTER_GROUP
+          .live("script-trials", yesNo(), "yes")
+          .help(
+              "Whether this node, as the leader, first tries a long script beside other commands; no: it"
+                  + " runs at once, blocks them, and cannot be killed.");
   Directive<Integer> CLUSTER_VERSION_MAX =
       CLUSTER_GROUP
           .live(

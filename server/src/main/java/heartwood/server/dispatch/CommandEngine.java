@@ -158,6 +158,7 @@ public final class CommandEngine {
     Executor apply = threads.apply();
     BatchCompletion completion = local.completion;
     Relay<WritePath.Retries> retries = new Relay<>();
+    Relay<WritePath> toWrites = new Relay<>();
     writes =
         new WritePath(
             node,
@@ -170,7 +171,9 @@ public final class CommandEngine {
             () -> state.store().isFull(),
             state.applied()::clusterVersion,
             completion,
+            new TrialRunner(local, freeSpace, pause, toWrites, seed),
             seed);
+    toWrites.connect(writes);
     BlockedClients blocked =
         new BlockedClients(
             node,
@@ -290,7 +293,7 @@ public final class CommandEngine {
     routes.waits().check();
     routes.blocked().tick(tickNanos);
     routes.feeds().tick(tickNanos);
-    writes.maybePropose();
+    writes.tick();
     if (trackingTable.isOverfull()) { // CONFIG SET has lowered the limit.
       threads.apply().execute(() -> trackingTable.evict(MAX_EVICTED_KEYS));
     }

@@ -19,6 +19,7 @@ import java.util.function.Supplier;
  * @param maxStalenessMillis how old a follower's state may be when it answers after READONLY; 0:
  *     any age
  * @param longReadMaxMillis how long a read of many rows may take
+ * @param triesScripts whether this node, as the leader, tries a long script before it runs
  * @param parallelReads which batches of reads run on readers
  * @param maxTrackedKeys the most keys that are remembered for CLIENT TRACKING; 0: no limit
  * @param maxClusterVersion the highest cluster version that this node accepts, see {@code
@@ -34,6 +35,7 @@ public record DispatchSettings(
     LongSupplier momentWaitMillis,
     LongSupplier maxStalenessMillis,
     LongSupplier longReadMaxMillis,
+    BooleanSupplier triesScripts,
     Supplier<Readers.Policy> parallelReads,
     LongSupplier maxTrackedKeys,
     IntSupplier maxClusterVersion,

@@ -86,6 +86,7 @@ public final class LoopDispatcher implements Dispatcher {
   private final Logins logins;
   private final Admission admission;
   private final ScriptExemptions exemptions;
+  private final FunctionStatsPath functionStats;
 
   /** How many clients have commands that came back and must be sent again. */
   private int returningCount;
@@ -170,6 +171,12 @@ public final class LoopDispatcher implements Dispatcher {
             engine.transactionMemory(),
             this::route);
     exemptions = new ScriptExemptions(engine.state(), space, threads.apply());
+    functionStats =
+        new FunctionStatsPath(
+            observer.incidents().scripts(),
+            engine.state().statistics(),
+            logins.users(),
+            localReplies);
     userChanges = new UserChangePath(table, logins, leaderWait, localReplies, this::route);
     AccessCheck access =
         new AccessCheck(logins, applied, leaderWait, localReplies, transactions, userChanges);
@@ -290,7 +297,8 @@ public final class LoopDispatcher implements Dispatcher {
       return historyReads.frozen(client, frozenAt, spec, request);
     }
     if (!FeedPath.takes(client, spec, request)) {
-      return route(client, spec, request);
+      Outcome ofStats = functionStats.take(client, spec, request);
+      return ofStats != null ? ofStats : route(client, spec, request);
     }
     return pendingBytes.mustDelay(request)
         ? Outcome.AWAITS_TICK

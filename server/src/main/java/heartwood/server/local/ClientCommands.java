@@ -225,6 +225,7 @@ final class ClientCommands {
       if (victim.id() == killer.id()) {
         killer.closeAfterReply();
       } else {
+        victim.state().onKilled();
         victim.close();
       }
     }

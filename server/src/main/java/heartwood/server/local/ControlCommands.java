@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 
-/** The commands that stop or pause work: SHUTDOWN, FAILOVER, CLIENT PAUSE and SCRIPT KILL. */
+/** The commands that stop or pause work: SHUTDOWN, FAILOVER and CLIENT PAUSE. */
 final class ControlCommands {
   private final NodeServices node;
   private final ClientPause pause;
@@ -31,19 +31,6 @@ final class ControlCommands {
     MembershipRequest.register(table, "failover", this::failover);
     table.connection("client|pause", this::pause);
     table.connection("client|unpause", this::unpause);
-    table.connection("script|kill", this::kill);
-    table.connection("function|kill", this::kill);
-  }
-
-  /**
-   * SCRIPT KILL and FUNCTION KILL: another node may have finished a logged script, so none can be
-   * killed. Redis' other UNKILLABLE advises a restart, which would run the script again.
-   */
-  private void kill(Arguments args, Connection connection, ReplySink reply) {
-    reply.error(
-        node.controls().observer().incidents().blockage().isInLongScript()
-            ? "UNKILLABLE The busy script was sent by a master instance in the context of replication and cannot be killed."
-            : "NOTBUSY No scripts in execution right now.");
   }
 
   /**

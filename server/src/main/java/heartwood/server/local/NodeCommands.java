@@ -63,6 +63,7 @@ public final class NodeCommands {
     new MemoryCommands(node).register(table);
     new HotKeysCommands(node).register(table);
     new ControlCommands(node).register(table);
+    ScriptKill.register(table, node.controls().observer().incidents().scripts());
     new AclCommands(table, node).register();
     new ClusterCommands(node).register(table);
     new RaftCommands(node).register(table);

@@ -31,13 +31,17 @@ import heartwood.server.net.peer.NettyTransport;
 import heartwood.server.net.peer.PeerFaults;
 import heartwood.server.net.peer.PeerGossip;
 import heartwood.server.net.peer.PeerNetwork;
+import heartwood.server.net.peer.ScriptQuestions;
 import heartwood.server.net.socket.UnixSocketFile;
 import heartwood.server.net.tls.NodeTls;
+import heartwood.server.pubsub.PubSubRequest;
 import heartwood.server.pubsub.SubscriberCounts;
+import heartwood.server.report.LongScripts;
 import heartwood.server.report.Refusal;
 import heartwood.server.report.Refusals;
 import heartwood.server.threads.NodeThreads;
 import heartwood.server.trace.Tracer;
+import heartwood.server.version.Feature;
 import heartwood.storage.FileFault;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
@@ -161,6 +165,10 @@ public final class NodeNetwork {
     peers.tls().onRefusedClient(host -> refusals.add(Refusal.TLS, host, null, ""));
     clientServer = newServer(clientLoops, clients);
     sentinelServer = newServer(clientLoops, sentinelClients);
+    LongScripts scripts = engine.observer().incidents().scripts();
+    scripts.attachTo(
+        new ScriptQuestions(
+            transport.pubSub(), () -> engine.state().applied().has(Feature.SCRIPT_CAPS)));
     peerServer =
         new PeerServer(
             peers,
@@ -176,6 +184,9 @@ public final class NodeNetwork {
             },
             incoming.onGossip(),
             question -> {
+              if (question.kind() == PubSubRequest.Kind.SCRIPTS) {
+                return ScriptQuestions.answer(question, scripts);
+              }
               SubscriberCounts answer = engine.exchange().answer(question);
               threads.apply().execute(engine.exchange()::deliver);
               return answer;

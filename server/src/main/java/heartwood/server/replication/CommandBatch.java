@@ -19,9 +19,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Operations of many clients, in the order in which the node executes and answers them.
  *
- * <p>One event loop fills a batch, hands it over and never changes its operations again. The write
- * bytes contain the writes exactly as the log will store them. The side bytes contain what other
- * nodes do not need: the reads. Parallel arrays save an object per operation.
+ * <p>One event loop fills a batch, hands it over and never changes its operations again. Only the
+ * raft loop still sets their caps. The write bytes contain the writes exactly as the log will store
+ * them. The side bytes contain what other nodes do not need: the reads. Parallel arrays save an
+ * object per operation.
  *
  * <p>The write bytes begin with room for an entry's header. So a single large command is copied
  * only once, and the array becomes the entry's payload.
@@ -42,6 +43,7 @@ public final class CommandBatch {
   /** Where the first write begins in the write bytes. */
   public static final int FIRST_WRITE = EntryFormat.HEADER_BYTES;
 
+  private static final byte UNDONE = 2;
   private static final byte RESP3 = 4;
   private static final byte SILENT = 8;
 
@@ -50,6 +52,9 @@ public final class CommandBatch {
 
   /** The reply includes the revision and the time. */
   private static final byte WITH_REVISION = 32;
+
+  /** A write whose trial has ended, and has decided its cap. */
+  private static final byte TRIED = 64;
 
   /** From this size on, it matters that a command is not copied again. */
   private static final int LARGE_BYTES = 64 << 10;
@@ -450,13 +455,48 @@ public final class CommandBatch {
       if (isWrite(i)
           && version(i) == RespVersion.RESP3
           && CommandHeader.protocol(writeBytes, offsets[i]) != RespVersion.RESP3) {
-        if (isPayloadTaken) { // That entry, from before the upgrade, must not change.
-          writeBytes = writeBytes.clone();
-          isPayloadTaken = false;
-        }
-        CommandHeader.putResp3(writeBytes, offsets[i]);
+        CommandHeader.putResp3(changeableWriteBytes(), offsets[i]);
       }
     }
+  }
+
+  /** An earlier entry that has these bytes as its payload must not change. */
+  private byte[] changeableWriteBytes() {
+    if (isPayloadTaken) {
+      writeBytes = writeBytes.clone();
+      isPayloadTaken = false;
+    }
+    return writeBytes;
+  }
+
+  /** The scale of a write's cap: see {@link StepBudget#capSteps}. */
+  public int cap(int operation) {
+    return CommandHeader.cap(writeBytes, offsets[operation]);
+  }
+
+  public void cap(int operation, int cap) {
+    if (cap != cap(operation)) {
+      CommandHeader.putCap(changeableWriteBytes(), offsets[operation], cap);
+    }
+  }
+
+  /** A write's trial has ended, and it is to be logged with this cap. */
+  public void onTried(int operation, int cap) {
+    kinds[operation] |= TRIED;
+    cap(operation, cap);
+  }
+
+  public boolean isTried(int operation) {
+    return (kinds[operation] & TRIED) != 0;
+  }
+
+  /** A limit has undone an executed write. Called on the apply thread. */
+  public void onUndone(int operation) {
+    kinds[operation] |= UNDONE;
+  }
+
+  public boolean isUndone(int operation) {
+    return (kinds[operation] & UNDONE) != 0;
   }
 
   /**

@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
  *
  * The user is its number (4); without that field it is the default user. A flag says that its field
  * is present. Flag 1 says that the client uses RESP3; before cluster version 4, only a command with
- * a token has it. The flags are 0 before cluster version 3.
+ * a token has it. The flags are 0 before cluster version 3. From version 9, the top four bits of a
+ * logged command's flags are its cap: see {@link StepBudget#capSteps}.
  */
 public final class CommandHeader {
   /** The length of a header without optional fields. */
@@ -35,6 +36,7 @@ public final class CommandHeader {
   private static final int RESP3 = 1;
   private static final int ORIGIN = 4;
   private static final int TOKEN = 8;
+  private static final int CAP_SHIFT = 4;
   private static final int ORIGIN_BYTES = 8;
   private static final int TOKEN_HEAD_BYTES = 8 + 8 + 1;
 
@@ -164,6 +166,16 @@ public final class CommandHeader {
         heartwood.resp.Bytes.wrap(text),
         Bytes.getLong(source, at + Long.BYTES),
         protocol(source, offset));
+  }
+
+  /** The scale of the cap on the steps of the command's scripts. */
+  public static int cap(byte[] source, int offset) {
+    return Byte.toUnsignedInt(source[offset + FLAGS_OFFSET]) >> CAP_SHIFT;
+  }
+
+  static void putCap(byte[] target, int offset, int cap) {
+    int others = target[offset + FLAGS_OFFSET] & ((1 << CAP_SHIFT) - 1);
+    target[offset + FLAGS_OFFSET] = (byte) (cap << CAP_SHIFT | others);
   }
 
   static void putResp3(byte[] target, int offset) {

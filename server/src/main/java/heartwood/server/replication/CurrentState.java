@@ -137,6 +137,11 @@ public final class CurrentState implements ReadableState {
     return ++revision;
   }
 
+  /** Takes back the last revision, which has written nothing. */
+  public void dropRevision() {
+    revision--;
+  }
+
   /** Begins the first revision after a gap and returns it. */
   public long nextRevisionAfter(RevisionGaps.Gap gap) {
     revision = gap.after();

@@ -9,12 +9,17 @@ import java.util.Set;
  * or in an earlier entry. Immutable.
  *
  * @param unserved the entry's blocked clients that it has not answered
+ * @param isOverCap whether the first skipped operation has made the cut, by passing its cap
  */
 public record Cut(
-    List<CommandBatch> executed, List<CommandBatch> skipped, List<ScheduledRetry> unserved) {
+    List<CommandBatch> executed,
+    List<CommandBatch> skipped,
+    List<ScheduledRetry> unserved,
+    boolean isOverCap) {
 
   /** Divides an entry after so many operations of its batches. */
-  public static Cut after(int operationCount, EntryProposal entry, Set<ScheduledRetry> served) {
+  public static Cut after(
+      int operationCount, EntryProposal entry, Set<ScheduledRetry> served, boolean isOverCap) {
     List<CommandBatch> executed = new ArrayList<>();
     List<CommandBatch> skipped = new ArrayList<>();
     int left = operationCount;
@@ -32,6 +37,7 @@ public record Cut(
     return new Cut(
         executed,
         skipped,
-        entry.blocked().stream().filter(each -> !served.contains(each)).toList());
+        entry.blocked().stream().filter(each -> !served.contains(each)).toList(),
+        isOverCap);
   }
 }

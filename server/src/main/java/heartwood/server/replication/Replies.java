@@ -77,6 +77,11 @@ public interface Replies {
    */
   default void onRoom(Runnable listener) {}
 
+  /** The heap that large reads and replies have reserved. Any thread. */
+  default long reservedHeapBytes() {
+    return 0;
+  }
+
   /** Sends all collected replies. */
   void flush();
 }

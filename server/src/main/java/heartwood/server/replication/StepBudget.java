@@ -1,5 +1,7 @@
 package heartwood.server.replication;
 
+import heartwood.server.keyspace.limit.EntrySteps;
+
 /**
  * The steps after which an entry cuts the log, and the leader's limits that follow from them. A
  * step is about one instruction of a script. Immutable.
@@ -9,6 +11,36 @@ package heartwood.server.replication;
 public record StepBudget(int scale) {
   /** About 17 million steps, which take a tenth of a second. Only tests use less. */
   public static final StepBudget DEFAULT = new StepBudget(7);
+
+  /** The scale of a command without a cap. */
+  public static final int UNCAPPED = 0;
+
+  /** The scale of a cap with as many steps as its entry's budget. */
+  public static final int BUDGET_CAP = 5;
+
+  private static final int MAX_CAP = 15;
+
+  /**
+   * The steps that a command's scripts may take in an entry with this budget.
+   *
+   * @param cap a scale from 1 to 15, each with twice the steps of the one before; or {@link
+   *     #UNCAPPED}
+   */
+  public static long capSteps(long budgetSteps, int cap) {
+    return cap == UNCAPPED || budgetSteps == Long.MAX_VALUE
+        ? EntrySteps.NO_CAP
+        : (budgetSteps << cap) >> BUDGET_CAP;
+  }
+
+  /** The lowest cap above an earlier one that allows twice these steps, if there is any. */
+  public int capAfter(int earlierCap, long steps) {
+    for (int cap = earlierCap + 1; cap <= MAX_CAP; cap++) {
+      if (capSteps(stepsOf(scale), cap) / 2 >= steps) {
+        return cap;
+      }
+    }
+    return UNCAPPED;
+  }
 
   static long stepsOf(int scale) {
     return 8L << (3 * scale);

@@ -81,15 +81,6 @@ public final class Blockage {
     return beginMillis == 0 ? 0 : Math.max(1, lastBlockedMillis - beginMillis);
   }
 
-  /** Whether a script or function runs. One that no tick has found is about to end, as a rule. */
-  public synchronized boolean isInLongScript() {
-    RunningCommand call = running.get();
-    if (call != null && call.equals(seen)) {
-      return call.isInCode || !seenCode.equals(RunningCommand.NO_CODE);
-    }
-    return call != null && call.isInCode && beginMillis != 0;
-  }
-
   /** The script of a client's EVAL or FCALL that is ending on the apply thread. */
   synchronized Code codeOf(Caller client) {
     RunningCommand call = running.get();

@@ -1,5 +1,7 @@
 package heartwood.server.report;
 
+import static java.util.Objects.requireNonNull;
+
 import heartwood.resp.Request;
 import heartwood.server.command.Arguments;
 import heartwood.server.command.Caller;
@@ -11,8 +13,11 @@ import heartwood.server.keyspace.event.CallListener;
 import heartwood.server.report.CommandObserver.CallSource;
 import heartwood.server.report.RunningCommand.Code;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -86,6 +91,7 @@ public final class CallRecorder implements CallListener {
   /** Makes this the recorder whose commands are reported as stalls while they still run. */
   public void watchForStalls() {
     observer.incidents().blockage().watch(unfinished::get);
+    observer.incidents().scripts().watch(unfinished::get);
   }
 
   /** A client's command begins. {@link #end} or {@link #cancel} must follow. */
@@ -103,6 +109,32 @@ public final class CallRecorder implements CallListener {
     if (caller == null && !spec.isQuick()) {
       unfinished.setRelease(new RunningCommand(spec, null));
     }
+  }
+
+  /** The current command is logged without a cap, or has passed its trial. */
+  public void onFinalRun() {
+    RunningCommand command = unfinished.getPlain();
+    if (command != null) {
+      command.isFinal = true;
+    }
+  }
+
+  /** A trial begins. Its calls are never observed. */
+  public void beginTrial(CommandSpec spec, Caller client) {
+    RunningCommand trial = new RunningCommand(spec, client);
+    trial.isTrial = true;
+    unfinished.setRelease(trial);
+  }
+
+  /** Lets SCRIPT KILL reach the current command, until the returned action runs. */
+  public Runnable listAsKillable(BooleanSupplier tryKill) {
+    RunningCommand command = unfinished.getPlain();
+    return command == null ? () -> {} : observer.incidents().scripts().add(command, tryKill);
+  }
+
+  /** The current command, which must not be quick, with its script and its client. */
+  public String describe() {
+    return requireNonNull(unfinished.getPlain()).describe();
   }
 
   public void endLogged() {
@@ -202,7 +234,7 @@ public final class CallRecorder implements CallListener {
       return;
     }
     if (heldBytes > MAX_HELD_BYTES) {
-      passOn(client, null);
+      passOnEarly(client);
     }
     Call call = new Call(table.requireId(commandId), Arguments.from(request), database, running);
     running = call;
@@ -226,7 +258,7 @@ public final class CallRecorder implements CallListener {
       errors.add(call.error);
     }
     lastError = call.error;
-    heldBytes += CALL_BYTES + Arguments.encodedBytes(call.args);
+    heldBytes += bytesOf(call);
     if (!call.spec.has(CommandTrait.RUNS_SCRIPT)) {
       held.add(call);
     }
@@ -238,7 +270,11 @@ public final class CallRecorder implements CallListener {
   }
 
   @Override
-  public void onFunction(String name) {
+  public void onFunction(String name, Request fcall) {
+    RunningCommand outermost = unfinished.getPlain();
+    if (outermost != null) {
+      outermost.fcall = SlowLog.shortened(outermost.command, Arguments.from(fcall));
+    }
     onCode(new Code(null, name));
   }
 
@@ -261,6 +297,26 @@ public final class CallRecorder implements CallListener {
   @Override
   public void onDiscard() {
     isDiscarded = caller != null;
+  }
+
+  /** Holds audited calls back. The audit log must not show those of a run that is discarded. */
+  private void passOnEarly(Caller client) {
+    Set<Call> audited = new LinkedHashSet<>();
+    long bytes = 0;
+    for (Call call : held) {
+      if (call.hasReturned && call.spec.isAudited() && bytes + bytesOf(call) < MAX_HELD_BYTES / 2) {
+        audited.add(call);
+        bytes += bytesOf(call);
+      }
+    }
+    held.removeIf(call -> call.spec.isAudited() && audited.contains(call));
+    passOn(client, null);
+    held.addAll(audited);
+    heldBytes = bytes;
+  }
+
+  private static long bytesOf(Call call) {
+    return CALL_BYTES + Arguments.encodedBytes(call.args);
   }
 
   /**

@@ -26,6 +26,7 @@ public final class Incidents {
 
   private final Refusals refusals = new Refusals(this);
   private final Blockage blockage = new Blockage(this);
+  private final LongScripts scripts = new LongScripts(this);
   private final Clock clock;
   private volatile String node = "";
   private volatile BiConsumer<String, String> events = (kind, text) -> {};
@@ -52,10 +53,15 @@ public final class Incidents {
     return blockage;
   }
 
+  public LongScripts scripts() {
+    return scripts;
+  }
+
   /** Looks for a blockage, and reports what the rate limits have held back. Once a second. */
   public void tick() {
     stalls.tick();
     blockage.tick();
+    scripts.tick();
     refusals.tick();
     audit.tick();
   }

@@ -3,6 +3,7 @@ package heartwood.server.report;
 import heartwood.server.command.Caller;
 import heartwood.server.command.CommandSpec;
 import java.util.HexFormat;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** One run of a command that may take long. Its thread writes it, and any thread may read it. */
@@ -23,6 +24,11 @@ final class RunningCommand {
 
     @Nullable String function() {
       return function == null ? null : Incidents.shown(function);
+    }
+
+    /** The whole name of a function; empty for a script. */
+    String functionName() {
+      return function == null ? "" : function;
     }
 
     /** The words that follow a command's name. */
@@ -46,8 +52,28 @@ final class RunningCommand {
 
   volatile boolean isInCode;
 
+  /** The shortened request of the last function that has begun. */
+  volatile List<byte[]> fcall = List.of();
+
+  /** Whether this run is in the log, and no trial is likely to follow it. */
+  volatile boolean isFinal;
+
+  volatile boolean isTrial;
+  final long beginNanos = System.nanoTime();
+
   RunningCommand(CommandSpec command, @Nullable Caller caller) {
     this.command = command;
     this.caller = caller;
+  }
+
+  long ageMillis() {
+    return (System.nanoTime() - beginNanos) / 1_000_000;
+  }
+
+  /** The command, its script and its client. */
+  String describe() {
+    return AuditLog.nameOf(command)
+        + code.describe()
+        + (caller == null ? "" : " (" + Incidents.describe(caller) + ")");
   }
 }

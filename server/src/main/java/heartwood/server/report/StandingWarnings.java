@@ -27,6 +27,13 @@ public final class StandingWarnings {
     }
   }
 
+  /** The same, but logs only a new warning, because its text changes all the time. */
+  void refresh(String name, Severity severity, String text, String remedy) {
+    if (byName.replace(name, new Warning(name, severity, node, text, remedy)) == null) {
+      put(name, severity, text, remedy);
+    }
+  }
+
   public void remove(String name) {
     byName.remove(name);
   }

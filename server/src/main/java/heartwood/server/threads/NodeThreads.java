@@ -41,8 +41,8 @@ public record NodeThreads(
   /** After a sync that takes longer than this, the next syncs are left to the log thread. */
   private static final long SLOW_SYNC_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
 
-  /** Two for the longest reads, and one on which shorter ones pass them. */
-  private static final int READERS = 3;
+  /** Two for the longest reads, one for a trial, and one on which shorter reads pass them. */
+  private static final int READERS = 4;
 
   /**
    * @param loops makes a named group of so many event loops

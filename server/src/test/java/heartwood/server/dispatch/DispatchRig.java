@@ -29,6 +29,7 @@ import heartwood.server.dispatch.client.PendingBytes;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.limit.MemoryBounds;
 import heartwood.server.local.ConnectionFamilies;
+import heartwood.server.local.ScriptKill;
 import heartwood.server.net.connection.ClientQuota;
 import heartwood.server.net.connection.ClientService;
 import heartwood.server.net.connection.Connections;
@@ -97,7 +98,7 @@ final class DispatchRig implements NodeListener {
   final PendingBytes pendingBytes;
   private final SteppedLoop clientLoop = new SteppedLoop(loop::addLast, () -> this.monotonicNanos);
   private final ArrayDeque<Runnable> snapshotWork = new ArrayDeque<>();
-  private final ArrayDeque<Runnable> readers = new ArrayDeque<>();
+  final ArrayDeque<Runnable> readers = new ArrayDeque<>();
   final ArrayDeque<Runnable> batchReaders = new ArrayDeque<>();
   private final List<Member> members = new ArrayList<>();
   private final List<Message> sent = new ArrayList<>();
@@ -148,6 +149,7 @@ final class DispatchRig implements NodeListener {
   long headroomBytes = Long.MAX_VALUE;
 
   boolean allowsCrossSlot;
+  boolean triesScripts = true;
   boolean readsAtFollower;
   boolean isLeaseWanted;
   long maxStalenessMillis;
@@ -215,6 +217,7 @@ final class DispatchRig implements NodeListener {
           }
           reply.integer(clockMillis);
         });
+    ScriptKill.register(table, observer.incidents().scripts());
     replies = new Outboxes(apply::addLast);
     EngineState local =
         new EngineState(
@@ -233,6 +236,7 @@ final class DispatchRig implements NodeListener {
                 () -> momentWaitMillis,
                 () -> maxStalenessMillis,
                 () -> longReadMaxMillis,
+                () -> triesScripts,
                 () -> parallelReads,
                 () -> maxTrackedKeys,
                 () -> ClusterVersion.LATEST,

@@ -148,7 +148,7 @@ class IncidentsTest {
       calls.onScript(new byte[] {0x1f, 0x2e});
       for (int second = 0; second < 8; second++) {
         passASecond();
-        assertThat(blockage.isInLongScript()).isTrue();
+
         assertThat(warnings.stream()).hasSize(retry > 0 || second >= 3 ? 1 : 0);
       }
       calls.endLogged();
@@ -157,7 +157,7 @@ class IncidentsTest {
     assertThat(warnings.stream().map(NodeReport.Warning::text))
         .containsExactly(
             "n1 is blocked since 1970-01-01T00:16:41Z by EVALSHA in script 1f2e. Other commands wait.");
-    assertThat(blockage.isInLongScript()).isFalse();
+
     passASecond();
     passASecond();
 
@@ -197,13 +197,13 @@ class IncidentsTest {
 
     for (boolean hasEnded : new boolean[] {true, false}) {
       calls.begin(requireNonNull(table.named("exec")), caller);
-      calls.onFunction("purge");
+      calls.onFunction("purge", Arguments.of("FCALL", "purge", "0"));
       if (hasEnded) {
         calls.onScriptEnd();
       }
       passAMinute();
       passAMinute();
-      assertThat(observer.incidents().blockage().isInLongScript()).isEqualTo(!hasEnded);
+
       calls.cancel();
     }
 

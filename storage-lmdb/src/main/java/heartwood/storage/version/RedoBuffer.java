@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * list is searched row by row. A long list gets a hash index, and one that is scanned an ordered
  * index.
  *
- * <p>Confined to the apply thread.
+ * <p>Confined to the thread of its transaction.
  */
 final class RedoBuffer {
   private static final int INDEX_ABOVE_ROWS = 12;

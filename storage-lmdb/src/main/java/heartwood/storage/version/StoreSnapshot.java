@@ -4,6 +4,7 @@ import heartwood.storage.Cursor;
 import heartwood.storage.Past;
 import heartwood.storage.ReadTxn;
 import heartwood.storage.Row;
+import heartwood.storage.WriteTxn;
 import java.util.List;
 import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
@@ -44,6 +45,11 @@ public final class StoreSnapshot implements ReadTxn, AutoCloseable {
    */
   public void reportValuesTo(IntConsumer listener) {
     layers.reportValuesTo(listener);
+  }
+
+  /** Begins writes that only their own transaction sees. It cannot be committed. */
+  public WriteTxn writePrivately(long newRevision, int operation) {
+    return new VersionedWriteTxn(null, layers, new RedoBuffer(), newRevision, operation);
   }
 
   /** Hints that these rows will be read soon. */

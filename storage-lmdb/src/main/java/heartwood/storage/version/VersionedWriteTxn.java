@@ -8,9 +8,13 @@ import heartwood.storage.WriteTxn;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** The writes of one revision, over the committed layers. Confined to the apply thread. */
+/**
+ * The writes of one revision, over the committed layers. Confined to the thread of those layers.
+ */
 final class VersionedWriteTxn implements WriteTxn {
-  private final VersionedStore store;
+  /** Null over a snapshot, where nothing can be committed. */
+  private final @Nullable VersionedStore store;
+
   private final Layers layers;
   private final RedoBuffer redo;
   private final long revision;
@@ -18,7 +22,11 @@ final class VersionedWriteTxn implements WriteTxn {
   private boolean isOver;
 
   VersionedWriteTxn(
-      VersionedStore store, Layers layers, RedoBuffer redo, long revision, int operation) {
+      @Nullable VersionedStore store,
+      Layers layers,
+      RedoBuffer redo,
+      long revision,
+      int operation) {
     this.store = store;
     this.layers = layers;
     this.redo = redo;
@@ -50,7 +58,7 @@ final class VersionedWriteTxn implements WriteTxn {
   @Override
   public boolean hasListedChanges() {
     for (int i = 0; i < redo.rowCount(); i++) {
-      if (store.isListed(redo, i)) {
+      if (store != null && store.isListed(redo, i)) {
         return true;
       }
     }
@@ -105,7 +113,7 @@ final class VersionedWriteTxn implements WriteTxn {
     requireWritable(key);
     Row former = layers.get(key);
     if (former != null) {
-      store.onDeleted(key, former.value().remaining());
+      onDeleted(key, former.value().remaining());
       redo.delete(key, isFormerKept);
     } else if (redo.find(key, Layers.hashOf(key)) >= 0) {
       redo.cancel(key);
@@ -116,7 +124,7 @@ final class VersionedWriteTxn implements WriteTxn {
   public void deleteExisting(byte[] key, boolean isFormerKept) {
     requireWritable(key);
     if (redo.find(key, Layers.hashOf(key)) < 0) {
-      store.onDeleted(key, 0);
+      onDeleted(key, 0);
       redo.delete(key, isFormerKept);
     } else {
       delete(key, isFormerKept); // This revision may have created it.
@@ -128,10 +136,16 @@ final class VersionedWriteTxn implements WriteTxn {
     requireWritable(key);
     Row former = layers.get(key);
     if (former != null) {
-      store.onDeleted(key, former.value().remaining());
+      onDeleted(key, former.value().remaining());
       redo.forget(key);
     } else if (redo.find(key, Layers.hashOf(key)) >= 0) {
       redo.cancel(key);
+    }
+  }
+
+  private void onDeleted(byte[] key, int valueBytes) {
+    if (store != null) {
+      store.onDeleted(key, valueBytes);
     }
   }
 
@@ -143,6 +157,9 @@ final class VersionedWriteTxn implements WriteTxn {
   @Override
   public void commit() {
     requireOpen();
+    if (store == null) {
+      throw new IllegalStateException("writes over a snapshot cannot be committed");
+    }
     layers.requireNoCursor();
     isOver = true;
     store.commit(redo, revision, author);
@@ -150,10 +167,10 @@ final class VersionedWriteTxn implements WriteTxn {
 
   @Override
   public void close() {
-    if (!isOver) {
-      isOver = true;
+    if (!isOver && store != null) {
       store.discard(redo);
     }
+    isOver = true;
   }
 
   private void requireWritable(byte[] key) {

@@ -164,7 +164,7 @@ final class KeyspaceProcess {
             new EngineThreads(
                 threads.loop(),
                 task -> threads.apply().execute(() -> runOrCrash(task)),
-                threads.snapshot(),
+                this::runOnSlowReader,
                 threads.readers()),
             new DispatchSettings(
                 () -> true,
@@ -173,6 +173,7 @@ final class KeyspaceProcess {
                 () -> 0,
                 this::maxStalenessMillis,
                 () -> Long.MAX_VALUE,
+                () -> Math.floorMod(seed, 11) != 0,
                 () -> simulation.random().chance(readerChance) ? Policy.ALWAYS : Policy.NEVER,
                 () -> 0,
                 () -> maxClusterVersion,
@@ -183,6 +184,22 @@ final class KeyspaceProcess {
               throw new SimulationFailure(node.id() + " cannot read its state", failure);
             });
     links = new SimLinks(simulation, this, processes, leaderWaitMillis);
+  }
+
+  static boolean hasSmallBudget(Simulation simulation) {
+    return Math.floorMod(simulation.seed(), 7) < 3;
+  }
+
+  /** Some trials last long enough for kills, departures and elections to meet them. */
+  private void runOnSlowReader(Runnable task) {
+    if (hasSmallBudget(simulation) && !simulation.isCalm()) {
+      simulation
+          .events()
+          .schedule(
+              simulation.random().skewedUpTo(100_000), () -> threads.snapshot().execute(task));
+    } else {
+      threads.snapshot().execute(task);
+    }
   }
 
   /** Runs a task and crashes the node if its storage fails, as the real server would stop. */
@@ -216,8 +233,8 @@ final class KeyspaceProcess {
                 () -> null, () -> null, () -> false, () -> Long.MAX_VALUE, this::stateSpace),
             seed);
     engine.limitJobs(RewindRequests.LIMITS);
-    if (Math.floorMod(simulation.seed(), 7) < 3) {
-      // Budgets of one command, of a few and of a few dozen make cuts and turns common.
+    if (hasSmallBudget(simulation)) {
+      // Budgets of one command, of a few and of a few dozen make cuts, turns and trials common.
       engine.limitSteps(new StepBudget(1 + Math.floorMod(seed, 3)));
     }
     wasAlwaysVoter = raft.core().configuration().voters().contains(id());

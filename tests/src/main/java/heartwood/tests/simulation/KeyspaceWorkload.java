@@ -213,6 +213,9 @@ final class KeyspaceWorkload implements Workload {
     if (Math.floorMod(simulation.seed(), 3) != 0 && userCount == 1) {
       user = new ClientPair(user, new UserClient(simulation, this));
     }
+    if (KeyspaceProcess.hasSmallBudget(simulation) && userCount == 1) {
+      user = new ClientPair(user, new TrialClient(simulation, this));
+    }
     return hasCache && userCount == 1
         ? new ClientPair(user, new CachingClient(simulation, this))
         : user;

@@ -42,6 +42,7 @@ class OutageTest {
       assertThat(killError(cluster, 1, "SCRIPT")).startsWith("NOTBUSY");
       try (RawConnection client = cluster.connect(1)) {
         client.call("CLIENT", "SETNAME", "cleanup");
+        client.send("WATCH", "k"); // So the transaction has no trial.
         client.send("MULTI");
         for (int i = 0; i < 50_000; i++) {
           client.send("EVAL", LONG, "0");
@@ -70,6 +71,7 @@ class OutageTest {
   void threeNodesStayReadyButEachNamesTheScriptThatARetryingClientSends() throws IOException {
     try (LocalCluster cluster = ClusterLayout.of(3).withAdminPorts().asProcesses().start()) {
       cluster.awaitVersion();
+      cluster.members().forEach(node -> cluster.call(node, "CONFIG", "SET", "script-trials", "no"));
       try (RawConnection client = cluster.connect(cluster.follower())) {
         for (int i = 0; i < 100; i++) {
           client.send("EVAL", ENDLESS, "1", "jobs");

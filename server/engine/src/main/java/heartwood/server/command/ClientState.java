@@ -36,6 +36,7 @@ public final class ClientState {
   private volatile boolean isBackingUp;
   private volatile boolean isNoEvict;
   private volatile boolean isNoTouch;
+  private volatile boolean isKilled;
   private volatile String name = "";
   private volatile String libraryName = "";
   private volatile String libraryVersion = "";
@@ -333,5 +334,15 @@ public final class ClientState {
     public long commandCount() {
       return commandCount;
     }
+  }
+
+  /** Whether CLIENT KILL has closed the connection, which also ends its trial. */
+  public boolean isKilled() {
+    return isKilled;
+  }
+
+  /** Any thread. */
+  public void onKilled() {
+    isKilled = true;
   }
 }

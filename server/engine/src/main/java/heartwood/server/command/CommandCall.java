@@ -11,6 +11,7 @@ import heartwood.server.keyspace.limit.HeapTooSmallException;
 import heartwood.server.keyspace.limit.ImportRunningException;
 import heartwood.server.keyspace.limit.LargeChangeException;
 import heartwood.server.keyspace.limit.LongReadException;
+import heartwood.server.keyspace.limit.StoppedWriteException;
 import heartwood.storage.StorageException;
 import java.util.Locale;
 import org.slf4j.Logger;
@@ -113,7 +114,7 @@ public final class CommandCall {
       refusal = e.reply();
     } catch (BelowFloorException e) {
       refusal = Timeline.belowFloor(e);
-    } catch (LongReadException | DiscardException e) {
+    } catch (LongReadException | StoppedWriteException | DiscardException e) {
       reply.rollback(mark);
       throw e;
     } catch (ForbiddenKeyException e) {

@@ -7,6 +7,7 @@ import heartwood.server.keyspace.RevisionMeter;
 import heartwood.server.keyspace.Rights.Place;
 import heartwood.server.keyspace.limit.LargeChangeException;
 import heartwood.server.keyspace.limit.LongReadException;
+import heartwood.server.keyspace.limit.StoppedWriteException;
 import heartwood.storage.ReadTxn;
 import heartwood.storage.StorageException;
 import heartwood.storage.WriteTxn;
@@ -44,8 +45,13 @@ public final class CommandExecutor {
     return internalErrors.sum();
   }
 
-  /** Runs one command as a revision of its own, and commits or closes the transaction. */
-  public void write(
+  /**
+   * Runs one command as a revision of its own, and commits or closes the transaction.
+   *
+   * @return whether it has committed
+   * @throws StoppedWriteException after it has closed the transaction. Then there is no reply
+   */
+  public boolean write(
       KeyspaceCommand command,
       Arguments args,
       int database,
@@ -53,11 +59,19 @@ public final class CommandExecutor {
       CommandContext context,
       ReplySink reply) {
     begin(txn, context);
-    if (run(command, args, database, reply)) {
+    boolean isSound;
+    try {
+      isSound = run(command, args, database, reply);
+    } catch (StoppedWriteException e) {
+      discard();
+      throw e;
+    }
+    if (isSound) {
       commit();
     } else {
       discard();
     }
+    return isSound;
   }
 
   /**

@@ -144,12 +144,17 @@ public final class Keyspace {
 
   /** Loads the present of a store, together with its {@link #past}. */
   public boolean load(Store store) {
-    boolean isInitialized = load(store.read());
-    scripts.load(store.read());
-    steps.load(store.read());
-    scriptClock.load(store.read());
-    past = store.past();
-    clusterVersion = store::rules;
+    return load(store.read(), store.past(), store::rules);
+  }
+
+  /** The same from a store's parts, or from those of a snapshot between two entries. */
+  public boolean load(ReadTxn txn, Past history, IntSupplier version) {
+    boolean isInitialized = load(txn);
+    scripts.load(txn);
+    steps.load(txn);
+    scriptClock.load(txn);
+    past = history;
+    clusterVersion = version;
     return isInitialized;
   }
 

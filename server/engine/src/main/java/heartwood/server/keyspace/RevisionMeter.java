@@ -47,6 +47,9 @@ public final class RevisionMeter {
 
     /** Corrects the estimate. Returns the bytes that must be free for the script to continue. */
     long dropGarbage();
+
+    /** Measures the garbage in the estimate, and leaves it there. */
+    long garbageBytes();
   }
 
   /** The objects of an open value, besides its name and its payload. */
@@ -181,6 +184,11 @@ public final class RevisionMeter {
   public long heldBytes() {
     long scriptBytes = script == null ? 0 : script.estimatedBytes();
     return (rows == null ? 0 : rows.bytes()) + collectedBytes + heldBytes + scriptBytes;
+  }
+
+  /** Measures the garbage in {@link #heldBytes}. Not for a logged command. */
+  public long garbageBytes() {
+    return script == null ? 0 : script.garbageBytes();
   }
 
   /** The most that the current command may hold. For a write, it is the same on every node. */

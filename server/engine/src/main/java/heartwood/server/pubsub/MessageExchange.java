@@ -87,7 +87,7 @@ public final class MessageExchange {
   public boolean isLarge(PubSubRequest question) {
     int nameCount =
         switch (question.kind()) {
-          case PUBLISH, SPUBLISH -> 0;
+          case PUBLISH, SPUBLISH, SCRIPTS -> 0;
           case NUMSUB, SHARDNUMSUB -> question.words().size();
           case CHANNELS -> registry.nameCount(ChannelKind.CHANNEL);
           case SHARDCHANNELS -> registry.nameCount(ChannelKind.SHARD);

@@ -24,7 +24,12 @@ public record PubSubRequest(Kind kind, @Nullable Place place, List<byte[]> words
     CHANNELS,
     SHARDCHANNELS,
     /** Which patterns have subscribers? */
-    PATTERNS
+    PATTERNS,
+    /**
+     * Which long scripts run? Any node may ask that from cluster version 9 on. It only shares the
+     * link with pub/sub: see {@code ScriptQuestions}.
+     */
+    SCRIPTS
   }
 
   /**
@@ -60,6 +65,7 @@ public record PubSubRequest(Kind kind, @Nullable Place place, List<byte[]> words
       case CHANNELS -> names(registry, ChannelKind.CHANNEL);
       case SHARDCHANNELS -> names(registry, ChannelKind.SHARD);
       case PATTERNS -> names(registry, ChannelKind.PATTERN);
+      case SCRIPTS -> throw new IllegalArgumentException("not a question about subscribers");
     };
   }
 

@@ -316,7 +316,10 @@ public enum Feature {
   RISING_SCRIPT_TIME(9),
 
   /** The commands of an entry draw random numbers that are independent of each other. */
-  INDEPENDENT_RANDOM(9);
+  INDEPENDENT_RANDOM(9),
+
+  /** A logged command can have a cap on its scripts' steps. Beyond it, the log is cut before it. */
+  SCRIPT_CAPS(9);
 
   private final int since;
 

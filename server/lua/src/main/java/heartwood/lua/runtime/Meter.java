@@ -342,15 +342,25 @@ public final class Meter {
    * @return the bytes that must be free for the script to continue
    */
   public long measure() {
+    Reachable reachable = walk();
+    stepsLeft -= reachable.steps();
+    bytesLeft = byteLimit - hostBytes - nativeBytes - reachable.bytes();
+    return reachable.bytes() / MIN_FREE_DIVISOR;
+  }
+
+  /** How much of {@link #bytesUsed} a measurement would drop. This charges nothing. */
+  public long garbageBytes() {
+    return bytesUsed() - nativeBytes - walk().bytes();
+  }
+
+  private Reachable walk() {
     lastMark = (short) (lastMark % Short.MAX_VALUE + 1);
     Reachable reachable = new Reachable(lastMark);
     if (state != null) {
       state.addRootsTo(reachable);
     }
     reachable.finish();
-    stepsLeft -= reachable.steps();
-    bytesLeft = byteLimit - hostBytes - nativeBytes - reachable.bytes();
-    return reachable.bytes() / MIN_FREE_DIVISOR;
+    return reachable;
   }
 
   /** Drops garbage from the count and adds the wanted bytes, or ends the run. */

@@ -2,6 +2,7 @@ package heartwood.server.dispatch.consensus;
 
 import heartwood.raft.core.SplitMix64;
 import heartwood.raft.node.RaftNode;
+import heartwood.server.dispatch.turns.TrialHost;
 import heartwood.server.dispatch.turns.WriteQueue;
 import heartwood.server.keyspace.ScriptClock;
 import heartwood.server.keyspace.history.DiskLimit;
@@ -16,7 +17,6 @@ import heartwood.server.replication.StepBudget;
 import heartwood.server.threads.Relay;
 import heartwood.server.version.Feature;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Set;
@@ -76,6 +76,7 @@ public final class WritePath {
   private final BooleanSupplier isStateFull;
   private final IntSupplier clusterVersion;
   private final BatchCompletion completion;
+  private final TrialHost trialHost;
   private final SplitMix64 seeds;
 
   private WriteQueue queue;
@@ -125,6 +126,7 @@ public final class WritePath {
       BooleanSupplier isStateFull,
       IntSupplier clusterVersion,
       BatchCompletion completion,
+      TrialHost trialHost,
       long seed) {
     this.node = node;
     this.first = first;
@@ -136,6 +138,7 @@ public final class WritePath {
     this.isStateFull = isStateFull;
     this.clusterVersion = clusterVersion;
     this.completion = completion;
+    this.trialHost = trialHost;
     this.seeds = new SplitMix64(seed);
     limitSteps(StepBudget.DEFAULT);
   }
@@ -144,7 +147,10 @@ public final class WritePath {
   public void limitSteps(StepBudget budget) {
     queue =
         new WriteQueue(
-            budget, () -> Feature.STEP_BUDGET.isIn(clusterVersion.getAsInt()), this::drop);
+            budget,
+            () -> Feature.STEP_BUDGET.isIn(clusterVersion.getAsInt()),
+            trialHost,
+            this::drop);
   }
 
   /** Takes a batch of an event loop: writes, and commands that must stay behind them. */
@@ -283,11 +289,17 @@ public final class WritePath {
     }
   }
 
-  /** Whether commands wait for {@link #maybePropose}. */
+  public void tick() {
+    queue.tick();
+    maybePropose();
+  }
+
+  /** Whether commands wait for {@link #tick}. */
   public boolean needsTicks() {
     return !queue.admitted().isEmpty()
         || queue.hasTurns()
         || !queue.mayPropose()
+        || queue.hasTrials()
         || first.isAwaited()
         || blocked.get().isEntryDue();
   }
@@ -325,7 +337,7 @@ public final class WritePath {
     if (count < 0) {
       return false;
     }
-    proposeCommands(take(count));
+    proposeCommands(queue.take(count));
     return hasBatches;
   }
 
@@ -380,14 +392,6 @@ public final class WritePath {
   /** Whether the log has room for this many bytes plus the retries of blocked clients. */
   private boolean nextEntryHasRoomFor(long payloadBytes) {
     return node.core().hasRoomFor(payloadBytes + blocked.get().maxTryBytes());
-  }
-
-  private List<CommandBatch> take(int count) {
-    List<CommandBatch> batches = new ArrayList<>(count);
-    for (int i = 0; i < count; i++) {
-      batches.add(queue.admitted().removeFirst());
-    }
-    return batches;
   }
 
   private void proposeCommands(List<CommandBatch> batches) {
@@ -451,7 +455,7 @@ public final class WritePath {
   private void onFate(EntryProposal proposal) {
     if (proposal.hasFailedAfterCommit() && followsCut(proposal)) {
       proposal.followUps().forEach(apply::execute);
-      proposal.applied(Cut.after(0, proposal, Set.of()));
+      proposal.applied(Cut.after(0, proposal, Set.of(), false));
     } else if (proposal.hasFailedAfterCommit()) {
       // Report this at once, even if an entry from an earlier term is still open ahead of it,
       // because later entries are already being applied and answered.

@@ -1,5 +1,7 @@
 package heartwood.server.dispatch.turns;
 
+import static java.util.Objects.requireNonNull;
+
 import heartwood.server.dispatch.client.DispatchedClient;
 import heartwood.server.replication.Client;
 import heartwood.server.replication.CommandBatch;
@@ -47,6 +49,9 @@ final class Turns {
   private final Map<Integer, User> users = new LinkedHashMap<>();
   private final Map<Client, WaitingClient> waiting = new LinkedHashMap<>();
 
+  /** The clients that take part in no round, because their first operations need {@link Trials}. */
+  private final Map<Client, WaitingClient> parked = new LinkedHashMap<>();
+
   /** Numbers the arrivals, and the places of users and clients. */
   private long lastPlace;
 
@@ -58,8 +63,26 @@ final class Turns {
     this.estimates = estimates;
   }
 
+  /** Whether no operation waits for a round. */
   boolean isEmpty() {
     return waiting.isEmpty();
+  }
+
+  WaitingClient park(Client client) {
+    WaitingClient queue = requireNonNull(waiting.remove(client));
+    parked.put(client, queue);
+    return queue;
+  }
+
+  boolean isParked(Client client) {
+    return !parked.isEmpty() && parked.containsKey(client);
+  }
+
+  void unpark(Client client) {
+    WaitingClient queue = requireNonNull(parked.remove(client));
+    if (!queue.isEmpty()) {
+      waiting.put(client, queue);
+    }
   }
 
   void addLast(CommandBatch batch) {
@@ -78,8 +101,7 @@ final class Turns {
   }
 
   /** Numbers the operations after {@code lastArrival}, and returns the last number. */
-  private static long split(
-      CommandBatch batch, long lastArrival, Map<Client, WaitingClient> queues) {
+  private long split(CommandBatch batch, long lastArrival, Map<Client, WaitingClient> queues) {
     Cursor cursor = new Cursor(batch);
     long arrival = lastArrival;
     boolean hasMore = true;
@@ -89,8 +111,9 @@ final class Turns {
     return arrival;
   }
 
-  private static WaitingClient queueOf(Client client, Map<Client, WaitingClient> queues) {
-    return queues.computeIfAbsent(client, same -> new WaitingClient((DispatchedClient) same));
+  private WaitingClient queueOf(Client client, Map<Client, WaitingClient> queues) {
+    return (isParked(client) ? parked : queues)
+        .computeIfAbsent(client, same -> new WaitingClient((DispatchedClient) same));
   }
 
   private User user(int number) {
@@ -199,13 +222,17 @@ final class Turns {
   }
 
   private void drop(WaitingClient next, Collection<CommandBatch> dropped) {
-    DispatchedClient client = next.client;
+    markDropped(next.client);
+    next.drainTo(dropped);
+    waiting.remove(next.client);
+  }
+
+  /** None of the client's waiting or later operations will run. */
+  static void markDropped(DispatchedClient client) {
     if (!client.isDropped && !client.isFenced()) {
       logger.info("waiting commands dropped, their client has left client={}", client.address());
     }
     client.isDropped = true;
-    next.drainTo(dropped);
-    waiting.remove(client);
   }
 
   private long estimateOf(WaitingClient next) {
@@ -231,6 +258,9 @@ final class Turns {
     if (client.isDropped || client.isFenced()) {
       return true;
     }
+    if (next.first().batch().isTried(next.first().operation())) {
+      return client.isGone() && client.state().isKilled(); // Without a cap, it would have run.
+    }
     boolean hasLeft = client.isProbed ? client.isGone() : client.hasLeft();
     return hasLeft && !isSlice(next) && isTooCostlyToKeep(next, estimate);
   }
@@ -240,7 +270,7 @@ final class Turns {
   }
 
   private boolean isTooCostlyToKeep(WaitingClient next, long estimate) {
-    // Any script may be endless, whatever its estimate.
+    // Any script may run up to its cap, whatever its estimate. Some have no cap.
     return user(next.userNumber).abandonedSteps + estimate > budget.admittedSteps()
         && (estimate > budget.costlySteps()
             || estimates.runsScript(next.first().batch(), next.first().operation()));
@@ -248,6 +278,8 @@ final class Turns {
 
   /** Removes all operations. */
   void drainTo(Collection<CommandBatch> target) {
+    waiting.putAll(parked);
+    parked.clear();
     waiting.values().forEach(each -> each.drainTo(target));
     waiting.clear();
     users.clear();

@@ -58,6 +58,13 @@ final class WaitingClient {
     operations.moveFirstTo(target, estimatedSteps);
   }
 
+  /** Removes the first operation, and returns it as a batch. */
+  CommandBatch removeFirst() {
+    OperationQueue only = new OperationQueue();
+    moveFirstTo(only, 0);
+    return only.first().batch();
+  }
+
   void drainTo(Collection<CommandBatch> target) {
     arrivals.clear();
     operations.drainTo(target);

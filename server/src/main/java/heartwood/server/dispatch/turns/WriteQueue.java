@@ -27,6 +27,8 @@ import java.util.function.Consumer;
  *                ▲─────────────────────────┘
  * </pre>
  *
+ * <p>A write that has passed its cap is skipped too. Its client then waits for {@link Trials}.
+ *
  * <p>Invariants:
  *
  * <ol>
@@ -43,6 +45,9 @@ public final class WriteQueue {
   private final StepBudget budget;
   private final CostEstimates estimates;
   private final Turns turns;
+  private final ScriptCaps caps = new ScriptCaps();
+  private final Trials trials;
+  private final TrialHost trialHost;
   private final Consumer<List<CommandBatch>> onDropped;
   private final ArrayDeque<CommandBatch> admitted = new ArrayDeque<>();
 
@@ -62,10 +67,15 @@ public final class WriteQueue {
    * @param onDropped gets operations that will never run, because their clients have left
    */
   public WriteQueue(
-      StepBudget budget, BooleanSupplier canCut, Consumer<List<CommandBatch>> onDropped) {
+      StepBudget budget,
+      BooleanSupplier canCut,
+      TrialHost trialHost,
+      Consumer<List<CommandBatch>> onDropped) {
     this.budget = budget;
     this.estimates = new CostEstimates(budget, canCut);
     this.turns = new Turns(budget, estimates);
+    this.trials = new Trials(budget, turns, caps, trialHost);
+    this.trialHost = trialHost;
     this.onDropped = onDropped;
   }
 
@@ -78,7 +88,7 @@ public final class WriteQueue {
     boolean mustWait = !turns.isEmpty();
     for (int i = 0; i < batch.count() && !mustWait; i++) {
       steps += estimates.of(batch, i);
-      mustWait = ((DispatchedClient) batch.client(i)).isDropped;
+      mustWait = ((DispatchedClient) batch.client(i)).isDropped || turns.isParked(batch.client(i));
     }
     if (mustWait || pendingSteps + steps > budget.admittedSteps()) {
       turns.addLast(batch);
@@ -89,9 +99,29 @@ public final class WriteQueue {
     }
   }
 
-  /** The batches for the next entries. The caller removes those that it proposes. */
-  public ArrayDeque<CommandBatch> admitted() {
+  /** The batches for the next entries. */
+  public Collection<CommandBatch> admitted() {
     return admitted;
+  }
+
+  /** Removes the first admitted batches for an entry, and gives their scripts caps. */
+  public List<CommandBatch> take(int count) {
+    boolean hasCaps = trialHost.isOn();
+    List<CommandBatch> batches = new ArrayList<>(count);
+    for (int i = 0; i < count; i++) {
+      caps.assign(admitted.getFirst(), hasCaps);
+      batches.add(admitted.removeFirst());
+    }
+    return batches;
+  }
+
+  /** Whether {@link #tick} must be called. */
+  public boolean hasTrials() {
+    return trials.needsTicks();
+  }
+
+  public void tick() {
+    trials.tick();
   }
 
   /** Whether the log may take another entry with clients. */
@@ -134,6 +164,7 @@ public final class WriteQueue {
     if (!turns.isEmpty() && unapplied.isEmpty() && admitted.isEmpty()) {
       admitRound();
     }
+    trials.maybeBegin();
   }
 
   private static boolean hasEnded(EntryProposal entry) {
@@ -167,6 +198,14 @@ public final class WriteQueue {
       if (steps > budget.costlySteps()) {
         turns.onCostly((DispatchedClient) batch.client(i), steps);
       }
+      if (batch.isTried(i)) {
+        trials.onLogged();
+      }
+      if (batch.isUndone(i)
+          && steps > budget.costlySteps()
+          && batch.cap(i) != StepBudget.UNCAPPED) {
+        caps.suspect(batch, i); // It may run out of memory just below its cap, at each retry.
+      }
       sum += steps;
     }
     return sum;
@@ -181,6 +220,9 @@ public final class WriteQueue {
       parts.unserved().forEach(ScheduledRetry::skipped);
     }
     turns.addFirst(skipped);
+    if (requireNonNull(cut.get(0).cut()).isOverCap()) {
+      trials.add((DispatchedClient) skipped.get(0).client(0));
+    }
     mustResume = true;
   }
 
@@ -210,6 +252,7 @@ public final class WriteQueue {
   /** Forgets the term's entries, and returns the operations that are in none. */
   public List<CommandBatch> endTerm() {
     List<CommandBatch> unlogged = new ArrayList<>(admitted);
+    trials.endTerm();
     turns.drainTo(unlogged);
     admitted.clear();
     unapplied.clear();

@@ -77,6 +77,9 @@ public final class ForwardServer implements ForwardFormat.RecordVisitor {
     if ((flags & ForwardFormat.GONE) != 0) {
       ForwardedClient gone = clients.remove(clientId);
       if (gone != null) {
+        if ((flags & ForwardFormat.WITH_ERROR) != 0) {
+          gone.state().onKilled();
+        }
         gone.leave();
       }
       return;

@@ -9,8 +9,6 @@ import java.util.concurrent.atomic.AtomicLong;
  * limit. Confined to one thread at a time.
  */
 public final class HeapReservation {
-  /** The largest reply, and a quarter of that for others. */
-  private static final long MAX_TOTAL_BYTES = MemoryBounds.MAX_REPLY_BYTES * 5L / 4;
 
   private final AtomicLong totalBytes;
   private long bytes;
@@ -24,7 +22,8 @@ public final class HeapReservation {
     long total;
     do {
       total = totalBytes.get();
-      if (total + more > MAX_TOTAL_BYTES && bytes + more > ReplyMemory.SMALL_BYTES) {
+      if (total + more > MemoryBounds.MAX_RESERVED_BYTES
+          && bytes + more > ReplyMemory.SMALL_BYTES) {
         return false;
       }
     } while (!totalBytes.compareAndSet(total, total + more));

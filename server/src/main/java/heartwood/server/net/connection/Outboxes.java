@@ -72,6 +72,11 @@ public final class Outboxes implements Replies {
   }
 
   @Override
+  public long reservedHeapBytes() {
+    return replyMemory.reservedHeapBytes();
+  }
+
+  @Override
   public void awaitRoom() {
     replyMemory.await();
   }

@@ -149,6 +149,10 @@ public final class ReplyMemory {
     return bytes <= SMALL_BYTES || heldBytes() + reservedBytes.get() + bytes <= maxBytes;
   }
 
+  long reservedHeapBytes() {
+    return heapBytes.get();
+  }
+
   HeapReservation newHeapReservation() {
     return new HeapReservation(heapBytes);
   }

@@ -16,7 +16,7 @@ import java.nio.charset.StandardCharsets;
  *
  * <pre>
  *   command = length(4) client(8) flags(1) [ticket(8) term(8)] command id(2) 0(1) database(2) arguments
- *   gone    = length(4) client(8) flags(1)                       the client has left
+ *   gone    = length(4) client(8) flags(1)                       the client has left; with an error: killed
  *   unblock = length(4) client(8) flags(1)                       its command must not wait any more
  *   trace   = length(4) client(8) flags(1) trace id(16) span id(8)   of its next command; version 3
  *   caller  = length(4) client(8) flags(1) name, a space, address   for the logs; version 3

@@ -196,6 +196,7 @@ public final class Forwarder implements Forwarding {
       gone.dropCommands();
       unsent.removeIf(each -> each.from() == gone);
     }
+    int flags = ForwardFormat.GONE | (client.state().isKilled() ? ForwardFormat.WITH_ERROR : 0);
     List<LeaderLink> links = new ArrayList<>(formerLinks);
     if (link != null) {
       links.add(link);
@@ -203,7 +204,7 @@ public final class Forwarder implements Forwarding {
     for (LeaderLink open : links) {
       open.introduced.remove(client.id());
       if (open.wire.isConnected()) {
-        ForwardFormat.writeFlags(frame, client.id(), ForwardFormat.GONE);
+        ForwardFormat.writeFlags(frame, client.id(), flags);
         writeFrame(open);
       }
     }

@@ -33,6 +33,11 @@ public final class PubSubRequestLinks implements MessageExchange.OtherNodes {
 
   @Override
   public void ask(PubSubRequest question, Consumer<SubscriberCounts> onAnswers) {
+    askWithoutApply(question, sum -> apply.execute(() -> onAnswers.accept(sum)));
+  }
+
+  /** The same from any thread, but the answers arrive on the raft loop. */
+  void askWithoutApply(PubSubRequest question, Consumer<SubscriberCounts> onAnswers) {
     raftLoop.execute(() -> askAll(question, onAnswers));
   }
 
@@ -59,7 +64,7 @@ public final class PubSubRequestLinks implements MessageExchange.OtherNodes {
     links.forEach(link -> link.tick(now));
   }
 
-  private final class Sum implements PubSubRequestLink.Waiting {
+  private static final class Sum implements PubSubRequestLink.Waiting {
     private final Consumer<SubscriberCounts> onAnswers;
     private final SubscriberCounts total = new SubscriberCounts();
     private int missing;
@@ -73,7 +78,7 @@ public final class PubSubRequestLinks implements MessageExchange.OtherNodes {
     public void answered(SubscriberCounts answer) {
       total.addAll(answer);
       if (--missing == 0) {
-        apply.execute(() -> onAnswers.accept(total));
+        onAnswers.accept(total);
       }
     }
   }

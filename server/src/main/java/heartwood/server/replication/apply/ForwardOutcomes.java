@@ -114,7 +114,7 @@ public final class ForwardOutcomes {
   /**
    * Called after a watched write, or one step or retry of it, was applied.
    *
-   * @param hasReply false for a retry that found nothing
+   * @param hasReply false for a retry that found nothing, and for a write that has passed its cap
    */
   void endWrite(CommandSpec logged, boolean hasReply) {
     WatchedCommand write = requireNonNull(current);

@@ -28,6 +28,7 @@ import heartwood.server.keyspace.RevisionGaps;
 import heartwood.server.keyspace.Rights;
 import heartwood.server.keyspace.author.Author;
 import heartwood.server.keyspace.history.DiskLimit;
+import heartwood.server.keyspace.limit.StoppedWriteException;
 import heartwood.server.keyspace.script.ScriptBodies;
 import heartwood.server.keyspace.settings.SharedLimit;
 import heartwood.server.keyspace.statistics.KeyspaceCounters;
@@ -45,6 +46,7 @@ import heartwood.server.replication.EntryProposal;
 import heartwood.server.replication.Replies;
 import heartwood.server.replication.ScheduledRetry;
 import heartwood.server.replication.SlicedWrite;
+import heartwood.server.replication.StepBudget;
 import heartwood.server.replication.read.Readers;
 import heartwood.server.replication.read.Reads;
 import heartwood.server.report.CommandObserver;
@@ -74,7 +76,8 @@ import org.slf4j.LoggerFactory;
  * same on every node. Time is the stamp of the last entry, never the clock.
  *
  * <p>While the log is cut (see {@code EntrySteps}), commands are skipped and leave no trace. The
- * retries that follow a write still run with it.
+ * retries that follow a write still run with it. A command that passes its cap counts as skipped
+ * too, and so do its retries.
  */
 public final class ReplicatedKeyspace implements StateMachine {
   private static final Logger logger = LoggerFactory.getLogger(ReplicatedKeyspace.class);
@@ -116,8 +119,14 @@ public final class ReplicatedKeyspace implements StateMachine {
   /** How many operations of its batches the present entry has answered. */
   private int operationCount;
 
+  /** Whether a command of the present entry has passed its cap. */
+  private boolean isOverCap;
+
   /** What all logged commands have cost since this node started. */
   private long totalSteps;
+
+  /** Whether the last logged command has ended with its revision discarded. */
+  private boolean isUndone;
 
   /** The names of the present entry's clients. */
   private final EntryNames names = new EntryNames();
@@ -314,6 +323,7 @@ public final class ReplicatedKeyspace implements StateMachine {
 
   private void applyEntry(LogEntry entry, @Nullable EntryProposal own) {
     executedCount = 0;
+    isOverCap = false;
     awaitRoom();
     LongSupplier replayClock = replayClock();
     long began = replayClock.getAsLong();
@@ -352,7 +362,10 @@ public final class ReplicatedKeyspace implements StateMachine {
   }
 
   private void handBack(EntryProposal proposal) {
-    Cut cut = isCut() && proposal.hasClients() ? Cut.after(operationCount, proposal, served) : null;
+    Cut cut =
+        isCut() && proposal.hasClients()
+            ? Cut.after(operationCount, proposal, served, isOverCap)
+            : null;
     for (ScheduledRetry each : proposal.blocked()) {
       if (cut == null || served.contains(each)) {
         each.tried(served.contains(each));
@@ -483,7 +496,7 @@ public final class ReplicatedKeyspace implements StateMachine {
     if (proposal == null) {
       int count = EntryFormat.commandCount(payload);
       for (int i = 0; i < count && state.revision() < lastRevision; i++) {
-        if (isCut() && (i == 0 || !isRetry(payload, offset))) {
+        if (isCut() && (i == 0 || isOverCap || !isRetry(payload, offset))) {
           break;
         }
         offset = write(payload, offset, seed, silent);
@@ -601,8 +614,19 @@ public final class ReplicatedKeyspace implements StateMachine {
         long begin = System.nanoTime();
         ReplySink reply = replies.begin(batch, i);
         long stepsBefore = totalSteps;
+        if (batch.isTried(i)) {
+          replies.calls().onFinalRun();
+        }
         offset = write(payload, offset, seed, reply);
         batch.onExecuted(i, totalSteps - stepsBefore);
+        if (isOverCap) {
+          replies.cancel();
+          operationCount--;
+          break;
+        }
+        if (isUndone) {
+          batch.onUndone(i);
+        }
         SlicedWrite sliced = batch.sliced();
         if (sliced == null) {
           replies.end(batch, i, arguments, begin);
@@ -641,7 +665,11 @@ public final class ReplicatedKeyspace implements StateMachine {
       throw new MalformedException("command id " + id + " is unknown to this version");
     }
     running = spec;
+    int cap = CommandHeader.cap(payload, offset);
     replies.calls().beginLogged(spec);
+    if (cap == StepBudget.UNCAPPED) {
+      replies.calls().onFinalRun();
+    }
     boolean isRetry = BlockedRetry.is(spec);
     ReplySink kept = null;
     if (isRetry && BlockedRetry.isFence(arguments)) {
@@ -660,26 +688,34 @@ public final class ReplicatedKeyspace implements StateMachine {
     OnceToken token = CommandHeader.token(payload, offset);
     boolean isResp3 = CommandHeader.protocol(payload, offset) == RespVersion.RESP3;
     ReplySink sink = reply == silent && isResp3 ? silentResp3 : reply;
-    state
-        .executor()
-        .write(
-            token == null ? command : once.guard(spec, command, user, token),
-            arguments,
-            CommandHeader.database(payload, offset),
-            state.store().write(revision, spec.id()),
-            new CommandContext(state.stampMillis(), seed, revision).as(rights).by(author),
-            kept == null ? sink : kept);
+    boolean wasCut = isCut();
+    state.keyspace().steps().cap(StepBudget.capSteps(EntryFormat.budgetSteps(payload), cap));
+    try {
+      isUndone =
+          !state
+              .executor()
+              .write(
+                  token == null ? command : once.guard(spec, command, user, token),
+                  arguments,
+                  CommandHeader.database(payload, offset),
+                  state.store().write(revision, spec.id()),
+                  new CommandContext(state.stampMillis(), seed, revision).as(rights).by(author),
+                  kept == null ? sink : kept);
+      executedCount++;
+    } catch (StoppedWriteException e) {
+      isOverCap = true;
+      state.dropRevision();
+      state.keyspace().steps().cut();
+    }
     if (replayObserver != null) {
       replayObserver.onCommandEnd(spec, arguments, CommandHeader.database(payload, offset));
     }
-    boolean wasCut = isCut();
     totalSteps += state.keyspace().chargeSteps();
     if (isCut() && !wasCut) {
       counters.cuts.increment();
     }
-    executedCount++;
     if (kept != null) {
-      forwardOutcomes.endWrite(spec, !isRetry || retry.isDone());
+      forwardOutcomes.endWrite(spec, isRetry ? retry.isDone() : !isOverCap);
     }
     if (UserWrites.is(spec)) {
       state.loadUsers();

@@ -132,11 +132,19 @@ final class LongRead {
     beginCpuNanos = THREADS.getCurrentThreadCpuTime();
     calls.begin(batch.spec(operation), client());
     calls.onBackground();
+    Runnable unlist =
+        calls.listAsKillable(
+            () -> {
+              limit.kill();
+              return true;
+            });
     try {
       awaitWhile(isFull);
       runner.run(batch, operation, rights, clockMillis, reply.sink());
     } catch (CommandException e) {
       reply.sink().error(e.reply());
+    } finally {
+      unlist.run();
     }
     String error = limit.error();
     if (error != null && reply.error() == null) {

@@ -2,11 +2,12 @@ package heartwood.server.replication.read;
 
 import heartwood.server.command.CommandException;
 import heartwood.server.replication.Client;
+import heartwood.server.report.LongScripts;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Ends a long read whose client has disconnected, or that takes too long. Confined to the reading
- * thread, except {@link #end}.
+ * thread, except {@link #end} and {@link #kill}.
  */
 final class ReadLimit {
   static final String REPLACED =
@@ -20,6 +21,7 @@ final class ReadLimit {
   private final long maxMillis;
   private @Nullable String error;
   private volatile boolean isEnded;
+  private volatile boolean isKilled;
 
   ReadLimit(Client client, long maxMillis) {
     this.client = client;
@@ -30,6 +32,11 @@ final class ReadLimit {
   /** Ends the read at one of its next rows, because the store will be closed. Any thread. */
   void end() {
     isEnded = true;
+  }
+
+  /** SCRIPT KILL. Any thread. */
+  void kill() {
+    isKilled = true;
   }
 
   /** Why {@link #check} has thrown, or null. */
@@ -46,6 +53,8 @@ final class ReadLimit {
     long millis = (client.nowNanos() - sinceNanos) / 1_000_000;
     if (isEnded) {
       error = REPLACED;
+    } else if (isKilled) {
+      error = LongScripts.KILLED;
     } else if (millis >= maxMillis) {
       error = "ERR the read took longer than long-read-max-ms: " + maxMillis;
     } else if (isAbandoned()) {

@@ -8,7 +8,7 @@ import java.util.function.Supplier;
 /**
  * The threads that read beside the apply thread, and their limits. Immutable.
  *
- * @param forLongReads needs one thread more than {@link #LONG_READ_SLOTS}
+ * @param forLongReads needs {@link #LONG_READ_SLOTS} threads, one for a trial, and one more
  * @param forBatches must run no long reads, because all later batches would wait for those
  * @param longReadMaxMillis the longest time that a long read may take, including its wait
  * @param onFailure called on a reader after a failure that must stop the node; no reply follows

@@ -51,6 +51,7 @@ public final class Reads {
   private final ColdPages coldPages;
   private final ParallelReads parallelReads;
   private final Set<StateView> views = ConcurrentHashMap.newKeySet();
+  private final Set<Trial> trials = ConcurrentHashMap.newKeySet();
 
   public Reads(
       CurrentState state,
@@ -153,11 +154,37 @@ public final class Reads {
     }
   }
 
+  /**
+   * Begins a trial on the current state, between two entries.
+   *
+   * @param onEnded runs once, on any thread, when the trial has closed its snapshot
+   */
+  public void begin(Trial trial, Runnable onEnded) {
+    trials.add(trial);
+    trial.begin(
+        state,
+        replies,
+        readers,
+        () -> {
+          trials.remove(trial);
+          onEnded.run();
+        });
+  }
+
+  /** Answers a batch's only write, whose trial has failed or was killed. */
+  public void fail(CommandBatch write, Trial trial) {
+    replies.begin(write, 0).error(trial.error());
+    replies.calls().onBackground();
+    replies.end(write, 0, write.arguments(0), trial.beginNanos());
+    replies.flush();
+  }
+
   /** Ends the reads on other threads, before the store is closed. */
   public void stopReaders() {
     longReads.endAll();
     parallelReads.endAll();
     views.forEach(StateView::end);
+    trials.forEach(Trial::cancel);
   }
 
   // ---- For the state machine ----

@@ -15,7 +15,8 @@
  *     └─ LongReads       it visits many rows ◄────────► LongRead runs it, within a ReadLimit
  * </pre>
  *
- * <p>On each of these threads, a {@code ReadRunner} runs the command.
+ * <p>On each of these threads, a {@code ReadRunner} runs the command. A {@code Trial} uses a reader
+ * and a snapshot too, for a long write whose rows are thrown away.
  */
 @NullMarked
 package heartwood.server.replication.read;

@@ -16,6 +16,7 @@ public final class Catalogue {
               ConnectionMutants.all(),
               ForwardMutants.all(),
               ReaderMutants.all(),
+              TrialMutants.all(),
               FreshnessMutants.all(),
               FoundingMutants.all())
           .flatMap(List::stream)

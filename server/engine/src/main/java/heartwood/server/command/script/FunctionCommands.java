@@ -74,7 +74,7 @@ final class FunctionCommands {
           Script script =
               compiled.get(
                   library.getBytes(UTF_8), code, keyspace.budget(), Script::compileLibrary);
-          keyspace.calls().onFunction(name);
+          keyspace.calls().onFunction(name, args);
           try (ScriptBudget budget = ScriptBudget.open(keyspace)) {
             new ScriptRun(table, keyspace, budget, isRead, isRead)
                 .callFunction(script, name, args, keyCount, reply);
@@ -275,20 +275,11 @@ final class FunctionCommands {
     reply.bulk(FunctionPayload.encode(codes));
   }
 
-  /** No function is ever running: the reply waits for the end of a write. */
+  /** While a long function runs, the client's node answers instead, except in a transaction. */
   private static void stats(Arguments args, Keyspace keyspace, ReplySink reply) {
     FunctionLibraries libraries = new FunctionLibraries(keyspace);
-    int libraryCount = libraries.libraryNames().size();
-    int functionCount = libraries.functionCount();
-    reply.map(2);
-    reply.bulk("running_script");
-    reply.nullBulk();
-    reply.bulk("engines");
-    reply.map(1);
-    reply.bulk("LUA");
-    reply.map(2);
-    field(reply, "libraries_count", libraryCount);
-    field(reply, "functions_count", functionCount);
+    FunctionStats.reply(
+        reply::nullBulk, libraries.libraryNames().size(), libraries.functionCount(), reply);
   }
 
   private static CommandException wrongArguments(Arguments args) {

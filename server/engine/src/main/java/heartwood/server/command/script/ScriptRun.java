@@ -29,6 +29,7 @@ import heartwood.server.command.spec.CommandFlag;
 import heartwood.server.command.spec.KeyPositions;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.Rights.Place;
+import heartwood.server.keyspace.limit.EntrySteps;
 import heartwood.server.keyspace.script.FunctionLibraries.Definition;
 import heartwood.server.version.Feature;
 import java.util.List;
@@ -85,10 +86,14 @@ final class ScriptRun {
         STEPS_PER_LOOK,
         () -> {
           budget.onSteps();
-          if (isRead) {
-            keyspace.budget().onSteps((long) NANOS_A_STEP * STEPS_PER_LOOK);
-          }
+          requireWithinCap();
+          // A write counts nothing here, but its trial must run the watch.
+          keyspace.budget().onSteps(isRead ? (long) NANOS_A_STEP * STEPS_PER_LOOK : 0);
         });
+  }
+
+  private long requireWithinCap() {
+    return keyspace.steps().requireWithinCap(meter.stepsUsed() + meter.waivedSteps());
   }
 
   /**
@@ -271,7 +276,12 @@ final class ScriptRun {
       if (spec.isRead() && keyspace.changes().wantsScriptReads()) {
         reportReads(spec, args);
       }
+      long stepsLeft = requireWithinCap();
+      keyspace
+          .budget()
+          .capRows(stepsLeft == EntrySteps.NO_CAP ? Long.MAX_VALUE : stepsLeft / STEPS_A_ROW);
       CommandCall.inner(spec, args, database, Place.LUA, keyspace, reply);
+      keyspace.budget().capRows(Long.MAX_VALUE);
       chargeRows(
           keyspace.budget().visitedRows() - rowsBefore,
           keyspace.budget().computedRows() - computedBefore);

@@ -130,6 +130,11 @@ final class SharedBudget implements ScriptBudget, RevisionMeter.ScriptMemory {
   }
 
   @Override
+  public long garbageBytes() {
+    return meter.garbageBytes();
+  }
+
+  @Override
   public RuntimeException failure(BudgetExceededException cause) {
     if (keyspace.has(Feature.SCRIPT_STEP_SETTING) && !meter.hasStepsLeft()) {
       String share = meter.hasOwnStepsLeft() ? "" : "Lua itself may use half of ";

@@ -49,6 +49,11 @@ public final class TransactionRequest {
     return request;
   }
 
+  /** Whether the transaction depends on watched keys. */
+  public static boolean hasWatched(Arguments request) {
+    return request.length(WATCHED) > 0;
+  }
+
   /** Whether a condition holds for all watched keys. */
   static boolean allWatched(Arguments request, Predicate<WatchedKey> condition) {
     ByteBuffer source = request.slice(WATCHED);

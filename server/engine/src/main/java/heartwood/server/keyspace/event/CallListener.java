@@ -27,7 +27,8 @@ public interface CallListener {
   /** A script begins. The array does not change. */
   default void onScript(byte[] sha1) {}
 
-  default void onFunction(String name) {}
+  /** A function begins. The request is valid during this call. */
+  default void onFunction(String name, Request fcall) {}
 
   /** The script or function has ended. */
   default void onScriptEnd() {}

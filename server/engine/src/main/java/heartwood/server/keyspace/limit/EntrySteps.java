@@ -13,9 +13,14 @@ import java.nio.ByteBuffer;
  * until an entry resumes or a new term begins. The cut is stored, because a restart, a snapshot or
  * a backup may fall between the two.
  *
+ * <p>A command may also have a <em>cap</em> on the steps of its scripts. If they pass it, the
+ * command is discarded, and the cut falls before it.
+ *
  * <p>Invariant: the steps are the same on every node. A change of a cost needs a cluster version.
  */
 public final class EntrySteps {
+  public static final long NO_CAP = Long.MAX_VALUE;
+
   private static final int STEPS_A_ROW = 100;
   private static final int WRITTEN_BYTES_A_STEP = 32;
 
@@ -31,6 +36,7 @@ public final class EntrySteps {
   private long term;
   private long stepsLeft;
   private long scriptSteps;
+  private long capSteps = NO_CAP;
 
   public void load(ReadTxn txn) {
     Row row = txn.get(CUT_KEY);
@@ -63,6 +69,36 @@ public final class EntrySteps {
     scriptSteps = 0;
   }
 
+  /** Sets the cap of the next logged command. */
+  public void cap(long steps) {
+    capSteps = steps;
+  }
+
+  /**
+   * Returns the steps that the cap leaves to the running script, which has used so many.
+   *
+   * @throws StoppedWriteException if the cap is passed
+   */
+  public long requireWithinCap(long usedSteps) {
+    if (capSteps == NO_CAP) {
+      return NO_CAP;
+    }
+    if (usedSteps > capSteps - scriptSteps) {
+      throw new StoppedWriteException();
+    }
+    return capSteps - scriptSteps - usedSteps;
+  }
+
+  /** Cuts the log before a command that has passed its cap. */
+  public void cut() {
+    cutTerm = term;
+  }
+
+  /** The steps of the current command's scripts that have ended. */
+  public long scriptSteps() {
+    return scriptSteps;
+  }
+
   /** Counts a script of the current command. */
   public void onScript(long steps) {
     scriptSteps += steps;
@@ -74,6 +110,7 @@ public final class EntrySteps {
     long visited = Math.max(0, Math.min(Integer.MAX_VALUE, visitedRows));
     long rowSteps = STEPS_A_ROW * (visited + writtenRows) + writtenBytes / WRITTEN_BYTES_A_STEP;
     long steps = Math.max(scriptSteps, rowSteps); // A script's steps include its rows.
+    capSteps = NO_CAP;
     stepsLeft -= steps;
     if (stepsLeft < 0) {
       cutTerm = term;

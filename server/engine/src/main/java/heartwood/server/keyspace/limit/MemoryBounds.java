@@ -70,6 +70,9 @@ public final class MemoryBounds {
   public static final int MAX_REPLY_BYTES =
       (int) Math.min(Integer.MAX_VALUE - (1 << 20), Runtime.getRuntime().maxMemory() / REPLY_SHARE);
 
+  /** The heap for large reads, replies and a trial: the largest reply, and a quarter of that. */
+  public static final long MAX_RESERVED_BYTES = MAX_REPLY_BYTES * 5L / 4;
+
   /** Reads that need more memory than this, 1/32 of the heap, run one at a time. */
   public static final int LARGE_READ_BYTES = MAX_REPLY_BYTES / 8;
 

@@ -28,6 +28,9 @@ public final class ReadBudget {
   /** The moves of cursors. They may differ between nodes, so nothing is charged for them. */
   private long scannedRows;
 
+  /** The {@link #visitedRows} beyond which a script's call stops its write. */
+  private long capRows = Long.MAX_VALUE;
+
   private long maxMatchSteps;
   private long matchStepsLeft = Long.MAX_VALUE;
   private Runnable stepWatch = () -> {};
@@ -40,6 +43,7 @@ public final class ReadBudget {
     computedSteps = 0;
     visitedRows = 0;
     scannedRows = 0;
+    capRows = Long.MAX_VALUE;
     matchStepsLeft = Long.MAX_VALUE;
   }
 
@@ -47,6 +51,11 @@ public final class ReadBudget {
   public void limitMatches(long maxSteps) {
     maxMatchSteps = maxSteps;
     matchStepsLeft = maxSteps;
+  }
+
+  /** Stops the write after so many further rows, so that it ends no heavy call in vain. */
+  public void capRows(long rows) {
+    capRows = rows == Long.MAX_VALUE ? rows : visitedRows() + rows;
   }
 
   /** Whether the present command may write, so that all nodes run it. */
@@ -81,10 +90,13 @@ public final class ReadBudget {
     requireShort(visitedRows); // A transaction may have many short reads.
   }
 
-  /** Ends a read that would visit too many rows, but counts none. */
+  /** Ends a read that would visit too many rows, or a write beyond its cap. Counts no rows. */
   public void requireShort(long rows) {
     if (rows > maxRows && !isWrite) {
       throw new LongReadException();
+    }
+    if (capRows != Long.MAX_VALUE && visitedRows() > capRows) {
+      throw new StoppedWriteException();
     }
   }
 

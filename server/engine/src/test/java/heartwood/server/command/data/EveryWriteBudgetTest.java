@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.server.command.Arguments;
+import heartwood.server.command.CommandExecutor;
 import heartwood.server.command.CommandLine;
 import heartwood.server.command.CommandSpec;
 import heartwood.server.command.DataServer;
@@ -13,7 +14,13 @@ import heartwood.server.command.spec.CommandFlag;
 import heartwood.server.command.transaction.CommandQueue;
 import heartwood.server.command.transaction.TransactionCommands;
 import heartwood.server.command.transaction.TransactionRequest;
+import heartwood.server.keyspace.CommandContext;
+import heartwood.server.keyspace.Keyspace;
+import heartwood.server.keyspace.limit.StoppedWriteException;
+import heartwood.server.search.index.Indexer;
+import heartwood.server.types.DataTypes;
 import heartwood.storage.WriteTxn;
+import heartwood.storage.version.StoreSnapshot;
 import heartwood.testsupport.Sizes;
 import java.io.IOException;
 import java.io.InputStream;
@@ -24,6 +31,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -62,7 +70,7 @@ class EveryWriteBudgetTest extends SteppedServer {
   @ParameterizedTest
   @MethodSource("writes")
   void aTransactionStaysWithinTheBudgetOrChangesNothing(CommandSpec spec) {
-    Example example = prepare(spec);
+    Example example = prepare(spec, REPEATS);
     CommandQueue queued = new CommandQueue();
     for (int i = 0; i < REPEATS; i++) {
       queued.add(spec, Arguments.of(words(example.command(), i)));
@@ -78,7 +86,7 @@ class EveryWriteBudgetTest extends SteppedServer {
   @MethodSource("writesOfScripts")
   @Tag("long")
   void aScriptStaysWithinTheBudgetOrChangesNothing(CommandSpec spec) {
-    Example example = prepare(spec);
+    Example example = prepare(spec, REPEATS);
     String script =
         """
         for i = 0, %d do
@@ -96,10 +104,54 @@ class EveryWriteBudgetTest extends SteppedServer {
     assertThat(isCommitted).isEqualTo(example.fitsBudget());
   }
 
-  private Example prepare(CommandSpec spec) {
+  /** A cursor that stayed open would stop the node. The snapshot checks that when it closes. */
+  @ParameterizedTest
+  @MethodSource("writes")
+  void aCapOrAKillCanStopAWriteAnywhere(CommandSpec spec) {
+    Arguments args = Arguments.of(words(prepare(spec, 3).command(), 1));
+    server.endEntry();
+    int stop = 0;
+    while (isStoppedAt(stop, spec, args)) {
+      stop += 1 + stop / 16;
+    }
+
+    assertThat(runAndCheck(spec, args)).isTrue();
+  }
+
+  /** Runs a write as its trial does, and stops it at one of its reads or steps. */
+  private boolean isStoppedAt(int stop, CommandSpec spec, Arguments args) {
+    AtomicInteger left = new AtomicInteger(Integer.MAX_VALUE);
+    Runnable watch =
+        () -> {
+          if (left.decrementAndGet() < 0) {
+            throw new StoppedWriteException();
+          }
+        };
+    try (StoreSnapshot rows = store.snapshot(watch)) {
+      Keyspace keyspace = new Keyspace(DataTypes.ALL, Indexer::new);
+      keyspace.load(rows, rows.past(), store::rules);
+      long revision = server.revision + 1;
+      keyspace.begin(
+          rows.writePrivately(revision, spec.id()),
+          new CommandContext(server.context().stampMillis(), 1, revision));
+      keyspace.budget().watchSteps(watch);
+      left.set(stop);
+      TreeSink sink = new TreeSink();
+      try {
+        assertThat(new CommandExecutor(keyspace).run(spec.keyspaceCommand(), args, 0, sink))
+            .isTrue();
+      } catch (StoppedWriteException e) {
+        return true;
+      }
+      assertThat(sink.take().toString()).doesNotContainPattern("^-[A-Z]");
+      return false;
+    }
+  }
+
+  private Example prepare(CommandSpec spec, int repeats) {
     Example example = requireNonNull(EXAMPLES.get(spec.name()), "no example of " + spec.name());
     for (String line : example.setup()) {
-      for (int i = 0; i < (line.contains("#") ? REPEATS : 1); i++) {
+      for (int i = 0; i < (line.contains("#") ? repeats : 1); i++) {
         assertThat(server.call(words(line, i)).toString()).as(line).doesNotStartWith("-");
       }
     }

@@ -1,0 +1,76 @@
+package heartwood.server.dispatch;
+
+import static heartwood.server.command.ReplyParts.field;
+
+import heartwood.resp.ReplySink;
+import heartwood.resp.Request;
+import heartwood.server.command.Arguments;
+import heartwood.server.command.Caller;
+import heartwood.server.command.CommandSpec;
+import heartwood.server.command.acl.Users;
+import heartwood.server.command.script.FunctionStats;
+import heartwood.server.dispatch.client.DispatchedClient;
+import heartwood.server.dispatch.client.Outcome;
+import heartwood.server.keyspace.script.FunctionLibraries;
+import heartwood.server.replication.apply.KeyspaceStatistics;
+import heartwood.server.report.LongScript;
+import heartwood.server.report.LongScripts;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Answers FUNCTION STATS while a long script runs on any node, because that script may block reads.
+ * Otherwise the command is an ordinary read. Confined to an event loop.
+ */
+record FunctionStatsPath(
+    LongScripts scripts, KeyspaceStatistics statistics, Users users, LocalReplies localReplies) {
+  /** The command's name, and the function's. */
+  private static final int PUBLIC_WORDS = 2;
+
+  /** Returns null if the command takes its usual route. */
+  @Nullable Outcome take(DispatchedClient client, CommandSpec spec, Request request) {
+    if (!spec.name().equals("function|stats") || client.isForwarded()) {
+      return null;
+    }
+    if (client.awaitsReplies()) {
+      return Outcome.AWAITS_REPLIES;
+    }
+    CompletableFuture<List<LongScript>> running = client.heldWork().beginOnce(scripts::list);
+    if (!running.isDone()) {
+      running.thenRun(() -> client.loop().execute(client::wake));
+      return Outcome.AWAITS_TICK;
+    }
+    if (running.join().isEmpty()) {
+      return null;
+    }
+    Optional<LongScript> oldest =
+        running.join().stream().filter(each -> !each.function().isEmpty()).findFirst();
+    ReplySink reply = localReplies.begin(client);
+    FunctionLibraries.Counts counts = statistics.functions();
+    FunctionStats.reply(
+        () -> oldest.ifPresentOrElse(each -> describe(each, client, reply), reply::nullBulk),
+        counts.libraries(),
+        counts.functions(),
+        reply);
+    localReplies.ran(client, spec, Arguments.from(request), 0);
+    if (!client.isSilent()) {
+      localReplies.sendBegun(client);
+    }
+    return Outcome.TAKEN;
+  }
+
+  /** Another user's arguments may hold keys and values that the viewer must not read. */
+  private void describe(LongScript function, Caller viewer, ReplySink reply) {
+    int user = viewer.userNumber();
+    boolean seesAll = function.user() == user || users.numbered(user).mayReadAnyKey();
+    List<byte[]> words = seesAll ? function.fcall() : function.fcall().subList(0, PUBLIC_WORDS);
+    reply.map(3);
+    field(reply, "name", function.function());
+    reply.bulk("command");
+    reply.array(words.size());
+    words.forEach(reply::bulk);
+    field(reply, "duration_ms", function.ageMillis());
+  }
+}

@@ -1,0 +1,69 @@
+package heartwood.server.dispatch;
+
+import heartwood.raft.core.SplitMix64;
+import heartwood.server.command.ClientPause;
+import heartwood.server.dispatch.consensus.WritePath;
+import heartwood.server.dispatch.turns.TrialHost;
+import heartwood.server.replication.CommandBatch;
+import heartwood.server.replication.read.Trial;
+import heartwood.server.threads.Relay;
+import heartwood.server.version.Feature;
+
+/** Runs the trials of a leader's queue on its threads. Confined to the raft loop. */
+final class TrialRunner implements TrialHost {
+  private final EngineState local;
+  private final FreeSpace space;
+  private final ClientPause pause;
+  private final Relay<WritePath> writes;
+  private final SplitMix64 seeds;
+
+  /** The most headroom that the disk has had during the running trial. */
+  private long headroomBytes;
+
+  TrialRunner(
+      EngineState local, FreeSpace space, ClientPause pause, Relay<WritePath> writes, long seed) {
+    this.local = local;
+    this.space = space;
+    this.pause = pause;
+    this.writes = writes;
+    this.seeds = new SplitMix64(seed);
+  }
+
+  @Override
+  public boolean isOn() {
+    return local.keyspace().applied().has(Feature.SCRIPT_CAPS)
+        && local.settings.triesScripts().getAsBoolean();
+  }
+
+  @Override
+  public boolean isPaused() {
+    return pause.mode() != ClientPause.Mode.NONE;
+  }
+
+  @Override
+  public Trial begin(CommandBatch batch, int operation, Runnable onEnded) {
+    headroomBytes = space.headroomBytes().getAsLong();
+    Trial trial = new Trial(batch, operation, seeds.nextLong(), local.kept::usedBytes);
+    Runnable onLoop =
+        () -> {
+          onEnded.run();
+          writes.get().maybePropose();
+        };
+    Runnable report = () -> local.threads.raftLoop().execute(onLoop);
+    local.threads.apply().execute(() -> local.keyspace().reads().begin(trial, report));
+    return trial;
+  }
+
+  /** The other half of the headroom keeps other clients' writes from being refused. */
+  @Override
+  public boolean lacksDisk() {
+    long leftBytes = space.headroomBytes().getAsLong();
+    headroomBytes = Math.max(headroomBytes, leftBytes);
+    return space.ofDisk().get() != null || leftBytes < headroomBytes / 2;
+  }
+
+  @Override
+  public void fail(CommandBatch write, Trial trial) {
+    local.threads.apply().execute(() -> local.keyspace().reads().fail(write, trial));
+  }
+}

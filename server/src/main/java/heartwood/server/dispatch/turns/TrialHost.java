@@ -1,0 +1,26 @@
+package heartwood.server.dispatch.turns;
+
+import heartwood.server.replication.CommandBatch;
+import heartwood.server.replication.read.Trial;
+
+/** What trials need from their node. Called on the raft loop; no method blocks. */
+public interface TrialHost {
+  /** Whether new writes get caps. */
+  boolean isOn();
+
+  /** Whether CLIENT PAUSE holds writes. */
+  boolean isPaused();
+
+  /**
+   * Begins the trial of a write.
+   *
+   * @param onEnded runs once, on the raft loop
+   */
+  Trial begin(CommandBatch batch, int operation, Runnable onEnded);
+
+  /** Whether the running trial must end, because its snapshot makes the state's file grow. */
+  boolean lacksDisk();
+
+  /** Answers a batch's only write with the error of its trial. */
+  void fail(CommandBatch write, Trial trial);
+}

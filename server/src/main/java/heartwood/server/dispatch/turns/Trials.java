@@ -1,0 +1,220 @@
+package heartwood.server.dispatch.turns;
+
+import static java.util.Objects.requireNonNull;
+
+import heartwood.server.dispatch.client.DispatchedClient;
+import heartwood.server.dispatch.turns.ScriptCaps.Suspect;
+import heartwood.server.keyspace.limit.MemoryBounds;
+import heartwood.server.replication.CommandBatch.Cursor;
+import heartwood.server.replication.StepBudget;
+import heartwood.server.replication.read.Trial;
+import heartwood.server.replication.read.Trial.Verdict;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tries the writes that have passed their caps, one at a time. Meanwhile such a write is first in
+ * its client's queue, and that queue is parked in {@link Turns}. Confined to the raft loop.
+ *
+ * <pre>
+ *   discarded ──► waiting ──► running ──► passed, starved: logged again
+ *                   │ ▲          ├──────► failed, killed: answered with an error
+ *                   │ └──────────┘ cancelled
+ *                   └──► dropped with its client
+ * </pre>
+ *
+ * <p>A trial is only advice. Whatever it finds, all nodes apply the same entries.
+ */
+final class Trials {
+  // A client that times out and retries must not fill the queue with writes that outlive it.
+  private static final int MAX_DEPARTED = 32;
+  private static final long MAX_DEPARTED_BYTES = MemoryBounds.MAX_BACKLOG_BYTES / 16;
+
+  private static final class Candidate {
+    final WaitingClient queue;
+    final Suspect script;
+
+    /** Whether its trial was cancelled for a script that has not failed. That happens only once. */
+    boolean hasYielded;
+
+    Candidate(WaitingClient queue, Suspect script) {
+      this.queue = queue;
+      this.script = script;
+    }
+  }
+
+  private record Running(Candidate candidate, Trial trial) {}
+
+  private final StepBudget budget;
+  private final Turns turns;
+  private final ScriptCaps caps;
+  private final TrialHost host;
+
+  /** In the order of their discards, with the running one. */
+  private final Set<Candidate> candidates = new LinkedHashSet<>();
+
+  /** The clients whose trials have ended, while CLIENT PAUSE keeps them parked. */
+  private final List<DispatchedClient> paused = new ArrayList<>();
+
+  /** The number of each user's last trial. */
+  private final Map<Integer, Long> userTurns = new HashMap<>();
+
+  private long lastTurn;
+
+  /** It stays until its thread has ended, even if its write is no candidate any more. */
+  private @Nullable Running running;
+
+  /** The client whose tried write is still to be applied. The next trial must see its effects. */
+  private @Nullable DispatchedClient logging;
+
+  Trials(StepBudget budget, Turns turns, ScriptCaps caps, TrialHost host) {
+    this.budget = budget;
+    this.turns = turns;
+    this.caps = caps;
+    this.host = host;
+  }
+
+  /** A client's first waiting operation has passed its cap. */
+  void add(DispatchedClient client) {
+    WaitingClient queue = turns.park(client);
+    candidates.add(
+        new Candidate(queue, caps.suspect(queue.first().batch(), queue.first().operation())));
+  }
+
+  /** The entry with a tried write has ended. */
+  void onLogged() {
+    logging = null;
+  }
+
+  boolean needsTicks() {
+    return !candidates.isEmpty() || !paused.isEmpty();
+  }
+
+  /** Follows what other threads change: departures, kills, pauses and the disk. */
+  void tick() {
+    if (!needsTicks()) {
+      return;
+    }
+    dropDeparted();
+    maybeUnpark();
+    if (running != null) {
+      maybeEnd(running);
+    }
+  }
+
+  private void dropDeparted() {
+    int departedCount = 0;
+    long departedBytes = 0;
+    for (Iterator<Candidate> all = candidates.iterator(); all.hasNext(); ) {
+      Candidate each = all.next();
+      DispatchedClient client = each.queue.client;
+      if (!client.hasLeft()) {
+        continue;
+      }
+      each.script.hasFailed |= client.state().isKilled() && isRunning(each);
+      boolean isTooMany =
+          (departedCount >= MAX_DEPARTED || departedBytes >= MAX_DEPARTED_BYTES)
+              && !isRunning(each);
+      if (each.script.hasFailed || client.state().isKilled() || client.isFenced() || isTooMany) {
+        all.remove();
+        Turns.markDropped(client);
+        turns.unpark(client);
+      } else {
+        departedCount++;
+        departedBytes += each.queue.first().batch().bytes();
+      }
+    }
+  }
+
+  private boolean isRunning(Candidate candidate) {
+    return running != null && running.candidate == candidate;
+  }
+
+  private void maybeUnpark() {
+    if (!host.isPaused()) {
+      paused.forEach(turns::unpark);
+      paused.clear();
+    }
+  }
+
+  private void maybeEnd(Running now) {
+    Candidate candidate = now.candidate;
+    if (!candidates.contains(candidate)) {
+      now.trial.tryEnd(Verdict.CANCELLED);
+    } else if (host.lacksDisk()) {
+      now.trial.tryEnd(Verdict.STARVED);
+    } else if (candidate.script.hasFailed && !candidate.hasYielded && !next().script.hasFailed) {
+      candidate.hasYielded = true;
+      now.trial.tryEnd(Verdict.CANCELLED);
+    }
+  }
+
+  void maybeBegin() {
+    if (running != null || candidates.isEmpty() || (logging != null && !logging.isDropped)) {
+      return;
+    }
+    Candidate next = next();
+    next.script.lastTurn = ++lastTurn;
+    userTurns.put(next.queue.userNumber, lastTurn);
+    Cursor write = next.queue.first();
+    running = new Running(next, host.begin(write.batch(), write.operation(), this::onEnded));
+  }
+
+  /** Scripts that have failed come last. Users take turns, and so do each user's scripts. */
+  private Candidate next() {
+    return Collections.min(
+        candidates,
+        Comparator.<Candidate, Boolean>comparing(each -> each.script.hasFailed)
+            .thenComparingLong(each -> userTurns.getOrDefault(each.queue.userNumber, 0L))
+            .thenComparingLong(each -> each.script.lastTurn));
+  }
+
+  private void onEnded() {
+    Running ended = requireNonNull(running);
+    running = null;
+    if (ended.trial.verdict() != Verdict.CANCELLED && candidates.remove(ended.candidate)) {
+      follow(ended.trial, ended.candidate.queue, ended.candidate.script);
+      paused.add(ended.candidate.queue.client);
+    }
+    if (candidates.isEmpty()) {
+      userTurns.clear();
+    }
+    tick();
+  }
+
+  private void follow(Trial trial, WaitingClient queue, Suspect script) {
+    if (trial.verdict() == Verdict.FAILED || trial.verdict() == Verdict.KILLED) {
+      script.hasFailed = true;
+      script.isCleared = false;
+      host.fail(queue.removeFirst(), trial);
+      return;
+    }
+    Cursor write = queue.first();
+    int cap = StepBudget.UNCAPPED;
+    if (trial.verdict() == Verdict.PASSED) {
+      script.hasFailed = false;
+      script.isCleared = true;
+      cap = budget.capAfter(write.batch().cap(write.operation()), trial.steps());
+    }
+    write.batch().onTried(write.operation(), cap);
+    logging = queue.client;
+  }
+
+  /** Forgets all writes, which {@link Turns} gives back. */
+  void endTerm() {
+    candidates.clear();
+    paused.clear();
+    logging = null;
+    if (running != null) {
+      maybeEnd(running);
+    }
+  }
+}

@@ -1,0 +1,83 @@
+package heartwood.server.net.peer;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import heartwood.server.command.Arguments;
+import heartwood.server.keyspace.KeyLayout;
+import heartwood.server.pubsub.PubSubRequest;
+import heartwood.server.pubsub.SubscriberCounts;
+import heartwood.server.report.LongScript;
+import heartwood.server.report.LongScripts;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Asks the other nodes about their long scripts, over the links of pub/sub. Thread-safe.
+ *
+ * <pre>
+ *   question   no word to list the scripts, or the id of one to kill
+ *   answer     a name for each script, which holds these words as encoded {@link Arguments}:
+ *              id, state, age in ms, user, "true" for a function, its name, its request…
+ * </pre>
+ *
+ * @param isUnderstood whether all nodes know the question
+ */
+public record ScriptQuestions(PubSubRequestLinks links, BooleanSupplier isUnderstood)
+    implements LongScripts.Peers {
+  private static final int FIRST_OF_REQUEST = 6;
+
+  @Override
+  public CompletableFuture<List<LongScript>> ask(@Nullable String victim) {
+    if (!isUnderstood.getAsBoolean()) {
+      return CompletableFuture.completedFuture(List.of());
+    }
+    List<byte[]> words = victim == null ? List.of() : List.of(victim.getBytes(UTF_8));
+    CompletableFuture<SubscriberCounts> answers = new CompletableFuture<>();
+    links.askWithoutApply(
+        new PubSubRequest(PubSubRequest.Kind.SCRIPTS, null, words), answers::complete);
+    return answers.thenApply(
+        sum -> sum.counts().keySet().stream().map(ScriptQuestions::decode).toList());
+  }
+
+  public static SubscriberCounts answer(PubSubRequest question, LongScripts scripts) {
+    String victim = question.words().isEmpty() ? null : new String(question.words().get(0), UTF_8);
+    SubscriberCounts answer = new SubscriberCounts();
+    scripts.answer(victim).forEach(script -> answer.add(encode(script), 1));
+    return answer;
+  }
+
+  private static ByteBuffer encode(LongScript script) {
+    Stream<byte[]> head =
+        Stream.<Object>of(
+                script.id(),
+                script.state(),
+                script.ageMillis(),
+                script.user(),
+                script.isFunction(),
+                script.function())
+            .map(each -> each.toString().getBytes(UTF_8));
+    Arguments words =
+        Arguments.of(Stream.concat(head, script.fcall().stream()).toArray(byte[][]::new));
+    byte[] bytes = new byte[(int) Arguments.encodedBytes(words)];
+    Arguments.encode(words, bytes, 0);
+    return ByteBuffer.wrap(bytes);
+  }
+
+  private static LongScript decode(ByteBuffer name) {
+    Arguments words = new Arguments();
+    words.decode(KeyLayout.bytes(name), 0);
+    return new LongScript(
+        words.text(0),
+        LongScript.State.valueOf(words.text(1)),
+        Long.parseLong(words.text(2)),
+        Integer.parseInt(words.text(3)),
+        words.is(4, "true"),
+        words.text(5),
+        IntStream.range(FIRST_OF_REQUEST, words.count()).mapToObj(words::bytes).toList());
+  }
+}

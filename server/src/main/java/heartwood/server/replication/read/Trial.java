@@ -1,0 +1,249 @@
+package heartwood.server.replication.read;
+
+import static java.util.Objects.requireNonNull;
+
+import heartwood.resp.ReplySink;
+import heartwood.server.command.Arguments;
+import heartwood.server.command.CommandExecutor;
+import heartwood.server.command.CommandSpec;
+import heartwood.server.command.KeyspaceCommand;
+import heartwood.server.command.SilentSink;
+import heartwood.server.command.once.OnceExecutor;
+import heartwood.server.keyspace.CommandContext;
+import heartwood.server.keyspace.Keyspace;
+import heartwood.server.keyspace.OnceToken;
+import heartwood.server.keyspace.RevisionMeter;
+import heartwood.server.keyspace.Rights;
+import heartwood.server.keyspace.limit.HeapTooSmallException;
+import heartwood.server.keyspace.limit.MemoryBounds;
+import heartwood.server.keyspace.limit.StoppedWriteException;
+import heartwood.server.replication.BatchReplies;
+import heartwood.server.replication.Client;
+import heartwood.server.replication.CommandBatch;
+import heartwood.server.replication.CommandHeader;
+import heartwood.server.replication.CurrentState;
+import heartwood.server.replication.Replies;
+import heartwood.server.report.CallRecorder;
+import heartwood.server.report.LongScripts;
+import heartwood.server.search.index.Indexer;
+import heartwood.server.types.DataTypes;
+import java.util.Locale;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One run of a long write over a snapshot, to find out whether it ends. Its keyspace is its own and
+ * has no listeners, and its rows are thrown away. So nothing of it is ever seen.
+ *
+ * <p>The raft loop creates it, the apply thread gives it a snapshot, and a reader runs it. Any
+ * thread may {@linkplain #tryEnd end} it.
+ */
+public final class Trial {
+  private static final Logger logger = LoggerFactory.getLogger(Trial.class);
+
+  /** A shorter trial leaves no log line. */
+  private static final long LOGGED_MILLIS = 1000;
+
+  /** How a trial has ended. */
+  public enum Verdict {
+    PASSED,
+    /** It has reached a limit that would end a logged run too. */
+    FAILED,
+    KILLED,
+    /** It lacks disk space or memory. */
+    STARVED,
+    /** It has no result, and may begin again. */
+    CANCELLED
+  }
+
+  private final CommandSpec spec;
+  private final Client client;
+  private final byte[] bytes;
+  private final int offset;
+  private final long seed;
+  private final LongSupplier keptBytes;
+
+  /** The first verdict holds. So a write is never logged after its kill was confirmed. */
+  private final AtomicReference<@Nullable Verdict> verdict = new AtomicReference<>();
+
+  private Runnable onEnded = () -> {};
+  private @Nullable ReaderSnapshot snapshot;
+  private Runnable watch = () -> {};
+  private Runnable unlist = () -> {};
+  private String lastError = "";
+  private long steps;
+  private long beginNanos;
+
+  // The meter's estimate at the last check, and how much of it is known to be garbage.
+  private long estimatedBytes;
+  private long garbageBytes;
+
+  /**
+   * @param keptBytes what idle clients keep on the heap
+   */
+  public Trial(CommandBatch batch, int operation, long seed, LongSupplier keptBytes) {
+    spec = batch.spec(operation);
+    client = batch.client(operation);
+    bytes = batch.writeBytes();
+    offset = batch.commandOffset(operation);
+    this.seed = seed;
+    this.keptBytes = keptBytes;
+  }
+
+  /** Makes the trial end soon. Returns false if it has a verdict already. */
+  public boolean tryEnd(Verdict wanted) {
+    return verdict.compareAndSet(null, wanted);
+  }
+
+  // ---- After the end ----
+
+  public Verdict verdict() {
+    return requireNonNull(verdict.get());
+  }
+
+  /** The steps of its scripts. */
+  public long steps() {
+    return steps;
+  }
+
+  /** The reply to a write that has failed, or was killed. */
+  String error() {
+    return verdict() == Verdict.KILLED ? LongScripts.KILLED : lastError;
+  }
+
+  long beginNanos() {
+    return beginNanos;
+  }
+
+  // ---- The apply thread ----
+
+  /** Takes the snapshot, between two entries, and passes it to a reader. */
+  void begin(CurrentState state, BatchReplies replies, Readers readers, Runnable whenEnded) {
+    onEnded = whenEnded;
+    beginNanos = System.nanoTime();
+    ReaderSnapshot opened = new ReaderSnapshot(state, state.store().snapshot(() -> watch.run()));
+    snapshot = opened;
+    Rights rights =
+        state.users().rightsOf(CommandHeader.user(bytes, offset), null, state.store().rules());
+    CallRecorder calls = replies.newRecorder();
+    calls.beginTrial(spec, client);
+    unlist = calls.listAsKillable(() -> tryEnd(Verdict.KILLED));
+    readers
+        .forLongReads()
+        .execute(
+            () -> {
+              if (opened.tryTake()) {
+                try {
+                  try (opened) {
+                    run(opened, rights, calls, replies.unobserved());
+                  }
+                  finish();
+                } catch (RuntimeException | Error failure) {
+                  readers.onFailure().accept(failure);
+                }
+              }
+            });
+  }
+
+  /** Blocks until the snapshot is closed, because its store will be. */
+  void cancel() {
+    tryEnd(Verdict.CANCELLED);
+    ReaderSnapshot opened = requireNonNull(snapshot);
+    if (opened.tryTake()) {
+      opened.close();
+      finish();
+    } else {
+      opened.awaitClosed();
+    }
+  }
+
+  private void finish() {
+    unlist.run();
+    onEnded.run();
+  }
+
+  // ---- The reader ----
+
+  private void run(ReaderSnapshot over, Rights rights, CallRecorder calls, Replies memory) {
+    Keyspace keyspace = new Keyspace(DataTypes.ALL, Indexer::new);
+    keyspace.meter().afford(MemoryBounds.AFFORDABLE_BUDGET_BYTES);
+    keyspace.load(over.rows(), over.past(), over.keyspace()::clusterVersion);
+    keyspace.calls(calls);
+    long revision = over.revision() + 1;
+    keyspace.begin(
+        over.rows().writePrivately(revision, spec.id()),
+        new CommandContext(over.stampMillis(), seed, revision).as(rights));
+    watch = () -> check(keyspace.meter(), memory);
+    keyspace.budget().watchSteps(watch);
+    try {
+      tryEnd(execute(keyspace));
+    } catch (StoppedWriteException | HeapTooSmallException e) {
+      tryEnd(Verdict.STARVED); // Unless another thread has ended it.
+    }
+    watch = () -> {}; // Frees the written rows.
+    steps = keyspace.steps().scriptSteps();
+    long millis = (System.nanoTime() - beginNanos) / 1_000_000;
+    if (millis >= LOGGED_MILLIS) {
+      logger.info(
+          "trial ended verdict={} durationMs={} steps={} command=\"{}\"",
+          verdict().name().toLowerCase(Locale.ROOT),
+          millis,
+          steps,
+          calls.describe());
+    }
+  }
+
+  private Verdict execute(Keyspace keyspace) {
+    Arguments arguments = new Arguments();
+    CommandHeader.decodeArguments(bytes, offset, arguments);
+    KeyspaceCommand command = spec.keyspaceCommand();
+    OnceToken token = CommandHeader.token(bytes, offset);
+    if (token != null) {
+      command = new OnceExecutor().guard(spec, command, CommandHeader.user(bytes, offset), token);
+    }
+    ReplySink reply =
+        new SilentSink(CommandHeader.protocol(bytes, offset)) {
+          @Override
+          public void error(String message) {
+            lastError = message;
+          }
+        };
+    CommandExecutor executor = new CommandExecutor(keyspace);
+    boolean isSound =
+        executor.run(command, arguments, CommandHeader.database(bytes, offset), reply);
+    // A bug may be the trial's own, so it must not fail the write.
+    return isSound || executor.internalErrors() > 0 ? Verdict.PASSED : Verdict.FAILED;
+  }
+
+  private void check(RevisionMeter meter, Replies memory) {
+    if (verdict.get() != null || !fits(meter, memory)) {
+      throw new StoppedWriteException();
+    }
+  }
+
+  /**
+   * A trial reserves no memory, but gives way. So no read waits for it, and no reply is dropped.
+   */
+  private boolean fits(RevisionMeter meter, Replies memory) {
+    long heldBytes = meter.heldBytes();
+    if (heldBytes < estimatedBytes - garbageBytes / 2) {
+      garbageBytes = 0; // The script has dropped its garbage, or has ended.
+    }
+    estimatedBytes = heldBytes;
+    if (heldBytes - garbageBytes <= MemoryBounds.LARGE_READ_BYTES) {
+      return true;
+    }
+    long freeBytes =
+        Math.max(
+            MemoryBounds.LARGE_READ_BYTES,
+            MemoryBounds.MAX_RESERVED_BYTES - memory.reservedHeapBytes() - keptBytes.getAsLong());
+    if (heldBytes - garbageBytes <= freeBytes) {
+      return true;
+    }
+    garbageBytes = meter.garbageBytes();
+    return heldBytes - garbageBytes <= freeBytes - freeBytes / 8; // The margin limits measurements.
+  }
+}

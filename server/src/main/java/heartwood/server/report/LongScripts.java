@@ -1,0 +1,143 @@
+package heartwood.server.report;
+
+import heartwood.server.report.LongScript.State;
+import heartwood.server.report.NodeReport.Warning.Severity;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds and kills the long scripts of all nodes, and shows this node's trial in its status. It
+ * never waits for the apply thread, which a script may block. Thread-safe.
+ */
+public final class LongScripts {
+  /** Begins with Redis' text, which also serves functions. */
+  public static final String KILLED =
+      "ERR Script killed by user with SCRIPT KILL... nothing was written";
+
+  private static final String WARNING = "ScriptOnTrial";
+  private static final long WARNING_MILLIS = 1000;
+
+  /** A younger script counts only in a trial. A kill must not hit an ordinary one. */
+  private static final long LONG_MILLIS = 100;
+
+  /** The other nodes. One that does not answer soon is left out. */
+  @FunctionalInterface
+  public interface Peers {
+    /** Joins what {@link LongScripts#answer} returns on each of them. */
+    CompletableFuture<List<LongScript>> ask(@Nullable String victim);
+  }
+
+  private final Incidents incidents;
+  private final Map<RunningCommand, BooleanSupplier> killable = new ConcurrentHashMap<>();
+  private volatile Supplier<@Nullable RunningCommand> logged = () -> null;
+  private volatile Peers peers = victim -> CompletableFuture.completedFuture(List.of());
+  private volatile StandingWarnings warnings = new StandingWarnings("");
+
+  LongScripts(Incidents incidents) {
+    this.incidents = incidents;
+  }
+
+  public void attachTo(Peers others) {
+    peers = others;
+  }
+
+  public void warnIn(StandingWarnings standing) {
+    warnings = standing;
+  }
+
+  void watch(Supplier<@Nullable RunningCommand> ofApplyThread) {
+    logged = ofApplyThread;
+  }
+
+  /** Returns the action that removes the command. */
+  Runnable add(RunningCommand command, BooleanSupplier tryKill) {
+    killable.put(command, tryKill);
+    return () -> killable.remove(command);
+  }
+
+  /** The long scripts of all nodes, the oldest first. */
+  public CompletableFuture<List<LongScript>> list() {
+    return askAll(null);
+  }
+
+  /** The result is false if the script has ended meanwhile. */
+  public CompletableFuture<Boolean> tryKill(LongScript script) {
+    return askAll(script.id()).thenApply(killed -> !killed.isEmpty());
+  }
+
+  private CompletableFuture<List<LongScript>> askAll(@Nullable String victim) {
+    List<LongScript> own = answer(victim);
+    return peers
+        .ask(victim)
+        .thenApply(
+            others ->
+                Stream.concat(own.stream(), others.stream())
+                    .sorted(Comparator.comparingLong(LongScript::ageMillis).reversed())
+                    .toList());
+  }
+
+  /**
+   * This node's long scripts.
+   *
+   * @param victim the id of a script to kill, or null. The answer then has only what was killed
+   */
+  public List<LongScript> answer(@Nullable String victim) {
+    List<LongScript> found = new ArrayList<>();
+    killable.forEach(
+        (command, tryKill) -> {
+          if (victim == null
+              ? isLong(command)
+              : victim.equals(idOf(command)) && tryKill.getAsBoolean()) {
+            found.add(describe(command, State.KILLABLE));
+          }
+        });
+    RunningCommand blocking = logged.get();
+    if (victim == null && blocking != null && isLong(blocking)) {
+      found.add(describe(blocking, blocking.isFinal ? State.UNKILLABLE : State.CAPPED));
+    }
+    return found;
+  }
+
+  private static boolean isLong(RunningCommand command) {
+    return command.isTrial
+        || (!command.code.equals(RunningCommand.NO_CODE) && command.ageMillis() >= LONG_MILLIS);
+  }
+
+  private String idOf(RunningCommand command) {
+    return incidents.node() + ":" + command.beginNanos;
+  }
+
+  private LongScript describe(RunningCommand run, State state) {
+    String function = run.code.functionName();
+    String command = run.command.name();
+    boolean isFunction =
+        !function.isEmpty() || command.equals("fcall") || command.startsWith("function|");
+    int user = run.caller == null ? -1 : run.caller.userNumber();
+    return new LongScript(idOf(run), state, run.ageMillis(), user, isFunction, function, run.fcall);
+  }
+
+  /** Must be called once a second. */
+  void tick() {
+    for (RunningCommand run : killable.keySet()) {
+      if (run.isTrial && run.ageMillis() >= WARNING_MILLIS) {
+        warnings.refresh(
+            WARNING,
+            Severity.WARNING,
+            "%s has been trying %s for %d s. Only long scripts wait for it."
+                .formatted(incidents.node(), run.describe(), run.ageMillis() / 1000),
+            "It has written nothing yet. To end it, send %s KILL to any node."
+                .formatted(describe(run, State.KILLABLE).isFunction() ? "FUNCTION" : "SCRIPT"));
+        return;
+      }
+    }
+    warnings.remove(WARNING);
+  }
+}

@@ -1,0 +1,351 @@
+package heartwood.server.dispatch;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import heartwood.server.command.ClientPause;
+import heartwood.server.command.script.ScriptThread;
+import heartwood.server.config.Directives;
+import heartwood.server.config.ServerConfig;
+import heartwood.server.keyspace.limit.MemoryBounds;
+import heartwood.server.pubsub.NotificationPublisher;
+import heartwood.server.replication.StepBudget;
+import heartwood.server.tracking.TrackingOptions;
+import heartwood.server.version.ClusterVersion;
+import heartwood.server.version.Feature;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * A long script is tried beside other clients. Here its first cap has 65,536 steps, and the low one
+ * 2,048.
+ */
+class TrialsTest {
+  /** Counts its runs, and then loops for its argument, or for as long as a key says. */
+  private static final String BODY =
+      "local n=redis.call('INCR','runs') for i=1,tonumber(ARGV[1] or redis.call('GET','rounds')) do end return n";
+
+  private static final String LONG = "100000";
+  private static final String ENDLESS = "1e99";
+  private static final String KILLED =
+      "-ERR Script killed by user with SCRIPT KILL... nothing was written";
+
+  private DispatchRig rig = start(ClusterVersion.LATEST);
+  private ScriptedClient client = rig.proxiedClient();
+  private final ScriptedClient other = rig.proxiedClient();
+
+  private static DispatchRig start(int version) {
+    DispatchRig rig = DispatchRig.atVersion(version).lead();
+    rig.proxiedClient()
+        .run("CONFIG SET script-max-steps 4000000", "ACL SETUSER app on nopass ~* +@all")
+        .runWords(
+            "FUNCTION",
+            "LOAD",
+            "#!lua name=l\nredis.register_function('f', function(KEYS, ARGV) " + BODY + " end)");
+    rig.engine.limitSteps(new StepBudget(4));
+    rig.areReadersStuck = true;
+    return rig;
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"eval", "function", "multi", "once", "forwarded", "large", "signed"})
+  void longWriteRunsOnceAndInOrderWhileOthersGoOn(String form) {
+    send(form, LONG).run("INCRBY runs 100");
+
+    assertThat(other.ask("INCRBY runs 10")).isEqualTo(":10");
+    assertThat(results()).isEmpty();
+    finish();
+
+    assertThat(results()).containsExactly(form.equals("multi") ? "*1 :11" : ":11", ":111");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"eval", "function", "multi", "once", "forwarded", "large", "signed"})
+  void killEndsOnlyTheLongWrite(String form) {
+    send(form, LONG).run("INCRBY runs 100");
+    List<String> kills =
+        form.equals("function")
+            ? List.of("FUNCTION KILL", "SCRIPT KILL")
+            : List.of("SCRIPT KILL", "FUNCTION KILL");
+
+    assertThat(other.ask(kills.get(1))).startsWith("-BUSY").contains(kills.get(0));
+    assertThat(other.ask(kills.get(0))).isEqualTo("+OK");
+    finish();
+
+    assertThat(results()).containsExactly(KILLED, ":100");
+    assertThat(other.ask(kills.get(0))).startsWith("-NOTBUSY");
+  }
+
+  @Test
+  void endlessLibraryIsTriedToo() {
+    client.runWords("FUNCTION", "LOAD", "#!lua name=e\nwhile true do end");
+
+    assertThat(other.ask("FUNCTION KILL")).isEqualTo("+OK");
+    finish();
+    assertThat(results()).containsExactly(KILLED);
+  }
+
+  @Test
+  void discardedRunAndTrialLeaveNoTrace() {
+    List<Object> events = new ArrayList<>();
+    other.ask("CONFIG SET notify-keyspace-events KEA");
+    rig.state
+        .listeners()
+        .onEvents(
+            new NotificationPublisher(
+                rig.engine.exchange(),
+                () -> {
+                  events.add("event");
+                  return 0;
+                },
+                ServerConfig.defaults().get(Directives.NOTIFY_KEYSPACE_EVENTS)));
+    ScriptedClient cache = rig.proxiedClient().track(TrackingOptions.Mode.READ, false);
+    cache.ask("GET runs");
+    ScriptedClient worker = rig.proxiedClient().run("BLPOP q 0");
+    String script = "redis.call('LPUSH',KEYS[1],1) redis.call('PUBLISH','c',1) " + BODY;
+
+    client.runWords("EVAL", script, "1", "q", ENDLESS);
+    finish();
+
+    assertThat(client.lastHeard()).contains("nothing was written", "script-max-steps");
+
+    assertThat(other.ask("DBSIZE")).isEqualTo(":0");
+    assertThat(List.<List<?>>of(events, cache.heard, worker.heard)).allMatch(List::isEmpty);
+    client.runWords("EVAL", script, "1", "q", LONG);
+    assertThat(List.<List<?>>of(events, cache.heard, worker.heard)).noneMatch(List::isEmpty);
+  }
+
+  @Test
+  void discardedRunTakesNoRevision() {
+    long revision = rig.state.revision();
+
+    eval(client, LONG);
+
+    assertThat(rig.state.revision()).as("that of the entry's end").isEqualTo(revision + 1);
+  }
+
+  @Test
+  void discardedScriptHasALowCapUntilATrialSucceeds() {
+    assertThat(eval(other, "10000").heard).hasSize(1);
+    eval(client, LONG);
+
+    assertThat(eval(other, "10").heard).as("a short call never waits").hasSize(2);
+    assertThat(eval(other, "10000").heard).hasSize(2);
+    finish();
+    rig.areReadersStuck = true;
+    assertThat(eval(other, "10000").heard).hasSize(4);
+  }
+
+  @Test
+  void scriptThatRunsOutOfMemoryBelowItsCapGetsTheLowOne() {
+    for (int i = 0; i < 2; i++) {
+      client.runWords("EVAL", "for i=1,1e4 do end string.rep('x',2^32)", "0");
+    }
+
+    assertThat(results()).hasSize(1);
+    finish();
+    assertThat(results()).hasSize(2).containsOnly(client.heard.get(0));
+  }
+
+  @Test
+  void writeThatHasOutgrownItsTrialIsTriedAgain() {
+    other.ask("SET rounds " + LONG);
+    client.runWords("EVAL", BODY, "0");
+    other.ask("SET rounds 1000000");
+
+    runOneTrial();
+    assertThat(results()).isEmpty();
+    runOneTrial();
+    assertThat(results()).containsExactly(":1");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1,20000,0", "4,20000,1", "900,100,1", "1000,100,0", "2000,100,0", "4000,100,1"})
+  void scriptsOfATransactionShareACapThatGrowsUpToACeiling(int count, int rounds, int trialCount) {
+    client.send("MULTI");
+    for (int i = 0; i < count; i++) {
+      client.sendWords("EVAL", "for i=1," + rounds + " do end", "0");
+    }
+
+    ScriptThread.run(() -> client.run("EXEC"));
+
+    assertThat(rig.readers).hasSize(trialCount);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"watch", "off", "old version", "short"})
+  void someWritesTakeOneEntryAndNoTrial(String reason) {
+    if (reason.equals("old version")) {
+      rig = start(Feature.SCRIPT_CAPS.since() - 1);
+      client = rig.proxiedClient();
+    } else if (reason.equals("watch")) {
+      client.run("WATCH k");
+    }
+    rig.triesScripts = !reason.equals("off");
+    long index = rig.node.core().lastIndex();
+
+    send("multi", reason.equals("short") ? "10" : LONG);
+
+    assertThat(results()).containsExactly("*1 :1");
+    assertThat(rig.node.core().lastIndex()).isEqualTo(index + 1);
+  }
+
+  @Test
+  void realRunChecksRightsAgain() {
+    client = eval(rig.loggedIn("app"), LONG);
+    other.run("ACL SETUSER app -incr");
+
+    finish();
+
+    assertThat(client.lastHeard()).contains("permissions");
+    assertThat(rig.ask(other, "EXISTS runs")).isEqualTo(":0");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"left,1", "failed before,0", "killed,0", "fenced,0"})
+  void writeSurvivesOnlyAnOrdinaryDeparture(String departure, int runs) {
+    if (departure.equals("failed before")) {
+      eval(client, ENDLESS);
+      runOneTrial();
+    }
+    send(departure.equals("fenced") ? "forwarded" : "eval", LONG);
+    switch (departure) {
+      case "fenced" -> client.breakLink();
+      case "killed" -> {
+        client.state().onKilled();
+        client.disconnect();
+      }
+      default -> client.disconnect();
+    }
+
+    rig.tick();
+    finish();
+
+    assertThat(other.ask("INCRBY runs 0")).isEqualTo(":" + runs);
+    assertThat(rig.dispatcher.isIdle()).isTrue();
+  }
+
+  @Test
+  void retriesOfDepartedClientsDoNotPileUp() {
+    for (int i = 0; i < 40; i++) {
+      eval(rig.proxiedClient(), LONG).disconnect();
+    }
+
+    rig.tick();
+    finish();
+
+    assertThat(other.ask("GET runs")).isEqualTo("$2 32");
+  }
+
+  @Test
+  void usersAndScriptsTakeTurns() {
+    eval(client, LONG);
+    ScriptedClient same = eval(rig.proxiedClient(), LONG);
+    other.run("FCALL f 0 " + LONG);
+    ScriptedClient stranger = eval(rig.loggedIn("app"), LONG);
+
+    finish();
+
+    assertThat(List.of(client, stranger, other, same))
+        .map(ScriptedClient::lastHeard)
+        .containsExactly(":1", ":2", ":3", ":4");
+  }
+
+  @Test
+  void scriptThatHasFailedGivesWay() {
+    eval(client, ENDLESS);
+    runOneTrial();
+    eval(client, LONG);
+    other.run("FCALL f 0 " + LONG);
+
+    rig.tick();
+    finish();
+
+    assertThat(List.of(other.lastHeard(), client.lastHeard())).containsExactly(":1", ":2");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void writeGoesToTheNextLeader(boolean withSnapshot) {
+    eval(client, LONG).run("SET a 1");
+
+    if (withSnapshot) {
+      rig.pullSnapshot(100);
+      rig.isApplyStuck = false;
+      rig.settle();
+    } else {
+      rig.follow();
+    }
+    finish();
+
+    assertThat(rig.forwarded()).containsExactly(client + " eval", client + " set");
+  }
+
+  @Test
+  void pauseHoldsAWriteThatHasPassedItsTrial() {
+    eval(client, LONG);
+    rig.engine.pause().begin(ClientPause.Mode.WRITE, 1000);
+
+    finish();
+    assertThat(other.ask("EXISTS runs")).isEqualTo(":0");
+    rig.advance(1000);
+    rig.tick();
+    assertThat(results()).containsExactly(":1");
+  }
+
+  /** The script is endless only for its trial, so it succeeds only if that gives up. */
+  @ParameterizedTest
+  @CsvSource({"disk,:1", "memory,:1", "garbage,-ERR", "nothing,-ERR"})
+  void trialThatLacksDiskOrMemoryIsLoggedWithoutACap(String lack, String reply) {
+    other.ask("CONFIG SET script-max-steps 40000000");
+    other.ask("SET rounds " + ENDLESS);
+    String fill =
+        "local t={} for i=1,100 do t[%s]=string.rep('x',%d) end "
+            .formatted(lack.equals("garbage") ? "1" : "i", MemoryBounds.LARGE_READ_BYTES / 80);
+    client.runWords("EVAL", fill + BODY, "0");
+    other.ask("SET rounds " + LONG);
+    if (lack.equals("disk")) {
+      rig.headroomBytes /= 4;
+    } else if (!lack.equals("nothing")) {
+      assertThat(rig.replies.newHeapReservation().tryAdd(MemoryBounds.MAX_RESERVED_BYTES)).isTrue();
+    }
+
+    rig.tick();
+    runOneTrial();
+
+    assertThat(client.lastHeard()).startsWith(reply);
+  }
+
+  private ScriptedClient send(String form, String rounds) {
+    return switch (form) {
+      case "function" -> client.run("FCALL f 0 " + rounds);
+      case "multi" -> eval(client.send("MULTI"), rounds).run("EXEC");
+      case "once" -> client.runWords("ONCE", rig.clockMillis + "-1", "EVAL", BODY, "0", rounds);
+      case "forwarded" -> eval(client.viaFollower(), rounds);
+      case "large" -> client.runWords("EVAL", BODY, "0", rounds, "x".repeat(100_000));
+      case "signed" -> eval(client.track(TrackingOptions.Mode.READ, true), rounds);
+      default -> eval(client, rounds);
+    };
+  }
+
+  private static ScriptedClient eval(ScriptedClient sender, String rounds) {
+    return sender.runWords("EVAL", BODY, "0", rounds);
+  }
+
+  private List<String> results() {
+    return client.heard.stream().filter(reply -> !reply.startsWith("+")).toList();
+  }
+
+  private void runOneTrial() {
+    rig.readers.removeFirst().run();
+    rig.settle();
+  }
+
+  private void finish() {
+    rig.areReadersStuck = false;
+    rig.settle();
+  }
+}

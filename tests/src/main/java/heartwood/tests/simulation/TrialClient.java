@@ -1,0 +1,270 @@
+package heartwood.tests.simulation;
+
+import static heartwood.simulation.SimulationFailure.require;
+
+import heartwood.server.report.LongScripts;
+import heartwood.server.version.Feature;
+import heartwood.simulation.SimClient;
+import heartwood.simulation.Simulation;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends pipelines of long scripts and plain writes, while an operator kills them, makes them longer
+ * and revokes their rights. Each round has its own user and key, and each write appends its own
+ * letter. So the key shows which writes ran, how often, and in which order. Confined to the
+ * simulation.
+ */
+final class TrialClient extends SimClient {
+  /** Writes, and then passes every small cap. Its second key makes it longer. */
+  private static final String LONG =
+      "redis.call('APPEND',KEYS[1],ARGV[1]) local n=redis.call('STRLEN',KEYS[2]) for i=1,1e4+5e4*n do end ";
+
+  private static final String SUCCEEDS = LONG + "return n";
+  private static final String FAILS = LONG + "string.rep('x',2^32)";
+
+  private final KeyspaceWorkload workload;
+  private final List<SimConnection> connections = new ArrayList<>();
+  private final List<Round> rounds = new ArrayList<>();
+
+  TrialClient(Simulation simulation, KeyspaceWorkload workload) {
+    super(simulation);
+    this.workload = workload;
+  }
+
+  @Override
+  protected void ask() {
+    connections.forEach(SimConnection::close);
+    connections.clear();
+    if (!isActive()) {
+      return;
+    }
+    events.schedule(50_000 + random.skewedUpTo(1_000_000), this::ask);
+    KeyspaceProcess leader = workload.server(simulation.someLeader()).process();
+    KeyspaceProcess any = workload.server(simulation.someNode()).process();
+    if (leader != null
+        && any != null
+        && any.state().applied().has(Feature.ONCE)
+        && leader.state().applied().has(Feature.USERS)) {
+      Session operator = new Session(leader);
+      rounds
+          .subList(Math.max(0, rounds.size() - 3), rounds.size())
+          .forEach(each -> each.check(operator));
+      Round round = new Round("trial" + rounds.size(), operator, new Session(any));
+      rounds.add(round);
+      round.begin();
+    }
+  }
+
+  private final class Round {
+    private final String name;
+    private final String guard;
+    private final Session operator;
+    private final Session writer;
+    private final Set<String> acknowledged = new TreeSet<>();
+    private final Set<String> refused = new TreeSet<>();
+
+    /** The key's value after its user has lost its rights. */
+    private @Nullable String frozen;
+
+    Round(String name, Session operator, Session writer) {
+      this.name = name;
+      this.guard = "{" + name + "}";
+      this.operator = operator;
+      this.writer = writer;
+    }
+
+    void begin() {
+      Runnable logIn = () -> writer.send(ifOk(this::write), "AUTH", name, "any");
+      operator.send(ifOk(logIn), "ACL", "SETUSER", name, "on", "nopass", "+@all", "~*");
+    }
+
+    private void write() {
+      for (char letter = 'a'; letter < 'f'; letter++) {
+        String own = String.valueOf(letter);
+        events.schedule((letter - 'a') * 3000L, () -> writeOne(own));
+        events.schedule(random.skewedUpTo(200_000), this::interfere);
+      }
+    }
+
+    private void writeOne(String letter) {
+      Consumer<String> outcome = reply -> onOutcome(letter, reply);
+      switch (random.below(7)) {
+        case 0, 1 -> writer.send(outcome, "APPEND", name, letter);
+        case 2 -> writer.send(outcome, "EVAL", SUCCEEDS, "2", name, guard, letter);
+        case 3 -> {
+          refused.add(letter);
+          writer.send(outcome, "EVAL", FAILS, "2", name, guard, letter);
+        }
+        case 4 -> writeTwice(letter);
+        case 5 -> transact(letter, outcome);
+        default -> watch(letter);
+      }
+    }
+
+    /** One attempt may fail and the other run, so only a success says anything. */
+    private void writeTwice(String letter) {
+      String token = writer.connection.process().state().stampMillis() + "-" + name + letter;
+      for (int attempt = 0; attempt < 2; attempt++) {
+        writer.send(
+            reply -> {
+              if (reply.startsWith(":")) {
+                onOutcome(letter, reply);
+              }
+            },
+            "ONCE",
+            token,
+            "EVAL",
+            SUCCEEDS,
+            "2",
+            name,
+            guard,
+            letter);
+      }
+    }
+
+    private void transact(String letter, Consumer<String> outcome) {
+      writer.send(reply -> {}, "MULTI");
+      writer.send(reply -> {}, "EVAL", SUCCEEDS, "2", name, guard, letter);
+      writer.send(outcome, "EXEC");
+    }
+
+    private void watch(String letter) {
+      List<String> seen = new ArrayList<>();
+      writer.send(seen::add, "WATCH", guard);
+      writer.send(seen::add, "STRLEN", guard);
+      transact(
+          letter,
+          reply -> {
+            onOutcome(letter, reply);
+            if (seen.get(0).equals("+OK")
+                && seen.get(1).startsWith(":")
+                && reply.startsWith("*1 :")) {
+              simulation.coverage().hit("trial: watched");
+              require(reply.equals("*1 " + seen.get(1)), () -> name + " misses a watched write");
+            }
+          });
+    }
+
+    private void onOutcome(String letter, String reply) {
+      if (reply.matches("(\\*1 )?:.*")) {
+        acknowledged.add(letter);
+        return;
+      }
+      if (reply.startsWith("-UNCERTAIN")) {
+        return;
+      }
+      refused.add(letter);
+      if (reply.contains("killed")) {
+        simulation.coverage().hit("trial: killed");
+      } else if (reply.contains("permissions")) {
+        simulation.coverage().hit("trial: rights revoked");
+      } else {
+        require(
+            reply.equals("*-1")
+                || reply.contains("2 GB")
+                || workload.isRefusal(reply.substring(1).split(" ", 2)[0]),
+            () -> name + " is answered by what no client can understand: " + reply);
+      }
+    }
+
+    private void interfere() {
+      switch (random.below(6)) {
+        case 0 ->
+            operator.send(
+                ifOk(() -> read(operator, value -> frozen = value)),
+                "ACL",
+                "SETUSER",
+                name,
+                "resetkeys");
+        case 1 -> operator.send(reply -> {}, "APPEND", guard, "x");
+        default -> kill();
+      }
+    }
+
+    /** As SCRIPT KILL does, but it spares the scripts of other clients. */
+    private void kill() {
+      LongScripts scripts = operator.connection.process().engine().observer().incidents().scripts();
+      scripts.answer(null).stream()
+          .filter(each -> each.user() == writer.connection.state().login().number())
+          .forEach(scripts::tryKill);
+    }
+
+    /** The round's connections are closed, so what is known about it no longer changes. */
+    void check(Session reader) {
+      read(
+          reader,
+          value -> {
+            List<String> letters = value.chars().mapToObj(Character::toString).toList();
+            Supplier<String> facts =
+                () ->
+                    "%s is '%s': acknowledged %s, refused %s, at its revocation %s"
+                        .formatted(name, value, acknowledged, refused, frozen);
+            require(letters.size() == Set.copyOf(letters).size(), facts);
+            require(
+                letters.stream()
+                    .filter(acknowledged::contains)
+                    .toList()
+                    .equals(List.copyOf(acknowledged)),
+                facts);
+            require(Collections.disjoint(letters, refused), facts);
+            require(frozen == null || frozen.equals(value), facts);
+          });
+    }
+
+    private void read(Session reader, Consumer<String> onValue) {
+      reader.send(
+          reply -> {
+            if (reply.startsWith("$")) {
+              onValue.accept(reply.replaceAll("[^a-z]", ""));
+            }
+          },
+          "GET",
+          name);
+    }
+  }
+
+  private static Consumer<String> ifOk(Runnable next) {
+    return reply -> {
+      if (reply.equals("+OK")) {
+        next.run();
+      }
+    };
+  }
+
+  private final class Session implements SimPeer {
+    final SimConnection connection;
+    private final ArrayDeque<Consumer<String>> unanswered = new ArrayDeque<>();
+
+    Session(KeyspaceProcess process) {
+      connection = process.acceptProxied(workload::nextConnectionId, this);
+      connections.add(connection);
+    }
+
+    void send(Consumer<String> onReply, String... words) {
+      unanswered.addLast(onReply);
+      connection.send(words);
+    }
+
+    @Override
+    public void reply(SimConnection from, String text) {
+      simulation.trace().add(from.nodeNumber(), "answers", from + ": " + text, text.hashCode());
+      unanswered.removeFirst().accept(text);
+    }
+
+    @Override
+    public void disconnected(SimConnection from) {}
+
+    @Override
+    public String oldest() {
+      return "a command of a round of trials";
+    }
+  }
+}

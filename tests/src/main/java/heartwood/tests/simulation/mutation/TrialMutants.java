@@ -1,0 +1,71 @@
+package heartwood.tests.simulation.mutation;
+
+import heartwood.tests.simulation.mutation.Mutant.Mode;
+import java.util.List;
+
+/** Mutants of the caps and trials of long scripts. Stateless. */
+final class TrialMutants {
+  private static final String STATE = "replication/apply/ReplicatedKeyspace";
+  private static final String TRIALS = "dispatch/turns/Trials";
+
+  private TrialMutants() {}
+
+  static List<Mutant> all() {
+    return List.of(
+        trial(
+            "a later write overtakes one on trial",
+            "dispatch/turns/WriteQueue",
+            "turns.isParked(batch.client(i))",
+            "false"),
+        trial("a discard does not cut the log", STATE, "state.keyspace().steps().cut();", ""),
+        trial(
+            "a follower keeps the reply of a discarded run",
+            STATE,
+            "retry.isDone() : !isOverCap",
+            "retry.isDone() : true"),
+        trial(
+            "followers serve blocked clients after a discard",
+            STATE,
+            "i == 0 || isOverCap ||",
+            "i == 0 ||"),
+        trial(
+            "the real run trusts the rights of its trial",
+            STATE,
+            "users().rightsOf(user,",
+            "cap > 8 ? Rights.all(user) : users().rightsOf(user,"),
+        trial(
+            "the real run ignores its token",
+            STATE,
+            "token == null ? command",
+            "token == null || cap > 8 ? command"),
+        trial(
+            "a killed write is logged too",
+            TRIALS,
+            "host.fail(queue.removeFirst(), trial);",
+            "int at = queue.first().operation(); host.fail(queue.first().batch().copyOfRange(at, at + 1), trial);"),
+        trial(
+            "the cap does not grow",
+            TRIALS,
+            "onTried(write.operation(), cap)",
+            "onTried(write.operation(), 1)"),
+        trial(
+            "the end of a term forgets the writes on trial",
+            "dispatch/turns/Turns",
+            "waiting.putAll(parked);",
+            ""),
+        trial(
+            "an older cluster version gets caps",
+            "dispatch/TrialRunner",
+            "Feature.SCRIPT_CAPS",
+            "Feature.STEP_BUDGET"));
+  }
+
+  private static Mutant trial(String name, String file, String snippet, String replacement) {
+    return new Mutant(
+        "trials: " + name,
+        "server/src/main/java/heartwood/server/" + file + ".java",
+        snippet,
+        replacement,
+        Mode.NODE);
+  }
+}
