@@ -40,7 +40,7 @@ public enum SharedLimit {
   /** Ordinary scripts keep working if someone mistakes the unit for milliseconds. */
   public static final long MIN_SCRIPT_STEPS = 1_000_000;
 
-  /** Nothing can cancel a logged script, so an endless one must end within minutes. */
+  /** Nothing can cancel a script without a trial, so an endless one must end within minutes. */
   public static final long MAX_SCRIPT_STEPS = 5_000_000_000L;
 
   private static final byte FORMAT = 1;
