@@ -343,7 +343,7 @@ public final class LoopDispatcher implements Dispatcher {
     if (slot == SlotRules.CROSS) {
       return reject(client, spec, slots.crossSlotError(client));
     }
-    if (spec.isWrite() && pendingBytes.isFull()) {
+    if (spec.isWrite() && pendingBytes.isFullFor(request)) {
       return rejectForRetry(client, spec, request, ErrorReplies.OVERLOADED);
     }
     if (pendingBytes.mustDelay(request)) {

@@ -54,6 +54,11 @@ final class TrialRunner implements TrialHost {
     return trial;
   }
 
+  @Override
+  public void onWaiting(boolean isAny) {
+    local.observer.incidents().scripts().expectTrials(isAny);
+  }
+
   /** The other half of the headroom keeps other clients' writes from being refused. */
   @Override
   public boolean lacksDisk() {

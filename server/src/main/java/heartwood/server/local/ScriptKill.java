@@ -60,22 +60,28 @@ public final class ScriptKill {
   }
 
   private CompletableFuture<Boolean> killOldest(List<LongScript> running) {
-    List<LongScript> settled =
-        running.stream().filter(each -> each.state() != State.CAPPED).toList();
-    for (LongScript script : settled) {
-      Errors.require(script.state() == State.KILLABLE, UNKILLABLE);
-      if (script.isFunction() == isForFunction) {
-        return scripts.tryKill(script);
-      }
-    }
-    Errors.require(
-        settled.isEmpty(),
-        "BUSY Redis is busy running a script. You can only call %s KILL or SHUTDOWN NOSAVE."
-            .formatted(isForFunction ? "SCRIPT" : "FUNCTION"));
     if (!running.isEmpty()) {
       Errors.require(lookCount < MAX_LOOKS, UNKILLABLE);
       lastLook = lookCount + LOOKS_AFTER_CAP;
     }
+    for (LongScript script : running) {
+      if (script.state() == State.KILLABLE && script.isFunction() == isForFunction) {
+        return scripts
+            .tryKill(script)
+            .thenCompose(
+                isKilled -> isKilled ? CompletableFuture.completedFuture(true) : maybeLookAgain());
+      }
+    }
+    Errors.require(
+        running.stream().noneMatch(each -> each.state() == State.UNKILLABLE), UNKILLABLE);
+    Errors.require(
+        running.stream().noneMatch(each -> each.state() == State.KILLABLE),
+        "BUSY Redis is busy running a script. You can only call %s KILL or SHUTDOWN NOSAVE."
+            .formatted(isForFunction ? "SCRIPT" : "FUNCTION"));
+    return maybeLookAgain();
+  }
+
+  private CompletableFuture<Boolean> maybeLookAgain() {
     return lookCount < lastLook
         ? CompletableFuture.supplyAsync(this::look, LATER).thenCompose(result -> result)
         : CompletableFuture.completedFuture(false);

@@ -114,6 +114,11 @@ final class ForwardLinks implements ForwardTransport {
     }
 
     @Override
+    protected boolean awaitsLongWork() {
+      return listener.awaitsLongWork();
+    }
+
+    @Override
     protected void onFrame(Frame frame) {
       if (frame.kind() == PeerFrames.REPLIES && memory.fits(frame.body().remaining())) {
         listener.onReplies(frame.body());

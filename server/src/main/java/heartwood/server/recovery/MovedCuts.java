@@ -37,7 +37,7 @@ final class MovedCuts {
       lines.add(
           "Entry "
               + entry.index()
-              + " repeats commands that a step budget had put off. They may have run twice.");
+              + " repeats commands that a step budget had put off. They may have run twice. A script that was killed may have run too.");
     }
     if (cutting != null && (resumes || entry.term() != cutting.term())) {
       lines.add(describe(cutting, "entry " + entry.index()));

@@ -299,7 +299,7 @@ public final class CallRecorder implements CallListener {
     isDiscarded = caller != null;
   }
 
-  /** Holds audited calls back. The audit log must not show those of a run that is discarded. */
+  /** Holds back as many audited calls as fit, because their run may still be discarded. */
   private void passOnEarly(Caller client) {
     Set<Call> audited = new LinkedHashSet<>();
     long bytes = 0;

@@ -22,7 +22,7 @@ public record LongScript(
   public enum State {
     /** A trial, or a read. */
     KILLABLE,
-    /** It is in the log, and will soon either end or become a trial. */
+    /** It runs under its cap, or waits for a trial. */
     CAPPED,
     /** It is in the log, and another node may have finished it. */
     UNKILLABLE

@@ -41,6 +41,8 @@ public final class LongScripts {
   private volatile Peers peers = victim -> CompletableFuture.completedFuture(List.of());
   private volatile StandingWarnings warnings = new StandingWarnings("");
 
+  private volatile boolean expectsTrials;
+
   LongScripts(Incidents incidents) {
     this.incidents = incidents;
   }
@@ -55,6 +57,11 @@ public final class LongScripts {
 
   void watch(Supplier<@Nullable RunningCommand> ofApplyThread) {
     logged = ofApplyThread;
+  }
+
+  /** Says whether writes wait for trials. A kill between two trials then waits for the next. */
+  public void expectTrials(boolean areAny) {
+    expectsTrials = areAny;
   }
 
   /** Returns the action that removes the command. */
@@ -103,12 +110,19 @@ public final class LongScripts {
     if (victim == null && blocking != null && isLong(blocking)) {
       found.add(describe(blocking, blocking.isFinal ? State.UNKILLABLE : State.CAPPED));
     }
+    if (victim == null && expectsTrials) {
+      found.add(new LongScript("", State.CAPPED, 0, -1, false, "", List.of()));
+    }
     return found;
   }
 
   private static boolean isLong(RunningCommand command) {
-    return command.isTrial
-        || (!command.code.equals(RunningCommand.NO_CODE) && command.ageMillis() >= LONG_MILLIS);
+    boolean runsLua = !command.code.equals(RunningCommand.NO_CODE) || loadsLibrary(command);
+    return command.isTrial || (runsLua && command.ageMillis() >= LONG_MILLIS);
+  }
+
+  private static boolean loadsLibrary(RunningCommand run) {
+    return run.command.isWrite() && run.command.name().startsWith("function|");
   }
 
   private String idOf(RunningCommand command) {
@@ -117,9 +131,8 @@ public final class LongScripts {
 
   private LongScript describe(RunningCommand run, State state) {
     String function = run.code.functionName();
-    String command = run.command.name();
     boolean isFunction =
-        !function.isEmpty() || command.equals("fcall") || command.startsWith("function|");
+        !function.isEmpty() || run.command.name().equals("fcall") || loadsLibrary(run);
     int user = run.caller == null ? -1 : run.caller.userNumber();
     return new LongScript(idOf(run), state, run.ageMillis(), user, isFunction, function, run.fcall);
   }

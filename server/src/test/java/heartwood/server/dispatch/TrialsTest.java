@@ -234,10 +234,12 @@ class TrialsTest {
       eval(rig.proxiedClient(), LONG).disconnect();
     }
 
+    eval(rig.loggedIn("app"), LONG).disconnect();
+
     rig.tick();
     finish();
 
-    assertThat(other.ask("GET runs")).isEqualTo("$2 32");
+    assertThat(other.ask("GET runs")).as("32, and that of the other user").isEqualTo("$2 33");
   }
 
   @Test
@@ -252,6 +254,58 @@ class TrialsTest {
     assertThat(List.of(client, stranger, other, same))
         .map(ScriptedClient::lastHeard)
         .containsExactly(":1", ":2", ":3", ":4");
+  }
+
+  @Test
+  void everNewScriptsDoNotStarveAKnownOne() {
+    eval(client, LONG);
+    eval(other, LONG);
+
+    for (int i = 0; i < 3; i++) {
+      rig.proxiedClient().runWords("EVAL", BODY + " --" + i, "0", ENDLESS);
+      runOneTrial();
+    }
+
+    assertThat(other.heard).containsExactly(":2");
+  }
+
+  @Test
+  void confirmedKillOutlastsTheTerm() {
+    eval(client, LONG).run("SET a 1");
+    assertThat(other.ask("SCRIPT KILL")).isEqualTo("+OK");
+
+    rig.follow();
+    finish();
+
+    assertThat(results()).containsExactly(KILLED);
+    assertThat(rig.forwarded()).containsExactly(client + " set");
+  }
+
+  @Test
+  void largeWriteOnTrialLeavesMemoryForSmallOnes() {
+    rig = DispatchRig.withBacklog(50_000).lead();
+    rig.engine.limitSteps(new StepBudget(4));
+    rig.areReadersStuck = true;
+    client = rig.proxiedClient();
+
+    send("large", LONG);
+
+    assertThat(rig.proxiedClient().ask("SET a 1")).isEqualTo("+OK");
+    assertThat(rig.proxiedClient().ask("SET a " + "x".repeat(20_000))).startsWith("-OOM");
+  }
+
+  @Test
+  void scriptThatFailsWithoutItsCapDropsItsRetries() {
+    eval(client, ENDLESS);
+    eval(rig.proxiedClient(), LONG).disconnect();
+    rig.headroomBytes /= 4;
+    rig.tick();
+
+    runOneTrial();
+    rig.tick();
+    finish();
+
+    assertThat(other.ask("EXISTS runs")).isEqualTo(":0");
   }
 
   @Test

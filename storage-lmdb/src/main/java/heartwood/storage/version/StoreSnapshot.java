@@ -62,6 +62,10 @@ public final class StoreSnapshot implements ReadTxn, AutoCloseable {
     return layers.reader().diskReads();
   }
 
+  Layers layers() {
+    return layers;
+  }
+
   /** See {@link VersionedStore#scanSteps}. */
   long scanSteps() {
     return layers.scanSteps();

@@ -451,6 +451,18 @@ public final class VersionedStore implements Store {
         });
   }
 
+  /** The memory of the overlays that a snapshot still holds after their checkpoints. Any thread. */
+  public long retainedBytes(StoreSnapshot snapshot) {
+    return retainedBytes(snapshot.layers().active()) + retainedBytes(snapshot.layers().sealed());
+  }
+
+  private long retainedBytes(@Nullable Overlay overlay) {
+    OverlayRotation.View now = rotation.view();
+    return overlay == null || overlay == now.active || overlay == now.sealed()
+        ? 0
+        : overlay.bytes();
+  }
+
   private record SnapshotEnd(long horizon, long stampMillis, long writtenBytes)
       implements StorePast.End {}
 

@@ -95,9 +95,14 @@ final class SimLinks implements ForwardTransport {
     return accepted.values().stream().anyMatch(SimWire::hasWaitingClient);
   }
 
+  /** Breaks the links on which other nodes forward to this one. */
+  void closeAccepted() {
+    accepted.values().forEach(SimWire::close);
+  }
+
   /** The process has died. */
   void closeAll() {
-    accepted.values().forEach(SimWire::close);
+    closeAccepted();
     List.copyOf(opened).forEach(SimLink::close);
   }
 

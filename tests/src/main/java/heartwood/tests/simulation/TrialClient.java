@@ -17,10 +17,10 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends pipelines of long scripts and plain writes, while an operator kills them, makes them longer
- * and revokes their rights. Each round has its own user and key, and each write appends its own
- * letter. So the key shows which writes ran, how often, and in which order. Confined to the
- * simulation.
+ * Sends pipelines of long scripts and plain writes, while an operator kills them, makes them
+ * longer, breaks their links and revokes their rights. Each round has its own user and key, and
+ * each write appends its own letter. So the key shows which writes ran, how often, and in which
+ * order. Confined to the simulation.
  */
 final class TrialClient extends SimClient {
   /** Writes, and then passes every small cap. Its second key makes it longer. */
@@ -82,8 +82,18 @@ final class TrialClient extends SimClient {
     }
 
     void begin() {
-      Runnable logIn = () -> writer.send(ifOk(this::write), "AUTH", name, "any");
-      operator.send(ifOk(logIn), "ACL", "SETUSER", name, "on", "nopass", "+@all", "~*");
+      operator.send(ifOk(this::logIn), "ACL", "SETUSER", name, "on", "nopass", "+@all", "~*");
+      // An entry retries this client after each script that declares its key.
+      new Session(operator.connection.process()).send(reply -> {}, "BLPOP", guard + "q", "0.3");
+    }
+
+    /** A node that lags does not know the user yet. */
+    private void logIn() {
+      writer.send(
+          reply -> events.schedule(5000, reply.equals("+OK") ? this::write : this::logIn),
+          "AUTH",
+          name,
+          "any");
     }
 
     private void write() {
@@ -98,7 +108,7 @@ final class TrialClient extends SimClient {
       Consumer<String> outcome = reply -> onOutcome(letter, reply);
       switch (random.below(7)) {
         case 0, 1 -> writer.send(outcome, "APPEND", name, letter);
-        case 2 -> writer.send(outcome, "EVAL", SUCCEEDS, "2", name, guard, letter);
+        case 2 -> writer.send(outcome, "EVAL", SUCCEEDS, "3", name, guard, guard + "q", letter);
         case 3 -> {
           refused.add(letter);
           writer.send(outcome, "EVAL", FAILS, "2", name, guard, letter);
@@ -185,7 +195,17 @@ final class TrialClient extends SimClient {
                 name,
                 "resetkeys");
         case 1 -> operator.send(reply -> {}, "APPEND", guard, "x");
+        case 2 -> breakLinks();
         default -> kill();
+      }
+    }
+
+    private void breakLinks() {
+      KeyspaceProcess leader = operator.connection.process();
+      if (simulation.plan().hasFaults()
+          && !simulation.isCalm()
+          && writer.connection.awaitsReplies()) {
+        leader.clientLoop().execute(leader.links()::closeAccepted);
       }
     }
 

@@ -11,19 +11,31 @@ public final class PendingBytes {
   /** Each client may have such a read pending, even if the memory for commands is used up. */
   private static final int SMALL_READ_BYTES = 1024;
 
+  private static final int LARGE_BYTES = 16 << 10;
+
   private final long limitBytes;
   private long bytes;
+
+  /**
+   * Up to here, commands that are not large pass a full backlog. A large one may fill it, and then
+   * wait for minutes in a trial. Invariant: at most an eighth of the limit above {@link #bytes}.
+   */
+  private long marginEndBytes;
 
   public PendingBytes(long limitBytes) {
     this.limitBytes = limitBytes;
   }
 
   void add(long more) {
+    if (more > LARGE_BYTES && !isFull()) {
+      marginEndBytes = bytes + more + limitBytes / 8;
+    }
     bytes += more;
   }
 
   void release(long less) {
     bytes -= less;
+    marginEndBytes = Math.min(marginEndBytes, bytes + limitBytes / 8);
   }
 
   public long bytes() {
@@ -38,13 +50,18 @@ public final class PendingBytes {
     return bytes >= limitBytes / 2;
   }
 
-  /** Whether writes must be refused because there is no memory left to queue them. */
+  /** Whether there is no memory left to queue a command. A write is then refused. */
+  public boolean isFullFor(Request command) {
+    return isFull()
+        && (bytes >= marginEndBytes || CommandBatch.commandBytes(command) > LARGE_BYTES);
+  }
+
   public boolean isFull() {
     return bytes >= limitBytes;
   }
 
   /** Whether a read must wait until other commands are answered. */
   public boolean mustDelay(Request read) {
-    return isFull() && CommandBatch.commandBytes(read) > SMALL_READ_BYTES;
+    return isFullFor(read) && CommandBatch.commandBytes(read) > SMALL_READ_BYTES;
   }
 }

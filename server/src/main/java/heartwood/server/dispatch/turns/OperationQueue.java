@@ -20,6 +20,10 @@ final class OperationQueue {
     return parts.isEmpty();
   }
 
+  long bytes() {
+    return parts.stream().mapToLong(part -> part.batch().bytes()).sum();
+  }
+
   /** The first operation. */
   Cursor first() {
     return parts.getFirst();

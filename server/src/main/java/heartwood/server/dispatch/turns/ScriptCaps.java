@@ -79,6 +79,11 @@ final class ScriptCaps {
     return suspect;
   }
 
+  /** Without suspects, no script needs a checksum. No write may be waiting for a trial. */
+  void forgetCleared() {
+    suspects.values().removeIf(each -> each.isCleared);
+  }
+
   private static boolean mayRunLua(CommandSpec spec) {
     return !spec.isQuick() && (spec.carried() != null || runsLua(spec));
   }

@@ -18,6 +18,9 @@ public interface TrialHost {
    */
   Trial begin(CommandBatch batch, int operation, Runnable onEnded);
 
+  /** Reports whether any write waits for a trial, or is in one. */
+  void onWaiting(boolean isAny);
+
   /** Whether the running trial must end, because its snapshot makes the state's file grow. */
   boolean lacksDisk();
 

@@ -35,6 +35,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Trials {
   // A client that times out and retries must not fill the queue with writes that outlive it.
+  // Each user has these limits.
   private static final int MAX_DEPARTED = 32;
   private static final long MAX_DEPARTED_BYTES = MemoryBounds.MAX_BACKLOG_BYTES / 16;
 
@@ -42,13 +43,22 @@ final class Trials {
     final WaitingClient queue;
     final Suspect script;
 
+    /** The number of the last trial before it came. New scripts must not overtake it for ever. */
+    final long arrivalTurn;
+
     /** Whether its trial was cancelled for a script that has not failed. That happens only once. */
     boolean hasYielded;
 
-    Candidate(WaitingClient queue, Suspect script) {
+    Candidate(WaitingClient queue, Suspect script, long arrivalTurn) {
+      this.arrivalTurn = arrivalTurn;
       this.queue = queue;
       this.script = script;
     }
+  }
+
+  private static final class Departed {
+    int count;
+    long bytes;
   }
 
   private record Running(Candidate candidate, Trial trial) {}
@@ -86,7 +96,9 @@ final class Trials {
   void add(DispatchedClient client) {
     WaitingClient queue = turns.park(client);
     candidates.add(
-        new Candidate(queue, caps.suspect(queue.first().batch(), queue.first().operation())));
+        new Candidate(
+            queue, caps.suspect(queue.first().batch(), queue.first().operation()), lastTurn));
+    host.onWaiting(true);
   }
 
   /** The entry with a tried write has ended. */
@@ -105,14 +117,22 @@ final class Trials {
     }
     dropDeparted();
     maybeUnpark();
+    if (candidates.isEmpty()) {
+      onEmpty();
+    }
     if (running != null) {
       maybeEnd(running);
     }
   }
 
+  private void onEmpty() {
+    userTurns.clear();
+    caps.forgetCleared();
+    host.onWaiting(false);
+  }
+
   private void dropDeparted() {
-    int departedCount = 0;
-    long departedBytes = 0;
+    Map<Integer, Departed> byUser = new HashMap<>();
     for (Iterator<Candidate> all = candidates.iterator(); all.hasNext(); ) {
       Candidate each = all.next();
       DispatchedClient client = each.queue.client;
@@ -120,16 +140,17 @@ final class Trials {
         continue;
       }
       each.script.hasFailed |= client.state().isKilled() && isRunning(each);
+      Departed departed = byUser.computeIfAbsent(each.queue.userNumber, user -> new Departed());
       boolean isTooMany =
-          (departedCount >= MAX_DEPARTED || departedBytes >= MAX_DEPARTED_BYTES)
+          (departed.count >= MAX_DEPARTED || departed.bytes >= MAX_DEPARTED_BYTES)
               && !isRunning(each);
       if (each.script.hasFailed || client.state().isKilled() || client.isFenced() || isTooMany) {
         all.remove();
         Turns.markDropped(client);
         turns.unpark(client);
       } else {
-        departedCount++;
-        departedBytes += each.queue.first().batch().bytes();
+        departed.count++;
+        departed.bytes += each.queue.bytes();
       }
     }
   }
@@ -174,6 +195,7 @@ final class Trials {
         candidates,
         Comparator.<Candidate, Boolean>comparing(each -> each.script.hasFailed)
             .thenComparingLong(each -> userTurns.getOrDefault(each.queue.userNumber, 0L))
+            .thenComparingLong(each -> Math.max(each.arrivalTurn, each.script.lastTurn))
             .thenComparingLong(each -> each.script.lastTurn));
   }
 
@@ -184,9 +206,7 @@ final class Trials {
       follow(ended.trial, ended.candidate.queue, ended.candidate.script);
       paused.add(ended.candidate.queue.client);
     }
-    if (candidates.isEmpty()) {
-      userTurns.clear();
-    }
+
     tick();
   }
 
@@ -208,13 +228,17 @@ final class Trials {
     logging = queue.client;
   }
 
-  /** Forgets all writes, which {@link Turns} gives back. */
+  /** Forgets all writes. {@link Turns} gives them back, except one whose kill was confirmed. */
   void endTerm() {
+    if (running != null
+        && !running.trial.tryEnd(Verdict.CANCELLED)
+        && running.trial.verdict() == Verdict.KILLED
+        && candidates.contains(running.candidate)) {
+      follow(running.trial, running.candidate.queue, running.candidate.script);
+    }
     candidates.clear();
     paused.clear();
     logging = null;
-    if (running != null) {
-      maybeEnd(running);
-    }
+    onEmpty();
   }
 }

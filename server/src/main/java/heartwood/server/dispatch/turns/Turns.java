@@ -28,6 +28,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A client that has left may send a newer write on another connection, or an operator may clean
  * up after it. So its operations are either dropped, or go before all later arrivals of any user.
+ * Heavy writes and those that wait for a trial are the exceptions.
  */
 final class Turns {
   private static final Logger logger = LoggerFactory.getLogger(Turns.class);

@@ -31,6 +31,10 @@ final class WaitingClient {
     return operations.first();
   }
 
+  long bytes() {
+    return operations.bytes();
+  }
+
   /** When the first operation arrived. */
   long arrival() {
     return arrivals.getFirst();

@@ -201,7 +201,9 @@ public final class WriteQueue {
       if (batch.isTried(i)) {
         trials.onLogged();
       }
-      if (batch.isUndone(i)
+      if (batch.isUndone(i) && batch.isTried(i)) {
+        caps.suspect(batch, i).hasFailed = true;
+      } else if (batch.isUndone(i)
           && steps > budget.costlySteps()
           && batch.cap(i) != StepBudget.UNCAPPED) {
         caps.suspect(batch, i); // It may run out of memory just below its cap, at each retry.

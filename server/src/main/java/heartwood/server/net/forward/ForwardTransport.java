@@ -47,6 +47,9 @@ public interface ForwardTransport {
     /** Whether the link may move to a new connection, because no reply is due on the old one. */
     boolean isDrained();
 
+    /** Whether a reply has been due for a second, as during a trial or a long read. */
+    boolean awaitsLongWork();
+
     void onReplies(ByteBuffer body);
 
     /**

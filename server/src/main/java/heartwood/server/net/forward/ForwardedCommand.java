@@ -153,9 +153,13 @@ final class ForwardedCommand {
       CommandObserver observer, DispatchedClient client, EncodedReply reply, int replyBytes) {
     Arguments args = arguments();
     boolean hasWaited = client.isWaitingForElements() || spec.action() instanceof AwaitNodes;
-    long nanos = hasWaited ? 0 : System.nanoTime() - beginNanos;
+    long nanos = hasWaited ? 0 : ageNanos();
     observer.forwarded(
         spec, args, client, CommandHeader.database(bytes, 0), nanos, reply, replyBytes);
+  }
+
+  long ageNanos() {
+    return System.nanoTime() - beginNanos;
   }
 
   int frameBytes() {

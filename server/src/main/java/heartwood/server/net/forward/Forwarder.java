@@ -510,6 +510,12 @@ public final class Forwarder implements Forwarding {
     }
 
     @Override
+    public boolean awaitsLongWork() {
+      return clients.values().stream()
+          .anyMatch(client -> client.isOn(this) && client.awaitsLongWork());
+    }
+
+    @Override
     public void onReady() {
       wasReady = true;
       introduced.clear(); // The leader knows no client of a new connection.

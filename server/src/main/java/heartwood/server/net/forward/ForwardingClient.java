@@ -25,6 +25,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -103,6 +104,11 @@ final class ForwardingClient {
   /** Whether a command is unanswered that is {@link ForwardedCommand#isQuestion a question}. */
   boolean hasQuestion() {
     return questionCount > 0;
+  }
+
+  /** The client must have a sent command. */
+  boolean awaitsLongWork() {
+    return !isBlocked() && commands.getFirst().ageNanos() > TimeUnit.SECONDS.toNanos(1);
   }
 
   boolean mayAwaitLongRead() {

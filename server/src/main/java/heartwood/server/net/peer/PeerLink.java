@@ -163,7 +163,7 @@ public abstract class PeerLink {
   }
 
   private void beginDrain(Channel old, @Nullable Channel next, CompletableFuture<Void> ended) {
-    if (next == null || old != ready()) {
+    if (next == null || old != ready() || awaitsLongWork()) {
       if (next != null) {
         next.close();
       }
@@ -323,6 +323,11 @@ public abstract class PeerLink {
 
   /** The old connection stays, and takes requests again. */
   protected void onDrainGivenUp() {}
+
+  /** Whether a drain would only hold up new requests, and then be given up. */
+  protected boolean awaitsLongWork() {
+    return false;
+  }
 
   /** Whether closing the connection would lose nothing. Raft's messages are sent again anyway. */
   protected boolean isDrained() {

@@ -15,8 +15,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A connection on which a leader asks a peer about its subscribers, and sends it published
- * messages. The peer answers on it, in order. It is separate from Raft's connections, so that no
- * vote waits behind a message. Confined to the raft loop.
+ * messages. Any node may also ask about long scripts. The peer answers on it, in order. It is
+ * separate from Raft's connections, so that no vote waits behind a message. Confined to the raft
+ * loop.
  *
  * <p>A peer that is slow holds up a question only once: the questions after that do not wait for
  * its answers until it is quick again. When it stops reading, messages to it are lost.

@@ -12,8 +12,8 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /**
- * Asks all other nodes, and adds up their answers. The apply thread asks; the rest is confined to
- * the raft loop.
+ * Asks all other nodes, and adds up their answers. Other threads ask; the rest is confined to the
+ * raft loop.
  */
 public final class PubSubRequestLinks implements MessageExchange.OtherNodes {
   private final EventLoop raftLoop;

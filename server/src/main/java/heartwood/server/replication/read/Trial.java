@@ -22,11 +22,11 @@ import heartwood.server.replication.Client;
 import heartwood.server.replication.CommandBatch;
 import heartwood.server.replication.CommandHeader;
 import heartwood.server.replication.CurrentState;
-import heartwood.server.replication.Replies;
 import heartwood.server.report.CallRecorder;
 import heartwood.server.report.LongScripts;
 import heartwood.server.search.index.Indexer;
 import heartwood.server.types.DataTypes;
+import heartwood.storage.version.VersionedStore;
 import java.util.Locale;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
@@ -66,7 +66,7 @@ public final class Trial {
   private final long seed;
   private final LongSupplier keptBytes;
 
-  /** The first verdict holds. So a write is never logged after its kill was confirmed. */
+  /** The first verdict holds. So this leader never logs a write whose kill it has confirmed. */
   private final AtomicReference<@Nullable Verdict> verdict = new AtomicReference<>();
 
   private Runnable onEnded = () -> {};
@@ -128,6 +128,12 @@ public final class Trial {
     snapshot = opened;
     Rights rights =
         state.users().rightsOf(CommandHeader.user(bytes, offset), null, state.store().rules());
+    VersionedStore store = state.store();
+    LongSupplier otherBytes =
+        () ->
+            replies.unobserved().reservedHeapBytes()
+                + keptBytes.getAsLong()
+                + store.retainedBytes(opened.rows());
     CallRecorder calls = replies.newRecorder();
     calls.beginTrial(spec, client);
     unlist = calls.listAsKillable(() -> tryEnd(Verdict.KILLED));
@@ -138,7 +144,7 @@ public final class Trial {
               if (opened.tryTake()) {
                 try {
                   try (opened) {
-                    run(opened, rights, calls, replies.unobserved());
+                    run(opened, rights, calls, otherBytes);
                   }
                   finish();
                 } catch (RuntimeException | Error failure) {
@@ -167,7 +173,8 @@ public final class Trial {
 
   // ---- The reader ----
 
-  private void run(ReaderSnapshot over, Rights rights, CallRecorder calls, Replies memory) {
+  private void run(
+      ReaderSnapshot over, Rights rights, CallRecorder calls, LongSupplier otherBytes) {
     Keyspace keyspace = new Keyspace(DataTypes.ALL, Indexer::new);
     keyspace.meter().afford(MemoryBounds.AFFORDABLE_BUDGET_BYTES);
     keyspace.load(over.rows(), over.past(), over.keyspace()::clusterVersion);
@@ -176,7 +183,7 @@ public final class Trial {
     keyspace.begin(
         over.rows().writePrivately(revision, spec.id()),
         new CommandContext(over.stampMillis(), seed, revision).as(rights));
-    watch = () -> check(keyspace.meter(), memory);
+    watch = () -> check(keyspace.meter(), otherBytes);
     keyspace.budget().watchSteps(watch);
     try {
       tryEnd(execute(keyspace));
@@ -218,8 +225,8 @@ public final class Trial {
     return isSound || executor.internalErrors() > 0 ? Verdict.PASSED : Verdict.FAILED;
   }
 
-  private void check(RevisionMeter meter, Replies memory) {
-    if (verdict.get() != null || !fits(meter, memory)) {
+  private void check(RevisionMeter meter, LongSupplier otherBytes) {
+    if (verdict.get() != null || !fits(meter, otherBytes)) {
       throw new StoppedWriteException();
     }
   }
@@ -227,7 +234,7 @@ public final class Trial {
   /**
    * A trial reserves no memory, but gives way. So no read waits for it, and no reply is dropped.
    */
-  private boolean fits(RevisionMeter meter, Replies memory) {
+  private boolean fits(RevisionMeter meter, LongSupplier otherBytes) {
     long heldBytes = meter.heldBytes();
     if (heldBytes < estimatedBytes - garbageBytes / 2) {
       garbageBytes = 0; // The script has dropped its garbage, or has ended.
@@ -239,7 +246,7 @@ public final class Trial {
     long freeBytes =
         Math.max(
             MemoryBounds.LARGE_READ_BYTES,
-            MemoryBounds.MAX_RESERVED_BYTES - memory.reservedHeapBytes() - keptBytes.getAsLong());
+            MemoryBounds.MAX_RESERVED_BYTES - otherBytes.getAsLong());
     if (heldBytes - garbageBytes <= freeBytes) {
       return true;
     }

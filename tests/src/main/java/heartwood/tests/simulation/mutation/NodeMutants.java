@@ -116,7 +116,7 @@ final class NodeMutants {
         node(
             "cut: separates a write from its retries",
             STATE,
-            "if (isCut() && (i == 0 || !isRetry(payload, offset))) {",
+            "if (isCut() && (i == 0 || isOverCap || !isRetry(payload, offset))) {",
             "if (isCut()) {"),
         node(
             "cut: skipped commands go behind later ones",

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Runs a logged command unless its token is known. The token commits in the command's revision, so
- * the state has either both or neither. Confined to the apply thread.
+ * the state has either both or neither. Confined to the thread of its keyspace.
  */
 public final class OnceExecutor {
   /** How far the time of a token may be ahead of the log's. */

@@ -5,8 +5,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Limits the work of one read on its thread. A read that would do more ends with a {@link
- * LongReadException}, and the caller runs it again on another thread. Writes have no such limit.
- * Confined to the thread of its keyspace.
+ * LongReadException}, and the caller runs it again on another thread. A write is limited only by
+ * its script's cap. Confined to the thread of its keyspace.
  */
 public final class ReadBudget {
   /** This many steps, of about a nanosecond each, cost as much as visiting one row. */
