@@ -173,6 +173,8 @@ public final class Main implements Runnable {
   private static CommandLine withHandlers(CommandLine main) {
     HelpOptions.install(main);
     main.setExpandAtFiles(false);
+    // Given a RunLast itself, picocli drops the command's writers if System.out has changed since.
+    main.setExecutionStrategy(new CommandLine.RunLast()::execute);
     main.setParameterExceptionHandler(Main::onUsage);
     main.setExecutionExceptionHandler((e, command, parsed) -> onFailure(e, command.getErr()));
     return main;

@@ -38,6 +38,19 @@ class MainTest {
   }
 
   @Test
+  void aCommandKeepsItsWriterWhenTheStandardOutputIsReplaced() {
+    CommandLine main = Main.commandLineFor("archive");
+    PrintStream console = System.out;
+
+    System.setOut(new PrintStream(out, true, UTF_8));
+    try {
+      assertThat(answer(main, "archive", "--help")).contains("--once");
+    } finally {
+      System.setOut(console);
+    }
+  }
+
+  @Test
   void mistakesAreUsageErrorsWithASuggestion() {
     assertThat(run("statu")).isEqualTo(ExitCode.USAGE);
     assertThat(err.toString()).contains("Did you mean: heartwood status");

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 
 /** Files of an archive disappear, or change their size. */
 @Tag("slow")
-@Isolated("replaces System.out, which makes picocli drop the writers of other tests")
+@Isolated("takes the standard output")
 class ArchiveUpkeepTest {
   private final List<String> events = new ArrayList<>();
   private final Path directory;

@@ -1,5 +1,6 @@
 package heartwood.tools.backup;
 
+import static java.lang.StackWalker.Option.RETAIN_CLASS_REFERENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.tools.Main;
@@ -10,6 +11,7 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /** A run of {@code heartwood} in this JVM, and all that it printed. */
 public record ToolRun(int exitCode, String text) {
@@ -23,6 +25,8 @@ public record ToolRun(int exitCode, String text) {
 
   /** Also captures {@code System.out}, so no other test may run meanwhile. */
   public static String allOutput(Object... words) {
+    Class<?> test = StackWalker.getInstance(RETAIN_CLASS_REFERENCE).getCallerClass();
+    assertThat(test.getNestHost()).hasAnnotation(Isolated.class);
     PrintStream standard = System.out;
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     System.setOut(new PrintStream(bytes, true, StandardCharsets.UTF_8));

@@ -24,8 +24,10 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 import picocli.CommandLine;
 
+@Isolated("takes the standard output")
 class StatusCommandTest {
   private static final Duration PATIENCE = Duration.ofMinutes(1);
 
