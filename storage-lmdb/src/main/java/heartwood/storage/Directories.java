@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
@@ -64,10 +65,11 @@ public final class Directories {
 
   /**
    * Removes a file, or a directory with everything in it. Does nothing if the path does not exist.
+   * It removes a link, and not its target.
    */
   public static void delete(Path path) {
     try {
-      if (Files.isDirectory(path)) {
+      if (Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {
         for (Path child : list(path)) {
           delete(child);
         }

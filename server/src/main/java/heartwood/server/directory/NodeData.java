@@ -397,7 +397,7 @@ public final class NodeData {
     }
     LogCopy.discard(NodeFile.LOG.in(directory));
     NodeFile.list(directory, file -> file.lifetime() == NodeFile.Lifetime.UNTIL_ERASED)
-        .forEach(FileTrees::delete);
+        .forEach(Directories::delete);
     Directories.sync(directory);
     return files.discardStatesAside();
   }

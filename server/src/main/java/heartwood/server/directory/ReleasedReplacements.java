@@ -46,7 +46,7 @@ public final class ReleasedReplacements {
     if (hasImport(directory)) {
       DirectoryLock.acquire(IMPORT_WORK.in(directory)).close();
       if (LOG.isIn(directory)) { // heartwood server has created other data since the crash.
-        FileTrees.delete(IMPORTED.in(directory));
+        Directories.delete(IMPORTED.in(directory));
       } else {
         move(IMPORT_WORK.in(directory), directory, STATE, LOG);
       }
@@ -66,7 +66,7 @@ public final class ReleasedReplacements {
     }
     move(ready, directory, STATE, LOG);
     Replacement.move(old, Replacement.freeName(directory, NodeFile.BEFORE_LOAD.fileName()));
-    FileTrees.delete(ready);
+    Directories.delete(ready);
   }
 
   private static void move(Path from, Path to, NodeFile... files) {

@@ -9,15 +9,19 @@ import static heartwood.server.directory.NodeFile.RECOVERY_WORK;
 import static heartwood.server.directory.NodeFile.RESTORE_WORK;
 import static heartwood.server.directory.NodeFile.SALVAGE_WORK;
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
+import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
 
 import heartwood.storage.Directories;
 import heartwood.storage.DirectoryLock;
 import heartwood.storage.FileFault;
+import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.AtomicMoveNotSupportedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -116,7 +120,7 @@ public final class Replacement implements AutoCloseable {
     lock = DirectoryLock.acquire(work);
     try {
       if (kind == Kind.RESTORE) { // An interrupted one may have moved some files up.
-        kind.parts().forEach(name -> FileTrees.delete(directory.resolve(name)));
+        kind.parts().forEach(name -> Directories.delete(directory.resolve(name)));
         if (isDirectoryNew) {
           FileOwner.inherit(directory);
         }
@@ -154,7 +158,7 @@ public final class Replacement implements AutoCloseable {
   private static void requireMovable(Path directory, List<String> names) {
     for (String name : names) {
       Path part = directory.resolve(name);
-      if (Files.isDirectory(part) && FileTrees.isLinkOrMount(part)) {
+      if (Files.isDirectory(part) && isLinkOrMount(part)) {
         throw new UnusableDirectoryException(
             part
                 + " is a link or a mount point, so it cannot be replaced. The files are unchanged. Copy the data folder with cp -aL, and use the copy.");
@@ -239,7 +243,7 @@ public final class Replacement implements AutoCloseable {
     try {
       DirectoryLock lock = DirectoryLock.acquire(work);
       try (lock) {
-        FileTrees.delete(work);
+        Directories.delete(work);
       }
     } catch (UncheckedIOException e) { // It may belong to root. The node needs nothing in it.
       logger.warn(
@@ -264,12 +268,12 @@ public final class Replacement implements AutoCloseable {
         move(fresh, directory.resolve(name));
       }
     }
-    FileTrees.delete(ready.resolve(NEW));
+    Directories.delete(ready.resolve(NEW));
     Path kept = placeOfOldFiles(directory, kind);
     if (kept != null) {
       move(kind == Kind.RECOVERY ? LOG.in(ready) : ready, kept);
     }
-    FileTrees.delete(ready);
+    Directories.delete(ready);
     return kept;
   }
 
@@ -282,7 +286,7 @@ public final class Replacement implements AutoCloseable {
       return firstFree(number -> directory.resolve("before-salvage-" + number));
     }
     // A bad disk must not fill up with the states of its rebuilds.
-    FileTrees.delete(BEFORE_REBUILD.in(directory));
+    Directories.delete(BEFORE_REBUILD.in(directory));
     return BEFORE_REBUILD.in(directory);
   }
 
@@ -302,8 +306,41 @@ public final class Replacement implements AutoCloseable {
   /** One step. Does nothing if the file is missing. */
   static void move(Path from, Path to) {
     if (Files.exists(from, NOFOLLOW_LINKS)) {
-      FileTrees.move(from, to);
+      rename(from, to);
       afterStep();
+    }
+  }
+
+  /**
+   * Durable on return. Overlayfs cannot rename a folder of its lower layer, so such a folder moves
+   * file by file. A second call finishes that.
+   */
+  private static void rename(Path from, Path to) {
+    try {
+      Directories.rename(from, to);
+    } catch (UncheckedIOException e) {
+      if (!(e.getCause() instanceof AtomicMoveNotSupportedException)
+          || !Files.isDirectory(from, NOFOLLOW_LINKS)) {
+        throw e;
+      }
+      Directories.create(to);
+      Directories.list(from).forEach(child -> rename(child, to.resolve(child.getFileName())));
+      Directories.delete(from);
+    }
+    Directories.sync(from.resolveSibling(""));
+  }
+
+  /**
+   * The kernel refuses a rename across mounts before it looks for the file. So renaming a missing
+   * file changes nothing, and also finds a bind mount of the same device.
+   */
+  private static boolean isLinkOrMount(Path folder) {
+    String missing = UUID.randomUUID().toString();
+    try {
+      Files.move(folder.resolve(missing), folder.resolveSibling(missing), ATOMIC_MOVE);
+      throw new AssertionError(missing);
+    } catch (IOException e) {
+      return e instanceof AtomicMoveNotSupportedException || Files.isSymbolicLink(folder);
     }
   }
 
@@ -314,7 +351,7 @@ public final class Replacement implements AutoCloseable {
   private static void emptyWork(Path work) {
     Directories.list(work).stream()
         .filter(child -> !child.endsWith(DirectoryLock.FILE_NAME))
-        .forEach(FileTrees::delete);
+        .forEach(Directories::delete);
   }
 
   @Override
@@ -325,11 +362,11 @@ public final class Replacement implements AutoCloseable {
     isClosed = true;
     try (lock) {
       if (!isCommitted) {
-        FileTrees.delete(work);
+        Directories.delete(work);
       }
       FileOwner.keep(directory);
       if (isDirectoryNew && Directories.list(directory).isEmpty()) {
-        FileTrees.delete(directory);
+        Directories.delete(directory);
       }
     }
   }

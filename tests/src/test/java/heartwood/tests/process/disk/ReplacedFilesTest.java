@@ -3,6 +3,7 @@ package heartwood.tests.process.disk;
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import heartwood.server.ServerNode;
 import heartwood.server.StartException;
@@ -118,6 +119,20 @@ class ReplacedFilesTest {
     assertThat(log).isSymbolicLink();
     program("cp", "-aL", directory, root.resolve("copy"));
     replace(kind, root.resolve("copy"));
+  }
+
+  @Test
+  void aLockThatRootCreatesInALinkedFolderGetsItsOwner() throws Exception {
+    assumeTrue(IS_ROOT);
+    prepare(Kind.REBUILD);
+    Path target = Files.createDirectory(root.resolve("other-disk"));
+    Files.createSymbolicLink(directory.resolve("state"), target);
+    program("chown", "-R", OTHER_USER, directory, target);
+
+    assertThatThrownBy(() -> heartwood("verify", "--dir", directory))
+        .hasMessageContaining("contains no state");
+
+    assertOwnedByTheOtherUser(target);
   }
 
   @Test
