@@ -75,6 +75,14 @@ public final class DiskFault {
     return describe(directory, failure);
   }
 
+  /** Whether a lack of space is among the causes of a failure. */
+  public static boolean isFull(Throwable failure) {
+    Throwable cause = failure.getCause();
+    return (isOwnFull(failure) && !(failure instanceof StorageException.MapFull))
+        || (failure instanceof IOException && saysFull(String.valueOf(failure.getMessage())))
+        || (cause != null && isFull(cause));
+  }
+
   /** Whether a call to the system has failed. That says nothing about the bytes in the file. */
   public static boolean mayPass(Throwable failure) {
     Throwable cause = failure.getCause();

@@ -85,7 +85,10 @@ public class StorageException extends RuntimeException {
   public static final class DamagedRow extends Corrupt {
     private static final long serialVersionUID = 1L;
 
-    private static final int MAX_KEY_BYTES = 64;
+    /**
+     * Enough for a row's kind and object. A member or an indexed term may follow, which is data.
+     */
+    private static final int MAX_KEY_BYTES = 10;
 
     private final String table;
 
@@ -107,7 +110,6 @@ public class StorageException extends RuntimeException {
       return table;
     }
 
-    /** Cuts long keys short: the table and the beginning of a key are enough to find the row. */
     private static String hex(ByteBuffer key) {
       byte[] shown = new byte[Math.min(key.remaining(), MAX_KEY_BYTES)];
       key.get(key.position(), shown);

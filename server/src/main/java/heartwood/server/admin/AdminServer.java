@@ -107,7 +107,7 @@ public final class AdminServer implements AutoCloseable {
     if (wanted == 0) {
       logger.info(
           "no dashboard or metrics, start with --admin-port 7301 to get them node={}", node);
-      if (ListenAddress.isAlone(config)) { // INFO shows its warnings.
+      if (ListenAddress.isStandalone(config)) { // INFO shows its warnings.
         loops = sockets.group(node + "-admin", 1);
         beginSampling(loops);
       }

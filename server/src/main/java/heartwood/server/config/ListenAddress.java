@@ -17,7 +17,7 @@ public final class ListenAddress {
   /** The value of a directive that is not set. */
   static Object valueOf(Directive<?> directive, ServerConfig config) {
     if (directive == Directives.CLUSTER_ALLOW_CROSS_SLOT) {
-      return isAlone(config); // A single node serves plain clients on its only port.
+      return isStandalone(config); // A single node serves plain clients on its only port.
     }
     if (directive == Directives.NODE_ID && hasPeers(config)) {
       return Directives.AUTO;
@@ -69,8 +69,11 @@ public final class ListenAddress {
     return proxyPort == 0 && servesBoth ? port : proxyPort;
   }
 
-  /** Whether the node is configured as a single server, without peers or members. */
-  public static boolean isAlone(ServerConfig config) {
+  /**
+   * Whether the node is configured as a single server, without peers or members. Its data may still
+   * have other members.
+   */
+  public static boolean isStandalone(ServerConfig config) {
     return config.get(Directives.CLUSTER_MEMBERS).isEmpty() && !hasPeers(config);
   }
 

@@ -73,9 +73,9 @@ public final class NetworkRules {
     List<String> reasons = new ArrayList<>(PeerRules.reasonsNotToStart(config));
     List<MemberAddress> members = config.get(Directives.CLUSTER_MEMBERS);
     reasons.addAll(reasonsToRequirePeerTls(config));
-    boolean isAlone = ListenAddress.isAlone(config);
+    boolean isStandalone = ListenAddress.isStandalone(config);
     String list = ListenAddress.hasPeers(config) ? "cluster-peers" : "cluster-members";
-    if (!isAlone && config.get(Directives.CLUSTER_ID).isEmpty()) {
+    if (!isStandalone && config.get(Directives.CLUSTER_ID).isEmpty()) {
       reasons.add(
           "cluster-id: must be given with "
               + list
@@ -94,7 +94,7 @@ public final class NetworkRules {
     boolean announces =
         !config.get(Directives.CLUSTER_ANNOUNCE_IP).isEmpty()
             || config.get(Directives.CLUSTER_ANNOUNCE_PORT) != 0;
-    if (!isAlone && announces) {
+    if (!isStandalone && announces) {
       reasons.add(
           "cluster-announce-ip and cluster-announce-port: are for a cluster of one; otherwise"
               + " clients are told the addresses in "

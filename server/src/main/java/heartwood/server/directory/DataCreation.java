@@ -3,7 +3,6 @@ package heartwood.server.directory;
 import heartwood.raft.log.NodeIdentity;
 import heartwood.raft.message.Configuration;
 import heartwood.raft.message.ConfigurationCodec;
-import heartwood.raft.message.Member;
 import heartwood.raft.message.NodeId;
 import heartwood.server.config.Directives;
 import heartwood.server.config.ListenAddress;
@@ -16,8 +15,6 @@ import heartwood.storage.StorageException;
 import heartwood.storage.lmdb.LmdbLogStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.SecureRandom;
-import java.util.ArrayList;
 import java.util.List;
 
 /** Creates the data directory of a new node, if its settings allow that. Stateless. */
@@ -39,15 +36,13 @@ final class DataCreation {
   static void requireMayCreate(ServerConfig config, Path directory) {
     if (NodeFile.RESTORE_WORK.isIn(directory)) {
       throw new UnusableDirectoryException(
-          "dir "
-              + directory
-              + ": a restore is running, or was interrupted. Let it finish, or run heartwood restore again.");
+          directory,
+          "a restore is running, or was interrupted. Let it finish, or run heartwood restore again.");
     }
     if (NodeFile.RECOVERY_WORK.isIn(directory)) {
       throw new UnusableDirectoryException(
-          "dir "
-              + directory
-              + ": a recovery was interrupted, and log.recovered is incomplete. No recovery has moved the log: put it back, and run heartwood recover again.");
+          directory,
+          "a recovery was interrupted, and log.recovered is incomplete. No recovery has moved the log: put it back, and run heartwood recover again.");
     }
     if (ListenAddress.hasPeers(config)) {
       return; // The peers decide.
@@ -57,10 +52,8 @@ final class DataCreation {
     } else if (RedisFiles.areImported(directory)) {
       throw new UnusableDirectoryException(
           "dir %s: the node's data is missing, and Redis' files lack all writes since their import. If an import was interrupted, start heartwood redis-server again. Otherwise restore a backup into another directory, or delete %s to import Redis' files again."
-                  .formatted(directory, RedisFiles.IMPORTED)
-              + (Files.exists(NodeFile.STATE.in(directory))
-                  ? " " + SalvageAdvice.of(directory)
-                  : ""));
+                  .formatted(directory, NodeFile.IMPORTED.fileName())
+              + (NodeFile.STATE.isIn(directory) ? " " + SalvageAdvice.of(directory) : ""));
     } else if (ClusterIds.expected(config).isPresent()) {
       throw new UnusableDirectoryException(
           "dir "
@@ -77,31 +70,19 @@ final class DataCreation {
     }
   }
 
-  static NodeData create(ServerConfig config, Path directory) {
-    requireMayCreate(config, directory);
-    List<MemberAddress> members = config.get(Directives.CLUSTER_MEMBERS);
-    boolean joins = config.get(Directives.CLUSTER_JOIN);
-    SecureRandom random = new SecureRandom();
-    String name = config.get(Directives.CLUSTER_ID);
-    long clusterId =
-        ClusterIds.expected(config)
-            .orElse(name.isEmpty() ? random.nextLong() : NodeData.clusterId(name));
-    NodeIdentity identity =
-        new NodeIdentity(
-            clusterId,
-            new NodeId(config.get(Directives.NODE_ID)),
-            random.nextLong() & Long.MAX_VALUE);
-    Configuration configuration = joins ? Configuration.NONE : configuration(config, members);
-    return create(config, directory, identity, configuration);
+  static NodeData create(ServerConfig config) {
+    requireMayCreate(config, NodeData.directoryOf(config));
+    NodeId self = new NodeId(config.get(Directives.NODE_ID));
+    return create(config, NodeData.newIdentity(config, self), firstMembers(config, self));
   }
 
-  static NodeData create(
-      ServerConfig config, Path directory, NodeIdentity identity, Configuration configuration) {
+  static NodeData create(ServerConfig config, NodeIdentity identity, Configuration configuration) {
+    Path directory = NodeData.directoryOf(config);
+    DirectoryModes.tighten(config);
     if (!Files.notExists(NodeFile.LOG.in(directory))) { // A volume may have been mounted meanwhile.
       throw new UnusableDirectoryException(
-          "dir "
-              + directory
-              + ": a log already exists, or the directory cannot be read. Start the node again.");
+          directory,
+          "a log already exists, or the directory cannot be read. Start the node again.");
     }
     StateFiles.create(
         NodeFile.STATE.in(directory),
@@ -109,7 +90,7 @@ final class DataCreation {
         NodeData.stateOptions(config));
     LmdbLogStore log =
         LmdbLogStore.create(NodeFile.LOG.in(directory), identity, NodeData.logOptions(config));
-    return DataOpening.open(config, directory, identity, log, RunningMark.set(directory));
+    return new DataOpening(config).open(log);
   }
 
   private static void requireJoinable(ServerConfig config) {
@@ -121,14 +102,13 @@ final class DataCreation {
     }
   }
 
-  private static Configuration configuration(ServerConfig config, List<MemberAddress> addresses) {
-    if (addresses.isEmpty()) {
-      return Configuration.of(List.of(NodeData.placeholder(config)));
+  private static Configuration firstMembers(ServerConfig config, NodeId self) {
+    if (config.get(Directives.CLUSTER_JOIN)) {
+      return Configuration.NONE;
     }
-    List<Member> members = new ArrayList<>();
-    for (MemberAddress address : addresses) {
-      members.add(MembershipRequests.member(address));
-    }
-    return Configuration.of(members);
+    List<MemberAddress> members = config.get(Directives.CLUSTER_MEMBERS);
+    return members.isEmpty()
+        ? NodeData.alone(config, self)
+        : Configuration.of(members.stream().map(MembershipRequests::member).toList());
   }
 }

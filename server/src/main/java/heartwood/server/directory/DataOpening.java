@@ -5,7 +5,6 @@ import heartwood.raft.log.NodeIdentity;
 import heartwood.raft.message.Configuration;
 import heartwood.raft.message.ConfigurationCodec;
 import heartwood.raft.message.EntryKind;
-import heartwood.raft.message.LogEntry;
 import heartwood.server.config.Directives;
 import heartwood.server.config.ListenAddress;
 import heartwood.server.config.ServerConfig;
@@ -25,6 +24,7 @@ import heartwood.storage.snapshot.LostState;
 import heartwood.storage.snapshot.StateDirectory;
 import heartwood.storage.version.VersionedStore;
 import java.nio.file.Path;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Opens a data directory, and carries out those steps of the {@link StartPlan} that need peers.
- * Stateless.
+ * Confined to one thread.
  *
  * <pre>
  *   a doubtful RunningMark     check the whole state first
@@ -48,50 +48,47 @@ import org.slf4j.LoggerFactory;
 final class DataOpening {
   private static final Logger logger = LoggerFactory.getLogger(DataOpening.class);
 
-  private static final int SCAN_BYTES = 4 << 20;
+  private final ServerConfig config;
+  private final Path directory;
+  private final Path statePath;
+  private final RunningMark mark;
 
-  private DataOpening() {}
+  /** Marks the directory as running. The caller must hold the lock of its log. */
+  DataOpening(ServerConfig config) {
+    this.config = config;
+    directory = NodeData.directoryOf(config);
+    statePath = NodeFile.STATE.in(directory);
+    mark = RunningMark.set(directory);
+  }
 
-  static NodeData reopenMarked(ServerConfig config, Path directory, NodeData.Peers peers) {
-    RunningMark mark;
-    DirectoryLock lock = DirectoryLock.acquire(NodeFile.LOG.in(directory));
-    try {
-      mark = RunningMark.set(directory);
-    } finally {
-      lock.close();
+  static NodeData reopen(ServerConfig config, NodeData.Peers peers) {
+    DirectoryModes.tighten(config);
+    DataOpening opening;
+    DirectoryLock lock = DirectoryLock.acquire(NodeFile.LOG.in(NodeData.directoryOf(config)));
+    try (lock) {
+      opening = new DataOpening(config);
     }
-    boolean isOpen = false;
     try {
-      NodeData data = reopen(config, directory, mark, peers);
-      isOpen = true;
-      return data;
-    } finally {
-      if (!isOpen) {
-        mark.withdraw();
-      }
+      return opening.open(opening.openLog(peers));
+    } catch (RuntimeException | Error e) {
+      opening.mark.withdraw();
+      throw e;
     }
   }
 
-  private static NodeData reopen(
-      ServerConfig config, Path directory, RunningMark mark, NodeData.Peers peers) {
-    LmdbLogStore log;
-    try {
-      if (mark.isCheckWanted()) {
-        logger.warn(
-            "last process crashed or ended during its start, checking the whole log and state dir={}",
-            directory);
-      }
-      log =
-          withSecondTry(
-              () ->
-                  LmdbLogStore.open(
-                      NodeFile.LOG.in(directory),
-                      identity -> requireOurs(config, directory, identity),
-                      NodeData.logOptions(config)));
-    } catch (LogException.Corrupt damage) {
-      log = salvageLog(config, directory, damage, peers);
+  private LmdbLogStore openLog(NodeData.Peers peers) {
+    if (mark.isCheckWanted()) {
+      logger.warn(
+          "last process crashed or ended during its start, checking the whole log and state dir={}",
+          directory);
     }
-    return open(config, directory, log.identity(), log, mark);
+    Path log = NodeFile.LOG.in(directory);
+    try {
+      return withSecondTry(
+          () -> LmdbLogStore.open(log, this::requireOurs, NodeData.logOptions(config)));
+    } catch (LogException.Corrupt damage) {
+      return salvageLog(damage, peers);
+    }
   }
 
   /** One failed read is no reason for a repair. */
@@ -110,24 +107,21 @@ final class DataOpening {
   /**
    * Keeps what is intact, if the other nodes can supply the rest. Until then, this one abstains.
    */
-  private static LmdbLogStore salvageLog(
-      ServerConfig config, Path directory, LogException.Corrupt damage, NodeData.Peers peers) {
+  private LmdbLogStore salvageLog(LogException.Corrupt damage, NodeData.Peers peers) {
     LogSalvage salvage = LogSalvage.of(NodeFile.LOG.in(directory), NodeData.logOptions(config));
-    StartPlan plan = planFor(damage, salvage != null && salvage.isRepairable(), config);
+    StartPlan plan = planFor(damage, salvage != null && salvage.isRepairable());
     if (salvage == null || plan.step() != StartPlan.Step.REPAIR_LOG) {
       throw DiskFault.mayPass(damage)
           ? damage
           : new UnusableDirectoryException(plan.refusal(), damage);
     }
-    requireOurs(config, directory, salvage.identity());
+    requireOurs(salvage.identity());
     boolean isCopied = LogCopy.tryPutAside(NodeFile.LOG.in(directory), salvage.isSuspect());
     if ((DiskFault.mayPass(damage) || !isCopied)
-        && !peers.haveLeader(salvage.identity(), membersInState(config, directory))) {
+        && !peers.haveLeader(salvage.identity(), membersInState())) {
       throw new UnusableDirectoryException(
-          "dir "
-              + directory
-              + ": "
-              + damage.getMessage()
+          directory,
+          damage.getMessage()
               + ". This log may have the last copy of some writes, so it stays unchanged. Start the node again when the disk works and has space for a copy of the log, or when the other nodes have a leader.",
           damage);
     }
@@ -138,9 +132,8 @@ final class DataOpening {
     return salvage.open();
   }
 
-  private static Configuration membersInState(ServerConfig config, Path directory) {
-    try (StateDirectory state =
-            StateDirectory.open(NodeFile.STATE.in(directory), NodeData.stateOptions(config));
+  private Configuration membersInState() {
+    try (StateDirectory state = NodeData.openState(config);
         LmdbTables tables = state.openTables()) {
       return ConfigurationCodec.decode(VersionedStore.appliedOf(tables).configuration());
     } catch (StorageException e) {
@@ -149,13 +142,12 @@ final class DataOpening {
   }
 
   /** {@code SelfRepair} looks closer at a refused node, which may be alone. */
-  private static StartPlan planFor(
-      RuntimeException damage, boolean canPeersRepair, ServerConfig config) {
+  private StartPlan planFor(RuntimeException damage, boolean canPeersRepair) {
     StartPlan.Need need = canPeersRepair ? StartPlan.Need.PEERS : StartPlan.Need.OPERATOR;
     return StartPlan.of(damage, need, StartPlan.Origin.OWN, config);
   }
 
-  private static void requireOurs(ServerConfig config, Path directory, NodeIdentity identity) {
+  private void requireOurs(NodeIdentity identity) {
     String name = config.get(Directives.CLUSTER_ID);
     int number = config.get(Directives.NODE_ID);
     long id = identity.clusterId();
@@ -182,35 +174,26 @@ final class DataOpening {
     }
   }
 
-  static NodeData open(
-      ServerConfig config,
-      Path directory,
-      NodeIdentity identity,
-      LmdbLogStore log,
-      RunningMark mark) {
+  NodeData open(LmdbLogStore log) {
     StateFiles files = null;
     try {
       new FoundingFile(directory).delete();
-      files = openState(config, NodeFile.STATE.in(directory), log, mark);
+      files = openState(log);
       Applied applied = files.store().applied();
-      maybeSuspectStaleLog(directory, files, log);
+      maybeSuspectStaleLog(files, log);
       if (!applied.isLost() && LogVerdict.reconcile(applied, log) == LogVerdict.DISCARD) {
         logger.info(
             "log was reset because it does not match the state's last entry baseIndex={}",
             log.baseIndex());
       }
-      return new NodeData(directory, identity, log, files, mark);
+      return new NodeData(directory, log, files, mark);
     } catch (StorageException.Corrupt damage) {
-      String refusal = planFor(damage, hasOthers(config, log), config).refusal();
+      String refusal = planFor(damage, canFetchState(config, log)).refusal();
       log.close();
       throw new UnusableDirectoryException(
           refusal.isEmpty() // Even an empty state cannot be opened.
-              ? "dir "
-                  + directory
-                  + ": "
-                  + damage.getMessage()
-                  + ". "
-                  + StartPlan.replacement(config)
+              ? "dir %s: %s. %s"
+                  .formatted(directory, damage.getMessage(), StartPlan.replacement(config))
               : refusal,
           damage);
     } catch (RuntimeException e) {
@@ -226,7 +209,7 @@ final class DataOpening {
    * A checkpoint waits until the log has its entries. So only a snapshot that was just installed
    * can be ahead of an intact log.
    */
-  private static void maybeSuspectStaleLog(Path directory, StateFiles files, LmdbLogStore log) {
+  private void maybeSuspectStaleLog(StateFiles files, LmdbLogStore log) {
     Applied applied = files.store().applied();
     if (applied.index() > Math.max(log.lastIndex(), files.firstIndex())) {
       boolean isSuspect =
@@ -245,41 +228,40 @@ final class DataOpening {
    * The node then starts without a state and gets a snapshot from its leader. A state that differs
    * from that of the other nodes is not replaced, because an operator must find the reason.
    */
-  private static StateFiles openState(
-      ServerConfig config, Path path, LmdbLogStore log, RunningMark mark) {
+  private StateFiles openState(LmdbLogStore log) {
     try {
-      return withSecondTry(() -> openCheckedFiles(config, path, log, mark));
+      return withSecondTry(() -> openCheckedFiles(log));
     } catch (StorageException.Corrupt damage) {
-      if (planFor(damage, hasOthers(config, log), config).step() != StartPlan.Step.FETCH_STATE) {
+      if (planFor(damage, canFetchState(config, log)).step() != StartPlan.Step.FETCH_STATE) {
         throw damage;
       }
       logger.error(
           "damaged state moved aside, keeping the log and votes and fetching a snapshot damage=\"{}\"",
           damage.getMessage());
       LostState.setAside(
-          path, NodeData.stateOptions(config), ConfigurationCodec.encode(Configuration.NONE));
-      return openFiles(config, path, log);
+          statePath, NodeData.stateOptions(config), ConfigurationCodec.encode(Configuration.NONE));
+      return openFiles(log);
     }
   }
 
-  private static StateFiles openCheckedFiles(
-      ServerConfig config, Path path, LmdbLogStore log, RunningMark mark) {
-    if (LostState.isMissing(path)) {
-      throw new StorageException.Corrupt(path + " holds no state");
+  private StateFiles openCheckedFiles(LmdbLogStore log) {
+    if (LostState.isMissing(statePath)) {
+      throw new StorageException.Corrupt(statePath + " holds no state");
     }
-    maybeTakeBack(config, path, log);
+    maybeTakeBack(log);
     if (mark.isCheckWanted()) {
-      StateFiles.readThrough(path, NodeData.stateOptions(config));
+      StateFiles.readThrough(statePath, NodeData.stateOptions(config));
       mark.enter(RunningMark.Phase.STARTING);
     }
-    return openUsableFiles(config, path, log);
+    return openUsableFiles(log);
   }
 
-  private static void maybeTakeBack(ServerConfig config, Path path, LmdbLogStore log) {
-    StateDirectory directory = StateDirectory.open(path, NodeData.stateOptions(config));
-    try (directory) {
-      if (directory.tryTakeBack(log.baseIndex())) {
-        logger.warn("state that was put aside passed a full check, using it again dir={}", path);
+  private void maybeTakeBack(LmdbLogStore log) {
+    StateDirectory state = NodeData.openState(config);
+    try (state) {
+      if (state.tryTakeBack(log.baseIndex())) {
+        logger.warn(
+            "state that was put aside passed a full check, using it again dir={}", statePath);
       }
     } catch (RuntimeException e) { // A damaged page can cause any exception.
       logger.warn(
@@ -287,15 +269,15 @@ final class DataOpening {
     }
   }
 
-  private static StateFiles openUsableFiles(ServerConfig config, Path path, LmdbLogStore log) {
+  private StateFiles openUsableFiles(LmdbLogStore log) {
     StateFiles files;
     try {
-      files = openFiles(config, path, log);
+      files = openFiles(log);
     } catch (StorageException.Corrupt | StorageException.Full explained) {
       throw explained;
     } catch (RuntimeException | InternalError e) {
       StateFiles.readThrough(
-          path, NodeData.stateOptions(config)); // A damaged page can cause any exception.
+          statePath, NodeData.stateOptions(config)); // A damaged page can cause any exception.
       throw e;
     }
     Applied applied = files.store().applied();
@@ -310,16 +292,16 @@ final class DataOpening {
     return files;
   }
 
-  private static StateFiles openFiles(ServerConfig config, Path path, LmdbLogStore log) {
+  private StateFiles openFiles(LmdbLogStore log) {
     return StateFiles.open(
-        path,
+        statePath,
         NodeData.stateOptions(config),
-        overlaySize(config),
+        overlaySize(),
         Sizing.of(config)::pageCacheBytes,
         log::lastIndex);
   }
 
-  private static OverlaySize overlaySize(ServerConfig config) {
+  private OverlaySize overlaySize() {
     OverlaySize size = OverlaySize.of(config, MemoryBounds.MAX_OVERLAY_BYTES);
     if (size.minBytes() < config.get(Directives.OVERLAY_MAX_BYTES)) {
       logger.info("overlay-max-bytes is limited by the heap bytes={}", size.minBytes());
@@ -328,11 +310,11 @@ final class DataOpening {
   }
 
   /**
-   * Whether the cluster has other nodes, according to the last configuration in the log or, if
+   * Whether other nodes can supply a state, according to the last configuration in the log or, if
    * there is none, to the node's settings. The node must also know its own address, because without
    * a state it cannot look it up.
    */
-  static boolean hasOthers(ServerConfig config, LmdbLogStore log) {
+  static boolean canFetchState(ServerConfig config, LmdbLogStore log) {
     boolean isOneOfSeveral =
         config.get(Directives.CLUSTER_MEMBERS).size() > 1
             || config.get(Directives.CLUSTER_PEERS).size() > 1
@@ -343,20 +325,21 @@ final class DataOpening {
   }
 
   static @Nullable Configuration lastConfiguration(LmdbLogStore log) {
-    Configuration last = null;
+    AtomicReference<Configuration> last = new AtomicReference<>();
     try {
-      for (long index = log.baseIndex() + 1; index <= log.lastIndex(); ) {
-        for (LogEntry entry : log.read(index, log.lastIndex(), SCAN_BYTES)) {
-          index = entry.index() + 1;
-          if (entry.kind() == EntryKind.CONFIGURATION) {
-            last = ConfigurationCodec.decode(entry.payload());
-          }
-        }
-      }
+      NodeData.forEachEntry(
+          log,
+          log.baseIndex(),
+          log.lastIndex(),
+          entry -> {
+            if (entry.kind() == EntryKind.CONFIGURATION) {
+              last.set(ConfigurationCodec.decode(entry.payload()));
+            }
+          });
+      return last.get();
     } catch (LogException.Corrupt damage) {
       // The damaged entry may be a configuration. Other nodes, if any, can replace it.
       return null;
     }
-    return last;
   }
 }

@@ -17,7 +17,6 @@ import org.slf4j.LoggerFactory;
  * heap before the node opens its data, so it looks at this file. Stateless.
  */
 public final class MeteredMark {
-  private static final String FILE = NodeFile.METERED.fileName();
 
   private MeteredMark() {}
 
@@ -25,21 +24,24 @@ public final class MeteredMark {
   public static boolean isMetered(ServerConfig config) {
     Path directory = Path.of(config.get(Directives.DIR));
     return Feature.COMMAND_BUDGET.isIn(config.get(Directives.CLUSTER_VERSION_MAX))
-        && (Files.exists(directory.resolve(FILE)) || !Files.exists(NodeFile.LOG.in(directory)));
+        && (NodeFile.METERED.isIn(directory) || !NodeFile.LOG.isIn(directory));
   }
 
   /** A failure is only logged, because the node works without the file. */
   public static void update(Path directory, VersionedStore store) {
     try {
       if (Feature.COMMAND_BUDGET.isIn(store.rules()) || store.applied().index() == 0) {
-        PrivateFiles.createIfMissing(directory.resolve(FILE));
+        PrivateFiles.createIfMissing(NodeFile.METERED.in(directory));
       } else {
-        Files.deleteIfExists(directory.resolve(FILE));
+        Files.deleteIfExists(NodeFile.METERED.in(directory));
       }
     } catch (IOException e) {
       // No static logger: the launcher loads this class, and should not wait for Logback to start.
       LoggerFactory.getLogger(MeteredMark.class)
-          .warn("file cannot be updated file={} reason=\"{}\"", FILE, FileFault.describe(e));
+          .warn(
+              "file cannot be updated file={} reason=\"{}\"",
+              NodeFile.METERED,
+              FileFault.describe(e));
     }
   }
 }

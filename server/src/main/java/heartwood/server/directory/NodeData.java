@@ -3,6 +3,7 @@ package heartwood.server.directory;
 import heartwood.raft.log.HardState;
 import heartwood.raft.log.LogBatch;
 import heartwood.raft.log.LogException;
+import heartwood.raft.log.LogStore;
 import heartwood.raft.log.NodeIdentity;
 import heartwood.raft.message.Configuration;
 import heartwood.raft.message.ConfigurationCodec;
@@ -15,11 +16,11 @@ import heartwood.server.config.ListenAddress;
 import heartwood.server.config.LiveConfig;
 import heartwood.server.config.MemberAddress;
 import heartwood.server.config.ServerConfig;
+import heartwood.server.founding.ClusterIds;
 import heartwood.server.replication.EntryFormat;
 import heartwood.server.replication.apply.ReplicatedKeyspace;
 import heartwood.server.report.StandingWarnings;
 import heartwood.server.version.Feature;
-import heartwood.storage.Directories;
 import heartwood.storage.DirectoryLock;
 import heartwood.storage.DiskFault;
 import heartwood.storage.FileFault;
@@ -27,6 +28,7 @@ import heartwood.storage.FileRoom;
 import heartwood.storage.StorageException;
 import heartwood.storage.lmdb.LmdbLogStore;
 import heartwood.storage.lmdb.LmdbOptions;
+import heartwood.storage.snapshot.StateDirectory;
 import heartwood.storage.version.VersionedStore;
 import java.io.File;
 import java.io.UncheckedIOException;
@@ -34,9 +36,12 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.SecureRandom;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -50,6 +55,9 @@ import org.slf4j.LoggerFactory;
  */
 public final class NodeData {
   private static final Logger logger = LoggerFactory.getLogger(NodeData.class);
+
+  /** How much of a log a start or a tool reads at once. */
+  public static final int READ_BYTES = 4 << 20;
 
   private final Path directory;
   private final NodeIdentity identity;
@@ -65,10 +73,9 @@ public final class NodeData {
 
   private volatile boolean hasStartFailed;
 
-  NodeData(
-      Path directory, NodeIdentity identity, LmdbLogStore log, StateFiles files, RunningMark mark) {
+  NodeData(Path directory, LmdbLogStore log, StateFiles files, RunningMark mark) {
     this.directory = directory;
-    this.identity = identity;
+    this.identity = log.identity();
     this.log = log;
     this.files = files;
     this.configuration = ConfigurationCodec.decode(files.store().applied().configuration());
@@ -93,27 +100,15 @@ public final class NodeData {
   }
 
   public static NodeData open(ServerConfig config, Peers peers) {
-    Path directory = directoryOf(config);
-    try {
-      DirectoryModes.tighten(config);
-      return Files.exists(NodeFile.LOG.in(directory))
-          ? DataOpening.reopenMarked(config, directory, peers)
-          : DataCreation.create(config, directory);
-    } catch (LogException | StorageException | UncheckedIOException e) {
-      throw unusable(directory, e);
-    }
+    return explained(
+        config,
+        () -> exists(config) ? DataOpening.reopen(config, peers) : DataCreation.create(config));
   }
 
   /** Creates the data of a node that has founded or joined a cluster of {@code cluster-peers}. */
   public static NodeData create(
       ServerConfig config, NodeIdentity identity, Configuration configuration) {
-    Path directory = directoryOf(config);
-    try {
-      DirectoryModes.tighten(config);
-      return DataCreation.create(config, directory, identity, configuration);
-    } catch (LogException | StorageException | UncheckedIOException e) {
-      throw unusable(directory, e);
-    }
+    return explained(config, () -> DataCreation.create(config, identity, configuration));
   }
 
   /** Whether the directory has a node's log. */
@@ -127,16 +122,28 @@ public final class NodeData {
    * @throws UnusableDirectoryException if a replacement is running, or cannot be finished
    */
   public static Replacement.@Nullable Finished finishInterrupted(ServerConfig config) {
-    try {
-      return Replacement.finishInterrupted(directoryOf(config));
-    } catch (StorageException | UncheckedIOException e) {
-      throw unusable(directoryOf(config), e);
-    }
+    return explained(config, () -> Replacement.finishInterrupted(directoryOf(config)));
   }
 
   /** Opens the log alone. */
   public static LmdbLogStore openLog(ServerConfig config) {
     return LmdbLogStore.open(NodeFile.LOG.in(directoryOf(config)), logOptions(config));
+  }
+
+  /** Locks the state alone. */
+  public static StateDirectory openState(ServerConfig config) {
+    return StateDirectory.open(NodeFile.STATE.in(directoryOf(config)), stateOptions(config));
+  }
+
+  /** Visits the entries after one index, up to and including another. */
+  public static void forEachEntry(
+      LogStore log, long afterIndex, long lastIndex, Consumer<LogEntry> action) {
+    for (long index = afterIndex + 1; index <= lastIndex; ) {
+      for (LogEntry entry : log.read(index, lastIndex, READ_BYTES)) {
+        action.accept(entry);
+        index = entry.index() + 1;
+      }
+    }
   }
 
   /**
@@ -171,8 +178,16 @@ public final class NodeData {
     return Path.of(config.get(Directives.DIR)).toAbsolutePath().normalize();
   }
 
-  /** Explains a failure to the operator. */
-  public static UnusableDirectoryException unusable(Path directory, RuntimeException cause) {
+  /** Works on a directory, and explains any failure of its files to the operator. */
+  public static <T extends @Nullable Object> T explained(ServerConfig config, Supplier<T> work) {
+    try {
+      return work.get();
+    } catch (LogException | StorageException | UncheckedIOException e) {
+      throw unusable(directoryOf(config), e);
+    }
+  }
+
+  private static UnusableDirectoryException unusable(Path directory, RuntimeException cause) {
     String disk = DiskFault.describe(directory, cause);
     String reason = disk == null ? FileFault.describe(cause) : disk;
     if (cause.getCause() instanceof AccessDeniedException denied && denied.getFile() != null) {
@@ -182,7 +197,7 @@ public final class NodeData {
       }
       reason += ". The node cannot use " + file + FileOwner.advice(file);
     }
-    return new UnusableDirectoryException("dir " + directory + ": " + reason, cause);
+    return new UnusableDirectoryException(directory, reason, cause);
   }
 
   /** The address of this node in the configuration, or null. */
@@ -199,15 +214,26 @@ public final class NodeData {
     return (long) name.hashCode() << 32 | crc.getValue();
   }
 
-  /** The member for a node that starts alone: see {@link #hasPlaceholder}. */
-  public static Member placeholder(ServerConfig config) {
-    return new Member(
-        new NodeId(config.get(Directives.NODE_ID)),
-        "127.0.0.1",
-        config.get(Directives.PORT),
-        config.get(Directives.PROXY_PORT),
-        0,
-        0);
+  /**
+   * The identity of a new directory in the cluster that the settings name, or else in a new one.
+   */
+  public static NodeIdentity newIdentity(ServerConfig config, NodeId self) {
+    String name = config.get(Directives.CLUSTER_ID);
+    long clusterId = name.isEmpty() ? new SecureRandom().nextLong() : clusterId(name);
+    return newIdentity(ClusterIds.expected(config).orElse(clusterId), self);
+  }
+
+  public static NodeIdentity newIdentity(long clusterId, NodeId self) {
+    return new NodeIdentity(clusterId, self, new SecureRandom().nextLong() & Long.MAX_VALUE);
+  }
+
+  /** The membership of a node alone. For one without an address, see {@link #hasPlaceholder}. */
+  public static Configuration alone(ServerConfig config, NodeId self) {
+    int port = config.get(Directives.PORT);
+    Member placeholder =
+        new Member(self, "127.0.0.1", port, config.get(Directives.PROXY_PORT), 0, 0);
+    return Configuration.of(
+        List.of(Objects.requireNonNullElse(addressOf(config, self), placeholder)));
   }
 
   public static LmdbOptions logOptions(ServerConfig config) {
@@ -375,7 +401,7 @@ public final class NodeData {
             identity.nodeId(),
             files,
             () -> DiskSpace.minFreeBytes(config.current(), directory()),
-            () -> DataOpening.hasOthers(config.current(), log),
+            () -> DataOpening.canFetchState(config.current(), log),
             state.reads()::stopReaders,
             state::load,
             onDamage);
@@ -396,9 +422,7 @@ public final class NodeData {
       present.discardReceived();
     }
     LogCopy.discard(NodeFile.LOG.in(directory));
-    NodeFile.list(directory, file -> file.lifetime() == NodeFile.Lifetime.UNTIL_ERASED)
-        .forEach(Directories::delete);
-    Directories.sync(directory);
+    Replacement.deleteOldFiles(directory);
     return files.discardStatesAside();
   }
 

@@ -18,9 +18,6 @@ import org.slf4j.LoggerFactory;
 public final class RedisFiles {
   private static final Logger logger = LoggerFactory.getLogger(RedisFiles.class);
 
-  /** The file that marks a directory whose Redis files {@code heartwood redis-server} imported. */
-  public static final String IMPORTED = NodeFile.IMPORTED.fileName();
-
   private static final int TAIL_BYTES = 4096;
 
   private RedisFiles() {}
@@ -28,7 +25,7 @@ public final class RedisFiles {
   /** Whether a file is as the import has found it. */
   public static boolean isImported(Path directory, Path file) throws IOException {
     return areImported(directory)
-        && Files.readAllLines(directory.resolve(IMPORTED))
+        && Files.readAllLines(NodeFile.IMPORTED.in(directory))
             .contains(fingerprint(directory.relativize(file), file));
   }
 
@@ -47,7 +44,7 @@ public final class RedisFiles {
   }
 
   public static boolean areImported(Path directory) {
-    return Files.exists(directory.resolve(IMPORTED));
+    return NodeFile.IMPORTED.isIn(directory);
   }
 
   /** The files in a folder that look like Redis' data, whatever the configuration calls them. */

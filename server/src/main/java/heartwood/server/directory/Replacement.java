@@ -14,6 +14,7 @@ import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
 import heartwood.storage.Directories;
 import heartwood.storage.DirectoryLock;
 import heartwood.storage.FileFault;
+import heartwood.storage.StorageException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.AtomicMoveNotSupportedException;
@@ -115,7 +116,7 @@ public final class Replacement implements AutoCloseable {
       requireEmpty();
     }
     // A salvage learns only later whether the log stays.
-    requireMovable(directory, kind == Kind.SALVAGE ? List.of("state") : kind.parts());
+    requireMovable(directory, kind, kind == Kind.SALVAGE ? List.of("state") : kind.parts());
     Directories.create(work);
     lock = DirectoryLock.acquire(work);
     try {
@@ -125,7 +126,9 @@ public final class Replacement implements AutoCloseable {
           FileOwner.inherit(directory);
         }
       }
-      emptyWork(work);
+      Directories.list(work).stream()
+          .filter(child -> !child.endsWith(DirectoryLock.FILE_NAME))
+          .forEach(Directories::delete);
       Directories.create(folder());
       FileOwner.keep(directory);
       afterStep();
@@ -155,10 +158,12 @@ public final class Replacement implements AutoCloseable {
     }
   }
 
-  private static void requireMovable(Path directory, List<String> names) {
+  /** A salvage may run unattended, so it does not take files off the disk that a link names. */
+  private static void requireMovable(Path directory, Kind kind, List<String> names) {
     for (String name : names) {
       Path part = directory.resolve(name);
-      if (Files.isDirectory(part) && isLinkOrMount(part)) {
+      if (Files.isDirectory(part)
+          && (Files.isSymbolicLink(part) ? kind == Kind.SALVAGE : isMount(part))) {
         throw new UnusableDirectoryException(
             part
                 + " is a link or a mount point, so it cannot be replaced. The files are unchanged. Copy the data folder with cp -aL, and use the copy.");
@@ -173,7 +178,7 @@ public final class Replacement implements AutoCloseable {
 
   /** Checks that the new files can be committed. Call it before a prompt, which may never end. */
   public void requireCommittable() {
-    requireMovable(directory, kind.partsIn(folder()));
+    requireMovable(directory, kind, kind.partsIn(folder()));
     FileOwner.keep(directory);
   }
 
@@ -214,7 +219,8 @@ public final class Replacement implements AutoCloseable {
       if (Files.exists(ready)) {
         DirectoryLock lock = DirectoryLock.acquire(ready);
         try (lock) {
-          requireMovable(directory, kind.partsIn(ready.resolve(NEW))); // Mounts may have changed.
+          requireMovable(
+              directory, kind, kind.partsIn(ready.resolve(NEW))); // Mounts may have changed.
           finished = new Finished(kind, finish(directory, kind));
         }
         logger.warn(
@@ -264,6 +270,13 @@ public final class Replacement implements AutoCloseable {
     for (String name : kind.parts()) {
       Path fresh = ready.resolve(NEW).resolve(name);
       if (Files.exists(fresh)) {
+        Path target = linkedFolder(directory, directory.resolve(name));
+        if (target != null) {
+          logger.warn(
+              "link replaced by a folder, delete its old files when they are not needed link={} old={}",
+              directory.resolve(name),
+              target);
+        }
         move(directory.resolve(name), ready.resolve(name));
         move(fresh, directory.resolve(name));
       }
@@ -275,6 +288,33 @@ public final class Replacement implements AutoCloseable {
     }
     Directories.delete(ready);
     return kept;
+  }
+
+  /** Deletes the old files of all replacements. A folder behind a link may be in use again. */
+  static void deleteOldFiles(Path directory) {
+    for (Path old :
+        NodeFile.list(directory, row -> row.lifetime() == NodeFile.Lifetime.UNTIL_ERASED)) {
+      for (Path part : List.of(old, LOG.in(old), NodeFile.STATE.in(old))) {
+        Path target = linkedFolder(directory, part);
+        if (target != null) {
+          throw new StorageException(
+              "%s is a link to old files in %s. Delete that folder, or only the link if a node uses the folder again"
+                  .formatted(part, target));
+        }
+      }
+      Directories.delete(old);
+    }
+    Directories.sync(directory);
+  }
+
+  /** The folder that a link names, or named before it left the directory. Null if there is none. */
+  private static @Nullable Path linkedFolder(Path directory, Path link) {
+    try {
+      Path target = directory.resolve(Files.readSymbolicLink(link));
+      return Files.isDirectory(target) ? target : null;
+    } catch (IOException noLink) {
+      return null;
+    }
   }
 
   private static @Nullable Path placeOfOldFiles(Path directory, Kind kind) {
@@ -334,24 +374,18 @@ public final class Replacement implements AutoCloseable {
    * The kernel refuses a rename across mounts before it looks for the file. So renaming a missing
    * file changes nothing, and also finds a bind mount of the same device.
    */
-  private static boolean isLinkOrMount(Path folder) {
+  private static boolean isMount(Path folder) {
     String missing = UUID.randomUUID().toString();
     try {
       Files.move(folder.resolve(missing), folder.resolveSibling(missing), ATOMIC_MOVE);
       throw new AssertionError(missing);
     } catch (IOException e) {
-      return e instanceof AtomicMoveNotSupportedException || Files.isSymbolicLink(folder);
+      return e instanceof AtomicMoveNotSupportedException;
     }
   }
 
   private static void afterStep() {
     Optional.ofNullable(AFTER_STEP.get()).ifPresent(Runnable::run);
-  }
-
-  private static void emptyWork(Path work) {
-    Directories.list(work).stream()
-        .filter(child -> !child.endsWith(DirectoryLock.FILE_NAME))
-        .forEach(Directories::delete);
   }
 
   @Override

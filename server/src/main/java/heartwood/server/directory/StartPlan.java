@@ -124,7 +124,7 @@ public record StartPlan(Step step, String refusal) {
           + " . Otherwise a repair may lose data. "
           + salvage;
     } else if (need == Need.CONSENT && origin == Origin.LIVE_COPY) {
-      return "This is a copy of a running node, and its files are of different moments. If you restored it over other files, empty the folder and restore again. Otherwise use another copy, or rename this copy's RDB dump to LOAD and start again. "
+      return "This is a copy of a running node, and its files are of different moments. If you restored it over other files, empty the folder and restore again. Otherwise use another copy, or rename this copy's RDB dump to LOAD and start again, which loses the writes since that dump. "
           + salvage;
     }
     return (origin == Origin.STOPPED_COPY || (!isState && need == Need.CONSENT)

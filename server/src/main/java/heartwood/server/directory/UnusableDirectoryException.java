@@ -1,5 +1,7 @@
 package heartwood.server.directory;
 
+import java.nio.file.Path;
+
 /**
  * Thrown when a node cannot start from its directory. The message is a sentence for the operator.
  */
@@ -12,5 +14,15 @@ public final class UnusableDirectoryException extends RuntimeException {
 
   public UnusableDirectoryException(String message, Throwable cause) {
     super(message, cause);
+  }
+
+  /** The message begins with the directory. */
+  public UnusableDirectoryException(Path directory, String reason) {
+    this("dir " + directory + ": " + reason);
+  }
+
+  public UnusableDirectoryException(Path directory, String reason, Throwable cause) {
+    this(directory, reason);
+    initCause(cause);
   }
 }

@@ -12,7 +12,8 @@
  * log/data.mdb} cannot recognize a peer that returns empty under its old id, but the others can.
  *
  * <p>Begin with {@code NodeFile}, which lists the files. {@code Replacement} is the only way to
- * replace the log or the state, and {@code StartPlan} decides what a start does about damage.
+ * replace the folder of the log or the state, and {@code StartPlan} decides what a start does about
+ * damage.
  */
 @NullMarked
 package heartwood.server.directory;

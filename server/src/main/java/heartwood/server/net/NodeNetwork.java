@@ -325,7 +325,7 @@ public final class NodeNetwork {
   /** The port that takes every command of a plain client; 0: there is none. */
   public int plainPort() {
     ServerConfig now = config.current();
-    boolean isPlain = !now.get(Directives.CLUSTER_ENABLED) || ListenAddress.isAlone(now);
+    boolean isPlain = !now.get(Directives.CLUSTER_ENABLED) || ListenAddress.isStandalone(now);
     return proxyPort == 0 && isPlain ? redirectPort : proxyPort;
   }
 

@@ -3,7 +3,6 @@ package heartwood.server.recovery;
 import heartwood.rdb.RdbFormat;
 import heartwood.rdb.RdbWriter;
 import heartwood.server.command.data.DataType;
-import heartwood.server.keyspace.CommandContext;
 import heartwood.server.keyspace.KeyEntry;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.LostRows;
@@ -25,9 +24,7 @@ final class BrokenKeys {
 
   /** Reads every value, and counts each key that cannot be read as lost. */
   static void addTo(LostRows lost, VersionedStore store) {
-    Keyspace keyspace = Restore.load(store);
-    // At the time 0, nothing has expired.
-    keyspace.begin(store.read(), new CommandContext(0, 0, store.applied().revision()));
+    Keyspace keyspace = RestoredState.keyspaceAt(store, 0);
     for (int database = 0; database < keyspace.databases().count(); database++) {
       keyspace.databases().select(database);
       long cursor = 0;

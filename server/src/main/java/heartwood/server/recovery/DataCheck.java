@@ -7,6 +7,8 @@ import heartwood.server.config.ServerConfig;
 import heartwood.server.directory.FileOwner;
 import heartwood.server.directory.NodeData;
 import heartwood.server.directory.NodeFile;
+import heartwood.server.directory.StartPlan;
+import heartwood.server.directory.StartPlan.Origin;
 import heartwood.server.directory.UnusableDirectoryException;
 import heartwood.storage.FileFault;
 import heartwood.storage.StorageException;
@@ -14,6 +16,8 @@ import heartwood.storage.lmdb.LmdbLogStore;
 import heartwood.storage.lmdb.LmdbTables;
 import heartwood.storage.snapshot.StateDirectory;
 import heartwood.storage.version.StateCheck;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -29,7 +33,7 @@ import java.util.function.Consumer;
  * tables, and removes what interrupted steps have left.
  */
 public final class DataCheck {
-  private static final int READ_BYTES = 4 << 20;
+
   private static final long ENTRIES_PER_REPORT = 1_000_000;
 
   private DataCheck() {}
@@ -44,18 +48,29 @@ public final class DataCheck {
   public static boolean run(ServerConfig config, Consumer<String> told) {
     try {
       NodeData.finishInterrupted(config);
-      if (check(config, told)) {
-        return true;
-      }
-      boolean isRepairable = SelfRepair.isRepairableCopy(config);
-      if (isRepairable) {
-        told.accept(
-            "this is a copy of a running node. A start repairs it, to one moment from during the copy");
-      }
-      return isRepairable;
+      return check(config, told) || isRepairableCopy(config, told);
     } finally {
       FileOwner.keep(NodeData.directoryOf(config));
     }
+  }
+
+  private static boolean isRepairableCopy(ServerConfig config, Consumer<String> told) {
+    Origin origin = FileIdentity.originOf(NodeData.directoryOf(config), false);
+    RuntimeException damage =
+        origin == Origin.LIVE_COPY ? SelfRepair.findDamage(config, true) : null;
+    if (damage == null) {
+      return false;
+    }
+    try (SalvageSource source = new SalvageSource(config, step -> {})) {
+      if (StartPlan.of(damage, source.need(), origin, config).step() == StartPlan.Step.REFUSE) {
+        return false;
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    told.accept(
+        "this is a copy of a running node. A start repairs it, to one moment from during the copy");
+    return true;
   }
 
   private static boolean check(ServerConfig config, Consumer<String> told) {
@@ -74,7 +89,7 @@ public final class DataCheck {
               "%s: data of %s, cluster %016x, incarnation %016x",
               directory, identity.nodeId(), identity.clusterId(), identity.incarnation()));
       boolean isSound = checkLog(log, told);
-      return checkState(config, NodeFile.STATE.in(directory), log, told) && isSound;
+      return checkState(config, log, told) && isSound;
     } catch (LogException.Corrupt damage) {
       told.accept("log: damaged: " + damage.getMessage());
       return false;
@@ -93,7 +108,7 @@ public final class DataCheck {
     long index = log.baseIndex() + 1;
     try {
       while (index <= log.lastIndex()) {
-        for (LogEntry entry : log.read(index, log.lastIndex(), READ_BYTES)) {
+        for (LogEntry entry : log.read(index, log.lastIndex(), NodeData.READ_BYTES)) {
           index = entry.index() + 1;
           if (index % ENTRIES_PER_REPORT == 0) {
             told.accept("log: " + index + " of " + log.lastIndex() + " entries read");
@@ -118,11 +133,10 @@ public final class DataCheck {
     return true;
   }
 
-  private static boolean checkState(
-      ServerConfig config, Path path, LmdbLogStore log, Consumer<String> told) {
+  private static boolean checkState(ServerConfig config, LmdbLogStore log, Consumer<String> told) {
     StateCheck state;
     boolean isMarked;
-    try (StateDirectory directory = StateDirectory.open(path, NodeData.stateOptions(config));
+    try (StateDirectory directory = NodeData.openState(config);
         LmdbTables tables = directory.openTablesAsTheyAre()) {
       directory
           .damage()

@@ -57,31 +57,17 @@ final class FileIdentity {
     }
   }
 
-  /** The files count as a copy until {@link #forget}. Durable on return. */
-  static void noteCopy(Path directory) {
-    note(directory, COPY);
-  }
-
-  /** The files count as the node's own until {@link #forget}. */
-  static void noteCheck(Path directory) {
-    note(directory, CHECKING);
-  }
-
-  private static void note(Path directory, List<String> word) {
-    try {
-      ConfigFile.replace(directory.resolve(FILE), word);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+  /**
+   * Fixes the answer until {@link #forget}: a repair or a crash must not hide a copy, and a probe
+   * that kills a long check of the node's own files must not do so for ever. Durable on return.
+   */
+  static void note(Path directory, boolean isCopy) throws IOException {
+    ConfigFile.replace(directory.resolve(FILE), isCopy ? COPY : CHECKING);
   }
 
   static void forget(Path directory) {
-    try {
-      Files.deleteIfExists(directory.resolve(FILE));
-      Files.deleteIfExists(directory.resolve(ANCHOR));
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    Directories.delete(directory.resolve(FILE));
+    Directories.delete(directory.resolve(ANCHOR));
   }
 
   /**

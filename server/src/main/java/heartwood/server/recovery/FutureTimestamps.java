@@ -1,12 +1,9 @@
 package heartwood.server.recovery;
 
 import heartwood.server.command.Timeline;
-import heartwood.server.keyspace.CommandContext;
 import heartwood.server.keyspace.KeyEntry;
 import heartwood.server.keyspace.Keyspace;
-import heartwood.server.types.DataTypes;
 import heartwood.server.types.stream.StreamValue;
-import heartwood.storage.Applied;
 import heartwood.storage.version.VersionedStore;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,24 +14,19 @@ import java.util.List;
  * Confined to one thread.
  */
 final class FutureTimestamps {
-  private final Keyspace keyspace = new Keyspace(DataTypes.ALL);
+  private final Keyspace keyspace;
   private final KeyList expiring = new KeyList();
   private final KeyList streams = new KeyList();
   private final long nowMillis;
 
-  private FutureTimestamps(long nowMillis) {
+  /** The state must still have the old time. */
+  FutureTimestamps(VersionedStore store, long nowMillis) {
+    this.keyspace = RestoredState.keyspaceAt(store, store.applied().stamp());
     this.nowMillis = nowMillis;
   }
 
-  /** Reads all keys of a state that still has the old time. Returns lines for the user. */
-  static List<String> find(VersionedStore store, long nowMillis) {
-    return new FutureTimestamps(nowMillis).scan(store);
-  }
-
-  private List<String> scan(VersionedStore store) {
-    Applied at = store.applied();
-    keyspace.load(store);
-    keyspace.begin(store.read(), new CommandContext(at.stamp(), 0, at.revision()));
+  /** Reads all keys. Returns lines for the user. */
+  List<String> find() {
     for (int database = 0; database < keyspace.databases().count(); database++) {
       keyspace.databases().select(database);
       keyspace.scan().all((key, type) -> check(keyspace.find(key)));
@@ -43,7 +35,7 @@ final class FutureTimestamps {
     lines.addAll(
         expiring.lines(
             "keys, or fields of them, expire only after "
-                + Timeline.iso(at.stamp())
+                + Timeline.iso(keyspace.context().stampMillis())
                 + ". Set their TTLs again:"));
     lines.addAll(streams.lines("streams have ids or delivery times in the future:"));
     return lines;

@@ -35,6 +35,7 @@ final class KeptDumps {
           } catch (FileSystemException withoutLinks) {
             Directories.sync(Files.copy(file, kept));
           }
+          Directories.sync(kept.resolveSibling(""));
           hasAny = true;
         }
       }

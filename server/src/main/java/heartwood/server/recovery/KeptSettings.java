@@ -14,7 +14,6 @@ import heartwood.server.config.ServerConfig;
 import heartwood.server.directory.NodeData;
 import heartwood.server.directory.NodeFile;
 import heartwood.server.directory.UnusableDirectoryException;
-import heartwood.server.founding.ClusterIds;
 import heartwood.server.keyspace.KeyLayout;
 import heartwood.server.keyspace.LostRows;
 import heartwood.server.keyspace.settings.HistorySettings;
@@ -33,6 +32,7 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.Arrays;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -69,20 +69,20 @@ public final class KeptSettings {
   public static void write(
       ServerConfig config, Path folder, boolean skipsRevisions, Consumer<String> progress)
       throws IOException {
-    try (Salvage old = new Salvage(config, progress)) {
-      Configuration members = old.source().soleMember(config);
+    try (SalvageSource old = new SalvageSource(config, progress)) {
+      Configuration members = old.soleMember();
       if (members == null) {
         throw new UnusableDirectoryException(
             "only a single node can load a dump, but this node's data may belong to a cluster with other members. If it does, move the dump away, and use heartwood import. If the node was alone, "
                 + WITHOUT_USERS);
       }
-      KeptSettings kept = new KeptSettings(config, old.source());
-      kept.readRows(old.isCopy(), old.isLogSound());
+      KeptSettings kept = new KeptSettings(config, old);
+      kept.readRows();
       kept.build(folder, members, skipsRevisions);
     }
   }
 
-  private void readRows(boolean isCopy, boolean isLogSound) {
+  private void readRows() {
     StateRemains state = source.state();
     boolean areUsersInDoubt = false;
     if (state != null) {
@@ -90,7 +90,7 @@ public final class KeptSettings {
       state.holes().forEach(lost::add);
       areUsersInDoubt =
           lost.mayInclude(KeyLayout.USER)
-              || (state.mayBeStale() && !isCopy)
+              || (state.mayBeStale() && !source.isCopy)
               || state.lostRowCount() == Long.MAX_VALUE;
       state.forEachCurrent(
           (key, value) -> {
@@ -103,7 +103,8 @@ public final class KeptSettings {
     }
     // A change of the users is acknowledged only when a checkpoint has it.
     areUsersInDoubt |=
-        !source.includesLastCheckpoint() && (source.hasGap() || (!isLogSound && !isCopy));
+        !source.includesLastCheckpoint()
+            && (source.hasGap() || (!source.isLogSound && !source.isCopy));
     if (areUsersInDoubt) {
       throw new UnusableDirectoryException(
           "the old files do not prove its users and settings. If the node still starts without LOAD, start and stop it once. Otherwise, "
@@ -145,12 +146,11 @@ public final class KeptSettings {
             && Feature.NEW_INCARNATION.isIn(version)
             && store.applied().revision() <= Math.max(old.revision(), Integer.MAX_VALUE)) {
           state.append(
-              store.applied().term(),
-              EntryKind.COMMANDS,
-              EntryFormat.newIncarnation(version, System.currentTimeMillis(), random.nextLong()));
+              store.applied().term(), EntryKind.COMMANDS, RestoredState.newIncarnation(version));
         }
-        store.checkpoint();
-        Restore.writeLog(folder, identity(members), store.applied(), config);
+        NodeIdentity fresh = NodeData.newIdentity(config, members.members().iterator().next().id());
+        state.writeWithLog(
+            folder, Objects.requireNonNullElse(source.log.identity(), fresh), config);
       }
       Directories.sync(directory.current());
     }
@@ -173,17 +173,5 @@ public final class KeptSettings {
         offset = end;
       }
     }
-  }
-
-  private NodeIdentity identity(Configuration members) {
-    NodeIdentity old = source.log.identity();
-    String name = config.get(Directives.CLUSTER_ID);
-    return old != null
-        ? old
-        : new NodeIdentity(
-            ClusterIds.expected(config)
-                .orElse(name.isEmpty() ? random.nextLong() : NodeData.clusterId(name)),
-            members.members().iterator().next().id(),
-            random.nextLong() & Long.MAX_VALUE);
   }
 }

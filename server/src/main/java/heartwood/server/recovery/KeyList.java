@@ -1,5 +1,7 @@
 package heartwood.server.recovery;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.util.ArrayList;
 import java.util.List;
 
@@ -12,7 +14,7 @@ final class KeyList {
 
   void add(int database, byte[] key) {
     if (++count <= MAX_NAMED_KEYS) {
-      named.add("  " + Omissions.quoted(key) + " in database " + database);
+      named.add("  " + quoted(key) + " in database " + database);
     }
   }
 
@@ -31,5 +33,9 @@ final class KeyList {
       lines.add("  and " + (count - named.size()) + " more");
     }
     return lines;
+  }
+
+  static String quoted(byte[] name) {
+    return '"' + new String(name, UTF_8).replaceAll("\\p{Cntrl}", "?") + '"';
   }
 }

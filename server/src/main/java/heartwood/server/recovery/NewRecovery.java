@@ -3,7 +3,6 @@ package heartwood.server.recovery;
 import heartwood.raft.log.HardState;
 import heartwood.raft.log.LogBatch;
 import heartwood.raft.log.LogException;
-import heartwood.raft.log.LogStore;
 import heartwood.raft.log.NodeIdentity;
 import heartwood.raft.message.Configuration;
 import heartwood.raft.message.ConfigurationCodec;
@@ -20,31 +19,29 @@ import heartwood.server.directory.Replacement;
 import heartwood.server.directory.SalvageAdvice;
 import heartwood.server.directory.UnusableDirectoryException;
 import heartwood.server.founding.ClusterIds;
+import heartwood.server.recovery.Recovery.Options;
 import heartwood.server.replication.EntryFormat;
 import heartwood.server.version.Feature;
 import heartwood.storage.Applied;
+import heartwood.storage.DiskAccount;
 import heartwood.storage.StorageException;
+import heartwood.storage.journal.Journal;
 import heartwood.storage.lmdb.LmdbLogStore;
 import heartwood.storage.lmdb.LmdbTables;
 import heartwood.storage.snapshot.LogVerdict;
 import heartwood.storage.snapshot.LostState;
 import heartwood.storage.snapshot.StateDirectory;
 import heartwood.storage.version.VersionedStore;
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** A recovery that begins from the first step. Confined to one thread. */
-final class NewRecovery implements Recovery {
-  private static final int COPY_BYTES = 4 << 20;
+/** Plans and writes the new log of a {@link Recovery}. Confined to one thread. */
+final class NewRecovery {
 
-  private final RecoveryFiles files;
+  private final Path directory;
   private final ServerConfig config;
   private final NodeIdentity identity;
   private final Applied applied;
@@ -66,19 +63,18 @@ final class NewRecovery implements Recovery {
   /** The log time after the last entry that is kept. */
   private long stampMillis;
 
+  /** The size of the entries that are kept. */
+  private long entryBytes;
+
   /** Why the log may lack acknowledged entries, or null. */
   private final @Nullable String loss;
 
   private NewRecovery(
-      RecoveryFiles files,
-      ServerConfig config,
-      Applied applied,
-      SurvivingLog survivor,
-      Options options) {
+      ServerConfig config, Applied applied, SurvivingLog survivor, Options options) {
     LmdbLogStore log = survivor.store();
     this.options = options;
     this.skipped = new SkippedEntries(options.skippedIndexes());
-    this.files = files;
+    this.directory = NodeData.directoryOf(config);
     this.config = config;
     this.identity = log.identity();
     this.applied = applied;
@@ -91,7 +87,7 @@ final class NewRecovery implements Recovery {
               "dir %s: entries are missing between the state and the log: the state ends with entry"
                   + " %d, the log begins after entry %d. Recover from another surviving node, or"
                   + " restore a backup.",
-              files.directory(), applied.index(), log.baseIndex()));
+              directory, applied.index(), log.baseIndex()));
     }
     long intactIndex =
         options.maySalvage() ? survivor.lastIntactIndex(applied.index()) : log.lastIndex();
@@ -99,30 +95,44 @@ final class NewRecovery implements Recovery {
     this.loss = survivor.loss(intactIndex);
     this.before = ConfigurationCodec.decode(applied.configuration());
     this.stampMillis = applied.stamp();
-    forEachEntry(log, applied.index(), lastIndex, entry -> examine(skipped.filter(entry)));
+    NodeData.forEachEntry(log, applied.index(), lastIndex, entry -> examine(skipped.filter(entry)));
     skipped.requireAllFound(applied.index(), lastIndex);
+    // An empty journal has two files. The disk's margin is meant for the log, so this may use it.
+    long bytes = Math.max(entryBytes, 2L * Journal.DEFAULT_FILE_BYTES);
+    String shortage = DiskAccount.refusal(directory, bytes - DiskAccount.marginBytes(directory));
+    if (shortage != null) {
+      throw new UnusableDirectoryException(shortage + " " + SalvageSpace.MORE_SPACE);
+    }
   }
 
   /**
    * Reads a node's data. Makes only the changes that a normal start makes, and changes no log
    * entry.
    */
-  static NewRecovery of(ServerConfig config, RecoveryFiles files, Options options) {
-    Applied applied = appliedOf(config, files);
+  static NewRecovery of(ServerConfig config, Options options) {
+    Path directory = NodeData.directoryOf(config);
+    Applied applied = appliedOf(config);
     if (applied.isLost()) {
       throw new UnusableDirectoryException(
-          "dir "
-              + files.directory()
-              + ": the state is lost, and the node was waiting for a snapshot from its leader. Recover from another surviving node, or restore a backup.");
+          directory,
+          "the state is lost, and the node was waiting for a snapshot from its leader. Recover from another surviving node, or restore a backup.");
     }
-    try (SurvivingLog log =
-        SurvivingLog.open(
-            files.log(), applied, NodeData.logOptions(config), options.maySalvage())) {
-      return new NewRecovery(files, config, applied, log, options);
+    try (SurvivingLog log = SurvivingLog.open(config, applied, options.maySalvage())) {
+      return new NewRecovery(config, applied, log, options);
+    } catch (LogException.Corrupt e) {
+      throw new UnusableDirectoryException(
+          directory,
+          e.getMessage()
+              + ". Recover from another node that survived, or restore a backup."
+              + (options.maySalvage()
+                  ? ""
+                  : " With --salvage, the entries before the damage are kept."),
+          e);
     }
   }
 
   private void examine(LogEntry entry) {
+    entryBytes += entry.payload().length;
     if (entry.kind() == EntryKind.CONFIGURATION) {
       before = ConfigurationCodec.decode(entry.payload());
     } else if (entry.kind() == EntryKind.COMMANDS && options.resetsTime()) {
@@ -130,22 +140,13 @@ final class NewRecovery implements Recovery {
     }
   }
 
-  static void forEachEntry(
-      LogStore log, long afterIndex, long lastIndex, Consumer<LogEntry> action) {
-    for (long index = afterIndex + 1; index <= lastIndex; ) {
-      for (LogEntry entry : log.read(index, lastIndex, COPY_BYTES)) {
-        action.accept(entry);
-        index = entry.index() + 1;
-      }
-    }
-  }
-
   /** A state that was marked as damaged, or put aside, is used if it passes a full check. */
-  private static Applied appliedOf(ServerConfig config, RecoveryFiles files) {
-    if (Files.exists(files.log()) && LostState.isMissing(files.state())) {
-      throw unusable(config, new StorageException.Corrupt(files.state() + " holds no state"));
+  private static Applied appliedOf(ServerConfig config) {
+    Path path = NodeFile.STATE.in(NodeData.directoryOf(config));
+    if (NodeData.exists(config) && LostState.isMissing(path)) {
+      throw unusable(config, new StorageException.Corrupt(path + " holds no state"));
     }
-    try (StateDirectory state = StateDirectory.open(files.state(), NodeData.stateOptions(config))) {
+    try (StateDirectory state = NodeData.openState(config)) {
       state.recheck();
       state.tryTakeBack(0);
       try (LmdbTables tables = state.openTables()) {
@@ -162,17 +163,11 @@ final class NewRecovery implements Recovery {
     return new UnusableDirectoryException(
         "dir %s: the state cannot be used (%s). Recover from another surviving node, or restore a backup."
                 .formatted(directory, damage.getMessage())
-            + (ListenAddress.isAlone(config) ? " " + SalvageAdvice.of(directory) : ""),
+            + (ListenAddress.isStandalone(config) ? " " + SalvageAdvice.of(directory) : ""),
         damage);
   }
 
-  @Override
-  public @Nullable String begunAs() {
-    return null;
-  }
-
-  @Override
-  public List<String> plan(String newClusterId) {
+  List<String> plan(String newClusterId) {
     List<String> lines = new ArrayList<>(planOfTheCluster(newClusterId));
     lines.addAll(skipped.lines());
     if (options.resetsTime()) {
@@ -185,10 +180,7 @@ final class NewRecovery implements Recovery {
     return List.of(
         String.format(
             "%s holds %s of cluster %016x, whose voters were %s.",
-            files.directory(),
-            identity.nodeId(),
-            identity.clusterId(),
-            new TreeSet<>(before.voters())),
+            directory, identity.nodeId(), identity.clusterId(), new TreeSet<>(before.voters())),
         planOfTheLog(),
         String.format(
             "%s becomes the only member of a new cluster, %s. No node of the old one can come"
@@ -242,8 +234,7 @@ final class NewRecovery implements Recovery {
     return Math.max(hardState.commitIndex(), applied.index());
   }
 
-  @Override
-  public List<String> carryOut(String newClusterId) {
+  void replaceLog(String newClusterId) {
     long newId = NodeData.clusterId(newClusterId);
     if (ClusterIds.haveSameName(newId, identity.clusterId())) {
       throw new UnusableDirectoryException(
@@ -253,36 +244,30 @@ final class NewRecovery implements Recovery {
       throw new UnusableDirectoryException(
           "the new cluster's name must be one line, and not empty");
     }
-    try (Replacement next = new Replacement(files.directory(), Replacement.Kind.RECOVERY)) {
+    try (Replacement next = new Replacement(directory, Replacement.Kind.RECOVERY)) {
       Path log = NodeFile.LOG.in(next.folder());
       write(newId, log);
       RecoveryMark mark =
           new RecoveryMark(newClusterId, line(newClusterId, newId) + skipped.note());
       mark.write(log);
-      files.note(mark.line(), next.folder());
+      RecoveryMark.note(mark.line(), directory, next.folder());
       next.commit();
-    } catch (LogException | StorageException | UncheckedIOException e) {
-      throw NodeData.unusable(files.directory(), e);
     }
-    return RecoveredLog.maybeApply(config, files, options);
   }
 
   private void write(long newId, Path target) {
-    NodeIdentity renewed =
-        new NodeIdentity(newId, identity.nodeId(), new SecureRandom().nextLong() & Long.MAX_VALUE);
+    NodeIdentity renewed = NodeData.newIdentity(newId, identity.nodeId());
     long term = Math.max(hardState.currentTerm(), applied.term()) + 1;
     long index = lastIndex + 1;
     List<LogEntry> founding = foundingEntries(index, term);
-    try (SurvivingLog survivor =
-        SurvivingLog.open(
-            files.log(), applied, NodeData.logOptions(config), options.maySalvage())) {
+    try (SurvivingLog survivor = SurvivingLog.open(config, applied, options.maySalvage())) {
       LmdbLogStore old = survivor.store();
       requireAsFound(old);
       try (LmdbLogStore fresh = LmdbLogStore.create(target, renewed, NodeData.logOptions(config))) {
         fresh.reset(applied.index(), applied.term());
         HardState meanwhile = new HardState(term, null, applied.index());
         for (long next = applied.index() + 1; next < index; next = fresh.lastIndex() + 1) {
-          List<LogEntry> entries = old.read(next, index - 1, COPY_BYTES);
+          List<LogEntry> entries = old.read(next, index - 1, NodeData.READ_BYTES);
           fresh.write(new LogBatch(entries.stream().map(skipped::filter).toList(), meanwhile));
         }
         fresh.write(new LogBatch(founding, new HardState(term, null, lastIndex + founding.size())));
@@ -300,11 +285,7 @@ final class NewRecovery implements Recovery {
     if (!renewsIncarnation()) {
       return List.of(members);
     }
-    byte[] renewal =
-        EntryFormat.newIncarnation(
-            config.get(Directives.CLUSTER_VERSION_MAX),
-            System.currentTimeMillis(),
-            new SecureRandom().nextLong());
+    byte[] renewal = RestoredState.newIncarnation(config.get(Directives.CLUSTER_VERSION_MAX));
     return List.of(members, new LogEntry(index + 1, term, EntryKind.COMMANDS, renewal));
   }
 
@@ -318,7 +299,7 @@ final class NewRecovery implements Recovery {
           String.format(
               "dir %s: the node has run since the plan was made: its log ends with entry %d"
                   + " (expected: %d). Stop the node, and run heartwood recover again.",
-              files.directory(), log.lastIndex(), foundLastIndex));
+              directory, log.lastIndex(), foundLastIndex));
     }
   }
 

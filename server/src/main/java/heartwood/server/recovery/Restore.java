@@ -1,8 +1,5 @@
 package heartwood.server.recovery;
 
-import heartwood.raft.log.HardState;
-import heartwood.raft.log.LogBatch;
-import heartwood.raft.log.NodeIdentity;
 import heartwood.raft.message.ConfigurationCodec;
 import heartwood.raft.message.EntryKind;
 import heartwood.server.auth.PasswordFile;
@@ -14,31 +11,27 @@ import heartwood.server.config.ServerConfig;
 import heartwood.server.directory.MeteredMark;
 import heartwood.server.directory.NodeData;
 import heartwood.server.directory.NodeFile;
+import heartwood.server.directory.RecoveryMark;
 import heartwood.server.directory.Replacement;
 import heartwood.server.directory.UnusableDirectoryException;
 import heartwood.server.founding.ClusterIds;
-import heartwood.server.keyspace.CommandContext;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.history.Pins;
 import heartwood.server.keyspace.settings.HistorySettings;
-import heartwood.server.replication.EntryFormat;
 import heartwood.server.threads.Daemons;
-import heartwood.server.types.DataTypes;
 import heartwood.server.users.PasswordChange;
-import heartwood.storage.Applied;
 import heartwood.storage.Directories;
 import heartwood.storage.StorageException;
-import heartwood.storage.lmdb.LmdbLogStore;
 import heartwood.storage.lmdb.LmdbTables;
 import heartwood.storage.snapshot.StateDirectory;
 import heartwood.storage.version.StateCheck;
 import heartwood.storage.version.VersionedStore;
 import java.nio.file.Path;
-import java.security.SecureRandom;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -162,7 +155,7 @@ public final class Restore implements AutoCloseable {
     RestoredState restored = Objects.requireNonNull(state);
     RestoredState.Settled settled = restored.settle(mayMissKeys, () -> beginCluster(restored));
     Timeline.Point moment = settled.moment();
-    boolean isPinned = tryPin(restored.store(), moment, nowMillis);
+    boolean isPinned = tryPin(restored, moment, nowMillis);
     Result result = result(restored, settled, nowMillis, isPinned);
     if (restored.endsAtTime() && result.keys() == 0 && result.omissions().isEmpty()) {
       throw new UnusableDirectoryException(
@@ -170,21 +163,20 @@ public final class Restore implements AutoCloseable {
               + moment.revision()
               + ".");
     }
-    restored.store().checkpoint();
+    restored.writeWithLog(files.folder(), cluster.identity(), config);
     MeteredMark.update(files.folder(), restored.store());
-    writeLog(files.folder(), cluster.identity(), restored.applied(), config);
     closeStore();
     Directories.sync(directory.dataFile());
     Directories.sync(directory.current());
     directory.close();
-    new RecoveryFiles(files.folder())
-        .note(
-            String.format(
-                "RESTORE revision %d of cluster %s as cluster %s%s",
-                moment.revision(),
-                ClusterIds.text(oldClusterId),
-                ClusterIds.text(cluster.identity().clusterId()),
-                restored.skipped().note()));
+    String line =
+        String.format(
+            "RESTORE revision %d of cluster %s as cluster %s%s",
+            moment.revision(),
+            ClusterIds.text(oldClusterId),
+            ClusterIds.text(cluster.identity().clusterId()),
+            restored.skipped().note());
+    RecoveryMark.note(line, files.folder(), files.folder());
     files.commit();
     return result;
   }
@@ -194,13 +186,8 @@ public final class Restore implements AutoCloseable {
     long term = restored.applied().term() + 1;
     restored.append(
         term, EntryKind.CONFIGURATION, ConfigurationCodec.encode(cluster.configuration()));
-    restored.append(
-        term,
-        EntryKind.COMMANDS,
-        EntryFormat.newIncarnation(
-            config.get(Directives.CLUSTER_VERSION_MAX),
-            System.currentTimeMillis(),
-            new SecureRandom().nextLong()));
+    int maxVersion = config.get(Directives.CLUSTER_VERSION_MAX);
+    restored.append(term, EntryKind.COMMANDS, RestoredState.newIncarnation(maxVersion));
   }
 
   private static Result result(
@@ -217,18 +204,11 @@ public final class Restore implements AutoCloseable {
         settled.omissions(),
         restored.skipReport(),
         stampMillis,
-        load(restored.store()).importMode().isOn());
-  }
-
-  static Keyspace load(VersionedStore store) {
-    Keyspace keyspace = new Keyspace(DataTypes.ALL);
-    keyspace.load(store);
-    return keyspace;
+        RestoredState.keyspaceAt(restored.store(), stampMillis).importMode().isOn());
   }
 
   private static long keyCount(VersionedStore store, long millis) {
-    Keyspace keyspace = load(store);
-    keyspace.begin(store.read(), new CommandContext(millis, 0, store.applied().revision()));
+    Keyspace keyspace = RestoredState.keyspaceAt(store, millis);
     long keys = 0;
     for (int database = 0; database < keyspace.databases().count(); database++) {
       keyspace.databases().select(database);
@@ -241,32 +221,14 @@ public final class Restore implements AutoCloseable {
    * When the node starts, its clock expires keys and old history at once. The pin keeps the
    * restored moment readable.
    */
-  private static boolean tryPin(VersionedStore store, Timeline.Point moment, long nowMillis) {
-    Applied at = store.applied();
-    Keyspace keyspace = new Keyspace(DataTypes.ALL);
-    keyspace.load(store);
-    long revision = at.revision() + 1;
-    long expiry = Math.max(nowMillis, at.stamp()) + TimeUnit.DAYS.toMillis(PIN_DAYS);
-    keyspace.begin(store.write(revision), new CommandContext(at.stamp(), 0, revision));
-    boolean isPinned =
-        !HistorySettings.read(store.read()).isOff()
-            && new Pins(keyspace)
-                .put(new Pins.Pin(PIN, moment.revision(), moment.stampMillis(), expiry, null));
-    keyspace.commit();
-    store.applied(
-        new Applied(
-            at.index(), at.term(), revision, at.stamp(), store.digest(), at.configuration()));
-    return isPinned;
-  }
-
-  /** The log begins after the state, so nodes that join get a snapshot. */
-  static void writeLog(
-      Path directory, NodeIdentity identity, Applied applied, ServerConfig config) {
-    try (LmdbLogStore log =
-        LmdbLogStore.create(NodeFile.LOG.in(directory), identity, NodeData.logOptions(config))) {
-      log.reset(applied.index(), applied.term());
-      log.write(new LogBatch(List.of(), new HardState(applied.term(), null, applied.index())));
-    }
+  private static boolean tryPin(RestoredState restored, Timeline.Point moment, long nowMillis) {
+    long expiry =
+        Math.max(nowMillis, restored.applied().stamp()) + TimeUnit.DAYS.toMillis(PIN_DAYS);
+    Pins.Pin pin = new Pins.Pin(PIN, moment.revision(), moment.stampMillis(), expiry, null);
+    boolean hasHistory = !HistorySettings.read(restored.store().read()).isOff();
+    AtomicBoolean isPinned = new AtomicBoolean();
+    restored.write(keyspace -> isPinned.set(hasHistory && new Pins(keyspace).put(pin)));
+    return isPinned.get();
   }
 
   private void closeStore() {

@@ -2,7 +2,6 @@ package heartwood.server.recovery;
 
 import heartwood.raft.log.NodeIdentity;
 import heartwood.raft.message.Configuration;
-import heartwood.raft.message.Member;
 import heartwood.raft.message.NodeId;
 import heartwood.server.config.Directives;
 import heartwood.server.config.ListenAddress;
@@ -11,7 +10,6 @@ import heartwood.server.directory.NodeData;
 import heartwood.server.directory.UnusableDirectoryException;
 import heartwood.server.founding.ClusterIds;
 import java.security.SecureRandom;
-import java.util.List;
 
 /**
  * The new cluster that a restore founds. It has one member, and an id that the nodes of the old
@@ -32,8 +30,7 @@ record RestoredCluster(NodeIdentity identity, Configuration configuration) {
       throw new UnusableDirectoryException(
           "the restored cluster begins with one node: list only this one in cluster-members, and add the others later");
     }
-    SecureRandom random = new SecureRandom();
-    long clusterId = clusterId(config, random.nextLong());
+    long clusterId = clusterId(config, new SecureRandom().nextLong());
     if (clusterId == oldClusterId) {
       throw new UnusableDirectoryException(
           "cluster-id "
@@ -42,10 +39,7 @@ record RestoredCluster(NodeIdentity identity, Configuration configuration) {
     }
     int number = config.get(Directives.NODE_ID);
     NodeId self = new NodeId(number == Directives.AUTO ? 1 : number);
-    Member told = NodeData.addressOf(config, self);
-    return new RestoredCluster(
-        new NodeIdentity(clusterId, self, random.nextLong() & Long.MAX_VALUE),
-        Configuration.of(List.of(told == null ? NodeData.placeholder(config) : told)));
+    return new RestoredCluster(NodeData.newIdentity(clusterId, self), NodeData.alone(config, self));
   }
 
   /**

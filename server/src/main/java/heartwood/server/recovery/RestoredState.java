@@ -1,11 +1,16 @@
 package heartwood.server.recovery;
 
+import heartwood.raft.log.HardState;
+import heartwood.raft.log.LogBatch;
+import heartwood.raft.log.NodeIdentity;
 import heartwood.raft.message.EntryKind;
 import heartwood.raft.message.LogEntry;
 import heartwood.server.command.Moment;
 import heartwood.server.command.Timeline;
 import heartwood.server.config.LiveConfig;
 import heartwood.server.config.ServerConfig;
+import heartwood.server.directory.NodeData;
+import heartwood.server.directory.NodeFile;
 import heartwood.server.directory.UnusableDirectoryException;
 import heartwood.server.keyspace.CommandContext;
 import heartwood.server.keyspace.Keyspace;
@@ -19,8 +24,11 @@ import heartwood.server.report.CommandObserver;
 import heartwood.server.report.SlowLog;
 import heartwood.server.types.DataTypes;
 import heartwood.storage.Applied;
+import heartwood.storage.lmdb.LmdbLogStore;
 import heartwood.storage.lmdb.LmdbTables;
 import heartwood.storage.version.VersionedStore;
+import java.nio.file.Path;
+import java.security.SecureRandom;
 import java.time.Clock;
 import java.util.List;
 import java.util.Set;
@@ -192,14 +200,12 @@ public final class RestoredState {
     beginCluster.run();
     long expiredKeys = rewind.run();
     replay.reload();
-    return new Settled(rewind.point(), expiredKeys, rewind.omissions().lines());
+    return new Settled(rewind.point(), expiredKeys, rewind.omissions());
   }
 
   /** Refuses a revision that a recovery has skipped. The replay would stop at a later one. */
   private void requireOutsideGaps() {
-    Keyspace keyspace = new Keyspace(DataTypes.ALL);
-    keyspace.load(store);
-    RevisionGaps.Gap gap = keyspace.gaps().around(lastRevision);
+    RevisionGaps.Gap gap = keyspaceAt(store, 0).gaps().around(lastRevision);
     if (gap != null) {
       throw new UnusableDirectoryException(gap.explain(lastRevision));
     }
@@ -212,6 +218,31 @@ public final class RestoredState {
 
   VersionedStore store() {
     return store;
+  }
+
+  /** The payload of an entry that renews the incarnation, and skips revisions. */
+  static byte[] newIncarnation(int maxVersion) {
+    return EntryFormat.newIncarnation(
+        maxVersion, System.currentTimeMillis(), new SecureRandom().nextLong());
+  }
+
+  /** The keys of a store, for reading at a time. At the time 0, nothing has expired. */
+  static Keyspace keyspaceAt(VersionedStore store, long millis) {
+    Keyspace keyspace = new Keyspace(DataTypes.ALL);
+    keyspace.load(store);
+    keyspace.begin(store.read(), new CommandContext(millis, 0, store.applied().revision()));
+    return keyspace;
+  }
+
+  /** Writes a checkpoint, and a log that begins after it, so nodes that join get a snapshot. */
+  void writeWithLog(Path folder, NodeIdentity identity, ServerConfig config) {
+    store.checkpoint();
+    Applied applied = applied();
+    try (LmdbLogStore log =
+        LmdbLogStore.create(NodeFile.LOG.in(folder), identity, NodeData.logOptions(config))) {
+      log.reset(applied.index(), applied.term());
+      log.write(new LogBatch(List.of(), new HardState(applied.term(), null, applied.index())));
+    }
   }
 
   /** Writes one revision, as an entry of its own. */

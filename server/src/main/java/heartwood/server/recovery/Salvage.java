@@ -2,7 +2,6 @@ package heartwood.server.recovery;
 
 import static java.util.Objects.requireNonNull;
 
-import heartwood.raft.log.LogException;
 import heartwood.raft.log.NodeIdentity;
 import heartwood.raft.message.Configuration;
 import heartwood.raft.message.EntryKind;
@@ -10,21 +9,14 @@ import heartwood.server.command.Moment;
 import heartwood.server.command.script.ScriptThread;
 import heartwood.server.config.Directives;
 import heartwood.server.config.ServerConfig;
-import heartwood.server.directory.FileOwner;
 import heartwood.server.directory.NodeData;
+import heartwood.server.directory.NodeFile;
 import heartwood.server.directory.Replacement;
 import heartwood.server.directory.StartPlan.Need;
-import heartwood.server.directory.StartPlan.Origin;
 import heartwood.server.directory.UnusableDirectoryException;
 import heartwood.server.founding.ClusterIds;
-import heartwood.server.keyspace.CommandContext;
 import heartwood.server.keyspace.Keyspace;
-import heartwood.server.replication.EntryFormat;
 import heartwood.storage.Directories;
-import heartwood.storage.DirectoryLock;
-import heartwood.storage.lmdb.FileRemains;
-import heartwood.storage.lmdb.IntactEntries;
-import heartwood.storage.lmdb.LmdbLogStore;
 import heartwood.storage.lmdb.LmdbTables;
 import heartwood.storage.snapshot.StateDirectory;
 import heartwood.storage.snapshot.StateRemains;
@@ -33,7 +25,6 @@ import heartwood.storage.version.StateCheck;
 import heartwood.storage.version.VersionedStore;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.ArrayList;
@@ -52,85 +43,14 @@ public final class Salvage implements AutoCloseable {
   private final Path directory;
   private final Consumer<String> progress;
   private @Nullable Replacement files;
-  private final List<AutoCloseable> opened = new ArrayList<>();
-  private final SalvageSource source;
-  private final boolean isLogSound;
-  private final boolean isCopy;
+  final SalvageSource source;
 
-  /**
-   * Reads the files, and locks them. Makes only the changes that a normal start makes.
-   *
-   * @throws StorageException.WrongDirectory if the node is running
-   */
+  /** Reads and locks the old files: see {@link SalvageSource#SalvageSource}. */
   public Salvage(ServerConfig config, Consumer<String> progress) throws IOException {
     this.config = config;
     this.progress = progress;
     directory = NodeData.directoryOf(config);
-    Path log = directory.resolve("log");
-    Path state = directory.resolve("state");
-    if (!Files.exists(log) && !Files.exists(state)) {
-      throw new UnusableDirectoryException(
-          "dir " + directory + " has no node's data. For a local cluster, add --node.");
-    }
-    try {
-      Origin origin = FileIdentity.originOf(directory, false);
-      isCopy = origin == Origin.LIVE_COPY;
-      FileRemains file = null;
-      if (Files.exists(state)) {
-        opened.add(DirectoryLock.acquire(state));
-        file = FileRemains.open(StateRemains.folderIn(state));
-      }
-      if (file != null) {
-        opened.add(file);
-      }
-      progress.accept("reading the log");
-      isLogSound = Files.exists(log.resolve("data.mdb")) && isLogSound(config);
-      if (Files.exists(log)) {
-        opened.add(DirectoryLock.acquire(log));
-      }
-      IntactEntries entries = new IntactEntries(log);
-      opened.add(entries);
-      source = new SalvageSource(entries, file, progress);
-      if (!origin.isCopy()) {
-        FileIdentity.forget(directory); // The damage is in place, and stays so in a later copy.
-      }
-    } catch (IOException | RuntimeException e) {
-      close();
-      throw e;
-    }
-  }
-
-  private static boolean isLogSound(ServerConfig config) {
-    try (LmdbLogStore log = NodeData.openLog(config)) {
-      log.verify();
-      return true;
-    } catch (LogException.Corrupt damage) {
-      return false;
-    }
-  }
-
-  Need need() {
-    if (source.soleMember(config) == null) {
-      return Need.OPERATOR;
-    } else if (source.losesRows() || source.hasGap()) {
-      return Need.CONSENT;
-    } else if (isLogSound) {
-      return Need.REBUILD;
-    }
-    return source.log.isJournalGapless() ? Need.TRUNCATION : Need.CONSENT;
-  }
-
-  SalvageSource source() {
-    return source;
-  }
-
-  /** Whether the files were copied from a running node. */
-  boolean isCopy() {
-    return isCopy;
-  }
-
-  boolean isLogSound() {
-    return isLogSound;
+    source = new SalvageSource(config, progress);
   }
 
   static UnusableDirectoryException impossible(String reason) {
@@ -150,14 +70,13 @@ public final class Salvage implements AutoCloseable {
 
   /** Builds the new files, and describes them in lines for the user. */
   public List<String> prepare(Recovery.Options options) throws IOException {
-    Configuration members = source.soleMember(config);
+    Configuration members = source.soleMember();
     if (members == null) {
       throw new UnusableDirectoryException(
-          "dir "
-              + directory
-              + ": its files do not prove that this node is the only member. Use heartwood recover CONFIG --new-cluster-id NAME, or restore a backup.");
+          directory,
+          "its files do not prove that this node is the only member. Use heartwood recover CONFIG --new-cluster-id NAME, or restore a backup.");
     }
-    if (!options.maySalvage() && need() != Need.REBUILD) {
+    if (!options.maySalvage() && source.need() != Need.REBUILD) {
       throw new UnusableDirectoryException("dir " + directory + " is damaged. Add --salvage.");
     }
     StateRemains remains = source.state();
@@ -171,7 +90,7 @@ public final class Salvage implements AutoCloseable {
     SalvageSpace.require(source, directory, options);
     List<String> lines = new ArrayList<>();
     try (StateDirectory state =
-        StateDirectory.create(work.resolve("state"), NodeData.stateOptions(config))) {
+        StateDirectory.create(NodeFile.STATE.in(work), NodeData.stateOptions(config))) {
       ScriptThread.run(() -> lines.addAll(build(state, work, members, options)));
       if (options.resetsTime()) {
         try (LmdbTables tables = state.openTables()) {
@@ -191,7 +110,7 @@ public final class Salvage implements AutoCloseable {
   private List<String> build(
       StateDirectory target, Path work, Configuration members, Recovery.Options options) {
     SalvageReport report = new SalvageReport();
-    SalvagedState salvaged = new SalvagedState(source, report, progress, isCopy);
+    SalvagedState salvaged = new SalvagedState(source, report, progress);
     salvaged.writeBase(target, members);
     RestoredState state =
         new RestoredState(target.openTables(), new Moment.Now(), options.skippedIndexes());
@@ -201,17 +120,15 @@ public final class Salvage implements AutoCloseable {
       if (report.isAllInDoubt() && !options.maySalvage()) {
         throw new UnusableDirectoryException("the log does not replay to the last checkpoint.");
       }
-      if (need() == Need.REBUILD
+      if (source.need() == Need.REBUILD
           && !options.resetsTime()
           && !report.isAllInDoubt()
           && !state.hasSkipped()) {
         store.checkpoint();
         return List.of("Nothing is lost: the state is rebuilt, and the log stays.");
       }
-      salvaged.reportLostEnd(state.applied(), isLogSound);
-      byte[] renewal =
-          EntryFormat.newIncarnation(
-              store.rules(), System.currentTimeMillis(), new SecureRandom().nextLong());
+      salvaged.reportLostEnd(state.applied());
+      byte[] renewal = RestoredState.newIncarnation(store.rules());
       state.append(state.applied().term() + 1, EntryKind.COMMANDS, renewal);
       salvaged.protectUsers(state);
       if (KeptDumps.link(directory, work.resolveSibling("dumps"))) {
@@ -223,11 +140,8 @@ public final class Salvage implements AutoCloseable {
         new TimeReset(state, lines).tryPrepare(System.currentTimeMillis());
         lines.forEach(report::onOtherLoss);
       }
-      store.checkpoint();
-      Restore.writeLog(work, newIdentity(members, report), state.applied(), config);
-      Keyspace result = Restore.load(store);
-      result.begin(
-          store.read(), new CommandContext(state.applied().stamp(), 0, state.applied().revision()));
+      state.writeWithLog(work, newIdentity(members, report), config);
+      Keyspace result = RestoredState.keyspaceAt(store, state.applied().stamp());
       return report.write(work.resolveSibling(Replacement.REPORT), result);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
@@ -250,13 +164,12 @@ public final class Salvage implements AutoCloseable {
         "Revisions jump, and the cluster gets a new incarnation and the id "
             + ClusterIds.text(id)
             + ". Update any cluster-expect-id.");
-    return new NodeIdentity(
-        id, members.members().iterator().next().id(), random.nextLong() & Long.MAX_VALUE);
+    return NodeData.newIdentity(id, members.members().iterator().next().id());
   }
 
   /** Durable on return. Returns the folder with the old files. */
   public Path commit() throws IOException {
-    closeOldFiles();
+    source.close();
     return requireNonNull(requireNonNull(files).commit());
   }
 
@@ -264,20 +177,7 @@ public final class Salvage implements AutoCloseable {
   public void close() throws IOException {
     Replacement next = files;
     try (next) {
-      closeOldFiles();
-    } finally {
-      FileOwner.keep(directory);
+      source.close();
     }
-  }
-
-  private void closeOldFiles() throws IOException {
-    for (AutoCloseable each : opened) {
-      try {
-        each.close();
-      } catch (Exception e) {
-        throw new IOException(e.getMessage(), e);
-      }
-    }
-    opened.clear();
   }
 }

@@ -1,20 +1,31 @@
 package heartwood.server.recovery;
 
+import static heartwood.server.directory.NodeFile.LOG;
+import static heartwood.server.directory.NodeFile.STATE;
 import static java.util.Objects.requireNonNull;
 
+import heartwood.raft.log.LogException;
 import heartwood.raft.log.NodeIdentity;
 import heartwood.raft.message.Configuration;
 import heartwood.raft.message.ConfigurationCodec;
 import heartwood.raft.message.EntryKind;
-import heartwood.raft.message.Member;
-import heartwood.server.config.Directives;
 import heartwood.server.config.ServerConfig;
+import heartwood.server.directory.FileOwner;
 import heartwood.server.directory.NodeData;
+import heartwood.server.directory.StartPlan.Need;
+import heartwood.server.directory.StartPlan.Origin;
+import heartwood.server.directory.UnusableDirectoryException;
 import heartwood.storage.Applied;
+import heartwood.storage.DirectoryLock;
 import heartwood.storage.StorageException;
 import heartwood.storage.lmdb.FileRemains;
 import heartwood.storage.lmdb.IntactEntries;
+import heartwood.storage.lmdb.LmdbLogStore;
 import heartwood.storage.snapshot.StateRemains;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
@@ -24,9 +35,16 @@ import org.jspecify.annotations.Nullable;
  * Reads the damaged files of a node, and finds the best state to replay its log on. Confined to one
  * thread.
  */
-final class SalvageSource {
+final class SalvageSource implements AutoCloseable {
   final IntactEntries log;
-  private final @Nullable FileRemains file;
+  final boolean isLogSound;
+
+  /** Whether the files were copied from a running node, so that they may be of several moments. */
+  final boolean isCopy;
+
+  private final ServerConfig config;
+  private final List<AutoCloseable> opened = new ArrayList<>();
+  private @Nullable FileRemains file;
 
   /** Null if the replay begins with the log's first entry. */
   private @Nullable StateRemains state;
@@ -41,9 +59,55 @@ final class SalvageSource {
   /** Null if it cannot be read. */
   private @Nullable Applied lastCheckpoint;
 
-  SalvageSource(IntactEntries log, @Nullable FileRemains file, Consumer<String> progress) {
-    this.log = log;
-    this.file = file;
+  /**
+   * Reads the files, and locks them. Makes only the changes that a normal start makes.
+   *
+   * @throws StorageException.WrongDirectory if the node is running
+   */
+  SalvageSource(ServerConfig config, Consumer<String> progress) throws IOException {
+    this.config = config;
+    Path directory = NodeData.directoryOf(config);
+    if (!LOG.isIn(directory) && !STATE.isIn(directory)) {
+      throw new UnusableDirectoryException(
+          "dir " + directory + " has no node's data. For a local cluster, add --node.");
+    }
+    try {
+      Origin origin = FileIdentity.originOf(directory, false);
+      isCopy = origin == Origin.LIVE_COPY;
+      if (STATE.isIn(directory)) {
+        opened.add(DirectoryLock.acquire(STATE.in(directory)));
+        file = FileRemains.open(StateRemains.folderIn(STATE.in(directory)));
+      }
+      if (file != null) {
+        opened.add(file);
+      }
+      progress.accept("reading the log");
+      isLogSound = Files.exists(LOG.in(directory).resolve("data.mdb")) && isLogSound(config);
+      if (LOG.isIn(directory)) {
+        opened.add(DirectoryLock.acquire(LOG.in(directory)));
+      }
+      log = new IntactEntries(LOG.in(directory));
+      opened.add(log);
+      read(progress);
+      if (!origin.isCopy()) {
+        FileIdentity.forget(directory); // The damage is in place, and stays so in a later copy.
+      }
+    } catch (IOException | RuntimeException e) {
+      close();
+      throw e;
+    }
+  }
+
+  private static boolean isLogSound(ServerConfig config) {
+    try (LmdbLogStore log = NodeData.openLog(config)) {
+      log.verify();
+      return true;
+    } catch (LogException.Corrupt damage) {
+      return false;
+    }
+  }
+
+  private void read(Consumer<String> progress) {
     lastIndex = log.baseIndex();
     lastMissingIndex = lastIndex;
     log.forEach(
@@ -98,8 +162,19 @@ final class SalvageSource {
     return lastMissingIndex <= afterIndex && lastIndex >= toIndex;
   }
 
+  Need need() {
+    if (soleMember() == null) {
+      return Need.OPERATOR;
+    } else if (losesRows() || hasGap()) {
+      return Need.CONSENT;
+    } else if (isLogSound) {
+      return Need.REBUILD;
+    }
+    return log.isJournalGapless() ? Need.TRUNCATION : Need.CONSENT;
+  }
+
   /** The membership, if the files prove that the node is its only member. Otherwise null. */
-  @Nullable Configuration soleMember(ServerConfig config) {
+  @Nullable Configuration soleMember() {
     NodeIdentity identity = log.identity();
     if (log.isRepairable()) {
       return null;
@@ -115,13 +190,7 @@ final class SalvageSource {
       return null;
     }
     // Only a leader writes entries, and this node has become one without any other vote.
-    Member told = NodeData.addressOf(config, identity.nodeId());
-    return Configuration.of(
-        List.of(
-            told != null
-                ? told
-                : NodeData.placeholder(
-                    config.with(Directives.NODE_ID, identity.nodeId().number()))));
+    return NodeData.alone(config, identity.nodeId());
   }
 
   @Nullable StateRemains state() {
@@ -169,5 +238,18 @@ final class SalvageSource {
   /** See {@link StateRemains#anyVersion}. */
   byte @Nullable [] anyVersion(byte[] rawKey) {
     return StateRemains.anyVersion(requireNonNull(file), rawKey);
+  }
+
+  @Override
+  public void close() throws IOException {
+    for (AutoCloseable each : opened) {
+      try {
+        each.close();
+      } catch (Exception e) {
+        throw new IOException(e.getMessage(), e);
+      }
+    }
+    opened.clear();
+    FileOwner.keep(NodeData.directoryOf(config));
   }
 }

@@ -7,7 +7,6 @@ import heartwood.server.directory.SalvageAdvice;
 import heartwood.server.directory.UnusableDirectoryException;
 import heartwood.server.keyspace.DeadRows;
 import heartwood.storage.DiskAccount;
-import heartwood.storage.DiskFault;
 import heartwood.storage.snapshot.StateRemains;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -17,6 +16,8 @@ import java.util.stream.Collectors;
 public final class SalvageSpace {
   /** The last word of the command that goes on without history. */
   static final String DROP_HISTORY = "--drop-history";
+
+  static final String MORE_SPACE = "Free space, or copy the folder to a larger disk.";
 
   /** For the new log, and for the pages that a repair rewrites. */
   private static final long MIN_SPARE_BYTES = 16L << 20;
@@ -32,29 +33,25 @@ public final class SalvageSpace {
    */
   static void require(SalvageSource source, Path directory, Recovery.Options options) {
     StateRemains state = source.state();
-    long freeBytes = DiskFault.freeBytes(directory);
+    long spareBytes = DiskAccount.spareBytes(directory);
     long otherBytes =
         source.replayedBytes() * 5 / 4
-            + Math.max(MIN_SPARE_BYTES, DiskAccount.marginBytes(directory));
-    if (state != null && (!state.keepsHistory() || freeBytes < otherBytes + bytesOf(state))) {
+            + Math.max(0, MIN_SPARE_BYTES - DiskAccount.marginBytes(directory));
+    if (state != null && (!state.keepsHistory() || spareBytes < otherBytes + bytesOf(state))) {
       state.markGarbage(new DeadRows(state::forEachCurrent)::includes);
     }
     long neededBytes = otherBytes + (state == null ? 0 : bytesOf(state));
-    if (freeBytes >= neededBytes) {
+    String shortage = DiskAccount.refusal(directory, neededBytes);
+    if (shortage == null) {
       return;
     }
     long historyBytes = state == null ? 0 : withBranches(state.historyBytes());
-    String shortage =
-        String.format(
-            "dir %s has %d MB free, but the new files may need %d MB beside the old ones. History takes %d MB of that. ",
-            directory, freeBytes >> 20, neededBytes >> 20, historyBytes >> 20);
-    long missingBytes = neededBytes - historyBytes - freeBytes;
+    shortage += " History takes " + (historyBytes >> 20) + " MB of that. ";
+    long missingBytes = neededBytes - historyBytes - spareBytes;
     if (missingBytes > 0) {
       throw new UnusableDirectoryException(
-          shortage
-              + "Free space, or copy the folder to a larger disk. Without history, "
-              + ((missingBytes >> 20) + 1)
-              + " MB more would do.");
+          "%s%s Without history, %d MB more would do."
+              .formatted(shortage, MORE_SPACE, (missingBytes >> 20) + 1));
     }
     throw new UnusableDirectoryException(
         shortage
@@ -71,15 +68,16 @@ public final class SalvageSpace {
   public static String advice(ServerConfig config) throws IOException {
     Path directory = NodeData.directoryOf(config);
     long historyBytes = 0;
-    try (Salvage old = NodeFile.STATE.isIn(directory) ? new Salvage(config, step -> {}) : null) {
-      StateRemains state = old == null ? null : old.source().state();
+    try (SalvageSource old =
+        NodeFile.STATE.isIn(directory) ? new SalvageSource(config, step -> {}) : null) {
+      StateRemains state = old == null ? null : old.state();
       if (state != null) {
         state.markGarbage(new DeadRows(state::forEachCurrent)::includes);
         historyBytes = withBranches(state.historyBytes());
       }
     }
     return historyBytes >> 20 == 0
-        ? "Free space, or copy the folder to a larger disk."
+        ? MORE_SPACE
         : "History takes %d MB of the old data. Free space, or drop that history, delete the old files that this leaves, and start again. %s %s"
             .formatted(historyBytes >> 20, SalvageAdvice.of(directory), DROP_HISTORY);
   }

@@ -37,21 +37,14 @@ final class SalvagedState {
   private final SalvageSource source;
   private final SalvageReport report;
   private final Consumer<String> progress;
-  private final boolean isCopy;
   private final LostRows lost = new LostRows();
   private boolean areUsersInDoubt;
   private boolean hasStaleRows;
 
-  /**
-   * @param isCopy whether the files were copied from a running node, so that their parts may be of
-   *     different moments
-   */
-  SalvagedState(
-      SalvageSource source, SalvageReport report, Consumer<String> progress, boolean isCopy) {
+  SalvagedState(SalvageSource source, SalvageReport report, Consumer<String> progress) {
     this.source = source;
     this.report = report;
     this.progress = progress;
-    this.isCopy = isCopy;
   }
 
   /** Fills an empty directory with the state that the replay begins with. */
@@ -76,7 +69,7 @@ final class SalvagedState {
             + "The history up to "
             + Timeline.iso(remains.applied().stamp())
             + " and its pins are dropped. Its space is free once you delete the old files.");
-    if (remains.mayBeStale() || (isCopy && !remains.isProven())) {
+    if (remains.mayBeStale() || (source.isCopy && !remains.isProven())) {
       onStaleRows();
     } else if (!remains.isProven()) {
       report.onOtherLoss(
@@ -174,7 +167,7 @@ final class SalvagedState {
     source.log.forEach(
         entry -> {
           Applied at = state.applied();
-          if (entry.index() <= at.index() || (isCopy && entry.index() > at.index() + 1)) {
+          if (entry.index() <= at.index() || (source.isCopy && entry.index() > at.index() + 1)) {
             return;
           }
           if (entry.index() > at.index() + 1) {
@@ -207,9 +200,9 @@ final class SalvagedState {
   }
 
   /** Reports what a log that does not open lacks after the replayed entries. */
-  void reportLostEnd(Applied at, boolean isLogSound) {
+  void reportLostEnd(Applied at) {
     long entries = Math.max(source.lastIndex(), source.log.minLastIndex()) - at.index();
-    long records = isLogSound ? 0 : source.log.lostEndRecords();
+    long records = source.isLogSound ? 0 : source.log.lostEndRecords();
     if (entries > 0) {
       reportLost(entries + " entries", at);
     }
@@ -219,7 +212,7 @@ final class SalvagedState {
   }
 
   private void reportLost(String amount, Applied at) {
-    areUsersInDoubt |= !source.includesLastCheckpoint() && (!isCopy || source.hasGap());
+    areUsersInDoubt |= !source.includesLastCheckpoint() && (!source.isCopy || source.hasGap());
     report.onOtherLoss(
         amount
             + " of the log after "

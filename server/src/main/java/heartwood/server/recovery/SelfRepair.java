@@ -41,29 +41,29 @@ public final class SelfRepair {
    * @throws UnusableDirectoryException if the node must not or cannot start
    */
   public static NodeData open(ServerConfig config, NodeData.Peers peers) {
+    return NodeData.explained(config, () -> checkAndOpen(config, peers));
+  }
+
+  private static NodeData checkAndOpen(ServerConfig config, NodeData.Peers peers) {
     Path directory = NodeData.directoryOf(config);
+    Origin origin = FileIdentity.originOf(directory, config.isDropIn());
+    if (origin != Origin.OWN) {
+      check(config, origin);
+    }
+    if (!origin.isCopy()) {
+      FileIdentity.forget(directory); // Further damage is in place, also in a later copy.
+    }
+    NodeData data = openOrRepair(config, peers, origin);
     try {
-      Origin origin = FileIdentity.originOf(directory, config.isDropIn());
-      if (origin != Origin.OWN) {
-        check(config, origin);
+      if (origin.isCopy()) {
+        data.maybeSkipRevisions(config);
+        FileIdentity.forget(directory);
       }
-      if (!origin.isCopy()) {
-        FileIdentity.forget(directory); // Further damage is in place, also in a later copy.
-      }
-      NodeData data = openOrRepair(config, peers, origin);
-      try {
-        if (origin.isCopy()) {
-          data.maybeSkipRevisions(config);
-          FileIdentity.forget(directory);
-        }
-        return data;
-      } catch (RuntimeException e) {
-        data.onFailedStart();
-        data.close();
-        throw e;
-      }
-    } catch (LogException | StorageException | UncheckedIOException e) {
-      throw NodeData.unusable(directory, e);
+      return data;
+    } catch (RuntimeException e) {
+      data.onFailedStart();
+      data.close();
+      throw e;
     }
   }
 
@@ -81,15 +81,14 @@ public final class SelfRepair {
    */
   public static void declareCopy(ServerConfig config) throws IOException {
     Path directory = NodeData.directoryOf(config);
-    try (Salvage salvage = new Salvage(config, step -> {})) {
-      if (salvage.need() == Need.OPERATOR) {
+    try (SalvageSource source = new SalvageSource(config, step -> {})) {
+      if (source.need() == Need.OPERATOR) {
         throw new UnusableDirectoryException(
-            "dir "
-                + directory
-                + ": its files do not prove that this node is the only member. A member must not return from a copy. "
+            directory,
+            "its files do not prove that this node is the only member. A member must not return from a copy. "
                 + StartPlan.replacement(config));
       }
-      FileIdentity.noteCopy(directory);
+      FileIdentity.note(directory, true);
     }
   }
 
@@ -97,13 +96,8 @@ public final class SelfRepair {
     Path directory = NodeData.directoryOf(config);
     logger.info("data may be a copy, checking the whole log and state dir={}", directory);
     try {
-      if (origin.isCopy()) {
-        FileIdentity.noteCopy(directory); // A repair or a crash must not hide it.
-      } else {
-        FileIdentity.noteCheck(
-            directory); // A probe that kills a long check must not do so for ever.
-      }
-    } catch (UncheckedIOException e) { // The disk may be full.
+      FileIdentity.note(directory, origin.isCopy());
+    } catch (IOException e) { // The disk may be full.
       logger.warn(
           "file cannot be updated file={} reason=\"{}\"", NodeFile.ORIGIN, FileFault.describe(e));
     }
@@ -129,14 +123,15 @@ public final class SelfRepair {
     }
   }
 
-  private static @Nullable RuntimeException findDamage(ServerConfig config, boolean isLiveCopy) {
+  /** Reads all that a start would use. */
+  static @Nullable RuntimeException findDamage(ServerConfig config, boolean isLiveCopy) {
     Path state = NodeFile.STATE.in(NodeData.directoryOf(config));
     try {
       if (LostState.isMissing(state)) {
         return new StorageException.Corrupt(state + " holds no state");
       }
       StateFiles.readThrough(state, NodeData.stateOptions(config));
-      try (StateDirectory directory = StateDirectory.open(state, NodeData.stateOptions(config));
+      try (StateDirectory directory = NodeData.openState(config);
           LmdbTables tables = directory.openTables();
           LmdbLogStore log = NodeData.openLog(config)) {
         long applied = VersionedStore.appliedOf(tables).index();
@@ -144,7 +139,7 @@ public final class SelfRepair {
           return new StorageException.Corrupt("the state ends before the log begins");
         }
         // In place, the running node drops a damaged entry that its state includes.
-        NewRecovery.forEachEntry(
+        NodeData.forEachEntry(
             log, isLiveCopy ? log.baseIndex() : applied, log.lastIndex(), entry -> {});
         return null;
       }
@@ -156,22 +151,6 @@ public final class SelfRepair {
     }
   }
 
-  /** Whether a start would accept the files as a copy of a running node, and repair them. */
-  static boolean isRepairableCopy(ServerConfig config) {
-    RuntimeException damage =
-        FileIdentity.originOf(NodeData.directoryOf(config), false) == Origin.LIVE_COPY
-            ? findDamage(config, true)
-            : null;
-    if (damage == null || !StartPlan.mayRepairAlone(damage)) {
-      return false;
-    }
-    try (Salvage salvage = new Salvage(config, step -> {})) {
-      return StartPlan.of(damage, salvage.need(), Origin.LIVE_COPY, config).step() != Step.REFUSE;
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-  }
-
   /** Returns false if the rules for a cluster apply. */
   private static boolean tryRepair(ServerConfig config, RuntimeException damage, Origin origin) {
     if (!StartPlan.mayRepairAlone(damage)) {
@@ -180,10 +159,10 @@ public final class SelfRepair {
     StartPlan plan;
     try (Salvage salvage =
         new Salvage(config, step -> logger.info("repair in progress step=\"{}\"", step))) {
-      if (salvage.need() == Need.OPERATOR) {
+      if (salvage.source.need() == Need.OPERATOR) {
         return false;
       }
-      plan = StartPlan.of(damage, salvage.need(), origin, config);
+      plan = StartPlan.of(damage, salvage.source.need(), origin, config);
       if (plan.step() != Step.REFUSE) {
         List<String> lines =
             salvage.prepare(new Recovery.Options(plan.step() == Step.TRUNCATE, Set.of(), false));

@@ -111,7 +111,7 @@ final class SkippedEntries {
     spec.findKeys(arguments, keys);
     StringJoiner words = new StringJoiner(" ").add(spec.name());
     for (int i = 0; i < Math.min(keys.count(), MAX_NAMED_KEYS); i++) {
-      words.add(Omissions.quoted(arguments.bytes(keys.position(i))));
+      words.add(KeyList.quoted(arguments.bytes(keys.position(i))));
     }
     if (keys.count() > MAX_NAMED_KEYS) {
       words.add("and " + (keys.count() - MAX_NAMED_KEYS) + " more keys");

@@ -15,6 +15,8 @@ import heartwood.server.types.DataTypes;
 import heartwood.storage.Applied;
 import heartwood.storage.WriteTxn;
 import heartwood.storage.version.VersionedStore;
+import java.util.ArrayList;
+import java.util.List;
 
 /**
  * Takes a state back to a moment in its history. A restore needs it if no backup begins before the
@@ -24,7 +26,7 @@ final class StateRewind {
   private final VersionedStore store;
   private final Keyspace keyspace = new Keyspace(DataTypes.ALL, Indexer::new);
   private final Timeline.Point point;
-  private final Omissions omissions = new Omissions();
+  private final List<String> omissions = new ArrayList<>();
 
   /**
    * Finds a moment in the state's history.
@@ -52,14 +54,21 @@ final class StateRewind {
       throw new UnusableDirectoryException("the moment is before the cluster's first write");
     }
     ExactRewind keys = new ExactRewind(keyspace, point.revision(), point.stampMillis());
-    keys.visitUnknownKeys(omissions::addKey);
-    keys.excludedPatterns().forEach(omissions::addPattern);
-    new FunctionLibraries(keyspace).loadedAfter(point.revision()).forEach(omissions::addLibrary);
-    if (!mayMissKeys && !omissions.lines().isEmpty()) {
+    KeyList unknown = new KeyList();
+    keys.visitUnknownKeys(unknown::add);
+    omissions.addAll(unknown.lines("keys whose history was trimmed, purged or excluded:"));
+    for (byte[] pattern : keys.excludedPatterns()) {
+      omissions.add(
+          "any deleted keys that match the history-exclude-pattern " + KeyList.quoted(pattern));
+    }
+    for (String name : new FunctionLibraries(keyspace).loadedAfter(point.revision())) {
+      omissions.add("the function library " + name + ", which was loaded or replaced later");
+    }
+    if (!mayMissKeys && !omissions.isEmpty()) {
       throw new UnusableDirectoryException(
           tooEarly
               + ". Its history has the moment, except for:\n  "
-              + String.join("\n  ", omissions.lines())
+              + String.join("\n  ", omissions)
               + "\nTo restore it without these, use --allow-missing.");
     }
   }
@@ -68,7 +77,8 @@ final class StateRewind {
     return point;
   }
 
-  Omissions omissions() {
+  /** What the history lacks of the moment, in lines for the user. */
+  List<String> omissions() {
     return omissions;
   }
 

@@ -1,7 +1,10 @@
 package heartwood.server.recovery;
 
 import heartwood.raft.log.LogException;
+import heartwood.server.config.ServerConfig;
 import heartwood.server.directory.LogCopy;
+import heartwood.server.directory.NodeData;
+import heartwood.server.directory.NodeFile;
 import heartwood.storage.Applied;
 import heartwood.storage.Directories;
 import heartwood.storage.lmdb.LmdbLogStore;
@@ -17,6 +20,9 @@ import org.jspecify.annotations.Nullable;
  * stays as it is. So is the log that an unfinished repair has put aside, if it has later entries.
  * Confined to one thread.
  *
+ * <p>A leader may have replaced a member's entries, so this trusts only an unbroken chain. {@link
+ * SalvageSource} can also read beyond a gap, because its node is alone.
+ *
  * @param damage why the original cannot be opened, or null
  */
 record SurvivingLog(LmdbLogStore store, Path copy, @Nullable String damage)
@@ -31,8 +37,21 @@ record SurvivingLog(LmdbLogStore store, Path copy, @Nullable String damage)
   /**
    * @throws LogException.Corrupt if the log is damaged, and may not or cannot be salvaged
    */
-  static SurvivingLog open(Path log, Applied applied, LmdbOptions options, boolean maySalvage) {
-    SurvivingLog current = openCurrent(log, applied, options, maySalvage);
+  static SurvivingLog open(ServerConfig config, Applied applied, boolean maySalvage) {
+    Path directory = NodeData.directoryOf(config);
+    Path log = NodeFile.LOG.in(directory);
+    Path copy = NodeFile.SALVAGED_LOG.in(directory);
+    LmdbOptions options = NodeData.logOptions(config);
+    SurvivingLog current;
+    try {
+      current = new SurvivingLog(LmdbLogStore.open(log, options), copy, null);
+    } catch (LogException.Corrupt damage) {
+      if (!maySalvage) {
+        throw damage;
+      }
+      current =
+          salvage(log, copy, applied, options, String.valueOf(damage.getMessage()), maySalvage);
+    }
     Path aside = LogCopy.asideOf(log);
     if (Files.notExists(aside) || (current.damage == null && current.store.suspectTerm() == 0)) {
       return current;
@@ -40,31 +59,12 @@ record SurvivingLog(LmdbLogStore store, Path copy, @Nullable String damage)
     SurvivingLog unused = current;
     try {
       SurvivingLog earlier =
-          salvage(
-              aside,
-              log.resolveSibling("log.salvaged-aside"),
-              applied,
-              options,
-              UNREPAIRED,
-              maySalvage);
+          salvage(aside, Path.of(copy + "-aside"), applied, options, UNREPAIRED, maySalvage);
       boolean isLater = UP_TO_DATE.compare(earlier.store, current.store) > 0;
       unused = isLater ? current : earlier;
       return isLater ? earlier : current;
     } finally {
       unused.close();
-    }
-  }
-
-  private static SurvivingLog openCurrent(
-      Path log, Applied applied, LmdbOptions options, boolean maySalvage) {
-    Path copy = log.resolveSibling("log.salvaged");
-    try {
-      return new SurvivingLog(LmdbLogStore.open(log, options), copy, null);
-    } catch (LogException.Corrupt damage) {
-      if (!maySalvage) {
-        throw damage;
-      }
-      return salvage(log, copy, applied, options, String.valueOf(damage.getMessage()), maySalvage);
     }
   }
 
@@ -100,7 +100,7 @@ record SurvivingLog(LmdbLogStore store, Path copy, @Nullable String damage)
     long index = afterIndex;
     try {
       while (index < store.lastIndex()) {
-        index += store.read(index + 1, Long.MAX_VALUE, 4 << 20).size();
+        index += store.read(index + 1, Long.MAX_VALUE, NodeData.READ_BYTES).size();
       }
       return index;
     } catch (LogException.Corrupt e) {

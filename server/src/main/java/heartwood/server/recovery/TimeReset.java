@@ -72,7 +72,7 @@ final class TimeReset {
         });
     store.raiseHorizon(Long.MAX_VALUE);
     sweep(); // The authors of the dropped history have leases in the old time.
-    report.addAll(FutureTimestamps.find(store, nowMillis));
+    report.addAll(new FutureTimestamps(store, nowMillis).find());
     return true;
   }
 

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import heartwood.server.config.Directives;
 import heartwood.server.config.DumpSettings;
 import heartwood.server.config.ServerConfig;
+import heartwood.server.directory.NodeFile;
 import heartwood.server.directory.RedisFiles;
 import heartwood.server.directory.Replacement;
 import heartwood.storage.Directories;
@@ -169,7 +170,7 @@ class DumpFilesTest {
     for (Path file : DumpFiles.filesOf(settingsOf(volume))) {
       lines.add(RedisFiles.fingerprint(volume.relativize(file), file));
     }
-    Files.write(volume.resolve(RedisFiles.IMPORTED), lines);
+    Files.write(NodeFile.IMPORTED.in(volume), lines);
     filesIn(volume).onImported(volume, true);
   }
 

@@ -22,6 +22,7 @@ import heartwood.server.directory.UnusableDirectoryException;
 import heartwood.server.version.ClusterVersion;
 import heartwood.storage.Applied;
 import heartwood.storage.Directories;
+import heartwood.storage.DiskAccount;
 import heartwood.storage.lmdb.LmdbLogStore;
 import heartwood.storage.lmdb.LmdbOptions;
 import heartwood.storage.snapshot.LostState;
@@ -256,6 +257,22 @@ class RecoveryTest {
     assertThatThrownBy(() -> recovery.carryOut("new"))
         .isInstanceOf(UnusableDirectoryException.class)
         .hasMessageContaining("its log ends with entry 10 (expected: 9)");
+
+    assertThat(names()).containsExactly("log", "state");
+  }
+
+  @Test
+  void aLogThatCannotFitIsRefusedBeforeThePlan() {
+    state(5, 1);
+    log(0, 0, 1, 9);
+
+    long wholeDisk = 1L << 50;
+    var taken =
+        DiskAccount.reserveAbove(directory, directory.resolve("copy"), wholeDisk, -wholeDisk);
+    try (taken) {
+      assertThatThrownBy(() -> Recovery.of(config))
+          .hasMessageContainingAll("MB free", "Free space");
+    }
 
     assertThat(names()).containsExactly("log", "state");
   }

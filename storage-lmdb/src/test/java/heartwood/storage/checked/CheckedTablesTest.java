@@ -158,11 +158,11 @@ class CheckedTablesTest extends TablesContract {
   }
 
   @Test
-  void aLongKeyIsShortenedInTheMessage() {
+  void theMessageEndsAKeyBeforeAnyMemberOfACollection() {
     byte[] key = new byte[500];
 
     assertThat(new StorageException.DamagedRow("current", ByteBuffer.wrap(key)))
-        .hasMessageContaining("00".repeat(64) + "… of table current")
+        .hasMessageContaining("key " + "00".repeat(10) + "… of table current")
         .hasMessageContaining("heartwood verify");
   }
 

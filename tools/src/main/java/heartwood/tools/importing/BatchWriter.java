@@ -6,6 +6,7 @@ import heartwood.resp.Reply;
 import heartwood.resp.netty.RequestEncoder;
 import heartwood.server.command.data.importing.ImportCommands;
 import heartwood.storage.FileFault;
+import heartwood.storage.StorageException;
 import heartwood.tools.client.RespConnection;
 import heartwood.tools.client.RetryingClient;
 import heartwood.tools.client.ServerError;
@@ -172,7 +173,8 @@ final class BatchWriter {
   private static Failure refusal(String error) {
     String advice = error.contains("command-budget") ? " Try a smaller --batch-bytes." : "";
     return Failure.failed(
-        "the cluster refused a batch: " + error.replaceFirst("^ERR ", "") + "." + advice);
+        "the cluster refused a batch: " + error.replaceFirst("^ERR ", "") + "." + advice,
+        ServerError.of(error).is("MISCONF") ? new StorageException.Full(error, null) : null);
   }
 
   int clusterVersion() {

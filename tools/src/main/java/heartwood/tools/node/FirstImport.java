@@ -103,7 +103,6 @@ final class FirstImport {
       return;
     }
     RedisVolume.require(Files.isReadable(source), "read", source);
-    boolean isFolder = Files.isDirectory(source);
     try {
       Path kept = importFrom(source, Replacement.Kind.LOAD);
       logger.warn("data replaced, delete the old data when it is not needed old=\"{}\"", kept);
@@ -114,17 +113,13 @@ final class FirstImport {
         | UncheckedIOException
         | Failure e) {
       String reason = FileFault.describe(e);
-      if (reason.matches(
-          "(?s).*(MISCONF|No space left|disk is full).*")) { // Its advice is for a running node.
+      if (DiskFault.isFull(e)) { // Its advice is for a running node.
         reason =
             "its data does not fit into the %d MB that are free. %s"
                 .formatted(
                     DiskFault.freeBytes(directory) >> 20, SalvageSpace.advice(redis.config()));
       }
       throw Failure.failed("cannot load %s: %s".formatted(source, reason));
-    }
-    if (isFolder) { // Exports keep the layout that Redis had.
-      Directories.create(redis.dumpSettings().appendOnlyFolder());
     }
   }
 
@@ -134,7 +129,7 @@ final class FirstImport {
     List<Path> foreign = new ArrayList<>(volume.files());
     foreign.addAll(new DumpFiles(redis.dumpSettings()).putBack());
     if ((foreign.isEmpty() && StrayData.find(redis, false).isEmpty())
-        || !ListenAddress.isAlone(config)
+        || !ListenAddress.isStandalone(config)
         || !UnusedData.isIn(config)) {
       return;
     }
@@ -155,7 +150,7 @@ final class FirstImport {
 
   private void maybeImport() throws IOException {
     if (volume.files().isEmpty()
-        && !ListenAddress.isAlone(redis.config())
+        && !ListenAddress.isStandalone(redis.config())
         && DumpFiles.hasRecord(directory)) {
       return; // A member that has lost its data gets it from the others, and not from its exports.
     }
@@ -169,7 +164,7 @@ final class FirstImport {
   /** Returns the folder with the old data, if that is kept. */
   private @Nullable Path importFrom(Path source, Replacement.Kind kind) throws IOException {
     ServerConfig config = redis.config();
-    if (!ListenAddress.isAlone(config)) {
+    if (!ListenAddress.isStandalone(config)) {
       throw Failure.failed(
           "only a single node can import %s. Start it without cluster-peers and cluster-members first, or move the file away."
               .formatted(source));
@@ -184,32 +179,41 @@ final class FirstImport {
     logger.info("importing the data of Redis before the ports open file=\"{}\"", source);
     List<String> fingerprints = fingerprints();
     Path kept;
+    // An operator, or a script that waits for "ready", would take a private node for the real one.
+    LogSettings.onlyWarningsExcept(logger);
     try (Replacement next = new Replacement(directory, kind)) {
       boolean hasOldData = NodeFile.LOG.isIn(directory) || NodeFile.STATE.isIn(directory);
-      if (hasOldData) {
+      if (hasOldData || isLoad) {
         KeptSettings.write(
-            config,
+            hasOldData ? config : emptyNode(next.folder().resolve("empty")),
             next.folder(),
             isLoad,
             step -> logger.info("reading the old users and settings step=\"{}\"", step));
       }
       copy(source, next.folder());
-      if (isLoad && !hasOldData) { // The operator may have moved it away.
-        NodeData loaded = NodeData.open(redis.configForImport(next.folder(), ""));
-        loaded.maybeSkipRevisions(config);
-        loaded.close();
-      }
       if (!isLoad && !fingerprints().equals(fingerprints)) {
         throw Failure.failed(source + " has changed during the import. Stop Redis first.");
       } else if (!isLoad && NodeData.exists(config) && !UnusedData.isIn(config)) {
         throw Failure.failed("another process has used " + directory + " during the import.");
       }
       writeMarks(next.folder(), !isLoad);
+      if (isLoad && Files.isDirectory(source)) { // Exports keep the layout that Redis had.
+        Directories.create(redis.dumpSettings().appendOnlyFolder());
+      }
       kept = next.commit();
+    } finally {
+      LogSettings.applyLevel(config);
     }
     logger.info("import finished file=\"{}\"", source);
     System.gc(); // Collects the private node now, while no client waits.
     return kept;
+  }
+
+  /** Stands in for old data that the operator has moved away. It has the configured settings. */
+  private ServerConfig emptyNode(Path folder) {
+    ServerConfig config = redis.configForImport(folder, UUID.randomUUID().toString());
+    ServerNode.start(config, null).close();
+    return config;
   }
 
   /** Notes that the node knows all present files of Redis. */
@@ -234,8 +238,6 @@ final class FirstImport {
       config = config.with(Directives.RESCUE_PASSWORD, password);
     }
     StringWriter report = new StringWriter();
-    // An operator, or a script that waits for "ready", would take this node for the real one.
-    LogSettings.onlyWarningsExcept(logger);
     try (ServerNode node = ServerNode.start(config, null)) {
       boolean mayBeTruncated = redis.dumpSettings().isAppendOnly() && redis.loadsTruncated();
       new FileImport(source, mayBeTruncated, redis.skipsUnsupported())
@@ -247,7 +249,6 @@ final class FirstImport {
               new PrintWriter(report),
               line -> logger.info("import in progress text=\"{}\"", line));
     } finally {
-      LogSettings.applyLevel(config);
       log(report.toString());
     }
   }

@@ -3,6 +3,7 @@ package heartwood.tools.node;
 import heartwood.server.config.DumpSettings;
 import heartwood.server.config.RedisCommandLine;
 import heartwood.server.directory.FileOwner;
+import heartwood.server.directory.NodeFile;
 import heartwood.server.directory.RedisFiles;
 import heartwood.server.export.DumpFiles;
 import heartwood.storage.Directories;
@@ -89,7 +90,7 @@ final class RedisVolume {
       }
     }
     boolean isByRedis = !places.isEmpty() && RedisFiles.areImported(directory);
-    if (isStrict && Files.notExists(directory.resolve("RUNNING"))) {
+    if (isStrict && Files.notExists(NodeFile.RUNNING.in(directory))) {
       places.addAll(new DumpFiles(redis).putBack());
     }
     if (!places.isEmpty()) {
@@ -100,8 +101,8 @@ final class RedisVolume {
                   isByRedis
                       ? "has changed since the import, so Redis and this node may both have writes that the other lacks"
                       : "is not this node's last export, and is not loaded",
-                  DumpFiles.ages(places.get(0), lastWrittenMillis(directory.resolve("log"))),
-                  directory.resolve(DumpFiles.LOAD)));
+                  DumpFiles.ages(places.get(0), lastWrittenMillis(NodeFile.LOG.in(directory))),
+                  NodeFile.LOAD.in(directory)));
     }
   }
 

@@ -159,7 +159,6 @@ public sealed class ServerCommand implements Callable<Integer> permits RedisServ
 
   private void prepare() throws IOException {
     try {
-
       prepareData();
     } finally {
       LogSettings.flush(); // The reason for a failure must come after the log lines.

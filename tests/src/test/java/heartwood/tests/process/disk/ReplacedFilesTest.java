@@ -21,6 +21,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -107,8 +108,27 @@ class ReplacedFilesTest {
   }
 
   @ParameterizedTest
-  @EnumSource(names = {"RECOVER", "LOAD", "SALVAGE"})
-  void aLinkedLogIsRefusedAndStays(Kind kind) throws Exception {
+  @EnumSource(names = {"RECOVER", "LOAD"})
+  void aLinkedLogBecomesAFolderAndAnErasureNamesItsOldFiles(Kind kind) throws Exception {
+    prepare(kind);
+    Path log = directory.resolve("log");
+    Path target = Files.move(log, root.resolve("other-disk"));
+    Files.createSymbolicLink(log, directory.relativize(target));
+
+    replace(kind, directory);
+
+    assertThat(Files.isDirectory(log, NOFOLLOW_LINKS)).isTrue();
+    try (LoneNode node = new LoneNode(directory)) {
+      Object[] erase = {"erase", "--delete", "k", "--yes", "-p", node.node.port(), "-a", "secret"};
+      assertThatThrownBy(() -> heartwood(erase)).hasMessageContaining("other-disk");
+      Directories.delete(target);
+      heartwood(erase);
+    }
+  }
+
+  @Test
+  void aSalvageRefusesALinkedLog() throws Exception {
+    Kind kind = Kind.SALVAGE;
     prepare(kind);
     Path log = directory.resolve("log");
     Files.createSymbolicLink(log, Files.move(log, root.resolve("other-disk")));
@@ -212,6 +232,32 @@ class ReplacedFilesTest {
   }
 
   @Test
+  void aLoadWithoutOldFilesRepeatsNoRevisionAndTakesTheConfiguredSettings() throws Exception {
+    prepare(Kind.IMPORT);
+    Files.move(directory.resolve("dump.rdb"), directory.resolve("LOAD"));
+
+    startDropIn(directory, "--history-exclude-pattern", "cache:*");
+
+    try (LoneNode node = new LoneNode(directory)) {
+      assertThat(node.run("CONFIG GET history-exclude-pattern").toString()).contains("cache:*");
+      assertThat(revisionOf(node, "k")).isGreaterThan(1_000_000);
+    }
+  }
+
+  @Test
+  void aLoadBlamesTheDiskOnlyIfItIsFull() throws Exception {
+    prepare(Kind.LOAD);
+    Path other = Files.createDirectory(root.resolve("MISCONF"));
+    Files.writeString(other.resolve("LOAD"), "REDIS0010");
+
+    assertThatThrownBy(() -> startDropIn(directory, "--disk-min-free", "1000000gb"))
+        .hasMessageContaining("does not fit");
+    assertThatThrownBy(() -> startDropIn(other))
+        .hasMessageContaining("cannot load")
+        .hasMessageNotContaining("does not fit");
+  }
+
+  @Test
   void aRestoredCopyRepeatsNoRevision() throws Exception {
     Path backup = root.resolve("backup");
     long revision;
@@ -278,20 +324,17 @@ class ReplacedFilesTest {
               "new",
               "--yes");
       case RESTORE -> heartwood("restore", root.resolve("backup"), "--dir", target);
-      case IMPORT, LOAD ->
-          new RedisServerCommand(
-                  List.of(
-                      "--dir",
-                      target.toString(),
-                      "--port",
-                      "" + LoopbackPorts.reserve(),
-                      "--bind",
-                      "127.0.0.1"))
-              .startInThisJvm()
-              .close();
+      case IMPORT, LOAD -> startDropIn(target);
       case REBUILD -> ServerNode.start(LoneNode.config(target), null).close();
       case SALVAGE -> heartwood("recover", "--salvage", "--dir", target, "--yes");
     }
+  }
+
+  private static void startDropIn(Path target, String... more) throws IOException {
+    List<String> flags = new ArrayList<>(List.of(more));
+    Collections.addAll(
+        flags, "--dir", "" + target, "--port", "" + LoopbackPorts.reserve(), "--bind", "127.0.0.1");
+    new RedisServerCommand(flags).startInThisJvm().close();
   }
 
   private static void assertOwnedByTheOtherUser(Path copy) throws IOException {
@@ -306,10 +349,10 @@ class ReplacedFilesTest {
 
   private static void heartwood(Object... words) {
     String[] arguments = Stream.of(words).map(String::valueOf).toArray(String[]::new);
-    StringWriter errors = new StringWriter();
-    int exitCode =
-        Main.commandLineFor(arguments).setErr(new PrintWriter(errors, true)).execute(arguments);
-    assertThat(exitCode).as("%s", errors).isZero();
+    StringWriter output = new StringWriter();
+    PrintWriter writer = new PrintWriter(output, true);
+    int exitCode = Main.commandLineFor(arguments).setOut(writer).setErr(writer).execute(arguments);
+    assertThat(exitCode).as("%s", output).isZero();
   }
 
   /** Another process copies, because closing a lock's file in this one would release the lock. */
