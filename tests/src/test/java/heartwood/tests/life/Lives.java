@@ -1,5 +1,6 @@
 package heartwood.tests.life;
 
+import java.util.LinkedHashSet;
 import ch.qos.logback.classic.Logger;
 import heartwood.testsupport.ScratchDirectory;
 import java.util.ArrayList;
@@ -32,7 +33,7 @@ public final class Lives {
   private final List<Step> kinds = new ArrayList<>(List.of(Step.values()));
 
   /** The possible pairs that no life has yet. */
-  private final Set<List<Step>> missing = new HashSet<>();
+  private final Set<List<Step>> missing = new LinkedHashSet<>();
 
   private Lives(String lastRelease) {
     this.lastRelease = lastRelease;
@@ -113,11 +114,8 @@ public final class Lives {
 
   private boolean canBeginMissingPair(Step first, List<Step> plan) {
     return first.isPossibleAfter(plan)
-        && kinds.stream()
-            .anyMatch(
-                next ->
-                    missing.contains(List.of(first, next))
-                        && next.isPossibleAfter(first.after(plan)));
+        && missing.stream()
+            .anyMatch(pair -> pair.get(0) == first && pair.get(1).isPossibleAfter(first.after(plan)));
   }
 
   private static List<Step> prefer(List<Step> choices, List<Predicate<Step>> wishes) {

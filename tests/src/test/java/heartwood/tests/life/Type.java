@@ -1,5 +1,6 @@
 package heartwood.tests.life;
 
+import java.util.regex.Pattern;
 import heartwood.resp.Reply;
 import heartwood.tests.cluster.Replied;
 import java.util.Base64;
@@ -23,6 +24,7 @@ enum Type {
   STREAM("XADD KEY * field VALUE", "XTRIM KEY MAXLEN REST", "XRANGE KEY - +");
 
   static final int MAX_BYTES = 100_000;
+  private static final Pattern TOKEN = Pattern.compile("<\\w+>\\d{6}\\+\\d+;");
   private static final String NOISE = noise();
 
   final String add;
@@ -71,7 +73,7 @@ enum Type {
     Stream<String> tokens =
         leaves(reply)
             .map(text -> this == JSON ? text.replace("\"", "") : text)
-            .filter(text -> text.matches("(?s)<\\w+>\\d{6}\\+\\d+;.*"))
+            .filter(text -> TOKEN.matcher(text).lookingAt())
             .filter(text -> text.equals(expand(text.substring(0, text.indexOf(';') + 1))))
             .map(text -> text.substring(0, text.indexOf(';') + 1));
     return (this == HASH || this == SET ? tokens.sorted() : tokens).toList();
