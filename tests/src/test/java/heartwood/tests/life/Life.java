@@ -102,6 +102,7 @@ final class Life implements AutoCloseable {
 
   /** Called on the nodes' threads. */
   private void onLogLine(String line) {
+    operator.noteReplacedLinks(line);
     if (line.contains(" ERROR ")) {
       operator.lastError = line;
       errors.addAll(operator.harms.isEmpty() ? List.of(line) : List.of());
@@ -433,6 +434,7 @@ final class Life implements AutoCloseable {
     try {
       pick(tools).run();
     } catch (Service.Kill kill) {
+      operator.wasToolKilled = true;
       volume.sh("cp -a --no-clobber %1$s/. . ; rm -r %1$s".formatted(left));
     } finally {
       stepsLeft.set(0);

@@ -1,5 +1,6 @@
 package heartwood.tests.life;
 
+import java.nio.file.Path;
 import static heartwood.tests.life.Operator.Effect.HELPS;
 import static heartwood.tests.life.Operator.Effect.REPLACES;
 import static heartwood.tests.life.Operator.Effect.SOLVES;
@@ -46,6 +47,9 @@ final class Operator {
 
   private static final String OLD_FILES = "before-* log-before-* *.kept* *.before-heartwood*";
 
+  private static final Pattern REPLACED_LINK =
+      Pattern.compile("link replaced by a folder.* link=(\\S+)");
+
   enum Effect {
     /** It names the very case, so the operator takes no other advice, and then tries again. */
     SOLVES,
@@ -77,6 +81,10 @@ final class Operator {
 
   Runnable putCopyBack = () -> {};
 
+  /** The links that the product says it has replaced by folders. A killed tool could not say so. */
+  private final Set<Path> replacedLinks = ConcurrentHashMap.newKeySet();
+
+  boolean wasToolKilled;
   int refusalCount;
   volatile String lastError = "";
 
@@ -243,7 +251,13 @@ final class Operator {
     }
   }
 
+  /** Any thread. */
+  void noteReplacedLinks(String text) {
+    REPLACED_LINK.matcher(text).results().forEach(m -> replacedLinks.add(Path.of(m.group(1))));
+  }
+
   private void heedOutput(String output) {
+    noteReplacedLinks(output);
     if (hasCauseForLoss() && output.contains("keys are kept")) {
       usersAdvice += output;
       oracle.excuse(output + volume.sh("cat $(ls -t */REPORT.txt | head -1) </dev/null"));
@@ -301,7 +315,9 @@ final class Operator {
       Oracle.run(connection, "CONFIG", "SET", "scrub-interval", "86400");
     }
     oracle.checkKeys(connection);
-    assertThat(volume.links).allMatch(Files::isSymbolicLink, "is still a link");
+    volume.deleteUnlinked(link -> replacedLinks.remove(link) || wasToolKilled);
+    wasToolKilled = false;
+    assertThat(volume.links.keySet()).allMatch(Files::isSymbolicLink, "is still a link");
     harms.clear();
     heedWarnings();
   }

@@ -1,5 +1,8 @@
 package heartwood.tests.life;
 
+import java.util.function.Predicate;
+import java.util.HashMap;
+import java.util.Map;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.testsupport.ProcessRun;
@@ -18,7 +21,10 @@ final class Volume implements AutoCloseable {
 
   final Path home;
   final boolean isOnSmallDisk;
-  final List<Path> links = new ArrayList<>();
+
+  /** The linked subfolders, and their targets. */
+  final Map<Path, Path> links = new HashMap<>();
+
   Path path;
   private final List<Path> mounts = new ArrayList<>();
   private boolean hasOtherOwner;
@@ -76,11 +82,25 @@ final class Volume implements AutoCloseable {
   /** Moves a subfolder elsewhere on the disk, and leaves a link or a mount in its place. */
   void moveOut(String name, boolean isMount) {
     Path part = path.resolve(name);
-    if (Files.exists(part) && !links.contains(part) && !mounts.contains(part)) {
+    if (Files.exists(part) && !links.containsKey(part) && !mounts.contains(part)) {
       String leave = isMount ? "mkdir %1$s && mount --bind %2$s %1$s" : "ln -s %2$s %1$s";
-      sh(("mv -T %1$s %2$s && " + leave).formatted(part, newFolder("disk/part")));
-      (isMount ? mounts : links).add(part);
+      Path target = newFolder("disk/part");
+      sh(("mv -T %1$s %2$s && " + leave).formatted(part, target));
+      if (isMount) {
+        mounts.add(part);
+      } else {
+        links.put(part, target);
+      }
       giveToOwner();
+    }
+  }
+
+  /** Deletes the old files behind links that have become folders. */
+  void deleteUnlinked(Predicate<Path> wasAnnounced) {
+    for (Path link : List.copyOf(links.keySet())) {
+      if (wasAnnounced.test(link) && !Files.isSymbolicLink(link)) {
+        sh("rm -r " + links.remove(link));
+      }
     }
   }
 
