@@ -44,7 +44,6 @@ def aged(rig: Rig, options: argparse.Namespace) -> None:
 
 
 def upgraded(rig: Rig, options: argparse.Namespace) -> None:
-    rig.allow_errors("files for Redis are outdated", of="upgraded")  # The release has left no space for them.
     age_and_repair(drop_in(rig, "upgraded", "--appendonly", "yes"), options, [*launcher_of(LAST_RELEASE), "redis-server"])
 
 
@@ -58,6 +57,9 @@ def age_and_repair(node: Node, options: argparse.Namespace, first_program: list[
         assert node.info("history_limited_by") == "disk"
         span, values = settled_span(node), node.call("MGET", "live:0", f"live:{count - 1}", "key:0")
         node.process.stop()
+        if first_program:  # The release has left no space for its own last export.
+            node.process.log.rename(node.process.log.with_name("release.log"))
+            node.rig.allow_errors("files for Redis are outdated", of="release")
 
     def start(what: str) -> None:
         if node.process.poll() is not None:

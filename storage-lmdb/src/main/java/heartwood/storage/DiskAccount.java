@@ -1,6 +1,7 @@
 package heartwood.storage;
 
 import java.io.IOException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -19,6 +20,8 @@ import org.jspecify.annotations.Nullable;
 public final class DiskAccount {
   private static final long MAX_MARGIN_BYTES = 64 << 20;
   private static final int MARGIN_SHARE = 16;
+  private static final int MARGINS_A_MARK = 4;
+  private static final int NOTE_SHARE = 8;
 
   /** Guarded by the monitor of the class. */
   private static final List<Reservation> reservations = new ArrayList<>();
@@ -29,6 +32,25 @@ public final class DiskAccount {
   public static long marginBytes(Path directory) {
     long diskBytes = directory.toFile().getTotalSpace(); // 0 if it is unknown.
     return diskBytes == 0 ? MAX_MARGIN_BYTES : Math.min(MAX_MARGIN_BYTES, diskBytes / MARGIN_SHARE);
+  }
+
+  /** The default of {@code disk-min-free}: a quarter of the disk, at most 256 MB. */
+  public static long defaultMarkBytes(Path directory) {
+    return MARGINS_A_MARK * marginBytes(directory);
+  }
+
+  /** Whether a small file that nothing depends on may grow. The last space is for the log. */
+  public static boolean hasSpaceForNotes(Path directory) {
+    return unreservedBytes(directory) >= marginBytes(directory) / NOTE_SHARE;
+  }
+
+  /**
+   * What writes may take while a long read keeps the state from reusing its pages.
+   *
+   * @param headroomBytes what they could take at its start until they are refused
+   */
+  public static long growthBytes(Path directory, long headroomBytes) {
+    return Math.max(marginBytes(directory), headroomBytes / 2);
   }
 
   /** What a new copy in a directory may take. It is negative on a nearly full disk. */
@@ -43,7 +65,8 @@ public final class DiskAccount {
     return unreservedBytes(directory) - Math.max(keptBytes, marginBytes(directory));
   }
 
-  private static synchronized long unreservedBytes(Path directory) {
+  /** For a file of unknown size, whose writer asks before each piece. It includes the margin. */
+  public static synchronized long unreservedBytes(Path directory) {
     long bytes = DiskFault.freeBytes(directory);
     for (Reservation each : reservations) {
       if (each.device.equals(deviceOf(directory))) {
@@ -69,14 +92,9 @@ public final class DiskAccount {
    * @param keptBytes see {@link #spareBytes(Path, long)}
    * @throws StorageException.Full if the disk cannot spare it
    */
-  public static Reservation reserve(Path directory, Path file, long bytes, long keptBytes) {
-    return reserveAbove(directory, file, bytes, Math.max(keptBytes, marginBytes(directory)));
-  }
-
-  /** Reserves more bytes for a file that may exist, and may take a part of the margin. */
-  public static synchronized Reservation reserveAbove(
+  public static synchronized Reservation reserve(
       Path directory, Path file, long bytes, long keptBytes) {
-    long missingBytes = bytes - (unreservedBytes(directory) - keptBytes);
+    long missingBytes = bytes - spareBytes(directory, keptBytes);
     if (missingBytes > 0) {
       long free = DiskFault.freeBytes(directory);
       throw new StorageException.Full(
@@ -86,6 +104,26 @@ public final class DiskAccount {
         new Reservation(deviceOf(directory), file, file.toFile().length() + bytes);
     reservations.add(reservation);
     return reservation;
+  }
+
+  /**
+   * Gives a file a second name, or else makes a durable copy with that name.
+   *
+   * @param keptBytes see {@link #spareBytes(Path, long)}
+   */
+  public static void linkOrCopy(Path file, Path name, long keptBytes) throws IOException {
+    try {
+      Files.createLink(name, file.toRealPath());
+    } catch (FileSystemException e) { // It has another owner, or the file system has no links.
+      try {
+        Reservation space = reserve(name.resolveSibling(""), name, Files.size(file), keptBytes);
+        try (space) {
+          Directories.sync(Files.copy(file, name));
+        }
+      } catch (StorageException.Full full) {
+        throw new IOException("the disk is too full for a copy of " + file, full);
+      }
+    }
   }
 
   private static synchronized void release(Reservation reservation) {

@@ -54,6 +54,23 @@ public record DiskSample(
     return Math.max(reserveBytes(), markBytes - reusableBytes + unwrittenBytes);
   }
 
+  /** What an export of this size leaves free for the writes beside it. */
+  public long keptByExport(long bytes) {
+    return keptBytes() + Math.min(bytes, marginBytes);
+  }
+
+  /**
+   * No client writes during a stop, so only the space after its export counts. That is about as
+   * before, unless the file has grown by more than an eighth of the margin.
+   *
+   * @param replacedBytes what the disk gets back when the export is complete
+   */
+  public long keptByLastExport(long bytes, long replacedBytes) {
+    boolean hasGrown = bytes > replacedBytes + marginBytes / 8;
+    return Math.max(
+        Math.min(reserveBytes(), marginBytes), hasGrown ? keptBytes() - replacedBytes : 0);
+  }
+
   /** The room at which writes are accepted again. */
   private long resumeBytes() {
     return markBytes + markBytes / 8;

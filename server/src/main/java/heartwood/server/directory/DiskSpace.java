@@ -5,7 +5,6 @@ import heartwood.server.config.ServerConfig;
 import heartwood.server.replication.apply.StateSpace.Dumps;
 import heartwood.server.report.NodeStatistics.Disk;
 import heartwood.storage.DiskAccount;
-import heartwood.storage.DiskAccount.Reservation;
 import heartwood.storage.DiskFault;
 import java.nio.file.Path;
 import java.util.function.LongFunction;
@@ -30,9 +29,6 @@ public final class DiskSpace {
 
   /** The write speed of a fast disk. The less room is left, the sooner the next check runs. */
   private static final long MAX_BYTES_PER_MILLI = 1 << 20;
-
-  /** The default mark, in margins of the account: a quarter of the disk, at most 256 MB. */
-  private static final int MARGINS_A_MARK = 4;
 
   /** While the disk fills up, a checkpoint might take its last space. It waits so many checks. */
   private static final int STEADY_REFRESHES = 4;
@@ -65,7 +61,7 @@ public final class DiskSpace {
   public static long minFreeBytes(ServerConfig config, Path directory) {
     return config.isGiven(Directives.DISK_MIN_FREE)
         ? config.get(Directives.DISK_MIN_FREE)
-        : MARGINS_A_MARK * DiskAccount.marginBytes(directory);
+        : DiskAccount.defaultMarkBytes(directory);
   }
 
   /**
@@ -113,16 +109,6 @@ public final class DiskSpace {
       onChange.run();
     }
     return now.markBytes() > 0 ? spareBytes : Long.MAX_VALUE;
-  }
-
-  /**
-   * Reserves more space for an export, which must not make the node refuse writes. May block.
-   *
-   * @param writtenBytes its size so far. A small export needs only a small margin
-   */
-  public Reservation reserve(Path file, long bytes, long writtenBytes) {
-    long keptBytes = sample.keptBytes() + Math.min(writtenBytes, sample.marginBytes());
-    return DiskAccount.reserveAbove(directory, file, bytes, keptBytes);
   }
 
   /** What the last check has measured. */

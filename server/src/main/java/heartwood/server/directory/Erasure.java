@@ -9,6 +9,7 @@ import heartwood.server.replication.apply.ReplicatedKeyspace;
 import heartwood.server.replication.read.StateView;
 import heartwood.server.report.NodeStatistics.Disk;
 import heartwood.server.version.Feature;
+import heartwood.storage.DiskAccount;
 import heartwood.storage.StorageException;
 import heartwood.storage.snapshot.DefragProgress;
 import heartwood.storage.version.VersionedStore;
@@ -136,9 +137,9 @@ public final class Erasure {
   }
 
   /** The store reuses no pages during a search, so writes could fill the disk. */
-  static void requireSpace(Disk atStart, Disk now, long marginBytes) {
+  static void requireSpace(Disk atStart, Disk now, Path directory) {
     if (atStart.freeBytes() - now.freeBytes()
-        > Math.max(marginBytes, atStart.headroomBytes() / 2)) {
+        > DiskAccount.growthBytes(directory, atStart.headroomBytes())) {
       throw new StorageException(
           "too little free space for the writes during the search for orphans");
     }
@@ -202,7 +203,7 @@ public final class Erasure {
       Runnable check =
           () -> {
             progress.requireNotCancelled();
-            requireSpace(diskAtView, disk.get(), data.files().marginBytes());
+            requireSpace(diskAtView, disk.get(), data.directory());
           };
       try (StateView opened = keyspace.reads().awaitView(apply, check)) {
         view = opened;
@@ -278,7 +279,7 @@ public final class Erasure {
             requireSameStore();
             if (view != null) {
               view.requireNotEnded();
-              requireSpace(diskAtView, disk.get(), data.files().marginBytes());
+              requireSpace(diskAtView, disk.get(), data.directory());
             }
             return condition.getAsBoolean();
           },

@@ -8,7 +8,6 @@ import static java.nio.file.StandardOpenOption.TRUNCATE_EXISTING;
 import static java.nio.file.StandardOpenOption.WRITE;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
-import heartwood.rdb.RdbFormat;
 import heartwood.server.command.CommandException;
 import heartwood.server.command.Connection;
 import heartwood.server.command.Moment;
@@ -40,6 +39,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
+import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -88,19 +88,6 @@ public final class DropInDumps implements Exports, AutoCloseable {
     }
   }
 
-  /** The exports to one kind of file. */
-  private static final class Results {
-    long count;
-    long lastSeconds = -1;
-    @Nullable String error;
-
-    void add(long millis, @Nullable String lastError) {
-      count += lastError == null ? 1 : 0;
-      lastSeconds = millis / 1000;
-      error = lastError;
-    }
-  }
-
   private final NodeExports exports;
   private final ReplicatedKeyspace state;
   private final LiveConfig config;
@@ -125,10 +112,8 @@ public final class DropInDumps implements Exports, AutoCloseable {
 
   // Guarded by this.
   private final List<Job> jobs = new ArrayList<>();
-  private final Results dumps = new Results();
-  private final Results rewrites = new Results();
-  private final SaveSchedule schedule = new SaveSchedule(monotonicMillis());
-  private final SaveSchedule rewriteSchedule = new SaveSchedule(monotonicMillis());
+  private final SaveSchedule dumps = new SaveSchedule(monotonicMillis());
+  private final SaveSchedule rewrites = new SaveSchedule(monotonicMillis());
   private long lastSaveMillis;
   private long tickCount;
   private boolean wasAppendOnly;
@@ -168,8 +153,8 @@ public final class DropInDumps implements Exports, AutoCloseable {
       if (files.record.revision != revision) {
         long changes = Math.max(1, revision - files.record.revision);
         boolean isLoaded = files.record.revision == DumpRecord.LOADED;
-        schedule.assumeChanges(changes, isLoaded);
-        rewriteSchedule.assumeChanges(changes, isLoaded);
+        dumps.assumeChanges(changes, isLoaded);
+        rewrites.assumeChanges(changes, isLoaded);
       }
       mayDumpBeOlder =
           modifiedMillis > 0 && (files.record.revision != revision || !hasApplied(startIndex));
@@ -207,9 +192,9 @@ public final class DropInDumps implements Exports, AutoCloseable {
     if (isStopping || isLooking || !jobs.isEmpty()) {
       return;
     }
-    if (schedule.isDue(settings(), counts(), monotonicMillis())) {
+    if (dumps.isDue(settings(), counts(), monotonicMillis())) {
       var unused = submit(new Job(Cause.SAVE_POINT, true, wasAppendOnly), CURRENT);
-    } else if (rewriteSchedule.isDue(settings().forAppendOnlyFile(), counts(), monotonicMillis())) {
+    } else if (rewrites.isDue(settings().forAppendOnlyFile(), counts(), monotonicMillis())) {
       var unused = submit(new Job(Cause.SAVE_POINT, false, true), CURRENT);
     } else if (tickCount++ % TICKS_A_LOOK == 0) {
       isLooking = true;
@@ -413,9 +398,7 @@ public final class DropInDumps implements Exports, AutoCloseable {
     if (places.isEmpty()) {
       return;
     }
-    Staging.Parts parts = exports.parts.with(() -> job.isCancelled);
-    RdbFormat origin = files.chooseOrigin(job.cause == Cause.SAVE);
-    Staging staging = new Staging(parts, request.comingFrom(origin), progress -> {});
+    Request wanted = request.comingFrom(files.chooseOrigin(job.cause == Cause.SAVE));
     if (!state.applied().isBorn()) {
       throw new CommandException("ERR this node has no data yet");
     } else if (job.cause != Cause.ERASE) {
@@ -423,12 +406,12 @@ public final class DropInDumps implements Exports, AutoCloseable {
     }
     Path partial = settings.directory().resolve(NodeExports.PARTIAL_FILE);
     try (FileChannel file = PrivateFiles.open(partial, CREATE, READ, WRITE, TRUNCATE_EXISTING)) {
-      long keyCount = staging.writeTo(partial, file);
+      long keyCount = staging(job, wanted, files, places.get(0)).writeTo(partial, file);
       for (Path place : places) {
         NodeExports.Work publish =
             () -> {
               if (!place.equals(places.get(0))) {
-                copy(staging, file, partial, place, places.get(0));
+                copy(staging(job, wanted, files, place), file, partial, place, places.get(0));
               }
               files.publish(partial, place);
               if (job.writesDump && place.equals(settings.rdbFile())) {
@@ -452,6 +435,17 @@ public final class DropInDumps implements Exports, AutoCloseable {
     } finally {
       Files.deleteIfExists(partial);
     }
+  }
+
+  private Staging staging(Job job, Request request, DumpFiles files, Path place)
+      throws IOException {
+    long replacedBytes = job.cause == Cause.STOP ? files.replacedBytes(place) : 0;
+    LongUnaryOperator keptBytes =
+        job.cause == Cause.STOP
+            ? bytes -> exports.disk.sample().keptByLastExport(bytes, replacedBytes)
+            : exports.parts.keptBytes();
+    return new Staging(
+        exports.parts.with(() -> job.isCancelled, keptBytes), request, progress -> {});
   }
 
   /** Two dumps share one file if a copy does not fit. Redis would append to any other file. */
@@ -490,15 +484,12 @@ public final class DropInDumps implements Exports, AutoCloseable {
     if (job.isCancelled) {
       return;
     }
-    long millis = monotonicMillis() - job.beganMillis;
     if (job.writesAppendOnly) {
-      rewrites.add(millis, error != null ? error : job.appendOnlyError);
-      rewriteSchedule.onEnded(
-          rewrites.error == null ? before : null, job.beganMillis, monotonicMillis());
+      String failure = error != null ? error : job.appendOnlyError;
+      rewrites.onEnded(before, failure, job.beganMillis, monotonicMillis());
     }
     if (job.writesDump) {
-      dumps.add(millis, error);
-      schedule.onEnded(error == null ? before : null, job.beganMillis, monotonicMillis());
+      dumps.onEnded(before, error, job.beganMillis, monotonicMillis());
       lastSaveMillis = error == null ? clock.millis() : lastSaveMillis;
     }
     String standing = dumps.error != null ? dumps.error : rewrites.error;
@@ -519,7 +510,7 @@ public final class DropInDumps implements Exports, AutoCloseable {
     Job saving = jobs.stream().filter(job -> job.writesDump).findFirst().orElse(null);
     Job rewriting = jobs.stream().filter(job -> job.writesAppendOnly).findFirst().orElse(null);
     Map<String, Object> fields = new LinkedHashMap<>();
-    fields.put("rdb_changes_since_last_save", schedule.changes(counts()));
+    fields.put("rdb_changes_since_last_save", dumps.changes(counts()));
     fields.put("rdb_bgsave_in_progress", saving == null ? 0 : 1);
     fields.put("rdb_last_bgsave_time_sec", dumps.lastSeconds);
     fields.put("rdb_current_bgsave_time_sec", secondsOf(saving));

@@ -13,14 +13,13 @@ import heartwood.server.export.DumpRecord.Kind;
 import heartwood.server.replication.apply.StateSpace.Dumps;
 import heartwood.storage.Directories;
 import heartwood.storage.DiskAccount;
-import heartwood.storage.DiskAccount.Reservation;
+import heartwood.storage.FileFault;
 import heartwood.storage.PrivateFiles;
-import heartwood.storage.StorageException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
-import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -201,6 +200,22 @@ public final class DumpFiles {
     record.writeTo(newFiles);
   }
 
+  /**
+   * An export may have run while the files were copied, so that they and the record are of
+   * different moments. They are kept, but do not count as put back.
+   */
+  public void onLiveCopy() {
+    try {
+      if (!putBack().isEmpty()) {
+        adopt(false);
+        record.revision = 0;
+        record.write();
+      }
+    } catch (IOException | UncheckedIOException e) { // A full disk must not stop the start.
+      logger.warn("record of dumps is not updated reason=\"{}\"", FileFault.describe(e));
+    }
+  }
+
   /** Whether a drop-in has run in a directory. */
   public static boolean hasRecord(Path directory) {
     return Files.exists(directory.resolve(DumpRecord.FILE));
@@ -294,7 +309,8 @@ public final class DumpFiles {
     }
     for (Path file : files) {
       record.add(Kind.KEPT, file, file); // First, because another program may still be writing.
-      link(file, isFolder ? draft.resolve(nameOf(file)) : draft);
+      long keptBytes = DiskSpace.minFreeBytes(settings.config(), directory) + Files.size(file);
+      DiskAccount.linkOrCopy(file, isFolder ? draft.resolve(nameOf(file)) : draft, keptBytes);
     }
     Directories.sync(draft);
     rename(draft, kept);
@@ -313,23 +329,6 @@ public final class DumpFiles {
       parts.add(moved);
     }
     return parts;
-  }
-
-  private void link(Path file, Path name) throws IOException {
-    try {
-      Files.createLink(name, file.toRealPath());
-    } catch (FileSystemException e) { // It has another owner, or the file system has no links.
-      long keptBytes = DiskSpace.minFreeBytes(settings.config(), directory) + Files.size(file);
-      try {
-        Reservation space = DiskAccount.reserve(directory, name, Files.size(file), keptBytes);
-        try (space) {
-          Files.copy(file, name);
-        }
-      } catch (StorageException.Full full) {
-        throw new IOException("the disk is too full for a copy of " + file, full);
-      }
-      Directories.sync(name);
-    }
   }
 
   /**
@@ -354,6 +353,14 @@ public final class DumpFiles {
 
   private static Path baseOf(DumpSettings redis) {
     return redis.appendOnlyFolder().resolve(redis.singleAppendOnlyFile().getFileName() + BASE);
+  }
+
+  /** What the disk gets back when an export replaces the file in a place. */
+  long replacedBytes(Path place) throws IOException {
+    Path file = place.equals(folder) ? base : place;
+    boolean isFreed =
+        record.kindOf(file) == Kind.OWN && Files.getAttribute(file, "unix:nlink").equals(1);
+    return isFreed ? Files.size(file) : 0;
   }
 
   /** Moves an export to a place. */

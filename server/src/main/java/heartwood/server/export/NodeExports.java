@@ -32,7 +32,6 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Clock;
 import java.util.List;
 import java.util.Set;
@@ -42,6 +41,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
+import java.util.function.LongUnaryOperator;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -65,6 +65,7 @@ public final class NodeExports implements Exports, AutoCloseable {
   private final Supplier<String> advice;
   private final Clock clock;
   private final Consumer<Throwable> onDamage;
+  final DiskSpace disk;
   final Staging.Parts parts;
   private final Set<Thread> threads = ConcurrentHashMap.newKeySet();
   private final Set<RawOutput> outputs = ConcurrentHashMap.newKeySet();
@@ -94,9 +95,11 @@ public final class NodeExports implements Exports, AutoCloseable {
     this.advice = advice;
     this.clock = clock;
     this.onDamage = onDamage;
+    this.disk = disk;
+    LongUnaryOperator keptBytes = bytes -> disk.sample().keptByExport(bytes);
     parts =
         new Staging.Parts(
-            state, apply, disk, version, new Semaphore(1, true), () -> isStopping, files);
+            state, apply, keptBytes, version, new Semaphore(1, true), () -> isStopping, files);
     lastSaveMillis = clock.millis();
     Directories.delete(directory.resolve(PARTIAL_FILE)); // A crash may have left it.
   }
@@ -147,8 +150,7 @@ public final class NodeExports implements Exports, AutoCloseable {
         Directories.rename(directory.resolve(FILE), directory.resolve(REDIS_FILE));
         logger.warn("renamed the dump of Redis to make room for SAVE file={}", REDIS_FILE);
       }
-      Files.move(partial, directory.resolve(FILE), StandardCopyOption.ATOMIC_MOVE);
-      Directories.sync(directory);
+      Directories.rename(partial, directory.resolve(FILE));
       logger.info("data saved file={} keys={} bytes={}", FILE, keyCount, file.size());
     } finally {
       Files.deleteIfExists(partial);

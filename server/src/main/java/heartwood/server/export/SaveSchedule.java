@@ -3,7 +3,10 @@ package heartwood.server.export;
 import heartwood.server.config.DumpSettings;
 import org.jspecify.annotations.Nullable;
 
-/** Decides when a drop-in saves by itself. Its times are monotonic. Not thread-safe. */
+/**
+ * The exports to one kind of file, and when the next is due. Its times are monotonic. Not
+ * thread-safe.
+ */
 final class SaveSchedule {
   /** The changes and the FLUSHALLs since the node's start. */
   record Counts(long changes, long flushes) {}
@@ -12,6 +15,10 @@ final class SaveSchedule {
   private static final int PAUSE_FACTOR = 19;
 
   private static final long RETRY_MILLIS = 5000;
+
+  long count;
+  long lastSeconds = -1;
+  @Nullable String error;
 
   private Counts saved = new Counts(0, 0);
   private long savedMillis;
@@ -49,13 +56,16 @@ final class SaveSchedule {
   }
 
   /**
-   * @param included the counts before the save; null if it has failed
+   * @param included the counts before the save
    */
-  void onEnded(@Nullable Counts included, long beganMillis, long nowMillis) {
+  void onEnded(Counts included, @Nullable String failure, long beganMillis, long nowMillis) {
+    error = failure;
+    lastSeconds = (nowMillis - beganMillis) / 1000;
     long pauseMillis = PAUSE_FACTOR * (nowMillis - beganMillis);
-    pauseEndMillis = nowMillis + Math.max(pauseMillis, included == null ? RETRY_MILLIS : 0);
-    mayFlushEndPause = included != null && included.flushes == saved.flushes;
-    if (included != null) {
+    pauseEndMillis = nowMillis + Math.max(pauseMillis, failure != null ? RETRY_MILLIS : 0);
+    mayFlushEndPause = failure == null && included.flushes == saved.flushes;
+    if (failure == null) {
+      count++;
       saved = included;
       savedMillis = nowMillis;
     }

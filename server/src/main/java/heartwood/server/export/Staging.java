@@ -6,12 +6,11 @@ import static java.util.Objects.requireNonNull;
 
 import heartwood.rdb.RdbFormat;
 import heartwood.server.command.CommandException;
-import heartwood.server.directory.DiskSpace;
 import heartwood.server.directory.StateFiles;
 import heartwood.server.local.Exports;
 import heartwood.server.replication.apply.ReplicatedKeyspace;
 import heartwood.server.replication.read.StateView;
-import heartwood.storage.DiskAccount.Reservation;
+import heartwood.storage.DiskAccount;
 import heartwood.storage.FileFault;
 import heartwood.storage.PrivateFiles;
 import heartwood.storage.StorageException;
@@ -30,6 +29,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -45,19 +45,20 @@ final class Staging {
    * The parts of the node that exports use. All are thread-safe.
    *
    * @param apply the apply thread
+   * @param keptBytes what an export of a given size must leave free on the disk
    * @param turn held while a snapshot is open, since each may keep two overlays in memory
    * @param isStopping whether the node is stopping
    */
   record Parts(
       ReplicatedKeyspace state,
       Executor apply,
-      DiskSpace disk,
+      LongUnaryOperator keptBytes,
       String version,
       Semaphore turn,
       BooleanSupplier isStopping,
       StateFiles files) {
-    Parts with(BooleanSupplier isCancelled) {
-      return new Parts(state, apply, disk, version, turn, isCancelled, files);
+    Parts with(BooleanSupplier isCancelled, LongUnaryOperator kept) {
+      return new Parts(state, apply, kept, version, turn, isCancelled, files);
     }
   }
 
@@ -126,11 +127,8 @@ final class Staging {
 
   /** Writes a finished export to a new file. */
   void copy(FileChannel export, Path path) throws IOException {
-    Reservation space = reserve(path, export.size(), export.size());
-    try (space;
-        FileChannel copy = PrivateFiles.open(path, CREATE, WRITE)) {
-      FileOutput out = new FileOutput(null, copy);
-      Channels.newInputStream(export.position(0)).transferTo(out);
+    try (FileChannel copy = PrivateFiles.open(path, CREATE, WRITE)) {
+      Channels.newInputStream(export.position(0)).transferTo(new FileOutput(path, copy));
     }
   }
 
@@ -181,14 +179,6 @@ final class Staging {
     }
   }
 
-  private Reservation reserve(Path path, long bytes, long writtenBytes) {
-    try {
-      return parts.disk().reserve(path, bytes, writtenBytes);
-    } catch (StorageException.Full full) {
-      throw new CommandException(FULL);
-    }
-  }
-
   private void check() {
     if (parts.isStopping().getAsBoolean()) {
       throw new CommandException(STOPPING);
@@ -201,13 +191,11 @@ final class Staging {
   }
 
   private final class FileOutput extends OutputStream {
-    /** Null if the file's space is reserved already. */
-    private final @Nullable Path path;
-
+    private final Path path;
     private final FileChannel file;
     private long unsyncedBytes;
 
-    FileOutput(@Nullable Path path, FileChannel file) {
+    FileOutput(Path path, FileChannel file) {
       this.path = path;
       this.file = file;
     }
@@ -219,8 +207,11 @@ final class Staging {
 
     @Override
     public void write(byte[] bytes, int offset, int length) throws IOException {
-      Reservation space = path == null ? null : reserve(path, length, file.position());
-      try (space) {
+      try {
+        long keptBytes = parts.keptBytes().applyAsLong(file.position());
+        if (DiskAccount.unreservedBytes(path.resolveSibling("")) - length < keptBytes) {
+          throw new CommandException(FULL);
+        }
         for (ByteBuffer rest = ByteBuffer.wrap(bytes, offset, length); rest.hasRemaining(); ) {
           unsyncedBytes += file.write(rest);
         }

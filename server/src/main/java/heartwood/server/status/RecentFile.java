@@ -3,6 +3,7 @@ package heartwood.server.status;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
+import heartwood.storage.DiskAccount;
 import heartwood.storage.FileFault;
 import heartwood.storage.PrivateFiles;
 import java.io.IOException;
@@ -34,9 +35,6 @@ final class RecentFile {
   static final int MAX_BYTES = 1 << 20;
   private static final int HEAD_LENGTH = 9;
 
-  /** The last space of a disk is for the log. */
-  private static final long MIN_FREE_BYTES = 8 << 20;
-
   private final Path file;
   private final Path draft;
   private boolean hasFailed;
@@ -67,7 +65,7 @@ final class RecentFile {
   /** Appends lines. A file that is full, or may lack earlier lines, is replaced by all of them. */
   void write(List<String> added, Supplier<List<String>> all) {
     try {
-      if (file.resolveSibling("").toFile().getUsableSpace() < MIN_FREE_BYTES) {
+      if (!DiskAccount.hasSpaceForNotes(file.resolveSibling(""))) {
         throw new IOException("the disk is nearly full");
       }
       String text = textOf(added);

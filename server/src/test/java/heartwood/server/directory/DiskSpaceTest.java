@@ -93,6 +93,16 @@ class DiskSpaceTest {
     assertThat(space.refusal()).contains("only 1000 bytes", "still need 300", "resume at 900");
   }
 
+  @Test
+  void theExportOfAStopMayBorrowWhatItsOldFileGivesBack() {
+    DiskSample sample = new DiskSample(MARK, 80, 1000, PLENTY, 4096, 0, 0, Dumps.NONE);
+
+    assertThat(sample.keptByExport(300)).isEqualTo(MARK + 80);
+    assertThat(sample.keptByLastExport(300, 0)).isEqualTo(MARK);
+    assertThat(sample.keptByLastExport(300, 200)).isEqualTo(MARK - 200);
+    assertThat(sample.keptByLastExport(300, 295)).isEqualTo(80);
+  }
+
   /** At its end every node of a cluster would stop, at about the same time. */
   @Test
   void nearlyFullMapIsReportedEarly() {

@@ -23,6 +23,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class DumpFilesTest {
@@ -76,6 +77,27 @@ class DumpFilesTest {
     publish(filesIn(volume), volume.resolve("dump.rdb"), "one");
 
     assertThat(filesIn(copy()).putBack()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"dump.rdb, true", "dump.rdb, false", "appendonlydir, true", "appendonlydir, false"})
+  void aLiveCopyMayHaveTheRecordOfAnotherExport(String place, boolean isRecordLate)
+      throws IOException {
+    importFrom(place);
+    publish(filesIn(volume), volume.resolve(place), "one");
+    Path early = copy();
+    publish(filesIn(volume), volume.resolve(place), "two");
+    Path torn = isRecordLate ? early : volume;
+    Directories.rename((isRecordLate ? volume : early).resolve("DUMPED"), torn.resolve("DUMPED"));
+    Path foreign = Files.writeString(torn.resolve("appendonly.aof"), "of another Redis");
+    assertThat(filesIn(torn).putBack()).contains(torn.resolve(place));
+
+    filesIn(torn).onLiveCopy();
+
+    assertThat(filesIn(torn).putBack()).containsExactly(foreign);
+    publish(filesIn(torn), torn.resolve(place), "three");
+    assertThat(loaded(torn.resolve(place + ".kept")))
+        .isEqualTo(export(isRecordLate ? "one" : "two"));
   }
 
   @Test

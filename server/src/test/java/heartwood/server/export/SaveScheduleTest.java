@@ -24,17 +24,17 @@ class SaveScheduleTest {
 
   @Test
   void savesTakeATwentiethOfTheTimeButOneFlushNeedNotWait() {
-    schedule.onEnded(new Counts(1, 0), 0, 2000);
+    schedule.onEnded(new Counts(1, 0), null, 0, 2000);
     assertThat(dueSecond("1 1", 2, 0)).isEqualTo(40);
     assertThat(dueSecond("900 1", 2, 1)).isZero();
 
-    schedule.onEnded(new Counts(2, 1), 2000, 3000);
+    schedule.onEnded(new Counts(2, 1), null, 2000, 3000);
     assertThat(dueSecond("900 1", 3, 2)).isEqualTo(22);
   }
 
   @Test
   void aFailedSaveIsRepeated() {
-    schedule.onEnded(null, 1000, 1000);
+    schedule.onEnded(new Counts(1, 0), "ERR", 1000, 1000);
 
     assertThat(dueSecond("1 1", 1, 0)).isEqualTo(6);
   }

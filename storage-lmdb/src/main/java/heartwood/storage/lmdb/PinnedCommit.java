@@ -3,7 +3,7 @@ package heartwood.storage.lmdb;
 import static heartwood.storage.lmdb.DataFileCheck.META_TABLES;
 import static heartwood.storage.lmdb.DataFileCheck.TABLE_BYTES;
 
-import heartwood.storage.DiskFault;
+import heartwood.storage.DiskAccount;
 import heartwood.storage.StorageException;
 import heartwood.storage.Tables;
 import heartwood.storage.TablesReader;
@@ -171,7 +171,7 @@ public final class PinnedCommit implements AutoCloseable {
    */
   boolean maybeGiveWay() {
     if (end == null
-        && DiskFault.freeBytes(environment.directory()) < reservedBytes.getAsLong()
+        && DiskAccount.spareBytes(environment.directory(), reservedBytes.getAsLong()) < 0
         && (environment.usedBytes() > usedBytesAtFirst || isAboutToGrow())) {
       end(
           new StorageException.Full(

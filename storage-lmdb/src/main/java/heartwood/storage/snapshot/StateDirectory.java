@@ -365,14 +365,14 @@ public final class StateDirectory implements AutoCloseable {
   public StagedSnapshot stageOrStream(LmdbTables tables, NodeId node, LongSupplier reservedBytes) {
     return canSpareCopy(tables, reservedBytes)
         ? stage(tables, node)
-        : stream(tables, reservedBytes).asSnapshot(node);
+        : StreamedState.open(tables, reservedBytes).asSnapshot(node);
   }
 
   /** Like {@link #stageOrStream}, for a backup. */
   public StateCopy copyOrStream(LmdbTables tables, LongSupplier reservedBytes) {
     return canSpareCopy(tables, reservedBytes)
         ? copy(tables)
-        : stream(tables, reservedBytes).asCopy();
+        : StreamedState.open(tables, reservedBytes).asCopy();
   }
 
   /** The log grows while a copy is sent, so the copy must leave a quarter of its size for that. */
@@ -384,11 +384,6 @@ public final class StateDirectory implements AutoCloseable {
   private static long copyBytes(LmdbTables tables) {
     tables.names().forEach(tables::open); // The pages of other tables would count as free.
     return tables.usedBytes() - tables.room().reusableBytes();
-  }
-
-  private StreamedState stream(LmdbTables tables, LongSupplier reservedBytes) {
-    long marginBytes = DiskAccount.marginBytes(directory);
-    return StreamedState.open(tables, () -> Math.max(marginBytes, reservedBytes.getAsLong()));
   }
 
   /**

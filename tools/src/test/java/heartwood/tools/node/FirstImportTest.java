@@ -23,6 +23,7 @@ import heartwood.storage.DirectoryLock;
 import heartwood.testsupport.Await;
 import heartwood.testsupport.SingleNode;
 import heartwood.testsupport.TestLog;
+import heartwood.testsupport.Unchecked;
 import heartwood.tools.client.ClientOptions;
 import heartwood.tools.client.RedisClient;
 import heartwood.tools.client.Words;
@@ -381,6 +382,22 @@ class FirstImportTest {
 
       assertThat(new NodeControl(node).hasShutdownSaveFailed()).isTrue();
     }
+  }
+
+  @Test
+  void aStopExportsIntoTheSpaceThatWritesNoLongerNeed() throws Exception {
+    Path dump = directory.resolve("dump.rdb");
+    try (ServerNode node =
+            ServerNode.start(prepare().with(Directives.BIND, List.of("127.0.0.1")), null);
+        RedisClient client = clientOf(node)) {
+      client.call("SET", "k", "before-the-stop");
+      client.call("CONFIG", "SET", "disk-min-free", "1000000gb");
+      Await.until(
+          "a full disk",
+          () -> Unchecked.get(() -> client.call("SET", "more", "1")) instanceof Reply.SimpleError);
+    }
+
+    assertThat(dump).content(ISO_8859_1).contains("before-the-stop");
   }
 
   @Test
