@@ -21,7 +21,7 @@ from typing import Any
 
 from rig import HOST, Failed, Process, Rig, Skipped, require, require_linux, run
 from rig.cluster import Cluster
-from rig.servers import Member
+from rig.servers import Member, Node
 from rig.writer import Writer
 
 CLONE_NEWNS = 0x20000
@@ -127,7 +127,7 @@ class Writes:
         return {f"{key}:{number % self.GROUPS}": hashlib.sha256(b"%d %d" % (number, key)).digest() * repeats
                 for key in range(self.KEYS if number % 5 else 1)}
 
-    def write(self, node: Member, count: int) -> None:
+    def write(self, node: Node, count: int) -> None:
         client = node.client()
         for number in itertools.islice(self.numbers, count):
             client.pipeline().rpush("numbers", number).mset(self.group(number)).execute()
@@ -137,7 +137,7 @@ class Writes:
         """Writes until the end of a with block, which must cut the power."""
         return Writer(node.rig, lambda _: self.write(node, 1), 0.02)
 
-    def require_in(self, node: Member) -> None:
+    def require_in(self, node: Node, was_damaged: bool = False) -> None:
         node.await_reply()
         numbers = [int(number) for number in node.call("LRANGE", "numbers", 0, -1)]
         lost = self.acknowledged - set(numbers)
@@ -149,7 +149,7 @@ class Writes:
         assert not self.machine.has("n*/**/damaged-*"), "a state was damaged"
         for log in self.machine.rig.directory.glob("n?.log"):
             alarms = re.findall(r".*(?:damaged|may have lost).*", log.read_text())
-            assert not alarms, f"a power loss was taken for damage: {alarms[0]}"
+            assert was_damaged or not alarms, f"a power loss was taken for damage: {alarms[0]}"
 
 
 def filled_node(machine: Machine) -> tuple[Member, Writes]:
@@ -340,7 +340,46 @@ def restore(machine: Machine) -> Iterator[object]:
         yield files and f"the command was running, with {' '.join(sorted(files))}"
 
 
-PHASES = {phase.__name__: phase for phase in (founding, journal, checkpoint, snapshot, defrag, backup, restore)}
+def replacement(machine: Machine) -> Iterator[object]:
+    """The other replacements of a drop-in's files take turns. One that had not committed is run again."""
+    node, writes = Node(machine.rig, "n1"), Writes(machine)
+    node.directory, node.program = machine.root / node.name, [*machine.rig.heartwood, "redis-server"]
+    node.directory.mkdir(mode=0o700)
+    config = machine.rig.directory / "node.conf"
+    config.write_text(f"dir {node.directory}\n")
+    node.start()
+    node.await_reply()
+    # The rebuild comes first, while the log has all entries. Each kind has a file that shows its end.
+    ends = {"rebuild": "before-rebuild", "recover": "log-before-recovery", "salvage": "before-salvage-1",
+            "load": "before-load", "import": "log"}
+    steps = itertools.cycle(["*.ready", "*.ready", "*/new/*"])
+    for number, (kind, step) in enumerate(zip(itertools.cycle(ends), steps)):
+        writes.write(node, 10)
+        node.call("SAVE")
+        node.process.stop()
+        doomed = {"rebuild": "state", "salvage": "log", "import": "[!d]*"}.get(kind, ends[kind])
+        run("rm", "-rf", *node.directory.glob(doomed), *node.directory.glob("*before-*"))
+        if kind == "load":
+            (node.directory / "dump.rdb").rename(node.directory / "LOAD")
+        run("sync", "--file-system", machine.root)
+        flags = {"recover": ["--new-cluster-id", f"power{number}"], "salvage": ["--salvage"]}.get(kind)
+        if flags:
+            machine.start("recover", config, "--yes", *flags)
+        else:
+            node.start()
+        machine.await_file(f"n1/{step}", f"n1/{ends[kind]}")
+        linger(0.005)
+        files = machine.cut(lambda: machine.has("n1/*.ready/*") + machine.has("n1/*/new/*"))
+        if flags and not machine.has("n1/*.ready") and not machine.has(f"n1/{ends[kind]}"):
+            machine.start("recover", config, "--yes", *flags).finish()
+        node.start()
+        writes.require_in(node, was_damaged=True)
+        assert machine.has(f"n1/{ends[kind]}"), f"the {kind} has not ended"
+        assert kind in ("rebuild", "salvage") or not machine.has("n1/before-[rs]*"), "the new files needed a repair"
+        yield files and f"{kind}, with {' '.join(sorted(files))}"
+
+
+PHASES = {phase.__name__: phase for phase in (founding, journal, checkpoint, snapshot, defrag, backup, restore, replacement)}
 
 
 def run_phase(machine: Machine, name: str, wanted: int) -> int:

@@ -174,7 +174,7 @@ public final class Main implements Runnable {
     HelpOptions.install(main);
     main.setExpandAtFiles(false);
     // Given a RunLast itself, picocli drops the command's writers if System.out has changed since.
-    main.setExecutionStrategy(new CommandLine.RunLast()::execute);
+    main.setExecutionStrategy(parsed -> new CommandLine.RunLast().execute(parsed));
     main.setParameterExceptionHandler(Main::onUsage);
     main.setExecutionExceptionHandler((e, command, parsed) -> onFailure(e, command.getErr()));
     return main;

@@ -9,6 +9,7 @@ import heartwood.server.directory.NodeData;
 import heartwood.server.directory.NodeFile;
 import heartwood.server.directory.StartPlan;
 import heartwood.server.directory.StartPlan.Origin;
+import heartwood.server.directory.StartPlan.Step;
 import heartwood.server.directory.UnusableDirectoryException;
 import heartwood.storage.FileFault;
 import heartwood.storage.StorageException;
@@ -55,14 +56,13 @@ public final class DataCheck {
   }
 
   private static boolean isRepairableCopy(ServerConfig config, Consumer<String> told) {
-    Origin origin = FileIdentity.originOf(NodeData.directoryOf(config), false);
     RuntimeException damage =
-        origin == Origin.LIVE_COPY ? SelfRepair.findDamage(config, true) : null;
+        SelfRepair.isLiveCopy(config) ? SelfRepair.findDamage(config, true) : null;
     if (damage == null) {
       return false;
     }
     try (SalvageSource source = new SalvageSource(config, step -> {})) {
-      if (StartPlan.of(damage, source.need(), origin, config).step() == StartPlan.Step.REFUSE) {
+      if (StartPlan.of(damage, source.need(), Origin.LIVE_COPY, config).step() == Step.REFUSE) {
         return false;
       }
     } catch (IOException e) {

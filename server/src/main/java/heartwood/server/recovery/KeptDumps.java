@@ -4,9 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
 import heartwood.storage.Directories;
+import heartwood.storage.DiskAccount;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -30,11 +30,7 @@ final class KeptDumps {
             && (isFolder || isDump(file))) {
           Path kept = folder.resolve(directory.relativize(file));
           Directories.create(kept.resolveSibling(""));
-          try {
-            Files.createLink(kept, file);
-          } catch (FileSystemException withoutLinks) {
-            Directories.sync(Files.copy(file, kept));
-          }
+          DiskAccount.linkOrCopy(file, kept, 0);
           Directories.sync(kept.resolveSibling(""));
           hasAny = true;
         }

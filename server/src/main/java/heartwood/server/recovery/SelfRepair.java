@@ -74,6 +74,11 @@ public final class SelfRepair {
     }
   }
 
+  /** Whether the files are known to be a copy of a running node. Valid until they are opened. */
+  public static boolean isLiveCopy(ServerConfig config) {
+    return FileIdentity.originOf(NodeData.directoryOf(config), false) == Origin.LIVE_COPY;
+  }
+
   /**
    * Makes the next start treat the files of a stopped node as a copy, whatever their metadata says.
    *

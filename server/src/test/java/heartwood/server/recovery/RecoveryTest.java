@@ -27,6 +27,7 @@ import heartwood.storage.lmdb.LmdbLogStore;
 import heartwood.storage.lmdb.LmdbOptions;
 import heartwood.storage.snapshot.LostState;
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -262,13 +263,17 @@ class RecoveryTest {
   }
 
   @Test
-  void aLogThatCannotFitIsRefusedBeforeThePlan() {
+  void aLogThatCannotFitIsRefusedBeforeThePlan() throws IOException {
     state(5, 1);
     log(0, 0, 1, 9);
 
-    long wholeDisk = 1L << 50;
-    var taken =
-        DiskAccount.reserveAbove(directory, directory.resolve("copy"), wholeDisk, -wholeDisk);
+    Path copy = directory.resolve("copy");
+    try (RandomAccessFile sparse = new RandomAccessFile(copy.toFile(), "rw")) {
+      sparse.setLength(directory.toFile().getTotalSpace());
+    }
+    DiskAccount.Reservation taken = DiskAccount.reserve(directory, copy, 0, 0);
+    Files.delete(copy); // The whole disk is now reserved, and not yet written.
+
     try (taken) {
       assertThatThrownBy(() -> Recovery.of(config))
           .hasMessageContainingAll("MB free", "Free space");

@@ -16,6 +16,7 @@ import heartwood.server.recovery.Restore;
 import heartwood.server.recovery.RestoredState;
 import heartwood.server.users.PasswordChange;
 import heartwood.storage.Applied;
+import heartwood.storage.DiskAccount;
 import heartwood.storage.FileFault;
 import heartwood.storage.PrivateFiles;
 import heartwood.storage.StorageException;
@@ -355,7 +356,7 @@ final class Restorer {
     try (OutputStream state = create(restore.stateFile());
         OutputStream scratch = create(restore.scratchFile());
         Progress progress = Progress.begin("reading the state", manifest.stateBytes())) {
-      long freeBytes = Files.getFileStore(restore.stateFile()).getUsableSpace();
+      long freeBytes = DiskAccount.unreservedBytes(restore.stateFile());
       if (freeBytes < manifest.stateBytes()) {
         throw Failure.failed(
             "the state needs "

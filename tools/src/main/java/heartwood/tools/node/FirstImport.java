@@ -15,6 +15,7 @@ import heartwood.server.directory.UnusableDirectoryException;
 import heartwood.server.export.DumpFiles;
 import heartwood.server.recovery.KeptSettings;
 import heartwood.server.recovery.SalvageSpace;
+import heartwood.server.recovery.SelfRepair;
 import heartwood.server.recovery.UnusedData;
 import heartwood.storage.Directories;
 import heartwood.storage.DirectoryLock;
@@ -93,6 +94,9 @@ final class FirstImport {
       }
     } catch (UnusableDirectoryException | StorageException.WrongDirectory e) {
       throw Failure.failed(String.valueOf(e.getMessage()));
+    }
+    if (SelfRepair.isLiveCopy(redis.config())) {
+      new DumpFiles(redis.dumpSettings()).onLiveCopy();
     }
     volume.requireNothingPutBack(redis.config().container().isRedisTag());
   }

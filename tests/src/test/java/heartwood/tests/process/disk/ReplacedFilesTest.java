@@ -258,6 +258,21 @@ class ReplacedFilesTest {
   }
 
   @Test
+  void aDumpThatWasExportedDuringALiveCopyDoesNotCountAsPutBack() throws Exception {
+    Path copy = root.resolve("copy");
+    try (LoneNode node = new LoneNode(directory)) {
+      node.run("SET k first", "SAVE");
+      program("cp", "-a", directory, copy);
+      node.run("SET k second", "SAVE");
+      program("cp", "-a", directory.resolve("dump.rdb"), copy);
+    }
+
+    startDropIn(copy);
+
+    assertThat(copy).isDirectoryNotContaining("glob:**.put-back");
+  }
+
+  @Test
   void aRestoredCopyRepeatsNoRevision() throws Exception {
     Path backup = root.resolve("backup");
     long revision;

@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import heartwood.server.ServerNode;
 import heartwood.server.keyspace.KeyLayout;
 import heartwood.server.keyspace.Keyspace;
+import heartwood.server.recovery.DataCheck;
 import heartwood.server.recovery.Recovery;
 import heartwood.server.types.DataTypes;
 import heartwood.storage.Applied;
@@ -257,6 +258,8 @@ class SalvageTest {
 
     assertThatThrownBy(() -> new LoneNode(remounted))
         .hasMessageEndingWith("--salvage --dir " + remounted);
+    assertThat(DataCheck.run(LoneNode.config(remounted), line -> {})).isFalse();
+    assertThat(DataCheck.run(LoneNode.config(copy), line -> {})).isTrue();
     try (LoneNode node = new LoneNode(copy)) {
       assertThat(Replied.text(node.run("GET a"))).isEqualTo("kept");
     }
