@@ -352,7 +352,7 @@ def replacement(machine: Machine) -> Iterator[object]:
     # The rebuild comes first, while the log has all entries. Each kind has a file that shows its end.
     ends = {"rebuild": "before-rebuild", "recover": "log-before-recovery", "salvage": "before-salvage-1",
             "load": "before-load", "import": "log"}
-    steps = itertools.cycle(["*.ready", "*.ready", "*/new/*"])
+    steps = itertools.cycle(["*.ready/[ls]*", "*.ready/[ls]*", "*.ready", "*/new/*"])  # In the swap, at the commit, before it.
     for number, (kind, step) in enumerate(zip(itertools.cycle(ends), steps)):
         writes.write(node, 10)
         node.call("SAVE")
