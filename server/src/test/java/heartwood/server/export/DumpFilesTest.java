@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import heartwood.server.config.Directives;
 import heartwood.server.config.DumpSettings;
 import heartwood.server.config.ServerConfig;
+import heartwood.server.directory.NodeFile;
 import heartwood.server.directory.RedisFiles;
 import heartwood.server.directory.Replacement;
 import heartwood.storage.Directories;
@@ -23,6 +24,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class DumpFilesTest {
@@ -76,6 +78,27 @@ class DumpFilesTest {
     publish(filesIn(volume), volume.resolve("dump.rdb"), "one");
 
     assertThat(filesIn(copy()).putBack()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"dump.rdb, true", "dump.rdb, false", "appendonlydir, true", "appendonlydir, false"})
+  void aLiveCopyMayHaveTheRecordOfAnotherExport(String place, boolean isRecordLate)
+      throws IOException {
+    importFrom(place);
+    publish(filesIn(volume), volume.resolve(place), "one");
+    Path early = copy();
+    publish(filesIn(volume), volume.resolve(place), "two");
+    Path torn = isRecordLate ? early : volume;
+    Directories.rename((isRecordLate ? volume : early).resolve("DUMPED"), torn.resolve("DUMPED"));
+    Path foreign = Files.writeString(torn.resolve("appendonly.aof"), "of another Redis");
+    assertThat(filesIn(torn).putBack()).contains(torn.resolve(place));
+
+    filesIn(torn).onLiveCopy();
+
+    assertThat(filesIn(torn).putBack()).containsExactly(foreign);
+    publish(filesIn(torn), torn.resolve(place), "three");
+    assertThat(loaded(torn.resolve(place + ".kept")))
+        .isEqualTo(export(isRecordLate ? "one" : "two"));
   }
 
   @Test
@@ -169,7 +192,7 @@ class DumpFilesTest {
     for (Path file : DumpFiles.filesOf(settingsOf(volume))) {
       lines.add(RedisFiles.fingerprint(volume.relativize(file), file));
     }
-    Files.write(volume.resolve(RedisFiles.IMPORTED), lines);
+    Files.write(NodeFile.IMPORTED.in(volume), lines);
     filesIn(volume).onImported(volume, true);
   }
 
