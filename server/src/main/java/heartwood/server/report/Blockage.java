@@ -32,7 +32,7 @@ public final class Blockage {
   private static final long SERIES_GAP_MILLIS = 5000;
 
   private static final String REMEDY =
-      "It cannot be killed, and a restart runs it again. Stop its client, and see 'Blocked' in docs/on-call.md.";
+      " cannot be killed, and a restart runs it again. Stop its client, and see 'Blocked' in docs/on-call.md.";
 
   private final Incidents incidents;
   private Supplier<@Nullable RunningCommand> running = () -> null;
@@ -132,7 +132,12 @@ public final class Blockage {
       String text =
           "%s is blocked since %s by %s%s. Other commands wait."
               .formatted(incidents.node(), Incidents.timeOf(beginMillis), name, origin);
-      warnings.put(Warning.NODE_BLOCKED, Severity.CRITICAL, text, REMEDY);
+      boolean mayBecomeTrial = call.command.isWrite() && !call.isFinal;
+      warnings.put(
+          Warning.NODE_BLOCKED,
+          Severity.CRITICAL,
+          text,
+          (mayBecomeTrial ? "Unless it becomes a trial, it" : "It") + REMEDY);
     }
     if (call.equals(reported) || !incidents.hasEnded(reportedMillis)) {
       return;
