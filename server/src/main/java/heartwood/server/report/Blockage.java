@@ -82,9 +82,11 @@ public final class Blockage {
   }
 
   /** The script of a client's EVAL or FCALL that is ending on the apply thread. */
-  synchronized Code codeOf(Caller client) {
+  synchronized Code codeOf(Caller client, boolean isInBackground) {
     RunningCommand call = running.get();
-    return call != null && client.equals(call.caller) ? call.code : RunningCommand.NO_CODE;
+    return call != null && client.equals(call.caller) && call.isTrial == isInBackground
+        ? call.code
+        : RunningCommand.NO_CODE;
   }
 
   /** Must be called once a second. */

@@ -126,6 +126,12 @@ public final class CallRecorder implements CallListener {
     unfinished.setRelease(trial);
   }
 
+  /** The current command has run only as this trial, whose script its reports then name. */
+  public void onFailedTrial(CallRecorder trial) {
+    onBackground();
+    unfinished.setRelease(trial.unfinished.get());
+  }
+
   /** Lets SCRIPT KILL reach the current command, until the returned action runs. */
   public Runnable listAsKillable(BooleanSupplier tryKill) {
     RunningCommand command = unfinished.getPlain();

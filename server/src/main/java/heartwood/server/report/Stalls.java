@@ -78,8 +78,8 @@ final class Stalls {
     // EXEC has this flag too, but it may consist of very many quick commands.
     if (!command.has(CommandFlag.SKIP_SLOWLOG) || command.carried() != null) {
       Code code =
-          command.has(CommandTrait.RUNS_SCRIPT) && !isInBackground
-              ? incidents.blockage().codeOf(caller)
+          command.has(CommandTrait.RUNS_SCRIPT)
+              ? incidents.blockage().codeOf(caller, isInBackground)
               : RunningCommand.NO_CODE;
       add(
           isInBackground ? Cause.BACKGROUND_COMMAND : Cause.COMMAND,

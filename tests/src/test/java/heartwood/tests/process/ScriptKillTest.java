@@ -56,9 +56,11 @@ class ScriptKillTest {
 
       assertKilled(client);
     }
+    cluster.awaitLog(leader, "long command");
     assertThat(cluster.log(leader))
-        .as("the audit log")
         .contains("verdict=killed")
+        .containsPattern("long command .* script=[0-9a-f]{40}")
+        .as("the audit log")
         .doesNotContain("FLUSHALL");
   }
 

@@ -173,10 +173,7 @@ public final class Reads {
 
   /** Answers a batch's only write, whose trial has failed or was killed. */
   public void fail(CommandBatch write, Trial trial) {
-    replies.begin(write, 0).error(trial.error());
-    replies.calls().onBackground();
-    replies.end(write, 0, write.arguments(0), trial.beginNanos());
-    replies.flush();
+    trial.fail(write, replies);
   }
 
   /** Ends the reads on other threads, before the store is closed. */

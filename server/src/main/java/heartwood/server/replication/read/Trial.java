@@ -44,7 +44,7 @@ import org.slf4j.LoggerFactory;
 public final class Trial {
   private static final Logger logger = LoggerFactory.getLogger(Trial.class);
 
-  /** A shorter trial leaves no log line. */
+  /** A shorter trial leaves no log line, unless its write will run without a cap. */
   private static final long LOGGED_MILLIS = 1000;
 
   /** How a trial has ended. */
@@ -71,6 +71,7 @@ public final class Trial {
 
   private Runnable onEnded = () -> {};
   private @Nullable ReaderSnapshot snapshot;
+  private @Nullable CallRecorder recorder;
   private Runnable watch = () -> {};
   private Runnable unlist = () -> {};
   private String lastError = "";
@@ -109,13 +110,12 @@ public final class Trial {
     return steps;
   }
 
-  /** The reply to a write that has failed, or was killed. */
-  String error() {
-    return verdict() == Verdict.KILLED ? LongScripts.KILLED : lastError;
-  }
-
-  long beginNanos() {
-    return beginNanos;
+  /** Answers a batch's only write, which has failed or was killed. Apply thread. */
+  void fail(CommandBatch write, BatchReplies replies) {
+    replies.begin(write, 0).error(verdict() == Verdict.KILLED ? LongScripts.KILLED : lastError);
+    replies.calls().onFailedTrial(requireNonNull(recorder));
+    replies.end(write, 0, write.arguments(0), beginNanos);
+    replies.flush();
   }
 
   // ---- The apply thread ----
@@ -135,6 +135,7 @@ public final class Trial {
                 + keptBytes.getAsLong()
                 + store.retainedBytes(opened.rows());
     CallRecorder calls = replies.newRecorder();
+    recorder = calls;
     calls.beginTrial(spec, client);
     unlist = calls.listAsKillable(() -> tryEnd(Verdict.KILLED));
     readers
@@ -193,7 +194,7 @@ public final class Trial {
     watch = () -> {}; // Frees the written rows.
     steps = keyspace.steps().scriptSteps();
     long millis = (System.nanoTime() - beginNanos) / 1_000_000;
-    if (millis >= LOGGED_MILLIS) {
+    if (millis >= LOGGED_MILLIS || verdict() == Verdict.STARVED) {
       logger.info(
           "trial ended verdict={} durationMs={} steps={} command=\"{}\"",
           verdict().name().toLowerCase(Locale.ROOT),
