@@ -61,7 +61,7 @@ CHECKS = {
         "hoarders": ("crowds", "idle clients fill all their shares of a heap of 512 MB, and the largest write still fits"),
         "large-replies": ("large_replies", "16 clients each ask for 120 MB from nodes of 512 MB"),
         "reconnects": ("crowds", "10,000 clients connect at once, beside Redis and with TLS"),
-        "runaway": ("runaway", "endless scripts of one user must not occupy the cluster"),
+        "runaway": ("runaway", "endless scripts must not stop other clients, and can be killed"),
         "sweep": ("sweep", "no variant of a command or of a Lua function may stall a node, or fill its heap"),
         "hot-undo": ("hot_undo", "a preview and a rewind beside a hot key must not delay other clients"),
         "cleanup": ("cleanup", "a small node erases a million keys; large trims and a destroyed group delay no other client"),

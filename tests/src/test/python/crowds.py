@@ -14,11 +14,12 @@ from typing import Optional
 
 from rig import BOUND_SECONDS, HOST, Failed, Rig, Skipped, require
 from rig.cluster import start_cluster
-from rig.servers import Server, encode, start_server
+from rig.servers import Server, encode, has_reply, start_server
 
 MEGABYTE = 1 << 20
 RETRY_SECONDS = 5
 SPARE_FILES = 1000
+LARGEST_WRITE = "for i=1,115 do redis.call('SET', ARGV[1]..i, string.rep('x', 1e6)) end"
 
 
 def allow_files(count: int) -> None:
@@ -177,13 +178,14 @@ def hoarders(rig: Rig) -> None:
     rig.parse()
     names = (f"{number}:{'x' * 10_000}" for number in itertools.count())
     short = itertools.count()
+    hoard(rig, "no-hoarders", {}, has_large_trial=True)
     hoard(rig, "long-names", {
         "subscriptions": lambda: encode(["SUBSCRIBE", *itertools.islice(names, 400)]),
         "watched keys": lambda: encode(["WATCH", *itertools.islice(names, 90)]),
         "blocked requests": lambda: encode(["BLPOP", *itertools.islice(names, 22), 0]),
         "prefixes": lambda: encode(["CLIENT", "TRACKING", "ON", "BCAST",
                                     *(word for name in itertools.islice(names, 90) for word in ("PREFIX", name))]),
-    })
+    }, has_large_trial=True)
     hoard(rig, "short-keys", {
         "waits for short keys": lambda: encode(["BLPOP", *itertools.islice(short, 20_000), 0]),
         "short commands": lambda: b"MULTI\r\n" + b"SET k v\r\n" * 50_000,
@@ -194,7 +196,7 @@ def hoarders(rig: Rig) -> None:
     })
 
 
-def hoard(rig: Rig, name: str, requests: dict[str, Callable[[], bytes]]) -> None:
+def hoard(rig: Rig, name: str, requests: dict[str, Callable[[], bytes]], has_large_trial: bool = False) -> None:
     """Fills a new node with each kind of request in turn, and then sends the largest writes."""
     node = start_server(rig, name, "--cluster-allow-cross-slot", "yes",
                         program=["env", "HEARTWOOD_OPTS=-Xmx512m", *rig.heartwood, "server"])
@@ -202,7 +204,9 @@ def hoard(rig: Rig, name: str, requests: dict[str, Callable[[], bytes]]) -> None
     for what, request in requests.items():
         for count in range(200):
             client, = node.sockets(1)
+            blocked = node.info("blocked_clients")
             client.sendall(request())
+            rig.until("a reply or a wait", lambda: has_reply(client) or node.info("blocked_clients") > blocked)
             client.settimeout(0.2)  # A blocked client gets no reply.
             reply = b""
             with contextlib.suppress(TimeoutError):
@@ -214,6 +218,27 @@ def hoard(rig: Rig, name: str, requests: dict[str, Callable[[], bytes]]) -> None
         else:
             raise Failed(f"the node has no limit for {what}")
     for number in range(6):
-        node.call("EVAL", "for i=1,115 do redis.call('SET', ARGV[1]..i, string.rep('x', 1e6)) end", 0, number)
+        node.call("EVAL", LARGEST_WRITE, 0, number)
     print("six scripts have each written 115 MB beside them")
+    assert write_beside_trial(node, 0), "a script that holds no memory had no trial beside the write"
+    if has_large_trial:
+        # Beside hoarders, the trial lacks memory. So its script is logged without a cap.
+        assert write_beside_trial(node, 100) or requests, "a trial gave way on an empty heap"
     node.process.kill()
+
+
+def write_beside_trial(node: Server, megabytes: int) -> bool:
+    """Sends the largest write while an endless script holds so much. Returns whether that script could be killed afterwards."""
+    node.rig.until("the end of earlier trials", lambda: not node.has_trial())
+    caller = node.send("EVAL", f"local held = {{}} for i=1,{megabytes * 10} do held[i] = string.rep('x', 1e5) end "
+                               "while redis.call('RPOP', 'empty') ~= nil do end return #held", 0)
+    node.rig.until("a trial", lambda: node.has_trial() or has_reply(caller))
+    with node.client().pipeline() as transaction:
+        transaction.watch("any")  # With WATCH, the write does not wait for a trial of its own.
+        transaction.multi()
+        transaction.eval(LARGEST_WRITE, 0, f"beside{megabytes}:")
+        transaction.execute()
+    is_killed = node.accepts("SCRIPT", "KILL")
+    assert (b"Script killed" if is_killed else b"used up its budget") in (reply := caller.recv(1000)), reply
+    print(f"an endless script with {megabytes} MB", "was killed after such a write" if is_killed else "ran to its limit")
+    return is_killed

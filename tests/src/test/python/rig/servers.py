@@ -4,6 +4,7 @@ from __future__ import annotations
 import contextlib
 import csv
 import os
+import select
 import socket
 from collections.abc import Callable, Sequence
 from pathlib import Path
@@ -19,6 +20,10 @@ from rig import BOUND_SECONDS, HOST, ROOT, Process, Rig, run
 def encode(words: Sequence[object]) -> bytes:
     """A command in RESP, for a plain socket. Its words must be ASCII."""
     return (f"*{len(words)}\r\n" + "".join(f"${len(str(word))}\r\n{word}\r\n" for word in words)).encode()
+
+
+def has_reply(client: socket.socket) -> bool:
+    return bool(select.select([client], [], [], 0)[0])
 
 
 def attempt(call: Callable[[], object]) -> object:
@@ -70,6 +75,16 @@ class Server:
 
     def sockets(self, count: int) -> list[socket.socket]:
         return [self.connections.enter_context(socket.create_connection((self.host, self.port), BOUND_SECONDS)) for _ in range(count)]
+
+    def send(self, *command: object) -> socket.socket:
+        """Uses a new connection, and does not wait for the reply."""
+        client, = self.sockets(1)
+        client.sendall(encode(command))
+        return client
+
+    def has_trial(self) -> bool:
+        """Whether this node warns of a script on trial, which it does after a second."""
+        return "warning_ScriptOnTrial" in self.call("INFO", "server")
 
     def benchmark(self, flags: str, *more: object) -> dict[str, float]:
         """Runs redis-benchmark with values of 100 bytes. Returns its columns, such as rps and p99_latency_ms."""

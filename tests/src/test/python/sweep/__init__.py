@@ -1,7 +1,7 @@
 """Looks for requests that stop a node, among variants of every command and every function of Lua's libraries.
 
-The variants have many arguments, long ones, awkward numbers and patterns, or large keys. They run at two sizes that
-differ by ten, as a permitted user and as refused ones. The modules scripts, stalls and memory describe their methods.
+The variants have many arguments, long ones, awkward numbers and patterns, or large keys. They run as a permitted user
+and as refused ones. The modules scripts, stalls and memory describe their methods.
 All times are CPU time of the node, without its JIT compiler.
 """
 import fnmatch
@@ -21,7 +21,7 @@ def sweep(rig: Rig) -> None:
     rig.option("--parts", PARTS, "what to run", choices=PARTS)
     rig.option("--only", ["*"], "commands and functions, as in 'z*', 'client|list', 'string.*' or 'operators'")
     rig.option("--skip", [], "the same, to leave out")
-    rig.option("--endless", 3, "how many of the slowest scripts run to their end")
+    rig.option("--slowest", 10, "how many of the slowest loops run again as new scripts")
     rig.option("--rows", 15, "of each table")
     options = rig.parse()
     require_linux()
@@ -36,7 +36,7 @@ def sweep(rig: Rig) -> None:
     for part in options.parts:
         report = Report(part, target, options.rows)
         if part == "scripts":
-            sweep_scripts(target, cases, report, is_wanted, options.endless)
+            sweep_scripts(target, cases, report, is_wanted, options.slowest)
         elif cases:
             (sweep_stalls if part == "stalls" else sweep_memory)(target, cases, report)
         measured += report.cases
