@@ -22,7 +22,7 @@ from typing import Any, NamedTuple
 import redis
 
 from rig import BOUND_SECONDS, HOST, Process, Rig, network, peer, require, require_linux, run
-from rig.builds import LAST_RELEASE, launcher_of
+from rig.builds import LAST_RELEASE, RELEASE_0_6, launcher_of
 from rig.servers import Node, retry
 
 PASSWORD = "a+password"
@@ -556,8 +556,9 @@ def run_parts(rig: Rig, case: str, checks: Mapping[str, Callable[[Rig, Host], ob
     if not network.is_isolated():
         if not options.packages:
             run(*rig.heartwood, "dist", "--only", "image", "--out", rig.directory, is_shown=True)
-        if {"upgrade", "speed"} & set(options.parts):
-            launcher_of(LAST_RELEASE)  # Its build may need the network.
+        for part, release in ("upgrade", LAST_RELEASE), ("speed", RELEASE_0_6):
+            if part in options.parts:
+                launcher_of(release)  # Its build may need the network.
         network.run_isolated(rig, case, options.packages or rig.directory, *["--targets"] * options.targets,
                              "--step", options.step, "--parts", *options.parts)
         return

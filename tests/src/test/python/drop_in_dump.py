@@ -16,12 +16,11 @@ from typing import Any
 
 from drop_in import Form, Host, new_volume, run_parts, value_of, write_keys
 from rig import Process, Rig, peer, run
-from rig.builds import launcher_of
+from rig.builds import RELEASE_0_6, launcher_of
 from rig.servers import Node, attempt
 
 PUT_BACK = "rename it to"
 DOCKER_STOP_SECONDS = 10
-SLOW_RELEASE = "cd3cf22c"  # 0.6.0, which imports slowly and has no record of its dumps.
 
 
 class Service:
@@ -211,7 +210,7 @@ def check_speed(rig: Rig, host: Host) -> None:
     service = Service(rig, host, "released", "")
     service.fill(300_000)
     # As in the image of 0.6.0, which has no archive of Heartwood's classes.
-    with service.in_redis("env", "HEARTWOOD_START_ARCHIVE=no", "HEARTWOOD_MEMORY=512m", *launcher_of(SLOW_RELEASE), "redis-server") as client:
+    with service.in_redis("env", "HEARTWOOD_START_ARCHIVE=no", "HEARTWOOD_MEMORY=512m", *launcher_of(RELEASE_0_6), "redis-server") as client:
         released = cpu_seconds(service.redis.process)
         client.save()
     print(f"0.6.0: {released:.1f} s of CPU time; this build takes {cpu / released:.0%} of that")

@@ -9,14 +9,13 @@ import time
 import redis
 
 from rig import Rig, require_linux, run
-from rig.builds import launcher_of
+from rig.builds import RELEASE_0_6, launcher_of
 from rig.cluster import three_members
 from rig.servers import Node
 
 MB = 1 << 20
 LIVE_BYTES = 10 * MB
 BATCH_BYTES = 50_000
-UNFITTED_RELEASE = "cd3cf22c"  # 0.6.0, the last one whose history fills a disk.
 
 
 def small_disk(rig: Rig) -> None:
@@ -60,7 +59,7 @@ def cluster(rig: Rig, options: argparse.Namespace) -> None:
 
 def upgrade(rig: Rig, options: argparse.Namespace) -> None:
     node = mounted(Node(rig, "upgrade"), options)
-    node.start(program=[*launcher_of(UNFITTED_RELEASE), "server"])
+    node.start(program=[*launcher_of(RELEASE_0_6), "server"])
     node.await_reply()
     fill(node, options, LIVE_BYTES)
     node.process.stop()

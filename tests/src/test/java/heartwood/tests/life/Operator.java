@@ -114,7 +114,7 @@ final class Operator {
     if (harms.contains(Harm.COPIED_LIVE)) {
       all.add(new Advice(SOLVES, "running node, run: heartwood (.*?) \\.", m -> tool(m.group(1))));
     }
-    if (!volume.sh("ls -d " + OLD_FILES + " 2>/dev/null; true").isEmpty()) {
+    if (hasOldFiles()) {
       all.add(new Advice(SOLVES, "Free (disk )?space", m -> remove(OLD_FILES)));
     }
     Collections.addAll(
@@ -135,6 +135,10 @@ final class Operator {
         new Advice(HELPS, "(/\\S+) has changed since the import", m -> loadOfRedis(m.group(1))),
         new Advice(HELPS, "move Redis' files away", m -> removeDumps("dump.rdb appendonly*")));
     return all;
+  }
+
+  private boolean hasOldFiles() {
+    return !volume.sh("ls -d " + OLD_FILES + " 2>/dev/null; true").isEmpty();
   }
 
   private String last(String subcommand) {
@@ -352,8 +356,12 @@ final class Operator {
   }
 
   private void heedWarnings() {
-    if (volume.isOnSmallDisk) { // The log has said when each of them may go.
+    if (volume.isOnSmallDisk && hasOldFiles()) { // The log has said when each of them may go.
       remove(OLD_FILES);
+      Map<String, String> saves = info("persistence");
+      if (saves.containsValue("err") || "1".equals(saves.get("rdb_bgsave_in_progress"))) {
+        Oracle.run(requireNonNull(client), "SAVE"); // As DumpFailed advises once they are gone.
+      }
     }
     Map<String, String> warnings = info("server");
     warnings.keySet().removeIf(name -> !name.matches("warning_(?!" + HARMLESS_WARNINGS + ").*"));
