@@ -278,7 +278,11 @@ final class Life implements AutoCloseable {
       boolean isMarkLate = random.nextBoolean(); // Then the copy knows that it lacks writes.
       List<String> late =
           files.stream()
-              .filter(file -> isMarkLate ? file.contains("SYNCED") : random.nextBoolean())
+              .filter(
+                  file ->
+                      isMarkLate && file.contains("/")
+                          ? file.contains("SYNCED")
+                          : random.nextBoolean())
               .toList();
       files.removeAll(late);
       String script = "cp -aL --parents -t " + folder + " %s; true"; // A file may be gone.
@@ -287,6 +291,9 @@ final class Life implements AutoCloseable {
       for (int i = 0; i < 4; i++) {
         oracle.write(client, random, false);
         moments.add(oracle.keys);
+      }
+      if (random.nextBoolean()) { // As a save point would.
+        Oracle.run(client, "SAVE");
       }
       Await.until(
           "a sync mark", () -> !isMarkLate || !volume.sh("cksum log/SYNCED-*").equals(mark));
@@ -321,8 +328,8 @@ final class Life implements AutoCloseable {
     operator.harms.addAll(source.harms);
     operator.harms.addAll(source.isLive ? Set.of(Harm.COPIED_LIVE) : Set.of());
     operator.harms.addAll(way == 2 ? Set.of(Harm.PUT_OVER_OTHERS) : Set.of());
-    operator.mayHaveStrayDump = true;
     boolean mustBeRecognized = way == 0 && source.isLive;
+    operator.mayHaveStrayDump = !mustBeRecognized || volume.sh("ls").contains(".put-back");
     if (service.settings.containsKey("cluster-version-max")
         || (!mustBeRecognized && random.nextBoolean())) {
       oracle.highestRevision = 0;

@@ -1,6 +1,5 @@
 package heartwood.tests.life;
 
-import java.nio.file.Path;
 import static heartwood.tests.life.Operator.Effect.HELPS;
 import static heartwood.tests.life.Operator.Effect.REPLACES;
 import static heartwood.tests.life.Operator.Effect.SOLVES;
@@ -19,6 +18,7 @@ import heartwood.testsupport.Unchecked;
 import heartwood.tools.console.Failure;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -266,6 +266,9 @@ final class Operator {
       usersAdvice += output;
       oracle.excuse(output + volume.sh("cat $(ls -t */REPORT.txt | head -1) </dev/null"));
     }
+    if (output.contains("run: rm -r ")) {
+      volume.sh(first("run: (rm -r .*)", output).group(1));
+    }
     if (output.contains("--rescue-password SECRET")) {
       lose(() -> service.settings.put("rescue-password", "SECRET"));
     }
@@ -373,7 +376,9 @@ final class Operator {
     assertThat(warnings).as("warnings without a cause").isEmpty();
     if (notLoaded == null) {
       assertThat(keysOfRedis).as("Redis' writes are ignored without a warning").isNull();
-      mayHaveStrayDump &= volume.sh("ls").contains(".put-back"); // Its warning may come later.
+      boolean isPutBack = volume.sh("ls").contains(".put-back"); // Its warning comes later.
+      assertThat(isPutBack && !mayHaveStrayDump).as("its own dump counts as put back").isFalse();
+      mayHaveStrayDump = isPutBack;
     } else if (keysOfRedis != null && random.nextInt(4) > 0) {
       loadOfRedis(first("/\\S+\\w", notLoaded).group());
       mayHaveStrayDump = true;

@@ -21,6 +21,7 @@ import heartwood.server.net.socket.LoopbackPorts;
 import heartwood.storage.Directories;
 import heartwood.storage.DirectoryLock;
 import heartwood.testsupport.Await;
+import heartwood.testsupport.ProcessRun;
 import heartwood.testsupport.SingleNode;
 import heartwood.testsupport.TestLog;
 import heartwood.testsupport.Unchecked;
@@ -303,6 +304,24 @@ class FirstImportTest {
 
     assertThat(run("INFO server", "SAVE").get(0)).doesNotContain("DumpNotLoaded");
     assertThat(directory).isDirectoryNotContaining("glob:**/dump.rdb.*");
+  }
+
+  @Test
+  void aLiveCopyWithAnEarlierExportIsNotPutBack(@TempDir Path copy) throws Exception {
+    try (ServerNode node =
+            ServerNode.start(prepare().with(Directives.BIND, List.of("127.0.0.1")), null);
+        RedisClient client = clientOf(node)) {
+      client.call("SAVE");
+      Files.copy(directory.resolve("dump.rdb"), copy.resolve("early"), COPY_ATTRIBUTES);
+      client.call("SET", "k", "later");
+      client.call("SAVE");
+      new NodeControl(node).halt();
+    }
+    ProcessRun.of("cp", "-Rp", directory + "/.", copy.toString()).requireSuccess();
+    Directories.rename(copy.resolve("early"), copy.resolve("dump.rdb"));
+
+    assertThat(new FirstImportTest(copy).run("GET k")).containsExactly("later");
+    assertThat(copy).isDirectoryNotContaining("glob:**.put-back");
   }
 
   @Test
