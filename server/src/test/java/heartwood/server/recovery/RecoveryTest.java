@@ -22,10 +22,12 @@ import heartwood.server.directory.UnusableDirectoryException;
 import heartwood.server.version.ClusterVersion;
 import heartwood.storage.Applied;
 import heartwood.storage.Directories;
+import heartwood.storage.DiskAccount;
 import heartwood.storage.lmdb.LmdbLogStore;
 import heartwood.storage.lmdb.LmdbOptions;
 import heartwood.storage.snapshot.LostState;
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -256,6 +258,26 @@ class RecoveryTest {
     assertThatThrownBy(() -> recovery.carryOut("new"))
         .isInstanceOf(UnusableDirectoryException.class)
         .hasMessageContaining("its log ends with entry 10 (expected: 9)");
+
+    assertThat(names()).containsExactly("log", "state");
+  }
+
+  @Test
+  void aLogThatCannotFitIsRefusedBeforeThePlan() throws IOException {
+    state(5, 1);
+    log(0, 0, 1, 9);
+
+    Path copy = directory.resolve("copy");
+    try (RandomAccessFile sparse = new RandomAccessFile(copy.toFile(), "rw")) {
+      sparse.setLength(directory.toFile().getTotalSpace());
+    }
+    DiskAccount.Reservation taken = DiskAccount.reserve(directory, copy, 0, 0);
+    Files.delete(copy); // The whole disk is now reserved, and not yet written.
+
+    try (taken) {
+      assertThatThrownBy(() -> Recovery.of(config))
+          .hasMessageContainingAll("MB free", "Free space");
+    }
 
     assertThat(names()).containsExactly("log", "state");
   }
