@@ -60,6 +60,19 @@ public record DiskSample(
   }
 
   /**
+   * The state reuses no pages during an export, and its file never shrinks. So an export that
+   * nobody has asked for ends before that growth takes the space of all later ones.
+   *
+   * @param start the sample at the start of the export
+   * @param neededBytes what later exports need beside the files of that time
+   */
+  public long keptByPeriodicExport(long bytes, DiskSample start, long neededBytes) {
+    long laterBytes = reserveBytes() + Math.min(neededBytes, marginBytes) + neededBytes - bytes;
+    return Math.max(
+        keptByExport(bytes), stateBytes > start.stateBytes ? laterBytes + unwrittenBytes : 0);
+  }
+
+  /**
    * No client writes during a stop, so only the space after its export counts. That is about as
    * before, unless the file has grown by more than an eighth of the margin.
    *

@@ -14,6 +14,7 @@ import heartwood.server.command.Moment;
 import heartwood.server.command.script.ScriptThread;
 import heartwood.server.config.DumpSettings;
 import heartwood.server.config.LiveConfig;
+import heartwood.server.directory.DiskSample;
 import heartwood.server.local.Exports;
 import heartwood.server.replication.apply.ReplicatedKeyspace;
 import heartwood.server.report.StandingWarnings;
@@ -439,11 +440,16 @@ public final class DropInDumps implements Exports, AutoCloseable {
 
   private Staging staging(Job job, Request request, DumpFiles files, Path place)
       throws IOException {
-    long replacedBytes = job.cause == Cause.STOP ? files.replacedBytes(place) : 0;
-    LongUnaryOperator keptBytes =
-        job.cause == Cause.STOP
-            ? bytes -> exports.disk.sample().keptByLastExport(bytes, replacedBytes)
-            : exports.parts.keptBytes();
+    LongUnaryOperator keptBytes = exports.parts.keptBytes();
+    if (job.cause == Cause.STOP) {
+      long replacedBytes = files.replacedBytes(place);
+      keptBytes = bytes -> exports.disk.sample().keptByLastExport(bytes, replacedBytes);
+    } else if (job.cause == Cause.SAVE_POINT) {
+      DiskSample start = exports.disk.sample();
+      long liveBytes = exports.parts.files().dataBytes() - state.diskLimiter().share().bytes();
+      long neededBytes = files.neededBytes(Math.max(0, liveBytes) + start.unwrittenBytes());
+      keptBytes = bytes -> exports.disk.sample().keptByPeriodicExport(bytes, start, neededBytes);
+    }
     return new Staging(
         exports.parts.with(() -> job.isCancelled, keptBytes), request, progress -> {});
   }

@@ -355,9 +355,27 @@ public final class DumpFiles {
     return redis.appendOnlyFolder().resolve(redis.singleAppendOnlyFile().getFileName() + BASE);
   }
 
+  private Path fileOf(Path place) {
+    return place.equals(folder) ? base : place;
+  }
+
+  /**
+   * The space for one draft, and for the configured files that do not exist yet.
+   *
+   * @param liveBytes an upper bound for one export
+   */
+  long neededBytes(long liveBytes) {
+    long dump = settings.rdbFile().toFile().length();
+    long log = fileOf(appendOnlyPlace()).toFile().length();
+    long each = dump + log == 0 ? liveBytes : Math.min(liveBytes, Math.max(dump, log));
+    return each
+        + (settings.hasSavePoints() ? Math.max(0, each - dump) : 0)
+        + (settings.isAppendOnly() ? Math.max(0, each - log) : 0);
+  }
+
   /** What the disk gets back when an export replaces the file in a place. */
   long replacedBytes(Path place) throws IOException {
-    Path file = place.equals(folder) ? base : place;
+    Path file = fileOf(place);
     boolean isFreed =
         record.kindOf(file) == Kind.OWN && Files.getAttribute(file, "unix:nlink").equals(1);
     return isFreed ? Files.size(file) : 0;
@@ -366,7 +384,7 @@ public final class DumpFiles {
   /** Moves an export to a place. */
   void publish(Path export, Path place) throws IOException {
     record.prune(); // Each failed attempt has left a line.
-    Path file = place.equals(folder) ? base : place;
+    Path file = fileOf(place);
     Path draft = file.resolveSibling(DRAFT);
     try {
       Files.move(export, draft, REPLACE_EXISTING);

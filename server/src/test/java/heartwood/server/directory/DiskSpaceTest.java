@@ -103,6 +103,15 @@ class DiskSpaceTest {
     assertThat(sample.keptByLastExport(300, 295)).isEqualTo(80);
   }
 
+  @Test
+  void aPeriodicExportDoesNotLetTheStateGrowIntoTheSpaceOfLaterOnes() {
+    DiskSample start = new DiskSample(MARK, 80, 4000, PLENTY, 4096, 0, 0, Dumps.NONE);
+    DiskSample grown = new DiskSample(MARK, 80, 3000, PLENTY, 4996, 0, 0, Dumps.NONE);
+
+    assertThat(start.keptByPeriodicExport(100, start, 3000)).isEqualTo(start.keptByExport(100));
+    assertThat(grown.keptByPeriodicExport(100, start, 3000)).isEqualTo(MARK / 2 + 80 + 2900);
+  }
+
   /** At its end every node of a cluster would stop, at about the same time. */
   @Test
   void nearlyFullMapIsReportedEarly() {

@@ -1,11 +1,10 @@
 package heartwood.tests.life;
 
-import java.util.LinkedHashSet;
 import ch.qos.logback.classic.Logger;
 import heartwood.testsupport.ScratchDirectory;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
@@ -115,7 +114,8 @@ public final class Lives {
   private boolean canBeginMissingPair(Step first, List<Step> plan) {
     return first.isPossibleAfter(plan)
         && missing.stream()
-            .anyMatch(pair -> pair.get(0) == first && pair.get(1).isPossibleAfter(first.after(plan)));
+            .anyMatch(
+                pair -> pair.get(0) == first && pair.get(1).isPossibleAfter(first.after(plan)));
   }
 
   private static List<Step> prefer(List<Step> choices, List<Predicate<Step>> wishes) {
@@ -133,7 +133,7 @@ public final class Lives {
       life.live(plan);
       System.out.println("passed: seed " + seed);
       return true;
-    } catch (RuntimeException | AssertionError e) {
+    } catch (RuntimeException | Error e) {
       List<String> events = List.copyOf(diary);
       long stepCount = events.stream().filter(event -> event.startsWith("step ")).count();
       List<String> lines = events.stream().flatMap(String::lines).toList();
