@@ -19,6 +19,7 @@ import heartwood.server.recovery.SelfRepair;
 import heartwood.server.recovery.UnusedData;
 import heartwood.storage.Directories;
 import heartwood.storage.DirectoryLock;
+import heartwood.storage.DiskAccount;
 import heartwood.storage.DiskFault;
 import heartwood.storage.FileFault;
 import heartwood.storage.StorageException;
@@ -121,7 +122,7 @@ final class FirstImport {
         reason =
             "its data does not fit into the %d MB that are free. %s"
                 .formatted(
-                    DiskFault.freeBytes(directory) >> 20, SalvageSpace.advice(redis.config()));
+                    DiskAccount.freeBytes(directory) >> 20, SalvageSpace.advice(redis.config()));
       }
       throw Failure.failed("cannot load %s: %s".formatted(source, reason));
     }
