@@ -273,7 +273,7 @@ public final class Replacement implements AutoCloseable {
         Path target = linkedFolder(directory, directory.resolve(name));
         if (target != null) {
           logger.warn(
-              "link replaced by a folder, delete its old files when they are not needed link={} old={}",
+              "link replaced by a folder, delete its old files when they are not needed, and the link to them in before-load or log-before-recovery link={} old={}",
               directory.resolve(name),
               target);
         }

@@ -280,7 +280,7 @@ final class Life implements AutoCloseable {
           files.stream()
               .filter(
                   file ->
-                      isMarkLate && file.contains("/")
+                      (isMarkLate && file.contains("/"))
                           ? file.contains("SYNCED")
                           : random.nextBoolean())
               .toList();

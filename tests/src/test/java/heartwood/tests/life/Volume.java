@@ -95,11 +95,11 @@ final class Volume implements AutoCloseable {
     }
   }
 
-  /** Deletes the old files behind links that have become folders. */
+  /** Deletes the old files behind links that have become folders, and the kept links to them. */
   void deleteUnlinked(Predicate<Path> wasAnnounced) {
     for (Path link : List.copyOf(links.keySet())) {
       if (wasAnnounced.test(link) && !Files.isSymbolicLink(link)) {
-        sh("rm -r " + links.remove(link));
+        sh("rm -r %1$s && find . -lname %1$s -delete".formatted(links.remove(link)));
       }
     }
   }
