@@ -1,6 +1,5 @@
 package heartwood.tests.life;
 
-import java.nio.file.Path;
 import static heartwood.tests.life.Operator.Effect.HELPS;
 import static heartwood.tests.life.Operator.Effect.REPLACES;
 import static heartwood.tests.life.Operator.Effect.SOLVES;
@@ -19,6 +18,7 @@ import heartwood.testsupport.Unchecked;
 import heartwood.tools.console.Failure;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -114,7 +114,7 @@ final class Operator {
     if (harms.contains(Harm.COPIED_LIVE)) {
       all.add(new Advice(SOLVES, "running node, run: heartwood (.*?) \\.", m -> tool(m.group(1))));
     }
-    if (!volume.sh("ls -d " + OLD_FILES + " 2>/dev/null; true").isEmpty()) {
+    if (hasOldFiles()) {
       all.add(new Advice(SOLVES, "Free (disk )?space", m -> remove(OLD_FILES)));
     }
     Collections.addAll(
@@ -135,6 +135,10 @@ final class Operator {
         new Advice(HELPS, "(/\\S+) has changed since the import", m -> loadOfRedis(m.group(1))),
         new Advice(HELPS, "move Redis' files away", m -> removeDumps("dump.rdb appendonly*")));
     return all;
+  }
+
+  private boolean hasOldFiles() {
+    return !volume.sh("ls -d " + OLD_FILES + " 2>/dev/null; true").isEmpty();
   }
 
   private String last(String subcommand) {
@@ -262,6 +266,9 @@ final class Operator {
       usersAdvice += output;
       oracle.excuse(output + volume.sh("cat $(ls -t */REPORT.txt | head -1) </dev/null"));
     }
+    if (output.contains("run: rm -r ")) {
+      volume.sh(first("run: (rm -r .*)", output).group(1));
+    }
     if (output.contains("--rescue-password SECRET")) {
       lose(() -> service.settings.put("rescue-password", "SECRET"));
     }
@@ -352,8 +359,12 @@ final class Operator {
   }
 
   private void heedWarnings() {
-    if (volume.isOnSmallDisk) { // The log has said when each of them may go.
+    if (volume.isOnSmallDisk && hasOldFiles()) { // The log has said when each of them may go.
       remove(OLD_FILES);
+      Map<String, String> saves = info("persistence");
+      if (saves.containsValue("err") || "1".equals(saves.get("rdb_bgsave_in_progress"))) {
+        Oracle.run(requireNonNull(client), "SAVE"); // As DumpFailed advises once they are gone.
+      }
     }
     Map<String, String> warnings = info("server");
     warnings.keySet().removeIf(name -> !name.matches("warning_(?!" + HARMLESS_WARNINGS + ").*"));
@@ -365,7 +376,9 @@ final class Operator {
     assertThat(warnings).as("warnings without a cause").isEmpty();
     if (notLoaded == null) {
       assertThat(keysOfRedis).as("Redis' writes are ignored without a warning").isNull();
-      mayHaveStrayDump &= volume.sh("ls").contains(".put-back"); // Its warning may come later.
+      boolean isPutBack = volume.sh("ls").contains(".put-back"); // Its warning comes later.
+      assertThat(isPutBack && !mayHaveStrayDump).as("its own dump counts as put back").isFalse();
+      mayHaveStrayDump = isPutBack;
     } else if (keysOfRedis != null && random.nextInt(4) > 0) {
       loadOfRedis(first("/\\S+\\w", notLoaded).group());
       mayHaveStrayDump = true;
