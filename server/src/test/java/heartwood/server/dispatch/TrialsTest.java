@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * A long script is tried beside other clients. Here its first cap has 65,536 steps, and the low one
+ * A long script is tried beside other clients. Here its first cap has 32,768 steps, and the low one
  * 2,048.
  */
 class TrialsTest {
@@ -163,7 +163,7 @@ class TrialsTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"1,20000,0", "4,20000,1", "900,100,1", "1000,100,0", "2000,100,0", "4000,100,1"})
+  @CsvSource({"1,20000,0", "4,20000,1", "900,50,1", "1000,50,0", "2000,50,0", "4000,50,1"})
   void scriptsOfATransactionShareACapThatGrowsUpToACeiling(int count, int rounds, int trialCount) {
     client.send("MULTI");
     for (int i = 0; i < count; i++) {

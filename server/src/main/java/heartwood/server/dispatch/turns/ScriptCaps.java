@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
  * theirs. Confined to the raft loop.
  */
 final class ScriptCaps {
-  /** About 34 million steps by default. */
-  private static final int FIRST_CAP = StepBudget.BUDGET_CAP + 1;
+  /** About 17 million steps by default. Calls of commands take up to half a second for them. */
+  private static final int FIRST_CAP = StepBudget.BUDGET_CAP;
 
   /** About a million steps by default. */
   private static final int SUSPECT_CAP = 1;
