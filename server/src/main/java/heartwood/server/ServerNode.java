@@ -537,7 +537,11 @@ public final class ServerNode implements AutoCloseable {
   }
 
   private void stopParts() {
-    core.observer.incidents().onStop();
+    try {
+      core.observer.incidents().onStop();
+    } catch (RuntimeException e) { // It may be what has failed. The threads must end anyway.
+      logger.warn("last incidents cannot be reported node={}", core.self.id(), e);
+    }
     core.stopTicks();
     timers.forEach(timer -> timer.cancel(false));
     password.close();

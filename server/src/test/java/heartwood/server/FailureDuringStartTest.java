@@ -3,6 +3,7 @@ package heartwood.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.server.config.ConfigReader;
+import heartwood.storage.DirectoryLock;
 import heartwood.testsupport.TestLog;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -28,6 +29,8 @@ class FailureDuringStartTest {
 
     assertThat(node.hasFailed()).isTrue();
     assertThat(node.port()).as("the start was not cut short").isPositive();
+    DirectoryLock.acquire(directory.resolve("data/log"))
+        .close(); // The stop was not cut short either.
   }
 
   /** A single node ticks before it opens its ports, to raise the cluster version. */

@@ -9,6 +9,7 @@ import heartwood.server.command.Caller;
 import heartwood.server.command.CommandSpec;
 import heartwood.server.command.acl.Users;
 import heartwood.server.command.script.FunctionStats;
+import heartwood.server.command.spec.CommandTrait;
 import heartwood.server.dispatch.client.DispatchedClient;
 import heartwood.server.dispatch.client.Outcome;
 import heartwood.server.keyspace.script.FunctionLibraries;
@@ -31,7 +32,7 @@ record FunctionStatsPath(
 
   /** Returns null if the command takes its usual route. */
   @Nullable Outcome take(DispatchedClient client, CommandSpec spec, Request request) {
-    if (!spec.name().equals("function|stats") || client.isForwarded()) {
+    if (!spec.has(CommandTrait.SHOWS_FUNCTION) || client.isForwarded()) {
       return null;
     }
     if (client.awaitsReplies()) {

@@ -1,5 +1,6 @@
 package heartwood.server.report;
 
+import heartwood.server.command.spec.CommandTrait;
 import heartwood.server.report.LongScript.State;
 import heartwood.server.report.NodeReport.Warning.Severity;
 import java.util.ArrayList;
@@ -122,7 +123,7 @@ public final class LongScripts {
   }
 
   private static boolean loadsLibrary(RunningCommand run) {
-    return run.command.isWrite() && run.command.name().startsWith("function|");
+    return run.command.has(CommandTrait.LOADS_LIBRARY);
   }
 
   private String idOf(RunningCommand command) {

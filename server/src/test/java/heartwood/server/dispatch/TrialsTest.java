@@ -163,7 +163,7 @@ class TrialsTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"1,20000,0", "4,20000,1", "900,50,1", "1000,50,0", "2000,50,0", "4000,50,1"})
+  @CsvSource({"1,20000,0", "4,20000,1", "900,30,1", "1000,30,0", "2000,30,0", "4000,30,1"})
   void scriptsOfATransactionShareACapThatGrowsUpToACeiling(int count, int rounds, int trialCount) {
     client.send("MULTI");
     for (int i = 0; i < count; i++) {

@@ -89,9 +89,7 @@ final class ScriptCaps {
   }
 
   private static boolean runsLua(CommandSpec spec) {
-    return spec.has(CommandTrait.RUNS_SCRIPT)
-        || spec.name().equals("function|load")
-        || spec.name().equals("function|restore");
+    return spec.has(CommandTrait.RUNS_SCRIPT) || spec.has(CommandTrait.LOADS_LIBRARY);
   }
 
   /** The scripts of one write. */

@@ -70,6 +70,10 @@ public enum CommandTrait {
   /** A blocking pop that may take more than one element. */
   TAKES_SEVERAL,
 
+  /** Runs the code of a library, which may be as long as any script. */
+  LOADS_LIBRARY,
+  /** Its reply names the running function, so it must not wait for that. */
+  SHOWS_FUNCTION,
   /** May change the connection's user. */
   LOGS_IN,
   /** Its arguments are ACL rules, which may contain the hashes of passwords. */
