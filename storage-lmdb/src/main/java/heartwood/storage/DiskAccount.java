@@ -28,17 +28,6 @@ public final class DiskAccount {
 
   private DiskAccount() {}
 
-  /** Free bytes on the disk that holds a directory; {@code Long.MAX_VALUE} if unknown. */
-  public static long freeBytes(Path directory) {
-    long bytes = directory.toFile().getUsableSpace();
-    try {
-      // A FileStore tells an error from a full disk, but reads the table of mounts.
-      return bytes > 0 ? bytes : Files.getFileStore(directory).getUsableSpace();
-    } catch (IOException e) {
-      return Long.MAX_VALUE;
-    }
-  }
-
   /** What every copy leaves free, so that the log can grow: a 16th of the disk, at most 64 MB. */
   public static long marginBytes(Path directory) {
     long diskBytes = directory.toFile().getTotalSpace(); // 0 if it is unknown.
@@ -78,7 +67,7 @@ public final class DiskAccount {
 
   /** For a file of unknown size, whose writer asks before each piece. It includes the margin. */
   public static synchronized long unreservedBytes(Path directory) {
-    long bytes = freeBytes(directory);
+    long bytes = DiskFault.freeBytes(directory);
     for (Reservation each : reservations) {
       if (each.device.equals(deviceOf(directory))) {
         bytes -= Math.max(0, each.bytes - each.file.toFile().length());
@@ -90,7 +79,7 @@ public final class DiskAccount {
   /** Why new files of this size do not fit into a directory, as a sentence; null if they fit. */
   public static @Nullable String refusal(Path directory, long bytes) {
     long missingBytes = bytes - spareBytes(directory);
-    long freeBytes = freeBytes(directory);
+    long freeBytes = DiskFault.freeBytes(directory);
     return missingBytes <= 0
         ? null
         : "dir %s has %d MB free, but the new files may need %d MB beside the old ones."
@@ -107,7 +96,7 @@ public final class DiskAccount {
       Path directory, Path file, long bytes, long keptBytes) {
     long missingBytes = bytes - spareBytes(directory, keptBytes);
     if (missingBytes > 0) {
-      long free = freeBytes(directory);
+      long free = DiskFault.freeBytes(directory);
       throw new StorageException.Full(
           directory + ": " + free + " bytes free (expected: " + (free + missingBytes) + ")", null);
     }

@@ -43,7 +43,7 @@ public final class DiskFault {
             + ". The node no longer serves it.";
       }
       boolean isFull = saysFull(said) || isOwnFull(cause);
-      if (isFull || (saysBroken(said) && DiskAccount.freeBytes(directory) < NO_ROOM_BYTES)) {
+      if (isFull || (saysBroken(said) && freeBytes(directory) < NO_ROOM_BYTES)) {
         return "No space left on device: "
             + directory
             + " has "
@@ -121,6 +121,17 @@ public final class DiskFault {
       return store.getUsableSpace() + " bytes free of " + store.getTotalSpace();
     } catch (IOException e) {
       return "an unknown number of bytes free (" + FileFault.describe(e) + ")";
+    }
+  }
+
+  /** Free bytes on the disk that holds a directory; {@code Long.MAX_VALUE} if unknown. */
+  public static long freeBytes(Path directory) {
+    long bytes = directory.toFile().getUsableSpace();
+    try {
+      // A FileStore tells an error from a full disk, but reads the table of mounts.
+      return bytes > 0 ? bytes : Files.getFileStore(directory).getUsableSpace();
+    } catch (IOException e) {
+      return Long.MAX_VALUE;
     }
   }
 

@@ -5,6 +5,7 @@ import heartwood.server.config.ServerConfig;
 import heartwood.server.replication.apply.StateSpace.Dumps;
 import heartwood.server.report.NodeStatistics.Disk;
 import heartwood.storage.DiskAccount;
+import heartwood.storage.DiskFault;
 import java.nio.file.Path;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
@@ -70,7 +71,7 @@ public final class DiskSpace {
    *     other programs have changed it much
    */
   public long check(boolean isIdle) {
-    long freeBytes = DiskAccount.freeBytes(directory);
+    long freeBytes = DiskFault.freeBytes(directory);
     long spareBytes = disk.headroomBytes();
     boolean isFarFromMark = spareBytes > REFRESH_MILLIS * MAX_BYTES_PER_MILLI && !isLow();
     if (!isIdle || !isFarFromMark || Math.abs(freeBytes - disk.freeBytes()) > spareBytes / 100) {

@@ -230,7 +230,7 @@ public final class StateFiles implements AutoCloseable {
   /** The size of overlay that suits the data and the disk. */
   public long overlayBytes() {
     return overlaySize.bytesFor(
-        tableBytes(), DiskAccount.freeBytes(directory.current()), diskBytes());
+        tableBytes(), DiskFault.freeBytes(directory.current()), diskBytes());
   }
 
   /** The size of the current rows on disk. Never blocks. */
@@ -240,7 +240,7 @@ public final class StateFiles implements AutoCloseable {
 
   /** The size of the disk, without what other files take. */
   public long diskBytes() {
-    return Math.min(Long.MAX_VALUE / 2, DiskAccount.freeBytes(directory.current())) + usedBytes();
+    return Math.min(Long.MAX_VALUE / 2, DiskFault.freeBytes(directory.current())) + usedBytes();
   }
 
   /** Checks whether the state's file fits into memory. Called regularly. */

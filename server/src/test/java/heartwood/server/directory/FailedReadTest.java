@@ -13,7 +13,7 @@ import heartwood.server.config.ConfigException;
 import heartwood.server.config.ConfigReader;
 import heartwood.server.config.ServerConfig;
 import heartwood.storage.Directories;
-import heartwood.storage.DiskAccount;
+import heartwood.storage.DiskFault;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Path;
@@ -68,8 +68,7 @@ class FailedReadTest {
     try (RandomAccessFile sparse = new RandomAccessFile(aside.resolve("large").toFile(), "rw")) {
       sparse.setLength(200L << 30);
       NodeId leader = new NodeId(2);
-      SnapshotId offer =
-          new SnapshotId(leader, 9, 1, DiskAccount.freeBytes(aside) + (100L << 30), 0);
+      SnapshotId offer = new SnapshotId(leader, 9, 1, DiskFault.freeBytes(aside) + (100L << 30), 0);
       NodeSnapshots snapshots =
           new NodeSnapshots(
               new NodeId(1),

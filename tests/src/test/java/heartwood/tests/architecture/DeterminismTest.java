@@ -62,6 +62,7 @@ class DeterminismTest {
           "heartwood.server.replication.read.PreparedReads",
           "heartwood.server.replication.read.PubSubRequests",
           "heartwood.server.replication.read.ReadLimit",
+          "heartwood.server.replication.read.Trial",
           "heartwood.server.replication.apply.ReplicatedKeyspace",
           "heartwood.server.replication.SlicedWrite",
           "heartwood.storage.version.CheckpointThread");

@@ -14,7 +14,7 @@ import heartwood.server.recovery.OtherPeers;
 import heartwood.server.recovery.Recovery;
 import heartwood.server.recovery.Salvage;
 import heartwood.server.recovery.SelfRepair;
-import heartwood.storage.DiskAccount;
+import heartwood.storage.DiskFault;
 import heartwood.storage.FileFault;
 import heartwood.storage.StorageException;
 import heartwood.tools.console.ExitCode;
@@ -207,7 +207,7 @@ public final class RecoverCommand implements Callable<Integer> {
           "Done. Start the node as before. The old files, and the full report of any loss, are in "
               + kept
               + ".");
-      long freeBytes = DiskAccount.freeBytes(kept);
+      long freeBytes = DiskFault.freeBytes(kept);
       if (freeBytes / 2 < DiskSpace.minFreeBytes(config, kept)) {
         System.out.printf(
             "Only %d MB are free, so the node may refuse writes. Copy what you need of that folder, and run: rm -r %s%n",

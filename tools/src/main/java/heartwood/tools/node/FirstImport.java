@@ -19,7 +19,6 @@ import heartwood.server.recovery.SelfRepair;
 import heartwood.server.recovery.UnusedData;
 import heartwood.storage.Directories;
 import heartwood.storage.DirectoryLock;
-import heartwood.storage.DiskAccount;
 import heartwood.storage.DiskFault;
 import heartwood.storage.FileFault;
 import heartwood.storage.StorageException;
@@ -122,7 +121,7 @@ final class FirstImport {
         reason =
             "its data does not fit into the %d MB that are free. %s"
                 .formatted(
-                    DiskAccount.freeBytes(directory) >> 20, SalvageSpace.advice(redis.config()));
+                    DiskFault.freeBytes(directory) >> 20, SalvageSpace.advice(redis.config()));
       }
       throw Failure.failed("cannot load %s: %s".formatted(source, reason));
     }
