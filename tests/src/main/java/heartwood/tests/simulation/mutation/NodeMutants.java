@@ -33,10 +33,8 @@ final class NodeMutants {
         node(
             "expires by the local clock",
             STATE,
-            "state.store().write(revision, spec.id()),\n"
-                + "            new CommandContext(state.stampMillis(), seed, revision).as(rights)",
-            "state.store().write(revision, spec.id()),\n            new CommandContext("
-                + "Math.max(state.stampMillis(), System.currentTimeMillis()), seed, revision).as(rights)"),
+            "state.stampMillis(), seed, revision).as(rights)",
+            "Math.max(state.stampMillis(), System.currentTimeMillis()), seed, revision).as(rights)"),
         node(
             "reads do not wait for time",
             READ + "ReadAnswers.java",
