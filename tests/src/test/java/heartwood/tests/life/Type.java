@@ -1,12 +1,12 @@
 package heartwood.tests.life;
 
-import java.util.regex.Pattern;
 import heartwood.resp.Reply;
 import heartwood.tests.cluster.Replied;
 import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
 import java.util.Random;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**

@@ -1,8 +1,5 @@
 package heartwood.tests.life;
 
-import java.util.function.Predicate;
-import java.util.HashMap;
-import java.util.Map;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.testsupport.ProcessRun;
@@ -10,7 +7,10 @@ import heartwood.testsupport.Unchecked;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
 
 /**
  * A node's data folder. A shell does all work on it, as an operator's would. This JVM must not open
