@@ -45,6 +45,7 @@
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <lz4.version>1.16.0</lz4.version>
     <hash4j.version>0.31.0</hash4j.version>
+    <fastdoubleparser.version>2.0.1</fastdoubleparser.version>
     <picocli.version>4.7.7</picocli.version>
     <jline.version>4.7.1</jline.version>
     <jackson.version>2.23.1</jackson.version>
@@ -184,6 +185,11 @@
         <groupId>com.dynatrace.hash4j</groupId>
         <artifactId>hash4j</artifactId>
         <version>${hash4j.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>ch.randelshofer</groupId>
+        <artifactId>fastdoubleparser</artifactId>
+        <version>${fastdoubleparser.version}</version>
       </dependency>
       <dependency>
         <groupId>info.picocli</groupId>

@@ -87,6 +87,7 @@ CHECKS = {
         "json-speed": ("json_speed", "CPU time of JSON commands beside the last release and Kvrocks"),
         "search-speed": ("search_speed", "CPU time of indexed writes and searches beside the last release and Kvrocks"),
         "waiting": ("waiting", "CPU time of blocked clients, while idle and for each job, beside the last release and Redis"),
+        "pipelines": ("pipelines", "log entries and read rounds of a pipeline, for each pair of command classes"),
         "collections": ("java_programs", "how the cost of each command grows with its collection, beside Redis"),
         "show-cost": ("diffs", "TIMELINE SHOW in keys of a thousand and of a million elements"),
         "trickle": ("trickle", "syncs and written bytes of five commands a second, beside the last release and Redis; needs root"),

@@ -3,9 +3,12 @@
 The servers take turns, and each finishes its background work first. Rates are medians of the rounds. CPU time is the
 mean of all rounds, without the JIT compiler. For writes it includes the checkpoint that follows them.
 """
+import resource
 import statistics
 import time
 
+from everyday_loads import AGEING, LOADS, preparation
+from footprint import anonymous_mb
 from rig import Rig, peer, require, require_linux
 from rig.builds import BUILD_HELP, LAST_RELEASE, launcher_of
 from rig.servers import Node, start_server
@@ -65,18 +68,21 @@ def checkpoint(nodes: list[Node]) -> None:
 
 
 def measure(nodes: list[Node], load: str, clients: str, rounds: int, remark: str = "") -> None:
-    (count, command), (flags, divisor) = (WRITES | READS)[load], CLIENTS[clients]
-    count //= divisor
+    if everyday := LOADS.get(load):
+        count, words, flags = everyday.requests, everyday.command, f"-c {everyday.clients} -P {everyday.pipeline}"
+    else:
+        (count, command), (flags, divisor) = (WRITES | READS)[load], CLIENTS[clients]
+        count, words = count // divisor, command.split()
 
     def rate(node: Node, requests: int) -> float:
-        result = node.benchmark(f"{flags} -n {requests} -r {KEYS} {command}")["rps"]
+        result = node.benchmark(f"{flags} -n {requests} -r {KEYS}", *words)["rps"]
         settle(node)
         return result
 
     for turns, requests in (1, 2 * count), (rounds, count):  # The first pass warms up.
         before = [node.cpu_micros_without_jit() for node in nodes]
         rates = [[rate(node, requests) for node in nodes] for _ in range(turns)]
-        if load in WRITES:
+        if load in WRITES or (everyday and everyday.is_write):
             checkpoint(nodes[:2])
     new, old, redis = (statistics.median(column) for column in zip(*rates))
     micros = [(node.cpu_micros_without_jit() - start) / count / rounds for node, start in zip(nodes, before)]
@@ -84,8 +90,47 @@ def measure(nodes: list[Node], load: str, clients: str, rounds: int, remark: str
           f" {micros[0]:.1f} | {micros[0] / micros[2]:.1f} | {micros[0] / micros[1]:.2f} |", flush=True)
 
 
+def measure_everyday(nodes: list[Node], names: list[str], rounds: int) -> None:
+    resource.setrlimit(resource.RLIMIT_NOFILE, (resource.getrlimit(resource.RLIMIT_NOFILE)[1],) * 2)
+    for node in nodes:
+        pipeline = node.client().pipeline(transaction=False)
+        for command in preparation():
+            pipeline.execute_command(*command)
+        pipeline.execute()
+    for _ in range(2):
+        checkpoint(nodes[:2])
+    for name in names:
+        load = LOADS[name]
+        idle = [client for node in nodes for client in node.sockets(load.idle_clients)]
+        measure(nodes, name, f"{load.clients}x{load.pipeline}", rounds)
+        for client in idle:
+            client.close()
+
+
+def age(nodes: list[Node]) -> None:
+    """Prints the share of the collector's threads in the CPU time, and the latency, for each build."""
+    def micros(node: Node) -> tuple[float, float]:
+        return node.thread_micros(lambda name: name.startswith(("GC Thread", "G1 ", "VM Thread"))), node.cpu_micros_without_jit()
+
+    def share(node: Node, before: tuple[float, float]) -> str:
+        collector, whole = micros(node)
+        return f"{(collector - before[0]) / (whole - before[1]):.1%}"
+
+    print("\n| ageing load | collector | p99 in ms | MB | the other's collector | p99 in ms | MB |\n" + "|---" * 7 + "|")
+    began = [micros(node) for node in nodes]
+    for step, flags in [*AGEING.items()] * 2:
+        cells = []
+        for node in nodes:
+            before = micros(node)
+            p99 = node.benchmark(flags)["p99_latency_ms"]
+            cells.append(f"{share(node, before)} | {p99:.0f} | {anonymous_mb(node)} |")
+        print(f"| {step} |", *cells, flush=True)
+    print("| all |", *(f"{share(node, before)} | | |" for node, before in zip(nodes, began)))
+
+
 def one_node(rig: Rig) -> None:
-    rig.option("--loads", [*READS, *WRITES], "RPOP also runs LPUSH", choices=WRITES | READS)
+    known = [*READS, *WRITES, *LOADS, "ageing"]
+    rig.option("--loads", known, "RPOP also runs LPUSH", choices=known)
     rig.option("--clients", list(CLIENTS), f"only {', '.join(UNPIPELINED)} run without pipelines", choices=CLIENTS)
     rig.option("--against", LAST_RELEASE, BUILD_HELP)
     rig.option("--rounds", 5, "of each load")
@@ -98,7 +143,8 @@ def one_node(rig: Rig) -> None:
     nodes.append(start_server(rig, "redis", "--save", "", "--appendonly", "yes", "--appendfsync", "always",
                               program=[peer("redis", "redis-server")]))
     for node in nodes:
-        fill(node)
+        if set(loads) & set(READS | WRITES):
+            fill(node)
     print("| command | clients | replies/s | × Redis | × the other | µs of CPU time | × Redis | × the other |\n" + "|---" * 8 + "|")
     for load in READS:
         if load in loads:
@@ -109,3 +155,7 @@ def one_node(rig: Rig) -> None:
         for clients in options.clients:
             if load in loads and (clients == "50x16" or load in UNPIPELINED):
                 measure(nodes, load, clients, options.rounds)
+    if everyday := [name for name in loads if name in LOADS]:
+        measure_everyday(nodes, everyday, options.rounds)
+    if "ageing" in loads:
+        age(nodes[:2])

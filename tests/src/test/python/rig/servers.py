@@ -116,10 +116,13 @@ class Node(Server):
 
     def cpu_micros_without_jit(self) -> float:
         """Leaves out the JIT compiler, whose work ends at some point. Linux only."""
+        return self.thread_micros(lambda name: "Compiler" not in name)
+
+    def thread_micros(self, is_counted: Callable[[str], bool]) -> float:
         nanos = 0
         for task in Path(f"/proc/{self.process.pid}/task").iterdir():
             with contextlib.suppress(FileNotFoundError, ProcessLookupError):
-                if "Compiler" not in (task / "comm").read_text():
+                if is_counted((task / "comm").read_text()):
                     nanos += int((task / "schedstat").read_text().split()[0])
         return nanos / 1000
 

@@ -13,14 +13,16 @@ import java.math.RoundingMode;
  */
 public final class DoubleText {
   /*
-   * The algorithm has two steps.
+   * The algorithm has three steps.
    *
    * 1. Scaled integers. Let n = round(v × 10^p) for p = 1, 2, …. While |n| < 10^15 and p ≤ 22, both
    *    n and 10^p are exact doubles, so n / 10^p is the correctly rounded quotient. If it equals v,
    *    the decimal n·10^-p reads back as v. A double's rounding interval contains at most one
    *    decimal of a given length up to 15 digits, so the first p that works is the shortest.
    *    Numbers with a few decimals, which are nearly all scores, end here after some nanoseconds.
-   * 2. The definition. Round the exact value to 1, 2, … 17 digits and take the first that reads back.
+   * 2. ShortestDecimal, where it agrees with step 3. It writes some powers of two and subnormal
+   *    numbers shorter, but released replies must not change.
+   * 3. The definition. Round the exact value to 1, 2, … 17 digits and take the first that reads back.
    *    By the same argument the search can begin with 15 digits, except for subnormal numbers,
    *    which have fewer digits. This takes some microseconds.
    *
@@ -66,7 +68,12 @@ public final class DoubleText {
         return layout(value < 0, Long.toString(Math.abs((long) scaled)), -places);
       }
     }
-    BigDecimal shortest = shortest(Math.abs(value)).stripTrailingZeros();
+    double magnitude = Math.abs(value);
+    if (magnitude > Double.MIN_NORMAL && magnitude != Math.scalb(1.0, Math.getExponent(value))) {
+      ShortestDecimal decimal = ShortestDecimal.of(magnitude);
+      return layout(value < 0, Long.toString(decimal.digits()), decimal.exponent());
+    }
+    BigDecimal shortest = shortest(magnitude).stripTrailingZeros();
     return layout(value < 0, shortest.unscaledValue().toString(), -shortest.scale());
   }
 

@@ -1,6 +1,7 @@
 package heartwood.resp;
 
 import java.nio.ByteBuffer;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,6 +33,18 @@ public interface ReplySink {
 
   /** Writes the bytes between position and limit. Does not change the buffer's position. */
   void bulk(ByteBuffer value);
+
+  /**
+   * A bulk string that lies in several buffers. A sink that drops it may not ask for them.
+   *
+   * @param parts passes exactly {@code length} bytes to its argument, which moves their positions.
+   *     If it throws, the caller must {@link #rollback}
+   */
+  default void bulkOfParts(int length, Consumer<Consumer<ByteBuffer>> parts) {
+    ByteBuffer whole = ByteBuffer.allocate(length);
+    parts.accept(whole::put);
+    bulk(whole.flip());
+  }
 
   /** A bulk string of the text's UTF-8 bytes. */
   void bulk(String value);

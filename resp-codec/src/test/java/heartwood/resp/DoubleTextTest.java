@@ -3,7 +3,10 @@ package heartwood.resp;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.math.BigDecimal;
+import java.math.MathContext;
+import java.math.RoundingMode;
 import java.util.SplittableRandom;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -67,6 +70,28 @@ class DoubleTextTest {
         assertThat(below.doubleValue()).isNotEqualTo(value);
         assertThat(below.add(step).doubleValue()).isNotEqualTo(value);
       }
+    }
+  }
+
+  @Test
+  void digitsAreTheFirstRoundingThatReadsBack() {
+    SplittableRandom random = new SplittableRandom(3);
+    for (int i = 0; i < Integer.getInteger("doubles.count", 6_000); i++) {
+      double value =
+          i < 2098
+              ? Math.scalb(1.0, i - 1074)
+              : i % 2 == 0
+                  ? randomDouble(random)
+                  : Math.scalb(random.nextDouble(), random.nextInt(80));
+      BigDecimal exact = new BigDecimal(value);
+      BigDecimal first =
+          IntStream.rangeClosed(value < Double.MIN_NORMAL ? 1 : 15, 17)
+              .mapToObj(digits -> exact.round(new MathContext(digits, RoundingMode.HALF_EVEN)))
+              .filter(each -> each.doubleValue() == value)
+              .findFirst()
+              .orElseThrow();
+
+      assertThat(new BigDecimal(DoubleText.of(value, false))).isEqualByComparingTo(first);
     }
   }
 

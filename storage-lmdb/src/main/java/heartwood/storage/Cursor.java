@@ -9,6 +9,16 @@ public interface Cursor extends AutoCloseable {
   /** Moves to the next row; false when there is none. */
   boolean next();
 
+  /** Like so many calls of {@link #next}, but it need not read the rows in between. */
+  default boolean advance(int rows) {
+    for (int i = 0; i < rows; i++) {
+      if (!next()) {
+        return false;
+      }
+    }
+    return true;
+  }
+
   /**
    * Allows {@link #key} and {@link #value} to return one buffer each for all calls, and a move to
    * overwrite its bytes. Long scans then allocate less.

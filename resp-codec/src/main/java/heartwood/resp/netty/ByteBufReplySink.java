@@ -9,6 +9,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -113,6 +114,13 @@ public class ByteBufReplySink implements ReplySink {
     NumberLine.encode(out, '$', value.remaining());
     out.writeBytes(value); // moves the position
     value.position(position);
+    crlf();
+  }
+
+  @Override
+  public void bulkOfParts(int length, Consumer<Consumer<ByteBuffer>> parts) {
+    NumberLine.encode(out, '$', length);
+    parts.accept(out::writeBytes);
     crlf();
   }
 

@@ -12,6 +12,7 @@ import heartwood.lua.runtime.LuaString;
 import heartwood.lua.runtime.LuaTable;
 import heartwood.lua.runtime.Meter;
 import heartwood.lua.runtime.Numbered;
+import heartwood.lua.runtime.SavedRun;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -87,9 +88,19 @@ public final class Sandbox {
     LuaTable own = globals.copy();
     own.set("_G", own);
     own.makeReadOnly();
-    LuaState state = new LuaState(own, stringMetatable, meter, numbered);
+    return seeded(new LuaState(own, stringMetatable, meter, numbered), seed);
+  }
+
+  /** Like {@link #start}, but continues a saved run of this sandbox. */
+  public LuaState resume(SavedRun saved, Meter meter, long seed) {
+    return seeded(saved.resume(meter), seed);
+  }
+
+  private static LuaState seeded(LuaState state, long seed) {
     if (seed != 0) {
-      state.attachment(Random.class, Random::new).seed(seed);
+      Random random = new Random();
+      random.seed(seed);
+      state.attach(Random.class, random);
     }
     return state;
   }

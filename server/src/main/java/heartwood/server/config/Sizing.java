@@ -41,6 +41,8 @@ public record Sizing(
   private static final Pattern AVAILABLE = Pattern.compile("MemAvailable: +(\\d+) kB");
   private static final Pattern SIZE = Pattern.compile("(\\d{1,18})(?:([kmgt])i?)?b?");
 
+  private static final long MAX_DIRECT_BYTES = maxDirectBytes();
+
   /** The sizing of a node in this JVM. */
   public static Sizing of(ServerConfig config) {
     return of(
@@ -56,7 +58,7 @@ public record Sizing(
         Long.getLong(MEMORY_PROPERTY, 0),
         System.getProperty(MEMORY_SOURCE_PROPERTY, "none"),
         Runtime.getRuntime().maxMemory(),
-        maxDirectBytes(),
+        MAX_DIRECT_BYTES,
         processors,
         loops > 0 ? loops : clientLoopsFor(processors),
         polls ? config.get(Directives.BUSY_POLL_US) : 0);

@@ -16,7 +16,6 @@ import heartwood.server.command.settings.SharedSetting;
 import heartwood.server.dispatch.blocking.BlockedClients;
 import heartwood.server.dispatch.blocking.FeedWaits;
 import heartwood.server.dispatch.blocking.ReplicationWaits;
-import heartwood.server.dispatch.client.DispatchedClient;
 import heartwood.server.dispatch.client.PendingBytes;
 import heartwood.server.dispatch.consensus.BatchCompletion;
 import heartwood.server.dispatch.consensus.BoundedStaleness;
@@ -52,7 +51,6 @@ import heartwood.storage.Applied;
 import heartwood.storage.version.VersionedStore;
 import java.util.List;
 import java.util.concurrent.Executor;
-import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -475,8 +473,8 @@ public final class CommandEngine {
 
   private void follow(Configuration configuration) {
     logClock.follow(configuration.voters());
-    logClock.setAlone(configuration.isVoter(self) && configuration.members().size() == 1);
-    leadership.setVoter(configuration.isVoter(self));
+    leadership.setMembership(configuration.isVoter(self), configuration.members().size());
+    logClock.setAlone(leadership.isAlone());
   }
 
   public void onProposalSlot() {
@@ -567,28 +565,11 @@ public final class CommandEngine {
    * paused.
    */
   public Blocking blocking(ClientRegistry own) {
-    int[] count = {waitingCount() + state.feeds().blockedCount()};
-    LongStream.Builder keys = LongStream.builder();
-    LongStream.Builder groupKeys = LongStream.builder();
-    own.forEach(
-        connection -> {
-          if (connection instanceof DispatchedClient client) {
-            long[] forwarded = client.blocked().forwardedKeys;
-            count[0] += forwarded != null || connection.isPaused() ? 1 : 0;
-            if (forwarded != null) {
-              LongStream.of(forwarded)
-                  .forEach(client.blocked().isForGroup() ? keys.andThen(groupKeys) : keys);
-            }
-          }
-        });
+    Blocking more = own.totals().notBlockedHere();
     return new Blocking(
-        count[0],
-        routes.blocked().keyCount() + distinctCount(keys),
-        routes.blocked().groupKeyCount() + distinctCount(groupKeys));
-  }
-
-  private static int distinctCount(LongStream.Builder hashes) {
-    return (int) hashes.build().sorted().distinct().count();
+        waitingCount() + state.feeds().blockedCount() + more.clients(),
+        routes.blocked().keyCount() + more.keys(),
+        routes.blocked().groupKeyCount() + more.groupKeys());
   }
 
   /** How many reads after READONLY were refused because the state was too old. */

@@ -9,11 +9,13 @@ import heartwood.server.command.CommandSpec;
 import heartwood.server.command.HeldException;
 import heartwood.server.command.Moment;
 import heartwood.server.command.MomentFinder;
+import heartwood.server.command.WaitCommand;
 import heartwood.server.command.acl.Users;
 import heartwood.server.command.spec.CommandFlag;
 import heartwood.server.command.spec.CommandTrait;
 import heartwood.server.dispatch.client.DispatchedClient;
 import heartwood.server.dispatch.client.ErrorReplies;
+import heartwood.server.dispatch.client.InFlightCommands.Lane;
 import heartwood.server.dispatch.client.Outcome;
 import heartwood.server.keyspace.Rights;
 import java.util.Arrays;
@@ -118,6 +120,35 @@ final class LocalCommands {
       localReplies.sendBegun(client);
     }
     return hasFailed || next[0] == request.count() ? Outcome.TAKEN : Outcome.AWAITS_TICK;
+  }
+
+  /**
+   * Takes a pipelined WAIT or WAITAOF that needs no follower, on a node alone. Such a node has
+   * synced each write that it answers, so later writes need not wait, and share that sync.
+   */
+  boolean tryTakeLoneWait(
+      DispatchedClient client, CommandSpec spec, WaitCommand command, Request request) {
+    if (client.lane() != Lane.LOG
+        || LocalReplies.mustWait(client)
+        || client.isSilent()
+        || client.isForwarded()) {
+      return false;
+    }
+    Arguments args = Arguments.copyOf(request);
+    try {
+      if (command.wanted(args).followers() > 0) {
+        return false;
+      }
+    } catch (CommandException e) {
+      return false; // The usual path reports it.
+    }
+    localReplies.sendLate(
+        client,
+        () -> {
+          command.replyAtOnce(args, 0, localReplies.begin(client));
+          localReplies.ran(client, spec, args, 0);
+        });
+    return true;
   }
 
   private void runNow(DispatchedClient client, CommandSpec spec, Arguments args) {

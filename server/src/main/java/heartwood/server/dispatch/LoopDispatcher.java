@@ -416,6 +416,10 @@ public final class LoopDispatcher implements Dispatcher {
       return blocking.take(client, spec, request, true);
     } else if (action instanceof Read || action instanceof AskNodes) {
       return read(client, spec, request);
+    } else if (action instanceof AwaitNodes wait
+        && leadership.isAlone()
+        && local.tryTakeLoneWait(client, spec, wait.command(), request)) {
+      return Outcome.TAKEN;
     } else if (client.awaitsReplies()) {
       // The rest comes alone. WAIT, for one, is about the earlier writes.
       return Outcome.AWAITS_REPLIES;
@@ -482,6 +486,7 @@ public final class LoopDispatcher implements Dispatcher {
    */
   private boolean couldOvertakeMessage(DispatchedClient client, CommandSpec write) {
     return client.inFlight().hasMessage()
+        && !leadership.isAlone()
         && (write.carried() != null
             || write.has(CommandTrait.RUNS_SCRIPT)
             || write.has(CommandTrait.TAKES_EFFECT_LOCALLY)

@@ -8,6 +8,7 @@ public final class LeadershipView {
   private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
   private volatile Leadership present;
   private volatile boolean isVoter;
+  private volatile boolean isAlone;
 
   public LeadershipView(long nowNanos) {
     present = new Leadership(false, 0, null, null, nowNanos);
@@ -27,8 +28,14 @@ public final class LeadershipView {
     return isVoter;
   }
 
-  public void setVoter(boolean votes) {
+  /** Whether this node is a voter, and the only member of its latest configuration. */
+  public boolean isAlone() {
+    return isAlone;
+  }
+
+  public void setMembership(boolean votes, int memberCount) {
     isVoter = votes;
+    isAlone = votes && memberCount == 1;
   }
 
   /** The listener is called on the raft loop after each change. */

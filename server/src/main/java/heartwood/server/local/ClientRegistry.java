@@ -1,8 +1,8 @@
 package heartwood.server.local;
 
 import heartwood.server.command.Connection;
+import heartwood.server.report.NodeStatistics.Blocking;
 import java.util.function.Consumer;
-import java.util.function.ToLongFunction;
 
 /** The open connections of this node. Thread-safe. */
 public interface ClientRegistry {
@@ -11,15 +11,23 @@ public interface ClientRegistry {
   /** Calls the consumer for each open connection, in the order of their ids. */
   void forEach(Consumer<Connection> consumer);
 
-  /** The sum of a figure over all open connections. */
-  default long sum(ToLongFunction<Connection> figure) {
-    long[] sum = {0};
-    forEach(client -> sum[0] += figure.applyAsLong(client));
-    return sum[0];
-  }
+  /** The cost of this call does not grow with the number of idle connections. */
+  Totals totals();
 
-  /** The requests and replies in the buffers of all connections. */
-  default long bufferBytes() {
-    return sum(client -> client.queryBytes() + client.replyBytes());
+  /**
+   * Figures of all open connections.
+   *
+   * @param bufferBytes their buffered requests and replies
+   * @param notBlockedHere those that are paused, or blocked at another node
+   */
+  record Totals(
+      int subscribers,
+      int watching,
+      long watchedKeys,
+      long bufferBytes,
+      long maxQueryBytes,
+      long maxReplyBytes,
+      Blocking notBlockedHere) {
+    public static final Totals NONE = new Totals(0, 0, 0, 0, 0, 0, new Blocking(0, 0, 0));
   }
 }

@@ -75,13 +75,10 @@ final class InfoCommand {
 
   /** INFO [section ...]: leaves out unknown sections. */
   private void info(Arguments args, Connection connection, ReplySink reply) {
-    Set<String> known = new HashSet<>(EVERYTHING);
-    known.add("default");
-    sections.forEach(section -> known.add(section.name().toLowerCase(Locale.ROOT)));
     Set<String> wanted = new HashSet<>();
     for (int i = 1; i < args.count(); i++) {
       String name = args.text(i).toLowerCase(Locale.ROOT);
-      if (known.contains(name)) {
+      if (name.equals("default") || EVERYTHING.contains(name) || isSection(name)) {
         wanted.add(name);
       }
     }
@@ -89,7 +86,8 @@ final class InfoCommand {
     boolean wantsDefault = args.count() == 1 || wanted.contains("default");
     List<String> texts = new ArrayList<>();
     for (NamedSection section : sections) {
-      boolean isNamed = wanted.contains(section.name().toLowerCase(Locale.ROOT));
+      boolean isNamed =
+          !wanted.isEmpty() && wanted.contains(section.name().toLowerCase(Locale.ROOT));
       if (wantsAll || isNamed || (wantsDefault && section.isDefault())) {
         InfoLines lines = new InfoLines(section.name());
         section.section().accept(connection, lines);
@@ -97,5 +95,14 @@ final class InfoCommand {
       }
     }
     reply.verbatim("txt", String.join("\r\n", texts));
+  }
+
+  private boolean isSection(String name) {
+    for (NamedSection section : sections) {
+      if (section.name().equalsIgnoreCase(name)) {
+        return true;
+      }
+    }
+    return false;
   }
 }

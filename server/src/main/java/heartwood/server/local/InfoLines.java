@@ -5,7 +5,7 @@ import java.util.HexFormat;
 
 /** The lines of a section of INFO, each ended by CR LF. Confined to one thread. */
 final class InfoLines {
-  private final StringBuilder text = new StringBuilder();
+  private final StringBuilder text = new StringBuilder(1024);
 
   InfoLines(String section) {
     text.append("# ").append(section).append("\r\n");
@@ -18,9 +18,19 @@ final class InfoLines {
     text.append("\r\n");
   }
 
+  /** Most fields are numbers. Their names are constants, so nothing needs escaping. */
+  void put(String name, long value) {
+    text.append(name).append(':').append(value).append("\r\n");
+  }
+
   /** Writes control characters like \x0d, so that a user's text cannot start a line. */
   private void appendEscaped(String part) {
-    for (int i = 0; i < part.length(); i++) {
+    int plain = 0;
+    while (plain < part.length() && part.charAt(plain) >= ' ') {
+      plain++;
+    }
+    text.append(part.substring(0, plain));
+    for (int i = plain; i < part.length(); i++) {
       char letter = part.charAt(i);
       if (letter < ' ') {
         text.append("\\x").append(HexFormat.of().toHexDigits((byte) letter));

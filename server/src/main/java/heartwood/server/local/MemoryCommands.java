@@ -44,7 +44,7 @@ final class MemoryCommands {
     fields.put("total.allocated", memory.used());
     fields.put("replication.backlog", 0);
     fields.put("clients.slaves", 0);
-    fields.put("clients.normal", node.clients().bufferBytes());
+    fields.put("clients.normal", node.clients().totals().bufferBytes());
     fields.put("aof.buffer", 0);
     fields.put("overhead.total", Math.max(0, memory.used() - memory.overlay()));
     fields.put("keys.count", keys);
@@ -76,7 +76,7 @@ final class MemoryCommands {
   /** MEMORY DOCTOR: a few lines for people. Used heap says little, since it includes garbage. */
   private void doctor(Arguments args, Connection connection, ReplySink reply) {
     Memory memory = node.statistics().memory();
-    long clientBytes = node.clients().bufferBytes();
+    long clientBytes = node.clients().totals().bufferBytes();
     long stateBytes = node.statistics().storage().stateBytes();
     long waits = node.statistics().history().checkpointWaits();
     List<String> findings = new ArrayList<>();

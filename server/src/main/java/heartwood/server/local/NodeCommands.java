@@ -43,6 +43,11 @@ public final class NodeCommands {
 
           @Override
           public void forEach(Consumer<Connection> consumer) {}
+
+          @Override
+          public ClientRegistry.Totals totals() {
+            return ClientRegistry.Totals.NONE;
+          }
         };
     new ConnectionCommands(logins, unlisted, leads).register(table);
     new AclCommands(table, logins, config, clock).register();

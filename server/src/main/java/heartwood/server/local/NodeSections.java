@@ -15,8 +15,6 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
-import java.util.concurrent.atomic.LongAccumulator;
-import java.util.function.ToLongFunction;
 
 /** The sections of INFO about the process and its clients. */
 final class NodeSections {
@@ -120,17 +118,12 @@ final class NodeSections {
     lines.put("tracking_clients", listeners.tracking());
     lines.put("pubsub_clients", listeners.subscribers());
     lines.put("watching_clients", listeners.watching());
-    lines.put("total_watched_keys", node.clients().sum(client -> client.state().watchedCount()));
-    lines.put("client_recent_max_input_buffer", highest(Connection::queryBytes));
-    lines.put("client_recent_max_output_buffer", highest(Connection::replyBytes));
+    ClientRegistry.Totals totals = node.clients().totals();
+    lines.put("total_watched_keys", totals.watchedKeys());
+    lines.put("client_recent_max_input_buffer", totals.maxQueryBytes());
+    lines.put("client_recent_max_output_buffer", totals.maxReplyBytes());
     ClientPause pause = node.controls().pause(); // The two fields are Valkey's.
     lines.put("paused_actions", pause.mode().name().toLowerCase(Locale.ROOT));
     lines.put("paused_timeout_milliseconds", pause.remainingMillis());
-  }
-
-  private long highest(ToLongFunction<Connection> bytes) {
-    LongAccumulator highest = new LongAccumulator(Math::max, 0);
-    node.clients().forEach(client -> highest.accumulate(bytes.applyAsLong(client)));
-    return highest.get();
   }
 }

@@ -26,7 +26,6 @@ import heartwood.server.report.NodeStatistics.Traffic;
 import heartwood.server.report.TlsStatus;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
@@ -130,7 +129,7 @@ final class StatisticsSections {
     lines.put("mem_fragmentation_ratio", RedisText.fixed(ratio(memory.resident(), memory.used())));
     lines.put("mem_allocator", "jvm");
     lines.put("mem_fragmentation_bytes", Math.max(0, memory.resident() - memory.used()));
-    lines.put("mem_clients_normal", clients.bufferBytes());
+    lines.put("mem_clients_normal", clients.totals().bufferBytes());
     NO_MEMORY.forEach(name -> lines.put(name, 0));
   }
 
@@ -262,7 +261,7 @@ final class StatisticsSections {
   }
 
   private static String seconds(double value) {
-    return String.format(Locale.ROOT, "%.6f", value);
+    return RedisText.fixed(value, 6);
   }
 
   void commands(Connection connection, InfoLines lines) {
@@ -296,8 +295,12 @@ final class StatisticsSections {
         double[] micros = command.percentileMicros();
         lines.put(
             "latency_percentiles_usec_" + command.name(),
-            String.format(
-                Locale.ROOT, "p50=%.3f,p99=%.3f,p99.9=%.3f", micros[0], micros[1], micros[2]));
+            "p50="
+                + RedisText.fixed(micros[0], 3)
+                + ",p99="
+                + RedisText.fixed(micros[1], 3)
+                + ",p99.9="
+                + RedisText.fixed(micros[2], 3));
       }
     }
   }
@@ -323,7 +326,7 @@ final class StatisticsSections {
     lines.put("history_bytes", history.bytes());
     lines.put("history_merged_bytes", history.mergedBytes());
     lines.put("history_written_bytes", history.writtenBytes());
-    lines.put("history_limit_factor", String.format(Locale.ROOT, "%.2f", history.factor()));
+    lines.put("history_limit_factor", RedisText.fixed(history.factor()));
     lines.put("history_limited_by", history.space().limitedBy());
     lines.put("history_capacity_bytes", history.space().capacityBytes());
     lines.put("history_authors", history.authors());

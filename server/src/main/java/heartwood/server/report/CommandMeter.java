@@ -6,7 +6,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLongArray;
@@ -45,13 +44,14 @@ public final class CommandMeter {
       this.name = name;
     }
 
+    /** Only for a sum that no other thread has. */
     void add(Meter other) {
       calls.add(other.calls.sum());
       nanos.add(other.nanos.sum());
       rejected.add(other.rejected.sum());
       failed.add(other.failed.sum());
       for (int i = 0; i < BUCKETS; i++) {
-        buckets.addAndGet(i, other.buckets.get(i));
+        buckets.setPlain(i, buckets.getPlain(i) + other.buckets.get(i));
       }
     }
   }
@@ -101,9 +101,8 @@ public final class CommandMeter {
   static List<CommandStatistics> statisticsOf(List<CommandMeter> parts) {
     Map<String, Meter> sums = new TreeMap<>();
     for (CommandMeter part : parts) {
-      Arrays.stream(part.meters)
-          .filter(Objects::nonNull)
-          .distinct()
+      part.byName
+          .values()
           .forEach(meter -> sums.computeIfAbsent(meter.name, Meter::new).add(meter));
     }
     return sums.values().stream()
@@ -116,7 +115,7 @@ public final class CommandMeter {
     return errors.byWord();
   }
 
-  void reset() {
+  synchronized void reset() {
     Arrays.fill(meters, null);
     byName.clear();
     errors.reset();
@@ -157,10 +156,13 @@ public final class CommandMeter {
 
   private Meter meter(CommandSpec command) {
     Meter meter = meters[command.id()];
-    if (meter == null) {
-      meter = byName.computeIfAbsent(command.name(), Meter::new);
-      meters[command.id()] = meter;
-    }
+    return meter != null ? meter : addMeter(command);
+  }
+
+  /** Without the lock, a reset could leave a meter that has no name, and so is never reported. */
+  private synchronized Meter addMeter(CommandSpec command) {
+    Meter meter = byName.computeIfAbsent(command.name(), Meter::new);
+    meters[command.id()] = meter;
     return meter;
   }
 }

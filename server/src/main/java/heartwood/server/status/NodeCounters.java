@@ -1,11 +1,11 @@
 package heartwood.server.status;
 
 import heartwood.raft.node.RaftNode;
-import heartwood.server.command.ClientState;
 import heartwood.server.dispatch.CommandEngine;
 import heartwood.server.keyspace.script.FunctionLibraries;
 import heartwood.server.keyspace.settings.SharedLimit;
 import heartwood.server.keyspace.statistics.KeyspaceCounters;
+import heartwood.server.local.ClientRegistry;
 import heartwood.server.net.NodeNetwork;
 import heartwood.server.net.connection.TrafficCounters;
 import heartwood.server.pubsub.ChannelKind;
@@ -47,6 +47,16 @@ public final class NodeCounters implements NodeStatistics {
   private static final Path PROC_STATUS = Path.of("/proc/self/status");
   private static final Path PROC_STAT = Path.of("/proc/self/stat");
   private static final Pattern RESIDENT = Pattern.compile("(?m)^VmRSS:\\s*(\\d+) kB");
+
+  /** Redis samples its resident memory as often. */
+  private static final RecentReading<Long> RESIDENT_BYTES =
+      new RecentReading<>(100, NodeCounters::residentBytes);
+
+  /** The system counts CPU time in these units. */
+  private static final RecentReading<Cpu> CPU = new RecentReading<>(10, NodeCounters::readCpu);
+
+  private static final RecentReading<Long> TOTAL_BYTES =
+      new RecentReading<>(10_000, NodeCounters::totalBytes);
 
   private final CommandEngine engine;
   private final ReplicatedKeyspace state;
@@ -172,19 +182,10 @@ public final class NodeCounters implements NodeStatistics {
   public Listeners listeners() {
     SubscriberRegistry registry = engine.exchange().registry();
     TrackingTable trackingTable = engine.trackingTable();
-    int[] subscribers = new int[1];
-    int[] watching = new int[1];
-    network
-        .clients()
-        .forEach(
-            client -> {
-              ClientState state = client.state();
-              subscribers[0] += state.subscriptions().isAny() ? 1 : 0;
-              watching[0] += state.watchedCount() > 0 ? 1 : 0;
-            });
+    ClientRegistry.Totals clients = network.clients().totals();
     return new Listeners(
-        subscribers[0],
-        watching[0],
+        clients.subscribers(),
+        clients.watching(),
         trackingTable.clientCount(),
         registry.nameCount(ChannelKind.CHANNEL),
         registry.nameCount(ChannelKind.PATTERN),
@@ -207,10 +208,10 @@ public final class NodeCounters implements NodeStatistics {
     return new Memory(
         used,
         peak,
-        residentBytes(),
+        RESIDENT_BYTES.get(),
         runtime.maxMemory(),
         state.store().overlayBytes(),
-        totalBytes());
+        TOTAL_BYTES.get());
   }
 
   @Override
@@ -356,6 +357,10 @@ public final class NodeCounters implements NodeStatistics {
 
   @Override
   public Cpu cpu() {
+    return CPU.get();
+  }
+
+  private static Cpu readCpu() {
     try {
       // Fields 14 and 15 of stat, counted after the name in brackets, in hundredths of a second.
       String[] fields = Files.readString(PROC_STAT).replaceAll("^.*\\) ", "").split(" ", -1);

@@ -39,6 +39,28 @@ class ConnectionOrderTest {
     assertWaitsForMessage("INCR n");
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"PUBLISH c m", "WAIT 0 0", "WAITAOF 1 0 0"})
+  void aNodeAloneTakesAWholePipelineOfScriptsAtOnce(String between) {
+    rig.engine.leadership().setMembership(true, 1);
+
+    client.send("EVAL return(7) 0", between, "EVAL return(8) 0");
+    assertThat(client.isHeld()).isFalse();
+
+    rig.settle();
+    messages.forEach(each -> each.accept(new SubscriberCounts()));
+    rig.settle();
+    assertThat(client.heard)
+        .containsExactly(":7", between.contains("AOF") ? "*2 :1 :0" : ":0", ":8");
+  }
+
+  @Test
+  void aNodeAloneStillWaitsForAFollowerOnRequest() {
+    rig.engine.leadership().setMembership(true, 1);
+
+    assertThat(client.send("SET a 1", "WAIT 1 0", "SET a 2").isHeld()).isTrue();
+  }
+
   @Test
   void plainWriteDoesNotWaitForAnEarlierMessage() {
     client.run("SET a 1", "PUBLISH c first", "INCR n");

@@ -305,6 +305,11 @@ public final class FakeNode
   }
 
   @Override
+  public ClientRegistry.Totals totals() {
+    return new ClientRegistry.Totals(2, 3, 4, 15, 7, 8, blocking());
+  }
+
+  @Override
   public Traffic traffic() {
     return new Traffic(11, 1, 2, 1234, 56, 7000, 8000, 1.5, 2.25, 30, 4, 20, 5, 6, 0, 1);
   }

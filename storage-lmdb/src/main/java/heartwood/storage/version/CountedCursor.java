@@ -20,6 +20,14 @@ final class CountedCursor implements Cursor {
   }
 
   @Override
+  public boolean advance(int rows) {
+    for (int i = 0; i < rows; i++) {
+      layers.visit();
+    }
+    return cursor.advance(rows);
+  }
+
+  @Override
   public void reuseBuffers() {
     cursor.reuseBuffers();
   }

@@ -107,6 +107,28 @@ final class MergeCursor implements Cursor {
     }
   }
 
+  @Override
+  public boolean advance(int rows) {
+    layers.forEach(layer -> layer.movesUntilPrefetch += rows);
+    int left = rows;
+    for (;
+        left > 0 && (top == null || layers.size() > 1 || !top.source.hasOnlyLiveRows());
+        left--) {
+      if (!next()) {
+        return false;
+      }
+    }
+    if (left == 0) {
+      return true;
+    }
+    RowSource only = layers.get(0).source;
+    while (left > 0 && (isForward ? only.next() : only.previous())) {
+      left--;
+    }
+    top = stand(0, left == 0) ? top : null;
+    return top != null;
+  }
+
   private void passTombstone(Layer layer, IndexCursor cursor) {
     int at = layers.indexOf(layer);
     Layer below = first(at + 1);

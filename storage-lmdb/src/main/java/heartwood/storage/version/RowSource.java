@@ -47,6 +47,11 @@ interface RowSource extends AutoCloseable {
     return true;
   }
 
+  /** Whether all rows are visible, and none is a deletion. */
+  default boolean hasOnlyLiveRows() {
+    return false;
+  }
+
   boolean isDeletion();
 
   long born();

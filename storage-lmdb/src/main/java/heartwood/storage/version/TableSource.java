@@ -100,6 +100,11 @@ final class TableSource implements RowSource {
   }
 
   @Override
+  public boolean hasOnlyLiveRows() {
+    return revision == Long.MAX_VALUE;
+  }
+
+  @Override
   public boolean isVisible() {
     return revision == Long.MAX_VALUE || born() <= revision;
   }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import heartwood.storage.Applied;
+import heartwood.storage.Cursor;
 import heartwood.storage.Past;
 import heartwood.storage.ReadTxn;
 import heartwood.storage.StorageException;
@@ -434,12 +435,28 @@ final class StoreModel {
         to.compareTo(from) <= 0 ? new TreeMap<>() : expected.subMap(from, true, to, false);
     assertThat(RowText.scan(txn, from, to)).isEqualTo(lines(range));
     assertThat(RowText.scanReverse(txn, from, to)).isEqualTo(lines(range.descendingMap()));
+    checkAdvance(txn.scan(RowText.key(from), RowText.key(to)), range);
+    checkAdvance(txn.scanReverse(RowText.key(from), RowText.key(to)), range.descendingMap());
     compared += 2L * range.size();
     for (int i = 0; i < 5; i++) {
       String key = randomKey();
       if (key.startsWith("k") || expected == rows) {
         assertThat(RowText.get(txn, key)).isEqualTo(expected.get(key));
         compared++;
+      }
+    }
+  }
+
+  /** Takes longer and longer strides, with a single step after each. */
+  private static void checkAdvance(Cursor cursor, Map<String, String> expected) {
+    List<String> keys = List.copyOf(expected.keySet());
+    try (cursor) {
+      for (int move = 0, at = -1; at < keys.size(); move++) {
+        int stride = move % 2 == 0 ? 1 + keys.size() % 4 + move : 1;
+        boolean isOnRow = stride == 1 ? cursor.next() : cursor.advance(stride);
+        at += stride;
+        assertThat(isOnRow ? RowText.keyText(cursor.key()) : null)
+            .isEqualTo(at < keys.size() ? keys.get(at) : null);
       }
     }
   }

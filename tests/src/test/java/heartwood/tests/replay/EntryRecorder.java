@@ -58,7 +58,12 @@ class EntryRecorder {
     Process node = server.inheritIO().redirectInput(ProcessBuilder.Redirect.PIPE).start();
     try {
       awaitInfo("raft_role:leader");
-      send(kind.equals("undos") ? Workload.ofUndos(version) : Workload.of(version));
+      send(
+          switch (kind) {
+            case "undos" -> Workload.ofUndos(version);
+            case "loads" -> Workload.ofLoads(version);
+            default -> Workload.of(version);
+          });
     } finally {
       node.destroyForcibly().waitFor();
     }

@@ -56,7 +56,7 @@ class FeatureVersionsTest {
   /** The features of the next version. A new feature goes here. */
   private static final String UNRELEASED =
       """
-      COPY_GAPS FINISHED_UNDOS RISING_SCRIPT_TIME INDEPENDENT_RANDOM SCRIPT_CAPS
+      COPY_GAPS FINISHED_UNDOS RISING_SCRIPT_TIME INDEPENDENT_RANDOM SCRIPT_CAPS EVEN_SCORE_SPLITS
       """;
 
   @Test

@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -42,6 +43,11 @@ class OldEntriesTest {
   @MethodSource("replayedVersions")
   void entriesReplayToTheRecordedRepliesAndDigests(int version) throws Exception {
     Replayer.requireSameResults("version", version);
+  }
+
+  @Test
+  void tunedCommandsKeepTheResultsAndChargesOfTheirRelease() throws Exception {
+    Replayer.requireSameResults("loads", 8);
   }
 
   static IntStream undoVersions() {

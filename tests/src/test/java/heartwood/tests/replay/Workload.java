@@ -66,6 +66,13 @@ public final class Workload {
     return workload.commands;
   }
 
+  static List<List<String>> ofLoads(int version) throws IOException {
+    Workload workload = new Workload();
+    workload.add("UPGRADE " + version);
+    workload.addFile("loads.txt", version);
+    return workload.commands;
+  }
+
   /** For the latest version, in both protocols, and with each way in which a read can run. */
   static List<List<String>> ofSteps() throws IOException {
     Workload workload = new Workload();

@@ -34,8 +34,13 @@ final class HeapTrimmer {
   /** Space for the young generation, and for the log entries that die between two markings. */
   private static final long FREE_BYTES = 56 << 20;
 
-  /** The launcher lets a marking begin at this share. With less, G1 would mark all the time. */
-  private static final int LEAST_FREE_PERCENT = 30;
+  /**
+   * The launcher lets a marking begin when 30 % are free. A busy heap needs more than that after a
+   * marking, or the next one would begin at once.
+   */
+  private static final int BUSY_FREE_PERCENT = 40;
+
+  private static final int IDLE_FREE_PERCENT = 30;
 
   /** A heap that has grown by less since the last trim is not worth the collections. */
   private static final long MIN_GROWTH_BYTES = 48 << 20;
@@ -98,8 +103,8 @@ final class HeapTrimmer {
     }
     setFlag.accept(INTERVAL, trimSecondsLeft > 0 ? TRIM_INTERVAL_MILLIS : 0);
     long usedBytes = Math.max(1, heapBytes - freeBytes);
-    int wantedPercent = isIdle ? 0 : (int) (100 * FREE_BYTES / (usedBytes + FREE_BYTES));
-    setFreePercent(Math.max(LEAST_FREE_PERCENT, wantedPercent));
+    int wantedPercent = (int) (100 * FREE_BYTES / (usedBytes + FREE_BYTES));
+    setFreePercent(isIdle ? IDLE_FREE_PERCENT : Math.max(BUSY_FREE_PERCENT, wantedPercent));
   }
 
   private void setFreePercent(int most) {
@@ -109,6 +114,6 @@ final class HeapTrimmer {
     freePercent = most;
     setFlag.accept(MIN_FREE, 0); // The JVM refuses a maximum below the minimum.
     setFlag.accept(MAX_FREE, most);
-    setFlag.accept(MIN_FREE, most * 4 / 5);
+    setFlag.accept(MIN_FREE, most * 9 / 10);
   }
 }

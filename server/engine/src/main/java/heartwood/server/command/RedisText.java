@@ -1,7 +1,8 @@
 package heartwood.server.command;
 
+import java.math.BigDecimal;
+import java.math.RoundingMode;
 import java.nio.charset.StandardCharsets;
-import java.util.Locale;
 
 /** Formats and checks short texts as Redis does. Stateless. */
 public final class RedisText {
@@ -65,7 +66,14 @@ public final class RedisText {
 
   /** A number with two decimals and a point, in every locale. */
   public static String fixed(double value) {
-    return String.format(Locale.ROOT, "%.2f", value);
+    return fixed(value, 2);
+  }
+
+  /** Like {@code %f} with so many decimals, which takes several times as long. */
+  public static String fixed(double value, int decimals) {
+    return Double.isFinite(value)
+        ? BigDecimal.valueOf(value).setScale(decimals, RoundingMode.HALF_UP).toPlainString()
+        : String.valueOf(value);
   }
 
   /** Whether Redis accepts the text as a name: printable ASCII without spaces. */

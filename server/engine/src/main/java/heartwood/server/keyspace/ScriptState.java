@@ -76,6 +76,7 @@ public final class ScriptState {
   void followSnapshotOf(ScriptState other) {
     recent = other.recent();
     flushCount = other.flushCount;
+    edition = other.edition;
   }
 
   /** The number of stored scripts, including those of the open revision. */
@@ -87,7 +88,7 @@ public final class ScriptState {
     return flushCount + (revision == null ? 0 : revision.flushCount);
   }
 
-  /** Stays the same object for as long as no script is added, replaced or removed. */
+  /** Stays the same object for as long as no script or library is added, replaced or removed. */
   public Object edition() {
     return edition;
   }
@@ -95,6 +96,10 @@ public final class ScriptState {
   /** Called for each change of the stored scripts, even if their number stays the same. */
   public void add(long scripts) {
     revision().addedCount += scripts;
+    edition = new Object();
+  }
+
+  public void onLibraryChange() {
     edition = new Object();
   }
 

@@ -27,6 +27,11 @@ public final class MessageExchange {
      *     reached, or does not answer soon, is left out
      */
     void ask(PubSubRequest question, Consumer<SubscriberCounts> onAnswers);
+
+    /** Whether this node is the only member. */
+    default boolean areNone() {
+      return false;
+    }
   }
 
   private static final OtherNodes NONE =
@@ -81,6 +86,19 @@ public final class MessageExchange {
           sum.addAll(answers);
           onAnswers.accept(sum);
         });
+  }
+
+  /** Whether there is no other node to ask. */
+  public boolean isAlone() {
+    return others.areNone();
+  }
+
+  /** Like {@link #ask}, for a node that {@link #isAlone}. */
+  public SubscriberCounts askAlone(PubSubRequest question, long revision) {
+    SubscriberCounts counts =
+        answer(question.isMessage() ? question.at(nextPlace(revision)) : question);
+    inbox.advanceTo(revision);
+    return counts;
   }
 
   /** Whether answering a question takes long, so that it should not run on the apply thread. */

@@ -319,7 +319,10 @@ public enum Feature {
   INDEPENDENT_RANDOM(9),
 
   /** A logged command can have a cap on its scripts' steps. Beyond it, the log is cut before it. */
-  SCRIPT_CAPS(9);
+  SCRIPT_CAPS(9),
+
+  /** A node of a sorted set splits in the middle, unless the whole set has grown at its end. */
+  EVEN_SCORE_SPLITS(9);
 
   private final int since;
 

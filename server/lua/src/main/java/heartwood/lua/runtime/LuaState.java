@@ -5,6 +5,7 @@ import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -55,6 +56,12 @@ public final class LuaState {
   private int nativeDepth;
   private int lastNumber;
 
+  /** The highest number of a value that runs share. */
+  private final int lastSharedNumber;
+
+  /** The only type of attachment that was asked for; {@code Object} if there were several. */
+  private @Nullable Class<?> usedAttachment;
+
   /**
    * @param globals the table of global variables
    * @param stringMetatable the metatable of strings, used by calls such as {@code ("x"):upper()}
@@ -66,6 +73,7 @@ public final class LuaState {
     this.stringMetatable = stringMetatable;
     this.meter = meter;
     this.lastNumber = lastNumber;
+    this.lastSharedNumber = lastNumber;
     operations = new Operations(this);
     interpreter = new Interpreter(this, operations);
     current.status = Coroutine.Status.RUNNING;
@@ -95,6 +103,7 @@ public final class LuaState {
    * for this run.
    */
   public <T> T attachment(Class<T> type, Supplier<T> initial) {
+    usedAttachment = usedAttachment == null || usedAttachment == type ? type : Object.class;
     return type.cast(attachments.computeIfAbsent(type, key -> initial.get()));
   }
 
@@ -109,6 +118,30 @@ public final class LuaState {
     globals.addContentsTo(reachable); // The table is read-only, but it belongs to this run.
     reachable.add(current);
     javaRoots.forEach(reachable::addAll);
+  }
+
+  // ---- For SavedRun ----
+
+  boolean hasUsedOnly(Class<?> attachment) {
+    return usedAttachment == null || usedAttachment == attachment;
+  }
+
+  /** Whether the run has shown the address of one of its own values. */
+  boolean hasNumbered() {
+    return lastNumber != lastSharedNumber;
+  }
+
+  void forEachRoot(Consumer<@Nullable Object> visitor) {
+    visitor.accept(globals);
+    javaRoots.forEach(values -> Arrays.asList(values).forEach(visitor));
+  }
+
+  /** A run with the very same values, but without attachments. No call may be running. */
+  LuaState fork(Meter newMeter) {
+    LuaState fork = new LuaState(globals, stringMetatable, newMeter, lastSharedNumber);
+    fork.javaRoots.addAll(javaRoots);
+    fork.current.stackBytes = current.stackBytes;
+    return fork;
   }
 
   // ---- Calls ----

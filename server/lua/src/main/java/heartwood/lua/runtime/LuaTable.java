@@ -1,6 +1,7 @@
 package heartwood.lua.runtime;
 
 import java.util.Arrays;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,6 +40,9 @@ public final class LuaTable extends Numbered {
   private @Nullable LuaTable metatable;
   private boolean readOnly;
 
+  /** Whether anything was written since {@link SavedRun} has cleared this. */
+  boolean isChanged;
+
   public LuaTable() {
     array = NO_SLOTS;
   }
@@ -63,13 +67,17 @@ public final class LuaTable extends Numbered {
   /** Returns a writable shallow copy with the same metatable. */
   public LuaTable copy() {
     LuaTable copy = new LuaTable();
-    copy.array = array.clone();
-    copy.keys = keys.clone();
-    copy.values = values.clone();
-    copy.index = index == null ? null : index.clone();
-    copy.used = used;
-    copy.metatable = metatable;
+    copy.takeContentsOf(this);
     return copy;
+  }
+
+  void takeContentsOf(LuaTable other) {
+    array = other.array.clone();
+    keys = other.keys.clone();
+    values = other.values.clone();
+    index = other.index == null ? null : other.index.clone();
+    used = other.used;
+    metatable = other.metatable;
   }
 
   public @Nullable LuaTable metatable() {
@@ -77,6 +85,7 @@ public final class LuaTable extends Numbered {
   }
 
   public void setMetatable(@Nullable LuaTable metatable) {
+    isChanged = true;
     this.metatable = metatable;
   }
 
@@ -210,6 +219,7 @@ public final class LuaTable extends Numbered {
 
   public int set(int key, @Nullable Object value) {
     if (key - 1 >= 0 && key - 1 < array.length) {
+      isChanged = true;
       array[key - 1] = value;
       return NOT_RESIZED;
     }
@@ -227,10 +237,12 @@ public final class LuaTable extends Numbered {
 
   /** Copies the values of consecutive keys to other keys. All must lie in the array part. */
   public void copyInArray(int fromKey, int toKey, int count) {
+    isChanged = true;
     System.arraycopy(array, fromKey - 1, array, toKey - 1, count);
   }
 
   private int hashSet(Object key, @Nullable Object value) {
+    isChanged = true;
     int slot = find(key);
     if (slot >= 0) {
       values[slot] = value;
@@ -323,6 +335,14 @@ public final class LuaTable extends Numbered {
     reachable.addAll(keys);
     reachable.addAll(values);
     reachable.add(metatable);
+  }
+
+  /** Visits all that {@link #addContentsTo} counts. */
+  void forEachReference(Consumer<@Nullable Object> visitor) {
+    Arrays.asList(array).forEach(visitor);
+    Arrays.asList(keys).forEach(visitor);
+    Arrays.asList(values).forEach(visitor);
+    visitor.accept(metatable);
   }
 
   // ---- The hash part ----
@@ -463,6 +483,7 @@ public final class LuaTable extends Numbered {
     if (size <= array.length) {
       return 0;
     }
+    isChanged = true;
     int grown = Sizes.ARRAY_SLOT * (size - array.length);
     if (used == 0) {
       array = Arrays.copyOf(array, size);

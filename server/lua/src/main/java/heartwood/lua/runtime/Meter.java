@@ -1,5 +1,7 @@
 package heartwood.lua.runtime;
 
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -61,6 +63,8 @@ public final class Meter {
   /** The value of {@link #nativeStart} while instructions run. */
   private static final long IN_SCRIPT = -1;
 
+  private static final int MAX_RECORDED_LOOKS = 10_000;
+
   private final long stepLimit;
 
   /**
@@ -103,6 +107,12 @@ public final class Meter {
 
   private @Nullable LuaState state;
   private short lastMark;
+
+  /** The largest argument of {@link #requireFree}. */
+  private long maxTemporaryBytes;
+
+  /** The counts at each call of the watch; null unless they are being recorded. */
+  private @Nullable List<Counts> recorded;
 
   /** Creates a meter that limits all bytes that a script creates, garbage included. */
   public Meter(long stepLimit, long byteLimit) {
@@ -302,6 +312,7 @@ public final class Meter {
 
   /** Ends the run unless there is space for a temporary copy of this size. */
   public void requireFree(long bytes) {
+    maxTemporaryBytes = Math.max(maxTemporaryBytes, bytes);
     if (countsHeldBytes && bytes > bytesLeft) {
       reclaim(bytes);
       bytesLeft += bytes;
@@ -438,6 +449,92 @@ public final class Meter {
       long limit = hasOwnStepsLeft() ? stepLimit : ownStepLimit;
       throw new BudgetExceededException("script used up its budget of " + limit + " steps");
     }
+    if (recorded != null) {
+      recorded.add(counts());
+      recorded = recorded.size() > MAX_RECORDED_LOOKS ? null : recorded;
+    }
     watch.run();
+  }
+
+  // ---- Repeating the charges of a SavedRun ----
+
+  private record Counts(
+      long stepsLeft,
+      long reserve,
+      long otherSteps,
+      long computedUnits,
+      long bytesUsed,
+      long nativeBytes) {}
+
+  /** All that the charges of a run depend on, as long as it needs no measurement. */
+  private record Rules(
+      long stepLimit,
+      long ownStepLimit,
+      long stepsPerLook,
+      NumberText numberText,
+      boolean countsHeldBytes,
+      boolean chargesComputing,
+      boolean hasLowerCharges) {}
+
+  /** What a run was charged from its start. The looks matter, because limits are checked there. */
+  record Recording(Rules rules, List<Counts> looks, Counts end, long neededBytes) {}
+
+  private Counts counts() {
+    return new Counts(stepsLeft, reserve, otherSteps, computedUnits, bytesUsed(), nativeBytes);
+  }
+
+  private Rules rules() {
+    return new Rules(
+        stepLimit,
+        ownStepLimit,
+        stepsPerLook,
+        numberText,
+        countsHeldBytes,
+        chargesComputing,
+        hasLowerCharges);
+  }
+
+  private boolean isUnused() {
+    return stepsUsed() == 0 && bytesUsed() == 0 && !hasMeasured();
+  }
+
+  boolean hasMeasured() {
+    return lastMark != 0;
+  }
+
+  /** Must precede the first charge of a run that may become a {@link SavedRun}. */
+  public void beginRecording() {
+    recorded = isUnused() ? new ArrayList<>() : null;
+  }
+
+  /** Returns null if the charges cannot be repeated. */
+  @Nullable Recording endRecording() {
+    List<Counts> looks = recorded;
+    recorded = null;
+    return looks == null || hasMeasured()
+        ? null
+        : new Recording(rules(), looks, counts(), bytesUsed() + maxTemporaryBytes);
+  }
+
+  /** Whether the recorded run would be charged the same by this meter. */
+  boolean canRepeat(Recording recording) {
+    return isUnused() && recording.neededBytes <= bytesLeft && recording.rules.equals(rules());
+  }
+
+  void repeat(Recording recording) {
+    for (Counts look : recording.looks) {
+      setCounts(look);
+      watch.run();
+    }
+    setCounts(recording.end);
+  }
+
+  private void setCounts(Counts counts) {
+    stepsLeft = counts.stepsLeft;
+    reserve = counts.reserve;
+    otherSteps = counts.otherSteps;
+    computedUnits = counts.computedUnits;
+    bytesLeft = byteLimit - hostBytes - counts.bytesUsed;
+    nativeBytes = counts.nativeBytes;
   }
 }

@@ -10,6 +10,7 @@ import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.CompositeByteBuf;
 import java.nio.ByteBuffer;
 import java.util.Objects;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,6 +29,9 @@ class BoundedReplySink extends ByteBufReplySink {
   private static final int FRAME_BYTES = 32;
 
   private static final int MAX_PART_BYTES = 1 << 20;
+
+  /** For a longer value, a copy through the heap costs more than parts of its own. */
+  private static final int MAX_HEAP_VALUE_BYTES = 1 << 17;
 
   /** A reply grows by about this fraction, which bounds its unused memory. */
   private static final int STEP_SHARE = 8;
@@ -191,6 +195,13 @@ class BoundedReplySink extends ByteBufReplySink {
   }
 
   @Override
+  public void bulkOfParts(int length, Consumer<Consumer<ByteBuffer>> parts) {
+    if (hasRoom(length)) {
+      super.bulkOfParts(length, parts);
+    }
+  }
+
+  @Override
   public void bulk(String value) {
     if (hasRoom(ByteBufUtil.utf8MaxBytes(value))) {
       super.bulk(value);
@@ -291,13 +302,13 @@ class BoundedReplySink extends ByteBufReplySink {
   private boolean hasRoom(int length) {
     long end = (long) buffer().writerIndex() + length + FRAME_BYTES;
     if (end > freeEnd && refusal == null) {
-      refusal = grow(end - start);
+      refusal = grow(end - start, length > MAX_HEAP_VALUE_BYTES);
     }
     return refusal == null;
   }
 
   /** Makes room for a reply of this size. Returns the error if it cannot. */
-  private @Nullable String grow(long wantedBytes) {
+  private @Nullable String grow(long wantedBytes, boolean hasLargeValue) {
     if (wantedBytes > maxBytes) {
       return TOO_LARGE;
     }
@@ -309,7 +320,7 @@ class BoundedReplySink extends ByteBufReplySink {
         return ErrorReplies.NO_REPLY_MEMORY;
       }
       reservedBytes = bytes;
-      isDirect = large != null || wantedBytes > MAX_PART_BYTES || memory.isFull();
+      isDirect = large != null || hasLargeValue || wantedBytes > MAX_PART_BYTES || memory.isFull();
     }
     if (isDirect && !tryGrowDirect(bytes, stepBytes)) {
       return ErrorReplies.NO_REPLY_MEMORY;

@@ -30,6 +30,7 @@ public final class Connections implements ClientRegistry {
   private final SlowReaders slowReaders;
   private final Map<Long, SocketClient> clients = new ConcurrentSkipListMap<>();
   private final ClientQuota quota;
+  private final ClientTally tally = new ClientTally();
   private volatile boolean isRefusingHandshakes;
   private volatile UserRates rates;
 
@@ -205,6 +206,15 @@ public final class Connections implements ClientRegistry {
 
   long nowMillis() {
     return clock.millis();
+  }
+
+  @Override
+  public ClientRegistry.Totals totals() {
+    return tally.totals();
+  }
+
+  ClientTally tally() {
+    return tally;
   }
 
   @Override

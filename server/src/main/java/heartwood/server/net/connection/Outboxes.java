@@ -414,7 +414,9 @@ public final class Outboxes implements Replies {
         }
         from += operations[i];
       }
-      if (runs > 0) {
+      if (runs > 0 && spares == null && loop != null && !loop.isStopping()) {
+        loop.execute(clients[0]::flushLoop); // Deferred replies that end together share one write.
+      } else if (runs > 0) {
         clients[0].flushLoop();
       }
       Arrays.fill(clients, 0, runs, null);

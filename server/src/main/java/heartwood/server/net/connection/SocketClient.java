@@ -41,6 +41,7 @@ final class SocketClient extends LoopClient implements Connection {
   private final RequestReader reader;
   private final ClientPushes pushes;
   private final ClientDeadlines deadlines;
+  private final ClientTally.Share tallied;
   private volatile long lastRequestMillis;
   private volatile @Nullable CommandSpec lastCommand;
   private volatile long queryBytes;
@@ -63,6 +64,7 @@ final class SocketClient extends LoopClient implements Connection {
     this.server = server;
     this.createdMillis = server.nowMillis();
     this.lastRequestMillis = createdMillis;
+    tallied = server.tally().new Share(this);
     reader = new RequestReader(this, socket, server);
     pushes = new ClientPushes(this, server);
     deadlines = new ClientDeadlines(this, server);
@@ -82,6 +84,7 @@ final class SocketClient extends LoopClient implements Connection {
 
   /** Releases all that the node keeps for the client. */
   void onClosed() {
+    tallied.close();
     releasePendingReply();
     leaveModes();
     state.tracking().receiver(late -> {}); // Its tracked keys may long outlive it.
@@ -121,6 +124,7 @@ final class SocketClient extends LoopClient implements Connection {
 
   @Override
   public void onCommandEnded() {
+    tallied.onChanged();
     releasePendingReply();
     pushes.release();
   }
@@ -138,12 +142,14 @@ final class SocketClient extends LoopClient implements Connection {
   @Override
   public void onPausedAtLeader() {
     reader.onPausedAtLeader();
+    tallied.onChanged();
   }
 
   @Override
   void onDelivered() {
     pushes.release();
     reader.onDelivered();
+    tallied.onChanged();
     maybeClose();
   }
 
@@ -210,6 +216,7 @@ final class SocketClient extends LoopClient implements Connection {
   void flush() {
     isFlushListed = false;
     socket.flush();
+    tallied.onChanged();
     long waiting = replyBytes(); // Usually 0, which saves looking up the limit.
     if (waiting > 0 && server.outputLimit(this).isOverHard(waiting)) {
       cutAtOutputLimit("unread replies exceed the hard client-output-buffer-limit");
@@ -308,6 +315,7 @@ final class SocketClient extends LoopClient implements Connection {
   void onRequest(long nowMillis, int unreadBytes) {
     lastRequestMillis = nowMillis;
     queryBytes = unreadBytes;
+    tallied.onChanged();
   }
 
   @Override

@@ -36,6 +36,11 @@ public final class PubSubRequestLinks implements MessageExchange.OtherNodes {
     askWithoutApply(question, sum -> apply.execute(() -> onAnswers.accept(sum)));
   }
 
+  @Override
+  public boolean areNone() {
+    return links.isEmpty();
+  }
+
   /** The same from any thread, but the answers arrive on the raft loop. */
   void askWithoutApply(PubSubRequest question, Consumer<SubscriberCounts> onAnswers) {
     raftLoop.execute(() -> askAll(question, onAnswers));

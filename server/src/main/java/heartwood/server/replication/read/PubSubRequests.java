@@ -50,6 +50,12 @@ final class PubSubRequests {
       replies.reject(batch, operation, e.reply());
       return;
     }
+    if (exchange.isAlone() && !exchange.isLarge(asked.question())) {
+      SubscriberCounts counts = exchange.askAlone(asked.question(), state.revision());
+      asked.reply().accept(counts, replies.begin(batch, operation));
+      replies.end(batch, operation, arguments, begin);
+      return;
+    }
     DeferredReply reply = replies.defer(batch, operation);
     replies.ran(batch, operation, arguments, begin, null, 0); // Waiting time is not counted.
     if (exchange.isLarge(asked.question())) {

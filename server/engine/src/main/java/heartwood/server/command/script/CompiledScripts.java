@@ -2,11 +2,13 @@ package heartwood.server.command.script;
 
 import heartwood.server.command.CommandException;
 import heartwood.server.keyspace.KeyLayout;
+import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.ScriptState;
 import heartwood.server.keyspace.limit.ReadBudget;
 import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,6 +50,26 @@ final class CompiledScripts {
     budget.requireShort(text.remaining() / TEXT_BYTES_A_ROW);
     Script script = compiler.apply(copyOf(text));
     add(key, script, null);
+    return script;
+  }
+
+  /**
+   * Like {@link #get}, for a script or library of the state.
+   *
+   * @param stored reads the text; null if the state lacks it
+   */
+  @Nullable Script getStored(
+      byte[] key,
+      Keyspace keyspace,
+      Supplier<@Nullable ByteBuffer> stored,
+      Function<byte[], Script> compiler) {
+    Object edition = keyspace.present().scripts().edition();
+    Script script = findStored(key, edition);
+    ByteBuffer text = script == null ? stored.get() : null;
+    if (text != null) {
+      script = get(key, text, keyspace.budget(), compiler);
+      add(key, script, edition);
+    }
     return script;
   }
 

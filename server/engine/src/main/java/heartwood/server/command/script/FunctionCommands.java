@@ -35,6 +35,7 @@ final class FunctionCommands {
 
   private final CommandTable table;
   private final CompiledScripts compiled;
+  private final LoadedLibraries loaded = new LoadedLibraries();
 
   private FunctionCommands(CommandTable table, CompiledScripts compiled) {
     this.table = table;
@@ -68,20 +69,29 @@ final class FunctionCommands {
       throw new CommandException("ERR Bad number of keys provided");
     }
     int keyCount = ScriptCommands.requireKeyCount(args);
-    ByteBuffer code = requireNonNull(libraries.code(library));
+
     ScriptThread.run(
         () -> {
           Script script =
-              compiled.get(
-                  library.getBytes(UTF_8), code, keyspace.budget(), Script::compileLibrary);
+              requireNonNull(
+                  compiled.getStored(
+                      keyOf(library),
+                      keyspace,
+                      () -> libraries.code(library),
+                      Script::compileLibrary));
           keyspace.calls().onFunction(name, args);
           try (ScriptBudget budget = ScriptBudget.open(keyspace)) {
             new ScriptRun(table, keyspace, budget, isRead, isRead)
-                .callFunction(script, name, args, keyCount, reply);
+                .callFunction(loaded, script, name, args, keyCount, reply);
           } finally {
             keyspace.calls().onScriptEnd();
           }
         });
+  }
+
+  /** The key among the compiled scripts. It is longer than a SHA-1, so EVALSHA cannot name it. */
+  private static byte[] keyOf(String library) {
+    return ("the function library " + library).getBytes(UTF_8);
   }
 
   /** An argument as a name. One that no library or function can have becomes the empty name. */
@@ -154,7 +164,7 @@ final class FunctionCommands {
               List<Definition> functions =
                   run.definitionsOf(
                       compiled.get(
-                          name.getBytes(UTF_8),
+                          keyOf(name),
                           ByteBuffer.wrap(code),
                           keyspace.budget(),
                           Script::compileLibrary));

@@ -78,21 +78,8 @@ public final class ScriptCommands {
   }
 
   private @Nullable Script findStored(byte[] sha1, Keyspace keyspace) {
-    // Only a keyspace that writes sees every change of the scripts.
-    Object edition = keyspace.isWriting() ? keyspace.scripts().edition() : null;
-    Script script = edition == null ? null : compiled.findStored(sha1, edition);
-    if (script != null) {
-      return script;
-    }
-    ByteBuffer text = new ScriptBodies(keyspace).find(sha1);
-    if (text == null) {
-      return null;
-    }
-    script = compile(sha1, text, keyspace);
-    if (edition != null) {
-      compiled.add(sha1, script, edition);
-    }
-    return script;
+    return compiled.getStored(
+        sha1, keyspace, () -> new ScriptBodies(keyspace).find(sha1), Script::compile);
   }
 
   private @Nullable Script findUnstored(byte[] sha1, Keyspace keyspace) {

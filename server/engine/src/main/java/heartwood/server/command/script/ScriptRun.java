@@ -12,6 +12,7 @@ import heartwood.lua.runtime.LuaString;
 import heartwood.lua.runtime.LuaTable;
 import heartwood.lua.runtime.Meter;
 import heartwood.lua.runtime.NumberText;
+import heartwood.lua.runtime.SavedRun;
 import heartwood.resp.ReplySink;
 import heartwood.resp.RespVersion;
 import heartwood.server.command.Arguments;
@@ -122,33 +123,67 @@ final class ScriptRun {
   }
 
   /**
-   * Runs a library's code, and then calls one of its functions and replies. The code runs for each
-   * call, because a value that outlived a call would differ between nodes after a restart.
+   * Calls a function and replies. Each call begins with the values that the library's code has
+   * made, and pays for that code. A value that outlived a call would differ between nodes after a
+   * restart.
    *
    * @param args those of FCALL, which are laid out as those of EVAL
    */
-  void callFunction(Script library, String name, Arguments args, int keyCount, ReplySink reply) {
+  void callFunction(
+      LoadedLibraries cache,
+      Script library,
+      String name,
+      Arguments args,
+      int keyCount,
+      ReplySink reply) {
+    Sandbox sandbox = RedisLibrary.forLibraries(keyspace);
+    LoadedLibraries.Loaded loaded = cache.take(library, sandbox, meter);
+    LuaState state = null;
     try {
-      LuaState state = RedisLibrary.forLibraries(keyspace).start(meter, keyspace.randomSeed());
-      Registrations.Registered function = register(state, library).find(name);
-      if (function == null) {
-        throw new CommandException(FunctionCommands.NOT_FOUND);
+      Registrations functions;
+      if (loaded != null) {
+        state = sandbox.resume(loaded.run(), meter, keyspace.randomSeed());
+        functions = loaded.functions();
+        state.attach(Registrations.class, functions);
+      } else {
+        meter.beginRecording();
+        state = sandbox.start(meter, keyspace.randomSeed());
+        functions = register(state, library);
+        RedisLibrary.beginCalls(state);
+        SavedRun saved = SavedRun.of(state, Registrations.class, LoadedLibraries.MAX_BYTES);
+        loaded =
+            saved == null ? null : new LoadedLibraries.Loaded(library, sandbox, saved, functions);
       }
-      boolean mayWrite = (function.flags() & Script.NO_WRITES_BIT) == 0;
-      if (isReadOnly && mayWrite) {
-        throw new CommandException(NOT_READ_ONLY);
-      }
-      isReadOnly = !mayWrite;
-      state.attach(ScriptRun.class, this);
-      RedisLibrary.beginCalls(state);
-      LuaTable keys = list(args, 3, 3 + keyCount);
-      LuaTable others = list(args, 3 + keyCount, args.count());
-      state.keep(LuaTable.listOf(keys, others));
-      meter.releaseAllBut(0);
-      callAndReply(state, function.callback(), function::name, reply, keys, others);
+      callRegistered(state, functions.find(name), args, keyCount, reply);
     } catch (BudgetExceededException e) {
       throw budget.failure(e);
+    } finally {
+      if (loaded != null && (state == null || loaded.run().tryReset(state))) {
+        cache.giveBack(loaded);
+      }
     }
+  }
+
+  private void callRegistered(
+      LuaState state,
+      Registrations.@Nullable Registered function,
+      Arguments args,
+      int keyCount,
+      ReplySink reply) {
+    if (function == null) {
+      throw new CommandException(FunctionCommands.NOT_FOUND);
+    }
+    boolean mayWrite = (function.flags() & Script.NO_WRITES_BIT) == 0;
+    if (isReadOnly && mayWrite) {
+      throw new CommandException(NOT_READ_ONLY);
+    }
+    isReadOnly = !mayWrite;
+    state.attach(ScriptRun.class, this);
+    LuaTable keys = list(args, 3, 3 + keyCount);
+    LuaTable others = list(args, 3 + keyCount, args.count());
+    state.keep(LuaTable.listOf(keys, others));
+    meter.releaseAllBut(0);
+    callAndReply(state, function.callback(), function::name, reply, keys, others);
   }
 
   /** Runs a library's code, and returns the functions that it registers. */

@@ -55,8 +55,10 @@ public final class ElementRun {
   }
 
   private static void put(ByteBuffer target, ByteBuffer element) {
-    Varint.put(target, element.remaining());
-    target.put(element.duplicate());
+    int length = element.remaining();
+    Varint.put(target, length);
+    element.get(element.position(), target.array(), target.position(), length);
+    target.position(target.position() + length);
   }
 
   public boolean isEmpty() {
@@ -149,14 +151,15 @@ public final class ElementRun {
     return new ElementRun(source, first, skip(first, to - from));
   }
 
-  /** A copy with one more element at an end. */
-  public ElementRun plus(boolean isAtEnd, ByteBuffer element) {
-    int length = encodedLength(element.remaining());
-    ByteBuffer target = ByteBuffer.allocate(byteCount() + length);
+  /** A copy after some elements were pushed at an end, one by one. */
+  public ElementRun plus(boolean isAtEnd, List<ByteBuffer> elements, int encodedBytes) {
+    ByteBuffer target = ByteBuffer.allocate(byteCount() + encodedBytes);
     if (isAtEnd) {
       putInto(target);
     }
-    put(target, element);
+    for (int i = 0; i < elements.size(); i++) {
+      put(target, elements.get(isAtEnd ? i : elements.size() - 1 - i));
+    }
     if (!isAtEnd) {
       putInto(target);
     }

@@ -196,6 +196,14 @@ public final class MemberScan {
   private CopiedRow thrown(long size) {
     byte[] from = KeyLayout.numberedKey(objectId, kind, keyspace.random().next());
     long walk = keyspace.random().next(Math.min(size, MAX_WALK));
+    if (filter == EVERY) {
+      try (Cursor cursor = keyspace.reads().scan(from, end)) {
+        if (cursor.advance((int) walk + 1)) {
+          return copy(cursor.key(), cursor.value());
+        }
+      }
+    }
+    // The walk must look at each row, or it goes on at the beginning.
     try (Cursor cursor = keyspace.reads().scan(from, end)) {
       while (next(cursor)) {
         if (walk-- == 0) {

@@ -41,6 +41,9 @@ public final class BusiestKeys {
   public record Key(int database, String name, long writtenBytes) {
     /** The bytes that the name stands for. */
     public byte[] beginning() {
+      if (name.indexOf('\\') < 0) {
+        return name.getBytes(ISO_8859_1);
+      }
       return URLDecoder.decode(
               name.replace("%", "%25").replace("+", "%2b").replace("\\x", "%"), ISO_8859_1)
           .getBytes(ISO_8859_1);

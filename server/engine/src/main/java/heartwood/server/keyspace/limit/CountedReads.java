@@ -35,6 +35,14 @@ public record CountedReads(ReadTxn txn, ReadBudget budget) implements ReadTxn {
     }
 
     @Override
+    public boolean advance(int rows) {
+      for (int i = 0; i < rows; i++) {
+        budget.onCursorMove();
+      }
+      return cursor.advance(rows);
+    }
+
+    @Override
     public void reuseBuffers() {
       cursor.reuseBuffers();
     }

@@ -58,7 +58,7 @@ public final class FunctionLibraries {
   /** The name of the library that has a function, or null. Ignores the case, as Redis does. */
   public @Nullable String libraryOf(String function) {
     ByteBuffer row = row(KeyLayout.FUNCTION_NAME, function.toLowerCase(Locale.ROOT));
-    return row == null ? null : UTF_8.decode(row).toString();
+    return row == null ? null : new String(KeyLayout.bytes(row), UTF_8);
   }
 
   /** The code of a library, or null. A view that is valid until the next write. */
@@ -119,6 +119,7 @@ public final class FunctionLibraries {
   /** Stores a library. Neither its name nor those of its functions may be in use. */
   public void add(Library library) {
     keyspace.changes().onLibraryChange();
+    keyspace.scripts().onLibraryChange();
     byte[] name = library.name().getBytes(UTF_8);
     byte[] owner = ByteBuffer.allocate(1 + name.length).put(FORMAT).put(name).array();
     long size = 1L + 2 * Integer.BYTES + library.code().length;
@@ -150,6 +151,7 @@ public final class FunctionLibraries {
     Library library = find(name);
     if (library != null) {
       keyspace.changes().onLibraryChange();
+      keyspace.scripts().onLibraryChange();
       library.functions().forEach(function -> keyspace.writer().deleteRow(functionKey(function)));
       keyspace.writer().deleteRow(key(KeyLayout.FUNCTION_LIBRARY, name));
     }

@@ -1,5 +1,6 @@
 package heartwood.server.types.list;
 
+import heartwood.server.keyspace.KeyLayout;
 import heartwood.server.keyspace.collection.ElementRun;
 import heartwood.storage.Hash64;
 import java.nio.ByteBuffer;
@@ -20,8 +21,19 @@ final class ListFilter {
 
   static int of(ElementRun elements) {
     int filter = 0;
-    for (ByteBuffer element : elements.views()) {
-      filter |= bitsOf(element);
+    if (elements.byteCount() > ListTree.MAX_CHUNK_BYTES) {
+      for (ByteBuffer element : elements.views()) {
+        filter |= bitsOf(element);
+      }
+      return filter;
+    }
+    // In a usual chunk, each length takes one byte. One copy is cheaper than many views.
+    byte[] bytes = KeyLayout.bytes(elements.bytes());
+    CRC32C crc = new CRC32C();
+    for (int at = 0; at < bytes.length; at += 1 + bytes[at]) {
+      crc.reset();
+      crc.update(bytes, at + 1, bytes[at]);
+      filter |= bitsOf(bytes[at], crc);
     }
     return filter;
   }
@@ -29,7 +41,11 @@ final class ListFilter {
   static int bitsOf(ByteBuffer element) {
     CRC32C crc = new CRC32C();
     crc.update(element.duplicate());
-    int hash = (int) Hash64.mix(element.remaining(), crc.getValue());
+    return bitsOf(element.remaining(), crc);
+  }
+
+  private static int bitsOf(int length, CRC32C crc) {
+    int hash = (int) Hash64.mix(length, crc.getValue());
     return 1 << (hash & 31) | 1 << (hash >>> 5 & 31) | 1 << (hash >>> 10 & 31);
   }
 

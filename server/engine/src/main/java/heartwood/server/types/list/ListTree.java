@@ -158,20 +158,36 @@ final class ListTree {
 
   // Changing the ends.
 
-  void push(ListEnd end, ByteBuffer element) {
+  void push(ListEnd end, List<ByteBuffer> elements) {
+    for (int next = 0; next < elements.size(); ) {
+      next = pushChunk(end, elements, next);
+    }
+  }
+
+  /** Pushes one element, and those after it that fit into the same chunk. Returns the next one. */
+  private int pushChunk(ListEnd end, List<ByteBuffer> elements, int from) {
     ElementRun present = root.elements(end);
-    int length = ElementRun.encodedLength(element.remaining());
+    int length = ElementRun.encodedLength(elements.get(from).remaining());
     if (!present.isEmpty() && present.byteCount() + length > MAX_CHUNK_BYTES) {
       root.setElements(end, ElementRun.NONE);
       add(end, 1, writeChunk(root.newRow(), present));
       present = ElementRun.NONE;
     }
-    ElementRun more = present.plus(end == ListEnd.RIGHT, element);
+    int to = from + 1;
+    for (; to < elements.size(); to++) {
+      int next = ElementRun.encodedLength(elements.get(to).remaining());
+      if (next > MAX_CHUNK_BYTES - present.byteCount() - length) {
+        break;
+      }
+      length += next;
+    }
+    ElementRun more = present.plus(end == ListEnd.RIGHT, elements.subList(from, to), length);
     if (more.byteCount() > MAX_CHUNK_BYTES) {
       add(end, 1, writeChunk(root.newRow(), more));
     } else {
       root.setElements(end, more);
     }
+    return to;
   }
 
   private void add(ListEnd end, int level, ListPart part) {

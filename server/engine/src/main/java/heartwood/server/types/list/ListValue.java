@@ -249,9 +249,7 @@ public final class ListValue implements Value {
       tree = new ListTree(keyspace, entry, new ListRoot());
     }
     keyspace.writer().touch(entry);
-    for (ByteBuffer element : elements) {
-      tree.push(end, element);
-    }
+    tree.push(end, elements);
     ListDiff.mark(keyspace, entry, end == ListEnd.LEFT ? 0 : size(), 0, elements.size());
     save(size() + elements.size());
   }
@@ -317,7 +315,7 @@ public final class ListValue implements Value {
       long index = i;
       for (ByteBuffer element : kept.copy().views()) {
         if (isKept.element(index++, element)) {
-          tree.push(ListEnd.RIGHT, element);
+          tree.push(ListEnd.RIGHT, List.of(element));
         }
       }
     }
@@ -333,7 +331,7 @@ public final class ListValue implements Value {
     byte[] element = KeyLayout.bytes(outermost(from));
     keyspace.writer().touch(entry);
     tree.drop(from, 1);
-    tree.push(to, ByteBuffer.wrap(element));
+    tree.push(to, List.of(ByteBuffer.wrap(element)));
     ListDiff.mark(keyspace, entry, from == ListEnd.LEFT ? 0 : size() - 1, 1, 0);
     ListDiff.mark(keyspace, entry, to == ListEnd.LEFT ? 0 : size() - 1, 0, 1);
     save(size());

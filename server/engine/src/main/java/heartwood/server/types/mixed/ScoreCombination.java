@@ -194,12 +194,13 @@ final class ScoreCombination {
           next -> {
             byte[] member = next.member();
             double score = each.weigh(next.score());
-            ScoredMember former = scored.get(ByteBuffer.wrap(member));
+            ByteBuffer name = ByteBuffer.wrap(member);
+            ScoredMember former = scored.putIfAbsent(name, new ScoredMember(member, score));
             if (former == null) {
               found.count(member);
+            } else {
+              scored.put(name, new ScoredMember(member, aggregate.of(former.score(), score)));
             }
-            double combined = former == null ? score : aggregate.of(former.score(), score);
-            scored.put(ByteBuffer.wrap(member), new ScoredMember(member, combined));
           });
     }
     scored.values().forEach(found::add);

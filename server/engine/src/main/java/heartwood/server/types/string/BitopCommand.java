@@ -11,7 +11,6 @@ import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.event.NotificationClass;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.BitSet;
 import java.util.List;
 import java.util.Locale;
 
@@ -94,10 +93,15 @@ final class BitopCommand {
   private static void store(
       Operation operation, List<StringValue> sources, long length, StringValue result) {
     result.setZeros(length);
+    byte[][] pages = new byte[3][(int) Math.min(StringValue.PAGE_BYTES, length)];
     long position = nextPage(operation, sources, 0);
     while (position < length) {
       int pageBytes = (int) Math.min(StringValue.PAGE_BYTES, length - position);
-      result.fill(position, combine(operation, sources, position, pageBytes));
+      byte[] page = combine(operation, sources, position, pages);
+      while (pageBytes > 0 && page[pageBytes - 1] == 0) {
+        pageBytes--; // Not storing these is part of the layout.
+      }
+      result.fill(position, page, pageBytes);
       position = nextPage(operation, sources, position + StringValue.PAGE_BYTES);
     }
   }
@@ -114,43 +118,58 @@ final class BitopCommand {
     return next - next % StringValue.PAGE_BYTES;
   }
 
+  /** Returns one of three scratch pages, with the result. The JIT vectorizes these plain loops. */
   private static byte[] combine(
-      Operation operation, List<StringValue> sources, long position, int pageBytes) {
-    BitSet result = page(sources.get(0), position, pageBytes);
-    BitSet others = new BitSet();
-    BitSet repeated = new BitSet();
+      Operation operation, List<StringValue> sources, long position, byte[][] pages) {
+    byte[] result = pages[0];
+    byte[] next = pages[1];
+    byte[] others = pages[2]; // For ONE: the bits that have occurred twice.
+    sources.get(0).copyInto(result, position);
+    Arrays.fill(others, (byte) (operation == Operation.NOT ? -1 : 0));
     for (StringValue source : sources.subList(1, sources.size())) {
-      BitSet next = page(source, position, pageBytes);
+      source.copyInto(next, position);
       switch (operation) {
-        case AND -> result.and(next);
-        case OR -> result.or(next);
-        case XOR -> result.xor(next);
+        case AND -> and(result, next);
+        case OR -> or(result, next);
+        case XOR -> xor(result, next);
         case ONE -> {
-          BitSet again = (BitSet) next.clone();
-          again.and(result);
-          repeated.or(again);
-          result.or(next);
+          xor(result, next);
+          or(others, andNot(next, result));
         }
-        default -> others.or(next);
+        default -> or(others, next);
       }
     }
-    switch (operation) {
-      case NOT -> result.flip(0, pageBytes * 8);
-      case DIFF -> result.andNot(others);
-      case DIFF1 -> {
-        result.and(others);
-        result.xor(others);
-      }
-      case ANDOR -> result.and(others);
-      case ONE -> result.andNot(repeated);
-      default -> {}
-    }
-    return result.toByteArray();
+    return switch (operation) {
+      case NOT, DIFF1 -> andNot(others, result);
+      case DIFF, ONE -> andNot(result, others);
+      case ANDOR -> and(result, others);
+      default -> result;
+    };
   }
 
-  /** The order of bits within a byte is not that of Redis, but no operation depends on it. */
-  private static BitSet page(StringValue source, long position, int pageBytes) {
-    long length = Math.min(pageBytes, source.length() - position);
-    return length <= 0 ? new BitSet() : BitSet.valueOf(source.range(position, (int) length));
+  private static byte[] and(byte[] target, byte[] other) {
+    for (int i = 0; i < target.length; i++) {
+      target[i] &= other[i];
+    }
+    return target;
+  }
+
+  private static byte[] andNot(byte[] target, byte[] other) {
+    for (int i = 0; i < target.length; i++) {
+      target[i] &= (byte) ~other[i];
+    }
+    return target;
+  }
+
+  private static void or(byte[] target, byte[] other) {
+    for (int i = 0; i < target.length; i++) {
+      target[i] |= other[i];
+    }
+  }
+
+  private static void xor(byte[] target, byte[] other) {
+    for (int i = 0; i < target.length; i++) {
+      target[i] ^= other[i];
+    }
   }
 }

@@ -42,7 +42,7 @@ public final class StringCommands {
   private static void get(Arguments args, Keyspace keyspace, ReplySink reply) {
     StringValue string = StringValue.open(keyspace, args.bytes(1));
     if (string.exists()) {
-      reply.bulk(string.bytes());
+      string.reply(reply);
     } else {
       reply.nullBulk();
     }
@@ -200,7 +200,7 @@ public final class StringCommands {
     for (int i = 1; i < args.count(); i++) {
       KeyEntry entry = keyspace.find(args.bytes(i));
       if (entry.type() == StringType.STRING) {
-        reply.bulk(StringValue.open(keyspace, entry).bytes());
+        StringValue.open(keyspace, entry).reply(reply);
       } else {
         reply.nullBulk();
       }

@@ -1,5 +1,6 @@
 package heartwood.server.types.string;
 
+import heartwood.resp.ReplySink;
 import heartwood.server.keyspace.KeyEntry;
 import heartwood.server.keyspace.KeyLayout;
 import heartwood.server.keyspace.Keyspace;
@@ -9,6 +10,7 @@ import heartwood.storage.Row;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.function.Consumer;
 import java.util.function.ObjLongConsumer;
 
 /**
@@ -101,6 +103,47 @@ public final class StringValue implements Value {
     return entry.hasObject()
         ? ByteBuffer.wrap(range(0, Math.toIntExact(entry.size())))
         : entry.payload();
+  }
+
+  /** Replies with the whole string. A read passes its chunks on without joining them. */
+  public void reply(ReplySink reply) {
+    if (!entry.hasObject() || keyspace.isWriting()) {
+      reply.bulk(bytes());
+      return;
+    }
+    int length = Math.toIntExact(entry.size());
+    willCopy(length);
+    reply.bulkOfParts(length, target -> forEachPart(0, length, target));
+  }
+
+  /** Like {@link #forEachStored}, but also visits the zero bytes that are not stored. */
+  private void forEachPart(long from, long to, Consumer<ByteBuffer> visitor) {
+    long[] next = {from};
+    forEachStored(
+        from,
+        to,
+        (part, at) -> {
+          visitZeros(at - next[0], visitor);
+          next[0] = at + part.remaining();
+          visitor.accept(part);
+        });
+    visitZeros(to - next[0], visitor);
+  }
+
+  private static void visitZeros(long count, Consumer<ByteBuffer> visitor) {
+    for (long left = count; left > 0; left -= CHUNK_BYTES) {
+      visitor.accept(ByteBuffer.wrap(ZEROS, 0, (int) Math.min(left, CHUNK_BYTES)));
+    }
+  }
+
+  /** Fills an array from a position on. Beyond the string's end, it gets zero bytes. */
+  void copyInto(byte[] target, long from) {
+    int length = (int) Math.max(0, Math.min(target.length, length() - from));
+    if (length > 0) {
+      willCopy(length);
+      forEachPart(from, from + length, ByteBuffer.wrap(target)::put);
+    }
+    Arrays.fill(target, length, target.length, (byte) 0);
   }
 
   /** A copy of the whole string. */
@@ -226,8 +269,13 @@ public final class StringValue implements Value {
    * @param position a multiple of {@link #PAGE_BYTES}
    */
   public void fill(long position, byte[] page) {
-    for (int from = 0; from < page.length; from += CHUNK_BYTES) {
-      int length = Math.min(CHUNK_BYTES, page.length - from);
+    fill(position, page, page.length);
+  }
+
+  /** The same for the first bytes of an array. */
+  void fill(long position, byte[] page, int pageBytes) {
+    for (int from = 0; from < pageBytes; from += CHUNK_BYTES) {
+      int length = Math.min(CHUNK_BYTES, pageBytes - from);
       if (!Arrays.equals(page, from, from + length, ZEROS, 0, length)) {
         overwrite(position + from, page, from, length);
       }

@@ -12,7 +12,7 @@ import java.util.Arrays;
  */
 final class ScoreRow {
   /** A step from an inner node to one of its children. */
-  record Step(int at, long child) {}
+  record Step(int at, long child, boolean isLast) {}
 
   /** A longer row has few and long entries, so a search takes few steps in it. */
   private static final int MAX_COPIED_BYTES = 4096;
@@ -57,7 +57,7 @@ final class ScoreRow {
       child = next;
       at++;
     }
-    return new Step(at, child);
+    return new Step(at, child, offset == end);
   }
 
   long[] childIds() {

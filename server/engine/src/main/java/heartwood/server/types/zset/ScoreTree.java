@@ -95,7 +95,7 @@ final class ScoreTree {
   }
 
   void add(ScoredMember member) {
-    Split split = add(ROOT, member);
+    Split split = add(ROOT, member, true);
     if (split != null) {
       ScoreNode former = read(ROOT);
       ScoreNode left = new ScoreNode(newId(), former.entries, former.children);
@@ -112,14 +112,18 @@ final class ScoreTree {
   /** A node that was split off, and its lower limit. */
   private record Split(ScoredMember limit, ScoreNode right) {}
 
-  /** Adds a member below a node. */
-  private @Nullable Split add(long id, ScoredMember member) {
+  /**
+   * Adds a member below a node.
+   *
+   * @param isLast whether the node is the last of its level
+   */
+  private @Nullable Split add(long id, ScoredMember member, boolean isLast) {
     ScoreRow row = node(id);
     if (!row.isInner()) {
-      return addToLeaf(id, row, member);
+      return addToLeaf(id, row, member, isLast);
     }
     ScoreRow.Step step = row.stepBefore(after(member));
-    Split split = add(step.child(), member);
+    Split split = add(step.child(), member, isLast && step.isLast());
     if (split == null) {
       addToCount(id, step.at(), 1);
       return null;
@@ -130,10 +134,10 @@ final class ScoreTree {
     children.set(step.at(), new Child(step.child(), children.get(step.at()).count() + 1 - moved));
     children.add(step.at() + 1, new Child(split.right.id, moved));
     node.entries.add(step.at() + 1, split.limit);
-    return writeOrSplit(node, step.at() + 1);
+    return writeOrSplit(node, step.at() + 1, isLast);
   }
 
-  private @Nullable Split addToLeaf(long id, ScoreRow leaf, ScoredMember member) {
+  private @Nullable Split addToLeaf(long id, ScoreRow leaf, ScoredMember member, boolean isLast) {
     byte[] grown = leaf.with(member);
     // A row is never shorter than the bytes that count for a split.
     if (grown.length <= MAX_LEAF_BYTES) {
@@ -141,21 +145,24 @@ final class ScoreTree {
       return null;
     }
     int place = leaf.membersBefore(after(member));
-    return writeOrSplit(ScoreNode.decode(id, ByteBuffer.wrap(grown), null), place);
+    return writeOrSplit(ScoreNode.decode(id, ByteBuffer.wrap(grown), null), place, isLast);
   }
 
   /**
    * Writes a node that has grown. If it is too large, its last entries are split off into a new
    * node.
    */
-  private @Nullable Split writeOrSplit(ScoreNode node, int grownAt) {
+  private @Nullable Split writeOrSplit(ScoreNode node, int grownAt, boolean isLast) {
     int size = node.entries.size();
     boolean isLeaf = node.children == null;
     if (!isTooLarge(isLeaf, size, bytes(node))) {
       write(node);
       return null;
     }
-    ScoreNode right = node.splitAt(grownAt == size - 1 ? size - 1 : size / 2, newId());
+    // A backfill from newest to oldest grows one full node at its end, again and again.
+    boolean isAppended =
+        grownAt == size - 1 && (isLast || !keyspace.has(Feature.EVEN_SCORE_SPLITS));
+    ScoreNode right = node.splitAt(isAppended ? size - 1 : size / 2, newId());
     write(node);
     write(right);
     ScoredMember first = right.entries.get(0);

@@ -1,5 +1,6 @@
 package heartwood.server.types.zset;
 
+import ch.randelshofer.fastdoubleparser.JavaDoubleParser;
 import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandException;
 import heartwood.server.command.Errors;
@@ -13,6 +14,9 @@ public final class Scores {
 
   /** The JDK computes with this many digits, and only reads the others. */
   private static final int MAX_SIGNIFICANT_DIGITS = 1100;
+
+  /** Clients write no longer scores. The JDK parses the others, as in every release. */
+  private static final int MAX_USUAL_BYTES = 32;
 
   /** This pattern never backtracks, so matching takes linear time. */
   private static final Pattern DECIMAL =
@@ -42,7 +46,7 @@ public final class Scores {
   /** Parses a score from the bytes starting at {@code from}. */
   public static double require(byte[] bytes, int from, String error) {
     double score = parse(bytes, from, error);
-    if (Double.isInfinite(score) || score == 0) {
+    if (Double.isInfinite(score) || (score == 0 && bytes.length - from > 1)) {
       String text = text(bytes, from);
       boolean isOutOfRange =
           score == 0 ? NOT_ZERO.matcher(text).matches() : !INFINITY.matcher(text).matches();
@@ -73,6 +77,13 @@ public final class Scores {
         return number;
       }
     }
+    if (digits <= MAX_USUAL_BYTES && hasOnlyDecimalBytes(bytes, from)) {
+      try {
+        return JavaDoubleParser.parseDouble(bytes, from, digits);
+      } catch (NumberFormatException e) {
+        throw new CommandException(error);
+      }
+    }
     String text = text(bytes, from);
     if (INFINITY.matcher(text).matches()) {
       return text.startsWith("-") ? Double.NEGATIVE_INFINITY : Double.POSITIVE_INFINITY;
@@ -81,6 +92,16 @@ public final class Scores {
       throw new CommandException(error);
     }
     return Double.parseDouble(text);
+  }
+
+  /** Java's syntax also has spaces, suffixes, hexadecimal numbers and NaN. */
+  private static boolean hasOnlyDecimalBytes(byte[] bytes, int from) {
+    for (int i = from; i < bytes.length; i++) {
+      if ((bytes[i] < '0' || bytes[i] > '9') && ".-+eE".indexOf(bytes[i]) < 0) {
+        return false;
+      }
+    }
+    return true;
   }
 
   private static String text(byte[] bytes, int from) {

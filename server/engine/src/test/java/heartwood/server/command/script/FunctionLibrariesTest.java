@@ -3,6 +3,7 @@ package heartwood.server.command.script;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.server.command.DataRig;
+import java.lang.management.ManagementFactory;
 import org.junit.jupiter.api.Test;
 
 /** What {@code functions.script} cannot show: restarts, limits and older cluster versions. */
@@ -66,5 +67,42 @@ class FunctionLibrariesTest extends DataRig.OfTexts {
     assertThat(load("a", "redis.register_function('" + name + "', type)"))
         .contains("at most 256 characters");
     assertThat(call("FCALL " + name + " 0")).isEqualTo("-ERR Function not found");
+  }
+
+  @Test
+  void aCallAllocatesNothingForTheOtherFunctionsOfItsLibrary() {
+    load("a", "for i = 1, 1000 do redis.register_function('f' .. i, function() return i end) end");
+    var threads = (com.sun.management.ThreadMXBean) ManagementFactory.getThreadMXBean();
+
+    ScriptThread.run(
+        () -> {
+          call("FCALL f1 0");
+          call("FCALL f2 0");
+          long before = threads.getCurrentThreadAllocatedBytes();
+          call("FCALL f3 0");
+          assertThat(threads.getCurrentThreadAllocatedBytes() - before).isLessThan(100_000);
+        });
+  }
+
+  @Test
+  void aReadSeesAReplacedLibrary() {
+    for (int version = 1; version <= 2; version++) {
+      call("FUNCTION FLUSH");
+      load(
+          "a",
+          "redis.register_function{function_name='f', flags={'no-writes'}, callback=function() return "
+              + version
+              + " end}");
+
+      assertThat(call("FCALL_RO f 0")).isEqualTo("" + version);
+    }
+  }
+
+  @Test
+  void evalshaCannotNameALibrary() {
+    load("a".repeat(20), "redis.register_function('f', function() end)");
+    call("FCALL f 0");
+
+    assertThat(call("EVALSHA " + "61".repeat(20) + " 0")).startsWith("-NOSCRIPT");
   }
 }

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import java.util.zip.CRC32;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -93,6 +94,14 @@ class ScoreTreeBytesTest {
     }
 
     assertThat(storedRows()).isEqualTo(reference.rows());
+  }
+
+  @Test
+  void aBackfillAboveAFullLeafFillsHalfOfEachNewLeaf() {
+    IntStream.concat(IntStream.range(0, 10 * 24), IntStream.range(0, 600).map(i -> 999 - i))
+        .forEach(score -> zadd(new ScoredMember(latin1("event:%06d".formatted(score)), score)));
+
+    assertThat(storedRows().size()).isLessThan(70); // A leaf holds 24 of these members.
   }
 
   private void add(int prefixBytes, int tailBytes, int scores) {

@@ -1,6 +1,7 @@
 package heartwood.server.types.json.text;
 
 import heartwood.resp.ReplySink;
+import heartwood.resp.ShortestDecimal;
 import heartwood.server.types.json.value.JsonMeter;
 import heartwood.server.types.json.value.JsonSink;
 import heartwood.server.types.json.value.JsonValue;

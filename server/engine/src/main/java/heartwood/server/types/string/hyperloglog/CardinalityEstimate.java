@@ -13,9 +13,18 @@ final class CardinalityEstimate {
   private CardinalityEstimate() {}
 
   static long of(byte[] registers) {
-    int[] counts = new int[HyperLogLog.VALUES];
-    for (byte register : registers) {
-      counts[register]++;
+    // Neighbours are often equal. With a table for each of four, no increment waits for the last.
+    int values = HyperLogLog.VALUES;
+    int[] tables = new int[4 * values];
+    for (int i = 0; i < REGISTERS; i += 4) {
+      tables[registers[i]]++;
+      tables[values + registers[i + 1]]++;
+      tables[2 * values + registers[i + 2]]++;
+      tables[3 * values + registers[i + 3]]++;
+    }
+    int[] counts = new int[values];
+    for (int i = 0; i < tables.length; i++) {
+      counts[i % values] += tables[i];
     }
     return ofCounts(counts);
   }

@@ -1,7 +1,8 @@
 package heartwood.server.types.string.hyperloglog;
 
 import heartwood.server.command.CommandException;
-import java.nio.ByteBuffer;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 import java.util.Arrays;
 
@@ -52,6 +53,19 @@ final class HyperLogLog {
   private static final int OUT_OF_DATE = 0x80;
 
   private static final byte[] MAGIC = {'H', 'Y', 'L', 'L'};
+
+  private static final VarHandle LONG =
+      MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
+  private static final VarHandle INT =
+      MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.LITTLE_ENDIAN);
+  private static final VarHandle SHORT =
+      MethodHandles.byteArrayViewVarHandle(short[].class, ByteOrder.LITTLE_ENDIAN);
+
+  // Eight registers move between 48 packed bits and eight bytes: by fours, by twos, and singly.
+  private static final long FOURS = 0x0000_0000_00ff_ffffL;
+  private static final long TWOS = 0x0000_0fff_0000_0fffL;
+  private static final long ONES = 0x003f_003f_003f_003fL;
+  private static final long HIGH_BITS = 0x8080_8080_8080_8080L;
 
   private byte[] bytes;
 
@@ -115,7 +129,7 @@ final class HyperLogLog {
         bytes = raised;
         return isChanged;
       }
-      makeDense();
+      makeDense(registers());
     }
     boolean isLower = dense(register) < value;
     if (isLower) {
@@ -124,17 +138,27 @@ final class HyperLogLog {
     return isLower;
   }
 
-  void makeDense() {
-    if (isDense()) {
-      return;
+  /** Replaces all registers, in the dense encoding. */
+  void makeDense(byte[] registers) {
+    byte[] dense = isDense() ? bytes : Arrays.copyOf(bytes, DENSE_BYTES);
+    dense[ENCODING_AT] = DENSE;
+    for (int i = 0; i < REGISTERS / Long.BYTES; i++) {
+      long bits = (long) LONG.get(registers, Long.BYTES * i);
+      bits = (bits & ONES) | ((bits >>> 8) & ONES) << 6;
+      bits = (bits & TWOS) | ((bits >>> 16) & TWOS) << 12;
+      bits = (bits & FOURS) | (bits >>> 32) << 24;
+      int at = HEADER_BYTES + REGISTER_BITS * i;
+      INT.set(dense, at, (int) bits);
+      SHORT.set(dense, at + Integer.BYTES, (short) (bits >>> Integer.SIZE));
     }
+    bytes = dense;
+  }
+
+  /** A copy of the registers, each in one byte. */
+  byte[] registers() {
     byte[] registers = new byte[REGISTERS];
     addTo(registers);
-    bytes = Arrays.copyOf(Arrays.copyOf(bytes, HEADER_BYTES), DENSE_BYTES);
-    bytes[ENCODING_AT] = DENSE;
-    for (int i = 0; i < REGISTERS; i++) {
-      setDense(i, registers[i]);
-    }
+    return registers;
   }
 
   private int dense(int register) {
@@ -161,16 +185,23 @@ final class HyperLogLog {
       SparseRegisters.addTo(registers, bytes);
       return;
     }
-    int at = HEADER_BYTES;
-    for (int i = 0; i < REGISTERS; i += 4) { // Four registers are packed into three bytes.
-      int bits =
-          (bytes[at] & 0xff) | ((bytes[at + 1] & 0xff) << 8) | ((bytes[at + 2] & 0xff) << 16);
-      for (int j = i; j < i + 4; j++) {
-        registers[j] = (byte) Math.max(registers[j], bits & MAX_REGISTER);
-        bits >>>= REGISTER_BITS;
-      }
-      at += 3;
+    byte[] dense = bytes;
+    for (int i = 0; i < REGISTERS / Long.BYTES; i++) {
+      // The word begins two bytes early, so that the last one ends with the array.
+      long own = (long) LONG.get(dense, HEADER_BYTES - 2 + REGISTER_BITS * i) >>> 16;
+      own = (own & FOURS) | (own >>> 24) << 32;
+      own = (own & TWOS) | ((own >>> 12) & TWOS) << 16;
+      own = (own & ONES) | ((own >>> 6) & ONES) << 8;
+      LONG.set(
+          registers, Long.BYTES * i, maxOfBytes(own, (long) LONG.get(registers, Long.BYTES * i)));
     }
+  }
+
+  /** The greater byte in each of eight places. All bytes must be below 128. */
+  private static long maxOfBytes(long a, long b) {
+    long difference = (a | HIGH_BITS) - b;
+    long notBelow = difference & HIGH_BITS;
+    return b + (difference & (notBelow - (notBelow >>> 7)));
   }
 
   /** The estimate that is stored, or else a new one. */
@@ -182,26 +213,9 @@ final class HyperLogLog {
       }
       return stored;
     }
-    return CardinalityEstimate.ofCounts(isDense() ? denseCounts() : SparseRegisters.counts(bytes));
-  }
-
-  /** How many registers have each value. */
-  private int[] denseCounts() {
-    // Neighbours are often equal. With a table for each of four, no increment waits for the last.
-    int[] tables = new int[4 * VALUES];
-    ByteBuffer words = ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
-    for (int at = HEADER_BYTES; at < DENSE_BYTES; at += 3) {
-      int bits = words.getInt(at - 1) >>> Byte.SIZE;
-      tables[bits & MAX_REGISTER]++;
-      tables[VALUES + ((bits >>> REGISTER_BITS) & MAX_REGISTER)]++;
-      tables[2 * VALUES + ((bits >>> (2 * REGISTER_BITS)) & MAX_REGISTER)]++;
-      tables[3 * VALUES + (bits >>> (3 * REGISTER_BITS))]++;
-    }
-    int[] counts = new int[VALUES];
-    for (int i = 0; i < tables.length; i++) {
-      counts[i % VALUES] += tables[i];
-    }
-    return counts;
+    return isDense()
+        ? CardinalityEstimate.of(registers())
+        : CardinalityEstimate.ofCounts(SparseRegisters.counts(bytes));
   }
 
   /** Marks the stored estimate as out of date. */

@@ -15,6 +15,9 @@ public final class HyperLogLogCommands {
   /** Reading all registers of a HyperLogLog costs as much as visiting this many rows. */
   private static final int ROWS_OF_REGISTERS = 50;
 
+  /** The search for the last changed byte first skips equal blocks of this size. */
+  private static final int COMPARED_BYTES = 128;
+
   private static final RecentEstimates ESTIMATES = new RecentEstimates();
 
   private HyperLogLogCommands() {}
@@ -70,11 +73,13 @@ public final class HyperLogLogCommands {
     StringValue string = StringValue.open(keyspace, args.bytes(1));
     HyperLogLog merged = open(string);
     if (isDense) {
-      merged.makeDense();
-    }
-    for (int i = 0; i < registers.length; i++) {
-      if (registers[i] > 0) {
-        merged.raise(i, registers[i]);
+      merged.makeDense(registers); // They include the destination's own.
+    } else {
+      byte[] own = merged.registers();
+      for (int i = 0; i < registers.length; i++) {
+        if (registers[i] > own[i]) {
+          merged.raise(i, registers[i]);
+        }
       }
     }
     save(merged, string, keyspace);
@@ -86,10 +91,8 @@ public final class HyperLogLogCommands {
     if (string.length > HyperLogLog.MAX_BYTES || !HyperLogLog.hasValidHeader(string)) {
       return null;
     }
-    byte[] registers = new byte[HyperLogLog.REGISTERS];
     try {
-      HyperLogLog.of(string).addTo(registers);
-      return registers;
+      return HyperLogLog.of(string).registers();
     } catch (CommandException e) {
       return null;
     }
@@ -118,6 +121,11 @@ public final class HyperLogLogCommands {
       string.append(bytes, bytes.length - 1, 1); // The encoding stays "raw", as in Redis.
     } else if (from >= 0) {
       int to = bytes.length;
+      while (bytes.length == former.length
+          && to - from > COMPARED_BYTES
+          && Arrays.equals(bytes, to - COMPARED_BYTES, to, former, to - COMPARED_BYTES, to)) {
+        to -= COMPARED_BYTES;
+      }
       while (bytes.length == former.length && bytes[to - 1] == former[to - 1]) {
         to--;
       }

@@ -1,15 +1,12 @@
-package heartwood.server.types.json.text;
+package heartwood.resp;
 
 import java.math.BigInteger;
 
 /**
  * The decimal {@code digits × 10^exponent} with the fewest digits that reads back as a given
  * double. Of several, it is the closest. The digits do not end with 0. Immutable.
- *
- * <p>{@code DoubleText} takes microseconds for the 17 digits that each number of an embedding has.
- * It also writes some powers of two longer than RedisJSON, and released replies must not change.
  */
-record ShortestDecimal(long digits, int exponent) {
+public record ShortestDecimal(long digits, int exponent) {
   /*
    * This is the algorithm of R. Giulietti, "The Schubfach way to render doubles" (2021).
    *
@@ -63,7 +60,7 @@ record ShortestDecimal(long digits, int exponent) {
   /**
    * @param value finite and above 0
    */
-  static ShortestDecimal of(double value) {
+  public static ShortestDecimal of(double value) {
     long bits = Double.doubleToRawLongBits(value);
     int biased = (int) (bits >>> 52);
     long mantissa = (bits & (HIDDEN_BIT - 1)) | (biased == 0 ? 0 : HIDDEN_BIT);

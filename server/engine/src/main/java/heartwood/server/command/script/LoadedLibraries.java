@@ -1,0 +1,49 @@
+package heartwood.server.command.script;
+
+import heartwood.lua.Sandbox;
+import heartwood.lua.runtime.Meter;
+import heartwood.lua.runtime.SavedRun;
+import java.util.ArrayDeque;
+import java.util.Iterator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A cache of libraries whose code has run, so that a call costs only its own function. It changes
+ * no result and no charge: see {@link SavedRun}. A call has an entry to itself until it gives it
+ * back. Thread-safe.
+ */
+final class LoadedLibraries {
+  /** The limit for all entries. Their estimates are about twice their real size. */
+  static final long MAX_BYTES = Math.min(64 << 20, Runtime.getRuntime().maxMemory() / 16);
+
+  /** A search is linear. */
+  private static final int MAX_COUNT = 64;
+
+  record Loaded(Script library, Sandbox sandbox, SavedRun run, Registrations functions) {}
+
+  /** The most recently used first. Concurrent calls leave several entries for one library. */
+  private final ArrayDeque<Loaded> idle = new ArrayDeque<>();
+
+  private long bytes;
+
+  @SuppressWarnings("ReferenceEquality") // A library that is compiled again has other code objects.
+  synchronized @Nullable Loaded take(Script library, Sandbox sandbox, Meter meter) {
+    for (Iterator<Loaded> each = idle.iterator(); each.hasNext(); ) {
+      Loaded loaded = each.next();
+      if (loaded.library == library && loaded.sandbox == sandbox && loaded.run.canResume(meter)) {
+        each.remove();
+        bytes -= loaded.run.bytes();
+        return loaded;
+      }
+    }
+    return null;
+  }
+
+  synchronized void giveBack(Loaded loaded) {
+    idle.addFirst(loaded);
+    bytes += loaded.run.bytes();
+    while (bytes > MAX_BYTES || idle.size() > MAX_COUNT) {
+      bytes -= idle.removeLast().run.bytes();
+    }
+  }
+}

@@ -1,0 +1,89 @@
+"""Loads of the case one-node beyond the plain commands: large values, many arguments, large scripts and diagnostics."""
+from __future__ import annotations
+
+import hashlib
+import random
+from collections.abc import Iterator, Sequence
+from typing import NamedTuple
+
+
+class Load(NamedTuple):
+    requests: int  # In a round.
+    clients: int
+    pipeline: int
+    command: Sequence[object]
+    is_write: bool = False
+    idle_clients: int = 0
+
+
+def _function(number: int) -> str:
+    lines = "".join(f"  if args[{line}] == 'state-{number}' then redis.call('HSET', keys[1], 'f', clean(args[{line}])) end\n"
+                    for line in range(1, 16))
+    return f"function(keys, args)\n{lines}end"
+
+
+def _scored(prefix: str, count: int) -> list[object]:
+    draw = random.Random(count)
+    return [word for number in range(count) for word in (f"{draw.random():.16f}", f"{prefix}{number:06}")]
+
+
+_CLEAN = "local function clean(text) return string.lower(text) end\n"
+# About 130 KB and 60 KB, like the libraries and scripts of job queues.
+LIBRARY = (f"#!lua name=large\n{_CLEAN}local settings = {{limit = 1}}\n"
+           + "".join(f"redis.register_function('f{number}', {_function(number)})\n" for number in range(98))
+           + "redis.register_function('one', function() return 1 end)\n"
+           + "redis.register_function('count', function() settings.calls = 1 return settings.limit end)\n")
+SCRIPT = f"{_CLEAN}local api = {{}}\n" + "".join(f"api.f{number} = {_function(number)}\n" for number in range(46)) + "return 1"
+
+LOADS = {
+    "INFO": Load(8_000, 10, 1, ["INFO"]),
+    "INFO-5000-idle": Load(500, 10, 1, ["INFO"], idle_clients=5_000),
+    "INFO-ALL": Load(1_500, 10, 1, ["INFO", "ALL"]),
+    "FCALL": Load(16_000, 10, 16, ["FCALL", "one", 0], True),
+    "FCALL-state": Load(16_000, 10, 16, ["FCALL", "count", 0], True),
+    "EVALSHA": Load(40_000, 10, 16, ["EVALSHA", hashlib.sha1(SCRIPT.encode()).hexdigest(), 0], True),
+    "PFMERGE": Load(5_000, 50, 1, ["PFMERGE", "visitors", "day:0", "day:1", "day:2"], True),
+    "PFCOUNT": Load(6_000, 50, 1, ["PFCOUNT", "day:0", "day:1", "day:2"]),
+    "PFADD": Load(50_000, 50, 10, ["PFADD", "day:3", "visitor:__rand_int__"], True),
+    "BITOP": Load(200, 10, 1, ["BITOP", "AND", "bits", "bits:0", "bits:1"], True),
+    "BITCOUNT": Load(1_500, 10, 1, ["BITCOUNT", "bits:0"]),
+    "ZUNIONSTORE": Load(800, 50, 1, ["ZUNIONSTORE", "union", 2, "scores:a", "scores:b"], True),
+    "ZUNION": Load(1_000, 50, 1, ["ZUNION", 2, "scores:a", "scores:b", "WITHSCORES"]),
+    "ZADD-unchanged": Load(6_000, 50, 1, ["ZADD", "unchanged", *_scored("m", 100)], True),
+    "ZRANGE-backfilled": Load(2_000, 50, 1, ["ZRANGE", "backfilled", 2_000, 2_999]),
+    "ZRANGE-scores": Load(3_000, 50, 1, ["ZRANGE", "scores:a", 0, -1, "WITHSCORES"]),
+    "SRANDMEMBER": Load(3_000, 50, 1, ["SRANDMEMBER", "members", 100]),
+    "RPUSH-100": Load(10_000, 10, 50, ["RPUSH", "pushed", *(f"e{number}" for number in range(100))], True),
+    "PUBLISH": Load(150_000, 50, 10, ["PUBLISH", "unheard", "m" * 100]),
+    "GET-50KB": Load(10_000, 10, 1, ["GET", "value:50"]),
+    "GET-500KB": Load(1_200, 10, 1, ["GET", "value:500"]),
+    "GET-5MB": Load(100, 4, 1, ["GET", "value:5000"]),
+}
+
+
+def preparation() -> Iterator[Sequence[object]]:
+    """The commands that write what the loads read."""
+    draw = random.Random(1)
+    yield "FUNCTION", "LOAD", LIBRARY
+    yield "SCRIPT", "LOAD", SCRIPT
+    for day in range(4):
+        yield "PFADD", f"day:{day}", *(f"{day}:{number}" for number in range(30_000))
+    for number in range(2):
+        yield "SET", f"bits:{number}", draw.randbytes(1_000_000)
+    for kilobytes in 50, 500, 5000:
+        yield "SET", f"value:{kilobytes}", draw.randbytes(1000 * kilobytes)
+    for prefix in "ab":
+        yield "ZADD", f"scores:{prefix}", *_scored(prefix, 300)
+    yield "SADD", "members", *(f"member:{number}" for number in range(10_000))
+    # A leaf holds 24 of these members. The older ones fill their last leaf, and the others arrive from newest to oldest.
+    for score in [*range(24 * 40), *range(4_000, 1_000, -1)]:
+        yield "ZADD", "backfilled", score, f"event:{score:06}"
+
+
+# The flags of redis-benchmark for a load that grows the heap, and then keeps much of it in use.
+AGEING = {
+    "SET of 20 KB": "-n 40000 -r 100000 -d 20000 -t set",
+    "HSET": f"-n 300000 -r 1000000 -P 16 HSET user:__rand_int__ a 1 b 2 c 3 d 4 e {'v' * 100}",
+    "SET": "-n 600000 -r 100000 -P 16 -t set",
+    "LPUSH and LRANGE": "-n 60000 -t lrange_100",
+}
