@@ -28,12 +28,12 @@ OTHERS = {
     "PUBLISH": "PUBLISH channel message",
     "PUBSUB": "PUBSUB NUMPAT",
     "WAITAOF": "WAITAOF 1 0 0",
+    "AT": "AT now GET k",
 }
 # These wait on every node.
 BARRIERS = {
     "WATCH": "WATCH w; MULTI; INCR w; EXEC",
     "blocking": "BLMOVE ring ring LEFT RIGHT 1",
-    "AT": "AT now GET k",
     "INFO": "INFO cluster",
 }
 CLASSES = WRITES | OTHERS | BARRIERS
@@ -44,7 +44,7 @@ def cost(node: Server, leader: Server, names: tuple[str, str], repeats: int) -> 
     """Returns the entries and the read rounds of one pipeline on a new connection."""
     def counts() -> tuple[int, int]:
         info = leader.call("INFO", "raft")
-        return info["raft_last_log_index"], info["raft_read_rounds"]
+        return info["raft_applied_index"], info["raft_read_rounds"]
 
     before, replies = counts(), b""
     with node.sockets(1)[0] as client:
@@ -58,7 +58,7 @@ def cost(node: Server, leader: Server, names: tuple[str, str], repeats: int) -> 
 
 
 def may_wait(names: set[str], is_alone: bool) -> bool:
-    needs_followers = "WAITAOF" in names or ("PUBSUB" in names and bool(names & set(WRITES))) or (
+    needs_followers = "WAITAOF" in names or bool(names & {"PUBSUB", "AT"} and names & set(WRITES)) or (
         "PUBLISH" in names and bool(names & {"transaction", "EVAL", "EVALSHA", "FCALL"}))
     return bool(names & set(BARRIERS)) or (needs_followers and not is_alone)
 
@@ -71,7 +71,7 @@ def count_pairs(title: str, node: Server, leader: Server, repeats: int) -> None:
         costs = {second: cost(node, leader, (first, second), repeats) for second in CLASSES}
         print(f"| {first} |", *(f"{entries}/{rounds} |" for entries, rounds in costs.values()))
         for second, each in costs.items():
-            node.rig.verdict.expect(max(each) < 0.9 * repeats or may_wait({first, second}, node is leader),
+            node.rig.verdict.expect(max(each) < repeats / 2 or may_wait({first, second}, node is leader),
                                     f"{title}, {first} and {second} wait for each other")
 
 

@@ -128,7 +128,7 @@ final class LocalCommands {
    */
   boolean tryTakeLoneWait(
       DispatchedClient client, CommandSpec spec, WaitCommand command, Request request) {
-    if (client.lane() != Lane.LOG
+    if (!client.awaitsReplies()
         || LocalReplies.mustWait(client)
         || client.isSilent()
         || client.isForwarded()) {
