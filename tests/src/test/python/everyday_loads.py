@@ -85,5 +85,6 @@ AGEING = {
     "SET of 20 KB": "-n 40000 -r 100000 -d 20000 -t set",
     "HSET": f"-n 300000 -r 1000000 -P 16 HSET user:__rand_int__ a 1 b 2 c 3 d 4 e {'v' * 100}",
     "SET": "-n 600000 -r 100000 -P 16 -t set",
-    "LPUSH and LRANGE": "-n 60000 -t lrange_100",
+    "LPUSH": "-n 60000 -t lpush",
+    "LRANGE": "-n 60000 LRANGE mylist 0 99",
 }

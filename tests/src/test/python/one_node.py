@@ -33,6 +33,7 @@ READS = {
 # The flags, and by how much a round is shorter.
 CLIENTS = {"50x16": ("-c 50 -P 16", 1), "50": ("-c 50", 8), "1": ("-c 1", 100)}
 UNPIPELINED = "SET", "HSET", "GET"
+MAX_COLLECTOR_PERCENT = 8
 
 
 def fill(node: Node) -> None:
@@ -126,6 +127,8 @@ def age(nodes: list[Node]) -> None:
             cells.append(f"{share(node, before)} | {p99:.0f} | {anonymous_mb(node)} |")
         print(f"| {step} |", *cells, flush=True)
     print("| all |", *(f"{share(node, before)} | | |" for node, before in zip(nodes, began)))
+    whole_share = share(nodes[0], began[0])
+    nodes[0].rig.verdict.target(float(whole_share.rstrip("%")) < MAX_COLLECTOR_PERCENT, f"the collector takes {whole_share}")
 
 
 def one_node(rig: Rig) -> None:

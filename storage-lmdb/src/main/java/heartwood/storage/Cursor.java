@@ -9,7 +9,7 @@ public interface Cursor extends AutoCloseable {
   /** Moves to the next row; false when there is none. */
   boolean next();
 
-  /** Like so many calls of {@link #next}, but it need not read the rows in between. */
+  /** Like so many calls of {@link #next}, but it need not read or check the rows in between. */
   default boolean advance(int rows) {
     for (int i = 0; i < rows; i++) {
       if (!next()) {

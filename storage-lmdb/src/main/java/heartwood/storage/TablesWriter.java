@@ -14,11 +14,6 @@ public interface TablesWriter extends TablesView {
    */
   void put(Table table, ByteBuffer key, ByteBuffer value);
 
-  /** Like {@link #put}, for a key that the table is known not to have. That may save a search. */
-  default void insert(Table table, ByteBuffer key, ByteBuffer value) {
-    put(table, key, value);
-  }
-
   /**
    * Adds a row after the last one of the table. Cheaper than {@link #put}, and fills pages better.
    *

@@ -15,7 +15,6 @@ import heartwood.server.command.spec.CommandFlag;
 import heartwood.server.command.spec.CommandTrait;
 import heartwood.server.dispatch.client.DispatchedClient;
 import heartwood.server.dispatch.client.ErrorReplies;
-import heartwood.server.dispatch.client.InFlightCommands.Lane;
 import heartwood.server.dispatch.client.Outcome;
 import heartwood.server.keyspace.Rights;
 import java.util.Arrays;
@@ -136,6 +135,7 @@ final class LocalCommands {
     }
     Arguments args = Arguments.copyOf(request);
     try {
+      command.timeoutMillis(args);
       if (command.wanted(args).followers() > 0) {
         return false;
       }

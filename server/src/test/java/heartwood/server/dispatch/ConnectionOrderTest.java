@@ -4,7 +4,11 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.server.keyspace.KeyEventFlags;
+import heartwood.server.net.peer.PubSubRequestLinks;
+import heartwood.server.pubsub.ChannelKind;
+import heartwood.server.pubsub.NotificationPublisher;
 import heartwood.server.pubsub.SubscriberCounts;
+import io.netty.channel.embedded.EmbeddedChannel;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -52,6 +56,32 @@ class ConnectionOrderTest {
     rig.settle();
     assertThat(client.heard)
         .containsExactly(":7", between.contains("AOF") ? "*2 :1 :0" : ":0", ":8");
+  }
+
+  @Test
+  void aNodeAloneDeliversMessagesInTheOrderOfThePipeline() {
+    rig.engine.leadership().setMembership(true, 1);
+    rig.engine
+        .exchange()
+        .attachTo(new PubSubRequestLinks(new EmbeddedChannel().eventLoop(), Runnable::run));
+    rig.state
+        .listeners()
+        .onEvents(
+            new NotificationPublisher(
+                rig.engine.exchange(), rig.state::revision, KeyEventFlags.NONE));
+    ScriptedClient subscriber = rig.proxiedClient();
+    rig.engine
+        .exchange()
+        .registry()
+        .subscribe(subscriber.state().subscriptions(), ChannelKind.CHANNEL, new byte[] {'c'});
+
+    client.run(
+        "SET a 1", "GET a", "PUBLISH c 1", "EVAL redis.call('PUBLISH','c',2) 0", "PUBLISH c 3");
+
+    assertThat(client.heard).containsExactly("+OK", "$1 1", ":1", "$-1", ":1");
+    assertThat(subscriber.heard)
+        .map(each -> each.substring(each.length() - 1))
+        .containsExactly("1", "2", "3");
   }
 
   @Test

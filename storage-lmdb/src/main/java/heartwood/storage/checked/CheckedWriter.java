@@ -55,13 +55,6 @@ final class CheckedWriter implements TablesWriter, CheckedView {
   }
 
   @Override
-  public void insert(Table table, ByteBuffer key, ByteBuffer value) {
-    ByteBuffer added = row(key, value);
-    writer.put(table, key, added);
-    onWrite(table, key, 1, RowChecksum.hashOf(added));
-  }
-
-  @Override
   public void append(Table table, ByteBuffer key, ByteBuffer value) {
     ByteBuffer added = row(key, value);
     writer.append(table, key, added);

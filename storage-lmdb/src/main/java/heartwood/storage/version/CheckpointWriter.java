@@ -300,7 +300,7 @@ final class CheckpointWriter implements AutoCloseable {
       listVersions();
     }
     if (isSliced || hasPast) {
-      ByteBuffer before = newRows.isInGap(key) ? null : copyOfRow(writer, key);
+      ByteBuffer before = copyOfRow(writer, key);
       isRowNew = before == null;
       boolean isKept =
           hasPast

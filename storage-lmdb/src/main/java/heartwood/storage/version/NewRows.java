@@ -77,13 +77,8 @@ final class NewRows {
       credit--;
       deferred.add(new Row(ByteBuffer.wrap(key), value));
     } else {
-      writer.insert(table, ByteBuffer.wrap(key), value);
+      writer.put(table, ByteBuffer.wrap(key), value);
     }
-  }
-
-  /** Whether the table is known not to have a key, which must follow the last inserted one. */
-  boolean isInGap(byte[] key) {
-    return gapEnd != null && Arrays.compareUnsigned(key, gapEnd) < 0;
   }
 
   private double shareToDefer() {
@@ -106,7 +101,7 @@ final class NewRows {
 
   /** Inserts the deferred rows. Must be called before the transaction commits. */
   void endSlice(TablesWriter writer) {
-    deferred.forEach(row -> writer.insert(table, row.key, row.value));
+    deferred.forEach(row -> writer.put(table, row.key, row.value));
     deferred.clear();
   }
 }

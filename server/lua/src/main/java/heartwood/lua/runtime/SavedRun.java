@@ -41,8 +41,8 @@ public final class SavedRun {
 
   /**
    * Saves a run whose meter was {@linkplain Meter#beginRecording recording}. The run may go on as
-   * if it had been resumed. Returns null if it is too large, or has state that cannot be restored,
-   * such as random numbers.
+   * if it had been resumed. Returns null without a recording, or if it is too large, or has state
+   * that cannot be restored, such as random numbers.
    *
    * @param hostState the one attachment that the run may have used. The host keeps it
    */
@@ -88,7 +88,7 @@ public final class SavedRun {
     return true;
   }
 
-  /** An upper estimate of the memory, including the compiled code. */
+  /** An estimate of the memory, including the compiled code. */
   public long bytes() {
     return 2 * charges.neededBytes()
         + (long) BYTES_A_VALUE * (charges.looks().size() + saved.globals.slotCount());
@@ -102,7 +102,8 @@ public final class SavedRun {
   /** Charges a meter for the saved work, which runs its watch. If that throws, no reset is due. */
   public LuaState resume(Meter meter) {
     meter.repeat(charges);
-    return saved.fork(meter);
+    return saved.fork(
+        meter); // Afterwards, so that a watch that measures and throws leaves no marks.
   }
 
   /** Undoes what a run has changed. If this returns false, the saved run must be dropped. */

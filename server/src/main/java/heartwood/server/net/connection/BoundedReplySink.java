@@ -30,7 +30,7 @@ class BoundedReplySink extends ByteBufReplySink {
 
   private static final int MAX_PART_BYTES = 1 << 20;
 
-  /** For a longer value, a copy through the heap costs more than parts of its own. */
+  /** For a longer stored string, a copy through the heap costs more than parts of its own. */
   private static final int MAX_HEAP_VALUE_BYTES = 1 << 17;
 
   /** A reply grows by about this fraction, which bounds its unused memory. */
@@ -196,7 +196,7 @@ class BoundedReplySink extends ByteBufReplySink {
 
   @Override
   public void bulkOfParts(int length, Consumer<Consumer<ByteBuffer>> parts) {
-    if (hasRoom(length)) {
+    if (hasRoom(length, length > MAX_HEAP_VALUE_BYTES)) {
       super.bulkOfParts(length, parts);
     }
   }
@@ -300,9 +300,13 @@ class BoundedReplySink extends ByteBufReplySink {
   }
 
   private boolean hasRoom(int length) {
+    return hasRoom(length, false);
+  }
+
+  private boolean hasRoom(int length, boolean hasLargeValue) {
     long end = (long) buffer().writerIndex() + length + FRAME_BYTES;
     if (end > freeEnd && refusal == null) {
-      refusal = grow(end - start, length > MAX_HEAP_VALUE_BYTES);
+      refusal = grow(end - start, hasLargeValue);
     }
     return refusal == null;
   }

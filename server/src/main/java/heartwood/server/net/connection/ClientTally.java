@@ -7,7 +7,6 @@ import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps the sums over all clients that INFO shows. Libraries send INFO with each request, so it
@@ -44,10 +43,13 @@ final class ClientTally {
   private long watchedKeys;
   private int waiting;
 
-  /** How often forwarded waits name each key, by its hash. */
-  private final Map<Long, Integer> keys = new TreeMap<>();
+  /**
+   * How often forwarded waits name each key, by its hash: all of them in the lower half, and those
+   * of groups in the upper. An entry fits into what {@code BlockedState} charges for a key.
+   */
+  private final Map<Long, Long> keys = new TreeMap<>();
 
-  private final Map<Long, Integer> groupKeys = new TreeMap<>();
+  private int groupKeyCount;
 
   /** One client's part of the sums. */
   final class Share {
@@ -67,6 +69,7 @@ final class ClientTally {
         synchronized (ClientTally.this) {
           isListed = true;
           changed.add(this);
+          count(Figures.NONE); // The keys of an ended wait must not stay until the next INFO.
         }
       }
     }
@@ -94,15 +97,11 @@ final class ClientTally {
     watchedKeys += (long) sign * figures.watchedCount;
     waiting += figures.isWaiting ? sign : 0;
     for (long key : figures.keys) {
-      keys.merge(key, sign, ClientTally::sumOrNull);
-      if (figures.isForGroup) {
-        groupKeys.merge(key, sign, ClientTally::sumOrNull);
-      }
+      long before = keys.getOrDefault(key, 0L);
+      long after = before + sign * (figures.isForGroup ? 1 + (1L << Integer.SIZE) : 1);
+      keys.compute(key, (same, former) -> after == 0 ? null : after);
+      groupKeyCount += Long.signum(after >>> Integer.SIZE) - Long.signum(before >>> Integer.SIZE);
     }
-  }
-
-  private static @Nullable Integer sumOrNull(Integer a, Integer b) {
-    return a + b == 0 ? null : a + b;
   }
 
   synchronized ClientRegistry.Totals totals() {
@@ -118,7 +117,8 @@ final class ClientTally {
       bufferBytes += queryBytes + replyBytes;
       maxQueryBytes = Math.max(maxQueryBytes, queryBytes);
       maxReplyBytes = Math.max(maxReplyBytes, replyBytes);
-      if (queryBytes + replyBytes == 0) {
+      // An export writes to its socket from another thread, which reports no change.
+      if (queryBytes + replyBytes == 0 && !share.client.isTakenOver()) {
         each.remove();
       }
     }
@@ -129,6 +129,6 @@ final class ClientTally {
         bufferBytes,
         maxQueryBytes,
         maxReplyBytes,
-        new Blocking(waiting, keys.size(), groupKeys.size()));
+        new Blocking(waiting, keys.size(), groupKeyCount));
   }
 }

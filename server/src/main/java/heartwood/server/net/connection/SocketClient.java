@@ -49,7 +49,7 @@ final class SocketClient extends LoopClient implements Connection {
   private boolean isFlushListed;
 
   private boolean isClosing;
-  private boolean isTakenOver;
+  private volatile boolean isTakenOver;
 
   /** Whether the client has sent a command that is not only about its connection or this node. */
   private boolean hasUsedCluster;

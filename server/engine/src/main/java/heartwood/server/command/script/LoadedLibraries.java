@@ -13,11 +13,18 @@ import org.jspecify.annotations.Nullable;
  * back. Thread-safe.
  */
 final class LoadedLibraries {
-  /** The limit for all entries. Their estimates are about twice their real size. */
-  static final long MAX_BYTES = Math.min(64 << 20, Runtime.getRuntime().maxMemory() / 16);
+  /** The limit for the estimates of all entries. */
+  static final long MAX_BYTES = Math.min(64 << 20, Runtime.getRuntime().maxMemory() / 32);
 
   /** A search is linear. */
   private static final int MAX_COUNT = 64;
+
+  /**
+   * A save costs about as much as a run of the library, so a cache that keeps missing saves seldom.
+   */
+  private static final int CALLS_A_SAVE = 16;
+
+  private static final int MAX_CREDIT = 4 * MAX_COUNT * CALLS_A_SAVE;
 
   record Loaded(Script library, Sandbox sandbox, SavedRun run, Registrations functions) {}
 
@@ -25,9 +32,11 @@ final class LoadedLibraries {
   private final ArrayDeque<Loaded> idle = new ArrayDeque<>();
 
   private long bytes;
+  private int credit = MAX_CREDIT;
 
   @SuppressWarnings("ReferenceEquality") // A library that is compiled again has other code objects.
   synchronized @Nullable Loaded take(Script library, Sandbox sandbox, Meter meter) {
+    credit = Math.min(MAX_CREDIT, credit + 1);
     for (Iterator<Loaded> each = idle.iterator(); each.hasNext(); ) {
       Loaded loaded = each.next();
       if (loaded.library == library && loaded.sandbox == sandbox && loaded.run.canResume(meter)) {
@@ -37,6 +46,13 @@ final class LoadedLibraries {
       }
     }
     return null;
+  }
+
+  /** Whether a call that has found no entry should make one. */
+  synchronized boolean trySpendOnSave() {
+    boolean isAffordable = credit >= CALLS_A_SAVE;
+    credit -= isAffordable ? CALLS_A_SAVE : 0;
+    return isAffordable;
   }
 
   synchronized void giveBack(Loaded loaded) {

@@ -146,7 +146,9 @@ final class ScriptRun {
         functions = loaded.functions();
         state.attach(Registrations.class, functions);
       } else {
-        meter.beginRecording();
+        if (cache.trySpendOnSave()) {
+          meter.beginRecording();
+        }
         state = sandbox.start(meter, keyspace.randomSeed());
         functions = register(state, library);
         RedisLibrary.beginCalls(state);

@@ -196,7 +196,8 @@ public final class MemberScan {
   private CopiedRow thrown(long size) {
     byte[] from = KeyLayout.numberedKey(objectId, kind, keyspace.random().next());
     long walk = keyspace.random().next(Math.min(size, MAX_WALK));
-    if (filter == EVERY) {
+    // A write checks each row that it passes, or a misplaced page could make this node differ.
+    if (filter == EVERY && !keyspace.budget().isWrite()) {
       try (Cursor cursor = keyspace.reads().scan(from, end)) {
         if (cursor.advance((int) walk + 1)) {
           return copy(cursor.key(), cursor.value());

@@ -61,7 +61,7 @@ public final class StringRangeCommands {
     if (isBackwards || start > end) {
       reply.bulk(EMPTY);
     } else {
-      reply.bulk(string.range(start, (int) (end - start + 1)));
+      string.reply(start, (int) (end - start + 1), reply);
     }
   }
 

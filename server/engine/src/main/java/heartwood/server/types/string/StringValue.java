@@ -105,15 +105,23 @@ public final class StringValue implements Value {
         : entry.payload();
   }
 
-  /** Replies with the whole string. A read passes its chunks on without joining them. */
+  /** Replies with the whole string. */
   public void reply(ReplySink reply) {
-    if (!entry.hasObject() || keyspace.isWriting()) {
+    if (entry.hasObject()) {
+      reply(0, Math.toIntExact(entry.size()), reply);
+    } else {
       reply.bulk(bytes());
-      return;
     }
-    int length = Math.toIntExact(entry.size());
-    willCopy(length);
-    reply.bulkOfParts(length, target -> forEachPart(0, length, target));
+  }
+
+  /** Replies with a range within the string. A read passes its chunks on without joining them. */
+  void reply(long from, int length, ReplySink reply) {
+    if (keyspace.isWriting()) {
+      reply.bulk(range(from, length));
+    } else {
+      willCopy(length);
+      reply.bulkOfParts(length, target -> forEachPart(from, from + length, target));
+    }
   }
 
   /** Like {@link #forEachStored}, but also visits the zero bytes that are not stored. */

@@ -7,6 +7,7 @@ import heartwood.server.command.CommandException;
 import heartwood.testsupport.Sizes;
 import java.math.BigDecimal;
 import java.math.MathContext;
+import java.util.List;
 import java.util.Random;
 import java.util.function.DoubleSupplier;
 import java.util.stream.Collectors;
@@ -14,17 +15,25 @@ import org.junit.jupiter.api.Test;
 
 /** A library parses usual scores. Every node must get the result of the JDK, as releases did. */
 class ScoresTest {
+  private static final List<String> ODD =
+      List.of("0e555", ".", ".e2", "9007199254740992.e-256", "-0", "1e99999999999");
+
   @Test
   void randomTextsHaveTheResultOfTheJdk() {
     Random random = new Random(99);
     for (int i = 0; i < Sizes.of("scores.texts", 20_000, 200_000); i++) {
-      String text = i % 2 == 0 ? anyText(random) : nearTie(random);
+      String text = i < ODD.size() ? ODD.get(i) : i % 2 == 0 ? anyText(random) : nearTie(random);
 
-      assertThat(result(() -> Scores.requireBound(text.getBytes(UTF_8), 0, "ERR")))
+      assertThat(result(() -> Scores.requireBound(("(" + text).getBytes(UTF_8), 1, "ERR")))
           .as(text)
           .isEqualTo(
               text.matches(".*[ dx].*") ? "refused" : result(() -> Double.parseDouble(text)));
     }
+  }
+
+  @Test
+  void anEmptyScoreIsRefused() {
+    assertThat(result(() -> Scores.require(new byte[0], 0, "ERR"))).isEqualTo("refused");
   }
 
   private static String anyText(Random random) {
