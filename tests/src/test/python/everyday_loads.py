@@ -53,6 +53,7 @@ LOADS = {
     "ZRANGE-backfilled": Load(2_000, 50, 1, ["ZRANGE", "backfilled", 2_000, 2_999]),
     "ZRANGE-scores": Load(3_000, 50, 1, ["ZRANGE", "scores:a", 0, -1, "WITHSCORES"]),
     "SRANDMEMBER": Load(3_000, 50, 1, ["SRANDMEMBER", "members", 100]),
+    "SRANDMEMBER-few": Load(3_000, 50, 1, ["SRANDMEMBER", "few", -5]),
     "RPUSH-100": Load(10_000, 10, 50, ["RPUSH", "pushed", *(f"e{number}" for number in range(100))], True),
     "PUBLISH": Load(150_000, 50, 10, ["PUBLISH", "unheard", "m" * 100]),
     "GET-50KB": Load(10_000, 10, 1, ["GET", "value:50"]),
@@ -75,6 +76,7 @@ def preparation() -> Iterator[Sequence[object]]:
     for prefix in "ab":
         yield "ZADD", f"scores:{prefix}", *_scored(prefix, 300)
     yield "SADD", "members", *(f"member:{number}" for number in range(10_000))
+    yield "SADD", "few", *(f"member:{number}" for number in range(1_000))
     # A leaf holds 24 of these members. The older ones fill their last leaf, and the others arrive from newest to oldest.
     for score in [*range(24 * 40), *range(4_000, 1_000, -1)]:
         yield "ZADD", "backfilled", score, f"event:{score:06}"

@@ -17,6 +17,7 @@ class ChunkedReplyTest {
 
     assertThat(rig.ask(client, "GET k"))
         .isEqualTo("$" + (2 * gap + 2) + " " + zeros + "a" + zeros + "b");
+    assertThat(rig.ask(client, "GETRANGE k 0 2")).isEqualTo("$3 \0\0\0");
     assertThat(rig.ask(client, "GETRANGE k " + gap + " " + 2 * gap))
         .isEqualTo("$" + (gap + 1) + " a" + zeros);
   }

@@ -1,11 +1,14 @@
 package heartwood.server.keyspace.collection;
 
+import static java.util.Objects.requireNonNull;
+
 import heartwood.server.keyspace.KeyLayout;
 import heartwood.server.keyspace.KeyScan;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.storage.Cursor;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -182,14 +185,22 @@ public final class MemberScan {
       }
       return;
     }
-    List<CopiedRow> rows = new ArrayList<>((int) size);
+    // A few draws come first, so that only their rows are copied.
+    int[] drawn = new int[filter == EVERY && count < size ? (int) count : 0];
+    BitSet wanted = new BitSet();
+    for (int i = 0; i < drawn.length; i++) {
+      drawn[i] = (int) keyspace.random().next(size);
+      wanted.set(drawn[i]);
+    }
+    List<@Nullable CopiedRow> rows = new ArrayList<>((int) size);
     all(
         (rawKey, value) -> {
           keyspace.meter().collect(value.remaining());
-          rows.add(copy(rawKey, value));
+          rows.add(drawn.length == 0 || wanted.get(rows.size()) ? copy(rawKey, value) : null);
         });
     for (long i = 0; i < count; i++) {
-      rows.get((int) keyspace.random().next(rows.size())).visit(visitor);
+      int at = i < drawn.length ? drawn[(int) i] : (int) keyspace.random().next(rows.size());
+      requireNonNull(rows.get(at)).visit(visitor);
     }
   }
 
