@@ -39,6 +39,7 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-21T00:00:00Z</project.build.outputTimestamp>
     <netty.version>4.2.22.Final</netty.version>
+    <!-- It must bring LMDB 0.9, because 1.0 cannot read our files and backups. -->
     <lmdbjava.version>0.9.3</lmdbjava.version>
     <slf4j.version>2.0.20</slf4j.version>
     <logback.version>1.6.10</logback.version>

@@ -57,6 +57,7 @@ CHECKS = {
     },
     "limits": {
         "hosts": ("hosts", "a node without IPv6, locks, mapped files or enough address space serves, or names the remedy"),
+        "no-unsafe": ("hosts", "a node writes, restarts and reads on JDK 25 with sun.misc.Unsafe denied"),
         "uploads": ("crowds", "thousands of half-sent requests at a node of 512 MB"),
         "hoarders": ("crowds", "idle clients fill all their shares of a heap of 512 MB, and the largest write still fits"),
         "large-replies": ("large_replies", "16 clients each ask for 120 MB from nodes of 512 MB"),

@@ -1,10 +1,13 @@
 """A drop-in on hosts that lack something. It serves, or names the remedy, which then is enough."""
 import os
+import re
 import shutil
+from pathlib import Path
 
 import redis
 
-from rig import HOST, ROOT, Process, Rig, require_linux, run
+from rig import HOST, ROOT, Process, Rig, Skipped, peer, require_linux, run
+from rig.servers import start_server
 
 # What a shell does before the start, and a part of the remedy. Without a remedy, the node must serve.
 HOSTS = {
@@ -54,3 +57,22 @@ def hosts(rig: Rig) -> None:
             starts, line = start("node", ":")
             assert starts >= served, f"after {setup}: {line}"
         shutil.rmtree(volume)
+
+
+def no_unsafe(rig: Rig) -> None:
+    rig.parse()
+    java = Path(peer("java25", "java")).resolve()
+    if int(re.findall(r"\d+", run(java, "--version"))[0]) < 25:
+        raise Skipped("it needs JDK 25: see .ci/install-servers")
+    launcher = ["env", f"JAVA_HOME={java.parent.parent}", "HEARTWOOD_START_ARCHIVE=no",
+                f"HEARTWOOD_OPTS={os.environ.get('HEARTWOOD_OPTS', '')} --sun-misc-unsafe-memory-access=deny", *rig.heartwood]
+    node = start_server(rig, "node", program=[*launcher, "redis-server"])
+    fields = {b"field:%d" % number: b"%d" % number * 20 for number in range(5000)}
+    node.call("HSET", "hash", *(word for pair in fields.items() for word in pair))
+    for end in Process.kill, Process.stop:  # The first start replays the log, and the second reads a checkpoint.
+        end(node.process)
+        node.start(program=[*launcher, "redis-server"])
+        node.await_reply()
+        assert node.client().hgetall("hash") == fields
+    node.process.stop()
+    run(*launcher, "verify", "--dir", node.directory)

@@ -29,6 +29,7 @@ public final class BirthTime {
   /** Null if the file is missing, or if the system or its file system does not have the time. */
   public static @Nullable Instant of(Path file) {
     ByteBuffer result = ByteBuffer.allocate(STRUCT_BYTES).order(ByteOrder.nativeOrder());
+    UnsafeAccess.configureJffi();
     try {
       Libc libc =
           LibraryLoader.create(Libc.class)

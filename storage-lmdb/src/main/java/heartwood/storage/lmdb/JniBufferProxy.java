@@ -22,7 +22,9 @@ final class JniBufferProxy extends BufferProxy<ByteBuffer> {
   static BufferProxy<ByteBuffer> orFaster() {
     Module base = ByteBuffer.class.getModule();
     Module binding = BufferProxy.class.getModule();
-    return base.isOpen("java.nio", binding) && base.isExported("sun.nio.ch", binding)
+    return UnsafeAccess.IS_ALLOWED
+            && base.isOpen("java.nio", binding)
+            && base.isExported("sun.nio.ch", binding)
         ? ByteBufferProxy.PROXY_OPTIMAL
         : new JniBufferProxy();
   }

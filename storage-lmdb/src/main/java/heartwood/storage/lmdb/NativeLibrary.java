@@ -34,6 +34,7 @@ public final class NativeLibrary {
    */
   public static synchronized void load() {
 
+    UnsafeAccess.configureJffi();
     if (isLoaded || System.getProperty(PROPERTY) != null) {
       return;
     }

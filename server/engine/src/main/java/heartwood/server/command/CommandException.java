@@ -2,7 +2,8 @@ package heartwood.server.command;
 
 /**
  * Ends a command because of the client's mistake, before anything was written. The message is the
- * error reply, in Redis' words. Carries no stack trace; only {@code CommandExecutor} catches it.
+ * error reply, in Redis' words. Whoever runs or parses a command catches it, so it carries no stack
+ * trace.
  */
 public final class CommandException extends RuntimeException {
   private static final long serialVersionUID = 1L;
