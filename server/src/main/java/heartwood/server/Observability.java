@@ -40,7 +40,8 @@ final class Observability {
     NodeNetwork network = core.network;
     NodeParts parts = core.parts();
     String name = core.self.id().toString();
-    OwnAddress address = new OwnAddress(config, network::redirectPort, network::proxyPort);
+    OwnAddress address =
+        new OwnAddress(config, core.self, network::redirectPort, network::proxyPort);
     clusterState =
         new ClusterState(
             parts, core.data.identity().clusterId(), address, NodeSettings.TICK_MILLIS);
@@ -122,9 +123,10 @@ final class Observability {
         core.clock);
   }
 
-  /** A node alone checks itself even without an admin port, and then has no other way to say so. */
+  /** Without an admin port, or with one that may admit no user, INFO has all warnings. */
   private NodeServices.Warnings warnings() {
-    List<Warning> all = adminPort() == 0 ? status.urgentWarnings() : null;
+    List<Warning> all =
+        adminPort() == 0 || core.config.get(Directives.DASHBOARD) ? status.urgentWarnings() : null;
     Stream<Warning> shown =
         Stream.concat(core.data.warnings().stream(), Stream.ofNullable(all).flatMap(List::stream));
     return new NodeServices.Warnings(shown.distinct().toList(), all != null);

@@ -308,7 +308,7 @@ public final class ServerNode implements AutoCloseable {
 
   private void logPlainAddress() {
     ServerConfig config = core.config.current();
-    Member told = new OwnAddress(config, this::port, this::proxyPort).told(core.self);
+    Member told = new OwnAddress(config, core.self, this::port, this::proxyPort).told(core.self);
     String url = PortGuide.plainUrl(config, told);
     if (url != null) {
       logger.info("applications connect here url={}", url);

@@ -42,7 +42,7 @@ export class Login {
     const form = html('form', {},
       html('h2', { id: 'login-title' }, 'Log in'),
       html('div', {}, field('User', this.#user), field('Password', this.#password),
-        hint('A user of the database, as for AUTH. heartwood init creates admin, with the password in the file admin-password.')),
+        hint('A user of the database, as for AUTH. For the password of requirepass, leave the user empty. heartwood init creates admin, with the password in the file admin-password.')),
       this.#tokenPart,
       this.#error,
       html('div', { class: 'actions' }, html('button', { class: 'primary' }, 'Log in'),

@@ -1,6 +1,7 @@
 package heartwood.server.admin;
 
 import heartwood.server.config.Directives;
+import heartwood.server.config.NetworkRules;
 import heartwood.server.config.PublicHost;
 import heartwood.server.config.ServerConfig;
 import heartwood.server.report.NodeReport.Member;
@@ -155,6 +156,10 @@ final class AccessRules {
   }
 
   boolean needsToken() {
+    return NetworkRules.guardsAdminPort(config.get());
+  }
+
+  boolean isTokenSet() {
     return !config.get().get(Directives.ADMIN_TOKEN).isEmpty();
   }
 }

@@ -57,9 +57,6 @@ final class AdminHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
 
   private static final String JSON = "application/json";
   private static final String TEXT = "text/plain; charset=utf-8";
-  private static final String COMMAND = "/v1/command";
-  private static final String COMMANDS = "/v1/commands";
-  private static final String FAULT = "/v1/fault";
 
   /** When this many requests are waiting, the connection stops reading until they are answered. */
   private static final int MAX_WAITING = 16;
@@ -67,12 +64,11 @@ final class AdminHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
   /** The header that says why a command has no reply: {@code lost} or {@code too-large}. */
   private static final String NO_REPLY = "heartwood-no-reply";
 
-  static final String EVENTS = "/v1/events";
   static final String LAST_EVENT_ID = "last-event-id";
 
   /** What a user may GET without the token. */
-  private static final Set<String> OPEN_TO_USERS =
-      Set.of("/v1/status", "/v1/past", "/v1/days", EVENTS);
+  private static final Set<Route> OPEN_TO_USERS =
+      Set.of(Route.STATUS, Route.PAST, Route.DAYS, Route.EVENTS);
 
   /** How often the token or the user of an open event stream is checked again. */
   private static final int RECHECK_MILLIS = 250;
@@ -167,6 +163,8 @@ final class AdminHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
   /** Null if the response comes later, or is a stream. */
   private @Nullable FullHttpResponse responseTo(
       ChannelHandlerContext context, FullHttpRequest request) {
+    Route posted =
+        request.method().equals(HttpMethod.POST) ? Route.at(request.uri()) : Route.UNKNOWN;
     if (request.decoderResult().isFailure() || !isWellFormed(request.uri())) {
       return text(HttpResponseStatus.BAD_REQUEST, "This is not a valid HTTP request.\n");
     } else if (!rules.isForThisNode(request.headers())) {
@@ -181,12 +179,9 @@ final class AdminHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
               + " host name and port to admin-hosts.\n");
     } else if (request.method().equals(HttpMethod.OPTIONS)) {
       return allowance();
-    } else if (request.method().equals(HttpMethod.POST) && request.uri().equals(COMMAND)) {
-      return runCommands(context, request, false);
-    } else if (request.method().equals(HttpMethod.POST)
-        && (request.uri().equals(COMMANDS) || request.uri().equals(EditBodies.PATH))) {
-      return runCommands(context, request, true);
-    } else if (request.method().equals(HttpMethod.POST) && request.uri().equals(FAULT)) {
+    } else if (posted == Route.COMMAND || posted == Route.COMMANDS || posted == Route.EDIT) {
+      return runCommands(context, request, posted != Route.COMMAND);
+    } else if (posted == Route.FAULT) {
       return causeFault(context, request);
     } else if (!request.method().equals(HttpMethod.GET)
         && !request.method().equals(HttpMethod.HEAD)) {
@@ -211,28 +206,29 @@ final class AdminHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
   private @Nullable FullHttpResponse route(ChannelHandlerContext context, FullHttpRequest request) {
     QueryStringDecoder uri = new QueryStringDecoder(request.uri());
     String path = uri.path();
+    Route route = Route.at(path);
     Page page = path.startsWith("/") ? Page.at(path) : null;
     if (page != null) {
       return page(request, page);
-    } else if (path.equals("/sim")) {
+    } else if (route == Route.SIMULATOR) {
       FullHttpResponse redirect = text(HttpResponseStatus.PERMANENT_REDIRECT, "");
       redirect.headers().set(HttpHeaderNames.LOCATION, Page.SIMULATOR_PATH);
       return redirect;
-    } else if (path.equals("/livez") || path.equals("/readyz")) {
+    } else if (route == Route.LIVE || route == Route.READY) {
       return checks(path.substring(1), uri);
-    } else if (!OPEN_TO_USERS.contains(path) && !rules.hasToken(request.headers())) {
+    } else if (!OPEN_TO_USERS.contains(route) && !rules.hasToken(request.headers())) {
       return unauthorized(tokenProblem(request.headers()));
     }
     String refusal = refusal(context, request.headers());
     if (refusal != null) {
       return unauthorized(refusal);
     }
-    return switch (path) {
-      case "/v1/status" -> ok(JSON, JsonText.of(reporter.report()) + "\n");
-      case "/v1/past" -> ok(JSON, JsonText.of(reporter.past()) + "\n");
-      case "/v1/days" -> ok(JSON, JsonText.of(reporter.days()) + "\n");
+    return switch (route) {
+      case STATUS -> ok(JSON, JsonText.of(reporter.report()) + "\n");
+      case PAST -> ok(JSON, JsonText.of(reporter.past()) + "\n");
+      case DAYS -> ok(JSON, JsonText.of(reporter.days()) + "\n");
       case EVENTS -> stream(context, request, uri.parameters().getOrDefault("node", List.of()));
-      case "/metrics" -> ok(MetricsText.TYPE, metrics.text());
+      case METRICS -> ok(MetricsText.TYPE, metrics.text());
       default -> text(HttpResponseStatus.NOT_FOUND, "Not found.\n");
     };
   }
@@ -265,7 +261,10 @@ final class AdminHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
     return rules.needsToken() ? !rules.hasToken(headers) : BasicLogin.isIn(headers);
   }
 
-  private static String tokenProblem(HttpHeaders headers) {
+  private String tokenProblem(HttpHeaders headers) {
+    if (!rules.isTokenSet()) {
+      return "Log in as a user with a password. Metrics and faults need an admin-token, and this node has none.\n";
+    }
     return headers.contains(HttpHeaderNames.AUTHORIZATION)
         ? "Wrong admin-token.\n"
         : "An admin-token is required.\n";

@@ -2,8 +2,8 @@ package heartwood.server.admin;
 
 import heartwood.server.command.acl.Logins;
 import heartwood.server.config.BindAddress;
+import heartwood.server.config.Deployment;
 import heartwood.server.config.Directives;
-import heartwood.server.config.ListenAddress;
 import heartwood.server.config.LiveConfig;
 import heartwood.server.config.ServerConfig;
 import heartwood.server.config.TlsDirectives;
@@ -104,17 +104,24 @@ public final class AdminServer implements AutoCloseable {
   /** Listens on the configured addresses. Without an admin port, it only says how to get one. */
   public void open() {
     int wanted = config.get(Directives.ADMIN_PORT);
-    if (wanted == 0) {
-      logger.info(
-          "no dashboard or metrics, start with --admin-port 7301 to get them node={}", node);
-      if (ListenAddress.isStandalone(config)) { // INFO shows its warnings.
-        loops = sockets.group(node + "-admin", 1);
-        beginSampling(loops);
-      }
-      return;
-    }
     EventLoopGroup group = sockets.group(node + "-admin", 1);
     loops = group;
+    if (wanted == 0) {
+      logger.info(
+          "no dashboard or metrics node={} remedy=\"{}\"",
+          node,
+          Deployment.CURRENT.dashboardAdvice());
+      beginSampling(group); // INFO shows the warnings.
+      return;
+    }
+    if (config.get(Directives.DASHBOARD)) {
+      logger.info("dashboard admits only users with a password and the right +info node={}", node);
+    } else if (Deployment.CURRENT == Deployment.IMAGE && !config.isGiven(Directives.ADMIN_BIND)) {
+      logger.info(
+          "admin port is reachable only inside the container node={} remedy=\"{}\"",
+          node,
+          "Set HEARTWOOD_DASHBOARD=yes and a password.");
+    }
     ServerBootstrap bootstrap = bootstrap(group, new EventStream(group.next(), reporter));
     for (BindAddress address : sockets.toBind(config.get(Directives.ADMIN_BIND))) {
       String host = address.host();

@@ -13,7 +13,7 @@ import java.util.concurrent.Semaphore;
  * loop.
  */
 final class EditBodies extends HttpObjectAggregator {
-  static final String PATH = "/v1/edit";
+  static final String PATH = Route.EDIT.path;
 
   /** A value of 1 MB takes up to three times as much in a form. */
   static final int MAX_BYTES = (3 << 20) + (64 << 10);

@@ -86,7 +86,7 @@ final class EventRelay {
 
   private static HttpRequest request(Member member, HttpHeaders asked) {
     HttpRequest request =
-        new DefaultFullHttpRequest(HttpVersion.HTTP_1_1, HttpMethod.GET, AdminHandler.EVENTS);
+        new DefaultFullHttpRequest(HttpVersion.HTTP_1_1, HttpMethod.GET, Route.EVENTS.path);
     request
         .headers()
         .set(

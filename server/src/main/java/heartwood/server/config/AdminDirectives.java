@@ -12,6 +12,11 @@ import java.util.List;
 public interface AdminDirectives {
   DirectiveGroup ADMIN_GROUP = new DirectiveGroup();
 
+  Directive<Boolean> DASHBOARD =
+      ADMIN_GROUP
+          .atStart("dashboard", yesNo(), "no")
+          .help(
+              "Whether the admin port opens for users with a password and the right +info. Its defaults are then port 7301, and the addresses and TLS mode of the clients.");
   Directive<Integer> ADMIN_PORT =
       ADMIN_GROUP
           .atStart("admin-port", port(), "0")
@@ -23,13 +28,13 @@ public interface AdminDirectives {
           .atStart("admin-bind", words("ADDRESS …"), "127.0.0.1 -::1")
           .help(
               "Addresses for the admin port. An address with a leading minus is skipped if it does"
-                  + " not exist. Addresses other than loopback need an admin-token.");
+                  + " not exist. Addresses other than loopback need an admin-token, or dashboard yes.");
   Directive<List<PublicHost>> ADMIN_HOSTS =
       ADMIN_GROUP
           .atStart("admin-hosts", publicHosts(), "")
           .help(
               "Further host names under which the admin port is reached, through a proxy or a"
-                  + " Kubernetes Service. They need an admin-token.");
+                  + " Kubernetes Service. They need an admin-token, or dashboard yes.");
   Directive<String> ADMIN_TOKEN =
       ADMIN_GROUP
           .live("admin-token", text("TOKEN"), "")

@@ -35,7 +35,11 @@ final class ConfigRewriter {
       // vote twice, and the second would stay a way in.
       boolean isOfOneStart =
           directive == Directives.CLUSTER_BOOTSTRAP || directive == Directives.RESCUE_PASSWORD;
-      if (!isOfOneStart && !config.text(directive).equals(written.text(directive))) {
+      boolean followsDashboard =
+          !config.isGiven(directive) && DashboardDefaults.of(directive, config) != null;
+      if (!isOfOneStart
+          && !followsDashboard
+          && !config.text(directive).equals(written.text(directive))) {
         changed.add(directive);
       }
     }

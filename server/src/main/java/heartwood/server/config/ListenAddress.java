@@ -22,6 +22,10 @@ public final class ListenAddress {
     if (directive == Directives.NODE_ID && hasPeers(config)) {
       return Directives.AUTO;
     }
+    Object ofDashboard = DashboardDefaults.of(directive, config);
+    if (ofDashboard != null) {
+      return ofDashboard;
+    }
     boolean isPort =
         directive == Directives.PORT
             || directive == Directives.PROXY_PORT
@@ -42,7 +46,7 @@ public final class ListenAddress {
     if (!config.isGiven(Directives.PROXY_PORT)) {
       complete = complete.with(Directives.PROXY_PORT, announced.proxyPort());
     }
-    if (!config.isGiven(Directives.ADMIN_PORT)) {
+    if (!config.isGiven(Directives.ADMIN_PORT) && announced.adminPort() != 0) {
       complete = complete.with(Directives.ADMIN_PORT, announced.adminPort());
     }
     List<String> addresses = new ArrayList<>(Directives.BIND.defaultValue());

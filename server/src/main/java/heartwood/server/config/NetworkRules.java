@@ -103,9 +103,11 @@ public final class NetworkRules {
     }
     for (BindAddress address : BindAddress.parse(config.get(Directives.ADMIN_BIND))) {
       String host = address.host();
-      if (!isLoopback(host) && config.get(Directives.ADMIN_TOKEN).isEmpty()) {
+      if (!isLoopback(host) && !guardsAdminPort(config)) {
         reasons.add(
-            "admin-bind: " + host + " is not on loopback, so an admin-token must be given.");
+            "admin-bind: "
+                + host
+                + " is not on loopback, so an admin-token must be given. Or set dashboard yes, which admits users with a password.");
       }
       if (!isLoopback(host) && config.get(Directives.DEV)) {
         reasons.add(
@@ -120,7 +122,7 @@ public final class NetworkRules {
       reasons.add("admin-token-extra: protects nothing without an admin-token.");
     }
     if (!config.get(Directives.ADMIN_HOSTS).isEmpty()) {
-      if (config.get(Directives.ADMIN_TOKEN).isEmpty()) {
+      if (!guardsAdminPort(config)) {
         reasons.add(
             "admin-hosts: others can reach the admin port, so an admin-token must be given.");
       }
@@ -132,6 +134,14 @@ public final class NetworkRules {
       reasons.add("election-timeout-ms: must be at least twice heartbeat-ms.");
     }
     return reasons;
+  }
+
+  /**
+   * Whether the admin port needs a token or a login. With only {@code dashboard yes}, no token is
+   * right.
+   */
+  public static boolean guardsAdminPort(ServerConfig config) {
+    return config.get(Directives.DASHBOARD) || !config.get(Directives.ADMIN_TOKEN).isEmpty();
   }
 
   /** Plaintext to peers on other machines needs explicit permission. Each reason is a sentence. */

@@ -149,7 +149,8 @@ final class DataOpening {
 
   private void requireOurs(NodeIdentity identity) {
     String name = config.get(Directives.CLUSTER_ID);
-    int number = config.get(Directives.NODE_ID);
+    // NodeData.self checks the number of a possible last member, because that needs the open log.
+    int number = NodeData.namesNoCluster(config) ? Directives.AUTO : config.get(Directives.NODE_ID);
     long id = identity.clusterId();
     if (id != ClusterIds.expected(config).orElse(id)) {
       throw new UnusableDirectoryException(
@@ -170,8 +171,17 @@ final class DataOpening {
               + (isOurCluster ? "" : " of another cluster")
               + (number == Directives.AUTO ? ", not to a node" : ", not to node " + number)
               + " of this one. Correct dir, node-id or cluster-id."
-              + RecoveryMark.renamed(directory));
+              + RecoveryMark.renamed(directory)
+              + growthAdvice(name));
     }
+  }
+
+  private String growthAdvice(String clusterName) {
+    return config.isDropIn() && ListenAddress.hasPeers(config)
+        ? " To make a cluster of a single node's data, run this on that node only, with the same HEARTWOOD_ variables: "
+            + SalvageAdvice.command(
+                "--if-needed --new-cluster-id " + clusterName + " --yes", directory)
+        : "";
   }
 
   NodeData open(LmdbLogStore log) {
@@ -319,17 +329,17 @@ final class DataOpening {
         config.get(Directives.CLUSTER_MEMBERS).size() > 1
             || config.get(Directives.CLUSTER_PEERS).size() > 1
             || config.get(Directives.CLUSTER_JOIN);
-    Configuration last = lastConfiguration(log);
+    Configuration last = lastConfiguration(log, 0);
     return ListenAddress.own(config) != null
         && (last == null ? isOneOfSeveral : last.members().size() > 1);
   }
 
-  static @Nullable Configuration lastConfiguration(LmdbLogStore log) {
+  static @Nullable Configuration lastConfiguration(LmdbLogStore log, long afterIndex) {
     AtomicReference<Configuration> last = new AtomicReference<>();
     try {
       NodeData.forEachEntry(
           log,
-          log.baseIndex(),
+          Math.max(afterIndex, log.baseIndex()),
           log.lastIndex(),
           entry -> {
             if (entry.kind() == EntryKind.CONFIGURATION) {

@@ -1,5 +1,7 @@
 package heartwood.server.directory;
 
+import static java.util.Objects.requireNonNull;
+
 import heartwood.raft.log.HardState;
 import heartwood.raft.log.LogBatch;
 import heartwood.raft.log.LogException;
@@ -65,6 +67,10 @@ public final class NodeData {
   private final StateFiles files;
   private volatile @Nullable NodeSnapshots snapshots;
   private final Configuration configuration;
+
+  /** The last entry that {@link #configuration} includes. */
+  private final long configurationIndex;
+
   private final RunningMark mark;
   private final StandingWarnings warnings;
 
@@ -79,6 +85,7 @@ public final class NodeData {
     this.log = log;
     this.files = files;
     this.configuration = ConfigurationCodec.decode(files.store().applied().configuration());
+    this.configurationIndex = files.store().applied().index();
     this.mark = mark;
     this.warnings = new StandingWarnings(identity.nodeId().toString());
     MeteredMark.update(directory, files.store());
@@ -305,7 +312,7 @@ public final class NodeData {
 
   /** Whether the newest membership in the files has no other member. Reads the log. */
   public boolean isAlone() {
-    Configuration logged = DataOpening.lastConfiguration(log);
+    Configuration logged = DataOpening.lastConfiguration(log, configurationIndex);
     return isAlone(logged == null ? configuration : logged, identity.nodeId());
   }
 
@@ -339,11 +346,32 @@ public final class NodeData {
   public Member self(ServerConfig config) {
     Member told = addressOf(config, identity.nodeId());
     Member self = told != null ? told : configuration.member(identity.nodeId());
+    if (namesNoCluster(config) && (self == null || self.peerPort() != 0)) {
+      if (isAlone()) { // The last member of a cluster. Its host name may be gone.
+        return requireNonNull(alone(config, identity.nodeId()).member(identity.nodeId()));
+      } else if (identity.nodeId().number() != config.get(Directives.NODE_ID)) {
+        throw new UnusableDirectoryException(
+            "dir %s belongs to node %s of a cluster with other members. Start it with that cluster's settings. To make it a single node, first remove the others with RAFT REMOVE."
+                .formatted(directory, identity.nodeId().number()));
+      }
+    }
     if (self == null) {
       throw new UnusableDirectoryException(
           identity.nodeId() + " is no longer a member of its cluster");
     }
     return self;
+  }
+
+  /**
+   * Whether a drop-in has the settings of a single Redis. It then takes the data of any node that
+   * is alone, without that node's address. So does the private node on a free port that loads its
+   * dumps.
+   */
+  public static boolean namesNoCluster(ServerConfig config) {
+    return (config.isDropIn() || config.get(Directives.PORT) == 0)
+        && ListenAddress.isStandalone(config)
+        && config.get(Directives.CLUSTER_ID).isEmpty()
+        && !config.isGiven(Directives.NODE_ID);
   }
 
   /** The settings, completed with the address that the cluster has for this node. */

@@ -130,7 +130,11 @@ final class ClusterSections {
     for (int i = 0; i < members.size(); i++) {
       ClusterMember member = members.get(i);
       String role = topology.isLeader(member) ? "leader" : "follower";
-      lines.put("raft_member" + i, member(member, topology.isSelf(member) ? raft.role() : role));
+      lines.put(
+          "raft_member" + i,
+          member(member, topology.isSelf(member) ? raft.role() : role)
+              + ",node=n"
+              + member.number());
     }
   }
 

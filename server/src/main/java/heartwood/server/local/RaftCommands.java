@@ -39,7 +39,7 @@ final class RaftCommands {
     MembershipRequest.register(table, "raft|promote", this::promote);
     MembershipRequest.register(
         table, "raft|move", args -> new MembershipRequest.Move(address(args, 2)));
-    MembershipRequest.register(table, "raft|transfer", RaftCommands::transfer);
+    MembershipRequest.register(table, "raft|transfer", this::transfer);
   }
 
   /** RAFT PROMOTE node. An empty node looks for the leader only among its cluster-peers. */
@@ -67,7 +67,7 @@ final class RaftCommands {
   }
 
   /** RAFT TRANSFER [node]. */
-  private static MembershipRequest transfer(Arguments args) {
+  private MembershipRequest transfer(Arguments args) {
     if (args.count() > 3) {
       throw Errors.syntax();
     }
@@ -83,8 +83,10 @@ final class RaftCommands {
     }
   }
 
-  /** Reads a member's number, with or without the leading n. */
-  private static int node(Arguments args, int argument) {
+  /**
+   * Reads a member's number, with or without the leading n, or a host that has exactly one member.
+   */
+  private int node(Arguments args, int argument) {
     String text = args.text(argument);
     try {
       int number = Integer.parseInt(text.startsWith("n") ? text.substring(1) : text);
@@ -92,9 +94,16 @@ final class RaftCommands {
         return number;
       }
     } catch (NumberFormatException e) {
-      // Reported by the exception below.
+      List<ClusterMember> there =
+          cluster.topology().members().stream()
+              .filter(member -> member.host().equalsIgnoreCase(text))
+              .toList();
+      if (there.size() == 1) {
+        return there.get(0).number();
+      }
     }
-    throw new CommandException("ERR '" + text + "' is not a node id");
+    throw new CommandException(
+        "ERR '" + text + "' is not a node id, or the host of exactly one member");
   }
 
   private void status(ReplySink reply) {

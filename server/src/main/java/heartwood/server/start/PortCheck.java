@@ -90,7 +90,8 @@ final class PortCheck {
     if (TlsDirectives.extraPort(config) != 0) {
       listeners.addAll(listeners(config, TlsDirectives.PORT, Directives.BIND));
     }
-    if (config.isGiven(Directives.ADMIN_PORT)) {
+    // The dashboard must not keep the database from starting.
+    if (config.isGiven(Directives.ADMIN_PORT) && !config.get(Directives.DASHBOARD)) {
       listeners.addAll(listeners(config, Directives.ADMIN_PORT, Directives.ADMIN_BIND));
     }
     MemberAddress own = ListenAddress.own(config);

@@ -13,15 +13,23 @@ import java.util.function.IntSupplier;
  */
 public final class OwnAddress {
   private final ServerConfig config;
+
+  /** Whether any recorded address is that of a cluster which has shrunk to this node. */
+  private final boolean ignoresRecord;
+
   private final IntSupplier redirectPort;
   private final IntSupplier proxyPort;
 
   /**
+   * @param started the address with which the node has started
    * @param redirectPort the port on which the node listens
    * @param proxyPort the proxy port on which the node listens; 0 if there is none
    */
-  public OwnAddress(ServerConfig config, IntSupplier redirectPort, IntSupplier proxyPort) {
+  public OwnAddress(
+      ServerConfig config, Member started, IntSupplier redirectPort, IntSupplier proxyPort) {
     this.config = config;
+    this.ignoresRecord =
+        NodeData.namesNoCluster(config) && NodeData.hasPlaceholder(config, started);
     this.redirectPort = redirectPort;
     this.proxyPort = proxyPort;
   }
@@ -32,7 +40,7 @@ public final class OwnAddress {
    * @param self this node as it is in the Raft configuration
    */
   public Member told(Member self) {
-    if (!NodeData.hasPlaceholder(config, self)) {
+    if (!ignoresRecord && !NodeData.hasPlaceholder(config, self)) {
       return self;
     }
     int announced = config.get(Directives.CLUSTER_ANNOUNCE_PORT);

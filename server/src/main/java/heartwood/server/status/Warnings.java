@@ -9,6 +9,7 @@ import static java.util.concurrent.TimeUnit.HOURS;
 import static java.util.concurrent.TimeUnit.MINUTES;
 
 import heartwood.raft.node.SnapshotObstacle;
+import heartwood.server.config.Deployment;
 import heartwood.server.health.Problem;
 import heartwood.server.health.VoterLinks;
 import heartwood.server.keyspace.settings.SharedLimit;
@@ -465,7 +466,7 @@ final class Warnings {
           facts.isLimitedByCa()
               ? "Change the CA, for example with heartwood certs --new-ca. A renewal is not enough."
               : "Renew it, for example with heartwood certs --renew, and replace its files. The node"
-                  + " reloads them by itself.");
+                  + " reloads them by itself. Without the folder of init, repeat the command that made it.");
     }
     if (facts.hasTlsReloadFailed()) {
       warn(
@@ -492,7 +493,7 @@ final class Warnings {
           NOTICE,
           null,
           "This cluster has had no backup.",
-          "Run heartwood archive --to archive, or make a daily backup, as with heartwood backup --to monday.backup.");
+          Deployment.CURRENT.backupAdvice());
     } else if (lasts("no base", HOUR_SECONDS)) {
       warn("BackupOld", WARNING, null, "The archive has no base backup to restore from.", remedy);
     }

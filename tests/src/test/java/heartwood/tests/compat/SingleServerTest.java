@@ -79,7 +79,7 @@ class SingleServerTest {
     }
   }
 
-  /** The steps of "From one node to a cluster" in docs/clients.md. */
+  /** Earlier manuals gave these steps, so they must keep working. */
   @Test
   void plainClientsKeepTheirPortAfterGrowthIfClusterModeIsDisabled() throws ConfigException {
     List<Integer> ports = FreePorts.find(4);

@@ -5,6 +5,7 @@ import heartwood.server.command.Moment;
 import heartwood.server.command.Timeline;
 import heartwood.server.config.ConfigException;
 import heartwood.server.config.ConfigReader;
+import heartwood.server.config.Deployment;
 import heartwood.server.config.Directives;
 import heartwood.server.config.ServerConfig;
 import heartwood.server.directory.NodeData;
@@ -41,7 +42,7 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true,
     footer = {
       "",
-      "Then start the node with heartwood server. Other nodes join it with empty directories.",
+      "Then start the node with heartwood server, or a drop-in as before. Other nodes join it with empty directories.",
       "HEARTWOOD_ variables count as part of the node's configuration."
     })
 public final class RestoreCommand implements Callable<Integer> {
@@ -218,6 +219,6 @@ public final class RestoreCommand implements Callable<Integer> {
       out.println(
           "Its log time is ahead of this machine's clock. To set it back, read about --reset-time in: heartwood recover --help");
     }
-    out.println("To start the node: heartwood server" + node);
+    out.println(Deployment.CURRENT.startAdvice(node));
   }
 }

@@ -13,6 +13,7 @@ import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
 
 /** {@code heartwood cli --all-nodes}: sends one command to each member. Stateless. */
@@ -45,18 +46,20 @@ final class EachNode {
       throw Failure.usage("a client's id belongs to one node: leave out --all-nodes");
     }
     List<String> failed = new ArrayList<>();
-    AllNodes.find(seeds)
-        .forEach(
-            (name, node) -> {
-              out.println("# " + name);
-              try (RedisClient client = node.logIn(TIMEOUT)) {
-                out.print(new String(form.format(Words.requireNoError(client.call(words))), UTF_8));
-              } catch (IOException e) {
-                out.println("(error) " + FileFault.describe(e));
-                failed.add(name);
-              }
-              out.flush();
-            });
+    Map<String, AllNodes.Node> nodes = AllNodes.find(seeds);
+    boolean hasSeveralHosts =
+        nodes.values().stream().map(AllNodes.Node::host).distinct().count() > 1;
+    nodes.forEach(
+        (name, node) -> {
+          out.println("# " + name + (hasSeveralHosts ? " on " + node.host() : ""));
+          try (RedisClient client = node.logIn(TIMEOUT)) {
+            out.print(new String(form.format(Words.requireNoError(client.call(words))), UTF_8));
+          } catch (IOException e) {
+            out.println("(error) " + FileFault.describe(e));
+            failed.add(name);
+          }
+          out.flush();
+        });
     if (!failed.isEmpty()) {
       throw Failure.failed("the command failed, or got no reply, on " + String.join(", ", failed));
     }

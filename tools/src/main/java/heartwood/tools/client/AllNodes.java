@@ -23,6 +23,11 @@ public final class AllNodes {
    * @param addresses first the seed at which it has answered, if any, and then its own
    */
   public record Node(String name, String cluster, List<ClientOptions> addresses) {
+    /** The host under which the cluster lists it. */
+    public String host() {
+      return addresses.get(addresses.size() - 1).host();
+    }
+
     /**
      * Connects, and checks who answers. A load balancer picks a node for each connection, and
      * behind a tunnel a member's own address may be that of another cluster.

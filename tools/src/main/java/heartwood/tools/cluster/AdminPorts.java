@@ -1,5 +1,6 @@
 package heartwood.tools.cluster;
 
+import heartwood.server.config.Deployment;
 import heartwood.server.config.MemberAddress;
 import heartwood.tools.client.ClientOptions;
 import heartwood.tools.client.TargetOptions;
@@ -15,10 +16,7 @@ public final class AdminPorts {
   /** That of the first node of a local cluster. */
   private static final int DEFAULT_PORT = 7301;
 
-  public static final String HINT =
-      "heartwood server has a dashboard and metrics only with an admin port: start it with --admin-port "
-          + DEFAULT_PORT
-          + ".";
+  public static final String HINT = Deployment.CURRENT.dashboardAdvice();
 
   /** The first handshake of a JVM is slow. */
   private static final Duration TIMEOUT = Duration.ofSeconds(3);

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 
 import heartwood.resp.Reply;
 import heartwood.server.BuildInfo;
+import heartwood.server.report.NodeReport;
 import heartwood.storage.FileFault;
 import heartwood.tools.client.AllNodes;
 import heartwood.tools.client.ClientOptions;
@@ -15,6 +16,8 @@ import heartwood.tools.client.Words;
 import heartwood.tools.console.ExitCode;
 import heartwood.tools.console.Output;
 import heartwood.tools.console.OutputFile;
+import heartwood.tools.status.ClusterReports;
+import heartwood.tools.status.ClusterReports.NodeSight;
 import heartwood.tools.status.StatusSource;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -22,7 +25,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -42,6 +48,7 @@ import picocli.CommandLine.Spec;
     })
 public final class BugReportCommand implements Callable<Integer> {
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
+  private static final int SUMMARY_EVENTS = 30;
 
   /**
    * @param adminPath where a node of an earlier release has this part on its admin port
@@ -75,7 +82,9 @@ public final class BugReportCommand implements Callable<Integer> {
 
   @Spec private @Nullable CommandSpec spec;
 
-  private final StringBuilder report = new StringBuilder();
+  /** The redacted text of each part, by its node and title. */
+  private final Map<String, String> texts = new LinkedHashMap<>();
+
   private final List<String> missing = new ArrayList<>();
 
   @Override
@@ -87,9 +96,15 @@ public final class BugReportCommand implements Callable<Integer> {
       add(
           "bug report",
           "Collected by Heartwood " + BuildInfo.CURRENT.version() + " at " + Instant.now());
-      AllNodes.find(seeds).forEach(this::collect);
+      add("summary", ""); // Keeps its place at the top.
+      Map<String, AllNodes.Node> nodes = AllNodes.find(seeds);
+      nodes.forEach(this::collect);
+      add("summary", summary(nodes.values()));
       add("missing", missing.isEmpty() ? "nothing" : String.join("\n", missing));
-      output.stream().write(report.toString().getBytes(UTF_8));
+      for (Map.Entry<String, String> part : texts.entrySet()) {
+        output.stream()
+            .write(("==== " + part.getKey() + "\n" + part.getValue() + "\n\n").getBytes(UTF_8));
+      }
       output.commit();
     }
     PrintWriter err = requireNonNull(spec).commandLine().getErr();
@@ -100,6 +115,37 @@ public final class BugReportCommand implements Callable<Integer> {
     missing.forEach(what -> err.println("Missing: " + what));
     err.flush();
     return ExitCode.OK;
+  }
+
+  /** Uses only the redacted parts. */
+  private String summary(Collection<AllNodes.Node> nodes) {
+    List<String> lines = new ArrayList<>();
+    List<NodeSight> sights = new ArrayList<>();
+    for (AllNodes.Node node : nodes) {
+      NodeSight sight =
+          StatusSource.parse(
+              node.host(), node.name(), texts.getOrDefault(node.name() + " status", ""));
+      sights.add(sight);
+      NodeReport report = sight.report();
+      lines.add(
+          node.name()
+              + " on "
+              + node.host()
+              + ": "
+              + (report == null
+                  ? "no status."
+                  : "%s, version %s. %s"
+                      .formatted(report.raft().role(), report.version(), report.health().title())));
+    }
+    ClusterReports reports = new ClusterReports(0, sights);
+    lines.addAll(reports.warningLines());
+    lines.addAll(reports.crashLines());
+    missing.forEach(what -> lines.add("Missing: " + what));
+    lines.add("\nThe newest events:");
+    reports.events().stream()
+        .limit(SUMMARY_EVENTS)
+        .forEach(event -> lines.add(Instant.ofEpochMilli(event.atMillis()) + " " + event.text()));
+    return String.join("\n", lines);
   }
 
   /** Each part has its own connection, so that one that hangs does not cost the others. */
@@ -151,6 +197,6 @@ public final class BugReportCommand implements Callable<Integer> {
   }
 
   private void add(String title, String text) {
-    report.append("==== ").append(title).append('\n').append(text.strip()).append("\n\n");
+    texts.put(title, text.strip());
   }
 }

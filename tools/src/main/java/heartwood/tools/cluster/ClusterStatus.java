@@ -236,10 +236,15 @@ record ClusterStatus(
     return reason;
   }
 
-  /** A line for each member. */
+  /**
+   * A line for each member. Scripts expect no first column without an admin port, so the names then
+   * come last.
+   */
   String table() {
+    Map<String, String> names = new HashMap<>();
+    members.forEach(member -> names.putAll(member.names()));
     TextTable table =
-        new TextTable("node", "address", "role", "term", "commit", "applied", "lag", "");
+        new TextTable("node", "address", "role", "term", "commit", "applied", "lag", "name", "");
     for (MemberStatus member : members) {
       Integer number = numbers.get(member.address());
       boolean isKnown = member.isReachable();
@@ -251,6 +256,7 @@ record ClusterStatus(
           isKnown ? String.valueOf(member.commitIndex()) : "",
           isKnown ? String.valueOf(member.appliedIndex()) : "",
           isKnown ? String.valueOf(lag(member)) : "",
+          number == null ? names.getOrDefault(member.address(), "") : "",
           member.remark());
     }
     return table.toString();

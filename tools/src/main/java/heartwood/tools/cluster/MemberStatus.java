@@ -15,6 +15,7 @@ import heartwood.tools.client.Words;
 import heartwood.tools.status.ClusterReports;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
@@ -29,6 +30,7 @@ import org.jspecify.annotations.Nullable;
  * @param hasLeader whether the member knows a leader
  * @param unfitness why a member that replied is not fit
  * @param members the addresses of all members that this one knows
+ * @param names of members by address, such as n1; empty if it has sent a report
  * @param isBlocked whether a command keeps all others waiting
  * @param infoWarnings the warnings in its INFO; empty if it has sent a report
  * @param areInfoWarningsComplete false if INFO has only the standing ones
@@ -45,6 +47,7 @@ record MemberStatus(
     boolean hasLeader,
     Problem unfitness,
     List<String> members,
+    Map<String, String> names,
     boolean isBlocked,
     List<Warning> infoWarnings,
     boolean areInfoWarningsComplete) {
@@ -54,7 +57,8 @@ record MemberStatus(
 
   private static final String REFUSES_PASSWORD = "rejected the given password";
 
-  private static final Pattern MEMBER = Pattern.compile("id=(\\w+),host=(.+?),port=(\\d+),.*");
+  private static final Pattern MEMBER =
+      Pattern.compile("id=(\\w+),host=(.+?),port=(\\d+),.*?(?:,node=(\\w+).*)?");
 
   /** Asks a member for its status. Without a reply in time it is unreachable. */
   static MemberStatus ask(ClientOptions options) {
@@ -124,6 +128,7 @@ record MemberStatus(
         false,
         Problem.NONE,
         List.of(),
+        Map.of(),
         false,
         List.of(),
         false);
@@ -158,6 +163,7 @@ record MemberStatus(
         report.raft().leader() != null,
         unfitnessOf(report.raft().problem()),
         members.stream().sorted().toList(),
+        Map.of(),
         ClusterReports.isBlocked(report),
         List.of(),
         false);
@@ -171,10 +177,16 @@ record MemberStatus(
     String host = askedHost;
     int port = askedPort;
     List<String> members = new ArrayList<>();
+    Map<String, String> names = new HashMap<>();
     for (Map.Entry<String, String> field : fields.entrySet()) {
       Matcher member = MEMBER.matcher(field.getValue());
       if (field.getKey().matches("raft_member\\d+") && member.matches()) {
         members.add(member.group(2) + ":" + member.group(3));
+        if (member.group(4) != null) {
+          names.put(
+              ClientOptions.of(member.group(2), Integer.parseInt(member.group(3))).address(),
+              member.group(4));
+        }
         if (member.group(1).equals(fields.get("raft_node_id"))) {
           host = member.group(2);
           port = Integer.parseInt(member.group(3));
@@ -194,6 +206,7 @@ record MemberStatus(
         isTrue(fields.getOrDefault("raft_has_leader", "")),
         unfitnessOf(fields.get("raft_problem")),
         members.stream().sorted().toList(),
+        names,
         fields.containsKey("warning_" + Warning.NODE_BLOCKED),
         warningsIn(fields, ClientOptions.of(host, port).address()),
         isTrue(fields.getOrDefault("warnings_complete", "")));

@@ -146,7 +146,7 @@ public final class RecoverCommand implements Callable<Integer> {
         throw Failure.usage("--copy takes only --dir or CONFIG");
       } else if (local != null && file == null && number > 0 && !isConditional) {
         recoverLocal(ClusterFiles.open(local), name);
-      } else if (local == null && name != null) {
+      } else if (name != null && (local == null || (isConditional && number == 0))) {
         recoverConfigured(file, name);
       } else if (name == null
           && number == 0
@@ -164,7 +164,7 @@ public final class RecoverCommand implements Callable<Integer> {
     }
   }
 
-  private void salvage() throws ConfigException, IOException {
+  private ServerConfig nodeConfig() throws ConfigException {
     List<String> arguments = new ArrayList<>();
     if (configFile != null) {
       arguments.add(configFile.toString());
@@ -176,6 +176,11 @@ public final class RecoverCommand implements Callable<Integer> {
     if (configFile == null && !config.isGiven(Directives.DIR)) {
       throw Failure.usage(USAGE);
     }
+    return config;
+  }
+
+  private void salvage() throws ConfigException, IOException {
+    ServerConfig config = nodeConfig();
     try {
       Replacement.Finished finished = NodeData.finishInterrupted(config);
       if (isCopy) {
@@ -220,11 +225,7 @@ public final class RecoverCommand implements Callable<Integer> {
 
   private void recoverConfigured(@Nullable Path file, String name)
       throws ConfigException, InterruptedException {
-    List<String> arguments = file == null ? List.of() : List.of(file.toString());
-    ServerConfig config = ConfigReader.read(arguments, System.getenv(), remark -> {});
-    if (file == null && !config.isGiven(Directives.DIR)) {
-      throw Failure.usage(USAGE);
-    }
+    ServerConfig config = nodeConfig();
     if (isConditional) {
       maybeRecover(config, name);
       return;

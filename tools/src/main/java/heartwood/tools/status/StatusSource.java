@@ -167,8 +167,13 @@ public final class StatusSource {
     if (response.statusCode() != 200) {
       return new NodeSight(node, address, null, response.body().strip());
     }
+    return parse(address, node, response.body());
+  }
+
+  /** Reads the text of {@code /v1/status}. */
+  public static NodeSight parse(String address, String node, String json) {
     try {
-      NodeReport report = JSON.readValue(response.body(), NodeReport.class);
+      NodeReport report = JSON.readValue(json, NodeReport.class);
       return new NodeSight(report.node(), address, report, "");
     } catch (JsonProcessingException e) {
       return new NodeSight(node, address, null, "does not answer like a Heartwood node");

@@ -14,6 +14,7 @@ import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -36,11 +37,12 @@ final class Frame {
           "p99 ms",
           "sync ms",
           "heard",
+          "host",
           "");
 
   /** The columns to drop on a narrow terminal, in the order in which they are dropped. */
   private static final List<String> DISPENSABLE =
-      List.of("sync ms", "applied", "p99 ms", "commit", "heard", "writes/s", "term");
+      List.of("sync ms", "applied", "p99 ms", "commit", "heard", "writes/s", "term", "host");
 
   private static final int MIN_LANE = 10;
   private static final int MIN_EVENTS = 3;
@@ -103,7 +105,12 @@ final class Frame {
 
   /** The table with as many columns as there is room for. */
   private static List<String> table(ClusterReports sight, @Nullable NodeReport main, int width) {
-    List<Map<String, String>> rows = sight.nodes().stream().map(node -> row(node, main)).toList();
+    List<Map<String, String>> rows = new ArrayList<>();
+    for (NodeSight node : sight.nodes()) {
+      Map<String, String> row = new HashMap<>(row(node, main));
+      row.put("host", hostOf(node.node(), main));
+      rows.add(row);
+    }
     List<String> columns = new ArrayList<>(COLUMNS);
     List<String> lines = table(columns, rows);
     for (String dispensable : DISPENSABLE) {
@@ -142,6 +149,18 @@ final class Frame {
         "p99 ms", p99(report.load().writeMillis()),
         "sync ms", p99(report.load().syncMillis()),
         "heard", leads ? "" : report.raft().heardMillis() + " ms ago");
+  }
+
+  /** Empty if all members share one host. */
+  private static String hostOf(String node, @Nullable NodeReport main) {
+    List<Member> members = main == null ? List.of() : main.members();
+    return members.stream().map(Member::host).distinct().count() < 2
+        ? ""
+        : members.stream()
+            .filter(member -> member.node().equals(node))
+            .map(Member::host)
+            .findAny()
+            .orElse("");
   }
 
   /** The number of entries that a follower lacks. Only the leader knows it. */

@@ -1,0 +1,39 @@
+package heartwood.server.config;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/** Where this process runs, and the advice that fits there. Immutable. */
+public enum Deployment {
+  HOST,
+  /** Settings are variables, and the working directory is the node's own volume. */
+  IMAGE;
+
+  /** Only the image has this file. */
+  public static final Deployment CURRENT =
+      Files.exists(Path.of("/opt/heartwood/lib/drop-root.sh")) ? IMAGE : HOST;
+
+  /** A tool on the host may be asking a node in a container. */
+  public String dashboardAdvice() {
+    return (this == IMAGE
+            ? "For the dashboard, give the container HEARTWOOD_DASHBOARD=yes and a password, and publish port %s."
+            : "heartwood server has a dashboard and metrics only with an admin port: start it with --admin-port %s. In a container, or for other machines, use --dashboard yes and a password instead.")
+        .formatted(DashboardDefaults.PORT);
+  }
+
+  public String backupAdvice() {
+    return this == IMAGE
+        ? "Make a daily backup outside the container, as with docker compose exec -T SERVICE heartwood backup --to - > monday.backup."
+        : "Run heartwood archive --to archive, or make a daily backup, as with heartwood backup --to monday.backup.";
+  }
+
+  /**
+   * @param arguments those that name the node's data, each after a space
+   */
+  public String startAdvice(String arguments) {
+    return this == IMAGE
+        ? "To start the node, start its container with this volume and its usual command."
+        : "A node that replaces a Redis starts with its usual redis-server command, and this directory.\nTo start the node: heartwood server"
+            + arguments;
+  }
+}
