@@ -100,6 +100,7 @@ CHECKS = {
         "image": ("packages", "the container image; needs root"),
         "drop-in": ("drop_in", "the image in place of Redis and Valkey, with their commands and volumes; needs root"),
         "drop-in-dump": ("drop_in_dump", "the image's files for Redis: the way back, backups, kills and speed; needs root"),
+        "guide": ("guide", "the Compose files and commands of docs/drop-in.md, beside an application that writes; needs root"),
         "arm64": ("packages", "the tarball on an emulated ARM64"),
         "embedded": ("packages", "the embedded jar in a user's Maven project"),
         "release": ("release", "builds a release, and publishes it to a registry and a stub of GitHub on loopback; needs root"),

@@ -8,10 +8,15 @@ from rig.network import Machine
 
 
 def blocks(page: str, heading: str, language: str = "sh") -> list[str]:
-    """The code blocks between a heading and the next one."""
+    """The code blocks of one language between a heading and the next one."""
+    return [block for kind, block in all_blocks(page, heading) if kind == language]
+
+
+def all_blocks(page: str, heading: str) -> list[tuple[str, str]]:
+    """Each with its language."""
     section = re.search(rf"(?ms)^##+ {re.escape(heading)}\n(.*?)(?=^##|\Z)", (ROOT / "docs" / page).read_text())
     assert section, f"{page} has no heading {heading}"
-    return [textwrap.dedent(block) for block in re.findall(rf"(?ms)^ *```{language}\n(.*?)^ *```", section[1])]
+    return [(kind, textwrap.dedent(block)) for kind, block in re.findall(r"(?ms)^ *```(\w+)\n(.*?)^ *```", section[1])]
 
 
 def commands(page: str, heading: str) -> list[str]:

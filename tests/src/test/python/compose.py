@@ -1,0 +1,142 @@
+"""Does what the docker commands of the manual do, with the unpacked image and without a Docker daemon.
+
+Compose itself parses and validates the file. A hosts file stands in for Docker's DNS, and socat for a published port.
+The service with Redis' image runs this machine's redis-server. A key or an option that is not known here fails the check.
+"""
+from __future__ import annotations
+
+import json
+import re
+import shutil
+import subprocess
+from pathlib import Path
+from typing import Any, NamedTuple
+
+from drop_in import REDIS_USER, Form, Host, Image
+from rig import BOUND_SECONDS, HOST, Process, Rig, peer, run
+from rig.cgroup import Cgroup
+
+OUR_IMAGE, REDIS_IMAGE = "heartwood:VERSION-redis", "redis:7"
+KEYS = {"image", "command", "environment", "hostname", "networks", "ports", "volumes", "mem_limit", "stop_grace_period", "profiles"}
+
+
+class Container(NamedTuple):
+    service: dict[str, Any]
+    process: Process
+    published_ports: list[Process]
+
+
+class Project:
+    """Needs mount and network namespaces of its own. The service app is left to the caller."""
+
+    def __init__(self, rig: Rig, image: Image, folder: Path) -> None:
+        self.rig, self.image, self.folder = rig, image, folder
+        self.hosts: dict[str, Host] = {}
+        self.limits: dict[str, list[str]] = {}
+        self.containers: dict[str, Container] = {}
+        self.app: dict[str, Any] = {}
+        self.file: dict[str, Any] = {}
+        (folder / "volumes").mkdir(parents=True, exist_ok=True)
+        run("mount", "--bind", image.root / "etc/hosts", "/etc/hosts")
+
+    def use(self, text: str) -> None:
+        (self.folder / "compose.yaml").write_text(text)
+        self.file = json.loads(run(peer("compose", "docker-compose"), "--profile", "*", "config", "--format", "json", cwd=self.folder))
+        for service in self.file["services"].values():
+            assert {key for key, value in service.items() if value} <= KEYS, service
+
+    def docker(self, words: list[str], given: bytes = b"") -> subprocess.CompletedProcess[bytes]:
+        count = next((position for position in range(2, len(words)) if not re.match(r"-|\d", words[position])), len(words))
+        verb, names, output = " ".join(words[:count]).removeprefix("compose "), words[count:], b""
+        if verb in ("exec", "exec -T", "run --rm", "run --rm -T"):
+            name, *command = names
+            if verb.startswith("exec"):
+                assert self._is_running(name), f"{name} does not run"
+                command = self._inside(name, self.containers[name].service, command)
+            else:
+                command = self._entry(f"{name}-run", self.file["services"][name], command)
+            return subprocess.run(command, input=given, capture_output=True, timeout=BOUND_SECONDS)
+        if verb == "up --detach" and not names:
+            self._up()
+        elif verb in ("stop", "rm --force", "rm --stop --force"):
+            self._stop(names if "stop" in verb else [])
+            for name in names if "rm" in verb else []:
+                assert not self._is_running(name), f"{name} still runs"
+                del self.containers[name]
+        elif verb == "volume rm":
+            for path in (self.folder / "volumes" / name for name in names):
+                assert all(path not in each.service["mounts"].values() for each in self.containers.values()), f"{path.name} is in use"
+                shutil.rmtree(path)
+        elif verb == "cp":
+            name, target = names[0].split(":")
+            run("cp", "-r", self.containers[name].service["mounts"][target], self.folder / names[1])
+        else:
+            assert verb == "logs --tail 5", f"unknown: {verb}"
+            output = b"".join(self.containers[names[0]].process.log.read_bytes().splitlines(True)[-5:])
+        return subprocess.CompletedProcess(words, 0, output, b"")
+
+    def _up(self) -> None:
+        wanted = {name: self._with_mounts(service) for name, service in self.file["services"].items()
+                  if name != "app" and "profiles" not in service}
+        assert self.containers.keys() <= wanted.keys(), "the file leaves orphans"
+        self._stop([name for name, container in self.containers.items() if container.service != wanted[name]])
+        self.app = self.file["services"]["app"]
+        for name, service in wanted.items():
+            if not self._is_running(name):
+                process = Process(self.rig, name, *self._entry(name, service, []), cwd=service["mounts"]["/data"])
+                self.containers[name] = Container(service, process, [
+                    Process(self.rig, "ports", "socat", f"TCP-LISTEN:{port['published']},bind={port['host_ip']},fork,reuseaddr",
+                            f"TCP:{self.hosts[name].address}:{port['target']}") for port in service.get("ports", [])])
+        self._update_names()
+
+    def _stop(self, names: list[str]) -> None:
+        """Docker would kill a container after its grace period. Here that fails the check."""
+        running = [self.containers[name] for name in names if self._is_running(name)]
+        for container in running:
+            container.process.terminate()
+        for container in running:
+            grace = re.findall(r"(\d+)([ms])", container.service.get("stop_grace_period", "10s"))
+            container.process.finish(sum(int(count) * (60 if unit == "m" else 1) for count, unit in grace))
+            for port in container.published_ports:
+                port.kill()
+        self._update_names()
+
+    def _is_running(self, name: str) -> bool:
+        return name in self.containers and self.containers[name].process.poll() is None
+
+    def _update_names(self) -> None:
+        """Readers never see an empty file."""
+        lines = [f"{HOST} localhost\n"]
+        for name in filter(self._is_running, self.containers):
+            aliases = (self.containers[name].service["networks"]["default"] or {}).get("aliases", [])
+            lines += [f"{self.hosts[name].address} {each}\n" for each in (name, *aliases)]
+        with open(self.image.root / "etc/hosts", "r+") as hosts:
+            hosts.write("".join(lines).ljust(1024, "\n"))
+
+    def _with_mounts(self, service: dict[str, Any]) -> dict[str, Any]:
+        """A new volume is a copy of the image's folder."""
+        mounts = {each["target"]: self.folder / "volumes" / self.file["volumes"][each["source"]]["name"] for each in service["volumes"]}
+        for target, path in mounts.items():
+            (self.image.root / target[1:]).mkdir(exist_ok=True)
+            if not path.exists():
+                run("cp", "-a", self.image.root / target[1:], path)
+        return service | {"mounts": mounts}
+
+    def _entry(self, name: str, service: dict[str, Any], command: list[str]) -> list[str]:
+        service = self._with_mounts(service)
+        if name not in self.hosts:
+            self.hosts[name] = Host(self.rig, self.image, len(self.hosts) + 1)
+        if service["image"] == REDIS_IMAGE:
+            run("chown", "-R", REDIS_USER, service["mounts"]["/data"])
+            return [*self.hosts[name].machine.prefix, "setpriv", "--reuid=999", "--regid=999", "--clear-groups", *service["command"]]
+        assert service["image"] == OUR_IMAGE
+        self.limits[name] = Cgroup(self.rig, int(service["mem_limit"]) >> 20, 2000).prefix if "mem_limit" in service else []
+        return self._inside(name, service, [*self.image.configs["redis"]["Entrypoint"], *(command or service["command"])])
+
+    def _inside(self, name: str, service: dict[str, Any], command: list[str]) -> list[str]:
+        prefix = list(self.limits[name])
+        for target, path in service["mounts"].items():
+            if target != "/data":
+                prefix += ["sh", "-ec", 'mount -o bind,ro "$0" "$1"; shift; exec "$@"', str(path), f"{self.image.root}{target}"]
+        variables = {"HOSTNAME": service.get("hostname", "0123456789ab")} | service.get("environment", {})
+        return self.hosts[name].inside(service["mounts"]["/data"], Form("", "", "", "", variables, limits=prefix), *command)

@@ -1,0 +1,163 @@
+"""Follows docs/drop-in.md with its own files and commands, beside an application that counts its acknowledged writes.
+
+A command's comment is checked too: "prints: TEXT", or "repeat until: TEXT".
+"""
+from __future__ import annotations
+
+import os
+import re
+import time
+import uuid
+from pathlib import Path
+from typing import Any
+
+import redis
+
+from compose import Project
+from drop_in import Image
+from rig import ROOT, Rig, network, peer, require, require_linux, run
+from rig.browser import Browser
+from rig.manual import all_blocks, blocks
+from rig.servers import retry
+from rig.writer import Writer
+
+PAGE = "drop-in.md"
+TEXT = (ROOT / "docs" / PAGE).read_text()
+HEADINGS = {heading.lower().replace(" ", "-"): heading for heading in re.findall(r"(?m)^## (.+)", TEXT)}
+PASSWORDS = {"REDIS_PASSWORD": "the-redis-password", "APP_PASSWORD": "the-app-password"}
+SCREENS = {"desktop": (1366, 768), "phone": (390, 844)}
+
+
+def guide(rig: Rig) -> None:
+    rig.option("packages", None, "what heartwood dist --out has written; default: a new image", nargs="?")
+    rig.option("--steps", list(HEADINGS), "the sections to follow", choices=list(HEADINGS), metavar="STEP")
+    rig.option("--keep", None, "a folder that keeps the file and the volumes, so that a later run can resume with --steps")
+    rig.option("--pictures", str(ROOT / "target/screenshots"), "the folder for the screenshots")
+    options = rig.parse(runs_heartwood=False)
+    require_linux(as_root=True)
+    require("ip", "unshare", "nsenter", "chroot", "setpriv", "socat", "redis-server", "chromium", peer("compose", "docker-compose"))
+    if not network.is_isolated():
+        if not options.packages:
+            run(*rig.heartwood, "dist", "--only", "image", "--out", rig.directory, is_shown=True)
+        network.run_isolated(rig, "guide", *[rig.directory] * (not options.packages), *rig.arguments)
+        return
+    assert f"undo a `FLUSHALL`](docs/{PAGE})" in (ROOT / "README.md").read_text(), "the README does not lead to the guide"
+    os.umask(0o022)
+    os.environ.update(PASSWORDS)
+    network.create_network("10.77.0.1")
+    project = Project(rig, Image(rig, Path(options.packages)), Path(options.keep or rig.directory).resolve() / "shop")
+    kept = project.folder / "compose.yaml"
+    project.use(kept.read_text() if kept.exists() else blocks(PAGE, "The way back", "yaml")[0])
+    project.docker(["compose", "up", "--detach"])
+    app = Application(rig, project)
+    reader = Reader(rig, project, app, Path(options.pictures))
+    for step in options.steps:
+        print(step)
+        began = time.monotonic()
+        reader.follow(step)
+        lost_count = app.check_writes()
+        print(f"{step}: longest pause {app.writer.longest_gap_seconds(began):.1f} s, {len(app.writer.acknowledged)} writes so far,"
+              f" {lost_count} lost")
+    app.writer.finish()
+
+
+class Application:
+    """Uses the address and the CA of the service app. After an error, it connects again."""
+
+    def __init__(self, rig: Rig, project: Project) -> None:
+        self.rig, self.project, self.prefix = rig, project, f"order:{uuid.uuid4().hex[:4]}:"
+        self.client: Any = None
+        self.lost: set[int] = set()
+        self.backup_time = self.restore_time = 0.0  # Only the writes in between may be lost.
+        self.writer = Writer(rig, self._write, 0.05)
+        self.writer.await_writes(100)
+
+    def _connect(self) -> Any:
+        service = self.project.app
+        trust = {"ssl_ca_certs": service["volumes"][0]["source"], "ssl_check_hostname": True} if "volumes" in service else {}
+        return redis.Redis.from_url(service["environment"]["REDIS_URL"], socket_timeout=5, **trust)
+
+    def _write(self, number: int) -> None:
+        client, self.client = self.client or self._connect(), None
+        client.set(f"{self.prefix}{number}", number)
+        self.client = client
+
+    def check_writes(self) -> int:
+        """Returns how many writes a restore has lost since the last call."""
+        self.writer.await_writes(20)
+        writes = [write for write in self.writer.acknowledged if write.number not in self.lost]
+        values = retry(self.rig, "the keys", lambda: self._connect().mget([f"{self.prefix}{write.number}" for write in writes]))
+        missing = [write for write, value in zip(writes, values) if value != b"%d" % write.number]
+        assert all(self.backup_time < write.replied < self.restore_time for write in missing), f"{len(missing)} writes are lost"
+        self.lost.update(write.number for write in missing)
+        self.restore_time = 0
+        return len(missing)
+
+
+class Reader:
+    def __init__(self, rig: Rig, project: Project, app: Application, pictures: Path) -> None:
+        self.rig, self.project, self.app, self.pictures = rig, project, app, pictures
+        self.browsers: dict[str, Browser] = {}
+
+    def follow(self, step: str) -> None:
+        if step in ("open-the-dashboard", "undo-a-mistake") and not self.browsers:
+            self.browsers = {screen: self._log_in(screen) for screen in SCREENS}
+        if step == "undo-a-mistake":
+            for screen in SCREENS:
+                self._run_blocks(step)
+                self._undo(screen, self.browsers.pop(screen))
+        else:
+            self._run_blocks(step)
+
+    def _run_blocks(self, step: str) -> None:
+        for language, block in all_blocks(PAGE, HEADINGS[step]):
+            if language == "yaml":
+                self.project.use(block)
+            else:
+                for line in block.splitlines():
+                    self._run(line)
+
+    def _run(self, line: str) -> None:
+        print(f"  $ {line}")
+        parts = re.fullmatch(r"docker (.*?)(?: < (\S+)| > (\S+))?(?: +# (prints|repeat until): (.*))?", line)
+        assert parts, "not a docker command"
+        command, source, target, comment, expected = parts.groups("")
+        words = run("sh", "-uc", f"printf '%s\\n' {command}").splitlines()
+        assert "-T" in words or not source + target, "a terminal would change the bytes"
+        if "backup" in words:
+            self.app.backup_time = time.monotonic()
+        elif "restore" in words:
+            self.app.restore_time = time.monotonic()
+
+        def succeeds() -> bool:
+            result = self.project.docker(words, (self.project.folder / source).read_bytes() if source else b"")
+            if target:
+                (self.project.folder / target).write_bytes(result.stdout)
+            shown = (result.stderr if target else result.stderr + result.stdout).decode()
+            print(re.sub(r"(?m)^(?=.)", "    ", shown), end="")
+            return result.returncode == 0 and expected in shown and "Warnings unknown" not in shown
+
+        if comment == "repeat until":
+            self.app.writer.await_writes()  # A tool would take CPU time from the starting nodes.
+            self.rig.until(expected, succeeds, 1)
+        else:
+            assert succeeds(), line
+
+    def _log_in(self, screen: str) -> Browser:
+        browser = Browser(self.rig, screen, *SCREENS[screen])
+        browser.ask("Page.navigate", url=re.findall(r"Open `(http.*?)`", TEXT)[0])
+        browser.click("#login-password")
+        browser.ask("Input.insertText", text=PASSWORDS["REDIS_PASSWORD"])
+        browser.save_picture(self.pictures / f"guide-{screen}-1-login.png")
+        browser.click("#login .primary")
+        browser.find("#log-out")
+        return browser
+
+    def _undo(self, screen: str, browser: Browser) -> None:
+        for picture, selector, text in (("2-flush", "#flush-undo", "Undo…"), ("3-preview", "#restore-run", ""),
+                                        ("4-done", "#restore-status", "Changed")):
+            browser.find(selector, text)
+            browser.save_picture(self.pictures / f"guide-{screen}-{picture}.png")
+            browser.click(selector, text)
+        browser.process.kill()
+        self.app.check_writes()
