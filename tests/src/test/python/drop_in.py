@@ -6,9 +6,11 @@ then get the owner and the modes of Redis' image.
 """
 from __future__ import annotations
 
+import base64
 import contextlib
 import json
 import os
+import re
 import resource
 import shlex
 import shutil
@@ -21,7 +23,7 @@ from typing import Any, NamedTuple
 
 import redis
 
-from rig import BOUND_SECONDS, HOST, Process, Rig, network, peer, require, require_linux, run
+from rig import BOUND_SECONDS, HOST, ROOT, Process, Rig, network, peer, require, require_linux, run
 from rig.builds import LAST_RELEASE, RELEASE_0_6, launcher_of
 from rig.servers import Node, retry
 
@@ -31,6 +33,7 @@ OWNERS = {"redis": REDIS_USER, "valkey": "999:1000", "root": "0:0"}
 VOLUMES = [*OWNERS, "new"]
 OPEN = {"HEARTWOOD_PROTECTED_MODE": "no"}
 MAX_HEALTH_CHECK_SECONDS = 0.5
+MAX_NATIVE_PING_SECONDS = 0.02
 BULK_KEYS = 100_000
 
 MOUNTS = """
@@ -38,6 +41,8 @@ MOUNTS = """
     mount -t proc proc "$1/proc"
     mount -t tmpfs -o noexec tmpfs "$1/tmp"
     for device in null random urandom; do mount --bind "/dev/$device" "$1/dev/$device"; done
+    mount -t tmpfs -o noexec tmpfs "$1/dev/shm"
+    mount --rbind /sys/fs/cgroup "$1/sys/fs/cgroup"
     mount --bind "$2" "$1$3"
     shift 3
     exec "$@"
@@ -69,6 +74,7 @@ class Form(NamedTuple):
     tag: str = "redis"
     mount: str = "/data"
     files: dict[str, str] = {}
+    limits: Sequence[str] = ()  # The prefix of a Cgroup.
 
     def for_plain_tag(self, user: str = REDIS_USER) -> Form:
         """Adds the lines that the tag without -redis needs."""
@@ -109,6 +115,34 @@ OTHER_FORMS = [
     Form("redis 7.0", "aof", "sh -c 'cat /etc/redis/redis.conf | redis-server -'", PING),
 ]
 
+# How start scripts read a secret or write a configuration. None has exec.
+SECRETS = {"run/secrets/line": f"{PASSWORD}\r\n", "run/secrets/base64": base64.b64encode(PASSWORD.encode()).decode(),
+           "run/secrets/env": f"NAME=app\nSECRET={PASSWORD}\n", "etc/redis/template": "requirepass @PW@\n",
+           "etc/redis/write.sh": 'set -euo pipefail\necho "save 900 1\\nrequirepass $1" >"$(dirname "$2")/$(basename "$2")"\n'}
+START_SCRIPTS = [
+    r"""redis-server --requirepass "$(tr -d '\r\n' </run/secrets/line)" """,
+    """redis-server --requirepass "$(head -n 1 /run/secrets/redis | xargs)" """,
+    """redis-server --requirepass "$(grep ^SECRET= /run/secrets/env | cut -d= -f2-)" """,
+    """redis-server --requirepass "$(awk -F= '/^SECRET/ { print $2 }' /run/secrets/env)" """,
+    """set -o pipefail; p=$(cat /run/secrets/base64 | base64 -d) && redis-server --requirepass "$p" """,
+    """redis-server --requirepass "$(printenv PW)" """,
+    """source /run/secrets/env\n[[ -n "$SECRET" ]]\n/usr/bin/env redis-server --requirepass "$SECRET" """,
+    r"""echo "# Generated\nrequirepass $PW" >/tmp/c && redis-server /tmp/c""",
+    r"""echo -e "# Generated\nrequirepass $PW" | tee /tmp/c >/dev/null; redis-server /tmp/c""",
+    """cp /etc/redis/template /tmp/t && sed -i "s/@PW@/$PW/" /tmp/t && mv /tmp/t /tmp/c && redis-server /tmp/c""",
+    """c=$(mktemp)\ncat >"$c" <<END\nrequirepass $PW\nEND\nchmod 644 "$c"\nredis-server "$c" """,
+    """sh /etc/redis/write.sh "$PW" /tmp/c.conf && docker-entrypoint.sh /tmp/c.conf""",
+]
+
+# Redis' client must do with these what Heartwood's does. The password is in REDISCLI_AUTH.
+CLIENT_LINES = [
+    "ping", f"-h localhost -p 6379 -a {PASSWORD} PING", f"-s /data/s --user default --pass {PASSWORD} --no-auth-warning ping",
+    "-a '' ping", "-a wrong ping", "-e get", "get", "--no-raw mget k none", "--raw mget k none k", "keys none", "echo --pipe",
+    "echo 'ü x'", "-n 3 get k", "-n 3 ping", "-n 99 del k", f"-u redis://:{PASSWORD}@localhost/0 get k", "-u redis://localhost/99 del k",
+    "-u redis://default:a%2Bpassword@localhost:6379 -a wrong get k", "-u 'redis://[::1]:6379' ping", "-p localhost:6379 ping",
+    "-t 60 -r 2 ping", "--json mget k", "-x echo </run/secrets/redis", "--tls --pipe", "--version",
+]
+
 
 class Image:
     def __init__(self, rig: Rig, packages: Path) -> None:
@@ -125,6 +159,7 @@ class Image:
         # A container engine adds or mounts these.
         hosts = "".join(f"10.77.0.1{number} node-{number}\n" for number in (1, 2, 3))
         self.add({"dev/null": "", "dev/random": "", "dev/urandom": "", "proc/.keep": "", "run/secrets/redis": PASSWORD,
+                  "dev/shm/.keep": "", "sys/fs/cgroup/.keep": "",
                   "etc/hosts": f"{HOST} localhost\n{hosts}", "etc/redis/redis.conf": CONFIG})
 
     def add(self, files: dict[str, str]) -> None:
@@ -142,10 +177,10 @@ class Host:
 
     def inside(self, volume: Path, form: Form, *command: str) -> list[str]:
         variables = {"HOSTNAME": self.name, "HEARTWOOD_MEMORY": "512m", "HEARTWOOD_OPTS": os.environ.get("HEARTWOOD_OPTS", "")}
-        variables |= form.environment
+        variables |= ({"HEARTWOOD_MEMORY": ""} if form.limits else {}) | form.environment
         config = self.image.configs[form.tag]
         return [*self.machine.prefix, "unshare", "--mount", "sh", "-ec", MOUNTS, "sh", str(self.image.root), str(volume), form.mount,
-                "env", "-i", *config["Env"], *(f"{name}={value}" for name, value in variables.items()),
+                *form.limits, "env", "-i", *config["Env"], *(f"{name}={value}" for name, value in variables.items()),
                 str(shutil.which("chroot")), f"--userspec={form.user or config['User']}", str(self.image.root),
                 "/bin/sh", "-c", 'cd "$0" && exec "$@"', config["WorkingDir"], *command]
 
@@ -356,13 +391,65 @@ def check_tools(rig: Rig, host: Host) -> None:
         assert "chown" not in process.log.read_text(), "the start has tried to change the read-only target of a link"
         assert set(output_of("redis-cli --scan --pattern 'bulk:*'").split()) == {key.decode() for key in host.clients(form)().keys("bulk:*")}
         assert output_of("echo 'return {KEYS[1], ARGV[1]}' >/tmp/s && redis-cli --eval /tmp/s key , value") == "key\nvalue\n"
-        assert "own redis-cli" in host.shell(volume.path, form, "redis-cli --pipe").stderr
         for line in "redis-cli --rdb copy.rdb", "heartwood export -p 6379 --to export.rdb":
             output_of(line)
             assert not run("find", volume.path, "-user", 0), f"{line} has left files of root"
     with volume.in_redis("--dbfilename", "copy.rdb"):
         assert keys_of(volume.node.client) == volume.keys
     print("ok: --scan, --eval and --rdb work, and tools leave no files of root")
+
+
+def check_scripts(rig: Rig, host: Host) -> None:
+    def form_of(script: str) -> Form:
+        """It ends with a line break, as a block of YAML does."""
+        return Form("redis 7.0", "aof", shlex.join(["sh", "-ec", f"{script} --appendonly yes --loglevel warning\n"]), "",
+                    {"PW": PASSWORD}, files=SECRETS)
+
+    for number, script in enumerate(START_SCRIPTS):
+        form = form_of(script)
+        volume = Volume(rig, f"script-{number}", form)
+        with host.running(volume.path, form) as process:
+            assert first_reply(host.address, form).startswith("-NOAUTH"), f"{script} sets no password"
+            host.clients(form)().set("last", "write")
+            process.stop()
+        assert "files for Redis are current" in process.log.read_text() and "not found" not in process.log.read_text()
+        with volume.in_redis():
+            assert volume.node.client().exists("last"), f"Redis lacks the last write after {script}"
+    print(f"ok: {len(START_SCRIPTS)} start scripts set the password and stop cleanly, and Redis then has the last write")
+
+    path = new_volume(rig, host, "no-password")
+    for script, reply in (('redis-server --requirepass "$(no-such-program | cat)"', "-DENIED"), ('redis-server --requirepass "$UNSET"', ":0"),
+                          ("setpriv --bounding-set -all redis-server --dir /tmp", ":0")):
+        with host.running(path, form_of(script)) as process:
+            assert first_reply(host.address, form).startswith(reply), script
+            rig.until("the warning", lambda: ("empty password" if "requirepass" in script else "NoPassword") in process.log.read_text())
+    print("ok: a missing program does not open the node, an empty password is named, and root needs no capability")
+
+    subcommands = re.findall(r"(?m)^### heartwood (\S+)$", (ROOT / "docs/command-line.md").read_text())
+    for name in set(subcommands) & {program.name for program in (host.image.root / "bin").iterdir()}:
+        assert f"heartwood {name}" in host.to_end(path, form._replace(command=f"{name} --help"))[1]
+        print(f"ok: the command {name} is Heartwood's, and not BusyBox's")
+
+
+def check_client(rig: Rig, host: Host) -> None:
+    form = Form("", "", f"--requirepass {PASSWORD} --unixsocket /data/s", "redis-cli ping", {"REDISCLI_AUTH": PASSWORD})
+    volume = new_volume(rig, host, "client")
+    with host.running(volume, form):
+        def result_of(line: str) -> tuple[int, str, str]:
+            result = host.shell(volume, form, line)
+            return result.returncode, result.stdout, result.stderr.strip()
+
+        assert "errors: 0, replies: 1000" in result_of("seq 1000 | sed 's/^/RPUSH list /' | redis-cli --pipe")[1]
+        assert "has 1000 items" in result_of("redis-cli -i 0.01 --bigkeys")[1]
+        host.clients(form)().set("k", "v")
+        for line in CLIENT_LINES:
+            results = [result_of(f"{program} {line}") for program in ("redis-cli", "heartwood redis-cli")]
+            assert results[0] == results[1], (line, results)
+        print(f"ok: --pipe and --bigkeys work, and {len(CLIENT_LINES)} command lines do what they do with Heartwood's client")
+        # Entering the container is counted only once.
+        seconds = cpu_seconds(lambda: host.shell(volume, form, "for n in $(seq 50); do sh -c 'redis-cli ping'; done | uniq")) / 50
+    print(f"redis-cli ping takes {1000 * seconds:.1f} ms of CPU time, with its shell")
+    rig.verdict.target(seconds < MAX_NATIVE_PING_SECONDS, "redis-cli ping takes too much CPU time")
 
 
 def check_upgrade(rig: Rig, host: Host) -> None:
@@ -538,7 +625,7 @@ def check_salvage(rig: Rig, host: Host) -> None:
 
 def drop_in(rig: Rig) -> None:
     checks: dict[str, Callable[[Rig, Host], None]] = {
-        "salvage": check_salvage,
+        "salvage": check_salvage, "scripts": check_scripts, "client": check_client,
         "other-images": check_other_images, "addresses": check_addresses, "tools": check_tools, "upgrade": check_upgrade,
         "habits": check_habits, "first-start": check_first_start, "plain-tag": check_plain_tag, "access": check_access}
     run_parts(rig, "drop-in", checks | {

@@ -11,7 +11,7 @@ in_folders() {
     folder=${folder%/}
     if [ -d "$folder" ] && [ "$(cd -P "$folder" 2>/dev/null && pwd)" = "$folder" ]; then
       # A read-only file does no harm, and the node reports what it cannot use.
-      (cd "$folder" && PATH=/bin find -P . -regextype posix-extended "$@") || true
+      (cd "$folder" && PATH=/bin /bin/find -P . -regextype posix-extended "$@") || true
     fi
   done
 }
@@ -41,6 +41,9 @@ if [ -n "${SKIP_DROP_PRIVS:-}" ] || [ "$(id -u)" != 0 ]; then
   return 0
 fi
 
+# Root without any capability, as after cap_drop: ALL, cannot become another user. Redis' image then stays root too.
+! grep -qs '^CapPrm:[[:space:]]*0*$' /proc/self/status || return 0
+
 given_dir='' dump='' previous=''
 for word; do
   [ "$previous" != --dir ] || given_dir=$word
@@ -64,6 +67,6 @@ else
   take_over ! -regex "$ours" -prune -o -user 0
 fi
 
-as_owner="setpriv --reuid ${owner%:*} --regid ${owner#*:} --clear-groups --no-new-privs"
+as_owner="/bin/setpriv --reuid ${owner%:*} --regid ${owner#*:} --clear-groups --no-new-privs"
 $as_owner sh -c : || die "cannot switch from root to user $owner. Start the container as that user (in Compose: user: \"$owner\")."
 exec $as_owner "$0" "$@"

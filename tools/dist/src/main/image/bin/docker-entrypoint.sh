@@ -9,6 +9,7 @@ if [ -n "${HEARTWOOD_REDIS_ENTRYPOINT:-}" ]; then
     /opt/bitnami/scripts/redis/run.sh | /opt/bitnami/scripts/valkey/run.sh | /run.sh | /entrypoint.sh)
       [ -e "$1" ] || { shift && HEARTWOOD_REDIS_ENTRYPOINT=script exec redis-server "$@"; } ;;
     '' | - | -v) set -- redis-server "$@" ;;
+    init | watch) ;; # BusyBox has these names too.
     *) [ ! -x "/bin/$1" ] || exec "$@" ;;
   esac
 fi

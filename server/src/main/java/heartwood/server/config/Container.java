@@ -19,6 +19,9 @@ import java.util.stream.Stream;
 public record Container(boolean isRedisTag, List<String> passwordSources, List<Path> volumes) {
   static final Container NONE = new Container(false, List.of(), List.of());
 
+  /** Names a file that the image's shell creates when a script runs a program that is missing. */
+  static final String NOT_FOUND_VARIABLE = "HEARTWOOD_NOT_FOUND";
+
   /** For any node but the drop-in of that tag. It only warns of what it finds. */
   public static Container find(Map<String, String> environment) {
     return find(false, environment, Path.of("/"));

@@ -21,6 +21,7 @@ public final class Environment {
           "HEARTWOOD_MEMORY",
           "HEARTWOOD_OPTS",
           "HEARTWOOD_START_ARCHIVE",
+          Container.NOT_FOUND_VARIABLE,
           OtherImages.VARIABLE);
 
   /**

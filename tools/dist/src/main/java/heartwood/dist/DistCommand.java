@@ -66,11 +66,13 @@ public final class DistCommand implements Subcommand {
           DebianPackage.of(checkout, installation, maintainer));
     }
     if (wants(Format.IMAGE)) {
+      ImagePrograms programs = new ImagePrograms(Path.of("/"));
       OciImage image =
-          new OciImage(checkout, installation, ImageSystem.of(installation, checkout.time()));
+          new OciImage(checkout, installation, ImageSystem.of(checkout, installation, programs));
       write(name + "-image.tar", image.archive(OciImage.Tag.SERVER));
       write(name + "-redis.tar", image.archive(OciImage.Tag.REDIS));
       write("compose.yaml", checkout.template("image/compose.yaml"));
+      programs.warnings().forEach(text -> System.err.println("heartwood: warning: " + text));
     }
     return ExitCode.OK;
   }

@@ -7,7 +7,6 @@ import heartwood.tools.console.Failure;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -18,7 +17,7 @@ import java.util.stream.Stream;
 
 /**
  * The operating system of the image: a Java runtime from jlink, and this machine's {@link
- * #PROGRAMS} and shared libraries. The image has no base, so building it needs no registry.
+ * ImagePrograms} and shared libraries. The image has no base, so building it needs no registry.
  * Stateless.
  */
 final class ImageSystem {
@@ -28,12 +27,6 @@ final class ImageSystem {
   private static final String MODULES =
       "java.base,java.instrument,java.logging,java.naming,java.net.http,java.xml,jdk.crypto.ec,"
           + "jdk.jcmd,jdk.jfr,jdk.management,jdk.net,jdk.unsupported";
-
-  /** For the commands and health checks of Compose files, and the last four for drop-root.sh. */
-  private static final List<Path> PROGRAMS =
-      Stream.of("sh cat grep mkdir sed sleep timeout chown find id setpriv".split(" ", -1))
-          .map(name -> Path.of(Files.exists(Path.of("/bin", name)) ? "/bin" : "/usr/bin", name))
-          .toList();
 
   private static final String ADVICE = " To build only the other packages, add --only tar,deb.";
 
@@ -52,9 +45,17 @@ final class ImageSystem {
 
   private static final Path DOCS = Path.of("/usr/share/doc");
 
+  /** Prints the packages that own the given files, each with the name and version of its source. */
+  private static final String LIST_PACKAGES =
+      """
+      dpkg-query --search "$@" 2>/dev/null | sed -n 's/^\\([^ ]*\\): .*/\\1/p' | sort -u |
+        xargs -r dpkg-query --show --showformat '${Package} ${source:Package}=${source:Version}\\n'
+      """;
+
   private ImageSystem() {}
 
-  static FileTree of(FileTree installation, Instant time) throws IOException {
+  static FileTree of(Checkout checkout, FileTree installation, ImagePrograms programs)
+      throws IOException {
     if (!System.getProperty("os.name").equals("Linux")) {
       throw Failure.failed("the image can only be built on Linux." + ADVICE);
     }
@@ -62,23 +63,19 @@ final class ImageSystem {
     try {
       Path runtime = scratch.resolve("java");
       link(runtime);
-      ClassArchive.addTo(runtime, installation, time);
+      ClassArchive.addTo(runtime, installation, checkout.time());
       installation
           .below("lib/native/Linux-" + System.getProperty("os.arch"))
           .writeTo(scratch.resolve("native"));
       FileTree system = new FileTree().addCopy(JAVA, runtime);
-      for (Path program : PROGRAMS) {
-        if (!Files.exists(program)) {
-          throw missing(program.toString());
-        }
-        system.addCopy("bin/" + program.getFileName(), program);
-      }
-      for (Path library : librariesFor(scratch)) {
+      programs.addTo(system, checkout);
+      Set<Path> libraries = librariesFor(programs, scratch);
+      for (Path library : libraries) {
         system.addCopy(inImage(library), library);
       }
       // Otherwise a name has only its first address in /etc/hosts, and so only one family.
       system.addText("etc/host.conf", "multi on\n");
-      addNotices(system);
+      addNotices(system, Stream.concat(programs.sources().stream(), libraries.stream()).toList());
       return Files.isDirectory(LOCALE) ? system.addCopy(inImage(LOCALE), LOCALE) : system;
     } finally {
       Directories.delete(scratch);
@@ -102,9 +99,9 @@ final class ImageSystem {
    * The shared libraries that the programs, and the libraries in a directory, need from this
    * machine.
    */
-  private static Set<Path> librariesFor(Path directory) throws IOException {
+  private static Set<Path> librariesFor(ImagePrograms programs, Path directory) throws IOException {
     List<String> ldd = new ArrayList<>(List.of("ldd"));
-    PROGRAMS.forEach(program -> ldd.add(program.toString()));
+    programs.sources().forEach(program -> ldd.add(program.toString()));
     try (Stream<Path> files = Files.walk(directory)) {
       files.map(Path::toString).filter(name -> name.endsWith(".so")).forEach(ldd::add);
     }
@@ -123,26 +120,18 @@ final class ImageSystem {
   }
 
   /** Names the system from which the files come, and copies their licences if it has Debian's. */
-  private static void addNotices(FileTree system) throws IOException {
+  private static void addNotices(FileTree system, List<Path> files) throws IOException {
     List<Path> notices = new ArrayList<>(List.of(Path.of("/etc/os-release")));
-    for (String name :
-        List.of(
-            "libc6",
-            "libgcc-s1",
-            "libstdc++6",
-            "zlib1g",
-            "dash",
-            "coreutils",
-            "grep",
-            "sed",
-            "findutils",
-            "util-linux",
-            "libacl1",
-            "libcap-ng0",
-            "libselinux1",
-            "libpcre2-8-0")) {
-      notices.add(DOCS.resolve(name).resolve("copyright"));
+    List<String> query = new ArrayList<>(List.of("sh", "-c", LIST_PACKAGES, "sh"));
+    for (Path file : files) {
+      String path = file.toRealPath().toString().replaceFirst("^/usr/", "/");
+      query.addAll(List.of(path, "/usr" + path)); // dpkg knows only one of them.
     }
+    String packages = run(query);
+    system.addText(inImage(DOCS.resolve("packages.txt")), packages);
+    packages
+        .lines()
+        .forEach(line -> notices.add(DOCS.resolve(line.split(" ", 2)[0] + "/copyright")));
     notices.add(Path.of("/usr/share/common-licenses"));
     for (Path notice : notices) {
       if (Files.exists(notice)) {
@@ -155,11 +144,11 @@ final class ImageSystem {
     return absolute.toString().substring(1);
   }
 
-  private static Failure missing(String program) {
+  static Failure missing(String program) {
     return Failure.failed("the image needs " + program + ", which is missing." + ADVICE);
   }
 
-  private static String run(List<String> command) throws IOException {
+  static String run(List<String> command) throws IOException {
     Process process;
     try {
       process = new ProcessBuilder(command).redirectErrorStream(true).start();
