@@ -63,6 +63,10 @@ class Project:
             for name in names if "rm" in verb else []:
                 assert not self._is_running(name), f"{name} still runs"
                 del self.containers[name]
+        elif verb == "kill":
+            for process in self.containers[names[0]].process, *self.containers[names[0]].published_ports:
+                process.kill()
+            self._update_names()
         elif verb == "volume rm":
             for path in (self.folder / "volumes" / name for name in names):
                 assert all(path not in each.service["mounts"].values() for each in self.containers.values()), f"{path.name} is in use"

@@ -1,6 +1,6 @@
 """Follows docs/drop-in.md with its own files and commands, beside an application that counts its acknowledged writes.
 
-A command's comment is checked too: "prints: TEXT", or "repeat until: TEXT".
+A command's comment is checked too: "prints: TEXT", or "repeat until: TEXT". The undo logs in to the dashboard, in Chromium.
 """
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from typing import Any
 import redis
 
 from compose import Project
-from drop_in import Image
+from drop_in import Image, value_of, write_keys
 from rig import ROOT, Rig, network, peer, require, require_linux, run
 from rig.browser import Browser
 from rig.manual import all_blocks, blocks
@@ -71,6 +71,8 @@ class Application:
         self.backup_time = self.restore_time = 0.0  # Only the writes in between may be lost.
         self.writer = Writer(rig, self._write, 0.05)
         self.writer.await_writes(100)
+        write_keys(self._connect(), f"{self.prefix}typed")
+        self.typed_values = self._read_typed_values()
 
     def _connect(self) -> Any:
         service = self.project.app
@@ -82,9 +84,14 @@ class Application:
         client.set(f"{self.prefix}{number}", number)
         self.client = client
 
+    def _read_typed_values(self) -> dict[bytes, object]:
+        client = self._connect()
+        return {key: value_of(client, key) for key in client.scan_iter(f"{self.prefix}typed:*", 10_000)}
+
     def check_writes(self) -> int:
         """Returns how many writes a restore has lost since the last call."""
         self.writer.await_writes(20)
+        assert retry(self.rig, "the keys of all types", self._read_typed_values) == self.typed_values
         writes = [write for write in self.writer.acknowledged if write.number not in self.lost]
         values = retry(self.rig, "the keys", lambda: self._connect().mget([f"{self.prefix}{write.number}" for write in writes]))
         missing = [write for write, value in zip(writes, values) if value != b"%d" % write.number]
@@ -97,15 +104,13 @@ class Application:
 class Reader:
     def __init__(self, rig: Rig, project: Project, app: Application, pictures: Path) -> None:
         self.rig, self.project, self.app, self.pictures = rig, project, app, pictures
-        self.browsers: dict[str, Browser] = {}
 
     def follow(self, step: str) -> None:
-        if step in ("open-the-dashboard", "undo-a-mistake") and not self.browsers:
-            self.browsers = {screen: self._log_in(screen) for screen in SCREENS}
         if step == "undo-a-mistake":
             for screen in SCREENS:
+                browser = self._log_in(screen)
                 self._run_blocks(step)
-                self._undo(screen, self.browsers.pop(screen))
+                self._undo(screen, browser)
         else:
             self._run_blocks(step)
 
@@ -115,7 +120,7 @@ class Reader:
                 self.project.use(block)
             else:
                 for line in block.splitlines():
-                    self._run(line)
+                    self._run(re.sub(r"^until (.*); do sleep 1; done$", r"\1 # repeat until: ", line.removesuffix(" &&")))
 
     def _run(self, line: str) -> None:
         print(f"  $ {line}")
@@ -135,13 +140,15 @@ class Reader:
                 (self.project.folder / target).write_bytes(result.stdout)
             shown = (result.stderr if target else result.stderr + result.stdout).decode()
             print(re.sub(r"(?m)^(?=.)", "    ", shown), end="")
-            return result.returncode == 0 and expected in shown and "Warnings unknown" not in shown
+            return result.returncode == 0 and expected in shown and not re.search("Warnings unknown|heartwood server", shown)
 
         if comment == "repeat until":
             self.app.writer.await_writes()  # A tool would take CPU time from the starting nodes.
             self.rig.until(expected, succeeds, 1)
         else:
             assert succeeds(), line
+        if "kill" in words:
+            self.app.check_writes()
 
     def _log_in(self, screen: str) -> Browser:
         browser = Browser(self.rig, screen, *SCREENS[screen])
@@ -154,7 +161,7 @@ class Reader:
         return browser
 
     def _undo(self, screen: str, browser: Browser) -> None:
-        for picture, selector, text in (("2-flush", "#flush-undo", "Undo…"), ("3-preview", "#restore-run", ""),
+        for picture, selector, text in (("2-flush", "#flush-undo", "Undo it…"), ("3-preview", "#restore-run", ""),
                                         ("4-done", "#restore-status", "Changed")):
             browser.find(selector, text)
             browser.save_picture(self.pictures / f"guide-{screen}-{picture}.png")

@@ -22,8 +22,14 @@ public enum Deployment {
   }
 
   public String backupAdvice() {
+    String exec =
+        System.getenv("KUBERNETES_SERVICE_HOST") == null
+            ? "docker compose exec -T SERVICE"
+            : "kubectl exec POD --";
     return this == IMAGE
-        ? "Make a daily backup outside the container, as with docker compose exec -T SERVICE heartwood backup --to - > monday.backup."
+        ? "Make a daily backup outside the container, as with "
+            + exec
+            + " heartwood backup --to - > monday.backup."
         : "Run heartwood archive --to archive, or make a daily backup, as with heartwood backup --to monday.backup.";
   }
 

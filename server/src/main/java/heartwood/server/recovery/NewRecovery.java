@@ -216,10 +216,13 @@ final class NewRecovery {
       return planWithoutTheLog();
     }
     return String.format(
-        "Its log ends with entry %d. The node does not know whether the last %d were committed."
-            + " All are kept, so writes that were never committed may take effect. Later entries"
-            + " that only the other nodes had are lost.",
-        lastIndex, Math.max(0, lastIndex - knownCommitted()));
+            "Its log ends with entry %d. The node does not know whether the last %d were committed."
+                + " All are kept, so writes that were never committed may take effect. Later entries"
+                + " that only the other nodes had are lost.",
+            lastIndex, Math.max(0, lastIndex - knownCommitted()))
+        + (NodeData.isAlone(before, identity.nodeId())
+            ? " Its files list no other member. The log of a single node has all acknowledged writes."
+            : "");
   }
 
   private String planWithoutTheLog() {

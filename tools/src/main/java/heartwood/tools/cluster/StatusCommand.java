@@ -1,5 +1,6 @@
 package heartwood.tools.cluster;
 
+import heartwood.server.config.Deployment;
 import heartwood.tools.client.ClientOptions;
 import heartwood.tools.client.PlainAddresses;
 import heartwood.tools.client.TargetOptions;
@@ -85,7 +86,10 @@ public final class StatusCommand implements Callable<Integer> {
             + usualPorts.get(0)
             + ", "
             + usualPorts.get(1)
-            + " …). Use --dir DIR or -p [HOST:]PORT to name one, or --cluster-dir DIR for the folder of heartwood init.");
+            + " …). Use --dir DIR or -p [HOST:]PORT to name one, or --cluster-dir DIR for the folder of heartwood init."
+            + (Deployment.CURRENT == Deployment.IMAGE
+                ? " If this container's node is still starting, its log says what it is doing."
+                : ""));
   }
 
   /** Asks members for their admin ports first, because those know more than INFO. */

@@ -18,11 +18,13 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 
 /** A drop-in becomes a member without an admin port, and then a single node again. */
+@Tag("slow")
 @Isolated("takes the standard output, and changes the log's settings")
 class GrownDropInTest {
   private static final Duration BOUND = Duration.ofMinutes(1);

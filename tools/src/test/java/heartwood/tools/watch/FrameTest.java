@@ -2,6 +2,7 @@ package heartwood.tools.watch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import heartwood.server.admin.JsonText;
 import heartwood.server.report.NodeReport;
 import heartwood.server.report.NodeReport.Event;
 import heartwood.server.report.NodeReport.Health;
@@ -15,6 +16,7 @@ import heartwood.server.report.NodeReport.Raft;
 import heartwood.server.report.NodeReport.TermStart;
 import heartwood.tools.status.ClusterReports;
 import heartwood.tools.status.ClusterReports.NodeSight;
+import heartwood.tools.status.StatusSource;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
@@ -105,6 +107,14 @@ class FrameTest {
             """
                 .strip());
     assertThat(sight.isHealthy()).isFalse();
+  }
+
+  @Test
+  void hostIsBesideEachNodeIfTheHostsDiffer() {
+    String json = JsonText.of(report("n1", "leader", 1, 1)).replaceFirst("127.0.0.1", "redis-3");
+    ClusterReports sight = new ClusterReports(NOW, List.of(StatusSource.parse("", "n1", json)));
+
+    assertThat(frame.lines(sight, 100, 30)).anyMatch(line -> line.matches("n1 +leader .* redis-3"));
   }
 
   @Test
