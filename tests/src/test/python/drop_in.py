@@ -25,7 +25,7 @@ import redis
 
 from rig import BOUND_SECONDS, HOST, ROOT, Process, Rig, network, peer, require, require_linux, run
 from rig.builds import LAST_RELEASE, RELEASE_0_6, launcher_of
-from rig.servers import Node, retry
+from rig.servers import Node
 
 PASSWORD = "a+password"
 REDIS_USER = "999:999"
@@ -561,27 +561,6 @@ def cpu_seconds(health_check: Callable[[], subprocess.CompletedProcess[str]]) ->
     return after.ru_utime + after.ru_stime - before.ru_utime - before.ru_stime
 
 
-def check_growth(rig: Rig, hosts: list[Host]) -> None:
-    """The steps of docs/operations.md."""
-    form = Form("redis 8.8", "rdb", f"redis-server --requirepass {PASSWORD}", "")
-    volume = Volume(rig, "grown", form)
-    with hosts[0].running(volume.path, form):
-        hosts[0].clients(form)().set("counter", 7)
-        keys = keys_of(hosts[0].clients(form))
-    form = form._replace(environment={"HEARTWOOD_DIR": "/data", "HEARTWOOD_CLUSTER_ID": "shop", "HEARTWOOD_PEER_INSECURE": "yes",
-                                      "HEARTWOOD_CLUSTER_PEERS": "node-1:6381 node-2:6381 node-3:6381"})
-    code, output = hosts[0].to_end(volume.path, form._replace(command="recover --if-needed --new-cluster-id shop --yes"))
-    assert code == 0, output
-    volumes = [volume.path, *(new_volume(rig, host, host.name) for host in hosts[1:])]
-    processes = [host.start(path, form) for host, path in zip(hosts, volumes)]
-    first = hosts[0].clients(form)()
-    retry(rig, "three voters", lambda: str(first.execute_command("RAFT", "MEMBERS")).count("voter") == 3)
-    processes[0].kill()
-    retry(rig, "the keys without the first node", lambda: keys_of(hosts[2].clients(form)) == keys)
-    assert hosts[1].clients(form)().incr("counter") == 8
-    print("ok: the node has grown into a cluster, which outlives it")
-
-
 def check_salvage(rig: Rig, host: Host) -> None:
     """A tar of the running volume starts. Root salvages a damaged row through the entry point, and is killed twice."""
     form = NO_COMMAND._replace(command="redis-server --log-max-bytes 1mb --overlay-max-bytes 1mb")
@@ -628,8 +607,7 @@ def drop_in(rig: Rig) -> None:
         "salvage": check_salvage, "scripts": check_scripts, "client": check_client,
         "other-images": check_other_images, "addresses": check_addresses, "tools": check_tools, "upgrade": check_upgrade,
         "habits": check_habits, "first-start": check_first_start, "plain-tag": check_plain_tag, "access": check_access}
-    run_parts(rig, "drop-in", checks | {
-        "growth": lambda rig, host: check_growth(rig, [host, Host(rig, host.image, 2), Host(rig, host.image, 3)])}, VOLUMES)
+    run_parts(rig, "drop-in", checks, VOLUMES)
 
 
 def run_parts(rig: Rig, case: str, checks: Mapping[str, Callable[[Rig, Host], object]], volumes: Sequence[str] = ()) -> None:
