@@ -364,13 +364,16 @@ def check_addresses(rig: Rig, host: Host) -> None:
     with host.running(volume, form):
         assert admitted() == private
         rig.until("the warning", lambda: "warning_NoPassword" in host.clients(form)().info("server"))
-        assert "No password is in effect" in host.shell(volume, form, "heartwood status").stdout
+        rig.until("a refused address", lambda: "It has refused" in str(host.clients(form)().info("server")))
+        status = host.shell(volume, form, "heartwood status").stdout
+        assert "No password is in effect" in status and "HEARTWOOD_PROTECTED_MODE=no" in status, status
         host.clients(form)().config_set("requirepass", PASSWORD)
         assert admitted() == private | public
         host.clients(form._replace(password=PASSWORD))().config_set("requirepass", "")
         rig.until("the full protected mode", lambda: not admitted())
     with host.running(volume, form):
         assert admitted() == set(), "a volume that has had a password is open"
+        assert "CONFIG SET requirepass" in host.shell(volume, form, "heartwood status").stdout
     print("ok: without a password, only private addresses get in, and none if a password is unused or gone")
 
 

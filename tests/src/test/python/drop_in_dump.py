@@ -9,6 +9,7 @@ import os
 import re
 import shlex
 import shutil
+import threading
 import time
 from collections.abc import Iterator
 from pathlib import Path
@@ -17,10 +18,16 @@ from typing import Any
 from drop_in import Form, Host, new_volume, run_parts, value_of, write_keys
 from rig import Process, Rig, peer, run
 from rig.builds import RELEASE_0_6, launcher_of
+from rig.cgroup import Cgroup
 from rig.servers import Node, attempt
 
 PUT_BACK = "rename it to"
 DOCKER_STOP_SECONDS = 10
+SMALL_WRITES = 500_000
+
+# Kubernetes' defaults.
+PROBE_PERIOD_SECONDS, PROBE_TIMEOUT_SECONDS, PROBE_FAILURES, POD_STOP_SECONDS = 10, 1, 3, 30
+STARTUP_PROBE_FAILURES = 30  # As in docs/image.md.
 
 
 class Service:
@@ -101,6 +108,38 @@ def check_way_back(rig: Rig, host: Host) -> None:
             with service.in_image() as client:
                 assert keys_of(client) == keys, "other keys after the return"
         print(f"ok: back to {run(*service.redis.program, '--version').split(' sha')[0]}, appendonly {mode}, new volume: {is_new}")
+
+
+def check_return(rig: Rig, host: Host) -> None:
+    """No client writes to Redis. It only expires a key, and rewrites its files."""
+    for server, mode, is_killed in (("redis6", "yes", False), ("debian", "no", False), ("redis", "yes", False),
+                                    ("valkey", "no", True), ("debian", "yes", True)):
+        service = Service(rig, host, f"return-{server}-{mode}", f"--appendonly {mode}", server)
+        if server == "debian":
+            with service.in_redis() as client:
+                client.execute_command("FUNCTION", "LOAD", "#!lua name=lib\nredis.register_function('f', function() return 1 end)")
+        client = service.start()
+        for trip in "first", "second":
+            write_keys(client, trip)
+            client.pfadd("visitors", trip)
+            keys = keys_of(client)
+            client.set("brief", 1, ex=4)
+            if is_killed:
+                index = client.info("raft")["raft_applied_index"]
+                client.save()
+                rig.until("the checkpoint", lambda: client.info("everything")["raft_durable_index"] >= index)
+                client.set("unsaved", trip)
+                keys[b"unsaved"] = trip.encode(), False
+                service.process.kill()
+            else:
+                service.process.stop()
+            with service.in_redis() as client:
+                rig.until("the expiry", lambda: not client.exists("brief"))
+            client = service.start()
+            assert keys_of(client) == keys and "have no new writes" in service.process.log.read_text()
+        service.process.stop()
+        assert not list(service.path.glob("*.put-back*"))
+        print(f"ok: twice back from {server} without a manual step, appendonly {mode}, after a kill: {is_killed}")
 
 
 def check_backups(rig: Rig, host: Host) -> None:
@@ -222,7 +261,76 @@ def check_speed(rig: Rig, host: Host) -> None:
     print("ok: the upgrade has kept the dump of 0.6.0")
 
 
+@contextlib.contextmanager
+def in_pod(service: Service, limits: Cgroup, start_failures: int) -> Iterator[Any]:
+    """Runs the node beside a liveness probe. The first probe comes at once, which is the worst case."""
+    probes: list[str] = []
+    megabytes, has_ended = [0], threading.Event()
+
+    def probe() -> None:
+        while not has_ended.wait(0.1):
+            megabytes.append(limits.anonymous_megabytes())
+            if (now := time.monotonic()) >= began + len(probes) * PROBE_PERIOD_SECONDS:
+                reply = service.host.shell(service.path, service.form, "redis-cli ping").stdout
+                probes.append("+" if reply == "PONG\n" and time.monotonic() - now <= PROBE_TIMEOUT_SECONDS else "-")
+
+    service.form = service.form._replace(limits=limits.prefix)
+    began, prober = time.monotonic(), threading.Thread(target=probe)
+    prober.start()
+    try:
+        client = service.start()
+        print(f"start: {time.monotonic() - began:.1f} s, {cpu_seconds(service.process):.1f} s of CPU time")
+        yield client
+        service.rig.until("a probe that passes", lambda: "+" in probes)
+    finally:
+        has_ended.set()
+        prober.join()
+        print(f"probes: {''.join(probes)}, at most {max(megabytes)} MB")
+    began = time.monotonic()
+    service.process.stop()
+    seconds = time.monotonic() - began
+    print(f"stop: {seconds:.1f} s")
+    starting, _, running = "".join(probes).partition("+")
+    service.rig.verdict.target(len(starting) < start_failures and "-" * PROBE_FAILURES not in running and seconds < POD_STOP_SECONDS,
+                               "Kubernetes would kill the node")
+
+
+def write_in_pod(service: Service, key_count: int) -> None:
+    limits = Cgroup(service.rig, 256, 250)
+    with in_pod(service, limits, PROBE_FAILURES) as client:
+        began = time.monotonic()
+        report = run("sh", "-c", f"""seq {SMALL_WRITES} | awk '{{ print "SET key:" $1 % {key_count}, "value-" $1 }}' |
+                                     timeout 900 redis-cli -h {service.host.address} --pipe 2>&1 | tail -n 5""")
+        assert f"errors: 0, replies: {SMALL_WRITES}" in report, report
+        print(f"{SMALL_WRITES:,} writes to {key_count:,} keys: {time.monotonic() - began:.1f} s")
+        assert client.save() and client.set("last", "before-the-stop")
+        status = service.host.shell(service.path, service.form, "heartwood status")
+        assert status.returncode == 0 and "256 MB" in status.stdout, status
+    assert service.has("dump.rdb", b"before-the-stop")
+    with in_pod(service, limits, PROBE_FAILURES) as client:
+        assert client.dbsize() == key_count + 1
+
+
+def check_limits(rig: Rig, host: Host) -> None:
+    write_in_pod(Service(rig, host, "limits", ""), SMALL_WRITES)
+    print("ok: at 256 MB and 250m, the node starts, takes the writes, saves and restarts")
+
+    service, disk = Service(rig, host, "small-volume", ""), rig.directory / "disk"
+    run("mkfs.ext4", "-q", "-m", 0, "-b", 4096, disk, "128M")  # A tmpfs would count as the container's memory.
+    run("mount", "-o", "loop", disk, service.path)
+    rig.callback(run, "umount", service.path)
+    write_in_pod(service, 100_000)
+    print(f"ok: the same on a volume of 128 MB, of which {shutil.disk_usage(service.path).used >> 20} MB are used")
+
+    service = Service(rig, host, "too-small", "")
+    with in_pod(service, Cgroup(rig, 192, 100), STARTUP_PROBE_FAILURES) as client:
+        rig.until("the warnings", lambda: {"warning_MemoryLimit", "warning_CpuLimit"} <= client.info("server").keys())
+        first_lines = "".join(service.process.log.read_text().splitlines()[:3])
+        assert "192 MB" in first_lines and "100m" in first_lines, first_lines
+    print("ok: the first log lines and the status name smaller limits, and the startup probe is enough for 100m")
+
+
 def drop_in_dump(rig: Rig) -> None:
     run_parts(rig, "drop-in-dump", {
         "way-back": check_way_back, "backups": check_backups, "kills": check_kills, "speed": check_speed,
-        "large": lambda rig, host: measure(rig, host, 3_000_000)})
+        "return": check_return, "limits": check_limits, "large": lambda rig, host: measure(rig, host, 3_000_000)})

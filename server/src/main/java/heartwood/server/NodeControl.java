@@ -6,6 +6,7 @@ import heartwood.server.config.Directives;
 import heartwood.server.keyspace.CommandContext;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.replication.apply.ReplicatedKeyspace;
+import heartwood.server.report.StandingWarnings;
 import heartwood.server.types.DataTypes;
 import heartwood.storage.version.StoreSnapshot;
 import java.util.Objects;
@@ -110,6 +111,11 @@ public record NodeControl(ServerNode node) {
       keyspace.begin(snapshot, new CommandContext(0, 0, snapshot.revision()));
       reader.accept(keyspace);
     }
+  }
+
+  /** The warnings in the node's status. */
+  public StandingWarnings warnings() {
+    return node.core().data.warnings();
   }
 
   /** The event loop of Raft. A task that blocks it acts like a pause of the node. */

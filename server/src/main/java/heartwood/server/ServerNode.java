@@ -258,7 +258,9 @@ public final class ServerNode implements AutoCloseable {
     OpenAccess access;
     try {
       users.configure(ConfiguredUsers.read(core.config.current(), core.table));
-      access = new OpenAccess(core.config, core.engine.logins(), data);
+      access =
+          new OpenAccess(
+              core.config, core.engine.logins(), data, core.observer.incidents().refusals());
       core.start();
       new ConfigEdits(core, lastConfiguration).apply(users.configuredUsers());
     } catch (ConfigException e) {

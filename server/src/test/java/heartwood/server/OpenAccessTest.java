@@ -7,10 +7,13 @@ import heartwood.server.config.ConfigReader;
 import heartwood.server.config.Container;
 import heartwood.server.config.NetworkRules;
 import heartwood.server.config.ServerConfig;
+import heartwood.server.report.Refusal;
 import heartwood.storage.Directories;
+import heartwood.testsupport.Await;
 import heartwood.testsupport.SingleNode;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -34,13 +37,35 @@ class OpenAccessTest {
     assertThat(acceptsPrivateAddresses(directory)).isFalse();
   }
 
-  private static boolean acceptsPrivateAddresses(Path directory, String... login)
+  @Test
+  void theWarningNamesAnEmptyPasswordAndARefusedAddress(@TempDir Path directory)
       throws ConfigException {
+    try (ServerNode node = startTag(directory, "--requirepass", "")) {
+      Supplier<String> warnings = () -> node.core().data.warnings().stream().toList().toString();
+      assertThat(warnings.get()).contains("empty password");
+
+      node.core()
+          .observer
+          .incidents()
+          .refusals()
+          .add(Refusal.PROTECTED_MODE, "100.96.1.5:40000", null, "");
+
+      Await.until("the address", () -> warnings.get().contains("refused 100.96.1.5."));
+      assertThat(warnings.get()).contains("HEARTWOOD_PROTECTED_MODE=no");
+    }
+  }
+
+  private static ServerNode startTag(Path directory, String... login) throws ConfigException {
     ServerConfig config =
         ConfigReader.read(SingleNode.flags(directory, login))
             .withDropIn(true)
             .withContainer(new Container(true, List.of(), List.of()));
-    try (ServerNode node = ServerNode.start(config, null)) {
+    return ServerNode.start(config, null);
+  }
+
+  private static boolean acceptsPrivateAddresses(Path directory, String... login)
+      throws ConfigException {
+    try (ServerNode node = startTag(directory, login)) {
       assertThat(node.core().data.warnings().stream())
           .filteredOn(warning -> warning.name().equals("NoPassword"))
           .hasSize(login.length == 0 ? 1 : 0);

@@ -5,11 +5,14 @@ import static heartwood.server.report.NodeReport.Warning.Severity.WARNING;
 import heartwood.server.command.acl.Logins;
 import heartwood.server.config.ConfigChangeException;
 import heartwood.server.config.ConfigFile;
+import heartwood.server.config.Container;
 import heartwood.server.config.Directives;
 import heartwood.server.config.LiveConfig;
 import heartwood.server.config.NetworkRules;
 import heartwood.server.config.ServerConfig;
 import heartwood.server.directory.NodeData;
+import heartwood.server.report.Refusal;
+import heartwood.server.report.Refusals;
 import heartwood.server.report.StandingWarnings;
 import heartwood.server.users.PasswordChange;
 import heartwood.storage.FileFault;
@@ -36,13 +39,15 @@ public final class OpenAccess {
   private final LiveConfig config;
   private final Logins logins;
   private final StandingWarnings warnings;
+  private final Refusals refusals;
   private final Path mark;
   private final AtomicBoolean hadPassword;
 
   /** Must be created before clients connect. Blocks. */
-  public OpenAccess(LiveConfig config, Logins logins, NodeData data) {
+  public OpenAccess(LiveConfig config, Logins logins, NodeData data, Refusals refusals) {
     this.config = config;
     this.logins = logins;
+    this.refusals = refusals;
     warnings = data.warnings();
     mark = data.directory().resolve("PASSWORD.used");
     hadPassword = new AtomicBoolean(!Files.notExists(mark));
@@ -60,15 +65,27 @@ public final class OpenAccess {
       warnings.remove(WARNING_NAME);
       return;
     }
-    String cause = hadPassword.get() ? ", although this volume has had one" : "";
-    if (!unused.isEmpty()) {
+    String cause = "";
+    String remedy = "Set one with --requirepass or HEARTWOOD_REQUIREPASS.";
+    if (hadPassword.get() && logins.requirepass().number() > 0) {
+      cause = ", although this volume has had one. A restart does not undo CONFIG SET";
+      remedy = "Set one with CONFIG SET requirepass.";
+    } else if (!unused.isEmpty()) {
       cause = ", despite " + String.join(" and ", unused);
+    } else if (hadPassword.get()) {
+      cause = ", although this volume has had one";
+    } else if (Container.hasEmptyPassword(current)) {
+      cause =
+          ", because an empty password was given, perhaps by an unset variable or a failed command";
     }
-    warnings.put(
-        WARNING_NAME,
-        WARNING,
-        "No password is in effect" + cause + ". The node accepts " + clientsOf(current) + ".",
-        "Set one with --requirepass or HEARTWOOD_REQUIREPASS.");
+    String text =
+        "No password is in effect%s. The node accepts %s.".formatted(cause, clientsOf(current));
+    String refused = refusals.firstAddress(Refusal.PROTECTED_MODE);
+    if (refused != null && current.get(Directives.PROTECTED_MODE)) {
+      text += " It has refused " + refused.substring(0, refused.lastIndexOf(':')) + ".";
+      remedy += " On a trusted network, HEARTWOOD_PROTECTED_MODE=no admits everyone.";
+    }
+    warnings.put(WARNING_NAME, WARNING, text, remedy);
   }
 
   private static String clientsOf(ServerConfig config) {

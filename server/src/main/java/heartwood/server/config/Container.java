@@ -45,6 +45,27 @@ public record Container(boolean isRedisTag, List<String> passwordSources, List<P
     return new Container(isRedisTag, List.copyOf(sources), volumes);
   }
 
+  /**
+   * An empty password is the user's choice, as in Redis, unless the start script has run a program
+   * that this image lacks. In its own image, that script may have found a password.
+   */
+  Container withLostPassword(ServerConfig config, Map<String, String> environment) {
+    String mark = environment.getOrDefault(NOT_FOUND_VARIABLE, "");
+    if (mark.isEmpty() || !Files.exists(Path.of(mark)) || !hasEmptyPassword(config)) {
+      return this;
+    }
+    List<String> sources = new ArrayList<>(passwordSources);
+    sources.add("the start script, which gave an empty password after a program was not found");
+    return new Container(isRedisTag, List.copyOf(sources), volumes);
+  }
+
+  /** Whether a password is given, but empty, as a failed substitution in a shell leaves it. */
+  public static boolean hasEmptyPassword(ServerConfig config) {
+    return (config.isGiven(Directives.REQUIREPASS) && config.get(Directives.REQUIREPASS).isEmpty())
+        || config.get(Directives.USER).stream()
+            .anyMatch(line -> line.indexOf("default") == 0 && line.contains(">"));
+  }
+
   private static boolean asksForLogin(String variable, String value) {
     return variable.matches("(REDIS|VALKEY|HEARTWOOD)_(PASSWORD|REQUIREPASS)(_FILE)?")
         || variable.matches("(REDIS|VALKEY)_ACLFILE")

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
@@ -38,7 +39,8 @@ final class OtherImages {
   /**
    * @param root that of the file system
    */
-  OtherImages(List<String> given, Map<String, String> environment, Path root)
+  OtherImages(
+      List<String> given, Map<String, String> environment, Path root, Consumer<String> onRemark)
       throws ConfigException {
     this.environment = environment;
     this.root = root;
@@ -58,6 +60,14 @@ final class OtherImages {
     if (isScript || isBitnami()) {
       obey("PASSWORD", "requirepass", UnaryOperator.identity());
       obey("REQUIREPASS", "requirepass", UnaryOperator.identity());
+    }
+    if (isScript && !image.equals("script") && !isBitnami()) {
+      for (String variable : given("PASSWORD")) {
+        onRemark.accept(
+            variable
+                + " counts as requirepass, although Redis' own image ignores it. If clients get"
+                + " NOAUTH, give them the password, or remove the variable");
+      }
     }
     addFlags(arguments.size(), "VALKEY_EXTRA_FLAGS");
     if (isScript) {

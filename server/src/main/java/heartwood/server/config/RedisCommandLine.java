@@ -47,15 +47,14 @@ public final class RedisCommandLine {
   RedisCommandLine(
       List<String> arguments, Map<String, String> environment, Path root, Consumer<String> onRemark)
       throws ConfigException {
-    OtherImages images = new OtherImages(arguments, environment, root);
+    OtherImages images = new OtherImages(arguments, environment, root, onRemark);
     List<String> flags = new ArrayList<>(asFlags(images.arguments()));
     skipsUnsupported = flags.removeIf(SKIP_UNSUPPORTED::equals);
     file = ConfigReader.fileOf(flags);
     ConfigReader.OfRedis more =
         new ConfigReader.OfRedis(images.defaults(), takePiped(flags), this::take);
-    config =
-        withRedisDefaults(ConfigReader.read(flags, environment, onRemark, more))
-            .withContainer(images.container());
+    ServerConfig read = withRedisDefaults(ConfigReader.read(flags, environment, onRemark, more));
+    config = read.withContainer(images.container().withLostPassword(read, environment));
     if (!value("maxmemory-policy").equalsIgnoreCase("noeviction")
         && ValueType.memoryValue(value("maxmemory")) > 0) {
       onRemark.accept(

@@ -407,7 +407,12 @@ public final class DropInDumps implements Exports, AutoCloseable {
     }
     Path partial = settings.directory().resolve(NodeExports.PARTIAL_FILE);
     try (FileChannel file = PrivateFiles.open(partial, CREATE, READ, WRITE, TRUNCATE_EXISTING)) {
-      long keyCount = staging(job, wanted, files, places.get(0)).writeTo(partial, file);
+      Staging first = staging(job, wanted, files, places.get(0));
+      long keyCount = first.writeTo(partial, file);
+      if (job.cause != Cause.STOP) {
+        state
+            .requestDurable(); // After a kill, StoppedExport needs a checkpoint with this revision.
+      }
       for (Path place : places) {
         NodeExports.Work publish =
             () -> {
@@ -416,7 +421,7 @@ public final class DropInDumps implements Exports, AutoCloseable {
               }
               files.publish(partial, place);
               if (job.writesDump && place.equals(settings.rdbFile())) {
-                files.record.revision = revision;
+                files.record.revision = first.revision();
                 files.record.write();
               }
               exportedIndexes.put(place, index);

@@ -140,6 +140,10 @@ final class RdbExport {
     return doneKeys + " " + totalKeys + " " + keyspace.context().revision();
   }
 
+  long revision() {
+    return keyspace.context().revision();
+  }
+
   long doneKeys() {
     return doneKeys;
   }

@@ -125,6 +125,11 @@ final class Staging {
     return done.doneKeys();
   }
 
+  /** The revision that {@link #writeTo} has exported. */
+  long revision() {
+    return requireNonNull(export).revision();
+  }
+
   /** Writes a finished export to a new file. */
   void copy(FileChannel export, Path path) throws IOException {
     try (FileChannel copy = PrivateFiles.open(path, CREATE, WRITE)) {

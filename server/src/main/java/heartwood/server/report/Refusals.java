@@ -26,6 +26,7 @@ public final class Refusals {
           .collect(Collectors.toUnmodifiableMap(Refusal::name, kind -> kind));
 
   private static final class Period {
+    @Nullable String firstAddress;
     long beginMillis;
     long lastMillis;
     long count;
@@ -67,6 +68,7 @@ public final class Refusals {
     boolean isFirst = period == null || maybeEnd(kind, period);
     if (period == null || isFirst) {
       period = new Period();
+      period.firstAddress = address;
       period.beginMillis = now;
       period.minuteMillis = now;
       periods.put(kind, period);
@@ -110,6 +112,12 @@ public final class Refusals {
                 address == null
                     ? ""
                     : " (" + new Incidents.Sender(user, address, shownName).describe() + ")"));
+  }
+
+  /** The host and port of the client that began the current period; null if there is none. */
+  public synchronized @Nullable String firstAddress(Refusal kind) {
+    Period period = periods.get(kind);
+    return period == null ? null : period.firstAddress;
   }
 
   synchronized void tick() {

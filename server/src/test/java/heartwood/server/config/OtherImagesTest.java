@@ -99,6 +99,28 @@ class OtherImagesTest {
   }
 
   @Test
+  void anEmptyPasswordAfterAMissingProgramOpensNothing() throws Exception {
+    environment.put("HEARTWOOD_NOT_FOUND", root.resolve("mark").toString());
+    assertThat(accepts("10.0.0.1", "--requirepass", "")).isTrue();
+
+    write("mark", "");
+
+    assertThat(accepts("10.0.0.1", "--requirepass", "")).isFalse();
+    assertThat(accepts("10.0.0.1", "--user", "default", "on", ">")).isFalse();
+    assertThat(accepts("10.0.0.1")).isTrue();
+  }
+
+  @Test
+  void aPasswordThatRedisImageIgnoresIsNamed() throws Exception {
+    environment.put("REDIS_PASSWORD", "pw");
+    StringBuilder remarks = new StringBuilder();
+
+    new RedisCommandLine(List.of(), environment, root, remarks::append);
+
+    assertThat(remarks).contains("REDIS_PASSWORD", "NOAUTH");
+  }
+
+  @Test
   void aRewriteKeepsTheFullProtectedMode() throws Exception {
     Path file = write("redis.conf", "");
     LiveConfig config = new LiveConfig(read(file.toString()).config(), file);

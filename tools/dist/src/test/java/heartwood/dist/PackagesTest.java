@@ -195,6 +195,21 @@ class PackagesTest {
         .contains("HEARTWOOD_REDIS_ENTRYPOINT=redis");
   }
 
+  @Test
+  void anImageWithoutTheOptionalPackagesHasDashAndSaysWhatItLacks() throws IOException {
+    write("bin/busybox", "without its licence");
+    ImagePrograms programs = new ImagePrograms(directory);
+    for (Path program : programs.sources()) {
+      write(directory.relativize(program).toString(), "");
+    }
+    FileTree system = new FileTree();
+
+    programs.addTo(system, checkout);
+
+    assertThat(system.content("bin/sh")).asString(UTF_8).isEqualTo("dash");
+    assertThat(programs.warnings().toString()).contains("Debian's busybox", "Debian's redis-tools");
+  }
+
   /** The parts of a package that has the real manual, and no jars. */
   private Map<String, byte[]> debianPackage() throws IOException {
     FileTree installation = Installation.manual(checkout);

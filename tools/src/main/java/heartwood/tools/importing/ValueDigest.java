@@ -65,6 +65,10 @@ final class ValueDigest implements ValueVisitor {
     return hash;
   }
 
+  long hashWithType() {
+    return of(hash, String.valueOf(type).hashCode());
+  }
+
   boolean hasSameValue(ValueDigest other) {
     return type == other.type && hash == other.hash;
   }

@@ -12,10 +12,10 @@ import java.util.List;
  * Immutable.
  *
  * @param memoryBytes {@link #NO_LIMIT} or near it, if there is none
- * @param quotaProcessors the CPU quota in processors, rounded up; {@link #NO_LIMIT} if there is
- *     none
+ * @param quotaMillicores the CPU quota in thousandths of a processor, rounded up; {@link #NO_LIMIT}
+ *     if there is none
  */
-record Cgroup(long memoryBytes, long quotaProcessors) {
+record Cgroup(long memoryBytes, long quotaMillicores) {
   static final long NO_LIMIT = Long.MAX_VALUE;
 
   /** Reads the limits from {@code proc} and {@code sys} below the given root directory. */
@@ -26,7 +26,7 @@ record Cgroup(long memoryBytes, long quotaProcessors) {
         memoryBytes = Math.min(memoryBytes, limit(text(group.resolve(file))));
       }
     }
-    long processors = NO_LIMIT;
+    long millicores = NO_LIMIT;
     for (Path group : groups(root, "cpu")) {
       String max = text(group.resolve("cpu.max"));
       int space = max.indexOf(' ');
@@ -35,10 +35,10 @@ record Cgroup(long memoryBytes, long quotaProcessors) {
       long period =
           limit(space > 0 ? max.substring(space + 1) : text(group.resolve("cpu.cfs_period_us")));
       if (quota != NO_LIMIT && period != NO_LIMIT) {
-        processors = Math.min(processors, (quota + period - 1) / period);
+        millicores = Math.min(millicores, (1000 * quota + period - 1) / period);
       }
     }
-    return new Cgroup(memoryBytes, processors);
+    return new Cgroup(memoryBytes, millicores);
   }
 
   /**

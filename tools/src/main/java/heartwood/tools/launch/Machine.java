@@ -31,8 +31,8 @@ public record Machine(long memoryBytes, String memorySource, int processors, boo
    * @param givenMemory the user's value, which replaces the detected one
    */
   static Machine of(long totalBytes, int processors, Cgroup cgroup, @Nullable String givenMemory) {
-    int usable = (int) Math.min(processors, cgroup.quotaProcessors());
-    boolean hasQuota = cgroup.quotaProcessors() != Cgroup.NO_LIMIT;
+    int usable = (int) Math.min(processors, (cgroup.quotaMillicores() - 1) / 1000 + 1);
+    boolean hasQuota = cgroup.quotaMillicores() != Cgroup.NO_LIMIT;
     if (givenMemory != null && !givenMemory.isEmpty()) {
       return new Machine(parse(givenMemory), MEMORY_VARIABLE, usable, hasQuota);
     }

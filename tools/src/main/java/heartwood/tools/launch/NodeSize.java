@@ -71,6 +71,10 @@ public record NodeSize(Machine machine, long memoryBytes, long heapBytes, int pr
     if (!otherFlags.contains("-XX:ActiveProcessorCount")) {
       flags.add("-XX:ActiveProcessorCount=" + processors);
     }
+    if (machine.memoryBytes() < MIN_MEMORY_BYTES && !otherFlags.contains("Tiered")) {
+      // The heap must not shrink, so the node saves the memory of the optimizing compiler.
+      flags.add("-XX:TieredStopAtLevel=1");
+    }
     flags.add("-D" + Machine.PROCESSORS_PROPERTY + "=" + machine.processors());
     flags.add("-D" + Sizing.MEMORY_PROPERTY + "=" + memoryBytes);
     flags.add("-D" + Sizing.MEMORY_SOURCE_PROPERTY + "=" + machine.memorySource());

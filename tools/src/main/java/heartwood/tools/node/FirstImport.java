@@ -50,7 +50,7 @@ import org.slf4j.LoggerFactory;
  *   no       no        imports, if Redis has left a file
  *   no       yes       imports only if no client has written to the node
  *   yes      no        imports nothing, and the node refuses to start
- *   yes      yes       imports nothing; refuses if Redis has written its files since
+ *   yes      yes       imports nothing; refuses if Redis has changed the data since
  * </pre>
  */
 final class FirstImport {
@@ -98,7 +98,10 @@ final class FirstImport {
     if (SelfRepair.isLiveCopy(redis.config())) {
       new DumpFiles(redis.dumpSettings()).onLiveCopy();
     }
-    volume.requireNothingPutBack(redis.config().container().isRedisTag());
+    if (volume.requireNothingPutBack(redis.config().container().isRedisTag())) {
+      logger.info("files of Redis have no new writes, so the node keeps its data");
+      writeMarks(directory, false);
+    }
   }
 
   private void maybeLoad() throws IOException {

@@ -1,25 +1,32 @@
 package heartwood.tools.node;
 
+import heartwood.server.command.script.ScriptThread;
 import heartwood.server.config.DumpSettings;
 import heartwood.server.config.RedisCommandLine;
 import heartwood.server.directory.FileOwner;
 import heartwood.server.directory.NodeFile;
 import heartwood.server.directory.RedisFiles;
 import heartwood.server.export.DumpFiles;
+import heartwood.server.export.StoppedExport;
+import heartwood.server.recovery.SelfRepair;
 import heartwood.storage.Directories;
+import heartwood.storage.FileFault;
 import heartwood.tools.console.Failure;
+import heartwood.tools.importing.FileDigest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The files that a Redis has left in a node's directory. It only reads them. A file that cannot be
- * read never counts as missing, because the node would then start empty. Immutable.
+ * The files that a Redis has left in a node's directory. It changes none of them. A file that
+ * cannot be read never counts as missing, because the node would then start empty. Immutable.
  */
 final class RedisVolume {
   private static final Logger logger = LoggerFactory.getLogger(RedisVolume.class);
@@ -78,8 +85,9 @@ final class RedisVolume {
    * A copy of a running node can have any of its dumps, so those count only after an orderly stop.
    *
    * @param isStrict whether to refuse more than files that Redis has written since the import
+   * @return whether Redis has rewritten them, but with the data that the node had exported
    */
-  void requireNothingPutBack(boolean isStrict) throws IOException {
+  boolean requireNothingPutBack(boolean isStrict) throws IOException {
     Path directory = redis.directory();
     List<Path> places = new ArrayList<>();
     for (Path file : files()) {
@@ -93,9 +101,9 @@ final class RedisVolume {
     if (isStrict && Files.notExists(NodeFile.RUNNING.in(directory))) {
       places.addAll(new DumpFiles(redis).putBack());
     }
-    if (!places.isEmpty()) {
+    if (!places.isEmpty() && !haveExportedData(places)) {
       throw Failure.failed(
-          "%s %s. %s To replace the node's data with it, rename it to %s. To keep the node's data, move Redis' files away."
+          "%s %s. %s To replace the node's data with it, rename it to %s. Redis does not read that name. To keep the node's data, move Redis' files away."
               .formatted(
                   places.get(0),
                   isByRedis
@@ -104,6 +112,40 @@ final class RedisVolume {
                   DumpFiles.ages(places.get(0), lastWrittenMillis(NodeFile.LOG.in(directory))),
                   NodeFile.LOAD.in(directory)));
     }
+    return !places.isEmpty();
+  }
+
+  /** Redis rewrites its dump at each stop, and adds files to its folder at each start. */
+  private boolean haveExportedData(List<Path> places) throws IOException {
+    if (files().stream().noneMatch(file -> places.stream().anyMatch(file::startsWith))
+        || SelfRepair.isLiveCopy(redis.config())) {
+      return false;
+    }
+    logger.info("comparing the files of Redis with the last export");
+    AtomicBoolean isSame = new AtomicBoolean();
+    ScriptThread.run(
+        () -> {
+          try {
+            isSame.set(matchExport(Set.copyOf(places), System.currentTimeMillis()));
+          } catch (IOException | RuntimeException e) { // Damage can cause any exception.
+            logger.warn("files of Redis cannot be compared reason=\"{}\"", FileFault.describe(e));
+          }
+        });
+    return isSame.get();
+  }
+
+  private boolean matchExport(Set<Path> places, long nowMillis) throws IOException {
+    List<FileDigest> found = new ArrayList<>();
+    for (Path place : places) {
+      found.add(new FileDigest(place, nowMillis));
+    }
+    return StoppedExport.passes(
+        redis.config(),
+        found.stream().mapToLong(FileDigest::exportedRevision).max().orElse(0),
+        file -> {
+          FileDigest export = new FileDigest(file, nowMillis);
+          return found.stream().allMatch(digest -> digest.matches(export));
+        });
   }
 
   private static long lastWrittenMillis(Path log) {

@@ -16,6 +16,7 @@ import heartwood.tools.cluster.ProcessFaults;
 import heartwood.tools.console.ExitCode;
 import heartwood.tools.console.Failure;
 import heartwood.tools.console.HelpOptions;
+import heartwood.tools.launch.SmallLimit;
 import heartwood.tools.trace.OtlpExporter;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -108,6 +109,10 @@ public sealed class ServerCommand implements Callable<Integer> permits RedisServ
     LogSettings.apply(config);
     remarks.forEach(remark -> logger.warn("configuration warning text=\"{}\"", remark));
     Sizing.of(config).log();
+    List<SmallLimit> limits = SmallLimit.detect();
+    for (SmallLimit limit : limits) { // The node may not live until it has a status.
+      logger.warn("limit is small text=\"{}\" remedy=\"{}\"", limit.text(), limit.remedy());
+    }
     prepare();
     WarmUp.before(config, Path.of(System.getProperty("java.io.tmpdir")));
     SystemdNotifier systemd =
@@ -126,6 +131,11 @@ public sealed class ServerCommand implements Callable<Integer> permits RedisServ
     } catch (RuntimeException | Error e) {
       onSignal.complete(() -> {});
       throw e;
+    }
+    for (SmallLimit limit : limits) {
+      new NodeControl(node)
+          .warnings()
+          .put(limit.name(), limit.severity(), limit.text(), limit.remedy());
     }
     Signals.register(
         "HUP",

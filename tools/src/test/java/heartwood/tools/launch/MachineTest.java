@@ -67,6 +67,16 @@ class MachineTest {
   }
 
   @Test
+  void limitsThatWereMeantForRedisAreNamed() throws IOException {
+    write("proc/self/cgroup", "0::/");
+    write("sys/fs/cgroup/memory.max", "" + 128 * MB);
+    write("sys/fs/cgroup/cpu.max", "10000 100000");
+
+    assertThat(SmallLimit.allOf(Cgroup.read(root)).toString()).contains("is 128 MB", "is 100m");
+    assertThat(SmallLimit.allOf(new Cgroup(384 * MB, 250))).isEmpty();
+  }
+
+  @Test
   void theUserMayStateTheMemory() {
     assertThat(detect("512m")).isEqualTo(new Machine(512 * MB, "HEARTWOOD_MEMORY", 8, false));
     assertThat(detect("")).isEqualTo(WHOLE);

@@ -25,6 +25,14 @@ class NodeSizeTest {
   }
 
   @Test
+  void aSmallContainerKeepsItsHeapButNotTheOptimizingCompiler() {
+    String flag = "-XX:TieredStopAtLevel=1";
+
+    assertThat(NodeSize.of(machine(256, 1), 1, () -> true).flags("")).contains("-Xmx96m", flag);
+    assertThat(NodeSize.of(machine(384, 1), 1, () -> true).flags("")).doesNotContain(flag);
+  }
+
+  @Test
   void dataOfAnEarlierReleaseKeepsAHeapOfOneGigabyte() {
     assertThat(NodeSize.of(machine(512, 2), 1, () -> false).heapBytes()).isEqualTo(1 << 30);
   }

@@ -75,6 +75,28 @@ class FirstImportTest {
   }
 
   @Test
+  void comingBackFromARedisThatWroteNothingKeepsTheNodesData() throws Exception {
+    environment.put("HEARTWOOD_REDIS_ENTRYPOINT", "redis");
+    run("CONFIG SET save ", "SET k dump", "SAVE", "SET unsaved 1");
+
+    for (String other : List.of("\0\1k\4else", "", "\1\1k\1\4dump", "\376\1\0\1k\4dump")) {
+      write("dump.rdb", DUMP.replace("\0\1k\4dump", other));
+      assertThatThrownBy(this::prepare).hasMessageContaining("LOAD");
+    }
+    write("dump.rdb", DUMP);
+    write("appendonly.aof", DUMP + APPEND);
+    assertThatThrownBy(this::prepare).hasMessageContaining("LOAD");
+    write("appendonly.aof", DUMP + "*2\r\n$3\r\nDEL\r\n$1\r\nk\r\n");
+    assertThatThrownBy(this::prepare).hasMessageContaining("LOAD");
+    write("appendonly.aof", DUMP + "*2\r\n$3\r\nDEL\r\n$7\r\nexpired\r\n");
+
+    assertThat(run("GET unsaved", "INFO server"))
+        .startsWith("1")
+        .noneMatch(text -> text.contains("DumpNotLoaded"));
+    assertThat(directory.resolve("dump.rdb.before-heartwood")).content(ISO_8859_1).isEqualTo(DUMP);
+  }
+
+  @Test
   void finishesAnInterruptedMoveButDoesNotReplaceLostData() throws Exception {
     write("dump.rdb", DUMP);
     write("appendonly.aof", APPEND + APPEND + "*1\r\n$5\r\nMULTI\r\n" + APPEND + "*1\r\n$4\r\nEX");

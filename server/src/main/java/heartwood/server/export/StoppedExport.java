@@ -1,0 +1,90 @@
+package heartwood.server.export;
+
+import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.WRITE;
+
+import heartwood.rdb.RdbFormat;
+import heartwood.server.command.Moment;
+import heartwood.server.config.ServerConfig;
+import heartwood.server.directory.NodeData;
+import heartwood.server.keyspace.CommandContext;
+import heartwood.server.keyspace.Keyspace;
+import heartwood.server.keyspace.limit.MemoryBounds;
+import heartwood.server.local.Exports;
+import heartwood.server.types.DataTypes;
+import heartwood.storage.PrivateFiles;
+import heartwood.storage.lmdb.LmdbTables;
+import heartwood.storage.snapshot.StateDirectory;
+import heartwood.storage.version.VersionedStore;
+import java.io.BufferedOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.channels.Channels;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/** Repeats an export of a stopped drop-in, after Redis has overwritten it. Stateless. */
+public final class StoppedExport {
+  /** Reads an RDB file that exists only during the call. */
+  public interface Check {
+    boolean accepts(Path export) throws IOException;
+  }
+
+  private StoppedExport() {}
+
+  /**
+   * Whether the check accepts the data of the last checkpoint, or else that of the last export. To
+   * be called on a {@code ScriptThread}, because an export runs the code of function libraries.
+   *
+   * @param minRevision that of an export to the append-only file, which the record lacks; or 0
+   * @throws heartwood.server.command.CommandException if history no longer has the last export
+   */
+  public static boolean passes(ServerConfig config, long minRevision, Check check)
+      throws IOException {
+    Path directory = NodeData.directoryOf(config);
+    DumpRecord record = new DumpRecord(directory);
+    if (!record.tryRead()) {
+      return false;
+    }
+    long exported = Math.max(minRevision, record.revision);
+    try (StateDirectory state = NodeData.openState(config);
+        LmdbTables tables = state.openTables();
+        VersionedStore store =
+            VersionedStore.open(
+                tables,
+                Keyspace.rowKinds(),
+                MemoryBounds.MAX_OVERLAY_BYTES,
+                () -> Long.MAX_VALUE)) {
+      long stored = store.applied().revision();
+      return stored >= exported
+          && (passesAt(store, stored, directory, check)
+              || (exported > 0
+                  && stored > exported
+                  && passesAt(store, exported, directory, check)));
+    }
+  }
+
+  private static boolean passesAt(VersionedStore store, long revision, Path directory, Check check)
+      throws IOException {
+    long stored = store.applied().revision();
+    Keyspace keyspace = new Keyspace(DataTypes.ALL);
+    keyspace.load(store);
+    keyspace.begin(
+        store.read(), new CommandContext(0, 0, stored)); // At time 0, nothing has expired.
+    Exports.Request request =
+        new Exports.Request(
+            new Moment.Resolved(revision, 0), revision == stored, null, true, true, false, null);
+    Path draft = directory.resolve(NodeExports.PARTIAL_FILE);
+    try {
+      Files.deleteIfExists(draft); // A crash may have left a link to the dump.
+      try (OutputStream out =
+          new BufferedOutputStream(
+              Channels.newOutputStream(PrivateFiles.open(draft, CREATE, WRITE)))) {
+        new RdbExport(keyspace, request).write(out, RdbFormat.REDIS_8_8, "");
+      }
+      return check.accepts(draft);
+    } finally {
+      Files.deleteIfExists(draft);
+    }
+  }
+}
