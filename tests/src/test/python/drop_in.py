@@ -366,7 +366,7 @@ def check_addresses(rig: Rig, host: Host) -> None:
         rig.until("the warning", lambda: "warning_NoPassword" in host.clients(form)().info("server"))
         rig.until("a refused address", lambda: "It has refused" in str(host.clients(form)().info("server")))
         status = host.shell(volume, form, "heartwood status").stdout
-        assert "No password is in effect" in status and "HEARTWOOD_PROTECTED_MODE=no" in status, status
+        assert "No password is in effect" in status and "HEARTWOOD_PROTECTED_MODE to no" in status, status
         host.clients(form)().config_set("requirepass", PASSWORD)
         assert admitted() == private | public
         host.clients(form._replace(password=PASSWORD))().config_set("requirepass", "")
@@ -427,6 +427,12 @@ def check_scripts(rig: Rig, host: Host) -> None:
             assert first_reply(host.address, form).startswith(reply), script
             rig.until("the warning", lambda: ("empty password" if "requirepass" in script else "NoPassword") in process.log.read_text())
     print("ok: a missing program does not open the node, an empty password is named, and root needs no capability")
+
+    for line in (r"""SH -c 'echo "a\tb" "$0"; echo -n "\x41\n$1"' zero one""", r"""echo 'echo "a\nb"' | SH -e""", "SH -c -- 'exit 3'",
+                 r"""cd /tmp; echo 'echo $0 $#; false; echo late' >s; SH -o errexit s 'a b'; SH -n s""", "SH -uc ''; SH -c missing"):
+        ours, released = (host.shell(path, form, line.replace("SH", name)) for name in ("sh", "dash"))
+        assert (ours.returncode, ours.stdout) == (released.returncode, released.stdout), (ours, released)
+    print("ok: sh has the options and the echo of dash")
 
     subcommands = re.findall(r"(?m)^### heartwood (\S+)$", (ROOT / "docs/command-line.md").read_text())
     for name in set(subcommands) & {program.name for program in (host.image.root / "bin").iterdir()}:

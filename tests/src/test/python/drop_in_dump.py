@@ -115,6 +115,7 @@ def check_return(rig: Rig, host: Host) -> None:
     for server, mode, is_killed in (("redis6", "yes", False), ("debian", "no", False), ("redis", "yes", False),
                                     ("valkey", "no", True), ("debian", "yes", True)):
         service = Service(rig, host, f"return-{server}-{mode}", f"--appendonly {mode}", server)
+        service.form = service.form._replace(environment={"HEARTWOOD_CHECKPOINT_IDLE_SECONDS": "3600"})
         if server == "debian":
             with service.in_redis() as client:
                 client.execute_command("FUNCTION", "LOAD", "#!lua name=lib\nredis.register_function('f', function() return 1 end)")
@@ -123,11 +124,12 @@ def check_return(rig: Rig, host: Host) -> None:
             write_keys(client, trip)
             client.pfadd("visitors", trip)
             keys = keys_of(client)
-            client.set("brief", 1, ex=4)
+            client.set("brief", f"{trip}-value", ex=4)
             if is_killed:
-                index = client.info("raft")["raft_applied_index"]
                 client.save()
-                rig.until("the checkpoint", lambda: client.info("everything")["raft_durable_index"] >= index)
+                state = str(next(service.path.glob("state/*/data.mdb")))
+                rig.until("the export's checkpoint", lambda: service.has(state, f"{trip}-value".encode()))
+                client.execute_command("ACL", "SETUSER", trip)  # It replies when that checkpoint is complete.
                 client.set("unsaved", trip)
                 keys[b"unsaved"] = trip.encode(), False
                 service.process.kill()
@@ -302,7 +304,7 @@ def write_in_pod(service: Service, key_count: int) -> None:
         report = run("sh", "-c", f"""seq {SMALL_WRITES} | awk '{{ print "SET key:" $1 % {key_count}, "value-" $1 }}' |
                                      timeout 900 redis-cli -h {service.host.address} --pipe 2>&1 | tail -n 5""")
         assert f"errors: 0, replies: {SMALL_WRITES}" in report, report
-        print(f"{SMALL_WRITES:,} writes to {key_count:,} keys: {time.monotonic() - began:.1f} s")
+        print(f"{SMALL_WRITES:,} writes to {key_count:,} keys: {time.monotonic() - began:.1f} s, {limits.anonymous_megabytes()} MB")
         assert client.save() and client.set("last", "before-the-stop")
         status = service.host.shell(service.path, service.form, "heartwood status")
         assert status.returncode == 0 and "256 MB" in status.stdout, status

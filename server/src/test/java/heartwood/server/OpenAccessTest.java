@@ -51,7 +51,7 @@ class OpenAccessTest {
           .add(Refusal.PROTECTED_MODE, "100.96.1.5:40000", null, "");
 
       Await.until("the address", () -> warnings.get().contains("refused 100.96.1.5."));
-      assertThat(warnings.get()).contains("HEARTWOOD_PROTECTED_MODE=no");
+      assertThat(warnings.get()).contains("HEARTWOOD_PROTECTED_MODE to no");
     }
   }
 

@@ -83,7 +83,7 @@ public final class OpenAccess {
     String refused = refusals.firstAddress(Refusal.PROTECTED_MODE);
     if (refused != null && current.get(Directives.PROTECTED_MODE)) {
       text += " It has refused " + refused.substring(0, refused.lastIndexOf(':')) + ".";
-      remedy += " On a trusted network, HEARTWOOD_PROTECTED_MODE=no admits everyone.";
+      remedy += " On a trusted network, set protected-mode or HEARTWOOD_PROTECTED_MODE to no.";
     }
     warnings.put(WARNING_NAME, WARNING, text, remedy);
   }

@@ -410,8 +410,8 @@ public final class DropInDumps implements Exports, AutoCloseable {
       Staging first = staging(job, wanted, files, places.get(0));
       long keyCount = first.writeTo(partial, file);
       if (job.cause != Cause.STOP) {
-        state
-            .requestDurable(); // After a kill, StoppedExport needs a checkpoint with this revision.
+        // After a kill, StoppedExport needs a checkpoint with this revision.
+        state.requestDurable();
       }
       for (Path place : places) {
         NodeExports.Work publish =

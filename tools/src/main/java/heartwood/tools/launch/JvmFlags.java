@@ -198,7 +198,7 @@ public final class JvmFlags {
         }
       }
     }
-    if (hasHugePagesOnRequest()) {
+    if (hasHugePagesOnRequest() && !Machine.detect().isSmall()) {
       flags.add("-XX:+UseTransparentHugePages");
     }
     flags.addAll(words(own));
