@@ -23,7 +23,7 @@ from rig.writer import Writer
 
 PAGE = "drop-in.md"
 TEXT = (ROOT / "docs" / PAGE).read_text()
-HEADINGS = {heading.lower().replace(" ", "-"): heading for heading in re.findall(r"(?m)^## (.+)", TEXT)}
+HEADINGS = {heading.lower().replace(" ", "-"): heading for heading in re.findall(r"(?m)^## (.+)", TEXT) if all_blocks(PAGE, heading)}
 PASSWORDS = {"REDIS_PASSWORD": "the-redis-password", "APP_PASSWORD": "the-app-password"}
 SCREENS = {"desktop": (1366, 768), "phone": (390, 844)}
 
