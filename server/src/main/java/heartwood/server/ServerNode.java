@@ -258,7 +258,9 @@ public final class ServerNode implements AutoCloseable {
     OpenAccess access;
     try {
       users.configure(ConfiguredUsers.read(core.config.current(), core.table));
-      access = new OpenAccess(core.config, core.engine.logins(), data);
+      access =
+          new OpenAccess(
+              core.config, core.engine.logins(), data, core.observer.incidents().refusals());
       core.start();
       new ConfigEdits(core, lastConfiguration).apply(users.configuredUsers());
     } catch (ConfigException e) {
@@ -308,7 +310,7 @@ public final class ServerNode implements AutoCloseable {
 
   private void logPlainAddress() {
     ServerConfig config = core.config.current();
-    Member told = new OwnAddress(config, this::port, this::proxyPort).told(core.self);
+    Member told = new OwnAddress(config, core.self, this::port, this::proxyPort).told(core.self);
     String url = PortGuide.plainUrl(config, told);
     if (url != null) {
       logger.info("applications connect here url={}", url);
