@@ -394,6 +394,7 @@ def check_tools(rig: Rig, host: Host) -> None:
         assert "chown" not in process.log.read_text(), "the start has tried to change the read-only target of a link"
         assert set(output_of("redis-cli --scan --pattern 'bulk:*'").split()) == {key.decode() for key in host.clients(form)().keys("bulk:*")}
         assert output_of("echo 'return {KEYS[1], ARGV[1]}' >/tmp/s && redis-cli --eval /tmp/s key , value") == "key\nvalue\n"
+        assert output_of("heartwood cli -x echo </proc/self/oom_score_adj").strip() == "1000", "the kernel would kill the node before a tool"
         for line in "redis-cli --rdb copy.rdb", "heartwood export -p 6379 --to export.rdb":
             output_of(line)
             assert not run("find", volume.path, "-user", 0), f"{line} has left files of root"

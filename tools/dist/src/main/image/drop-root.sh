@@ -25,6 +25,12 @@ take_over() {
   [ -n "${SKIP_FIX_PERMS:-}" ] || in_folders "$@" -execdir chown -h "${owner%:*}" {} +
 }
 
+# If a tool beside the node exhausts the container's memory, the kernel should kill the tool.
+case $$:${1:-} in
+  1:* | *:server | *:redis-server | *:archive | *:demo | *:cluster) ;;
+  *) echo 1000 2>/dev/null >/proc/self/oom_score_adj || true ;;
+esac
+
 case ${1:-}:" $* " in
   redis-cli:*" --rdb"*) role=download ;;
   redis-cli:* | *:" redis-server -v " | *:" redis-server --version " | --version:* | *" --help ") return 0 ;;

@@ -198,7 +198,7 @@ public final class JvmFlags {
         }
       }
     }
-    if (hasHugePagesOnRequest() && !Machine.detect().isSmall()) {
+    if (hasHugePagesOnRequest()) {
       flags.add("-XX:+UseTransparentHugePages");
     }
     flags.addAll(words(own));

@@ -41,11 +41,6 @@ public record Machine(long memoryBytes, String memorySource, int processors, boo
         : new Machine(totalBytes, "machine", usable, hasQuota);
   }
 
-  /** Whether a node must trade speed for memory to fit. */
-  boolean isSmall() {
-    return memoryBytes < NodeSize.MIN_MEMORY_BYTES;
-  }
-
   private static long parse(String memory) {
     long bytes = Sizing.parseBytes(memory);
     if (bytes < NodeSize.MIN_MEMORY_BYTES) {

@@ -71,7 +71,7 @@ public record NodeSize(Machine machine, long memoryBytes, long heapBytes, int pr
     if (!otherFlags.contains("-XX:ActiveProcessorCount")) {
       flags.add("-XX:ActiveProcessorCount=" + processors);
     }
-    if (machine.isSmall() && !otherFlags.contains("Tiered")) {
+    if (machine.memoryBytes() < MIN_MEMORY_BYTES && !otherFlags.contains("Tiered")) {
       // The heap must not shrink, so the node saves the memory of the optimizing compiler.
       flags.add("-XX:TieredStopAtLevel=1");
     }

@@ -32,7 +32,9 @@ public record SmallLimit(String name, Severity severity, String text, String rem
               "The memory limit is %s MB. The kernel may kill the node %s."
                   .formatted(
                       cgroup.memoryBytes() >> 20,
-                      fitsSmallValues ? "if values are large or clients are many" : "at any time"),
+                      fitsSmallValues
+                          ? "with large values, many clients or a tool beside it"
+                          : "at any time"),
               "Raise the limit to %s MB.".formatted(NodeSize.MIN_MEMORY_BYTES >> 20)));
     }
     if (cgroup.quotaMillicores() < MIN_MILLICORES) {
