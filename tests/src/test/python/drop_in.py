@@ -125,7 +125,8 @@ START_SCRIPTS = [
     """redis-server --requirepass "$(grep ^SECRET= /run/secrets/env | cut -d= -f2-)" """,
     """redis-server --requirepass "$(awk -F= '/^SECRET/ { print $2 }' /run/secrets/env)" """,
     """set -o pipefail; p=$(cat /run/secrets/base64 | base64 -d) && redis-server --requirepass "$p" """,
-    """redis-server --requirepass "$(printenv PW)" """,
+    """redis-server --requirepass "$(/usr/bin/printenv PW)" """,
+    r"""redis-server --requirepass "$(base64 --decode </run/secrets/base64 | head --lines=1 | tr --delete '\n')" """,
     """source /run/secrets/env\n[[ -n "$SECRET" ]]\n/usr/bin/env redis-server --requirepass "$SECRET" """,
     r"""echo "# Generated\nrequirepass $PW" >/tmp/c && redis-server /tmp/c""",
     r"""echo -e "# Generated\nrequirepass $PW" | tee /tmp/c >/dev/null; redis-server /tmp/c""",
@@ -138,7 +139,7 @@ START_SCRIPTS = [
 CLIENT_LINES = [
     "ping", f"-h localhost -p 6379 -a {PASSWORD} PING", f"-s /data/s --user default --pass {PASSWORD} --no-auth-warning ping",
     "-a '' ping", "-a wrong ping", "-e get", "get", "--no-raw mget k none", "--raw mget k none k", "keys none", "echo --pipe",
-    "echo 'ü x'", "-n 3 get k", "-n 3 ping", "-n 99 del k", f"-u redis://:{PASSWORD}@localhost/0 get k", "-u redis://localhost/99 del k",
+    "echo 'ü x'", "-n 3 get k", "-n 3 ping", "-n 99 ping", "-n 99 del k", f"-u redis://:{PASSWORD}@localhost/0 get k", "-u redis://localhost/99 del k",
     "-u redis://default:a%2Bpassword@localhost:6379 -a wrong get k", "-u 'redis://[::1]:6379' ping", "-p localhost:6379 ping",
     "-t 60 -r 2 ping", "--json mget k", "-x echo </run/secrets/redis", "--tls --pipe", "--version",
 ]
@@ -405,8 +406,8 @@ def check_tools(rig: Rig, host: Host) -> None:
 
 def check_scripts(rig: Rig, host: Host) -> None:
     def form_of(script: str) -> Form:
-        """It ends with a line break, as a block of YAML does."""
-        return Form("redis 7.0", "aof", shlex.join(["sh", "-ec", f"{script} --appendonly yes --loglevel warning\n"]), "",
+        """It ends with a comment and a line break, as a block of YAML may."""
+        return Form("redis 7.0", "aof", shlex.join(["sh", "-ec", f"{script} --appendonly yes --loglevel warning\n  # the end\n"]), "",
                     {"PW": PASSWORD}, files=SECRETS)
 
     for number, script in enumerate(START_SCRIPTS):

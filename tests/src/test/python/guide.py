@@ -113,6 +113,11 @@ class Reader:
                 self._undo(screen, browser)
         else:
             self._run_blocks(step)
+        if step == "grow-to-three-nodes":
+            browser = self._log_in("desktop")
+            browser.find("body", "redis-3")
+            browser.save_picture(self.pictures / "guide-three-nodes.png")
+            browser.process.kill()
 
     def _run_blocks(self, step: str) -> None:
         for language, block in all_blocks(PAGE, HEADINGS[step]):
@@ -120,7 +125,7 @@ class Reader:
                 self.project.use(block)
             else:
                 for line in block.splitlines():
-                    self._run(re.sub(r"^until (.*); do sleep 1; done$", r"\1 # repeat until: ", line.removesuffix(" &&")))
+                    self._run(line.removesuffix(" &&"))
 
     def _run(self, line: str) -> None:
         print(f"  $ {line}")
@@ -142,7 +147,7 @@ class Reader:
             print(re.sub(r"(?m)^(?=.)", "    ", shown), end="")
             return result.returncode == 0 and expected in shown and not re.search("Warnings unknown|heartwood server", shown)
 
-        if comment == "repeat until":
+        if comment == "repeat until" or "REMOVE" in words:  # The page says to repeat a removal.
             self.app.writer.await_writes()  # A tool would take CPU time from the starting nodes.
             self.rig.until(expected, succeeds, 1)
         else:

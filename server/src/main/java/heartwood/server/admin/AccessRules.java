@@ -141,7 +141,9 @@ final class AccessRules {
    */
   String contentPolicy(boolean isTls) {
     StringBuilder policy = new StringBuilder("default-src 'self'; connect-src 'self'");
-    for (Member member : members.get()) {
+    // Strangers get this header too. With only dashboard yes, the page uses this node's relay.
+    boolean hidesMembers = needsToken() && !isTokenSet();
+    for (Member member : hidesMembers ? List.<Member>of() : members.get()) {
       if (member.adminPort() != 0 && !member.host().isEmpty() && !member.host().contains(":")) {
         policy
             .append(isTls ? " https://" : " http://")

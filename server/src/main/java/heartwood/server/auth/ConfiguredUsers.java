@@ -4,6 +4,7 @@ import heartwood.server.command.CommandTable;
 import heartwood.server.command.Login;
 import heartwood.server.command.acl.Logins;
 import heartwood.server.command.acl.RuleException;
+import heartwood.server.command.acl.Rules;
 import heartwood.server.command.acl.User;
 import heartwood.server.command.acl.UserLines;
 import heartwood.server.config.ConfigException;
@@ -76,6 +77,21 @@ public final class ConfiguredUsers {
 
   /** The prepared rules of each user. Blocks. */
   public static Map<String, List<String>> read(ServerConfig config, CommandTable commands)
+      throws ConfigException {
+    Map<String, List<String>> users = ofLinesOrFile(config, commands);
+    for (Map.Entry<String, List<String>> user : users.entrySet()) {
+      if (config.container().hasMissedProgram()
+          && user.getValue().contains("#" + Rules.hashOf(new byte[0]))) {
+        throw new ConfigException(
+            "user "
+                + user.getKey()
+                + ": its password is empty, and the start script has run a program that was not found");
+      }
+    }
+    return users;
+  }
+
+  private static Map<String, List<String>> ofLinesOrFile(ServerConfig config, CommandTable commands)
       throws ConfigException {
     Map<String, List<String>> lines = ofLines(config, commands);
     if (changesNothing(lines, config.get(Directives.REQUIREPASS))) {

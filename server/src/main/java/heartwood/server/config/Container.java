@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What the process finds around it that was meant for an image of Redis, Valkey, Bitnami or Redis
@@ -15,9 +16,18 @@ import java.util.stream.Stream;
  * @param isRedisTag whether the node is the drop-in of the image's tag {@code VERSION-redis}
  * @param passwordSources the variables and files that would give one of those images a password
  * @param volumes the folders that exist, of those in which Bitnami and Redis Stack keep their data
+ * @param hasMissedProgram whether the start script has run a program that the image lacks
  */
-public record Container(boolean isRedisTag, List<String> passwordSources, List<Path> volumes) {
+public record Container(
+    boolean isRedisTag,
+    List<String> passwordSources,
+    List<Path> volumes,
+    boolean hasMissedProgram) {
   static final Container NONE = new Container(false, List.of(), List.of());
+
+  public Container(boolean isRedisTag, List<String> passwordSources, List<Path> volumes) {
+    this(isRedisTag, passwordSources, volumes, false);
+  }
 
   /** Names a file that the image's shell creates when a script runs a program that is missing. */
   static final String NOT_FOUND_VARIABLE = "HEARTWOOD_NOT_FOUND";
@@ -46,24 +56,28 @@ public record Container(boolean isRedisTag, List<String> passwordSources, List<P
   }
 
   /**
-   * An empty password is the user's choice, as in Redis, unless the start script has run a program
-   * that this image lacks. In its own image, that script may have found a password.
+   * An empty password or configuration file is the user's choice, as in Redis, unless the start
+   * script has run a program that this image lacks. In its own image, that script may have found a
+   * password.
    */
-  Container withLostPassword(ServerConfig config, Map<String, String> environment) {
+  Container withLostPassword(
+      ServerConfig config, @Nullable Path file, Map<String, String> environment) {
     String mark = environment.getOrDefault(NOT_FOUND_VARIABLE, "");
-    if (mark.isEmpty() || !Files.exists(Path.of(mark)) || !hasEmptyPassword(config)) {
+    if (mark.isEmpty() || !Files.exists(Path.of(mark))) {
       return this;
     }
     List<String> sources = new ArrayList<>(passwordSources);
-    sources.add("the start script, which gave an empty password after a program was not found");
-    return new Container(isRedisTag, List.copyOf(sources), volumes);
+    if (hasEmptyPassword(config)
+        || (file != null && Files.isRegularFile(file) && file.toFile().length() <= 1)) {
+      sources.add(
+          "the start script, which gave an empty password or file after a program was not found");
+    }
+    return new Container(isRedisTag, List.copyOf(sources), volumes, true);
   }
 
   /** Whether a password is given, but empty, as a failed substitution in a shell leaves it. */
   public static boolean hasEmptyPassword(ServerConfig config) {
-    return (config.isGiven(Directives.REQUIREPASS) && config.get(Directives.REQUIREPASS).isEmpty())
-        || config.get(Directives.USER).stream()
-            .anyMatch(line -> line.indexOf("default") == 0 && line.contains(">"));
+    return config.isGiven(Directives.REQUIREPASS) && config.get(Directives.REQUIREPASS).isEmpty();
   }
 
   private static boolean asksForLogin(String variable, String value) {

@@ -37,9 +37,12 @@ public enum Deployment {
    * @param arguments those that name the node's data, each after a space
    */
   public String startAdvice(String arguments) {
-    return this == IMAGE
-        ? "To start the node, start its container with this volume and its usual command."
-        : "A node that replaces a Redis starts with its usual redis-server command, and this directory.\nTo start the node: heartwood server"
-            + arguments;
+    String released = "To start the node: heartwood server" + arguments;
+    if (this == HOST) {
+      return "A node that replaces a Redis starts with its usual redis-server command, and this directory.\n"
+          + released;
+    }
+    return "Start the node's container with this volume and its usual command."
+        + (System.getenv(OtherImages.VARIABLE) == null ? "\n" + released : "");
   }
 }

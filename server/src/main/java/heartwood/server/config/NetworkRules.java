@@ -144,11 +144,15 @@ public final class NetworkRules {
     return config.get(Directives.DASHBOARD) || !config.get(Directives.ADMIN_TOKEN).isEmpty();
   }
 
+  public static boolean allowsRemotePeers(ServerConfig config) {
+    return config.get(Directives.PEER_INSECURE)
+        || TlsMode.of(config, TlsDirectives.PEERS) == TlsMode.REQUIRE;
+  }
+
   /** Plaintext to peers on other machines needs explicit permission. Each reason is a sentence. */
   public static List<String> reasonsToRequirePeerTls(ServerConfig config) {
     List<String> reasons = new ArrayList<>();
-    if (!config.get(Directives.PEER_INSECURE)
-        && TlsMode.of(config, TlsDirectives.PEERS) != TlsMode.REQUIRE) {
+    if (!allowsRemotePeers(config)) {
       for (MemberAddress member : config.get(Directives.CLUSTER_MEMBERS)) {
         if (!isLoopback(member.host())) {
           reasons.add(

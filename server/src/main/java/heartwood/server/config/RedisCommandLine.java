@@ -54,7 +54,9 @@ public final class RedisCommandLine {
     ConfigReader.OfRedis more =
         new ConfigReader.OfRedis(images.defaults(), takePiped(flags), this::take);
     ServerConfig read = withRedisDefaults(ConfigReader.read(flags, environment, onRemark, more));
-    config = read.withContainer(images.container().withLostPassword(read, environment));
+    config =
+        read.withContainer(
+            images.container().withLostPassword(read, ConfigReader.fileOf(flags), environment));
     if (!value("maxmemory-policy").equalsIgnoreCase("noeviction")
         && ValueType.memoryValue(value("maxmemory")) > 0) {
       onRemark.accept(

@@ -17,6 +17,7 @@ import heartwood.server.config.Directives;
 import heartwood.server.config.ListenAddress;
 import heartwood.server.config.LiveConfig;
 import heartwood.server.config.MemberAddress;
+import heartwood.server.config.NetworkRules;
 import heartwood.server.config.ServerConfig;
 import heartwood.server.founding.ClusterIds;
 import heartwood.server.replication.EntryFormat;
@@ -312,8 +313,12 @@ public final class NodeData {
 
   /** Whether the newest membership in the files has no other member. Reads the log. */
   public boolean isAlone() {
+    return isAlone(newestConfiguration(), identity.nodeId());
+  }
+
+  private Configuration newestConfiguration() {
     Configuration logged = DataOpening.lastConfiguration(log, configurationIndex);
-    return isAlone(logged == null ? configuration : logged, identity.nodeId());
+    return logged == null ? configuration : logged;
   }
 
   /** The one meaning of alone: a membership has this node, and no other. */
@@ -349,7 +354,10 @@ public final class NodeData {
     if (namesNoCluster(config) && (self == null || self.peerPort() != 0)) {
       if (isAlone()) { // The last member of a cluster. Its host name may be gone.
         return requireNonNull(alone(config, identity.nodeId()).member(identity.nodeId()));
-      } else if (identity.nodeId().number() != config.get(Directives.NODE_ID)) {
+      } else if (identity.nodeId().number() != config.get(Directives.NODE_ID)
+          || (!NetworkRules.allowsRemotePeers(config)
+              && newestConfiguration().members().stream()
+                  .anyMatch(member -> !NetworkRules.isLoopback(member.host())))) {
         throw new UnusableDirectoryException(
             "dir %s belongs to node %s of a cluster with other members. Start it with that cluster's settings. To make it a single node, first remove the others with RAFT REMOVE."
                 .formatted(directory, identity.nodeId().number()));

@@ -10,6 +10,7 @@ import heartwood.server.config.NetworkRules;
 import heartwood.server.config.ServerConfig;
 import heartwood.server.config.TlsDirectives;
 import heartwood.server.net.socket.LoopbackPorts;
+import heartwood.server.report.NodeReport.Member;
 import heartwood.tests.cluster.RawConnection;
 import heartwood.testsupport.HttpCall;
 import heartwood.testsupport.SingleNode;
@@ -51,6 +52,7 @@ class DashboardSettingTest {
       client.ask("AUTH", "pw");
       client.ask("SET", "secret-key", "secret-value");
       client.ask("ACL", "SETUSER", "secret-app", "on", ">pw", "~*", "+@all", "-info");
+      client.ask("ACL", "SETUSER", "blank", "on", ">", "~*", "+@all");
       String owner = basic("default:pw");
       assertThat(call(Route.COMMAND, owner).post(READ).body()).contains("secret-value");
       assertThat(call(Route.STATUS, owner).get().body()).contains("secret-cluster");
@@ -64,6 +66,7 @@ class DashboardSettingTest {
               "Basic !",
               basic(":"),
               basic("default:wrong"),
+              basic("blank:"),
               basic("secret-app:pw"));
       strangers.forEach(this::assertLearnsNothing);
 
@@ -74,6 +77,16 @@ class DashboardSettingTest {
       client.ask("CONFIG", "SET", "admin-token", "real");
       assertThat(call(Route.METRICS, "Bearer real").get().body()).contains("heartwood_");
     }
+  }
+
+  @Test
+  void policyOfThePublicPageNamesNoMember() throws Exception {
+    ServerConfig config = ConfigReader.read(List.of("--dashboard", "yes"));
+    Member member =
+        new Member("n2", "voter", "secret-host", 1, 2, 3, 4, true, "online", 0, 1, 0, 0);
+
+    assertThat(new AccessRules(() -> config, () -> List.of(member)).contentPolicy(false))
+        .doesNotContain("secret");
   }
 
   @Test

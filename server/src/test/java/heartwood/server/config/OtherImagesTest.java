@@ -3,6 +3,8 @@ package heartwood.server.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import heartwood.server.auth.ConfiguredUsers;
+import heartwood.server.command.CommandTable;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Files;
@@ -106,7 +108,11 @@ class OtherImagesTest {
     write("mark", "");
 
     assertThat(accepts("10.0.0.1", "--requirepass", "")).isFalse();
-    assertThat(accepts("10.0.0.1", "--user", "default", "on", ">")).isFalse();
+    assertThat(accepts("10.0.0.1", write("generated.conf", "").toString())).isFalse();
+    assertThatThrownBy(
+            () ->
+                ConfiguredUsers.read(read("--user", "app", "on", ">").config(), new CommandTable()))
+        .hasMessageContaining("user app: its password is empty");
     assertThat(accepts("10.0.0.1")).isTrue();
   }
 

@@ -9,12 +9,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /** Chooses the programs that the image copies from this machine. Immutable. */
 final class ImagePrograms {
   /** BusyBox lacks these, or some of their options. drop-root.sh needs the last four. */
   private static final List<String> REQUIRED =
-      List.of("cat grep mkdir printenv sed sleep timeout chown find id setpriv".split(" ", -1));
+      List.of(
+          "base64 cat cut grep head mkdir printenv sed sleep tail timeout tr chown find id setpriv"
+              .split(" ", -1));
 
   private static final String BUSYBOX = "bin/busybox";
 
@@ -80,12 +83,15 @@ final class ImagePrograms {
       return;
     }
     system.addFile("bin/sh", checkout.template("image/bin/sh"), FileTree.EXECUTABLE);
+    Set<String> names = new TreeSet<>(REQUIRED);
     Set<String> taken = system.files().keySet();
     for (String name : ImageSystem.run(List.of(busybox.toString(), "--list")).lines().toList()) {
       if (!taken.contains("bin/" + name)) {
         system.addLink("bin/" + name, "busybox");
       }
-      system.addLink("usr/bin/" + name, "../../bin/" + name); // As in "#!/usr/bin/env sh".
+      names.add(name);
     }
+    // As in "#!/usr/bin/env sh".
+    names.forEach(name -> system.addLink("usr/bin/" + name, "../../bin/" + name));
   }
 }

@@ -51,7 +51,10 @@ final class EachNode {
         nodes.values().stream().map(AllNodes.Node::host).distinct().count() > 1;
     nodes.forEach(
         (name, node) -> {
-          out.println("# " + name + (hasSeveralHosts ? " on " + node.host() : ""));
+          if (hasSeveralHosts) { // Scripts rely on the lines of the standard output.
+            System.err.println(name + " is on " + node.host());
+          }
+          out.println("# " + name);
           try (RedisClient client = node.logIn(TIMEOUT)) {
             out.print(new String(form.format(Words.requireNoError(client.call(words))), UTF_8));
           } catch (IOException e) {

@@ -244,7 +244,7 @@ record ClusterStatus(
     Map<String, String> names = new HashMap<>();
     members.forEach(member -> names.putAll(member.names()));
     TextTable table =
-        new TextTable("node", "address", "role", "term", "commit", "applied", "lag", "name", "");
+        new TextTable("node", "address", "role", "term", "commit", "applied", "lag", "", "name");
     for (MemberStatus member : members) {
       Integer number = numbers.get(member.address());
       boolean isKnown = member.isReachable();
@@ -256,8 +256,8 @@ record ClusterStatus(
           isKnown ? String.valueOf(member.commitIndex()) : "",
           isKnown ? String.valueOf(member.appliedIndex()) : "",
           isKnown ? String.valueOf(lag(member)) : "",
-          number == null ? names.getOrDefault(member.address(), "") : "",
-          member.remark());
+          member.remark(),
+          number == null ? names.getOrDefault(member.address(), "") : "");
     }
     return table.toString();
   }

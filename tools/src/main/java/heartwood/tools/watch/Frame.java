@@ -37,8 +37,8 @@ final class Frame {
           "p99 ms",
           "sync ms",
           "heard",
-          "host",
-          "");
+          "",
+          "host");
 
   /** The columns to drop on a narrow terminal, in the order in which they are dropped. */
   private static final List<String> DISPENSABLE =

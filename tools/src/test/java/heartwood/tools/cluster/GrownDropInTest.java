@@ -87,6 +87,21 @@ class GrownDropInTest {
   }
 
   @Test
+  void firstMemberOpensNoPlainPeerPortWithoutItsClusterSettings() throws IOException {
+    String members = "1@localhost:" + port + ":0:" + (port + 1) + ":0";
+    try (ServerNode node =
+        dropIn(
+            ("--cluster-id shop --node-id 1 --cluster-bootstrap yes --peer-insecure yes --cluster-members "
+                    + members)
+                .split(" ", -1))) {
+      // This address is on loopback, but the rule does not know this way to write it.
+      awaitReply(node, "RAFT ADD 5@127.1:" + (port + 2) + ":0:" + (port + 3) + ":0 LEARNER", "OK");
+    }
+
+    assertThatThrownBy(() -> dropIn().close()).hasMessageContaining("RAFT REMOVE");
+  }
+
+  @Test
   void singleNodeThatGetsPeersNamesTheCommandThatJoinsThem() throws IOException {
     dropIn().close();
     String peer = "127.0.0.1:" + (port + 1);

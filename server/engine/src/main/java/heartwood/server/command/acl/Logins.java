@@ -118,8 +118,8 @@ public final class Logins {
   }
 
   /**
-   * The enabled user that has this password, or null. A user that accepts any password proves
-   * nothing. Configured users count before the cluster has taken them.
+   * The enabled user that has this password, or null. An empty password proves nothing, and neither
+   * does a user that accepts any. Configured users count before the cluster has taken them.
    */
   public @Nullable User provenUser(String name, byte[] password) {
     String hash = Rules.hashOf(password);
@@ -129,7 +129,9 @@ public final class Logins {
     if (configured != null && users.table().revision() == 0) {
       user = User.empty(Login.DEFAULT_NUMBER, name).with(configured);
     }
-    return user != null && !user.needsNoPassword() && user.accepts(hash) ? user : null;
+    return user != null && password.length > 0 && !user.needsNoPassword() && user.accepts(hash)
+        ? user
+        : null;
   }
 
   /** Returns null unless the password is that of {@code rescue-password}. */
