@@ -115,7 +115,7 @@ class Reader:
             self._run_blocks(step)
         if step == "grow-to-three-nodes":
             browser = self._log_in("desktop")
-            browser.find("body", "redis-3")
+            browser.find("#members", "redis-3")
             browser.save_picture(self.pictures / "guide-three-nodes.png")
             browser.process.kill()
 
