@@ -12,7 +12,7 @@ class Load(NamedTuple):
     clients: int
     pipeline: int
     command: Sequence[object]
-    is_write: bool = False
+    changes_data: bool = False  # Then its checkpoints count too.
     idle_clients: int = 0
 
 
@@ -37,19 +37,19 @@ SCRIPT = f"{_CLEAN}local api = {{}}\n" + "".join(f"api.f{number} = {_function(nu
 
 LOADS = {
     "INFO": Load(8_000, 10, 1, ["INFO"]),
-    "INFO-5000-idle": Load(500, 10, 1, ["INFO"], idle_clients=5_000),
+    "INFO-5000-idle": Load(1_000, 10, 1, ["INFO"], idle_clients=5_000),
     "INFO-ALL": Load(1_500, 10, 1, ["INFO", "ALL"]),
-    "FCALL": Load(16_000, 10, 16, ["FCALL", "one", 0], True),
-    "FCALL-state": Load(16_000, 10, 16, ["FCALL", "count", 0], True),
-    "EVALSHA": Load(40_000, 10, 16, ["EVALSHA", hashlib.sha1(SCRIPT.encode()).hexdigest(), 0], True),
-    "PFMERGE": Load(5_000, 50, 1, ["PFMERGE", "visitors", "day:0", "day:1", "day:2"], True),
+    "FCALL": Load(16_000, 10, 16, ["FCALL", "one", 0]),
+    "FCALL-state": Load(16_000, 10, 16, ["FCALL", "count", 0]),
+    "EVALSHA": Load(40_000, 10, 16, ["EVALSHA", hashlib.sha1(SCRIPT.encode()).hexdigest(), 0]),
+    "PFMERGE": Load(5_000, 50, 1, ["PFMERGE", "visitors", "day:0", "day:1", "day:2"]),
     "PFCOUNT": Load(6_000, 50, 1, ["PFCOUNT", "day:0", "day:1", "day:2"]),
     "PFADD": Load(50_000, 50, 10, ["PFADD", "day:3", "visitor:__rand_int__"], True),
     "BITOP": Load(200, 10, 1, ["BITOP", "AND", "bits", "bits:0", "bits:1"], True),
     "BITCOUNT": Load(1_500, 10, 1, ["BITCOUNT", "bits:0"]),
     "ZUNIONSTORE": Load(800, 50, 1, ["ZUNIONSTORE", "union", 2, "scores:a", "scores:b"], True),
     "ZUNION": Load(1_000, 50, 1, ["ZUNION", 2, "scores:a", "scores:b", "WITHSCORES"]),
-    "ZADD-unchanged": Load(6_000, 50, 1, ["ZADD", "unchanged", *_scored("m", 100)], True),
+    "ZADD-unchanged": Load(6_000, 50, 1, ["ZADD", "unchanged", *_scored("m", 100)]),
     "ZRANGE-backfilled": Load(2_000, 50, 1, ["ZRANGE", "backfilled", 2_000, 2_999]),
     "ZRANGE-scores": Load(3_000, 50, 1, ["ZRANGE", "scores:a", 0, -1, "WITHSCORES"]),
     "SRANDMEMBER": Load(3_000, 50, 1, ["SRANDMEMBER", "members", 100]),

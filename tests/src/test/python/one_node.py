@@ -3,6 +3,7 @@
 The servers take turns, and each finishes its background work first. Rates are medians of the rounds. CPU time is the
 mean of all rounds, without the JIT compiler. For writes it includes the checkpoint that follows them.
 """
+import collections
 import resource
 import statistics
 import time
@@ -75,18 +76,25 @@ def measure(nodes: list[Node], load: str, clients: str, rounds: int, remark: str
         (count, command), (flags, divisor) = (WRITES | READS)[load], CLIENTS[clients]
         count, words = count // divisor, command.split()
 
+    in_turn: dict[str, float] = collections.defaultdict(float)
+
     def rate(node: Node, requests: int) -> float:
+        in_turn[node.name] -= node.cpu_micros_without_jit()
         result = node.benchmark(f"{flags} -n {requests} -r {KEYS}", *words)["rps"]
         settle(node)
+        in_turn[node.name] += node.cpu_micros_without_jit()
         return result
 
     for turns, requests in (1, 2 * count), (rounds, count):  # The first pass warms up.
         before = [node.cpu_micros_without_jit() for node in nodes]
+        in_turn.clear()
         rates = [[rate(node, requests) for node in nodes] for _ in range(turns)]
-        if load in WRITES or (everyday and everyday.is_write):
+        if load in WRITES or (everyday and everyday.changes_data):
             checkpoint(nodes[:2])
     new, old, redis = (statistics.median(column) for column in zip(*rates))
     micros = [(node.cpu_micros_without_jit() - start) / count / rounds for node, start in zip(nodes, before)]
+    if everyday and not everyday.changes_data:  # No work follows, and the idle time beside a slow build must not count.
+        micros = [in_turn[node.name] / count / rounds for node in nodes]
     print(f"| {load}{remark} | {clients} | {new:,.0f} | {new / redis:.2f} | {new / old:.2f} |"
           f" {micros[0]:.1f} | {micros[0] / micros[2]:.1f} | {micros[0] / micros[1]:.2f} |", flush=True)
 

@@ -34,13 +34,14 @@ final class HeapTrimmer {
   /** Space for the young generation, and for the log entries that die between two markings. */
   private static final long FREE_BYTES = 56 << 20;
 
-  /**
-   * The launcher lets a marking begin when 30 % are free. A busy heap needs more than that after a
-   * marking, or the next one would begin at once.
-   */
-  private static final int BUSY_FREE_PERCENT = 40;
+  /** The launcher lets a marking begin at this share. With less, G1 would mark all the time. */
+  private static final int LEAST_FREE_PERCENT = 30;
 
-  private static final int IDLE_FREE_PERCENT = 30;
+  /** From this size a marking costs so much that it is worth memory to mark less often. */
+  private static final long LARGE_HEAP_BYTES = 384 << 20;
+
+  /** Four fifths of it are the minimum, which leaves room before the next marking begins. */
+  private static final int LARGE_HEAP_FREE_PERCENT = 45;
 
   /** A heap that has grown by less since the last trim is not worth the collections. */
   private static final long MIN_GROWTH_BYTES = 48 << 20;
@@ -103,8 +104,10 @@ final class HeapTrimmer {
     }
     setFlag.accept(INTERVAL, trimSecondsLeft > 0 ? TRIM_INTERVAL_MILLIS : 0);
     long usedBytes = Math.max(1, heapBytes - freeBytes);
-    int wantedPercent = (int) (100 * FREE_BYTES / (usedBytes + FREE_BYTES));
-    setFreePercent(isIdle ? IDLE_FREE_PERCENT : Math.max(BUSY_FREE_PERCENT, wantedPercent));
+    int wantedPercent = isIdle ? 0 : (int) (100 * FREE_BYTES / (usedBytes + FREE_BYTES));
+    boolean isLargeAndBusy = !isIdle && usedBytes > LARGE_HEAP_BYTES;
+    setFreePercent(
+        isLargeAndBusy ? LARGE_HEAP_FREE_PERCENT : Math.max(LEAST_FREE_PERCENT, wantedPercent));
   }
 
   private void setFreePercent(int most) {
@@ -114,6 +117,6 @@ final class HeapTrimmer {
     freePercent = most;
     setFlag.accept(MIN_FREE, 0); // The JVM refuses a maximum below the minimum.
     setFlag.accept(MAX_FREE, most);
-    setFlag.accept(MIN_FREE, most * 9 / 10);
+    setFlag.accept(MIN_FREE, most * 4 / 5);
   }
 }

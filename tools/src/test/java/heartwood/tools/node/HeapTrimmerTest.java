@@ -48,12 +48,14 @@ class HeapTrimmerTest {
   }
 
   @Test
-  void aSmallBusyHeapKeepsALargerShareFree() {
+  void aSmallOrLargeBusyHeapKeepsALargerShareFree() {
     collectingSeconds(1, false, 2000);
-    assertThat(flags).containsEntry(MAX_FREE, 40);
+    assertThat(flags).containsEntry(MAX_FREE, 45);
     assertThat(flags.get(MIN_FREE))
         .as("well above the share that starts a marking")
         .isGreaterThan(35);
+    collectingSeconds(1, false, 300);
+    assertThat(flags).containsEntry(MAX_FREE, 30);
 
     collectingSeconds(1, false, 40);
     assertThat(flags.get(MAX_FREE)).isBetween(50, 99);

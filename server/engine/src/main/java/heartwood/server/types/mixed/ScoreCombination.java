@@ -194,13 +194,12 @@ final class ScoreCombination {
           next -> {
             byte[] member = next.member();
             double score = each.weigh(next.score());
-            ByteBuffer name = ByteBuffer.wrap(member);
-            ScoredMember former = scored.putIfAbsent(name, new ScoredMember(member, score));
+            ScoredMember former = scored.get(ByteBuffer.wrap(member));
             if (former == null) {
               found.count(member);
-            } else {
-              scored.put(name, new ScoredMember(member, aggregate.of(former.score(), score)));
             }
+            double combined = former == null ? score : aggregate.of(former.score(), score);
+            scored.put(ByteBuffer.wrap(member), new ScoredMember(member, combined));
           });
     }
     scored.values().forEach(found::add);

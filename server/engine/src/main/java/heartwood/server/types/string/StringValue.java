@@ -159,6 +159,11 @@ public final class StringValue implements Value {
     return range(0, Math.toIntExact(entry.size()));
   }
 
+  /** Charges like {@link #copy}, for a caller that has kept the bytes. */
+  public void chargeCopy() {
+    willCopy(Math.toIntExact(entry.size()));
+  }
+
   /** Announces how many bytes will be read, piece by piece. */
   public void willRead(long byteCount) {
     keyspace.budget().willVisit(byteCount / CHUNK_BYTES);

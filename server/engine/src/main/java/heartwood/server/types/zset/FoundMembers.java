@@ -15,10 +15,8 @@ import java.util.List;
 public final class FoundMembers {
   /** The order of a sorted set. */
   private static final Comparator<ScoredMember> ORDER =
-      (a, b) -> {
-        int order = Double.compare(a.score(), b.score());
-        return order != 0 ? order : Arrays.compareUnsigned(a.member(), b.member());
-      };
+      Comparator.comparingDouble(ScoredMember::score)
+          .thenComparing(ScoredMember::member, Arrays::compareUnsigned);
 
   /** The memory that a member needs besides its bytes. */
   public static final int MEMBER_BYTES = 64;

@@ -32,12 +32,13 @@ public final class HyperLogLogCommands {
   private static void pfadd(Arguments args, Keyspace keyspace, ReplySink reply) {
     StringValue string = StringValue.open(keyspace, args.bytes(1));
     HyperLogLog log = open(string);
+
     boolean isChanged = !string.exists();
     for (int i = 2; i < args.count(); i++) {
       isChanged |= log.add(args.bytes(i));
     }
     if (isChanged) {
-      save(log, string, keyspace);
+      save(log, string.exists() ? string.copy() : new byte[0], string, keyspace);
     }
     reply.integer(isChanged ? 1 : 0);
   }
@@ -63,15 +64,21 @@ public final class HyperLogLogCommands {
   /** PFMERGE destination [source ...]: adds the elements of the sources to the destination. */
   private static void pfmerge(Arguments args, Keyspace keyspace, ReplySink reply) {
     keyspace.budget().willVisit((long) ROWS_OF_REGISTERS * args.count());
-    byte[] registers = new byte[HyperLogLog.REGISTERS];
-    boolean isDense = false;
-    for (int i = 1; i < args.count(); i++) {
+    HyperLogLog merged = open(StringValue.open(keyspace, args.bytes(1)));
+    byte[] stored = merged.bytes().clone();
+    byte[] registers = merged.registers();
+    boolean isDense = merged.isDense();
+    for (int i = 2; i < args.count(); i++) {
       HyperLogLog source = open(StringValue.open(keyspace, args.bytes(i)));
       source.addTo(registers);
       isDense |= source.isDense();
     }
     StringValue string = StringValue.open(keyspace, args.bytes(1));
-    HyperLogLog merged = open(string);
+    if (string.exists()) {
+      // Releases read the destination twice more, and charges must not change.
+      string.chargeCopy();
+      string.chargeCopy();
+    }
     if (isDense) {
       merged.makeDense(registers); // They include the destination's own.
     } else {
@@ -82,7 +89,7 @@ public final class HyperLogLogCommands {
         }
       }
     }
-    save(merged, string, keyspace);
+    save(merged, string.exists() ? stored : new byte[0], string, keyspace);
     reply.ok();
   }
 
@@ -111,10 +118,10 @@ public final class HyperLogLogCommands {
   }
 
   /** Writes only what has changed, because each changed row is also kept for the past. */
-  private static void save(HyperLogLog log, StringValue string, Keyspace keyspace) {
+  private static void save(HyperLogLog log, byte[] former, StringValue string, Keyspace keyspace) {
     log.expireEstimate();
     byte[] bytes = log.bytes();
-    byte[] former = string.exists() ? string.copy() : new byte[0];
+
     int from = Arrays.mismatch(former, bytes);
     if (bytes.length < former.length) {
       string.set(bytes, 0, bytes.length - 1);
