@@ -57,7 +57,8 @@ public final class ElementRun {
   private static void put(ByteBuffer target, ByteBuffer element) {
     int length = element.remaining();
     Varint.put(target, length);
-    element.get(element.position(), target.array(), target.arrayOffset() + target.position(), length);
+    element.get(
+        element.position(), target.array(), target.arrayOffset() + target.position(), length);
     target.position(target.position() + length);
   }
 
