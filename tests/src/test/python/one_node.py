@@ -154,7 +154,7 @@ def one_node(rig: Rig) -> None:
     nodes.append(start_server(rig, "redis", "--save", "", "--appendonly", "yes", "--appendfsync", "always",
                               program=[peer("redis", "redis-server")]))
     for node in nodes:
-        if set(loads) & set({**READS, **WRITES}):
+        if set(loads) & {*READS, *WRITES}:
             fill(node)
     print("| command | clients | replies/s | × Redis | × the other | µs of CPU time | × Redis | × the other |\n" + "|---" * 8 + "|")
     for load in READS:
