@@ -2,7 +2,7 @@ package heartwood.server.command;
 
 /**
  * Ends a command because of the client's mistake, before anything was written. The message is the
- * error reply, in Redis' words. Whoever runs or parses a command catches it, so it carries no stack
+ * error reply, in Redis' words. A caller of a command or parser catches it, so it carries no stack
  * trace.
  */
 public final class CommandException extends RuntimeException {
