@@ -54,7 +54,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * format-N.written.txt}, and puts the replies under the commands of {@code format-N.answers.txt}.
  * Read them before you commit. Never make an archive again once it is released. In the written
  * file, "# Flags:" configures the first start, and "# Blocked:" is a command that waits after the
- * restart.
+ * restart. "# Declared as a copy" runs {@code recover --copy} before that restart.
  */
 @Tag("slow")
 class ReleasedDataTest {
@@ -83,7 +83,8 @@ class ReleasedDataTest {
     "format-8, 1800000300000",
     "format-9, 1800000300000",
     "format-10, 1800000300000",
-    "format-11, 1800000300000"
+    "format-11, 1800000300000",
+    "format-12, 1800000300000"
   })
   void everyFormatOpensWhole(String format, long startMillis) throws Exception {
     unpack(format);
@@ -96,7 +97,8 @@ class ReleasedDataTest {
     "format-8, 1800000300000",
     "format-9, 1800000300000",
     "format-10, 1800000300000",
-    "format-11, 1800000300000"
+    "format-11, 1800000300000",
+    "format-12, 1800000300000"
   })
   void everyBackupOpensWhole(String format, long startMillis) throws Exception {
     run("restore", backupOf(format), "--dir", directory.toString());
@@ -108,7 +110,8 @@ class ReleasedDataTest {
     "format-3, 1798230951000",
     "format-6, 1800000300000",
     "format-10, 1800000300000",
-    "format-11, 1800000300000"
+    "format-11, 1800000300000",
+    "format-12, 1800000300000"
   })
   void releasedFormatIsRebuiltAndSalvaged(String format, long startMillis) throws Exception {
     unpack(format);
@@ -175,6 +178,9 @@ class ReleasedDataTest {
     try (RunningNode node = new RunningNode(directory, clock, wordsOf("# Flags: ", parts[0]))) {
       node.awaitInfo("raft_cluster_version:" + ClusterVersion.LATEST);
       assertThat(Dialogue.with(node.port, parts[0])).doesNotContain("\n-");
+    }
+    if (parts[1].contains("# Declared as a copy")) {
+      run("recover", "--copy", "--dir", directory.toString());
     }
     try (RunningNode node = new RunningNode(directory, clock);
         RawConnection waiter = RawConnection.open(node.port)) {

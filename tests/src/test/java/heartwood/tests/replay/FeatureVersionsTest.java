@@ -51,13 +51,14 @@ class FeatureVersionsTest {
           SCRIPT_STEP_SETTING SCRIPT_LRU HOTKEYS_HINT CJSON_ARRAYS DISK_LIMIT CARRIED_SWEEPS
           KEYED_RETRIES CONTINUED_CLAIMS WAIT_IN_SCRIPTS UNKNOWN_SCRIPT_ERRORS
           REDIS_8_EVENT_CLASSES PURGED_ORPHANS
+          """,
+          """
+          COPY_GAPS FINISHED_UNDOS RISING_SCRIPT_TIME INDEPENDENT_RANDOM SCRIPT_CAPS
+          EVEN_SCORE_SPLITS
           """);
 
   /** The features of the next version. A new feature goes here. */
-  private static final String UNRELEASED =
-      """
-      COPY_GAPS FINISHED_UNDOS RISING_SCRIPT_TIME INDEPENDENT_RANDOM SCRIPT_CAPS EVEN_SCORE_SPLITS
-      """;
+  private static final String UNRELEASED = "";
 
   @Test
   void everyFeatureHasItsPinnedVersion() {
