@@ -461,13 +461,6 @@
       </build>
     </profile>
     <profile>
-      <!-- Only the module tests has runs at full size: see its pom. -->
-      <id>soak</id>
-      <properties>
-        <skipTests>true</skipTests>
-      </properties>
-    </profile>
-    <profile>
       <!-- What is checked while compiling; ./heartwood builds without it (-Dquick), every other build with it. -->
       <id>checks</id>
       <activation>

@@ -14,20 +14,21 @@ from rig.builds import BUILD_HELP, LAST_RELEASE, launcher_of
 from rig.cluster import three_members
 from rig.servers import Node, start_server
 
-MAX_REDIS_RATIO, MAX_WAKE_UPS, MAX_RELEASE_RATIO = 5, 60, 0.5
-MAX_GROWTH = 1.3  # The JIT compiler works in bursts.
+MAX_REDIS_RATIO, MAX_WAKE_UPS = 5, 60  # Of an idle node alone.
+MAX_WAKE_UP_GROWTH = 1.1
+MAX_CPU_GROWTH = 1.3  # The JIT compiler works in bursts.
 LOADS = ["alone", "three", "trickle"]
 REDIS, NEW, OLD = "Redis", "this build", "the other build"
 
 
 def thread_counts(nodes: Sequence[Node]) -> dict[Path, tuple[int, int]]:
-    """Each thread's nanoseconds on a CPU, and how often it got one. On a busy machine, that includes preemptions."""
+    """Each thread's nanoseconds on a CPU, and how often it has slept. That count leaves out preemptions."""
     counts = {}
     for node in nodes:
         for task in Path(f"/proc/{node.process.pid}/task").iterdir():
             with contextlib.suppress(FileNotFoundError, ProcessLookupError):
-                nanos, _, slices = map(int, (task / "schedstat").read_text().split())
-                counts[task] = nanos, slices
+                sleeps = (task / "status").read_text().split("\nvoluntary_ctxt_switches:")[1]
+                counts[task] = int((task / "schedstat").read_text().split()[0]), int(sleeps.split()[0])
     return counts
 
 
@@ -75,17 +76,18 @@ def at_rest(rig: Rig) -> None:
         pass_time(options.after, loaded)
         before, began = thread_counts(everyone), time.monotonic()
         pass_time(options.seconds, loaded)
-        seconds, percent = time.monotonic() - began, {}
+        seconds, percent, wake_ups = time.monotonic() - began, {}, {}
         for name, nodes in groups.items():
             counts = thread_counts(nodes).items()
-            nanos, wake_ups = (sum(now[i] - before.get(task, (0, 0))[i] for task, now in counts) / seconds for i in (0, 1))
+            nanos, wake_ups[name] = (sum(now[i] - before.get(task, (0, 0))[i] for task, now in counts) / seconds for i in (0, 1))
             percent[name] = nanos / 1e7
-            print(f"| {load} | {name} | {percent[name]:.2f} | {wake_ups:.0f} |")
+            print(f"| {load} | {name} | {percent[name]:.2f} | {wake_ups[name]:.0f} |")
             if name.startswith(NEW):
-                base, limit = (REDIS, MAX_REDIS_RATIO) if load == "alone" else (OLD, MAX_RELEASE_RATIO)
-                ratio = percent[name] / percent[base]
-                rig.verdict.expect(percent[name] <= MAX_GROWTH * percent[OLD], f"{load}: {name} takes more CPU time than {OLD}")
-                rig.verdict.target(ratio <= limit, f"{load}: {name} takes {ratio:.2f} times the CPU time of {base}")
-                rig.verdict.target(load != "alone" or wake_ups <= MAX_WAKE_UPS, f"{name} wakes {wake_ups:.0f} times a second")
+                max_wake_ups = MAX_WAKE_UPS if load == "alone" else MAX_WAKE_UP_GROWTH * wake_ups[OLD]
+                rig.verdict.expect(wake_ups[name] <= max_wake_ups, f"{load}: {name} wakes {wake_ups[name]:.0f} times a second")
+                rig.verdict.expect(percent[name] <= MAX_CPU_GROWTH * percent[OLD], f"{load}: {name} takes more CPU time than {OLD}")
+                if load == "alone":
+                    ratio = percent[name] / percent[REDIS]
+                    rig.verdict.target(ratio <= MAX_REDIS_RATIO, f"{name} takes {ratio:.1f} times the CPU time of Redis")
         for node in everyone:
             node.process.kill()

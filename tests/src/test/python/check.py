@@ -77,15 +77,16 @@ CHECKS = {
         "redisson": ("java_clients", "Redisson's Bloom filter and bit set"),
     },
     "soak": {
-        "soak": ("java_programs", "the soak tests: heavy commands, ONCE, merges and imports at full size"),
+        "heavy-commands": ("java_programs", "commands that need much memory or time, on three nodes with small heaps"),
+        "once-kills": ("java_programs", "clients that count with ONCE and WATCH must count exactly while nodes are killed"),
+        "large-merge": ("java_programs", "an undo merges a set of two million members while a client writes it"),
+        "large-import": ("java_programs", "a busy Redis arrives whole, although the importer and the leader are killed"),
         "steady": ("steady", "an hour of mixed load with full history: memory and files must level off"),
         "history-size": ("history_size", "history lasts as long as history-max-bytes allows, stays near it, and reports its size"),
         "backup": ("backup", "backup and restore under load"),
     },
     "cost": {
-        "cpu-cost": ("cpu_cost", "CPU time of SET, GET, HSET, LPUSH, ZADD, XADD and EVAL beside the last release"),
         "at-rest": ("at_rest", "CPU time and wake-ups of idle nodes, beside the last release and Redis"),
-        "json-speed": ("json_speed", "CPU time of JSON commands beside the last release and Kvrocks"),
         "search-speed": ("search_speed", "CPU time of indexed writes and searches beside the last release and Kvrocks"),
         "waiting": ("waiting", "CPU time of blocked clients, while idle and for each job, beside the last release and Redis"),
         "pipelines": ("pipelines", "log entries and read rounds of a pipeline, for each pair of command classes"),
@@ -112,6 +113,8 @@ CHECKS = {
     },
     "reports": {
         "one-node": ("one_node", "rate and CPU time of common commands on one node, beside Redis and the last release"),
+        "cpu-cost": ("cpu_cost", "CPU time of SET, GET, HSET, LPUSH, ZADD, XADD and EVAL beside the last release"),
+        "json-speed": ("json_speed", "CPU time of JSON commands beside the last release and Kvrocks"),
         "speed": ("speed", "throughput of three nodes beside Redis and etcd"),
         "failover": ("failover", "the pause and the lost writes after kill -9 of the leader, beside etcd and Sentinel"),
         "zones": ("zones", "latency in round trips between distant nodes, beside etcd"),

@@ -1,4 +1,4 @@
-"""Compares the CPU time of one node in two builds, for each of LOADS. The new one may need 5 % more.
+"""Reports the CPU time of one node in two builds, for each of LOADS.
 
 No timer causes a checkpoint: a merge of history on only one node would outweigh the difference. Each client has a name.
 
@@ -80,4 +80,4 @@ def cpu_cost(rig: Rig) -> None:
         if options.authors:
             print(text := f'pipeline {depth}: authors add {statistics.median(added_bytes):.1f} bytes')
             rig.verdict.expect(statistics.median(added_bytes) <= MAX_AUTHOR_BYTES, text)
-    costs.judge(MAX_AUTHOR_CPU_RATIO if options.authors else MAX_RATIO)
+    costs.report(MAX_AUTHOR_CPU_RATIO if options.authors else MAX_RATIO)

@@ -13,7 +13,7 @@ from pathlib import Path
 from typing import Any
 
 from rig import Failed, Rig, run
-from rig.builds import maven
+from rig.builds import junit
 from rig.cluster import three_members
 from rig.servers import Member, Server
 
@@ -217,5 +217,5 @@ def damage_alone(rig: Rig) -> None:
     rig.option("--faults", 200, "ten for each node")
     rig.option("--copies", 50, "file by file, under writes")
     options = rig.parse(runs_heartwood=False)
-    maven("tests", "-Dtest=LoneDamageTest,LiveCopyTest", "-Dsurefire.failIfNoSpecifiedTests=false", "-Dtest.limit=1 h",
-          f"-Dtest.seed={options.seed}", f"-Ddamage.faults={options.faults}", f"-Ddamage.copies={options.copies}", "test")
+    junit("tests", "LoneDamageTest,LiveCopyTest", "-Dtest.limit=1 h",
+          f"-Dtest.seed={options.seed}", f"-Ddamage.faults={options.faults}", f"-Ddamage.copies={options.copies}")

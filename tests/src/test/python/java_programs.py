@@ -2,16 +2,40 @@
 from pathlib import Path
 
 from rig import ROOT, Rig, peer, require, require_linux, run
-from rig.builds import LAST_RELEASE, java_with_tests_of, launcher_of, maven
+from rig.builds import LAST_RELEASE, java_with_tests_of, junit, launcher_of
 from rig.servers import start_server
 
 TYPES = ["hash", "list", "set", "sorted-set", "stream", "geo",
          "old-consumers", "long-pending-list", "stream-with-gaps", "mass-expiry", "sparse-bitmap", "one-hash-tag"]
 
 
-def soak(rig: Rig) -> None:
-    options = rig.parse("properties for Maven, such as -Dtest=MergeSoak", runs_heartwood=False)
-    maven("tests", "-Psoak", "-Dtest.limit=2 h", *options.rest, "test")
+def soak(test: str, *properties: str) -> None:
+    junit("tests", test, "-Dtest.limit=1 h", *properties)
+
+
+def heavy_commands(rig: Rig) -> None:
+    rig.option("--heaps", [256, 256, 256], "the megabytes of each node's heap", type=int)
+    soak("HeavyCommandsSoak", f"-Dheaps={','.join(map(str, rig.parse(runs_heartwood=False).heaps))}")
+
+
+def once_kills(rig: Rig) -> None:
+    rig.option("--seconds", 60, "of faults")
+    soak("OnceKillsSoak", f"-Dchaos.seconds={rig.parse(runs_heartwood=False).seconds}")
+
+
+def large_merge(rig: Rig) -> None:
+    rig.option("--members", 2_000_000, "of the set; a multiple of 1,000")
+    rig.option("--nodes", 3, "of the cluster")
+    options = rig.parse(runs_heartwood=False)
+    soak("MergeSoak", f"-Dmerge.members={options.members}", f"-Dmerge.nodes={options.nodes}")
+
+
+def large_import(rig: Rig) -> None:
+    rig.option("--keys", 1_000_000, "in Redis; one more hash has five times as many fields")
+    rig.option("--nodes", 3, "of the cluster")
+    options = rig.parse(runs_heartwood=False)
+    soak("MigrationSoak", f"-Dmigration.keys={options.keys}", f"-Dmigration.fields={5 * options.keys}",
+         f"-Dmigration.nodes={options.nodes}", f"-Dredis.server={peer('redis', 'redis-server')}")
 
 
 def undo_oracle(rig: Rig) -> None:
@@ -21,17 +45,16 @@ def undo_oracle(rig: Rig) -> None:
     options = rig.parse(runs_heartwood=False)
     rig.verdict.notes.append("known failures, because of which the seeds are fixed: 7291 meets a rare case of docs/undo-rules.md;"
                              " 4067, 4690, 5076 and 5742 name their key, but restore less or name more than the oracle")
-    maven("server/engine", "-Dtest=UndoOracleTest,FinishedUndoTest,SecondIncidentTest,BadDeployTest", "-Dsurefire.failIfNoSpecifiedTests=false",
+    junit("server/engine", "UndoOracleTest,FinishedUndoTest,SecondIncidentTest,BadDeployTest",
           "-Djunit.jupiter.execution.timeout.mode=disabled", f"-Doracle.seeds={options.seeds}",
-          f"-Doracle.firstSeed={options.seed}", f"-Doracle.clusterVersion={options.cluster_version}", "test")
+          f"-Doracle.firstSeed={options.seed}", f"-Doracle.clusterVersion={options.cluster_version}")
 
 
 def last_night(rig: Rig) -> None:
     rig.option("--pictures", str(ROOT / "target/screenshots"), "the folder for the screenshots")
     options = rig.parse(runs_heartwood=False)
     require("chromium")
-    maven("tests", "-Dtest=LastNight", "-Dsurefire.failIfNoSpecifiedTests=false",
-          f"-Dscreenshots.dir={Path(options.pictures).resolve()}", "test")
+    junit("tests", "LastNight", f"-Dscreenshots.dir={Path(options.pictures).resolve()}")
 
 
 def life(rig: Rig) -> None:

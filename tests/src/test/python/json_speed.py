@@ -58,7 +58,7 @@ def json_speed(rig: Rig) -> None:
             for command in COMMANDS:
                 measure(waves, command, *load)
                 costs.add(f'{command}, {size}', measure(waves, command, *load))
-    costs.judge(peer='Kvrocks')
+    costs.report(peer='Kvrocks')
     for row in costs.rows:
         ours, *_, theirs = costs.medians(row)
         rig.verdict.target(ours < theirs, f'{row}: Kvrocks needs less CPU time')

@@ -2,7 +2,7 @@
 import shlex
 
 from rig import ROOT, Failed, Rig, run
-from rig.builds import maven
+from rig.builds import junit
 from rig.seeds import parse_with_seed
 
 MODES = ["core", "node", "founding", "limping"]
@@ -27,5 +27,4 @@ def seeded_tests(rig: Rig) -> None:
     seed = parse_with_seed(rig).seed
     files = (file for module in ("*", "*/*") for file in ROOT.glob(f"{module}/src/test/java/**/*Test.java"))
     tests = sorted(file.stem for file in files if "Seeds.of(" in file.read_text("utf-8"))
-    maven("tests", f"-Dtest={','.join(tests)}", "-Dsurefire.failIfNoSpecifiedTests=false", f"-Dtest.seed={seed}",
-          "-Dtest.long=true", "-Dfuzz.seconds=10", "test")
+    junit("tests", ",".join(tests), f"-Dtest.seed={seed}", "-Dtest.long=true", "-Dfuzz.seconds=10")

@@ -357,6 +357,7 @@ def replacement(machine: Machine) -> Iterator[object]:
         writes.write(node, 10)
         node.call("SAVE")
         node.process.stop()
+        machine.rig.clear_logs()
         doomed = {"rebuild": "state", "salvage": "log", "import": "[!d]*"}.get(kind, ends[kind])
         run("rm", "-rf", *node.directory.glob(doomed), *node.directory.glob("*before-*"))
         if kind == "load":
@@ -373,7 +374,7 @@ def replacement(machine: Machine) -> Iterator[object]:
         if flags and not machine.has("n1/*.ready") and not machine.has(f"n1/{ends[kind]}"):
             machine.start("recover", config, "--yes", *flags).finish()
         node.start()
-        writes.require_in(node, was_damaged=True)
+        writes.require_in(node, was_damaged=kind in ("rebuild", "salvage"))
         assert machine.has(f"n1/{ends[kind]}"), f"the {kind} has not ended"
         assert kind in ("rebuild", "salvage") or not machine.has("n1/before-[rs]*"), "the new files needed a repair"
         yield files and f"{kind}, with {' '.join(sorted(files))}"

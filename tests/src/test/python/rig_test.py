@@ -104,12 +104,11 @@ class RigTest(unittest.TestCase):
             with mock.patch("os.getloadavg", return_value=[load]):
                 self.assertEqual(self.verdict_of(lambda rig: rig.verdict.expect_in_time(False, "stall")), word)
 
-    def test_cost_is_judged_only_beyond_the_noise(self) -> None:
-        for micros, rounds, word in [((102, 100, 101), 3, "passed"), ((110, 100, 101), 3, "FAILED"), ((110, 100, 101), 2, "inconclusive"),
-                                     ((110, 95, 105), 3, "inconclusive"), ((100, 95, 105), 3, "inconclusive"),
-                                     ((150, 95, 105), 3, "FAILED"), ((50, 95, 105), 3, "passed")]:
-            self.assertEqual(compare([micros] * rounds, 1.05)[2], word, micros)
-        self.assertEqual(compare([(140, 100, 100), (140, 100, 100), (140, 75, 105)], 1.05)[2], "FAILED", "one noisy round")
+    def test_loss_is_named_only_beyond_the_noise(self) -> None:
+        for micros, is_dearer in [((102, 100, 101), False), ((110, 100, 101), True), ((110, 95, 105), False),
+                                  ((150, 95, 105), True), ((50, 95, 105), False)]:
+            self.assertEqual(compare([micros] * 3, 1.05)[2], is_dearer, micros)
+        self.assertTrue(compare([(140, 100, 100), (140, 100, 100), (140, 75, 105)], 1.05)[2], "one noisy round")
 
     def test_each_case_has_a_function_and_can_be_named(self) -> None:
         for name, cases in check.CHECKS.items():

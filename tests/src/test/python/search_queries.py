@@ -8,7 +8,7 @@ from typing import Any
 import redis
 
 from rig import Failed, Rig, run
-from rig.builds import java_with_tests_of, maven
+from rig.builds import java_with_tests_of, junit
 from rig.seeds import parse_with_seed
 from rig.servers import start_server
 
@@ -103,5 +103,5 @@ def search_fuzz(rig: Rig) -> None:
 def search_model(rig: Rig) -> None:
     rig.option("--seeds", 100, "how many histories")
     options = parse_with_seed(rig)
-    maven("server", "-Dtest=SearchModelTest", "-Dsurefire.failIfNoSpecifiedTests=false",
-          f"-Dsearch.seed={options.seed}", f"-Dsearch.seeds={options.seeds}", "test")
+    junit("server", "SearchModelTest",
+          f"-Dsearch.seed={options.seed}", f"-Dsearch.seeds={options.seeds}")

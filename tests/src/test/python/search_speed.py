@@ -250,7 +250,7 @@ def search_speed(rig: Rig) -> None:
             comparison = Comparison(costs, nodes)
             for part in 'writes', *(part for part in parts if part == 'searches' or number == 0):
                 getattr(comparison, part)()
-        costs.judge(peer='Kvrocks')
+        costs.report(peer='Kvrocks')
     if 'paragraphs' in options.parts:
         comparison = Comparison(costs, [start_server(rig, 'texts', *flags)])
         comparison.paragraphs(Paragraphs(comparison.ours, options.paragraphs))

@@ -17,7 +17,7 @@ from rig.costs import Costs
 from rig.servers import Node, encode, start_server
 
 MAX_IDLE_PERCENT = 2
-MAX_GROWTH = 15
+MAX_GROWTH = 1.5  # Of the cost for each queue or group.
 MAX_REDIS_RATIO = 5
 COUNT = 1000
 STREAMS = [f"s{number}" for number in range(COUNT)]
@@ -112,18 +112,19 @@ def waiting(rig: Rig) -> None:
     costs, flags = Costs(rig), ("--cluster-allow-cross-slot", "yes")
     options = costs.options
     resource.setrlimit(resource.RLIMIT_NOFILE, (resource.getrlimit(resource.RLIMIT_NOFILE)[1],) * 2)
-    jobs: list[tuple[str, Callable[[Node, int], float], int]] = [
-        ("a job for a worker on {:,} queues", job_millis, COUNT), ("an XADD that wakes {:,} groups", xadd_millis, 2 * COUNT)]
+    # About 500 clients fit into the entry of an XADD, and each further one costs more. So both sizes lie far above that.
+    jobs: list[tuple[str, Callable[[Node, int], float], int, int]] = [
+        ("a job for a worker on {:,} queues", job_millis, 100, 1000), ("an XADD that wakes {:,} groups", xadd_millis, 2000, 8000)]
     for nodes in costs.rounds(*flags, peer=[peer("redis", "redis-server"), "--save", ""]):
-        for title, measure, size in jobs:
-            for count in size, size // 10:
+        for title, measure, few, many in jobs:
+            for count in many, few:
                 turns = [[1000 * measure(node, count) for node in nodes] for _ in range(2 * options.turns)]
                 costs.add(title.format(count), [statistics.median(column) for column in zip(*turns[options.turns:])])
-    costs.judge(peer="Redis without a disk")
-    for title, _, size in jobs:
-        (large, *_, theirs), small = costs.medians(title.format(size)), costs.medians(title.format(size // 10))[0]
-        rig.verdict.expect(large <= MAX_GROWTH * small, f"{title.format(size)}: {large / small:.0f} times the cost of a tenth")
-        rig.verdict.target(large <= MAX_REDIS_RATIO * theirs, f"{title.format(size)}: {large / theirs:.1f} times Redis' cost")
+    costs.report(peer="Redis without a disk")
+    for title, _, few, many in jobs:
+        (large, *_, theirs), small = costs.medians(title.format(many)), costs.medians(title.format(few))[0]
+        rig.verdict.expect(large / many <= MAX_GROWTH * small / few, f"{title.format(many)}: {large / small:.1f} times the cost of {few:,}")
+        rig.verdict.target(large <= MAX_REDIS_RATIO * theirs, f"{title.format(many)}: {large / theirs:.1f} times Redis' cost")
 
     # The checkpoint of these writes would fall into one of the cases.
     ours = start_server(rig, "idle", *flags, "--checkpoint-idle-seconds", 0)

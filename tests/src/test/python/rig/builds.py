@@ -46,13 +46,18 @@ def _sources_of(commit: str) -> Path:
 
 
 def maven(module: str, *arguments: str) -> None:
-    """Builds a module and those that it needs, without the formatter and the compiler checks."""
+    """Builds a module and those that it needs, without the formatter and the compiler checks. Only a jar needs TeaVM."""
     try:
-        run("mvn", "-B", "-ntp", "-Dquick", "-pl", module, "-am", *arguments, cwd=ROOT, is_shown=True)
+        run("mvn", "-B", "-ntp", "-Dquick", "-Dteavm.phase=prepare-package", "-pl", module, "-am", *arguments, cwd=ROOT, is_shown=True)
     finally:
         # The next build must not take these classes for checked.
         for status in [*ROOT.glob("*/target/maven-status"), *ROOT.glob("*/*/target/maven-status")]:
             shutil.rmtree(status)
+
+
+def junit(module: str, classes: str, *properties: str) -> None:
+    """Runs test classes of a module, or of those that it needs."""
+    maven(module, f"-Dtest={classes}", "-Dsurefire.failIfNoSpecifiedTests=false", *properties, "test")
 
 
 def java_with_tests_of(module: str) -> list[str]:

@@ -1,7 +1,8 @@
-"""Measures CPU time, without the JIT compiler, and judges it against the last release. Linux only.
+"""Measures CPU time, without the JIT compiler, and reports it beside the last release. Linux only.
 
 Each round starts new nodes, because the JIT compiler does not make the same code twice: one of this build, and two of the
 other. They take turns, so that they share the machine's noise. The difference between those two shows what noise is left.
+That noise often hides a loss of 10 %, so only a far larger loss fails. CommandCostTest judges counts.
 """
 from __future__ import annotations
 
@@ -17,7 +18,8 @@ from rig.servers import Node, start_server
 from rig.writer import Writer
 
 CLIENTS = 50
-MAX_RATIO = 1.05
+MAX_RATIO = 1.05  # A target.
+FAILING_RATIO = 1.3
 MIN_ROUNDS = 3  # Fewer say too little about the noise.
 
 
@@ -26,7 +28,7 @@ class Costs:
 
     def __init__(self, rig: Rig) -> None:
         rig.option("--against", LAST_RELEASE, BUILD_HELP)
-        rig.option("--rounds", 5, f"each with new nodes; fewer than {MIN_ROUNDS} are inconclusive")
+        rig.option("--rounds", 5, f"each with new nodes; with fewer than {MIN_ROUNDS}, no loss fails")
         self.rig, self.options = rig, rig.parse()
         require_linux()
         self.rows: dict[str, list[Sequence[float]]] = collections.defaultdict(list)
@@ -54,26 +56,24 @@ class Costs:
     def medians(self, row: str) -> list[float]:
         return [statistics.median(column) for column in zip(*self.rows[row])]
 
-    def judge(self, max_ratio: float = MAX_RATIO, peer: str = "") -> None:
+    def report(self, max_ratio: float = MAX_RATIO, peer: str = "") -> None:
         self.rig.verdict.expect(bool(self.rows), "nothing was measured")
-        head = ["µs of CPU time", "this build", "the other", "the other again", *[peer] * bool(peer), "ratio", "noise", "verdict"]
+        head = ["µs of CPU time", "this build", "the other", "the other again", *[peer] * bool(peer), "ratio", "noise"]
         print(f"\n| {' | '.join(head)} |\n" + "|---" * len(head) + "|")
         for row, rounds in self.rows.items():
-            ratio, noise, word = compare(rounds, max_ratio)
-            print(f"| {row}", *(f"{each:.1f}" for each in self.medians(row)), f"{ratio:.3f}", f"{noise:.0%}", f"{word} |", sep=" | ")
+            ratio, noise, is_dearer = compare(rounds, max_ratio)
+            print(f"| {row}", *(f"{each:.1f}" for each in self.medians(row)), f"{ratio:.3f}", f"{noise:.0%} |", sep=" | ")
             text = f"{row}: {ratio:.2f} times the CPU time; two runs of one build differ by up to {noise:.0%}"
-            self.rig.verdict.expect(word != "FAILED", text)
-            if word == "inconclusive":
-                self.rig.verdict.doubts.append(text)
+            has_failed = len(rounds) >= MIN_ROUNDS and compare(rounds, FAILING_RATIO)[2]
+            (self.rig.verdict.expect if has_failed else self.rig.verdict.target)(not is_dearer, text)
 
 
-def compare(rounds: Sequence[Sequence[float]], max_ratio: float) -> tuple[float, float, str]:
-    """Returns the ratio, the largest noise and a verdict. A failure exceeds that noise, or shows in every round."""
+def compare(rounds: Sequence[Sequence[float]], max_ratio: float) -> tuple[float, float, bool]:
+    """Returns the ratio, the largest noise, and whether a loss exceeds that noise or shows in every round."""
     ratio = statistics.median(2 * new / (old + twin) for new, old, twin, *_ in rounds)
-    noises = [max(old, twin) / min(old, twin) for _, old, twin, *_ in rounds]
-    is_dearer = ratio / max(noises) > max_ratio or all(new > max_ratio * max(old, twin) for new, old, twin, *_ in rounds)
-    word = "FAILED" if is_dearer else "passed" if ratio * statistics.median(noises) <= max_ratio else ""
-    return ratio, max(noises) - 1, word if word and len(rounds) >= MIN_ROUNDS else "inconclusive"
+    noise = max(max(old, twin) / min(old, twin) for _, old, twin, *_ in rounds)
+    is_dearer = ratio / noise > max_ratio or all(new > max_ratio * max(old, twin) for new, old, twin, *_ in rounds)
+    return ratio, noise - 1, is_dearer
 
 
 class Waves:

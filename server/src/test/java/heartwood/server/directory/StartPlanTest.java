@@ -25,6 +25,8 @@ class StartPlanTest {
     "log, CONSENT, OWN, REFUSE, empty the folder and restore again",
     "state, CONSENT, LIVE_COPY, REFUSE, dump to LOAD",
     "log, OPERATOR, OWN, REFUSE, RAFT REMOVE",
+    "state, OPERATOR, OWN, REFUSE, The log and the votes are sound.",
+    "condemned, OPERATOR, OWN, REFUSE, The log and the votes are sound.",
     "condemned, PEERS, OWN, REFUSE, RAFT REMOVE",
     "condemned, REBUILD, OWN, REFUSE, RAFT REMOVE"
   })

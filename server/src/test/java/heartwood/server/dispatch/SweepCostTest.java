@@ -16,15 +16,23 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Sweeps cost few entries and checkpoints, and stay prompt for clients that listen. */
 @SuppressWarnings("deprecation") // Uses the store's test hooks.
 class SweepCostTest {
+  /** The entries of a trickle in which no sweep has an entry of its own. */
+  private static final int WRITES = 10;
+
+  /** After a pause, the first sweep has its own entry. Writes carry the later ones. */
+  private static final int ONE_SWEEP = WRITES + 1;
+
+  private static final int A_SWEEP_FOR_EACH_WRITE = 2 * WRITES;
+
   private final DispatchRig rig = DispatchRig.atVersion(7).lead();
   private final ScriptedClient client = rig.proxiedClient();
 
   @Test
   void writesCarryTheSweepsFromVersion8() {
-    assertThat(entriesOfTrickle()).isEqualTo(20);
+    assertThat(entriesOfTrickle()).isEqualTo(A_SWEEP_FOR_EACH_WRITE);
     rig.upgrade();
 
-    assertThat(entriesOfTrickle()).isEqualTo(10);
+    assertThat(entriesOfTrickle()).isEqualTo(WRITES);
 
     assertThat(EntryFormat.isSweep(lastPayload())).isTrue();
     assertThat(EntryFormat.backfills(lastPayload())).isFalse();
@@ -50,7 +58,7 @@ class SweepCostTest {
     rig.state
         .listeners()
         .onNotificationFlags(requireNonNull(KeyEventFlags.parse("Ex")), flags -> {});
-    assertThat(entriesOfTrickle()).isEqualTo(11);
+    assertThat(entriesOfTrickle()).isEqualTo(ONE_SWEEP);
 
     ScriptedClient listener = rig.proxiedClient();
     switch (kind) {
@@ -66,17 +74,17 @@ class SweepCostTest {
     }
     pass(100);
 
-    assertThat(entriesOfTrickle()).isEqualTo(20);
+    assertThat(entriesOfTrickle()).isEqualTo(A_SWEEP_FOR_EACH_WRITE);
   }
 
   @Test
   void listenerOfAPeerKeepsSweepsPromptUntilItsGossipEnds() {
     rig.upgrade().engine.expiryListeners().heard(true);
 
-    assertThat(entriesOfTrickle()).isEqualTo(20);
+    assertThat(entriesOfTrickle()).isEqualTo(A_SWEEP_FOR_EACH_WRITE);
     assertThat(rig.engine.expiryListeners().areLocal()).isFalse();
     pass(10_000);
-    assertThat(entriesOfTrickle()).isEqualTo(11);
+    assertThat(entriesOfTrickle()).isEqualTo(ONE_SWEEP);
   }
 
   @Test
@@ -97,7 +105,7 @@ class SweepCostTest {
   void tightDiskNeedsACheckpointOnlyAfterSweepsHaveRemovedMuch(String commands) {
     rig.state.store().checkpoint();
     rig.headroomBytes = 1 << 20;
-    assertThat(entriesOfTrickle()).isEqualTo(20);
+    assertThat(entriesOfTrickle()).isEqualTo(A_SWEEP_FOR_EACH_WRITE);
     rig.state.store().refresh();
     assertThat(rig.state.store().isCheckpointPending()).isFalse();
 
@@ -106,16 +114,16 @@ class SweepCostTest {
     }
     pass(200);
 
-    assertThat(entriesOfTrickle()).as("no sweep before the checkpoint").isEqualTo(10);
+    assertThat(entriesOfTrickle()).as("no sweep before the checkpoint").isEqualTo(WRITES);
     assertThat(rig.state.store().isCheckpointPending()).isTrue();
     rig.state.store().checkpoint();
-    assertThat(entriesOfTrickle()).isEqualTo(20);
+    assertThat(entriesOfTrickle()).isEqualTo(A_SWEEP_FOR_EACH_WRITE);
   }
 
   /** Writes ten keys, each of which expires before the next write. */
   private long entriesOfTrickle() {
     long before = rig.log.lastIndex();
-    for (int i = 0; i < 10; i++) {
+    for (int i = 0; i < WRITES; i++) {
       rig.ask(client, "SET key:" + i + " v PX 5");
       pass(200);
     }

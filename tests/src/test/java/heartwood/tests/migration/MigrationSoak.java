@@ -1,25 +1,17 @@
 package heartwood.tests.migration;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.nio.file.StandardOpenOption.WRITE;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import heartwood.rdb.RdbFormat;
-import heartwood.rdb.RdbWriter;
 import heartwood.resp.Reply;
 import heartwood.tests.cluster.ClusterLayout;
 import heartwood.tests.cluster.LocalCluster;
-import heartwood.tests.cluster.Replied;
 import heartwood.testsupport.Await;
-import heartwood.testsupport.Installed;
 import heartwood.testsupport.ProcessRun;
 import heartwood.testsupport.Unchecked;
 import heartwood.tools.Main;
-import java.io.BufferedOutputStream;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.io.UncheckedIOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -207,75 +199,20 @@ class MigrationSoak {
     }
   }
 
-  /** Prints the times of small strings through the importer and through redis-cli, interleaved. */
-  @Test
-  void smallStringsArriveThroughImportAndThroughAPipe() throws Exception {
-    Installed.require("redis-cli");
-    Path commands = directory.resolve("commands");
-    Path rdb = directory.resolve("strings.rdb");
-    writeStrings(commands, rdb);
-    try (LocalCluster cluster = ClusterLayout.of(3).asProcesses().withServerDefaults().start()) {
-      cluster.awaitVersion();
-      String port = "" + cluster.address(cluster.awaitLeader()).proxyPort();
-      try (Client leader = new Client(Integer.parseInt(port))) {
-        for (int round = 0; round < Integer.getInteger("migration.rounds", 3); round++) {
-          ProcessBuilder pipe =
-              new ProcessBuilder("redis-cli", "-h", "127.0.0.1", "-p", port, "--pipe");
-          double piped = time(pipe.redirectInput(commands.toFile()));
-          flushFull(leader);
-          double imported = run("import", "" + rdb, "-p", port, "--no-compare");
-          flushFull(leader);
-          System.out.printf("%d keys: pipe %.1f s, import %.1f s%n", KEYS, piped, imported);
-        }
-        System.out.printf("with the comparison %.1f s%n", run("import", "" + rdb, "-p", port));
-      }
-    }
-  }
-
-  private static void flushFull(Client leader) {
-    assertThat(Replied.number(leader.call("DBSIZE"))).isEqualTo(KEYS);
-    leader.run("FLUSHALL");
-  }
-
-  private static void writeStrings(Path commands, Path rdb) throws IOException {
-    try (OutputStream text = new BufferedOutputStream(Files.newOutputStream(commands));
-        OutputStream file = new BufferedOutputStream(Files.newOutputStream(rdb))) {
-      RdbWriter writer = RdbWriter.ofFile(file, RdbFormat.PORTABLE);
-      for (int i = 0; i < KEYS; i++) {
-        String word = "key:" + (1_000_000_000 + i);
-        text.write(
-            ("*3\r\n$3\r\nSET\r\n$14\r\n" + word + "\r\n$14\r\n" + word + "\r\n").getBytes(UTF_8));
-        writer.key(0, word.getBytes(UTF_8), 0);
-        writer.beginString(word.length());
-        writer.stringPart(ByteBuffer.wrap(word.getBytes(UTF_8)));
-      }
-      writer.finish();
-    }
-  }
-
   /** Runs the tool to its end, and returns the seconds. */
   private double run(String... arguments) throws Exception {
-    return time(toolBuilder(arguments));
-  }
 
-  private double time(ProcessBuilder builder) throws Exception {
     long began = System.nanoTime();
-    assertThat(start(builder).waitFor()).as(this::log).isZero();
+    assertThat(tool(arguments).waitFor()).as(this::log).isZero();
     return secondsSince(began);
   }
 
   private Process tool(String... arguments) throws IOException {
-    return start(toolBuilder(arguments));
-  }
-
-  private static ProcessBuilder toolBuilder(String... arguments) {
-    return ProcessRun.java(
-        List.of("-XX:TieredStopAtLevel=1", "-Xmx256m", "-XX:+UseSerialGC"), Main.class, arguments);
-  }
-
-  private Process start(ProcessBuilder builder) throws IOException {
     Process process =
-        builder
+        ProcessRun.java(
+                List.of("-XX:TieredStopAtLevel=1", "-Xmx256m", "-XX:+UseSerialGC"),
+                Main.class,
+                arguments)
             .directory(directory.toFile())
             .redirectErrorStream(true)
             .redirectOutput(ProcessBuilder.Redirect.appendTo(directory.resolve("log").toFile()))

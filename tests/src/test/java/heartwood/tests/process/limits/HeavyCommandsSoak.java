@@ -23,10 +23,6 @@ import org.junit.jupiter.api.Test;
 /**
  * Commands that need much memory or time, at full size, through a follower of three processes. All
  * nodes must survive with equal digests. {@code -Dheaps=1024,512,256} sets the heaps in MB.
- *
- * <pre>
- *   mvn verify -Psoak -Dheaps=256,256,256
- * </pre>
  */
 @Tag("slow")
 class HeavyCommandsSoak extends ClusterPerClass {

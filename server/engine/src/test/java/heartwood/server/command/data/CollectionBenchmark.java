@@ -23,20 +23,24 @@ import java.util.function.Predicate;
  * a twentieth as many elements have come and gone. Both sizes and both servers are interleaved, and
  * a figure is the median of the rounds. See {@link CollectionSample} for what is timed.
  *
- * <p>GROWS: the cost rose by more than twice Redis' documented growth times log n. The factor of
- * two allows for CPU caches; the next worse complexity would give a factor of ten. CHURN: the cost
- * after churn is more than three times the fresh one. A measurement that fails is repeated twice,
- * because the speed of a machine varies.
+ * <p>ROWS: the rows that a command reads and writes rose by more than 1.5 times the documented
+ * growth times log n. That count is the same on every machine. TIME: its CPU time rose by more than
+ * four times as much. The larger collection does not fit into the CPU's caches, which can cost a
+ * factor of three; the next worse complexity would cost a factor of ten. CHURN: the time after
+ * churn is more than three times the fresh one. A measurement that fails is repeated twice, because
+ * the speed of a machine varies.
  */
 final class CollectionBenchmark {
-  private static final double CACHE_FACTOR = 2;
+  private static final double CACHE_FACTOR = 4;
+  private static final double ROW_FACTOR = 1.5;
   private static final double MAX_CHURN_FACTOR = 3;
 
   /** For a command whose cost should hardly grow. Any other is run once in each round. */
   private static final int COMMANDS_A_ROUND = 40;
 
-  /** Median microseconds of a command at the two sizes. */
-  private record Times(double small, double large, double redisSmall, double redisLarge) {
+  /** Median microseconds of a command at the two sizes, and the ratio of its rows. */
+  private record Times(
+      double small, double large, double redisSmall, double redisLarge, double rowGrowth) {
     double growth() {
       return large / small;
     }
@@ -58,7 +62,8 @@ final class CollectionBenchmark {
     System.out.printf(
         "Microseconds at %d / %d elements.%n%n"
             + "| command | documented | fresh | after churn | Redis, fresh | Redis, after churn"
-            + " | growth | limit | verdict |%n|---|---|---|---|---|---|---|---|---|%n",
+            + " | growth of rows | of time | documented times log n | verdict |%n"
+            + "|---|---|---|---|---|---|---|---|---|---|%n",
         smallSize, largeSize);
     List<String> failures = new ArrayList<>();
     for (CollectionLoad load : CollectionLoad.values()) {
@@ -94,7 +99,9 @@ final class CollectionBenchmark {
     small.fill();
     large.fill();
     List<Times> fresh =
-        cases.stream().map(each -> measure(each, times -> !grows(each, times))).toList();
+        cases.stream()
+            .map(each -> measure(each, times -> verdict(each, times, times).equals("ok")))
+            .toList();
     small.churn();
     large.churn();
     List<String> failures = new ArrayList<>();
@@ -131,7 +138,12 @@ final class CollectionBenchmark {
     }
     CollectionSample.Micros ofSmall = medianOfLast(times.get(0), rounds);
     CollectionSample.Micros ofLarge = medianOfLast(times.get(1), rounds);
-    return new Times(ofSmall.ours(), ofLarge.ours(), ofSmall.redis(), ofLarge.redis());
+    return new Times(
+        ofSmall.ours(),
+        ofLarge.ours(),
+        ofSmall.redis(),
+        ofLarge.redis(),
+        (large.rows(of, count) + 1.0) / (small.rows(of, count) + 1));
   }
 
   private static CollectionSample.Micros medianOfLast(
@@ -142,17 +154,16 @@ final class CollectionBenchmark {
         last.stream().mapToDouble(CollectionSample.Micros::redis).sorted().toArray()[count / 2]);
   }
 
-  private double limit(Case of) {
-    return CACHE_FACTOR * of.growth().ratioTimesLog(small.size, large.size);
-  }
-
-  private boolean grows(Case of, Times times) {
-    return times.growth() > limit(of);
+  private double expectedGrowth(Case of) {
+    return of.growth().ratioTimesLog(small.size, large.size);
   }
 
   private String verdict(Case of, Times fresh, Times churned) {
-    if (grows(of, fresh) || grows(of, churned)) {
-      return "GROWS";
+    if (Math.max(fresh.rowGrowth, churned.rowGrowth) > ROW_FACTOR * expectedGrowth(of)) {
+      return "ROWS";
+    }
+    if (Math.max(fresh.growth(), churned.growth()) > CACHE_FACTOR * expectedGrowth(of)) {
+      return "TIME";
     }
     double churn = Math.max(churned.small / fresh.small, churned.large / fresh.large);
     return churn > MAX_CHURN_FACTOR ? "CHURN" : "ok";
@@ -163,15 +174,16 @@ final class CollectionBenchmark {
     String verdict = verdict(of, fresh, churned);
     System.out.printf(
         Locale.ROOT,
-        "| `%s` | %s | %s | %s | %s | %s | %.1f | %.1f | %s |%n",
+        "| `%s` | %s | %s | %s | %s | %s | %.1f | %.1f | %.1f | %s |%n",
         of.command(),
         of.growth().symbol,
         pair(fresh.small, fresh.large),
         pair(churned.small, churned.large),
         pair(fresh.redisSmall, fresh.redisLarge),
         pair(churned.redisSmall, churned.redisLarge),
+        Math.max(fresh.rowGrowth, churned.rowGrowth),
         Math.max(fresh.growth(), churned.growth()),
-        limit(of),
+        expectedGrowth(of),
         verdict);
     return verdict.equals("ok");
   }

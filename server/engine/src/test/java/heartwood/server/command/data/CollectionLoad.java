@@ -448,13 +448,16 @@ enum CollectionLoad {
     }
   },
 
-  /** All keys but one in a hundred have the same hash tag. */
+  /**
+   * All keys but one in a hundred have the same hash tag. Unlike in Redis, RANDOMKEY then reads
+   * each hash slot that has keys, as docs/commands.md says. So it may grow with the other keys.
+   */
   ONE_HASH_TAG(
       "one-hash-tag",
       """
       1 GET {t}m#
       1 MGET {t}m# {t}m^
-      1 RANDOMKEY
+      N RANDOMKEY
       1 SCAN 0
       1 SCAN 0 MATCH {t}*
       N KEYS {t}*000

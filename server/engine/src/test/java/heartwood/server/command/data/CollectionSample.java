@@ -46,6 +46,7 @@ final class CollectionSample implements AutoCloseable {
   private final VersionedStore store;
   private final DataServer server;
   private final RealRedis redis;
+  private final RowCounter counter = new RowCounter();
 
   CollectionSample(Path parent, CollectionLoad load, int size) throws IOException {
     this.size = size;
@@ -60,7 +61,7 @@ final class CollectionSample implements AutoCloseable {
             VersionedStore.DEFAULT_OVERLAY_BYTES,
             () -> Long.MAX_VALUE);
     store.takeRules(VersionedStore.LAST_RULES);
-    server = new DataServer(store);
+    server = new DataServer(counter.around(store));
     redis = RealRedis.start();
   }
 
@@ -116,6 +117,13 @@ final class CollectionSample implements AutoCloseable {
     redis.send("CONFIG", "RESETSTAT");
     long nanos = runEntry(round.commands());
     return new Micros(nanos / 1e3 / count, redisMicros(round.commands().get(0)) / count);
+  }
+
+  /** The rows that so many commands read and write. */
+  long rows(CollectionLoad.Case of, int count) {
+    Round round = templates.round(of, count);
+    runEntry(round.preparation());
+    return counter.rowsOf(() -> runEntry(round.commands()));
   }
 
   private double redisMicros(String line) {
