@@ -139,8 +139,10 @@ class Project:
 
     def _inside(self, name: str, service: dict[str, Any], command: list[str]) -> list[str]:
         prefix = list(self.limits[name])
+        modes = {each["target"]: "ro" if each.get("read_only") else "rw" for each in service["volumes"]}
         for target, path in service["mounts"].items():
             if target != "/data":
-                prefix += ["sh", "-ec", 'mount -o bind,ro "$0" "$1"; shift; exec "$@"', str(path), f"{self.image.root}{target}"]
+                script = f'mount -o bind,{modes[target]} "$0" "$1"; shift; exec "$@"'
+                prefix += ["sh", "-ec", script, str(path), f"{self.image.root}{target}"]
         variables = {"HOSTNAME": service.get("hostname", "0123456789ab")} | service.get("environment", {})
         return self.hosts[name].inside(service["mounts"]["/data"], Form("", "", "", "", variables, limits=prefix), *command)

@@ -113,6 +113,8 @@ class Reader:
                 self._undo(screen, browser)
         else:
             self._run_blocks(step)
+        for name, container in self.project.containers.items():
+            assert not any((path / "ca.key").exists() for path in container.service["mounts"].values()), f"{name} has the CA's key"
         if step == "grow-to-three-nodes":
             browser = self._log_in("desktop")
             browser.find("#members", "redis-3")
