@@ -147,6 +147,7 @@ class Reader:
                 (self.project.folder / target).write_bytes(result.stdout)
             shown = (result.stderr if target else result.stderr + result.stdout).decode()
             print(re.sub(r"(?m)^(?=.)", "    ", shown), end="")
+            assert "REMOVE" not in words or re.search("OK|TRYAGAIN", shown), line
             return result.returncode == 0 and expected in shown and not re.search("Warnings unknown|heartwood server", shown)
 
         if comment == "repeat until" or "REMOVE" in words:  # The page says to repeat a removal.
