@@ -5,6 +5,7 @@ import contextlib
 import os
 import random
 import shutil
+import sys
 import time
 from collections.abc import Iterator
 
@@ -17,6 +18,7 @@ MB = 1 << 20
 VALUE_BYTES = 1000
 SETS_PER_SECOND = 1000
 BATCH = 100
+GROWTH_BYTES = 10_000  # The most that a write adds to a file that is being streamed (docs/damage.md).
 FLAGS = ("--log-max-bytes", "8mb", "--disk-min-free", "32mb", "--election-timeout-ms", 2000)
 
 
@@ -45,15 +47,19 @@ def full_disk(rig: Rig) -> None:
         keys = fill(leader, keys, options.megabytes * MB * 3 // 4)
         nodes.await_equal_digests()
         print("states:", ", ".join(f"{state_bytes(node) / MB / options.megabytes:.0%}" for node in nodes))
-        with load(leader, keys, "an emptied follower"):
-            empty(emptied)
+        # A slow machine takes longer for a transfer, so the count of writes needs a bound. The rest is for the log and the reserve.
+        max_sets = options.megabytes * MB // 7 // GROWTH_BYTES
+        empty(emptied)
+        with load(leader, keys, "an emptied follower", max_sets):
             catch_up(leader, emptied)
         assert logged(leader, "streamed=true"), "the disk had space for a copy"
-        with load(leader, keys, "a lagging follower"):
+        with load(leader, keys, "a stopped follower"):
             fall_behind(leader, lagging)
+        with load(leader, keys, "a lagging follower", max_sets):
+            give_up_state(lagging)
             catch_up(leader, lagging)
         backup = rig.directory / "full.backup"
-        with load(leader, keys, "a backup"):
+        with load(leader, keys, "a backup", max_sets):
             run(*rig.heartwood, "backup", "-p", f"{HOST}:{leader.port}", "--to", backup)
         run(*rig.heartwood, "verify", backup, "--temp-dir", rig.directory, is_shown=True)
     nodes.await_equal_digests()
@@ -81,20 +87,23 @@ def fill(leader: Member, keys: int, wanted_bytes: int) -> int:
 
 
 @contextlib.contextmanager
-def load(leader: Member, keys: int, what: str) -> Iterator[None]:
-    """Overwrites random keys, which changes the most pages. No write may fail."""
+def load(leader: Member, keys: int, what: str, max_sets: int = sys.maxsize) -> Iterator[None]:
+    """Overwrites random keys, which changes the most pages. No write may fail. After max_sets, a batch has one SET."""
     began, batch = time.monotonic(), leader.client().pipeline(transaction=False)
+
+    def size(number: int) -> int:
+        return BATCH if number * BATCH < max_sets else 1
 
     def write(number: int) -> None:
         time.sleep(max(0.0, began + number * BATCH / SETS_PER_SECOND - time.monotonic()))
-        for _ in range(BATCH):
+        for _ in range(size(number)):
             batch.set(f"key:{random.randrange(keys):09}", os.urandom(VALUE_BYTES))
         batch.execute()
 
     with Writer(leader.rig, write, failures=()) as writer:
         yield
     seconds = time.monotonic() - began
-    print(f"{what}: {seconds:.0f} s at {BATCH * len(writer.acknowledged) / seconds:.0f} SETs a second;",
+    print(f"{what}: {sum(size(each.number) for each in writer.acknowledged)} SETs in {seconds:.0f} s;",
           f"the leader has {shutil.disk_usage(leader.directory).free // MB} MB free", flush=True)
 
 
@@ -105,11 +114,14 @@ def empty(node: Member) -> None:
 
 
 def fall_behind(leader: Member, node: Member) -> None:
-    """Ends when the node has given up its state and exited."""
-    node.rig.allow_errors("given up to make space", "node failed, stopping", of=node.name)
     node.process.stop()
     index = leader.info("raft_last_log_index")
     node.rig.until("a compacted log", lambda: leader.info("raft_first_log_index") > index + 1, 0.5)
+
+
+def give_up_state(node: Member) -> None:
+    """Ends when the node has exited."""
+    node.rig.allow_errors("given up to make space", "node failed, stopping", of=node.name)
     node.start()
     node.process.is_watched = False
     node.rig.until(f"{node.name} exits", lambda: node.process.poll() is not None)

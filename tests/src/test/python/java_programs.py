@@ -43,8 +43,6 @@ def undo_oracle(rig: Rig) -> None:
     rig.option("--seed", 1, "the first one")
     rig.option("--cluster-version", 9, "of the sequences of undos; with 8, the incidents in a row are only counted")
     options = rig.parse(runs_heartwood=False)
-    rig.verdict.notes.append("known failures, because of which the seeds are fixed: 7291 meets a rare case of docs/undo-rules.md;"
-                             " 4067, 4690, 5076 and 5742 name their key, but restore less or name more than the oracle")
     junit("server/engine", "UndoOracleTest,FinishedUndoTest,SecondIncidentTest,BadDeployTest",
           "-Djunit.jupiter.execution.timeout.mode=disabled", f"-Doracle.seeds={options.seeds}",
           f"-Doracle.firstSeed={options.seed}", f"-Doracle.clusterVersion={options.cluster_version}")

@@ -32,6 +32,12 @@ class PageStyleTest {
   }
 
   @Test
+  void userPagesNameNoCheckOrProcessor() throws IOException {
+    assertThat(find("tests/check|EPYC|Xeon", CONTRIBUTOR_PAGES + "|CHANGELOG|performance"))
+        .isEmpty();
+  }
+
+  @Test
   void userPagesLeaveReleasesToThePageOnUpgrading() throws IOException {
     String release = "(?<![\\d.])0\\.[1-9]\\d*\\.\\d|[Cc]luster version(]\\S+)? \\d";
 
