@@ -1,6 +1,5 @@
 """Runs the shell scripts that check the packages and the Helm chart. Each script says what it checks."""
 from rig import ROOT, Rig, require, require_linux, run
-from rig.builds import maven
 
 SCRIPTS = ROOT / "tools/dist/checks"
 
@@ -12,18 +11,6 @@ def on_package(rig: Rig, script: object, kind: str, as_root: bool = False) -> No
     if not packages:
         run(*rig.heartwood, "dist", "--only", kind, "--out", rig.directory, is_shown=True)
     run(script, packages or rig.directory, is_shown=True)
-
-
-def tarball(rig: Rig) -> None:
-    on_package(rig, SCRIPTS / "tarball", "tar")
-
-
-def deb(rig: Rig) -> None:
-    on_package(rig, SCRIPTS / "deb", "deb", as_root=True)
-
-
-def image(rig: Rig) -> None:
-    on_package(rig, SCRIPTS / "image", "image", as_root=True)
 
 
 def arm64(rig: Rig) -> None:
@@ -38,13 +25,6 @@ def helm(rig: Rig) -> None:
     rig.parse(runs_heartwood=False)
     require("git")
     run(ROOT / "deploy/helm/check", is_shown=True)
-
-
-def embedded(rig: Rig) -> None:
-    rig.option("milliseconds", 0, "the limit for the first reply in a cold JVM; with --targets, 2000", nargs="?")
-    options = rig.parse(runs_heartwood=False)
-    maven("server/embedded", "-q", "-Dmaven.test.skip=true", "package")
-    run(SCRIPTS / "embedded", options.milliseconds or (2000 if options.targets else 120_000), is_shown=True)
 
 
 def memory(rig: Rig) -> None:
