@@ -91,7 +91,11 @@ class MigrationSoak {
   @Test
   void aBusySourceArrivesThoughTheImporterAndTheLeaderAreKilled() throws Exception {
     try (Redis source = new Redis(directory, REDIS_FLAGS);
-        LocalCluster cluster = ClusterLayout.of(NODES).asProcesses().withServerDefaults().start()) {
+        LocalCluster cluster =
+            ClusterLayout.of(NODES, "-XX:TieredStopAtLevel=4")
+                .asProcesses()
+                .withServerDefaults()
+                .start()) {
       fill(source.client);
       cluster.awaitVersion();
       int leader = cluster.awaitLeader();

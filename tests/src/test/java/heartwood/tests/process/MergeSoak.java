@@ -43,7 +43,10 @@ class MergeSoak {
   @ValueSource(strings = {"FLUSHALL", "SREM"})
   void mergeOfABusySetLosesNoWrite(String damage) throws Exception {
     try (LocalCluster cluster =
-        ClusterLayout.of(NODES).asProcesses().withServerDefaults().start()) {
+        ClusterLayout.of(NODES, "-XX:TieredStopAtLevel=4")
+            .asProcesses()
+            .withServerDefaults()
+            .start()) {
       cluster.awaitVersion();
       int port =
           cluster.address(NODES > 1 ? cluster.follower() : cluster.awaitLeader()).proxyPort();
