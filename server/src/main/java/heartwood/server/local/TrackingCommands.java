@@ -10,7 +10,6 @@ import heartwood.server.command.Connection;
 import heartwood.server.command.Errors;
 import heartwood.server.command.Numbers;
 import heartwood.server.keyspace.limit.KeptMemory;
-import heartwood.server.tracking.KeyOrder;
 import heartwood.server.tracking.Tracking;
 import heartwood.server.tracking.TrackingOptions;
 import heartwood.server.tracking.TrackingOptions.Mode;
@@ -18,6 +17,7 @@ import heartwood.server.tracking.TrackingTable;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -152,14 +152,14 @@ public final class TrackingCommands {
      * keys match.
      */
     private List<ByteBuffer> allPrefixes(List<ByteBuffer> former) {
-
       List<ByteBuffer> all = new ArrayList<>(former);
       all.addAll(prefixes);
       ByteBuffer everything = ByteBuffer.allocate(0);
       if (isBroadcast && prefixes.isEmpty() && !all.contains(everything)) {
         all.add(everything);
       }
-      all.sort(KeyOrder.BY_BYTES);
+      // Each prefix wraps a whole array, and arrays compare faster than buffers.
+      all.sort((one, other) -> Arrays.compareUnsigned(one.array(), other.array()));
       Set<ByteBuffer> overlapping = overlapping(all);
       for (int i = 0; i < prefixes.size(); i++) {
         ByteBuffer prefix = prefixes.get(i);
@@ -188,7 +188,7 @@ public final class TrackingCommands {
 
     private static boolean overlap(ByteBuffer one, ByteBuffer other) {
       int length = Math.min(one.remaining(), other.remaining());
-      return one.slice(0, length).equals(other.slice(0, length));
+      return Arrays.equals(one.array(), 0, length, other.array(), 0, length);
     }
 
     private static void requireApart(ByteBuffer prefix, List<ByteBuffer> others, String which) {

@@ -4,7 +4,7 @@ import java.nio.ByteBuffer;
 import java.util.Comparator;
 
 /** Orders keys by their unsigned bytes, as Redis lists them. Stateless. */
-public enum KeyOrder implements Comparator<ByteBuffer> {
+enum KeyOrder implements Comparator<ByteBuffer> {
   BY_BYTES;
 
   @Override

@@ -8,8 +8,11 @@ import java.util.Collections;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
@@ -75,7 +78,15 @@ public final class TrackingTable implements KeyspaceChanges.Listener {
 
   private final ConcurrentHashMap<ByteBuffer, Readers> readers = new ConcurrentHashMap<>();
 
-  private final ConcurrentHashMap<ByteBuffer, Set<Tracking>> prefixes = new ConcurrentHashMap<>();
+  /** The clients of each prefix. A list never changes, so a client's prefixes can share one. */
+  private final ConcurrentHashMap<ByteBuffer, List<Tracking>> prefixes = new ConcurrentHashMap<>();
+
+  /**
+   * For each length, how many clients have such a prefix. A changed key needs one lookup for each.
+   */
+  private final ConcurrentSkipListMap<Integer, Integer> prefixLengths =
+      new ConcurrentSkipListMap<>();
+
   private final KeptMemory prefixMemory;
   private final AtomicLong keyBytes = new AtomicLong();
   private final AtomicLong readerCount = new AtomicLong();
@@ -107,19 +118,33 @@ public final class TrackingTable implements KeyspaceChanges.Listener {
         : options.prefixes().stream().mapToLong(each -> PREFIX_BYTES + each.remaining()).sum();
   }
 
-  /** Turns tracking on for a client, or changes its options. */
+  /** Turns tracking on for a client, or changes its options. It keeps its former prefixes. */
   public void start(Tracking client, TrackingOptions options) {
     prefixMemory.add(bytesOf(options) - bytesOf(client.options()));
+    countLengths(options, 1);
+    countLengths(client.options(), -1);
     client.options(options);
     clients.put(client.author(), client);
-    for (ByteBuffer prefix : options.prefixes()) {
-      prefixes.compute(
-          prefix,
-          (same, present) -> {
-            Set<Tracking> listening = present == null ? ConcurrentHashMap.newKeySet() : present;
-            listening.add(client);
-            return listening;
-          });
+    List<Tracking> alone = List.of(client);
+    options.prefixes().forEach(prefix -> prefixes.merge(prefix, alone, TrackingTable::union));
+  }
+
+  private static List<Tracking> union(List<Tracking> listening, List<Tracking> added) {
+    List<Tracking> all = new ArrayList<>(listening);
+    all.removeAll(added);
+    all.addAll(added);
+    return all;
+  }
+
+  private void countLengths(@Nullable TrackingOptions options, int change) {
+    if (options != null) {
+      options.prefixes().stream()
+          .map(ByteBuffer::remaining)
+          .distinct()
+          .forEach(
+              length ->
+                  prefixLengths.merge(
+                      length, change, (count, more) -> count + more == 0 ? null : count + more));
     }
   }
 
@@ -130,14 +155,16 @@ public final class TrackingTable implements KeyspaceChanges.Listener {
       return;
     }
     prefixMemory.add(-bytesOf(options));
+    countLengths(options, -1);
     client.options(null);
     clients.remove(client.author());
     for (ByteBuffer prefix : options.prefixes()) {
       prefixes.computeIfPresent(
           prefix,
           (same, listening) -> {
-            listening.remove(client);
-            return listening.isEmpty() ? null : listening;
+            List<Tracking> others = new ArrayList<>(listening);
+            others.remove(client);
+            return others.isEmpty() ? null : others;
           });
     }
   }
@@ -231,7 +258,23 @@ public final class TrackingTable implements KeyspaceChanges.Listener {
   @Override
   public void onChanged(Set<ByteBuffer> keys, long author) {
     keys.forEach(key -> tellReaders(key, author, false));
-    prefixes.forEach((prefix, listening) -> tellListening(prefix, listening, keys, author));
+    if (!prefixLengths.isEmpty()) {
+      byPrefix(keys).forEach((prefix, matching) -> tellListening(prefix, matching, author));
+    }
+  }
+
+  /** The keys that begin with each tracked prefix, if any do. */
+  private Map<ByteBuffer, List<ByteBuffer>> byPrefix(Set<ByteBuffer> keys) {
+    Map<ByteBuffer, List<ByteBuffer>> matching = new TreeMap<>(KeyOrder.BY_BYTES);
+    for (ByteBuffer key : keys) {
+      for (int length : prefixLengths.headMap(key.remaining(), true).keySet()) {
+        ByteBuffer prefix = key.slice(0, length);
+        if (prefixes.containsKey(prefix)) {
+          matching.computeIfAbsent(prefix, absent -> new ArrayList<>()).add(key);
+        }
+      }
+    }
+    return matching;
   }
 
   /**
@@ -266,29 +309,14 @@ public final class TrackingTable implements KeyspaceChanges.Listener {
   }
 
   /** One message for all keys of a revision, in order, as Redis sends it. */
-  private static void tellListening(
-      ByteBuffer prefix, Set<Tracking> listening, Set<ByteBuffer> keys, long author) {
-    List<ByteBuffer> matching = new ArrayList<>();
-    for (ByteBuffer key : keys) {
-      if (startsWith(key, prefix)) {
-        matching.add(key);
-      }
-    }
-    if (matching.isEmpty()) {
-      return;
-    }
+  private void tellListening(ByteBuffer prefix, List<ByteBuffer> matching, long author) {
     matching.sort(KeyOrder.BY_BYTES);
     Invalidation invalidation = new Invalidation(List.copyOf(matching));
-    for (Tracking client : listening) {
+    for (Tracking client : prefixes.getOrDefault(prefix, List.of())) {
       if (!client.ignores(author)) {
         client.send(invalidation);
       }
     }
-  }
-
-  static boolean startsWith(ByteBuffer key, ByteBuffer prefix) {
-    int length = prefix.remaining();
-    return key.remaining() >= length && key.slice(0, length).equals(prefix);
   }
 
   /** Forgets all keys, and tells all clients that their copies may be stale. Any thread. */
