@@ -107,7 +107,7 @@ public final class BlockedClients implements WritePath.Retries {
             () -> Math.max(writes.clockMillis(), state.applied().present().stampMillis()),
             missedWakeUps,
             writes::maybePropose);
-    this.waiters = new Waiters(node, apply, completion, queues, checks);
+    this.waiters = new Waiters(node, raftLoop, apply, completion, queues, checks);
     this.readers = new BlockedReader.Shared(raftLoop, apply, writes, execution, waiters);
     state.listeners().onWrites(new KeySignals(queues, waiters, raftLoop, checks::signal));
   }

@@ -41,7 +41,7 @@ final class BlockedReader extends Waiter {
 
   /** Reads for the first time. The client waits if there is nothing. */
   void begin(RaftNode node) {
-    become(State.RUNNING);
+    becomeRunning();
     node.readIndex(
         new ReadRequest() {
           @Override
@@ -63,27 +63,36 @@ final class BlockedReader extends Waiter {
   void serveOnGuess() {
     if (state() == State.IDLE && !hasGuessed) {
       hasGuessed = true;
-      become(State.RUNNING);
+      becomeRunning();
       shared.raftLoop().execute(() -> shared.writes().afterOpenEntries(() -> read(false)));
     }
   }
 
   @Override
   void serve() {
-    become(State.RUNNING);
+    becomeRunning();
     shared.apply().execute(() -> read(false));
+  }
+
+  /**
+   * The read covers all signals so far. A key that is signalled later is checked after the read.
+   */
+  private void becomeRunning() {
+    become(State.RUNNING);
+    places.forEach(place -> place.queue.isExhausted = true);
   }
 
   /** On the apply thread. The command does not change while the client is running. */
   private void read(boolean isFirstRead) {
-    shared
-        .execution()
-        .readBlocked(
+    BlockedExecution.Attempt attempt =
+        new BlockedExecution.Attempt(
             batch(),
+            asked(),
             isFirstRead,
             sinceMillis,
             rest -> shared.raftLoop().execute(() -> onRead(rest)),
             () -> shared.raftLoop().execute(() -> shared.waiters().giveBack(this)));
+    shared.execution().readBlocked(attempt);
   }
 
   /**
@@ -99,7 +108,10 @@ final class BlockedReader extends Waiter {
       client().loop().execute(() -> client().onWaitResolved(command));
       rewrite(rest);
     }
-    places.forEach(place -> place.queue.isExhausted = true);
-    shared.waiters().rest(this);
+    if (missingPlaceCount() > 0) {
+      shared.waiters().addMissingPlaces(this);
+    } else {
+      shared.waiters().rest(this);
+    }
   }
 }

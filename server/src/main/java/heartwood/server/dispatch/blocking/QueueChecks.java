@@ -77,16 +77,14 @@ final class QueueChecks {
   }
 
   /**
-   * A client has become idle or has ended. Its queues may have elements that it was expected to
-   * take, or may have been signalled while none of their clients was idle.
+   * A client has become idle or has ended. Its queue may have elements that it was expected to
+   * take, or may have been signalled while none of its clients was idle.
    */
-  void review(Waiter waiter) {
-    for (Place place : waiter.places) {
-      if (place.queue.first() == null) {
-        timers.remove(place.queue.timer);
-      } else if (!place.queue.isExhausted) {
-        check(place.queue);
-      }
+  void review(Place place) {
+    if (place.queue.first() == null) {
+      timers.remove(place.queue.timer);
+    } else if (!place.queue.isExhausted) {
+      check(place.queue);
     }
   }
 

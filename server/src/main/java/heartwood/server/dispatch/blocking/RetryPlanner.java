@@ -204,7 +204,8 @@ final class RetryPlanner {
         place = place.next()) {
       BlockedClient client = (BlockedClient) place.waiter;
       boolean isOpen = open.contains(client);
-      if (!isOpen && (client.state() == State.RUNNING || client.client().isGone())) {
+      if (client.state() == State.ENDED
+          || (!isOpen && (client.state() == State.RUNNING || client.client().isGone()))) {
         continue;
       }
       if (!tryMakeRoom(client)) {

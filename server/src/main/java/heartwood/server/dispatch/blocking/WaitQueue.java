@@ -115,8 +115,8 @@ final class WaitQueue implements KeyTable.Entry {
       last.next = place;
     }
     place.previous = last;
-
     last = place;
+    count(waiter.state(), 1);
     return place;
   }
 

@@ -46,17 +46,18 @@ final class WaitQueues {
   }
 
   /**
-   * Gives a new client a place at the end of the queue of each of its keys. Returns false if memory
-   * runs out, and then the client must be removed.
+   * Gives a new client a place at the end of the queue of each of its next keys. Returns false if
+   * memory runs out, and then the client must be removed.
    */
-  boolean tryAdd(Waiter waiter) {
-    int furtherCount = 0;
+  boolean tryAdd(Waiter waiter, int placeCount) {
+    int from = waiter.places.size();
+    int furtherCount = from == 0 ? 0 : SURE_FURTHER_QUEUES;
     BlockingRequest asked = waiter.asked();
     String type = waiter.spec().facts().group();
     boolean isReader = !waiter.spec().isWrite();
     Rivals rivals =
         new Rivals(asked.group(), isReader ? readerCount++ : asked.minIdleMillis(), type);
-    for (int i = 0; i < asked.keyCount(); i++) {
+    for (int i = from; i < from + placeCount; i++) {
       WaitedKey key = waiter.key(i);
       KeyTable.Entry entry = byKey.get(key);
       WaitQueue queue = find(entry, rivals);
@@ -102,14 +103,12 @@ final class WaitQueues {
     }
   }
 
-  /** Removes a client that has ended, and the queues that it leaves empty. */
-  void remove(Waiter waiter) {
-    for (Place place : waiter.places) {
-      if (place.queue.hasOnly(place)) {
-        close(place.queue); // First, because an empty queue does not know its key.
-      }
-      place.queue.remove(place);
+  /** Removes the place of a client that has ended, and its queue if that becomes empty. */
+  void remove(Place place) {
+    if (place.queue.hasOnly(place)) {
+      close(place.queue); // First, because an empty queue does not know its key.
     }
+    place.queue.remove(place);
     keyCount = byKey.size();
   }
 

@@ -39,7 +39,7 @@ abstract class Waiter {
   private Arguments args;
   private State state = State.NEW;
 
-  /** One for each key of the command, in their order. */
+  /** One for each key of the command, in their order. A reader gets them in slices. */
   final List<Place> places;
 
   /** Whether the client has not yet been found without an element. */
@@ -64,6 +64,10 @@ abstract class Waiter {
 
   /** Runs the client's command soon, because a check has found something for it. */
   abstract void serve();
+
+  final int missingPlaceCount() {
+    return asked.keyCount() - places.size();
+  }
 
   final State state() {
     return state;

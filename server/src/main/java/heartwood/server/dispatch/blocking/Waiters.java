@@ -3,6 +3,7 @@ package heartwood.server.dispatch.blocking;
 import heartwood.raft.node.RaftNode;
 import heartwood.raft.node.ReadRequest;
 import heartwood.resp.ReplySink;
+import heartwood.server.dispatch.blocking.WaitQueue.Place;
 import heartwood.server.dispatch.blocking.Waiter.State;
 import heartwood.server.dispatch.client.BlockedState.Ending;
 import heartwood.server.dispatch.client.DispatchedClient;
@@ -10,7 +11,9 @@ import heartwood.server.dispatch.client.ErrorReplies;
 import heartwood.server.dispatch.consensus.BatchCompletion;
 import heartwood.server.dispatch.consensus.RaftLoopRequest;
 import heartwood.server.replication.Deadlines;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -30,7 +33,11 @@ final class Waiters {
   /** How many queues the safety net checks each time, however many there are. */
   private static final int SAFETY_NET_QUEUES = 100;
 
+  /** After it has added or removed this many places, the raft loop does other work first. */
+  private static final int PLACES_A_SLICE = 2000;
+
   private final RaftNode node;
+  private final Executor raftLoop;
   private final Executor apply;
   private final BatchCompletion completion;
   private final WaitQueues queues;
@@ -50,13 +57,18 @@ final class Waiters {
 
   private long lastSafetyNetNanos;
 
+  /** The places that ended clients still have in queues. Invariant: each iterator has a next. */
+  private final ArrayDeque<Iterator<Place>> leftovers = new ArrayDeque<>();
+
   Waiters(
       RaftNode node,
+      Executor raftLoop,
       Executor apply,
       BatchCompletion completion,
       WaitQueues queues,
       QueueChecks checks) {
     this.node = node;
+    this.raftLoop = raftLoop;
     this.apply = apply;
     this.completion = completion;
     this.queues = queues;
@@ -82,15 +94,39 @@ final class Waiters {
     clients.put(waiter.client(), waiter);
     count = clients.size();
     unvisited.add(waiter);
-    if (!queues.tryAdd(waiter)) {
+    waiter.timeout =
+        timeouts.add(Deadlines.after(beginNanos, waiter.asked().timeoutMillis()), waiter);
+    // Clients that take elements are served in the order of arrival, so they join all queues now.
+    return tryAddPlaces(waiter, waiter.spec().isWrite() ? Integer.MAX_VALUE : PLACES_A_SLICE);
+  }
+
+  /**
+   * Adds a running reader to its remaining queues, in slices. It then reads again, because writes
+   * to those keys were not signalled.
+   */
+  void addMissingPlaces(BlockedReader reader) {
+    if (reader.missingPlaceCount() == 0) {
+      reader.serve();
+    } else if (!tryEnd(reader) && tryAddPlaces(reader, PLACES_A_SLICE)) {
+      afterOtherWork(() -> addMissingPlaces(reader));
+    }
+  }
+
+  /** A task that the loop gives to itself would run before the loop reads its sockets. */
+  private void afterOtherWork(Runnable slice) {
+    apply.execute(() -> raftLoop.execute(slice));
+  }
+
+  private boolean tryAddPlaces(Waiter waiter, int maxCount) {
+    int placeCount = Math.min(maxCount, waiter.missingPlaceCount());
+    removeLeftovers(placeCount); // Their memory is no longer counted, so they must not pile up.
+    if (!queues.tryAdd(waiter, placeCount)) {
       remove(waiter);
       List<RaftLoopRequest> refused = List.of(waiter.request());
       apply.execute(
           () -> completion.answer(refused, reply -> reply.error(ErrorReplies.BLOCKED_FULL)));
       return false;
     }
-    waiter.timeout =
-        timeouts.add(Deadlines.after(beginNanos, waiter.asked().timeoutMillis()), waiter);
     return true;
   }
 
@@ -101,8 +137,35 @@ final class Waiters {
     unvisited.remove(waiter);
     timeouts.remove(waiter.timeout);
     waiter.become(State.ENDED);
-    queues.remove(waiter);
-    checks.review(waiter);
+    if (waiter.places.size() <= PLACES_A_SLICE) {
+      waiter.places.forEach(this::removePlace);
+    } else {
+      leftovers.addLast(waiter.places.iterator());
+      if (leftovers.size() == 1) {
+        removeLeftoversInSlices();
+      }
+    }
+  }
+
+  private void removeLeftoversInSlices() {
+    removeLeftovers(PLACES_A_SLICE);
+    if (!leftovers.isEmpty()) {
+      afterOtherWork(this::removeLeftoversInSlices);
+    }
+  }
+
+  private void removeLeftovers(int maxCount) {
+    for (int i = 0; i < maxCount && !leftovers.isEmpty(); i++) {
+      removePlace(leftovers.getFirst().next());
+      if (!leftovers.getFirst().hasNext()) {
+        leftovers.removeFirst();
+      }
+    }
+  }
+
+  private void removePlace(Place place) {
+    queues.remove(place);
+    checks.review(place);
   }
 
   /** Lets a client wait for which nothing was found, unless its wait has to end. */
@@ -110,7 +173,7 @@ final class Waiters {
     waiter.isFirst = false;
     if (!tryEnd(waiter)) {
       waiter.become(State.IDLE);
-      checks.review(waiter);
+      waiter.places.forEach(checks::review);
     }
   }
 

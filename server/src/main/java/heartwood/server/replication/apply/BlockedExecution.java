@@ -1,8 +1,6 @@
 package heartwood.server.replication.apply;
 
-import static java.util.Objects.requireNonNull;
 
-import heartwood.resp.ReplySink;
 import heartwood.server.command.Arguments;
 import heartwood.server.command.BlockedRetry;
 import heartwood.server.command.BlockingRequest;
@@ -16,6 +14,7 @@ import heartwood.server.keyspace.limit.ReadBudget;
 import heartwood.server.replication.BatchReplies;
 import heartwood.server.replication.CommandBatch;
 import heartwood.server.replication.CurrentState;
+import heartwood.server.replication.ReadableState;
 import heartwood.server.replication.read.Reads;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Checks blocking commands against the current state, without a log entry. Confined to the apply
- * thread.
+ * thread, except where noted.
  */
 public final class BlockedExecution {
   /** Enough for the batches that CLAIM scans. A look at all keys may read more for each key. */
@@ -38,7 +37,6 @@ public final class BlockedExecution {
   private final Reads reads;
   private final BatchReplies replies;
   private final LongSupplier clock;
-  private final ReplySink silent = new SilentSink();
 
   BlockedExecution(CurrentState state, Reads reads, BatchReplies replies, LongSupplier clock) {
     this.clock = clock;
@@ -70,9 +68,21 @@ public final class BlockedExecution {
       int keyIndex,
       boolean isFirst,
       long clockMillis) {
+    return supply(state, asked, args, database, keyIndex, isFirst, clockMillis);
+  }
+
+  private static Supply supply(
+      ReadableState state,
+      BlockingRequest asked,
+      Arguments args,
+      int database,
+      int keyIndex,
+      boolean isFirst,
+      long clockMillis) {
     long now = Math.max(state.stampMillis(), clockMillis);
     Supply unknown = new Supply(isFirst ? BlockingRequest.REPLIES : 0, now, now, MAX_ROWS);
     return lookAt(
+        state,
         args,
         database,
         now,
@@ -97,17 +107,23 @@ public final class BlockedExecution {
       BlockingRequest asked, Arguments args, int database, long clockMillis) {
     BlockingRequest.Arrival arrival = asked.arrival();
     return arrival != null
-        && lookAt(args, database, clockMillis, false, keyspace -> arrival.isDue(args, keyspace));
+        && lookAt(
+            state, args, database, clockMillis, false, keyspace -> arrival.isDue(args, keyspace));
   }
 
   /**
-   * Reads the current state.
+   * Reads the current state, or a snapshot.
    *
    * @param fallback the result if there is no state yet, or if the look fails or is too long
    */
-  private <T> T lookAt(
-      Arguments args, int database, long clockMillis, T fallback, Function<Keyspace, T> look) {
-    if (!state.isInitialized()) {
+  private static <T> T lookAt(
+      ReadableState state,
+      Arguments args,
+      int database,
+      long clockMillis,
+      T fallback,
+      Function<Keyspace, T> look) {
+    if (state instanceof CurrentState current && !current.isInitialized()) {
       return fallback;
     }
     long stamp = state.stampMillis();
@@ -122,9 +138,9 @@ public final class BlockedExecution {
               (same, keyspace, reply) -> result.add(look.apply(keyspace)),
               args,
               database,
-              state.store().read(),
+              state.rows(),
               new CommandContext(stamp, 0, state.revision(), Math.max(stamp, clockMillis)),
-              silent);
+              new SilentSink());
     } catch (LongReadException e) {
       return fallback;
     } finally {
@@ -139,35 +155,92 @@ public final class BlockedExecution {
   }
 
   /**
-   * Answers a blocking read if a reply is available. Like any read, it first waits for the log's
-   * time if one of its keys has expired by the clock.
+   * One attempt to answer a blocking read.
    *
    * @param isFirst whether its client has just sent it
    * @param sinceMillis when it arrived
    * @param then gets the batch with which the client keeps waiting, or null if it was answered
-   * @param failure runs instead if the log's time cannot be moved
+   * @param failure runs instead if the log's time cannot be moved, or the state is replaced
    */
-  public void readBlocked(
-      CommandBatch blocked,
+  public record Attempt(
+      CommandBatch batch,
+      BlockingRequest asked,
       boolean isFirst,
       long sinceMillis,
       Consumer<@Nullable CommandBatch> then,
-      Runnable failure) {
-    if (isReady(blocked, isFirst)) {
-      if (reads.tryExecuteBlocked(blocked, sinceMillis)) {
-        replies.flush();
-        then.accept(null);
-        return;
-      }
+      Runnable failure) {}
+
+  /**
+   * Answers a blocking read if a reply is available. Like any read, it first waits for the log's
+   * time if one of its keys has expired by the clock. A reader checks a long list of keys, so the
+   * attempt may miss writes that are applied before it ends.
+   */
+  public void readBlocked(Attempt read) {
+    if (read.asked().keyCount() > CurrentState.MAX_SHORT_ROWS
+        && state.isInitialized()
+        && reads.tryCheckOnReader(snapshot -> checkKeys(snapshot, read), read.failure())) {
+      return;
+    }
+    if (isReady(read.batch(), read.isFirst())) {
+      answer(read);
     } else {
-      CommandBatch rest = isFirst ? withResolvedIds(blocked) : blocked;
-      if (rest == blocked || !reads.dependsOnLaterTime(sinceMillis)) {
-        then.accept(rest);
-        return;
+      prepareWait(state, read).run();
+    }
+  }
+
+  /** On a reader. Returns what the apply thread does next. */
+  private Runnable checkKeys(ReadableState snapshot, Attempt read) {
+    Arguments args = read.batch().arguments(0);
+    for (int i = 0; i < read.asked().keyCount(); i++) {
+      int keyIndex = i;
+      if (isKeyReady(snapshot, read, args, keyIndex)) {
+        return () -> {
+          // If the entries were deleted since the snapshot, the reply would be empty.
+          if (isKeyReady(state, read, args, keyIndex)) {
+            answer(read);
+          } else {
+            readBlocked(read);
+          }
+        };
       }
     }
-    reads.awaitTime(
-        sinceMillis, () -> readBlocked(blocked, isFirst, sinceMillis, then, failure), failure);
+    return prepareWait(snapshot, read);
+  }
+
+  private static boolean isKeyReady(
+      ReadableState state, Attempt read, Arguments args, int keyIndex) {
+    int database = read.batch().database(0);
+    return supply(state, read.asked(), args, database, keyIndex, read.isFirst(), 0).count() != 0;
+  }
+
+  private void answer(Attempt read) {
+    if (reads.tryExecuteBlocked(read.batch(), read.sinceMillis())) {
+      replies.flush();
+      read.then().accept(null);
+    } else {
+      reads.awaitTime(read.sinceMillis(), () -> readBlocked(read), read.failure());
+    }
+  }
+
+  /**
+   * On the thread of the state in which no key was ready. Returns what the apply thread does next.
+   */
+  private Runnable prepareWait(ReadableState seen, Attempt read) {
+    CommandBatch rest = read.isFirst() ? withResolvedIds(seen, read) : read.batch();
+    boolean mayHaveExpiredIds =
+        rest != read.batch()
+            && seen.stampMillis() < read.sinceMillis()
+            && seen.keyspace().clock().soonestExpiryMet() <= read.sinceMillis();
+    return mayHaveExpiredIds ? () -> retryAtLaterTime(read) : () -> read.then().accept(rest);
+  }
+
+  /** The log may have reached that time since a snapshot. */
+  private void retryAtLaterTime(Attempt read) {
+    if (state.stampMillis() >= read.sinceMillis()) {
+      readBlocked(read);
+    } else {
+      reads.awaitTime(read.sinceMillis(), () -> readBlocked(read), read.failure());
+    }
   }
 
   /**
@@ -178,6 +251,7 @@ public final class BlockedExecution {
     int database = blocked.database(0);
     return state.isInitialized()
         && lookAt(
+            state,
             args,
             database,
             0,
@@ -185,13 +259,14 @@ public final class BlockedExecution {
             keyspace -> BlockedRetry.isReady(blocked.spec(0), args, database, keyspace, isFirst));
   }
 
-  private CommandBatch withResolvedIds(CommandBatch blocked) {
+  private static CommandBatch withResolvedIds(ReadableState state, Attempt read) {
+    CommandBatch blocked = read.batch();
     Arguments args = blocked.arguments(0);
-    BlockingRequest asked = requireNonNull(blocked.spec(0).blocking()).read(args);
-    BlockingRequest.Beginning beginning = asked == null ? null : asked.beginning();
+    BlockingRequest.Beginning beginning = read.asked().beginning();
     return beginning == null
         ? blocked
         : lookAt(
+            state,
             args,
             blocked.database(0),
             0,

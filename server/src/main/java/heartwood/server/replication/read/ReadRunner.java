@@ -240,20 +240,17 @@ final class ReadRunner {
     return last == null ? 0 : last.missedCount();
   }
 
-  /** Whether the last read's reply may be false at its arrival, which the log has not reached. */
-  boolean isOutdated(ReadBatch batch) {
-    return last == state.keyspace() && dependsOnLaterTime(batch.sinceMillis, hasClock);
-  }
-
   /**
-   * The same for whatever last read the state's keyspace. A stamp later than a read's arrival is
-   * always late enough, however long the read has waited.
+   * Whether the last read's reply may be false at its arrival, which the log has not reached. A
+   * stamp later than the arrival is always late enough, however long the read has waited.
    */
-  boolean dependsOnLaterTime(long sinceMillis, boolean usedClock) {
+  boolean isOutdated(ReadBatch batch) {
+    long sinceMillis = batch.sinceMillis;
     CommandClock clock = state.keyspace().clock();
-    return state.stampMillis() < sinceMillis
+    return last == state.keyspace()
+        && state.stampMillis() < sinceMillis
         && (clock.soonestExpiryMet() <= sinceMillis
-            || (clock.hasToldTime() && !usedClock && isTooOldForTtls(sinceMillis)));
+            || (clock.hasToldTime() && !hasClock && isTooOldForTtls(sinceMillis)));
   }
 
   /**

@@ -35,6 +35,9 @@ public record Readers(
   /** Each waiting read holds memory and one of LMDB's reader slots. */
   public static final int MAX_WAITING_LONG_READS = 512;
 
+  /** Bounds the snapshots for the keys of blocking reads. The apply thread runs further checks. */
+  static final int MAX_CHECKS = 64;
+
   /** Which batches go to the readers. A batch is cold if recent reads have waited for the disk. */
   public enum Policy {
     NEVER,

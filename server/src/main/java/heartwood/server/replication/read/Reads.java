@@ -12,12 +12,15 @@ import heartwood.server.replication.CommandBatch;
 import heartwood.server.replication.CommandHeader;
 import heartwood.server.replication.CurrentState;
 import heartwood.server.replication.EntryProposal;
+import heartwood.server.replication.ReadableState;
 import heartwood.server.report.NodeStatistics.LongReadCounts;
 import heartwood.server.search.command.Cursors;
+import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import java.util.function.ObjIntConsumer;
@@ -52,6 +55,7 @@ public final class Reads {
   private final ParallelReads parallelReads;
   private final Set<StateView> views = ConcurrentHashMap.newKeySet();
   private final Set<Trial> trials = ConcurrentHashMap.newKeySet();
+  private final Set<ReaderSnapshot> checks = new HashSet<>();
 
   public Reads(
       CurrentState state,
@@ -182,6 +186,9 @@ public final class Reads {
     parallelReads.endAll();
     views.forEach(StateView::end);
     trials.forEach(Trial::cancel);
+    checks.stream().filter(ReaderSnapshot::tryTake).forEach(ReaderSnapshot::close);
+    checks.forEach(ReaderSnapshot::awaitClosed);
+    checks.clear();
   }
 
   // ---- For the state machine ----
@@ -202,9 +209,38 @@ public final class Reads {
     return scheduler.tryAddBlocked(new PendingRead(batch, 0));
   }
 
-  /** Whether what was last read from the current state may be false at this time. */
-  public boolean dependsOnLaterTime(long sinceMillis) {
-    return runner.dependsOnLaterTime(sinceMillis, /* usedClock= */ false);
+  /**
+   * Checks the keys of a blocking read on a reader, with a snapshot of the current state. Returns
+   * false if too many checks are in progress.
+   *
+   * @param check returns what the apply thread does next
+   * @param failure runs instead if the store was closed meanwhile
+   */
+  public boolean tryCheckOnReader(Function<ReadableState, Runnable> check, Runnable failure) {
+    if (checks.size() >= Readers.MAX_CHECKS) {
+      return false;
+    }
+    ReaderSnapshot snapshot = new ReaderSnapshot(state, state.store().snapshot(() -> {}));
+    checks.add(snapshot);
+    readers.forLongReads().execute(() -> runCheck(snapshot, check, failure));
+    return true;
+  }
+
+  /** On a reader thread. */
+  private void runCheck(
+      ReaderSnapshot snapshot, Function<ReadableState, Runnable> check, Runnable failure) {
+    if (!snapshot.tryTake()) {
+      readers.apply().execute(failure);
+      return;
+    }
+    Runnable next;
+    try (snapshot) {
+      next = check.apply(snapshot);
+    } catch (RuntimeException | Error e) {
+      readers.onFailure().accept(e);
+      return;
+    }
+    readers.apply().execute(() -> (checks.remove(snapshot) ? next : failure).run());
   }
 
   /**

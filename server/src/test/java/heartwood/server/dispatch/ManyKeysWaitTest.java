@@ -1,0 +1,134 @@
+package heartwood.server.dispatch;
+
+import static heartwood.testsupport.Texts.joined;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A wait for thousands of keys lets other work pass, and misses none of the writes that do. */
+class ManyKeysWaitTest {
+  private static final int KEY_COUNT = 10_000;
+  private static final String KEYS = joined(KEY_COUNT, " ", i -> "{k}" + i);
+  private static final String XREAD = "XREAD BLOCK 100 STREAMS " + KEYS + " $".repeat(KEY_COUNT);
+
+  private final DispatchRig rig = new DispatchRig().lead();
+  private final ScriptedClient waiter = rig.client();
+  private final ScriptedClient writer = rig.client();
+
+  @Test
+  void applyThreadDoesNotReadAllStreams() {
+    rig.areReadersStuck = true;
+    long before = rig.rowReadCount;
+
+    waiter.run(XREAD);
+
+    assertThat(rig.rowReadCount - before).isLessThan(KEY_COUNT / 100);
+  }
+
+  @Test
+  void readerJoinsItsQueuesInSlices() {
+    waiter.send(XREAD);
+
+    assertThat(keyCountsOfTurns()).containsSubsequence(2000, 4000, 6000, 8000, KEY_COUNT);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void clientLeavesItsQueuesInSlices(boolean isReader) {
+    waiter.run(isReader ? XREAD : "BLPOP " + KEYS + " 0.1");
+
+    timeOutWithStuckApply();
+
+    assertThat(keyCountsOfTurns()).containsSubsequence(8000, 6000, 4000, 2000, 0);
+    assertThat(waiter.heard).hasSize(1);
+  }
+
+  @Test
+  void clientThatStillLeavesItsQueuesTakesNoElement() {
+    waiter.run("BLPOP " + KEYS + " 0.1");
+    ScriptedClient next = rig.client().run("BLPOP {k}9999 0");
+    timeOutWithStuckApply();
+
+    writer.run("RPUSH {k}9999 job");
+    resume();
+
+    assertThat(next.heard).singleElement().asString().endsWith("job");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0, {k}0", "0, {k}9999", "1, {k}0", "1, {k}9999"})
+  void writeDuringACheckWakesTheReader(int earlierChecks, String key) {
+    rig.areReadersStuck = true;
+    waiter.run(XREAD);
+    for (int i = 0; i < earlierChecks; i++) {
+      rig.readers.removeFirst().run();
+      rig.settle();
+    }
+
+    writer.run("XADD " + key + " 1 f job");
+    resume();
+
+    assertThat(waiter.heard).singleElement().asString().endsWith("job");
+  }
+
+  @Test
+  void readerKeepsWaitingIfTheEntryIsDeletedDuringItsCheck() {
+    waiter.run(XREAD);
+    rig.areReadersStuck = true;
+    writer.run("XADD {k}7 1 f job");
+
+    writer.run("DEL {k}7");
+    resume();
+
+    assertThat(waiter.heard).isEmpty();
+  }
+
+  @Test
+  void dollarIsNotTheLastIdOfAnExpiredStream() {
+    writer.run("XADD {k}7 5 f old", "PEXPIRE {k}7 100");
+    rig.advance(101);
+
+    waiter.run(XREAD);
+    writer.run("XADD {k}7 1 f job");
+
+    assertThat(waiter.heard).singleElement().asString().endsWith("job");
+  }
+
+  @Test
+  void readerIsRedirectedIfTheStateIsReplacedDuringItsCheck() {
+    rig.areReadersStuck = true;
+    waiter.run(XREAD);
+
+    rig.pullSnapshot(100);
+    resume();
+
+    assertThat(waiter.heard).singleElement().asString().startsWith("-MOVED");
+  }
+
+  private void timeOutWithStuckApply() {
+    rig.isApplyStuck = true;
+    rig.advance(101);
+    rig.tick();
+  }
+
+  private void resume() {
+    rig.isApplyStuck = false;
+    rig.areReadersStuck = false;
+    rig.settle();
+  }
+
+  /** How many keys have a queue at each turn of the apply thread. */
+  private List<Integer> keyCountsOfTurns() {
+    List<Integer> counts = new ArrayList<>();
+    for (int i = 0; i < 20; i++) {
+      rig.applyOnce();
+      counts.add(rig.engine.blocking(rig.connections).keys());
+    }
+    return counts;
+  }
+}
