@@ -77,6 +77,7 @@ public final class TrackingCommands {
   }
 
   /** The options of one request. */
+  @SuppressWarnings("ByteBufferBackingArray") // A prefix wraps a whole array, which sorts faster.
   private final class Wish {
     private long redirect;
     private boolean isBroadcast;
@@ -158,7 +159,6 @@ public final class TrackingCommands {
       if (isBroadcast && prefixes.isEmpty() && !all.contains(everything)) {
         all.add(everything);
       }
-      // Each prefix wraps a whole array, and arrays compare faster than buffers.
       all.sort((one, other) -> Arrays.compareUnsigned(one.array(), other.array()));
       Set<ByteBuffer> overlapping = overlapping(all);
       for (int i = 0; i < prefixes.size(); i++) {
