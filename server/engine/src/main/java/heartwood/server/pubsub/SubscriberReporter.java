@@ -6,7 +6,7 @@ import heartwood.server.keyspace.KeyLayout;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.EnumMap;
-import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -31,14 +31,13 @@ public final class SubscriberReporter {
   /** What a name costs in addition to its length. */
   private static final int NAME_BYTES = 32;
 
-  /** After more changes than this, the next report is a whole one. */
+  /** After more changes than this, the next report compares all listed names. */
   private static final int MAX_CHANGES = 4096;
 
   private final int node;
   private final SubscriberRegistry registry;
   private final Map<ChannelKind, Listing> listings = new EnumMap<>(ChannelKind.class);
   private final AtomicBoolean hasChanged = new AtomicBoolean();
-  private final AtomicBoolean hasLostChanges = new AtomicBoolean();
 
   /**
    * @param onChange runs on an event loop, at the first change since the last report
@@ -76,12 +75,11 @@ public final class SubscriberReporter {
    */
   public @Nullable SubscriberReport next(boolean wantsWhole, boolean refills) {
     hasChanged.set(false);
-    boolean mustBeWhole = hasLostChanges.getAndSet(false) || wantsWhole;
-    boolean isWhole = mustBeWhole || isEmpty();
+    boolean isWhole = wantsWhole || isEmpty();
     int unlistedBefore = unlistedKinds();
     List<SubscriberReport.Count> counts = new ArrayList<>();
     listings.values().forEach(each -> each.report(isWhole, refills, counts));
-    return mustBeWhole || !counts.isEmpty() || unlistedKinds() != unlistedBefore
+    return wantsWhole || !counts.isEmpty() || unlistedKinds() != unlistedBefore
         ? new SubscriberReport(node, isWhole, unlistedKinds(), counts)
         : null;
   }
@@ -95,7 +93,11 @@ public final class SubscriberReporter {
     final ChannelKind kind;
     final BlockingQueue<ByteBuffer> changed = new ArrayBlockingQueue<>(MAX_CHANGES);
     final AtomicLong changedBytes = new AtomicLong();
-    final Set<ByteBuffer> listed = new HashSet<>();
+    final AtomicBoolean hasLostChanges = new AtomicBoolean();
+
+    /** The count that was last reported for each name. */
+    final Map<ByteBuffer, Integer> listed = new LinkedHashMap<>();
+
     long listedBytes;
     boolean hasUnlisted;
 
@@ -112,6 +114,7 @@ public final class SubscriberReporter {
     }
 
     void report(boolean isWhole, boolean refills, List<SubscriberReport.Count> counts) {
+      boolean mustCompare = hasLostChanges.getAndSet(false);
       changedBytes.set(0);
       if (isWhole) {
         changed.clear();
@@ -119,12 +122,20 @@ public final class SubscriberReporter {
         listedBytes = 0;
       }
       Set<ByteBuffer> names = new LinkedHashSet<>();
+      if (mustCompare) {
+        listed.forEach(
+            (name, count) -> {
+              if (count != registry.subscribers(kind, name)) {
+                names.add(name);
+              }
+            });
+      }
       changed.drainTo(names);
       names.forEach(name -> hasUnlisted |= !tryReport(name, counts));
-      if (isWhole || (refills && hasUnlisted)) {
+      if (isWhole || mustCompare || (refills && hasUnlisted)) {
         hasUnlisted =
             !registry.names(kind).stream()
-                .allMatch(name -> listed.contains(name) || tryReport(name, counts));
+                .allMatch(name -> listed.containsKey(name) || tryReport(name, counts));
       }
     }
 
@@ -132,16 +143,18 @@ public final class SubscriberReporter {
     private boolean tryReport(ByteBuffer name, List<SubscriberReport.Count> counts) {
       int subscribers = (int) registry.subscribers(kind, name);
       long bytes = (long) NAME_BYTES + name.remaining();
-      if (!listed.contains(name)) {
+      if (!listed.containsKey(name)) {
         int maxBytes = kind == ChannelKind.PATTERN ? MAX_PATTERNS_BYTES : MAX_CHANNELS_BYTES;
         if (subscribers == 0 || listedBytes + bytes > maxBytes) {
           return subscribers == 0;
         }
-        listed.add(name);
+        listed.put(name, subscribers);
         listedBytes += bytes;
       } else if (subscribers == 0) {
         listed.remove(name);
         listedBytes -= bytes;
+      } else {
+        listed.put(name, subscribers);
       }
       counts.add(new SubscriberReport.Count(kind.bit, subscribers, KeyLayout.bytes(name)));
       return true;
