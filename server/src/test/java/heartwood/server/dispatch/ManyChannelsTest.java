@@ -31,6 +31,20 @@ class ManyChannelsTest {
     assertThat(client.heard.get(5000)).contains("pong");
   }
 
+  @Test
+  void aClosedConnectionUnsubscribesInSlices() {
+    client.run("SUBSCRIBE " + String.join(" ", NAMES));
+    rig.elapse(100);
+    Subscriptions subscriptions = client.state().subscriptions();
+
+    client.disconnect();
+    rig.settle();
+    assertThat(subscriptions.count(ChannelKind.CHANNEL)).isEqualTo(1000);
+    rig.elapse(1);
+
+    assertThat(subscriptions.isAny()).isFalse();
+  }
+
   @ParameterizedTest
   @CsvSource({"PUBSUB CHANNELS c499?, *10 ", "PUBSUB NUMSUB NAMES, *10000 $2 c0 :1 "})
   void aLongQuestionRunsOnAReader(String question, String reply) {

@@ -143,9 +143,14 @@ public final class SubscriberRegistry implements Subscribers {
 
   /** Ends all subscriptions of a client. On the client's event loop. */
   public void leave(Subscriptions client) {
-    if (client.isAny()) {
-      for (ChannelKind kind : ChannelKind.values()) {
-        client.all(kind).forEach(name -> unsubscribe(client, kind, name));
+    leave(client, Integer.MAX_VALUE);
+  }
+
+  /** The same for at most this many of each kind. */
+  public void leave(Subscriptions client, int maxCount) {
+    for (ChannelKind kind : ChannelKind.values()) {
+      for (int i = 0; i < maxCount && client.count(kind) > 0; i++) {
+        unsubscribe(client, kind, client.first(kind));
       }
     }
   }

@@ -80,6 +80,11 @@ public final class Subscriptions {
     return new ArrayList<>(names.getOrDefault(kind, Set.of()));
   }
 
+  /** The oldest name of a kind, which must have one. */
+  ByteBuffer first(ChannelKind kind) {
+    return names.getOrDefault(kind, Set.of()).iterator().next();
+  }
+
   /** The number of subscriptions of a kind. Any thread. */
   public int count(ChannelKind kind) {
     return switch (kind) {

@@ -31,6 +31,11 @@ final class SocketClient extends LoopClient implements Connection {
 
   private static final int MAX_PART_BYTES = 1 << 20;
 
+  /** A closed connection ends this many subscriptions, and then lets the loop serve others. */
+  private static final int NAMES_A_SLICE = 4000;
+
+  private static final long SLICE_PAUSE_NANOS = 1_000_000;
+
   private final long id;
   private final ClientSocket socket;
   private final ClientSocket.Addresses addresses;
@@ -86,13 +91,23 @@ final class SocketClient extends LoopClient implements Connection {
   void onClosed() {
     tallied.close();
     releasePendingReply();
-    leaveModes();
+    stopMonitoringAndTracking();
+    state.subscriptions().receiver(late -> {});
+    state.subscriptions().lossListener(() -> {});
+    unsubscribeInSlices();
     state.tracking().receiver(late -> {}); // Its tracked keys may long outlive it.
     server.forget(this);
     if (hasForwarded) {
       context().forwarder().forget(this);
     }
     onLeft();
+  }
+
+  private void unsubscribeInSlices() {
+    server.service().registry().leave(state.subscriptions(), NAMES_A_SLICE);
+    if (state.subscriptions().isAny() && !loop().isStopping()) {
+      loop().schedule(this::unsubscribeInSlices, SLICE_PAUSE_NANOS);
+    }
   }
 
   // ---- As its dispatcher sees it ----
@@ -397,9 +412,13 @@ final class SocketClient extends LoopClient implements Connection {
 
   @Override
   public void leaveModes() {
+    stopMonitoringAndTracking();
+    server.service().registry().leave(state.subscriptions());
+  }
+
+  private void stopMonitoringAndTracking() {
     state.monitoring(false);
     context().dispatcher().observer().monitors().remove(pushes);
-    server.service().registry().leave(state.subscriptions());
     server.trackingTable().stop(state.tracking());
   }
 

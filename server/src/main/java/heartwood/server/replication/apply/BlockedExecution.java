@@ -1,6 +1,5 @@
 package heartwood.server.replication.apply;
 
-
 import heartwood.server.command.Arguments;
 import heartwood.server.command.BlockedRetry;
 import heartwood.server.command.BlockingRequest;
