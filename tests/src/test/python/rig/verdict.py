@@ -11,10 +11,6 @@ KNOWN_FAILURES = {
         "an XADD that wakes 2,000 groups: 1? times the cost of a tenth":
             "about 500 clients fit into the entry of the XADD, and each further one needs a check of its group first",
     },
-    "sweep": {
-        f"stalls: {command}: a SET waits ??? ms": "all 100,000 are registered in one step, without a cap (docs/limits.md)"
-        for command in ("XREAD BLOCK ? STREAMS *]...", "CLIENT TRACKING ON BCAST << PREFIX p# >>")
-    },
 }
 MAX_TASKS_A_CORE = 2
 

@@ -10,7 +10,7 @@ from rig import Rig, require_linux
 from sweep.cases import read_cases
 from sweep.memory import sweep_memory
 from sweep.report import Report
-from sweep.scripts import sweep_scripts
+from sweep.scripts import command_loops, library_loops, sweep_scripts
 from sweep.stalls import sweep_stalls
 from sweep.target import Target
 
@@ -21,6 +21,7 @@ def sweep(rig: Rig) -> None:
     rig.option("--parts", PARTS, "what to run", choices=PARTS)
     rig.option("--only", ["*"], "commands and functions, as in 'z*', 'client|list', 'string.*' or 'operators'")
     rig.option("--skip", [], "the same, to leave out")
+    rig.option("--every", 1, "run only every Nth example, with all its variants, for a short and even sample")
     rig.option("--slowest", 10, "how many of the slowest loops run again as new scripts")
     rig.option("--rows", 15, "of each table")
     options = rig.parse()
@@ -31,12 +32,12 @@ def sweep(rig: Rig) -> None:
         return only and not skipped
 
     target = Target(rig)
-    cases = [case for case in read_cases(target.specs) if is_wanted(case.spec.name)]
+    cases = [case for case in read_cases(target.specs) if is_wanted(case.spec.name)][::options.every]
     measured = 0
     for part in options.parts:
         report = Report(part, target, options.rows)
         if part == "scripts":
-            sweep_scripts(target, cases, report, is_wanted, options.slowest)
+            sweep_scripts(target, [*command_loops(cases), *library_loops(is_wanted, options.every)], report, options.slowest)
         elif cases:
             (sweep_stalls if part == "stalls" else sweep_memory)(target, cases, report)
         measured += report.cases

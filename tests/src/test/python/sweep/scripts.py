@@ -53,8 +53,8 @@ def command_loops(cases: Sequence[Case]) -> Iterator[Loop]:
             yield Loop(variant, "local words = ... return function() redis.pcall(unpack(words)) end")
 
 
-def library_loops(is_wanted: Callable[[str], bool]) -> Iterator[Loop]:
-    for line in re.findall("^(?!//).+", LIBRARY_EXAMPLES.read_text(), re.MULTILINE):
+def library_loops(is_wanted: Callable[[str], bool], every: int) -> Iterator[Loop]:
+    for line in re.findall("^(?!//).+", LIBRARY_EXAMPLES.read_text(), re.MULTILINE)[::every]:
         function = re.match(r"([\w.]+)\(", line)
         spec = Spec(function[1] if function else line, "lua", [], [])
         if not is_wanted(spec.name if function else "operators"):
@@ -125,6 +125,6 @@ def run_loops(target: Target, loops: Sequence[Loop], report: Report, is_retry: b
     return waits
 
 
-def sweep_scripts(target: Target, cases: Sequence[Case], report: Report, is_wanted: Callable[[str], bool], slowest: int) -> None:
-    waits = run_loops(target, [*command_loops(cases), *library_loops(is_wanted)], report, is_retry=True)
+def sweep_scripts(target: Target, loops: Sequence[Loop], report: Report, slowest: int) -> None:
+    waits = run_loops(target, loops, report, is_retry=True)
     run_loops(target, sorted(waits, key=lambda loop: -waits[loop])[:slowest], report, is_retry=False)

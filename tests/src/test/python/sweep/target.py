@@ -1,16 +1,18 @@
 """The node under the sweep: its users and data, its CPU time and heap, and raw connections to it."""
 from __future__ import annotations
 
+import collections
 import contextlib
 import functools
 import os
+import re
 import select
 import shutil
 import socket
 import time
 from collections.abc import Sequence
 from pathlib import Path
-from typing import Any
+from typing import Any, NamedTuple
 
 from rig import BOUND_SECONDS, HOST, Rig
 from rig.servers import Node
@@ -48,6 +50,12 @@ end
 
 class Lost(Exception):
     """The node has ended, or a case has passed its bound."""
+
+
+class CpuSeconds(NamedTuple):
+    total: float  # Without the JIT compiler.
+    shared: float  # Of the threads that every write needs: the event loops and the apply thread.
+    commands: float  # Of those and the readers, so without the garbage collector.
 
 
 def encode(*commands: Command) -> bytes:
@@ -107,7 +115,7 @@ class Target:
     def __init__(self, rig: Rig) -> None:
         self.rig, self.node = rig, Node(rig, "node", "--disk-min-free", 0, "--busy-poll-us", 0,
                                         "--io-threads", 1)
-        self.threads: dict[str, int | None] = {}
+        self.threads: dict[str, tuple[str, int]] = {}  # The kind and the open schedstat of each.
         self.start()
         self.specs: dict[str, Spec] = read_specs(self.call("COMMAND"), self.call("COMMAND", "DOCS"))
 
@@ -135,18 +143,22 @@ class Target:
         return int(self.call("INFO", section).partition(f"\n{name}:")[2].split()[0])
 
     def cpu_seconds(self) -> float:
+        return self.cpu().total
+
+    def cpu(self) -> CpuSeconds:
         """Like Node.cpu_micros_without_jit, but cheap enough to be called around each request."""
-        tasks, nanos = f"/proc/{self.node.process.pid}/task", 0
+        tasks, seconds = f"/proc/{self.node.process.pid}/task", collections.defaultdict[str, float](float)
         if self.node.process.poll() is not None:
             raise Lost(f"the node has ended: {self.node.process.log.read_text(errors='replace')[-100:].strip()}")
         for task in os.listdir(tasks):
             with contextlib.suppress(FileNotFoundError, ProcessLookupError):
                 if task not in self.threads:
-                    is_jit = "Compiler" in Path(tasks, task, "comm").read_text()
-                    self.threads[task] = None if is_jit else os.open(f"{tasks}/{task}/schedstat", os.O_RDONLY)
-                if (file := self.threads[task]) is not None:
-                    nanos += int(os.pread(file, 64, 0).split()[0])
-        return nanos / 1e9
+                    found = re.search("Compiler|-(clients|raft|apply|reader)", Path(tasks, task, "comm").read_text())
+                    self.threads[task] = found[0] if found else "", os.open(f"{tasks}/{task}/schedstat", os.O_RDONLY)
+                kind, file = self.threads[task]
+                seconds[kind] += int(os.pread(file, 64, 0).split()[0]) / 1e9
+        shared = seconds["-clients"] + seconds["-raft"] + seconds["-apply"]
+        return CpuSeconds(sum(seconds.values()) - seconds["Compiler"], shared, shared + seconds["-reader"])
 
     def connect(self, user: str = "") -> Client:
         try:
