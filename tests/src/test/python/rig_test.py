@@ -18,7 +18,6 @@ import check
 from rig import BOUND_SECONDS, ROOT, Process, Rig
 from rig.costs import compare
 from rig.servers import start_server
-from rig.verdict import KNOWN_FAILURES
 from rig.writer import Writer
 
 PLANTED = "2026-12-25 23:21:59.420 ERROR [apply] planted fault"
@@ -87,13 +86,6 @@ class RigTest(unittest.TestCase):
             self.assertEqual(([write.number for write in writer.acknowledged], writer.errors), ([0, 2], ["UNCERTAIN"]))
 
         self.assertEqual((self.verdict_of(case), self.reasons), ("FAILED", ["a writer has ended with KeyError()"]))
-
-    def test_known_failure_excuses_no_other(self) -> None:
-        self.assertLessEqual(set(KNOWN_FAILURES), set(check.CASES))
-        for command, word in ("RANDOMKEY", "passed"), ("SCAN 0", "FAILED"):
-            failure = f"one-hash-tag {command}: GROWS"
-            self.assertEqual(self.verdict_of(lambda rig: rig.verdict.expect(False, failure), name="collections"), word)
-            self.assertIn(failure, self.reasons[0])
 
     def test_missed_target_fails_only_on_request(self) -> None:
         for arguments, word in ("", "reported"), ("--targets", "FAILED"):

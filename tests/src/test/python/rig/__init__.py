@@ -124,7 +124,7 @@ class Rig(contextlib.ExitStack):
 
     def __init__(self, name: str, summary: str, arguments: list[str]) -> None:
         super().__init__()
-        self.name, self.arguments, self.verdict = name, arguments, Verdict(name)
+        self.name, self.arguments, self.verdict = name, arguments, Verdict()
         self.parser = argparse.ArgumentParser(f"tests/check {name}", description=summary, allow_abbrev=False)
         self.directory = Path(self.enter_context(tempfile.TemporaryDirectory(prefix="heartwood-check-"))).resolve()
         self.heartwood = [str(ROOT / "heartwood")]

@@ -1,23 +1,11 @@
 """Collects what the measurements of a case have shown, so that one miss does not hide the next."""
-import fnmatch
 import os
 
-# For each case: a pattern for a failure that we know of, and its reason. Any other failure fails the case.
-KNOWN_FAILURES = {
-    "collections": {
-        "one-hash-tag RANDOMKEY: GROWS": "a fair draw measures every hash slot that has keys (docs/storage.md)",
-    },
-    "waiting": {
-        "an XADD that wakes 2,000 groups: 1? times the cost of a tenth":
-            "about 500 clients fit into the entry of the XADD, and each further one needs a check of its group first",
-    },
-}
 MAX_TASKS_A_CORE = 2
 
 
 class Verdict:
-    def __init__(self, case: str) -> None:
-        self.known = KNOWN_FAILURES.get(case, {})
+    def __init__(self) -> None:
         self.judges_targets = False
         self.failures: list[str] = []
         self.doubts: list[str] = []  # They make the case inconclusive.
@@ -25,11 +13,7 @@ class Verdict:
 
     def expect(self, holds: bool, otherwise: str) -> None:
         """For counts, bytes and CPU time."""
-        if holds:
-            return
-        if reasons := [reason for pattern, reason in self.known.items() if fnmatch.fnmatchcase(otherwise, pattern)]:
-            self.notes.append(f"known failure: {otherwise}, because {reasons[0]}")
-        else:
+        if not holds:
             self.failures.append(otherwise)
 
     def expect_in_time(self, holds: bool, otherwise: str) -> None:

@@ -46,11 +46,12 @@ EMPTY = Loop(Variant(Spec("", "lua", [], []), "an empty loop", (), ()), "return 
 
 
 def command_loops(cases: Sequence[Case]) -> Iterator[Loop]:
-    """Takes the last example of each command, because those without data come first."""
+    """Takes the last example of each command, because those without data come first. It runs small and large."""
     for case in sorted({case.spec: case for case in cases}.values(), key=lambda case: case.given):
         if "noscript" not in case.spec.flags and "plain" not in case.spec.marks:
-            variant = next(itertools.chain(small_variants(case, SIZE), large_variants(case, SIZE)))
-            yield Loop(variant, "local words = ... return function() redis.pcall(unpack(words)) end")
+            for variants in small_variants(case, SIZE), large_variants(case, SIZE):
+                for variant in itertools.islice(variants, 1):
+                    yield Loop(variant, "local words = ... return function() redis.pcall(unpack(words)) end")
 
 
 def library_loops(is_wanted: Callable[[str], bool], every: int) -> Iterator[Loop]:
@@ -120,6 +121,8 @@ def run_loops(target: Target, loops: Sequence[Loop], report: Report, is_retry: b
             kills.append(kill)
             if kill > MAX_KILL_SECONDS:
                 report.miss(f"{label}: the kill took {kill:.1f} s")
+    if is_retry and len(waits) - len(kills) > 1 + len(loops) // 10:
+        report.miss("more than a tenth of the loops ran out of memory, so their kill was not tested")
     print(f"scripts: {len(kills)} of {len(loops)} loops were killed, each within {max(kills, default=0) * 1000:.0f} ms")
     report.table(f"wait ms  loop, at {'a retry' if is_retry else 'its first run'}", rows)
     return waits

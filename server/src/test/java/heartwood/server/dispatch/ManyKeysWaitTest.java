@@ -66,14 +66,55 @@ class ManyKeysWaitTest {
     rig.areReadersStuck = true;
     waiter.run(XREAD);
     for (int i = 0; i < earlierChecks; i++) {
-      rig.readers.removeFirst().run();
-      rig.settle();
+      finishCheck();
     }
 
     writer.run("XADD " + key + " 1 f job");
     resume();
 
     assertThat(waiter.heard).singleElement().asString().endsWith("job");
+  }
+
+  @Test
+  void timeoutDuringACheckHidesNoEarlierWrite() {
+    rig.areReadersStuck = true;
+    waiter.run(XREAD);
+    finishCheck();
+    writer.run("XADD {k}7 1 f job");
+
+    rig.advance(101);
+    rig.tick();
+    resume();
+
+    assertThat(waiter.heard).singleElement().asString().endsWith("job");
+  }
+
+  @Test
+  void entriesThatComeAndGoDoNotStarveTheReader() {
+    waiter.run(XREAD);
+    rig.areReadersStuck = true;
+    writer.run("XADD {k}0 1 f brief");
+    writer.run("XADD {k}9999 1 f job");
+
+    for (int i = 0; i < 3 && waiter.heard.isEmpty(); i++) {
+      writer.run("DEL {k}" + i, "XADD {k}" + (i + 1) + " 1 f brief");
+      finishCheck();
+    }
+
+    assertThat(waiter.heard).singleElement().asString().endsWith("job");
+  }
+
+  @Test
+  void checksTakeOneReaderThreadAtATime() {
+    rig.areReadersStuck = true;
+    waiter.run(XREAD);
+    ScriptedClient other = rig.client().run(XREAD);
+    assertThat(rig.readers).hasSize(1);
+
+    writer.run("XADD {k}7 1 f job");
+    resume();
+
+    assertThat(other.heard).isEqualTo(waiter.heard).hasSize(1);
   }
 
   @Test
@@ -108,6 +149,11 @@ class ManyKeysWaitTest {
     resume();
 
     assertThat(waiter.heard).singleElement().asString().startsWith("-MOVED");
+  }
+
+  private void finishCheck() {
+    rig.readers.removeFirst().run();
+    rig.settle();
   }
 
   private void timeOutWithStuckApply() {

@@ -27,6 +27,9 @@ import org.jspecify.annotations.Nullable;
  * keys are tracked by name, regardless of their database.
  */
 public final class TrackingTable implements KeyspaceChanges.Listener {
+  /** Each lookup of a prefix hashes the key again. Beyond this many, a scan is cheaper. */
+  private static final int MAX_LOOKUPS = 256;
+
   /** The table may use the heap size divided by this number, regardless of the key limit. */
   private static final int SHARE = 16;
 
@@ -267,14 +270,28 @@ public final class TrackingTable implements KeyspaceChanges.Listener {
   private Map<ByteBuffer, List<ByteBuffer>> byPrefix(Set<ByteBuffer> keys) {
     Map<ByteBuffer, List<ByteBuffer>> matching = new TreeMap<>(KeyOrder.BY_BYTES);
     for (ByteBuffer key : keys) {
-      for (int length : prefixLengths.headMap(key.remaining(), true).keySet()) {
-        ByteBuffer prefix = key.slice(0, length);
-        if (prefixes.containsKey(prefix)) {
-          matching.computeIfAbsent(prefix, absent -> new ArrayList<>()).add(key);
-        }
+      for (ByteBuffer prefix : prefixesOf(key)) {
+        matching.computeIfAbsent(prefix, absent -> new ArrayList<>()).add(key);
       }
     }
     return matching;
+  }
+
+  private List<ByteBuffer> prefixesOf(ByteBuffer key) {
+    Set<Integer> lengths = prefixLengths.headMap(key.remaining(), true).keySet();
+    if (key.remaining() > MAX_LOOKUPS && lengths.size() > MAX_LOOKUPS) {
+      return prefixes.keySet().stream()
+          .filter(prefix -> key.equals(prefix) || key.mismatch(prefix) == prefix.remaining())
+          .toList();
+    }
+    List<ByteBuffer> found = new ArrayList<>();
+    for (int length : lengths) {
+      ByteBuffer prefix = key.slice(0, length);
+      if (prefixes.containsKey(prefix)) {
+        found.add(prefix);
+      }
+    }
+    return found;
   }
 
   /**

@@ -74,6 +74,20 @@ class TrackedPrefixesTest {
     assertThat(notified).containsExactlyInAnyOrder("all", "extended", "exact");
   }
 
+  @Test
+  void longKeyFindsItsPrefixAmongThoseOfEveryLength() {
+    table.start(
+        client("ladder"),
+        broadcast(
+            IntStream.range(0, 500).mapToObj(i -> "a".repeat(i) + "b").toArray(String[]::new)));
+
+    table.onChanged(
+        Set.of(UTF_8.encode("a".repeat(300) + "b"), UTF_8.encode("a".repeat(400))),
+        KeyspaceChanges.NO_AUTHOR);
+
+    assertThat(notified).containsExactly("ladder");
+  }
+
   private Tracking client(String name) {
     Tracking client = new Tracking();
     client.receiver(invalidation -> notified.add(name));

@@ -33,6 +33,9 @@ final class BlockedReader extends Waiter {
 
   private boolean hasGuessed;
 
+  /** Whether the wait had to end already when the last read began. */
+  private boolean wasEnding;
+
   BlockedReader(Shared shared, CommandBatch batch, BlockingRequest asked) {
     super(batch, asked);
     this.shared = shared;
@@ -79,6 +82,7 @@ final class BlockedReader extends Waiter {
    */
   private void becomeRunning() {
     become(State.RUNNING);
+    wasEnding = ending != null;
     places.forEach(place -> place.queue.isExhausted = true);
   }
 
@@ -110,6 +114,10 @@ final class BlockedReader extends Waiter {
     }
     if (missingPlaceCount() > 0) {
       shared.waiters().addMissingPlaces(this);
+    } else if (ending != null
+        && !wasEnding
+        && places.stream().anyMatch(place -> !place.queue.isExhausted)) {
+      serve(); // This read may have missed a write from before the timeout.
     } else {
       shared.waiters().rest(this);
     }

@@ -113,6 +113,7 @@ final class WaitQueue implements KeyTable.Entry {
       return place;
     } else {
       last.next = place;
+      isExhausted &= last.waiter.state() != State.ENDED; // SWAPDB signals only live clients.
     }
     place.previous = last;
     last = place;

@@ -136,10 +136,14 @@ final class Waiters {
     count = clients.size();
     unvisited.remove(waiter);
     timeouts.remove(waiter.timeout);
+    boolean wasTaking = waiter.spec().isWrite() && waiter.state().isTaking();
     waiter.become(State.ENDED);
     if (waiter.places.size() <= PLACES_A_SLICE) {
       waiter.places.forEach(this::removePlace);
     } else {
+      if (wasTaking) {
+        waiter.places.forEach(checks::review); // The next client must not time out meanwhile.
+      }
       leftovers.addLast(waiter.places.iterator());
       if (leftovers.size() == 1) {
         removeLeftoversInSlices();

@@ -180,6 +180,10 @@ public final class BlockedExecution {
         && reads.tryCheckOnReader(snapshot -> checkKeys(snapshot, read), read.failure())) {
       return;
     }
+    readCurrent(read);
+  }
+
+  private void readCurrent(Attempt read) {
     if (isReady(read.batch(), read.isFirst())) {
       answer(read);
     } else {
@@ -198,7 +202,7 @@ public final class BlockedExecution {
           if (isKeyReady(state, read, args, keyIndex)) {
             answer(read);
           } else {
-            readBlocked(read);
+            readCurrent(read); // Another snapshot could be outdated again, without end.
           }
         };
       }

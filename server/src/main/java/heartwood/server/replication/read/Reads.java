@@ -15,7 +15,8 @@ import heartwood.server.replication.EntryProposal;
 import heartwood.server.replication.ReadableState;
 import heartwood.server.report.NodeStatistics.LongReadCounts;
 import heartwood.server.search.command.Cursors;
-import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -55,7 +56,9 @@ public final class Reads {
   private final ParallelReads parallelReads;
   private final Set<StateView> views = ConcurrentHashMap.newKeySet();
   private final Set<Trial> trials = ConcurrentHashMap.newKeySet();
-  private final Set<ReaderSnapshot> checks = new HashSet<>();
+
+  /** Only the oldest check runs, so that long reads and trials keep their threads. */
+  private final Map<ReaderSnapshot, Runnable> checks = new LinkedHashMap<>();
 
   public Reads(
       CurrentState state,
@@ -186,8 +189,9 @@ public final class Reads {
     parallelReads.endAll();
     views.forEach(StateView::end);
     trials.forEach(Trial::cancel);
-    checks.stream().filter(ReaderSnapshot::tryTake).forEach(ReaderSnapshot::close);
-    checks.forEach(ReaderSnapshot::awaitClosed);
+    checks.keySet().stream().filter(ReaderSnapshot::tryTake).forEach(ReaderSnapshot::close);
+    checks.keySet().forEach(ReaderSnapshot::awaitClosed);
+    checks.values().stream().skip(1).forEach(Runnable::run); // They only report their failure.
     checks.clear();
   }
 
@@ -221,9 +225,15 @@ public final class Reads {
       return false;
     }
     ReaderSnapshot snapshot = new ReaderSnapshot(state, state.store().snapshot(() -> {}));
-    checks.add(snapshot);
-    readers.forLongReads().execute(() -> runCheck(snapshot, check, failure));
+    checks.put(snapshot, () -> runCheck(snapshot, check, failure));
+    if (checks.size() == 1) {
+      beginOldestCheck();
+    }
     return true;
+  }
+
+  private void beginOldestCheck() {
+    checks.values().stream().findFirst().ifPresent(readers.forLongReads()::execute);
   }
 
   /** On a reader thread. */
@@ -240,7 +250,17 @@ public final class Reads {
       readers.onFailure().accept(e);
       return;
     }
-    readers.apply().execute(() -> (checks.remove(snapshot) ? next : failure).run());
+    readers
+        .apply()
+        .execute(
+            () -> {
+              if (checks.remove(snapshot) == null) {
+                failure.run();
+              } else {
+                beginOldestCheck();
+                next.run();
+              }
+            });
   }
 
   /**
