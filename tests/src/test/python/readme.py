@@ -3,7 +3,7 @@ import re
 import shlex
 from pathlib import Path
 
-from rig import ROOT, Rig, run
+from rig import ROOT, Rig, require_linux, run
 from rig.manual import blocks
 
 SOURCES = ["tarball", "git"]
@@ -12,7 +12,9 @@ README_BASE_PORT = 7000
 
 def readme(rig: Rig) -> None:
     rig.option("--sources", SOURCES, "git clones and builds the last commit", choices=SOURCES)
-    for source in rig.parse().sources:
+    options = rig.parse()
+    require_linux()
+    for source in options.sources:
         home = rig.directory / source
         if source == "git":
             run("git", "clone", "--quiet", "--depth", 1, ROOT.as_uri(), home)
@@ -32,7 +34,8 @@ def follow(rig: Rig, folder: Path, cluster: Path) -> None:
     for step in transcript.split("$ ")[1:]:
         command, _, expected = step.partition("\n")
         if not command.startswith("rm "):  # The rig reads the logs first.
-            shown = run(*shlex.split(command.replace(" cli ", " cli --no-raw "), comments=True), cwd=folder)
+            shell = ["script", "-qe", "/dev/null", "-c"] if " cli " in command else ["sh", "-c"]  # Tables need a terminal.
+            shown = re.sub(r"\x1b\[[\d;]*m", "", run(*shell, command, cwd=folder))
             print(f"$ {command}\n{shown}", end="")
             assert without_moments(expected) in without_moments(shown), f"the README has:\n{expected}"
 
