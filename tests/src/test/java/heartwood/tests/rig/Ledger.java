@@ -148,7 +148,7 @@ public final class Ledger extends CheckedLoad {
   }
 
   private static String hash(int writer, int number) {
-    return "hash:" + writer + ":" + number / FIELDS_PER_HASH;
+    return "ledger-hash:" + writer + ":" + number / FIELDS_PER_HASH;
   }
 
   private static String value(int writer, int number) {
