@@ -31,11 +31,8 @@ import org.jspecify.annotations.Nullable;
  * over a store of the caller's, who then ends the entries.
  */
 public final class DataServer implements Server {
-  public static final CommandTable TABLE = new CommandTable();
-
-  static {
-    DataCommands.register(TABLE);
-  }
+  /** All tests share this table, and so its caches of scripts and libraries. */
+  public static final CommandTable TABLE = newTable();
 
   public final StrictStore store = new StrictStore();
   private final Store present;
@@ -55,7 +52,11 @@ public final class DataServer implements Server {
   public int sweepRows = 3;
 
   public DataServer() {
-    table = TABLE;
+    this(TABLE);
+  }
+
+  private DataServer(CommandTable table) {
+    this.table = table;
     keyspace = new Keyspace(DataTypes.ALL, Indexer::new);
     executor = new CommandExecutor(keyspace);
     present = store;
@@ -76,6 +77,17 @@ public final class DataServer implements Server {
     revision = 1;
     initialize();
     endEntry();
+  }
+
+  /** For a test that measures a cost, which must not depend on earlier tests. */
+  public static DataServer withEmptyCaches() {
+    return new DataServer(newTable());
+  }
+
+  private static CommandTable newTable() {
+    CommandTable table = new CommandTable();
+    DataCommands.register(table);
+    return table;
   }
 
   /** Goes on with a store behind the last entry that it holds. */

@@ -3,13 +3,18 @@ package heartwood.server.command.script;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.server.command.DataRig;
+import heartwood.server.command.DataServer;
 import java.lang.management.ManagementFactory;
 import org.junit.jupiter.api.Test;
 
 /** What {@code functions.script} cannot show: restarts, limits and older cluster versions. */
 class FunctionLibrariesTest extends DataRig.OfTexts {
   private String load(String name, String code) {
-    return call("FUNCTION LOAD \"#!lua name=" + name + "\\x0a" + code + "\"");
+    return call(loadCommand(name, code));
+  }
+
+  private static String loadCommand(String name, String code) {
+    return "FUNCTION LOAD \"#!lua name=" + name + "\\x0a" + code + "\"";
   }
 
   @Test
@@ -71,16 +76,21 @@ class FunctionLibrariesTest extends DataRig.OfTexts {
 
   @Test
   void aCallAllocatesNothingForTheOtherFunctionsOfItsLibrary() {
-    load("a", "for i = 1, 1000 do redis.register_function('f' .. i, function() return i end) end");
+    DataServer fresh = DataServer.withEmptyCaches();
+    fresh.ask(
+        loadCommand(
+            "a",
+            "for i = 1, 1000 do redis.register_function('f' .. i, function() return i end) end"));
     var threads = (com.sun.management.ThreadMXBean) ManagementFactory.getThreadMXBean();
 
     ScriptThread.run(
         () -> {
-          call("FCALL f1 0");
-          call("FCALL f2 0");
+          fresh.ask("FCALL f1 0");
+          fresh.ask("FCALL f2 0");
           long before = threads.getCurrentThreadAllocatedBytes();
-          call("FCALL f3 0");
+          Object reply = fresh.ask("FCALL f3 0");
           assertThat(threads.getCurrentThreadAllocatedBytes() - before).isLessThan(100_000);
+          assertThat(reply).hasToString("3");
         });
   }
 
