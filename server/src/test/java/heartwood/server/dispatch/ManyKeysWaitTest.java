@@ -60,6 +60,39 @@ class ManyKeysWaitTest {
     assertThat(next.heard).singleElement().asString().endsWith("job");
   }
 
+  @Test
+  void elementThatAServedClientLeftReachesTheNextBeforeItsTimeout() {
+    waiter.run("BLPOP " + KEYS + " 0");
+    ScriptedClient next = rig.client().run("BLPOP {k}9999 0.1");
+    rig.isApplyStuck = true;
+    // The keys are undeclared, so the first client is served only after both were checked.
+    writer.run("EVAL redis.call('RPUSH','{k}0','first');redis.call('RPUSH','{k}9999','job') 0");
+    applyUntilKeyCountIs(4000);
+
+    timeOutWithStuckApply();
+    resume();
+
+    assertThat(waiter.heard).singleElement().asString().endsWith("first");
+    assertThat(next.heard).singleElement().asString().endsWith("job");
+  }
+
+  @Test
+  void swapWhileAClientLeavesItsQueuesIsNoMissedWakeUp() {
+    writer.run("SELECT 1", "RPUSH {k}other taken", "RPUSH {k}9999 job");
+    waiter.run("BLPOP " + KEYS + " 0.1");
+    timeOutWithStuckApply();
+    writer.run("SWAPDB 0 1");
+    applyUntilKeyCountIs(4000);
+
+    // The older client takes the first key's element, so the next is idle at its second check.
+    rig.client().run("BLPOP {k}other 0");
+    ScriptedClient next = rig.client().run("BLPOP {k}other {k}9999 0");
+    resume();
+
+    assertThat(next.heard).singleElement().asString().endsWith("job");
+    assertThat(rig.engine.counters().missedWakeUps.sum()).isZero();
+  }
+
   @ParameterizedTest
   @CsvSource({"0, {k}0", "0, {k}9999", "1, {k}0", "1, {k}9999"})
   void writeDuringACheckWakesTheReader(int earlierChecks, String key) {
@@ -162,6 +195,17 @@ class ManyKeysWaitTest {
     rig.tick();
   }
 
+  private void applyUntilKeyCountIs(int count) {
+    for (int i = 0; i < 20 && keyCount() != count; i++) {
+      rig.applyOnce();
+    }
+    assertThat(keyCount()).isEqualTo(count);
+  }
+
+  private int keyCount() {
+    return rig.engine.blocking(rig.connections).keys();
+  }
+
   private void resume() {
     rig.isApplyStuck = false;
     rig.areReadersStuck = false;
@@ -173,7 +217,7 @@ class ManyKeysWaitTest {
     List<Integer> counts = new ArrayList<>();
     for (int i = 0; i < 20; i++) {
       rig.applyOnce();
-      counts.add(rig.engine.blocking(rig.connections).keys());
+      counts.add(keyCount());
     }
     return counts;
   }
