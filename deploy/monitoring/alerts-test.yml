@@ -371,6 +371,26 @@ tests:
           - { labels: '{alertname="HeartwoodRescuePassword", instance="a1"}', value: 1 }
           - { labels: '{alertname="HeartwoodFeedHidden", instance="a2"}', value: 1 }
 
+  - name: data near its quota is a warning, at its quota critical, and without a quota nothing
+    interval: 1m
+    input_series:
+      - { series: 'heartwood_data_bytes{instance="a1"}', values: 89x10 91x20 100x10 }
+      - { series: 'heartwood_max_data_bytes{instance="a1"}', values: 100x42 }
+      - { series: 'heartwood_data_bytes{instance="a2"}', values: 100x42 }
+      - { series: 'heartwood_max_data_bytes{instance="a2"}', values: 0x42 }
+    promql_expr_test:
+      - eval_time: 10m
+        expr: ALERTS{instance=~"a."}
+        exp_samples: []
+      - eval_time: 30m
+        expr: count by (alertname, instance) (ALERTS{alertstate="firing", instance=~"a."})
+        exp_samples:
+          - { labels: '{alertname="HeartwoodDataLimit", instance="a1"}', value: 1 }
+      - eval_time: 34m
+        expr: count by (alertname, instance) (ALERTS{alertstate="firing", severity="critical", instance=~"a."})
+        exp_samples:
+          - { labels: '{alertname="HeartwoodDataLimitReached", instance="a1"}', value: 1 }
+
   - name: a certificate that expires soon and unusable TLS files are warnings, but TLS that is off is not
     interval: 1m
     input_series:

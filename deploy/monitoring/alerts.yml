@@ -138,6 +138,20 @@ groups:
         annotations:
           summary: "At this rate, {{ $labels.instance }} runs out of disk space within six hours."
           action: "Run heartwood usage to see which keys take the space, and heartwood erase --delete to remove unwanted ones. Enlarge the disk if the growth is wanted."
+      - alert: HeartwoodDataLimit
+        expr: heartwood_data_bytes / (heartwood_max_data_bytes > 0) > 0.9
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: "The data of {{ $labels.instance }} takes {{ $value | humanizePercentage }} of max-data-bytes."
+          action: "Raise max-data-bytes, or run heartwood usage to see which keys and history take the space."
+      - alert: HeartwoodDataLimitReached
+        expr: heartwood_data_bytes >= (heartwood_max_data_bytes > 0)
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.instance }} has reached max-data-bytes: as leader it refuses new data with OOM."
+          action: "Raise max-data-bytes, or run heartwood usage to see which keys and history take the space."
       - alert: HeartwoodFollowerBehind
         expr: heartwood_raft_peer_lag_entries > 10000
         for: 10m
