@@ -19,6 +19,8 @@ from rig import BOUND_SECONDS, ROOT, Process, Rig
 from rig.costs import compare
 from rig.servers import start_server
 from rig.writer import Writer
+from sweep.cases import Size, data_variants, large_variants, read_cases
+from sweep.target import Target
 
 PLANTED = "2026-12-25 23:21:59.420 ERROR [apply] planted fault"
 
@@ -108,6 +110,17 @@ class RigTest(unittest.TestCase):
             for case in cases:
                 self.assertTrue(callable(check.function_of(case)))
                 self.assertEqual((check.cases_of(case, has_options=True), check.cases_of(f"{name}/{case}")), ([case], [case]))
+
+    def test_sweep_finds_each_variant_at_another_size_by_its_label(self) -> None:
+        unpaired: set[str] = set()
+
+        def pair(rig: Rig) -> None:
+            for case in read_cases(Target(rig).specs):
+                for variants in large_variants, data_variants:
+                    small, large = ({each.label for each in variants(case, Size(count, count))} for count in (100, 1000))
+                    unpaired.update(small ^ large)
+
+        self.assertEqual((self.verdict_of(pair), sorted(unpaired)), ("passed", []))
 
     def test_each_check_and_each_part_of_ci_is_in_a_workflow_that_keeps_the_logs(self) -> None:
         [parts] = re.findall(r"(?m)^parts=\((.*)\)", (ROOT / ".ci/run").read_text())

@@ -9,7 +9,7 @@ from fractions import Fraction
 from typing import Any, NamedTuple
 
 from rig import ROOT, Failed
-from sweep.syntax import CLIENT, COUNTER, Argument, Command, Form, Repeat, fields, fit, options
+from sweep.syntax import CLIENT, COUNTER, Argument, Command, Count, Form, Repeat, fields, fit, options
 
 OWN_CASES = ROOT / "tests/src/test/resources/heartwood/tests/process/sweep-cases.txt"
 EXAMPLES = [OWN_CASES.with_name("pipeline-cases.txt"),
@@ -114,8 +114,8 @@ def parse(line: str, size: Size) -> Command:
 
 
 def describe(command: Command) -> str:
-    text = " ".join(f"[{' '.join(word.words)}]..." if isinstance(word, Repeat) else word if len(word) < 30
-                    else f"{word[:8]}...{word[-3:]}" for word in command)
+    text = " ".join(f"[{' '.join(word.words)}]..." if isinstance(word, Repeat) else "$N" if isinstance(word, Count)
+                    else word if len(word) < 30 else f"{word[:8]}...{word[-3:]}" for word in command)
     return re.sub("[^ -~]", "?", text.replace(COUNTER, "#").replace(CLIENT, ""))
 
 

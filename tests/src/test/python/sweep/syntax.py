@@ -19,6 +19,10 @@ class Repeat(NamedTuple):
     times: int
 
 
+class Count(str):
+    """A word such as numkeys, which says how often the following words are repeated."""
+
+
 Command = tuple[Union[str, Repeat], ...]
 
 
@@ -110,7 +114,7 @@ class Form(NamedTuple):
         elif argument.parts:
             yield from self.write(argument.parts, turn)
         elif self.times and re.fullmatch("num-?(keys|fields|ids|vertices)", argument.name):
-            yield str(self.times), None
+            yield Count(self.times), None
         elif argument in self.values and argument.type != "pure-token":
             yield self.values[argument][turn % len(self.values[argument])], argument
         elif argument.type != "pure-token":
