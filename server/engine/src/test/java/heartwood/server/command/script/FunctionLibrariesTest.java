@@ -92,6 +92,7 @@ class FunctionLibrariesTest extends DataRig.OfTexts {
           assertThat(threads.getCurrentThreadAllocatedBytes() - before).isLessThan(100_000);
           assertThat(reply).hasToString("3");
         });
+    assertThat(fresh.executor.internalErrors()).isZero();
   }
 
   @Test
