@@ -1,6 +1,7 @@
 """Measures builds of Heartwood under a real client, beside one Redis that fsyncs each write.
 
 The rounds are interleaved. The table has their medians, and the CPU time of all threads of the servers.
+Busy polling is off, because it would count as the cost of a command.
 """
 import re
 import statistics
@@ -9,7 +10,7 @@ import time
 
 from rig import Rig, bullmq_command, require, require_linux, run
 from rig.builds import BUILD_HELP, launcher_of
-from rig.cluster import Cluster, start_cluster
+from rig.cluster import Cluster, restart_with, start_cluster
 from rig.servers import Server, start_server
 
 # The number of nodes, the jobs or requests of a round, and the flags of redis-benchmark.
@@ -29,6 +30,7 @@ def client_speed(rig: Rig) -> None:
     rig.option("--rounds", 5, "that count")
     rig.option("--warm-up-rounds", 3, "that do not count")
     rig.option("--count", 0, "jobs or requests in each round")
+    rig.option("--polling", False, "leave busy polling on, as users do; the table then has no CPU time")
     options = rig.parse()
     require_linux()
     require("redis-server", "redis-benchmark")
@@ -38,7 +40,11 @@ def client_speed(rig: Rig) -> None:
     servers: dict[str, Cluster[Server]] = {"redis": Cluster([
         start_server(rig, "redis", "--save", "", "--appendonly", "yes", "--appendfsync", "always", program=["redis-server"])])}
     for name, launcher in [("heartwood", rig.heartwood), *((build, launcher_of(build)) for build in options.against)]:
-        servers[name] = start_cluster(rig, f"cluster{len(servers)}", node_count, launcher=launcher)
+        folder = f"cluster{len(servers)}"
+        servers[name] = start_cluster(rig, folder, node_count, launcher=launcher)
+        if not options.polling:
+            restart_with(rig, folder, "busy-poll-us 0", launcher)
+            servers[name].await_ready()
     rates: dict[str, list[float]] = {name: [] for name in servers}
     readings: dict[str, list[float]] = {name: [] for name in servers}
     for number in range(-options.warm_up_rounds, options.rounds):
@@ -55,4 +61,5 @@ def client_speed(rig: Rig) -> None:
         ends = [*readings[name][1:], sum(node.cpu_micros() for node in nodes)]
         micros = statistics.median(end - begin for begin, end in zip(readings[name], ends)) / count
         rate = statistics.median(rates[name])
-        print(f"| {name} | {rate:,.0f} | {rate / statistics.median(rates['redis']):.2f} | {micros:.1f} |")
+        cost = "polls" if nodes[0].polls() else f"{micros:.1f}"
+        print(f"| {name} | {rate:,.0f} | {rate / statistics.median(rates['redis']):.2f} | {cost} |")

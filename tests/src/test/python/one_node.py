@@ -2,6 +2,7 @@
 
 The servers take turns, and each finishes its background work first. Rates are medians of the rounds. CPU time is the
 mean of all rounds, without the JIT compiler. For writes it includes the checkpoint that follows them.
+Busy polling is off, because it would count as the cost of a command.
 """
 import collections
 import resource
@@ -95,8 +96,8 @@ def measure(nodes: list[Node], load: str, clients: str, rounds: int, remark: str
     micros = [(node.cpu_micros_without_jit() - start) / count / rounds for node, start in zip(nodes, before)]
     if everyday and not everyday.changes_data:  # No work follows, and the idle time beside a slow build must not count.
         micros = [in_turn[node.name] / count / rounds for node in nodes]
-    print(f"| {load}{remark} | {clients} | {new:,.0f} | {new / redis:.2f} | {new / old:.2f} |"
-          f" {micros[0]:.1f} | {micros[0] / micros[2]:.1f} | {micros[0] / micros[1]:.2f} |", flush=True)
+    costs = "polls | |" if nodes[0].polls() else f"{micros[0]:.1f} | {micros[0] / micros[2]:.1f} | {micros[0] / micros[1]:.2f}"
+    print(f"| {load}{remark} | {clients} | {new:,.0f} | {new / redis:.2f} | {new / old:.2f} | {costs} |", flush=True)
 
 
 def measure_everyday(nodes: list[Node], names: list[str], rounds: int) -> None:
@@ -145,11 +146,13 @@ def one_node(rig: Rig) -> None:
     rig.option("--clients", list(CLIENTS), f"only {', '.join(UNPIPELINED)} run without pipelines", choices=CLIENTS)
     rig.option("--against", LAST_RELEASE, BUILD_HELP)
     rig.option("--rounds", 5, "of each load")
+    rig.option("--polling", False, "leave busy polling on, as users do; the table then has no CPU time")
     options = rig.parse()
     require_linux()
     require("redis-benchmark")
     loads = options.loads + ["LPUSH"] * ("RPOP" in options.loads)
-    nodes = [start_server(rig, name, "--save", "", "--checkpoint-idle-seconds", 0, program=[*launcher, "redis-server"])
+    flags = [] if options.polling else ["--busy-poll-us", 0]
+    nodes = [start_server(rig, name, "--save", "", "--checkpoint-idle-seconds", 0, *flags, program=[*launcher, "redis-server"])
              for name, launcher in (("new", rig.heartwood), ("old", launcher_of(options.against)))]
     nodes.append(start_server(rig, "redis", "--save", "", "--appendonly", "yes", "--appendfsync", "always",
                               program=[peer("redis", "redis-server")]))

@@ -94,6 +94,14 @@ def start_cluster(rig: Rig, name: str, count: int, *flags: str, launcher: Sequen
     return nodes
 
 
+def restart_with(rig: Rig, name: str, directive: str, launcher: Sequence[str]) -> None:
+    """For a cluster of start_cluster, whose command takes no directives."""
+    run(*launcher, "cluster", "stop", "--dir", rig.directory / name)
+    for config in (rig.directory / name).glob("node-*/node.conf"):
+        config.write_text(f"{config.read_text()}\n{directive}\n")
+    run(*launcher, "cluster", "start", "--dir", rig.directory / name)
+
+
 class InitNode(Node):
     """Runs with the file that heartwood init has written. Its clients log in as admin."""
 

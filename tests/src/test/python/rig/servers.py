@@ -86,6 +86,10 @@ class Server:
         """Whether this node warns of a script on trial, which it does after a second."""
         return "warning_ScriptOnTrial" in self.call("INFO", "server")
 
+    def polls(self) -> bool:
+        """Whether it spins between requests. Its CPU time then shows the client's pace, not the cost of a command."""
+        return bool(self.call("INFO", "all").get("sizing_busy_poll_us"))
+
     def benchmark(self, flags: str, *more: object) -> dict[str, float]:
         """Runs redis-benchmark with values of 100 bytes. Returns its columns, such as rps and p99_latency_ms."""
         output = run("redis-benchmark", "-h", self.host, "-p", self.port, "-d", 100, "--csv", *flags.split(), *more)
