@@ -57,7 +57,7 @@ def servers(rig: Rig, load: str, other: Sequence[str], redis: str) -> dict[str, 
 def at_rest(rig: Rig) -> None:
     rig.option("--against", LAST_RELEASE, BUILD_HELP)
     rig.option("--loads", LOADS, "one idle node, three idle nodes, or one with a few commands", choices=LOADS)
-    rig.option("--after", 60, "seconds between the start and the measurement")
+    rig.option("--after", 60, "seconds between the start and the measurement", least=0)
     rig.option("--seconds", 30, "the length of the measurement")
     options = rig.parse()
     require_linux()

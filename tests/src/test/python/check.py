@@ -1,22 +1,37 @@
 """usage: tests/check NAME ... [OPTION ...]
+       tests/check --short [--fresh] [NAME ...]
 
 Runs long checks, or single cases of them. Each case gets the options, which tests/check CASE --help lists.
 If a check and its case have one name, that name means the case when options follow. CHECK/CASE always does.
 A case whose tool is missing is skipped. With CI=true it fails instead.
-Exit codes: 0 passed, inconclusive or skipped, 1 failed, 2 wrong usage.
+
+--short runs the named cases, or all, at the sizes in short.py. It goes on where it stopped: a case that has passed
+with the same sources and sizes does not run again. --fresh forgets those verdicts.
+
+Exit codes: 0 passed, 1 failed, 2 wrong usage, 3 unjudged. Inconclusive and skipped are 3 with --short, otherwise 0.
 """
+import collections
 import importlib
 import itertools
+import json
 import os
+import shlex
 import signal
 import sys
 import time
 import traceback
 from collections.abc import Callable
+from typing import NamedTuple, Optional
 
-from rig import Failed, Rig, Skipped
+from rig import ROOT, Failed, Rig, Skipped, checkout, network
+from rig.verdict import PASSES
+from short import SHORT
 
-# Each case has a module, and in it a function with the case's name. weekly.yml runs each check.
+KEPT_VERDICTS = ROOT / "target/check-verdicts"
+# These change what a case runs, so a verdict names them.
+VARIABLES = "JAVA_HOME", "HEARTWOOD_OPTS", "HEARTWOOD_MEMORY", "SEARCH_ANSWERS"
+
+# Each case has a module, and in it a function with the case's name. It also has a row in short.py. weekly.yml runs each check.
 CHECKS = {
     "upgrade": {
         "upgrade": ("upgrade", "a rolling upgrade from the last release under load, and the way back"),
@@ -25,6 +40,7 @@ CHECKS = {
     "seeds": {
         "new-seeds": ("new_seeds", "every mode of the simulation, from a seed that the commit gives"),
         "seeded-tests": ("new_seeds", "the randomized tests with real nodes and the fuzzers, with such a seed"),
+        "shuffled": ("new_seeds", "the tests of mvn verify, in an order that such a seed draws"),
         "undo-oracle": ("java_programs", "an undo by writer must equal the replay without that writer, or name the key"),
         "search-model": ("search_queries", "each search must equal a plain scan, now and at past moments"),
         "search-fuzz": ("search_queries", "damaged queries for ten minutes, under a small heap"),
@@ -149,47 +165,121 @@ def function_of(name: str) -> Callable[[Rig], None]:
 
 def run(rig: Rig, function: Callable[[Rig], object]) -> tuple[str, list[str]]:
     """Returns the verdict in one word, and its reasons."""
-    verdict, word = rig.verdict, "reported" if rig.name in CHECKS["reports"] else "passed"
+    verdict = rig.verdict
+    verdict.is_report = rig.name in CHECKS["reports"]
     try:
         with rig:
             function(rig)
     except Skipped as lack:
-        word = "skipped"
-        (verdict.failures if os.environ.get("CI") == "true" else verdict.notes).append(str(lack))
+        (verdict.failures if os.environ.get("CI") == "true" and rig.name not in TOOLS else verdict.lacks).append(str(lack))
     except Exception as error:
         if not isinstance(error, Failed):
             traceback.print_exc()
         verdict.failures.append(str(error) or repr(error))
-    reasons = [*verdict.failures, *(f"inconclusive: {doubt}" for doubt in verdict.doubts), *verdict.notes]
-    return "FAILED" if verdict.failures else "inconclusive" if verdict.doubts else word, reasons
+    return verdict.word(), verdict.reasons()
+
+
+class Result(NamedTuple):
+    case: str
+    arguments: list[str]  # With the commit, they decide the sizes.
+    commit: str
+    variables: str
+    sizes: str
+    word: str
+    seconds: int
+    reasons: list[str]
+
+    def __str__(self) -> str:
+        return "\n  ".join([f"{self.case}: {self.word} in {self.seconds} s", f"commit: {self.commit}", f"sizes: {self.sizes}",
+                            *[f"variables: {self.variables}"] * bool(self.variables), *self.reasons])
+
+
+def variables() -> str:
+    return " ".join(f"{name}={shlex.quote(os.environ[name])}" for name in VARIABLES if os.environ.get(name))
+
+
+def run_case(case: str, arguments: list[str]) -> Result:
+    began, commit, given = time.monotonic(), checkout.describe(ROOT), variables()
+    rig = Rig(case, CASES[case][1], arguments)
+    word, reasons = run(rig, lambda rig: function_of(case)(rig))
+    if checkout.describe(ROOT) != commit:
+        commit += ", changed during the run"  # No checkout has this name, so the verdict is never reused.
+    result = Result(case, arguments, commit, given, rig.sizes(), word, round(time.monotonic() - began), reasons)
+    print(result, file=sys.stderr)
+    if word == "inconclusive" and os.environ.get("GITHUB_ACTIONS"):  # The job is green all the same.
+        print(f"::warning title={case}::{reasons[0]}")
+    return result
+
+
+def earlier_pass(case: str, commit: str) -> Optional[Result]:
+    try:
+        kept = Result(**json.loads((KEPT_VERDICTS / f"{case}.json").read_text()))
+    except (FileNotFoundError, ValueError, TypeError):  # Also a torn file, or that of another version.
+        return None
+    is_same = (kept.arguments, kept.commit, kept.variables) == (shlex.split(SHORT[case][1]), commit, variables())
+    return kept._replace(reasons=[*kept.reasons, "reused from an earlier run"]) if is_same and kept.word in PASSES else None
+
+
+def run_short(cases: list[str], is_fresh: bool) -> list[Result]:
+    commit = checkout.describe(ROOT)
+    results = {case: kept for case in cases if not is_fresh and (kept := earlier_pass(case, commit))}
+    if results:
+        print(*results.values(), f"Reused {len(results)} of {len(cases)} verdicts from {KEPT_VERDICTS}. To start afresh, add --fresh.",
+              sep="\n", file=sys.stderr)
+    pending = [case for case in cases if case not in results]
+    for case in pending:  # After an interruption, these must run again.
+        (KEPT_VERDICTS / f"{case}.json").unlink(missing_ok=True)
+    for position, case in enumerate(pending):
+        seconds, options = SHORT[case]
+        minutes = sum(SHORT[each][0] for each in pending[position:]) / 60
+        print(f"\n[{len(results) + 1}/{len(cases)}] {case}: about {seconds} s, of {minutes:.1f} minutes left", file=sys.stderr)
+        results[case] = run_case(case, shlex.split(options))
+        KEPT_VERDICTS.mkdir(parents=True, exist_ok=True)
+        (KEPT_VERDICTS / f"{case}.json").write_text(json.dumps(results[case]._asdict()))
+    return [results[case] for case in cases]
+
+
+def run_given(cases: list[str], arguments: list[str]) -> list[Result]:
+    results = []
+    for number, case in enumerate(cases, 1):
+        if len(cases) > 1:
+            print(f"\n[{number}/{len(cases)}] {case}", file=sys.stderr)
+        results.append(run_case(case, arguments))
+    return results
 
 
 def main(words: list[str]) -> int:
-    if words in ([], ["-h"], ["--help"]):
+    is_short, is_fresh = "--short" in words, "--fresh" in words
+    words = [word for word in words if not is_short or word not in ("--short", "--fresh")]
+    if words in (["-h"], ["--help"]) or not words and not is_short:
         print(__doc__, end="")
-        for title, cases in (CHECKS | {"In no check": TOOLS}).items():
-            print(f"\n{title}:", *(f"  {name:16}{summary}" for name, (_, summary) in cases.items()), sep="\n")
+        for title, listed in (CHECKS | {"In no check": TOOLS}).items():
+            print(f"\n{title}:", *(f"  {name:16}{summary}" for name, (_, summary) in listed.items()), sep="\n")
         return 0
     names = list(itertools.takewhile(cases_of, words))
-    if not names:
-        print(f"There is no check or case {words[0]}. Run tests/check to list them.", file=sys.stderr)
+    arguments = words[len(names):]
+    if arguments and (is_short or not names):
+        print(f"There is no check or case {arguments[0]}{', and --short takes no sizes' * is_short}. Run tests/check to list them.",
+              file=sys.stderr)
         return 2
-    os.environ.pop("REDISCLI_AUTH", None)  # The tools would send it to servers without a password.
-    for number in signal.SIGINT, signal.SIGTERM, signal.SIGHUP:
-        signal.signal(number, lambda *_: sys.exit("interrupted"))  # The rig cleans up then too.
-    arguments, results, has_failed = words[len(names):], [], False
-    for case in (case for name in names for case in cases_of(name, bool(arguments))):
-        began = time.monotonic()
-        word, reasons = run(Rig(case, CASES[case][1], arguments), lambda rig: function_of(rig.name)(rig))
-        has_failed |= word == "FAILED"
-        results.append("\n  ".join([f"{case}: {word} in {time.monotonic() - began:.0f} s", *reasons]))
-        print(results[-1], file=sys.stderr)
-        if word == "inconclusive" and os.environ.get("GITHUB_ACTIONS"):  # The job is green all the same.
-            print(f"::warning title={case}::{reasons[0]}")
+    cases = [case for name in names for case in cases_of(name, bool(arguments))]
+    if network.is_isolated():
+        rig = Rig(cases[0], "", arguments)
+        run(rig, function_of(rig.name))
+        network.report_to_outer_run(rig)
+        return 0
+    results = run_short(list(dict.fromkeys(cases or CASES)), is_fresh) if is_short else run_given(cases, arguments)
+    counts = collections.Counter(result.word for result in results)
     if len(results) > 1:
-        print("\nAll verdicts:", *results, sep="\n", file=sys.stderr)
-    return int(has_failed)
+        print("\nAll verdicts:", *results, ", ".join(f"{count} {word}" for word, count in counts.items())
+              + f" in {sum(result.seconds for result in results) / 60:.1f} minutes", sep="\n", file=sys.stderr)
+    if "FAILED" in counts:
+        return 1
+    return 3 if "unjudged" in counts or is_short and set(counts) - set(PASSES) else 0
 
 
 if __name__ == "__main__":
+    os.environ.pop("REDISCLI_AUTH", None)  # The tools would send it to servers without a password.
+    for each in signal.SIGINT, signal.SIGTERM, signal.SIGHUP:
+        signal.signal(each, lambda *_: sys.exit("interrupted"))  # The rig cleans up then too.
     sys.exit(main(sys.argv[1:]))

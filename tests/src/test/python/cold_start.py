@@ -45,7 +45,7 @@ def cold_start(rig: Rig) -> None:
     rig.option("--against", [], f"further builds, each {BUILD_HELP}")
     rig.option("--rounds", 2, "each takes a minute for each build")
     rig.option("--sets", 100_000, "in each measurement")
-    rig.option("--idle-seconds", 20, "between the start and the first SET")
+    rig.option("--idle-seconds", 20, "between the start and the first SET", least=0)
     options = rig.parse()
     require_linux()
     require("redis-benchmark")

@@ -64,6 +64,8 @@ def cpu_cost(rig: Rig) -> None:
     rig.option('--authors', False, 'compare with a node that records no authors')
     costs = Costs(rig)
     options = costs.options
+    if options.count < CLIENTS * max(options.pipelines):
+        rig.parser.error(f'a --count below one pipeline for each of {CLIENTS} clients would judge nothing')
     other = [*rig.heartwood, 'server', '--cluster-version-max', '3'] if options.authors else []
     for depth in options.pipelines:
         added_bytes = []

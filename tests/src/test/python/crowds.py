@@ -175,28 +175,32 @@ def reconnects(rig: Rig) -> None:
 
 
 def hoarders(rig: Rig) -> None:
-    rig.parse()
     names = (f"{number}:{'x' * 10_000}" for number in itertools.count())
     short = itertools.count()
-    hoard(rig, "no-hoarders", {}, has_large_trial=True)
-    hoard(rig, "long-names", {
-        "subscriptions": lambda: encode(["SUBSCRIBE", *itertools.islice(names, 400)]),
-        "watched keys": lambda: encode(["WATCH", *itertools.islice(names, 90)]),
-        "blocked requests": lambda: encode(["BLPOP", *itertools.islice(names, 22), 0]),
-        "prefixes": lambda: encode(["CLIENT", "TRACKING", "ON", "BCAST",
-                                    *(word for name in itertools.islice(names, 90) for word in ("PREFIX", name))]),
-    }, has_large_trial=True)
-    hoard(rig, "short-keys", {
-        "waits for short keys": lambda: encode(["BLPOP", *itertools.islice(short, 20_000), 0]),
-        "short commands": lambda: b"MULTI\r\n" + b"SET k v\r\n" * 50_000,
-    })
-    hoard(rig, "shared-keys", {
-        "reads of the same streams": lambda: encode(["XREAD", "BLOCK", 0, "STREAMS", *range(20_000), *"$" * 20_000]),
-        "short watched keys": lambda: encode(["WATCH", *itertools.islice(short, 30_000)]),
-    })
+    parts: dict[str, dict[str, Callable[[], bytes]]] = {
+        "no-hoarders": {},
+        "long-names": {
+            "subscriptions": lambda: encode(["SUBSCRIBE", *itertools.islice(names, 400)]),
+            "watched keys": lambda: encode(["WATCH", *itertools.islice(names, 90)]),
+            "blocked requests": lambda: encode(["BLPOP", *itertools.islice(names, 22), 0]),
+            "prefixes": lambda: encode(["CLIENT", "TRACKING", "ON", "BCAST",
+                                        *(word for name in itertools.islice(names, 90) for word in ("PREFIX", name))]),
+        },
+        "short-keys": {
+            "waits for short keys": lambda: encode(["BLPOP", *itertools.islice(short, 20_000), 0]),
+            "short commands": lambda: b"MULTI\r\n" + b"SET k v\r\n" * 50_000,
+        },
+        "shared-keys": {
+            "reads of the same streams": lambda: encode(["XREAD", "BLOCK", 0, "STREAMS", *range(20_000), *"$" * 20_000]),
+            "short watched keys": lambda: encode(["WATCH", *itertools.islice(short, 30_000)]),
+        },
+    }
+    rig.option("--parts", list(parts), "what the clients keep", choices=parts)
+    for part in rig.parse().parts:
+        hoard(rig, part, parts[part], has_large_trial=part in ("no-hoarders", "long-names"))
 
 
-def hoard(rig: Rig, name: str, requests: dict[str, Callable[[], bytes]], has_large_trial: bool = False) -> None:
+def hoard(rig: Rig, name: str, requests: dict[str, Callable[[], bytes]], has_large_trial: bool) -> None:
     """Fills a new node with each kind of request in turn, and then sends the largest writes."""
     node = start_server(rig, name, "--cluster-allow-cross-slot", "yes",
                         program=["env", "HEARTWOOD_OPTS=-Xmx512m", *rig.heartwood, "server"])

@@ -13,9 +13,9 @@ from pathlib import Path
 from typing import Any
 
 from rig import Failed, Rig, run
-from rig.builds import junit
 from rig.cluster import three_members
 from rig.servers import Member, Server
+from rig.surefire import junit
 
 PAGE = 4096
 HEADER_BYTES = 16
@@ -195,12 +195,12 @@ class Trial:
 
 
 def damage(rig: Rig) -> None:
-    rig.option("--seed", 1, "of the first cluster")
+    rig.option("--seed", 1, "of the first cluster", least=0)
     rig.option("--clusters", 20, "one after another")
     rig.option("--rounds", 15, "for each cluster")
     rig.option("--faults", FAULTS, "what happens to a file", choices=FAULTS, metavar="FAULT")
     rig.option("--modes", MODES, "of the node at that moment", choices=MODES)
-    rig.option("--behind", 40, "per cent of the rounds in which another follower is behind")
+    rig.option("--behind", 40, "per cent of the rounds in which another follower is behind", least=0)
     rig.option("--files", "*", "a pattern for the files to damage")
     options = rig.parse()
     for seed in range(options.seed, options.seed + options.clusters):
@@ -213,9 +213,9 @@ def damage(rig: Rig) -> None:
 
 
 def damage_alone(rig: Rig) -> None:
-    rig.option("--seed", 1, "of the first node")
+    rig.option("--seed", 1, "of the first node", least=0)
     rig.option("--faults", 200, "ten for each node")
     rig.option("--copies", 50, "file by file, under writes")
     options = rig.parse(runs_heartwood=False)
-    junit("tests", "LoneDamageTest,LiveCopyTest", "-Dtest.limit=1 h",
+    junit(rig, "tests", "LoneDamageTest,LiveCopyTest", "-Dtest.limit=1 h",
           f"-Dtest.seed={options.seed}", f"-Ddamage.faults={options.faults}", f"-Ddamage.copies={options.copies}")

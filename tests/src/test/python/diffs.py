@@ -43,7 +43,7 @@ def raw_client(server: Server) -> Any:
 
 
 def show_cost(rig: Rig) -> None:
-    rig.option("--elements", 1_000_000, "in the large keys; the small ones have 1,000")
+    rig.option("--elements", 1_000_000, "in the large keys; the small ones have 1,000", least=10 * BATCH)
     large = rig.parse().elements
     require_linux()
     node = start_server(rig, "node", "--busy-poll-us", 0)
@@ -183,8 +183,8 @@ def random_write(draws: random.Random) -> list[str]:
 
 def diff_copy(rig: Rig) -> None:
     rig.option("--kills", 5, "of the leader, with writes in flight")
-    rig.option("--writes", 10_000, "before each kill")
-    rig.option("--seed", 1, "of the writes")
+    rig.option("--writes", 10_000, "before each kill", least=100)
+    rig.option("--seed", 1, "of the writes", least=0)
     options = rig.parse()
     draws, members = random.Random(options.seed), three_members(rig).start()
     copy = Copy(members)

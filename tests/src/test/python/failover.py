@@ -228,11 +228,9 @@ def kill_leader(cluster: Product, number: int) -> None:
 def failover(rig: Rig) -> None:
     rig.option("--against", [], f"further builds, each {BUILD_HELP}")
     rig.option("--kills", 9, "for each build")
-    rig.option("--etcd-kills", 9, "0 leaves etcd out")
-    rig.option("--sentinel-kills", 2, "each takes over 30 s; 0 leaves Redis out")
+    rig.option("--etcd-kills", 9, "0 leaves etcd out", least=0)
+    rig.option("--sentinel-kills", 2, "each takes over 30 s; 0 leaves Redis out", least=0)
     options = rig.parse("flags for Heartwood's nodes, with which no target is checked")
-    if not options.kills:
-        rig.parser.error("--kills must be at least 1")
     require(*["etcd"] if options.etcd_kills else [])
     builds = {"Heartwood": rig.heartwood} | {build: launcher_of(build) for build in options.against}
     clusters: list[Product] = [Heartwood(rig, name, options.kills, builds[name], options.rest) for name in builds]

@@ -22,9 +22,9 @@ def anonymous_mb(node: Node) -> int:
 
 def footprint(rig: Rig) -> None:
     rig.option("--against", [], f"further builds, each {BUILD_HELP}")
-    rig.option("--sets", 2_000_000, "for each build")
+    rig.option("--sets", 2_000_000, "for each build", least=ROUNDS)
     rig.option("--rest-seconds", 75, "after the load")
-    rig.option("--rest-writes", 5, "SETs in each of those seconds")
+    rig.option("--rest-writes", 5, "SETs in each of those seconds", least=0)
     options = rig.parse()
     require_linux()
     require("redis-benchmark")

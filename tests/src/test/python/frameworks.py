@@ -51,33 +51,35 @@ def frameworks(rig: Rig) -> None:
     rig.option("--only", [*WORKERS, *CASES], "the frameworks to run", nargs="*", choices=[*WORKERS, *CASES])
     rig.option("--cache-python", None, "a Python with redis-py 5.1 or newer: it also runs own_writes.py at every node")
     options = rig.parse("more flags for the nodes")
+    if not options.only and not options.cache_python:
+        rig.parser.error("an empty --only would judge nothing without --cache-python")
     cases = [CASES[name] for name in options.only if name in CASES]
     for case in cases:
         case(rig, options)
-    options.only = [name for name in options.only if name in WORKERS]
-    if cases and not options.only:
+    names = [name for name in options.only if name in WORKERS]
+    if cases and not names:
         return
-    if "sidekiq" in options.only:
+    if "sidekiq" in names:
         require("ruby", "sidekiq")
-    if {"celery", "rq"} & set(options.only) and not all(map(importlib.util.find_spec, ["celery", "rq"])):
+    if {"celery", "rq"} & set(names) and not all(map(importlib.util.find_spec, ["celery", "rq"])):
         raise Skipped(f"it needs celery and rq for {sys.executable}")
     nodes = three_members(rig, *options.rest).start()
     home = nodes[0]  # The node of the frameworks. It is never killed.
-    for name in options.only:
+    for name in names:
         start(rig, name, "worker", WORKERS[name], home)
-    producers = [start(rig, name, "producer", PRODUCERS[name], home) for name in options.only]
+    producers = [start(rig, name, "producer", PRODUCERS[name], home) for name in names]
 
     for kill in range(1, options.kills + 1):
-        await_progress(rig, *options.only)
+        await_progress(rig, *names)
         leader = nodes[nodes.index(nodes.leader()) or 1]
         nodes.make_leader(leader)
         caches = {node.name: start(rig, node.name, "cache", [options.cache_python, "own_writes.py", HOST, node.port], node)
                   for node in nodes if options.cache_python}
-        await_progress(rig, *caches, *options.only)
+        await_progress(rig, *caches, *names)
         if caches:
             caches.pop(leader.name).finish()
         leader.process.kill()
-        await_progress(rig, *caches, *options.only)
+        await_progress(rig, *caches, *names)
         for cache in caches.values():
             cache.finish()
         leader.start()
@@ -86,7 +88,7 @@ def frameworks(rig: Rig) -> None:
 
     for producer in producers:
         producer.finish()
-    for name in options.only:
+    for name in names:
         sent = jobs(rig, name, "sent")
         rig.until(f"all jobs of {name} run", lambda: set(jobs(rig, name)) >= set(sent))
         repeated = [job for job, runs in collections.Counter(jobs(rig, name)).items() if runs > 1]

@@ -13,7 +13,7 @@ from rig import HOST, Rig, require, require_linux
 from rig.builds import BUILD_HELP, launcher_of
 from rig.servers import Node, start_server
 
-ROUNDS, GETS = 3, 1_000_000
+ROUNDS = 3
 FIELDS = "state_bytes state_free_bytes overlay_limit_bytes replay_estimate_ms checkpoint_wait_ms rdb_saves".split()
 
 
@@ -60,15 +60,15 @@ def rates(nodes: list[Node], flags: str) -> list[tuple[float, ...]]:
     return list(zip(*([rate(node) for node in nodes] for _ in range(ROUNDS))))
 
 
-def measure(nodes: list[Node], keys: int, sets: int) -> None:
+def measure(nodes: list[Node], keys: int, sets: int, get_count: int) -> None:
     for node in nodes:
         node.process.stop()  # An idle node would take ten times as long for its checkpoint.
         node.start()
         node.await_reply("SET", "ready", 1)
     for node in nodes:
         subprocess.run(["cat", *node.directory.glob("state/*/data.mdb")], check=True, stdout=subprocess.DEVNULL)
-        node.benchmark(f"-c 50 -P 16 -t get -n {2 * GETS} -r {keys}")
-    gets = rates(nodes, f"-t get -n {GETS} -r {keys}")
+        node.benchmark(f"-c 50 -P 16 -t get -n {2 * get_count} -r {keys}")
+    gets = rates(nodes, f"-t get -n {get_count} -r {keys}")
     for node in nodes:
         node.benchmark(f"-c 50 -P 16 -t set -n {sets // 5} -r {keys}")
     before = [(node.cpu_micros(), written_bytes(node)) for node in nodes]
@@ -89,6 +89,7 @@ def measure(nodes: list[Node], keys: int, sets: int) -> None:
 def growth(rig: Rig) -> None:
     rig.option("--keys", [5_000_000], "of 100 bytes each, ascending", type=int)
     rig.option("--sets", 5_000_000, "that overwrite them")
+    rig.option("--gets", 1_000_000, "in each round")
     rig.option("--against", [], f"further builds, each {BUILD_HELP}")
     rig.option("--scrub", False, "time a scrub of the idle node")
     rig.option("--defrag", False, "defragment at the end")
@@ -103,7 +104,7 @@ def growth(rig: Rig) -> None:
     for first, keys in zip([0, *options.keys], options.keys):
         for node in nodes:
             load(node, first, keys)
-        measure(nodes, keys, options.sets)
+        measure(nodes, keys, options.sets, options.gets)
     node = nodes[0]
     if options.scrub:
         scrub(node)

@@ -37,7 +37,7 @@ def repeat(nodes: Sequence[Member], commands: Sequence[Sequence[object]], pause_
 
 def false_alarm(rig: Rig) -> None:
     rig.option("--seconds", 600, "how long the load runs")
-    rig.option("--hogs", 1, "processes that only use the CPU")
+    rig.option("--hogs", 1, "processes that only use the CPU", least=0)
     options = rig.parse()
     nodes = three_members(rig, "--overlay-max-bytes", "32mb", "--log-max-bytes", "128mb").start()
     nodes[0].call("CONFIG", "SET", "history-max-bytes", "128mb")

@@ -97,7 +97,7 @@ def history_size(rig: Rig) -> None:
     rig.option("--cases", list(CASES), "they run at the same time, each on a node of its own", choices=list(CASES))
     rig.option("--limit", 64, "history-max-bytes in MB")
     rig.option("--seconds", 300, "of setbit and append; a shorter run needs a smaller limit in proportion")
-    rig.option("--times", 10, "the limit that dense, large and change write, at least 3")
+    rig.option("--times", 10, "the limit that dense, large and change write, at least 3", least=3)
     rig.option("--rate", 8, "the MB that they write in a second")
     options = rig.parse()
     nodes = [start_server(rig, name, "--checkpoint-idle-seconds", 1) for name in options.cases]

@@ -23,7 +23,8 @@ HOSTS = {
 
 
 def hosts(rig: Rig) -> None:
-    rig.parse()
+    rig.option("--only", list(HOSTS), "the hosts", choices=HOSTS, metavar="SETUP")
+    setups = rig.parse().only
     require_linux()
     library, volume, port = rig.directory / "host_faults.so", rig.directory / "volume", next(rig.ports)
     run("cc", "-shared", "-fPIC", "-Wall", "-o", library, ROOT / "tests/src/test/c/host_faults.c")
@@ -45,7 +46,8 @@ def hosts(rig: Rig) -> None:
         lines = node.log.read_text().splitlines()
         return max(starts, 0), " ".join(line for line in lines if line.startswith("heartwood: ")) or lines[-1]
 
-    for number, (setup, remedy) in enumerate(HOSTS.items()):
+    for number, setup in enumerate(setups):
+        remedy = HOSTS[setup]
         volume.mkdir()
         served = 0
         for age in "new", "used":

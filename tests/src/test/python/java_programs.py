@@ -1,49 +1,55 @@
 """Runs the checks in Java that start their own servers."""
+import re
 from pathlib import Path
 
-from rig import ROOT, Rig, peer, require, require_linux, run
-from rig.builds import LAST_RELEASE, java_with_tests_of, junit, launcher_of
+from rig import ROOT, Rig, peer, require, require_linux, run, run_shown
+from rig.builds import LAST_RELEASE, java_with_tests_of, launcher_of
 from rig.servers import start_server
+from rig.surefire import junit
 
 TYPES = ["hash", "list", "set", "sorted-set", "stream", "geo",
          "old-consumers", "long-pending-list", "stream-with-gaps", "mass-expiry", "sparse-bitmap", "one-hash-tag"]
+MIN_SIZE_RATIO = 10  # Between closer sizes, the next worse complexity hides in the allowance for caches.
 
 
-def soak(test: str, *properties: str) -> None:
-    junit("tests", test, "-Dtest.limit=1 h", *properties)
+def soak(rig: Rig, test: str, *properties: str) -> None:
+    junit(rig, "tests", test, "-Dtest.limit=1 h", *properties)
 
 
 def heavy_commands(rig: Rig) -> None:
     rig.option("--heaps", [256, 256, 256], "the megabytes of each node's heap", type=int)
-    soak("HeavyCommandsSoak", f"-Dheaps={','.join(map(str, rig.parse(runs_heartwood=False).heaps))}")
+    [source] = ROOT.glob("tests/src/test/java/**/HeavyCommandsSoak.java")
+    rig.option("--only", [], "test methods; default: all", choices=re.findall(r"@Test\s+void (\w+)", source.read_text("utf-8")), metavar="TEST")
+    options = rig.parse(runs_heartwood=False)
+    soak(rig, ",".join(f"{source.stem}#{test}" for test in options.only) or source.stem, f"-Dheaps={','.join(map(str, options.heaps))}")
 
 
 def once_kills(rig: Rig) -> None:
     rig.option("--seconds", 60, "of faults")
-    soak("OnceKillsSoak", f"-Dchaos.seconds={rig.parse(runs_heartwood=False).seconds}")
+    soak(rig, "OnceKillsSoak", f"-Dchaos.seconds={rig.parse(runs_heartwood=False).seconds}")
 
 
 def large_merge(rig: Rig) -> None:
-    rig.option("--members", 2_000_000, "of the set; a multiple of 1,000")
+    rig.option("--members", 2_000_000, "of the set; a multiple of 1,000", least=1000)
     rig.option("--nodes", 3, "of the cluster")
     options = rig.parse(runs_heartwood=False)
-    soak("MergeSoak", f"-Dmerge.members={options.members}", f"-Dmerge.nodes={options.nodes}")
+    soak(rig, "MergeSoak", f"-Dmerge.members={options.members}", f"-Dmerge.nodes={options.nodes}")
 
 
 def large_import(rig: Rig) -> None:
     rig.option("--keys", 1_000_000, "in Redis; one more hash has five times as many fields")
     rig.option("--nodes", 3, "of the cluster")
     options = rig.parse(runs_heartwood=False)
-    soak("MigrationSoak", f"-Dmigration.keys={options.keys}", f"-Dmigration.fields={5 * options.keys}",
+    soak(rig, "MigrationSoak", f"-Dmigration.keys={options.keys}", f"-Dmigration.fields={5 * options.keys}",
          f"-Dmigration.nodes={options.nodes}", f"-Dredis.server={peer('redis', 'redis-server')}")
 
 
 def undo_oracle(rig: Rig) -> None:
     rig.option("--seeds", 2000, "for each of the seven types")
-    rig.option("--seed", 1, "the first one")
+    rig.option("--seed", 1, "the first one", least=0)
     rig.option("--cluster-version", 9, "of the sequences of undos; with 8, the incidents in a row are only counted")
     options = rig.parse(runs_heartwood=False)
-    junit("server/engine", "UndoOracleTest,FinishedUndoTest,SecondIncidentTest,BadDeployTest",
+    junit(rig, "server/engine", "UndoOracleTest,FinishedUndoTest,SecondIncidentTest,BadDeployTest",
           "-Djunit.jupiter.execution.timeout.mode=disabled", f"-Doracle.seeds={options.seeds}",
           f"-Doracle.firstSeed={options.seed}", f"-Doracle.clusterVersion={options.cluster_version}")
 
@@ -52,11 +58,11 @@ def last_night(rig: Rig) -> None:
     rig.option("--pictures", str(ROOT / "target/screenshots"), "the folder for the screenshots")
     options = rig.parse(runs_heartwood=False)
     require("chromium")
-    junit("tests", "LastNight", f"-Dscreenshots.dir={Path(options.pictures).resolve()}")
+    junit(rig, "tests", "LastNight", f"-Dscreenshots.dir={Path(options.pictures).resolve()}")
 
 
 def life(rig: Rig) -> None:
-    rig.option("--seed", 1, "of the first life")
+    rig.option("--seed", 1, "of the first life", least=0)
     rig.option("--lives", 100, "from 2,000 steps in all, each possible pair of steps must occur")
     rig.option("--steps", 20, "in each life")
     rig.option("--replay", [], "the steps of one life, as a failure prints them")
@@ -75,15 +81,17 @@ def life(rig: Rig) -> None:
 
 
 def mutants(rig: Rig) -> None:
-    options = rig.parse("flags for heartwood simulate mutants, such as --only NAME")
-    run(*rig.heartwood, "simulate", "mutants", "--root", ROOT, *options.rest, is_shown=True)
+    rig.option("--only", [], "parts of the mutants' names; default: all")
+    options = rig.parse("flags for heartwood simulate mutants, such as --seeds N")
+    for choice in [["--only", name] for name in options.only] or [[]]:
+        run(*rig.heartwood, "simulate", "mutants", "--root", ROOT, *choice, *options.rest, is_shown=True)
 
 
 def lettuce(rig: Rig) -> None:
     rig.option("--seconds", 120, "of faults")
     rig.option("--threads", 32, "on the one connection to each node")
     rig.option("--reads", "rounds", "as in heartwood chaos", choices=["rounds", "lease", "follower"])
-    rig.option("--seed", 1, "of the faults and the commands")
+    rig.option("--seed", 1, "of the faults and the commands", least=0)
     options = rig.parse(runs_heartwood=False)
     run(*java_with_tests_of("tests"), "heartwood.tests.chaos.LettuceChaos", rig.directory,
         options.seconds, options.threads, options.reads, options.seed, is_shown=True)
@@ -95,6 +103,7 @@ def collections(rig: Rig) -> None:
     rig.option("--commands", "", "a regular expression that selects commands, such as ^XTRIM")
     rig.option("--parts", ["cpu", "growth"], "a node's CPU time at the smaller size, and the growth", choices=["cpu", "growth"])
     options = rig.parse()
+    rig.verdict.is_report = "growth" not in options.parts
     program, java = peer("redis", "redis-server"), java_with_tests_of("server/engine")
     if "cpu" in options.parts:
         require_linux()
@@ -102,11 +111,14 @@ def collections(rig: Rig) -> None:
         node.await_version()
         redis = start_server(rig, "redis", "--appendonly", "yes", "--appendfsync", "always", "--save", "",
                              "--auto-aof-rewrite-percentage", 0, program=[program])
-        run(*java, "heartwood.server.command.data.CollectionCpuTimes", node.port, node.process.pid, redis.port, redis.process.pid,
-            options.sizes[0], options.commands, *options.types, is_shown=True)
+        table = run_shown(*java, "heartwood.server.command.data.CollectionCpuTimes", node.port, node.process.pid,
+                          redis.port, redis.process.pid, options.sizes[0], options.commands, *options.types)
+        rig.verdict.expect_judged("| `" in table, "cpu: no command matches the options")
     if "growth" in options.parts:
-        run(*java, f"-Dredis.server={program}", "heartwood.server.command.data.CollectionBenchmark",
-            rig.directory, *options.sizes, options.commands, *options.types, is_shown=True)
+        table = run_shown(*java, f"-Dredis.server={program}", "heartwood.server.command.data.CollectionBenchmark",
+                          rig.directory, *options.sizes, options.commands, *options.types)
+        rig.verdict.expect_judged("| `" in table, "growth: no command matches the options")
+        rig.verdict.expect_judged(options.sizes[1] >= MIN_SIZE_RATIO * options.sizes[0], f"growth needs sizes {MIN_SIZE_RATIO} times apart")
         for failure in (rig.directory / "failures.txt").read_text().splitlines():
             rig.verdict.expect(False, failure)
 
@@ -114,5 +126,6 @@ def collections(rig: Rig) -> None:
 def tracing_cost(rig: Rig) -> None:
     rig.option("--writes", 2000, "with tracing off, and again with it on")
     options = rig.parse(runs_heartwood=False)
-    run(*java_with_tests_of("tests"), "-XX:+UnlockExperimentalVMOptions", "-XX:+UseEpsilonGC", "-XX:-DoEscapeAnalysis",
-        "heartwood.tests.process.TracingCost", options.writes, is_shown=True, cwd=rig.directory)
+    counts = run_shown(*java_with_tests_of("tests"), "-XX:+UnlockExperimentalVMOptions", "-XX:+UseEpsilonGC", "-XX:-DoEscapeAnalysis",
+                       "heartwood.tests.process.TracingCost", options.writes, cwd=rig.directory)
+    rig.verdict.expect_judged(bool(re.search("objectsOn=[1-9]", counts)), "the count finds no objects even while tracing is on")

@@ -23,9 +23,9 @@ def document(item_count: int) -> str:
     return json.dumps({'name': 'shop', 'items': items}, separators=(',', ':'))
 
 
-def fill(node: Node) -> None:
+def fill(node: Node, item_counts: list[int]) -> None:
     node.await_reply('JSON.SET', 'ready', '$', '1')
-    for item_count, _ in SIZES.values():
+    for item_count in item_counts:
         text = document(item_count)
         for key in range(KEYS):
             node.call('JSON.SET', f'{item_count}:{key}', '$', text)
@@ -43,18 +43,21 @@ def measure(waves: Waves, name: str, item_count: int, count: int) -> list[float]
 
 
 def json_speed(rig: Rig) -> None:
-    rig.option('--warm-up', 200, 'pipelines of 300 commands, and 15 times as many waves')
+    rig.option('--warm-up', 200, 'pipelines of 300 commands, and 15 times as many waves', least=0)
+    rig.option('--sizes', list(SIZES), 'of the documents', choices=SIZES)
     costs = Costs(rig)
+    sizes = {size: SIZES[size] for size in costs.options.sizes}
+    item_counts = [item_count for item_count, _ in sizes.values()]
     for nodes in costs.rounds(peer=[peer('kvrocks', 'kvrocks'), '--rocksdb.write_options.sync', 'yes']):
         for node in nodes:
-            fill(node)
+            fill(node, item_counts)
         for pipeline in [node.client().pipeline(transaction=False) for node in nodes[:-1]] * costs.options.warm_up:
             for command in sorted(100 * list(COMMANDS)):
-                pipeline.execute_command(*words_of(command, random.choice(list(SIZES.values()))[0]))
+                pipeline.execute_command(*words_of(command, random.choice(item_counts)))
             pipeline.execute()
-        measure(Waves(nodes[:-1]), 'JSON.GET', 10, 1 + 15 * costs.options.warm_up)  # Single requests take other code.
+        measure(Waves(nodes[:-1]), 'JSON.GET', min(item_counts), 1 + 15 * costs.options.warm_up)  # Single requests take other code.
         waves = Waves(nodes)
-        for size, load in SIZES.items():
+        for size, load in sizes.items():
             for command in COMMANDS:
                 measure(waves, command, *load)
                 costs.add(f'{command}, {size}', measure(waves, command, *load))

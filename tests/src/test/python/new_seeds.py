@@ -1,9 +1,10 @@
 """Simulates seeds that no test has fixed. A mode ends at its first failure, and the other modes still run."""
+import re
 import shlex
 
 from rig import ROOT, Failed, Rig, run
-from rig.builds import junit
 from rig.seeds import parse_with_seed
+from rig.surefire import junit, run_tests
 
 MODES = ["core", "node", "founding", "limping"]
 
@@ -24,7 +25,18 @@ def new_seeds(rig: Rig) -> None:
 
 
 def seeded_tests(rig: Rig) -> None:
-    seed = parse_with_seed(rig).seed
     files = (file for module in ("*", "*/*") for file in ROOT.glob(f"{module}/src/test/java/**/*Test.java"))
     tests = sorted(file.stem for file in files if "Seeds.of(" in file.read_text("utf-8"))
-    junit("tests", ",".join(tests), f"-Dtest.seed={seed}", "-Dtest.long=true", "-Dfuzz.seconds=10")
+    rig.option("--only", tests, "the test classes", choices=tests, metavar="CLASS")
+    rig.option("--fuzz-seconds", 10, "for each fuzzer")
+    options = parse_with_seed(rig)
+    junit(rig, "tests", ",".join(options.only), f"-Dtest.seed={options.seed}", "-Dtest.long=true", f"-Dfuzz.seconds={options.fuzz_seconds}")
+
+
+def shuffled(rig: Rig) -> None:
+    modules = re.findall(r"<module>(.*)</module>", (ROOT / "pom.xml").read_text("utf-8"))
+    rig.option("--modules", modules, "whose tests run, with those of the modules that they need", choices=modules, metavar="FOLDER")
+    options = parse_with_seed(rig)
+    chosen, order = ",".join(options.modules), f"-Dtest.order={options.seed}"
+    rig.verdict.notes.append(f"replay: mvn verify {order}" + f" -pl {chosen} -am" * (options.modules != modules))
+    rig.verdict.expect_judged(bool(run_tests(rig, chosen, order, "verify")), "no test has run")

@@ -400,6 +400,8 @@ def power_loss(rig: Rig) -> None:
     rig.option("--cuts", 50, "spread over the phases")
     rig.option("--phases", list(PHASES), "when to cut", choices=PHASES)
     options = rig.parse()
+    if options.cuts < len(options.phases):
+        rig.parser.error("a phase without a cut would judge nothing: give more --cuts, or fewer --phases")
     require_linux(as_root=True)
     require("mkfs.ext4", "mount", "losetup")
     # In a mount namespace of its own, no container that starts meanwhile can copy the mount and keep it.
@@ -413,5 +415,5 @@ def power_loss(rig: Rig) -> None:
         raise Skipped("this machine does not mount an image") from None
     machine.require_real_cuts()
     late = sum(run_phase(machine, name, len(range(place, options.cuts, len(options.phases))))
-               for place, name in enumerate(options.phases[:options.cuts]))
+               for place, name in enumerate(options.phases))
     print(f"{options.cuts} cuts in their phases, and {late} more that came too late")

@@ -16,7 +16,7 @@ MAX_SHARE = 0.2  # Of the time that one request after another would take.
 
 def restore_speed(rig: Rig) -> None:
     rig.option("--segments", 1000, "the size of the archive")
-    rig.option("--delay", 50, "the milliseconds that each request takes")
+    rig.option("--delay", 50, "the milliseconds that each request takes", least=0)
     rig.option("--against", LAST_RELEASE, f"the build that makes the archive: {BUILD_HELP}")
     options = rig.parse()
     earlier, archive = launcher_of(options.against), rig.directory / "archive"

@@ -4,6 +4,7 @@ import io
 import os
 import re
 import resource
+import shlex
 import shutil
 import subprocess
 import tempfile
@@ -15,10 +16,12 @@ from unittest import mock
 import redis
 
 import check
-from rig import BOUND_SECONDS, ROOT, Process, Rig
-from rig.costs import compare
+from rig import BOUND_SECONDS, ROOT, Process, Rig, Skipped, checkout, network, run
+from rig.costs import Costs, compare
 from rig.servers import start_server
+from rig.surefire import junit
 from rig.writer import Writer
+from short import SHORT
 from sweep.cases import Size, data_variants, large_variants, read_cases
 from sweep.target import Target
 
@@ -104,6 +107,34 @@ class RigTest(unittest.TestCase):
             self.assertEqual(compare([micros] * 3, 1.05)[2], is_dearer, micros)
         self.assertTrue(compare([(140, 100, 100), (140, 100, 100), (140, 75, 105)], 1.05)[2], "one noisy round")
 
+    def test_costs_of_too_few_rounds_are_unjudged(self) -> None:
+        def case(rig: Rig) -> None:
+            with mock.patch.object(rig, "parse"), contextlib.redirect_stdout(io.StringIO()):
+                costs = Costs(rig)
+                costs.rows["SET"] += [(micros, 100, 100)] * rounds
+                costs.report()
+
+        for rounds, micros, word in (2, 200, "unjudged"), (3, 200, "FAILED"), (3, 100, "passed"):
+            self.assertEqual(self.verdict_of(case), word)
+
+    def test_junit_is_unjudged_unless_each_named_test_has_run(self) -> None:
+        for tests, word in ("A,A#runs", "passed"), ("A,Skips", "unjudged"), ("A#other", "unjudged"), ("Stale", "unjudged"):
+            with tempfile.TemporaryDirectory() as root, mock.patch("rig.surefire.ROOT", Path(root)), mock.patch("rig.surefire.maven") as maven:
+                (reports := Path(root, "tests/target/surefire-reports")).mkdir(parents=True)
+                (reports / "TEST-old.xml").write_text('<testcase classname="p.Stale" name="ran"/>')
+                maven.side_effect = lambda *_: (reports / "TEST-new.xml").write_text(
+                    '<testsuite><testcase classname="p.A" name="runs(Path)[1]"/>'
+                    '<testcase classname="p.Skips" name="all"><skipped/></testcase></testsuite>')
+                self.assertEqual(self.verdict_of(lambda rig: junit(rig, "tests", tests)), word, tests)
+
+    def test_case_that_is_skipped_in_its_private_network_is_no_pass(self) -> None:
+        def inner_run(*_: object, env: dict[str, str], **__: object) -> None:
+            with mock.patch.dict(os.environ, env, CI=""), mock.patch("check.function_of", return_value=mock.Mock(side_effect=Skipped("no nft"))):
+                self.assertEqual(check.main(["guide"]), 0)
+
+        with mock.patch("rig.network.run", inner_run):
+            self.assertEqual((self.verdict_of(network.run_isolated), self.reasons), ("skipped", ["no nft"]))
+
     def test_each_case_has_a_function_and_can_be_named(self) -> None:
         for name, cases in check.CHECKS.items():
             self.assertEqual(check.cases_of(name), list(cases))
@@ -128,6 +159,119 @@ class RigTest(unittest.TestCase):
             workflow = (ROOT / ".github/workflows" / file).read_text()
             self.assertIn(f" {key}: [{', '.join(names)}]\n", workflow)
             self.assertRegex(workflow, rf"run: \.ci/run .*matrix\.{key} (?s:.*)if: always\(\)\s+uses: actions/upload(?s:.*)target/check-logs")
+
+
+class OptionsTest(unittest.TestCase):
+    def parsed(self, case: str, options: str) -> Rig:
+        """Runs a case until it needs Linux or a process. A usage error raises ValueError."""
+        function = check.function_of(case)
+        with Rig(case, "", shlex.split(options)) as rig, mock.patch.object(rig.parser, "error", side_effect=self.refuse):
+            with mock.patch("rig.run"), mock.patch("sys.platform", "none"), mock.patch("subprocess.Popen.__init__", side_effect=Skipped):
+                with mock.patch("rig.builds.maven", side_effect=Skipped), mock.patch("rig.surefire.maven", side_effect=Skipped):
+                    self.assertRaises(Skipped, function, rig)
+        self.assertIsNotNone(rig.options)
+        return rig
+
+    def refuse(self, message: str) -> None:
+        raise ValueError(message)
+
+    def test_each_case_has_a_short_form(self) -> None:
+        self.assertEqual(list(SHORT), list(check.CASES))
+
+    def test_each_case_knows_the_options_of_its_row_and_of_its_verdict(self) -> None:
+        for case, (_, options) in SHORT.items():
+            with self.subTest(case):
+                self.assertNotIn("--", shlex.split(options), "no parser checks the words after --, so give the case an option")
+                rig = self.parsed(case, options)
+                self.assertEqual(self.parsed(case, rig.sizes().removeprefix("fixed")).options, rig.options)
+
+    def test_java_knows_the_properties_and_the_mutants_that_cases_name(self) -> None:
+        files = [file for module in ("*", "*/*") for file in ROOT.glob(f"{module}/src/*/java/**/*.java")]
+        known = set(re.findall(r'["<{]([\w.]+)(?=[">}])', "".join(file.read_text("utf-8") for file in [ROOT / "pom.xml", *files])))
+        given = {name for file in Path(__file__).parent.glob("*.py")
+                 for name in re.findall(r"-D(?!java\.|jdk\.|junit\.|mdep\.)([\w.]+)=", file.read_text("utf-8"))}
+        mutants = "".join(file.read_text("utf-8") for file in files if file.stem.endswith("Mutants"))
+        self.assertEqual([name for name in shlex.split(SHORT["mutants"][1])[1:] if f'"{name}"' not in mutants], [])
+        self.assertEqual(given - known, set())
+
+    def test_sizes_that_would_judge_nothing_are_refused(self) -> None:
+        for line in ("damage --rounds 0", "growth --keys 0", "waiting --turns 1", "frameworks --only", "search-clients --kills 0 --only",
+                     "power-loss --cuts 2", "show-cost --elements 1000", "one-node --loads ZADD --clients 1"):
+            with self.subTest(line), self.assertRaisesRegex(ValueError, "would judge nothing"):
+                self.parsed(*line.split(" ", 1))
+
+
+class ShortRunTest(unittest.TestCase):
+    """Runs stand-ins for two cases, in a checkout of one file."""
+
+    def setUp(self) -> None:
+        stack = contextlib.ExitStack()
+        self.addCleanup(stack.close)
+        self.root = Path(stack.enter_context(tempfile.TemporaryDirectory()))
+        self.source, self.rows = self.root / "source", {"damage": (60, "--keys 5"), "life": (60, "")}
+        self.source.write_text("first")
+        (self.root / ".gitignore").write_text("target/\n")
+        stack.enter_context(mock.patch.dict(os.environ, CI="", GITHUB_ACTIONS=""))
+        stack.enter_context(mock.patch.multiple(check, ROOT=self.root, KEPT_VERDICTS=self.root / "target", SHORT=self.rows,
+                                                CASES={case: check.CASES[case] for case in self.rows}))
+
+    def commit(self) -> None:
+        for line in "init -q", "add .", "-c user.name=test -c user.email=test@test -c commit.gpgsign=false commit -q --allow-empty -m test":
+            run("git", *line.split(), cwd=self.root)
+
+    def cases_run(self, words: str = "--short", life: Callable[[Rig], object] = id) -> list[str]:
+        def case(rig: Rig) -> None:
+            ran.append(rig.name)
+            rig.option("--keys", 100, "")
+            rig.option("--parts", ["a", "b"], "")
+            rig.parse(runs_heartwood=False)
+            if rig.name == "life":
+                life(rig)
+
+        ran: list[str] = []
+        with mock.patch("check.function_of", return_value=case), contextlib.redirect_stderr(io.StringIO()) as output:
+            self.code = check.main(words.split())
+        self.output = output.getvalue()
+        return ran
+
+    def test_verdict_names_its_sizes_and_its_commit(self) -> None:
+        self.cases_run("damage --keys 7")
+        self.assertRegex(self.output, r"commit: unknown, files \w+\n  sizes: --keys 7 --parts a b\n")
+        self.commit()
+        head = run("git", "rev-parse", "HEAD", cwd=self.root)[:checkout.DIGITS]
+        self.cases_run("--short damage")
+        self.assertIn(f"commit: {head}\n  sizes: --keys 5 --parts a b\n", self.output)
+        self.source.write_text("second")
+        self.cases_run("damage")
+        self.assertIn(f"commit: {head}, dirty", self.output)
+
+    def test_pass_is_reused_until_anything_changes(self) -> None:
+        changes: list[Callable[[], object]] = [
+            list, lambda: self.source.write_text("without git"), self.commit, self.commit,
+            lambda: self.source.write_text("dirty"), lambda: self.source.write_text("other"), self.source.unlink,
+            (self.root / "new").touch, lambda: (self.root / "new").write_text("untracked"),
+            lambda: self.rows.update(life=(60, "--keys 6")), lambda: os.environ.update(HEARTWOOD_OPTS="-Xint"),
+            lambda: (self.root / "target/life.json").write_text("{")]
+        for number, change in enumerate(changes):
+            change()
+            self.assertEqual((self.cases_run("--short life"), self.cases_run("--short life")), (["life"], []), number)
+        self.assertRegex(self.output, "Reused 1 of 1 .* --fresh")
+
+    def test_all_but_a_pass_runs_again(self) -> None:
+        ends: list[tuple[int, Callable[[Rig], object]]] = [
+            (1, lambda rig: rig.verdict.expect(False, "wrong")), (3, lambda rig: rig.verdict.expect_judged(False, "empty")),
+            (3, lambda rig: rig.verdict.doubts.append("busy")), (3, mock.Mock(side_effect=Skipped("no tool")))]
+        for code, end in ends:
+            self.assertEqual((self.cases_run("--short --fresh", end), self.code), (["damage", "life"], code))
+            self.assertEqual((self.cases_run(), self.code), (["life"], 0))
+        self.assertRaises(SystemExit, self.cases_run, "--short --fresh", mock.Mock(side_effect=SystemExit("interrupted")))
+        self.assertEqual(self.cases_run(), ["life"])
+        self.assertIn("[2/2] life", self.output)
+
+    def test_pass_during_an_edit_is_not_reused(self) -> None:
+        self.cases_run(life=lambda _: self.source.write_text("second"))
+        self.source.write_text("first")
+        self.assertEqual(self.cases_run(), ["life"])
 
 
 if __name__ == "__main__":

@@ -56,9 +56,11 @@ def run_through_kills(rig: Rig, nodes: Cluster[Member], kills: int) -> None:
 
 
 def search_clients(rig: Rig) -> None:
-    rig.option("--kills", 3, "of the leader")
+    rig.option("--kills", 3, "of the leader", least=0)
     rig.option("--only", LIBRARIES, "the libraries to run before the kills", nargs="*", choices=LIBRARIES)
     options = rig.parse("more flags for the nodes")
+    if not options.only and not options.kills:
+        rig.parser.error("an empty --only would judge nothing without --kills")
     run("npm", "ci", "--silent", "--ignore-scripts", "--no-audit", "--no-fund", cwd=SOURCES)
     commands = {library: command_of(rig, library) for library in options.only}
     nodes = three_members(rig, *options.rest).start()

@@ -3,14 +3,16 @@ import collections
 import gzip
 import json
 import math
+import os
 from typing import Any
 
 import redis
 
-from rig import Failed, Rig, run
-from rig.builds import java_with_tests_of, junit
+from rig import Failed, Rig, Skipped, run
+from rig.builds import java_with_tests_of
 from rig.seeds import parse_with_seed
 from rig.servers import start_server
+from rig.surefire import junit
 
 MIN_AGREEMENT = 0.99
 FORMAT = ('JSON lines, compressed with gzip. {"set", "setup"} names a data set and lists its commands. Requests follow as '
@@ -60,9 +62,11 @@ def difference(command: list[bytes], reply: Any, recorded: list[Any] | None) -> 
 
 
 def search_answers(rig: Rig) -> None:
-    rig.option("file", None, FORMAT)
-    rig.option("--examples", 3, "how many to show of each kind of difference")
+    rig.option("file", os.environ.get("SEARCH_ANSWERS"), f"{FORMAT}. The variable SEARCH_ANSWERS can name it", nargs="?")
+    rig.option("--examples", 3, "how many to show of each kind of difference", least=0)
     options = rig.parse()
+    if not options.file:
+        raise Skipped("it needs a file of answers, as its argument or in SEARCH_ANSWERS")
     node = start_server(rig, "node")
     node.await_version()
     client: Any = node.client()
@@ -103,5 +107,5 @@ def search_fuzz(rig: Rig) -> None:
 def search_model(rig: Rig) -> None:
     rig.option("--seeds", 100, "how many histories")
     options = parse_with_seed(rig)
-    junit("server", "SearchModelTest",
+    junit(rig, "server", "SearchModelTest",
           f"-Dsearch.seed={options.seed}", f"-Dsearch.seeds={options.seeds}")

@@ -20,6 +20,7 @@ from rig.costs import Costs
 from rig.servers import Node, start_server
 
 Command = Sequence[object]
+PARTS = ['searches', 'history', 'vectors', 'growth', 'paragraphs']
 SCHEMA = 'SCHEMA team TAG city TAG age NUMERIC price NUMERIC'.split()
 PIPELINE, DIMENSIONS, ROUNDS, MAX_GROWTH = 500, 384, 5, 2
 
@@ -240,9 +241,9 @@ class Comparison:
 
 
 def search_speed(rig: Rig) -> None:
-    rig.option('--documents', 100_000, 'a multiple of 1,000; the part "growth" makes ten times as many')
-    rig.option('--parts', ['searches', 'history', 'vectors', 'growth', 'paragraphs'], 'what to measure after the writes')
-    rig.option('--paragraphs', 20_000, 'a multiple of 1,000')
+    rig.option('--documents', 100_000, 'a multiple of 1,000; the part "growth" makes ten times as many', least=1000)
+    rig.option('--parts', PARTS, 'what to measure after the writes', choices=PARTS)
+    rig.option('--paragraphs', 20_000, 'a multiple of 1,000', least=1000)
     costs, flags = Costs(rig), ('--checkpoint-idle-seconds', 1, '--busy-poll-us', 0)
     options = costs.options
     if parts := [part for part in options.parts if part != 'paragraphs']:

@@ -84,8 +84,6 @@ def sessions(rig: Rig) -> None:
     rig.option("--against", [], f"further builds, each {BUILD_HELP}")
     rig.option("--kvrocks-sync", "no", "whether Kvrocks syncs its writes, as a node always does", choices=["yes", "no"])
     options = rig.parse()
-    if not (options.rate and options.ttl and options.checkpoints):
-        rig.parser.error("--rate, --ttl and --checkpoints must be positive")
     require_linux()
     kvrocks = Sessions("kvrocks", start_server(rig, "kvrocks", "--rocksdb.write_options.sync", options.kvrocks_sync,
                                                program=[peer("kvrocks", "kvrocks")]))

@@ -57,7 +57,7 @@ def lose_region(rig: Rig, voters: Cluster[Member], learner: Member, link: DelayP
 
 
 def standby(rig: Rig) -> None:
-    rig.option("--rounds", 9, "with and without the delay")
+    rig.option("--rounds", 9, "with and without the delay", least=3)
     rig.option("--requests", 20_000, "in each round")
     options = rig.parse()
     require("redis-benchmark")

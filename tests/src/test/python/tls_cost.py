@@ -23,7 +23,7 @@ def set_peers(rig: Rig, nodes: list[Server], mode: str) -> None:
 
 def tls_cost(rig: Rig) -> None:
     rig.option("--rounds", 3, "that count")
-    rig.option("--warm-up-rounds", 3, "that do not count")
+    rig.option("--warm-up-rounds", 3, "that do not count", least=0)
     rig.option("--count", 40_000, "requests of the slowest load")
     options = rig.parse()
     require("redis-server", "redis-benchmark")

@@ -29,6 +29,7 @@ def trickle(rig: Rig) -> None:
     rig.option("--file-system", "ext4", "of the disks", choices=SYNC_EVENTS)
     rig.option("--seconds", 240, "for each load")
     options = rig.parse()
+    rig.verdict.is_report = "expiring" not in options.loads
     require_linux(as_root=True)
     nodes = [start(Node(rig, name, *flags.split()), program, options.file_system) for name, program, flags in (
         ("new", [*rig.heartwood, "redis-server"], ""),

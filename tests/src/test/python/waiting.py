@@ -106,15 +106,22 @@ def xadd_millis(node: Node, group_count: int) -> float:
     return statistics.median(costs)
 
 
+# About 500 clients fit into the entry of an XADD, and each further one costs more. So both sizes lie far above that.
+JOBS: dict[str, tuple[str, Callable[[Node, int], float], int, int]] = {
+    "queues": ("a job for a worker on {:,} queues", job_millis, 100, 1000),
+    "groups": ("an XADD that wakes {:,} groups", xadd_millis, 2000, 8000),
+}
+
+
 def waiting(rig: Rig) -> None:
-    rig.option("--turns", 5, "of each node for each cost of a job, after as many to warm up")
-    rig.option("--seconds", 5, "how long each idle case is measured")
+    rig.option("--turns", 5, "of each node for each cost of a job, after as many to warm up", least=3)
+    rig.option("--seconds", 5, "how long each idle case is measured", least=3)
+    rig.option("--jobs", list(JOBS), "the costs of a job to measure", choices=JOBS)
+    rig.option("--idle", list(IDLE), "the idle cases", choices=IDLE, metavar="TITLE")
     costs, flags = Costs(rig), ("--cluster-allow-cross-slot", "yes")
     options = costs.options
     resource.setrlimit(resource.RLIMIT_NOFILE, (resource.getrlimit(resource.RLIMIT_NOFILE)[1],) * 2)
-    # About 500 clients fit into the entry of an XADD, and each further one costs more. So both sizes lie far above that.
-    jobs: list[tuple[str, Callable[[Node, int], float], int, int]] = [
-        ("a job for a worker on {:,} queues", job_millis, 100, 1000), ("an XADD that wakes {:,} groups", xadd_millis, 2000, 8000)]
+    jobs = [JOBS[name] for name in options.jobs]
     for nodes in costs.rounds(*flags, peer=[peer("redis", "redis-server"), "--save", ""]):
         for title, measure, few, many in jobs:
             for count in many, few:
@@ -136,8 +143,8 @@ def waiting(rig: Rig) -> None:
     print("\n| % of a core, while nothing happens | without the clients | with them | difference |\n|---|---|---|---|")
     idle_percent(ours, [], options.seconds)  # The JIT is still at work in this round.
     baselines, added = [], {}
-    for title, commands in IDLE.items():
-        without, waits = idle_percent(ours, [], options.seconds), idle_percent(ours, commands, options.seconds)
+    for title in options.idle:
+        without, waits = idle_percent(ours, [], options.seconds), idle_percent(ours, IDLE[title], options.seconds)
         print(f"| {title} | {without:.2f} | {waits:.2f} | {waits - without:.2f} |")
         baselines.append(without)
         added[title] = waits - without

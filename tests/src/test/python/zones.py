@@ -116,7 +116,7 @@ def zones(rig: Rig) -> None:
     rig.option("--against", [], f"further builds, each {BUILD_HELP}")
     rig.option("--no-etcd", False, "leave out etcd")
     rig.option("--load-ms", 1500, "for each row at each node")
-    rig.option("--warm-up-ms", 1500, "likewise, once and without the delay")
+    rig.option("--warm-up-ms", 1500, "likewise, once and without the delay", least=0)
     rig.option("--jobs", 3000, "of BullMQ at each node")
     options = rig.parse(rest="flags for Heartwood's nodes")
     bullmq_command()  # Skips the check if the clients are missing.

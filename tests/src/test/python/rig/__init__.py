@@ -82,6 +82,13 @@ def run(*command: object, is_shown: bool = False, **more: Any) -> str:
     return output
 
 
+def run_shown(*command: object, **more: Any) -> str:
+    """Shows a program's output while it runs, and returns it too."""
+    with tempfile.NamedTemporaryFile("r") as copy:
+        run("bash", "-o", "pipefail", "-c", '"$@" | tee "$0"', copy.name, *command, is_shown=True, **more)
+        return copy.read()
+
+
 def table_rows(text: str) -> list[dict[str, str]]:
     """Parses the output of heartwood bench --markdown."""
     head, _, *rows = ([cell.strip() for cell in line.split("|")] for line in text.splitlines() if line.startswith("|"))
@@ -126,6 +133,8 @@ class Rig(contextlib.ExitStack):
         super().__init__()
         self.name, self.arguments, self.verdict = name, arguments, Verdict()
         self.parser = argparse.ArgumentParser(f"tests/check {name}", description=summary, allow_abbrev=False)
+        self.declared: list[argparse.Action] = []
+        self.options: argparse.Namespace | None = None
         self.directory = Path(self.enter_context(tempfile.TemporaryDirectory(prefix="heartwood-check-"))).resolve()
         self.heartwood = [str(ROOT / "heartwood")]
         self.processes: list[Process] = []
@@ -171,17 +180,22 @@ class Rig(contextlib.ExitStack):
                 shutil.copyfile(log, kept / "-".join(log.relative_to(self.directory).parts))
             print(f"the logs are in {kept}", file=sys.stderr)
 
-    def option(self, name: str, default: object, meaning: str, **more: Any) -> None:
-        """Declares a switch, a count, a word or a list of words, by the type of the default."""
+    def option(self, name: str, default: object, meaning: str, least: int = 1, **more: Any) -> None:
+        """Declares a switch, a count, a word or a list of words, by the type of the default.
+
+        A count must reach the least value, because a case with no rounds or no keys would pass without judging.
+        """
         def count(word: str) -> int:
-            if int(word) < 0:
-                raise ValueError(word)
+            if int(word) < least:
+                raise argparse.ArgumentTypeError(f"{word} would judge nothing (expected: at least {least})")
             return int(word)
 
         kinds: dict[type, dict[str, Any]] = {bool: {"action": "store_true"}, int: {"type": count}, list: {"nargs": "+"}}
+        if isinstance(default, list) and more.get("type") is int:
+            more["type"] = count
         if default:
             meaning += f"; default: {' '.join(map(str, default)) if isinstance(default, list) else default}"
-        self.parser.add_argument(name, default=default, help=meaning, **kinds.get(type(default), {}) | more)
+        self.declared.append(self.parser.add_argument(name, default=default, help=meaning, **kinds.get(type(default), {}) | more))
 
     def parse(self, rest: str = "", runs_heartwood: bool = True) -> argparse.Namespace:
         """With a description of the rest, the words after -- are in the option "rest"."""
@@ -190,7 +204,7 @@ class Rig(contextlib.ExitStack):
         self.option("--targets", False, "also fail if a target of speed is missed; for an idle machine")
         end = self.arguments.index("--") if rest and "--" in self.arguments else len(self.arguments)
         self.parser.epilog = rest and f"After --: {rest}."
-        options = self.parser.parse_args(self.arguments[:end], argparse.Namespace(rest=self.arguments[end + 1:]))
+        self.options = options = self.parser.parse_args(self.arguments[:end], argparse.Namespace(rest=self.arguments[end + 1:]))
         self.verdict.judges_targets = options.targets
         if runs_heartwood:
             self.heartwood = options.heartwood or self.heartwood
@@ -198,6 +212,22 @@ class Rig(contextlib.ExitStack):
                 self.parser.error(f"there is no program {self.heartwood[0]}")
             run(*self.heartwood, "--version")  # A checkout builds itself now, and not within a time limit.
         return options
+
+    def sizes(self) -> str:
+        """The options in effect, with their defaults, as words that repeat the run."""
+        if self.options is None:
+            return "unknown, because the case has not started"
+        words: list[object] = []
+        for action in sorted(self.declared, key=lambda action: bool(action.option_strings)):
+            value = getattr(self.options, action.dest)
+            if value is True:
+                words += action.option_strings
+            elif value and action.type is shlex.split:
+                words += [*action.option_strings, shlex.join(value)]
+            elif value or action.default or type(value) is int:
+                words += [*action.option_strings, *(value if isinstance(value, list) else [value])]
+        words += ["--", *self.options.rest] if self.options.rest else []
+        return shlex.join(map(str, words)) or "fixed"
 
     def base_port(self) -> int:
         """Reserves the ports of a cluster as FreeBasePort does. Outgoing connections never get such low ports."""

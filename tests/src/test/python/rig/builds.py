@@ -55,11 +55,6 @@ def maven(module: str, *arguments: str) -> None:
             shutil.rmtree(status)
 
 
-def junit(module: str, classes: str, *properties: str) -> None:
-    """Runs test classes of a module, or of those that it needs."""
-    maven(module, f"-Dtest={classes}", "-Dsurefire.failIfNoSpecifiedTests=false", *properties, "test")
-
-
 def java_with_tests_of(module: str) -> list[str]:
     """Compiles the tests in a module's folder, and returns a java command with their class path."""
     maven(module, "-q", "test-compile", "dependency:build-classpath", "-Dmdep.outputFile=target/test-classpath.txt")

@@ -28,7 +28,7 @@ class Costs:
 
     def __init__(self, rig: Rig) -> None:
         rig.option("--against", LAST_RELEASE, BUILD_HELP)
-        rig.option("--rounds", 5, f"each with new nodes; with fewer than {MIN_ROUNDS}, no loss fails")
+        rig.option("--rounds", 5, f"each with new nodes; fewer than {MIN_ROUNDS} judge nothing")
         self.rig, self.options = rig, rig.parse()
         require_linux()
         self.rows: dict[str, list[Sequence[float]]] = collections.defaultdict(list)
@@ -58,6 +58,8 @@ class Costs:
 
     def report(self, max_ratio: float = MAX_RATIO, peer: str = "") -> None:
         self.rig.verdict.expect(bool(self.rows), "nothing was measured")
+        self.rig.verdict.expect_judged(all(len(rounds) >= MIN_ROUNDS for rounds in self.rows.values()),
+                                       f"a comparison of CPU time needs {MIN_ROUNDS} rounds")
         head = ["µs of CPU time", "this build", "the other", "the other again", *[peer] * bool(peer), "ratio", "noise"]
         print(f"\n| {' | '.join(head)} |\n" + "|---" * len(head) + "|")
         for row, rounds in self.rows.items():

@@ -1,10 +1,12 @@
 """Machines on a private network that has no route out. Each is a network namespace with a folder. Needs root."""
+import json
 import os
 import socket
+from pathlib import Path
 
 from rig import ROOT, Process, Rig, run
 
-MARK = "HEARTWOOD_CHECK_IS_ISOLATED"
+MARK = "HEARTWOOD_CHECK_IS_ISOLATED"  # Its value is the file for the inner run's findings.
 
 
 def is_isolated() -> bool:
@@ -12,10 +14,17 @@ def is_isolated() -> bool:
 
 
 def run_isolated(rig: Rig, *arguments: object) -> None:
-    """Runs tests/check in new namespaces, whose interfaces and processes end with it."""
+    """Runs tests/check in new namespaces, whose interfaces and processes end with it. Its findings join this verdict."""
+    file = rig.directory / "findings.json"
     variables = {name: value for name, value in os.environ.items() if not name.lower().endswith("_proxy")}
     run("unshare", "--net", "--pid", "--mount-proc", "--kill-child", ROOT / "tests/check", *arguments,
-        is_shown=True, env=variables | {MARK: "yes", "TMPDIR": str(rig.directory)})
+        is_shown=True, env=variables | {MARK: str(file), "TMPDIR": str(rig.directory)})
+    for own, inner in zip(rig.verdict.findings().values(), json.loads(file.read_text())):
+        own.extend(inner)
+
+
+def report_to_outer_run(rig: Rig) -> None:
+    Path(os.environ[MARK]).write_text(json.dumps(list(rig.verdict.findings().values())))
 
 
 def create_network(own_address: str) -> None:

@@ -2,12 +2,16 @@
 import os
 
 MAX_TASKS_A_CORE = 2
+PASSES = "passed", "reported"
 
 
 class Verdict:
     def __init__(self) -> None:
         self.judges_targets = False
+        self.is_report = False  # Then its figures are its result.
         self.failures: list[str] = []
+        self.unjudged: list[str] = []
+        self.lacks: list[str] = []  # They make the case skipped.
         self.doubts: list[str] = []  # They make the case inconclusive.
         self.notes: list[str] = []
 
@@ -15,6 +19,11 @@ class Verdict:
         """For counts, bytes and CPU time."""
         if not holds:
             self.failures.append(otherwise)
+
+    def expect_judged(self, has_samples: bool, otherwise: str) -> None:
+        """For a comparison that could not fail, because it had too little to compare."""
+        if not has_samples:
+            self.unjudged.append(otherwise)
 
     def expect_in_time(self, holds: bool, otherwise: str) -> None:
         """For a stall of seconds, which uses no CPU time. An overloaded machine can cause one too."""
@@ -30,3 +39,15 @@ class Verdict:
             self.expect(is_reached, otherwise)
         elif not is_reached:
             self.notes.append(f"missed target: {otherwise}")
+
+    def findings(self) -> dict[str, list[str]]:
+        """By the word that they give the verdict, the worst first."""
+        return {"FAILED": self.failures, "unjudged": self.unjudged, "inconclusive": self.doubts, "skipped": self.lacks,
+                "reported" if self.is_report else "passed": self.notes}
+
+    def word(self) -> str:
+        return next(word for word, found in self.findings().items() if found or word in PASSES)
+
+    def reasons(self) -> list[str]:
+        return [*self.failures, *(f"judged nothing: {each}" for each in self.unjudged),
+                *(f"inconclusive: {each}" for each in self.doubts), *self.lacks, *self.notes]

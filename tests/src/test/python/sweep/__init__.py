@@ -22,8 +22,8 @@ def sweep(rig: Rig) -> None:
     rig.option("--only", ["*"], "commands and functions, as in 'z*', 'client|list', 'string.*' or 'operators'")
     rig.option("--skip", [], "the same, to leave out")
     rig.option("--every", 1, "run only every Nth example, with all its variants, for a short and even sample")
-    rig.option("--slowest", 10, "how many of the slowest loops run again as new scripts")
-    rig.option("--rows", 15, "of each table")
+    rig.option("--slowest", 10, "how many of the slowest loops run again as new scripts", least=0)
+    rig.option("--rows", 15, "of each table", least=0)
     options = rig.parse()
     require_linux()
 
@@ -33,12 +33,10 @@ def sweep(rig: Rig) -> None:
 
     target = Target(rig)
     cases = [case for case in read_cases(target.specs) if is_wanted(case.spec.name)][::options.every]
-    measured = 0
     for part in options.parts:
         report = Report(part, target, options.rows)
         if part == "scripts":
             sweep_scripts(target, [*command_loops(cases), *library_loops(is_wanted, options.every)], report, options.slowest)
         elif cases:
             (sweep_stalls if part == "stalls" else sweep_memory)(target, cases, report)
-        measured += report.cases
-    rig.verdict.expect(measured > 0, "no case matches the options")
+        rig.verdict.expect_judged(report.cases > 0, f"{part}: no case matches the options")

@@ -1,0 +1,36 @@
+"""Names the sources that a verdict is about. Other sources get another name."""
+import fnmatch
+import hashlib
+import os
+import subprocess
+from collections.abc import Iterable, Iterator
+from pathlib import Path
+
+DIGITS = 12
+
+
+def describe(root: Path) -> str:
+    def git(*words: str) -> str:
+        # With --git-dir, git does not search the folders above an unpacked archive.
+        return os.fsdecode(subprocess.run(["git", "--git-dir=.git", *words], cwd=root, capture_output=True, check=True).stdout)
+
+    try:
+        commit = git("rev-parse", "HEAD")[:DIGITS]
+        changed = git("diff", "HEAD", "--name-only", "--no-renames", "-z") + git("ls-files", "--others", "--exclude-standard", "-z")
+    except (OSError, subprocess.CalledProcessError):
+        ignored = (root / ".gitignore").read_text().splitlines() if (root / ".gitignore").exists() else []
+        return f"unknown, files {_digest(root, _files_in(root, ['.git', 'target', *ignored]))}"
+    files = [root / name for name in changed.split("\0") if name]
+    return f"{commit}, dirty {_digest(root, files)}" if files else commit
+
+
+def _files_in(folder: Path, ignored: list[str]) -> Iterator[Path]:
+    for path in folder.iterdir():
+        if not any(fnmatch.fnmatch(path.name, pattern.rstrip("/")) for pattern in ignored):
+            yield from _files_in(path, ignored) if path.is_dir() and not path.is_symlink() else [path]
+
+
+def _digest(root: Path, files: Iterable[Path]) -> str:
+    states = [(str(file.relative_to(root)), file.is_file() and (os.access(file, os.X_OK), hashlib.sha256(file.read_bytes()).hexdigest()))
+              for file in sorted(files)]
+    return hashlib.sha256(repr(states).encode()).hexdigest()[:DIGITS]
