@@ -405,6 +405,16 @@
         <test.long>true</test.long>
         <errorprone>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -Xep:MissingSummary:OFF -Xep:EscapedEntity:OFF -Xep:ArrayRecordComponent:OFF -Xep:FutureReturnValueIgnored:OFF</errorprone>
       </properties>
+      <dependencies>
+        <dependency>
+          <!-- Maven compiles again for another class path, but not for other flags.
+               So this jar keeps it from taking the classes of an unchecked build for checked. -->
+          <groupId>com.google.errorprone</groupId>
+          <artifactId>error_prone_annotations</artifactId>
+          <version>${errorprone.version}</version>
+          <scope>provided</scope>
+        </dependency>
+      </dependencies>
     </profile>
     <profile>
       <!-- A report in each module's target/site/jacoco. It has no threshold. -->

@@ -46,23 +46,23 @@ def _sources_of(commit: str) -> Path:
 
 
 def maven(module: str, *arguments: str) -> None:
-    """Builds a module and those that it needs, without the formatter and the compiler checks. Only a jar needs TeaVM."""
-    try:
-        run("mvn", "-B", "-ntp", "-Dquick", "-Dteavm.phase=prepare-package", "-pl", module, "-am", *arguments, cwd=ROOT, is_shown=True)
-    finally:
-        # The next build must not take these classes for checked.
-        for status in [*ROOT.glob("*/target/maven-status"), *ROOT.glob("*/*/target/maven-status")]:
-            shutil.rmtree(status)
+    """Packages a module and those that it needs, without the compiler checks.
+
+    The launcher's build comes first, because it knows when TeaVM must run. An earlier phase than its "package" would have
+    folders on the class path in place of jars, and so make Maven compile all modules again.
+    """
+    run(ROOT / "heartwood", "--version")
+    run("mvn", "-B", "-ntp", "-Dquick", "-Dteavm.phase=none", "-pl", module, "-am", "package", *arguments, cwd=ROOT, is_shown=True)
 
 
 def junit(module: str, classes: str, *properties: str) -> None:
     """Runs test classes of a module, or of those that it needs."""
-    maven(module, f"-Dtest={classes}", "-Dsurefire.failIfNoSpecifiedTests=false", *properties, "test")
+    maven(module, f"-Dtest={classes}", "-Dsurefire.failIfNoSpecifiedTests=false", *properties)
 
 
 def java_with_tests_of(module: str) -> list[str]:
     """Compiles the tests in a module's folder, and returns a java command with their class path."""
-    maven(module, "-q", "test-compile", "dependency:build-classpath", "-Dmdep.outputFile=target/test-classpath.txt")
+    maven(module, "-q", "-DskipTests", "dependency:build-classpath", "-Dmdep.outputFile=target/test-classpath.txt")
     target = ROOT / module / "target"
     return [JAVA, "-Xmx2g", "--add-opens=java.base/java.nio=ALL-UNNAMED", "--add-opens=java.base/sun.nio.ch=ALL-UNNAMED",
             "-cp", f"{target}/test-classes:{target}/classes:{(target / 'test-classpath.txt').read_text()}"]
