@@ -39,4 +39,4 @@ def shuffled(rig: Rig) -> None:
     options = parse_with_seed(rig)
     chosen, order = ",".join(options.modules), f"-Dtest.order={options.seed}"
     rig.verdict.notes.append(f"replay: mvn verify {order}" + f" -pl {chosen} -am" * (options.modules != modules))
-    rig.verdict.expect_judged(bool(run_tests(rig, chosen, order, "verify")), "no test has run")
+    rig.verdict.expect_judged(bool(run_tests(rig, chosen, order)), "no test has run")
