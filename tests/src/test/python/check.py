@@ -29,7 +29,7 @@ from short import SHORT
 
 KEPT_VERDICTS = ROOT / "target/check-verdicts"
 # These change what a case runs, so a verdict names them.
-VARIABLES = "JAVA_HOME", "HEARTWOOD_OPTS", "HEARTWOOD_MEMORY", "SEARCH_ANSWERS"
+VARIABLES = "JAVA_HOME", "HEARTWOOD_OPTS", "HEARTWOOD_MEMORY"
 
 # Each case has a module, and in it a function with the case's name. It also has a row in short.py. weekly.yml runs each check.
 CHECKS = {
@@ -194,12 +194,13 @@ class Result(NamedTuple):
                             *[f"variables: {self.variables}"] * bool(self.variables), *self.reasons])
 
 
-def variables() -> str:
-    return " ".join(f"{name}={shlex.quote(os.environ[name])}" for name in VARIABLES if os.environ.get(name))
+def variables(case: str) -> str:
+    names = [*VARIABLES, *["SEARCH_ANSWERS"] * (case == "search-answers")]
+    return " ".join(f"{name}={shlex.quote(os.environ[name])}" for name in names if os.environ.get(name))
 
 
 def run_case(case: str, arguments: list[str]) -> Result:
-    began, commit, given = time.monotonic(), checkout.describe(ROOT), variables()
+    began, commit, given = time.monotonic(), checkout.describe(ROOT), variables(case)
     rig = Rig(case, CASES[case][1], arguments)
     word, reasons = run(rig, lambda rig: function_of(case)(rig))
     if checkout.describe(ROOT) != commit:
@@ -216,7 +217,7 @@ def earlier_pass(case: str, commit: str) -> Optional[Result]:
         kept = Result(**json.loads((KEPT_VERDICTS / f"{case}.json").read_text()))
     except (FileNotFoundError, ValueError, TypeError):  # Also a torn file, or that of another version.
         return None
-    is_same = (kept.arguments, kept.commit, kept.variables) == (shlex.split(SHORT[case][1]), commit, variables())
+    is_same = (kept.arguments, kept.commit, kept.variables) == (shlex.split(SHORT[case][1]), commit, variables(case))
     return kept._replace(reasons=[*kept.reasons, "reused from an earlier run"]) if is_same and kept.word in PASSES else None
 
 

@@ -60,7 +60,7 @@ SHORT = {
     "once-kills": (70, "--seconds 15"),
     "large-merge": (50, "--members 100000"),
     "large-import": (60, "--keys 50000"),
-    "steady": (100, "--seconds 88 --samples 8 --keys 2000 --history 4mb --log 4mb"),
+    "steady": (100, "--seconds 88 --samples 8 --keys 2000 --history 4mb --log 4mb --ttl 5s"),
     "history-size": (60, "--cases setbit dense large --limit 16 --seconds 45 --times 5 --rate 2"),
     "backup": (70, "disaster --keys 10000 --rate 1000 --seconds 4"),
 

@@ -54,6 +54,7 @@ def steady(rig: Rig) -> None:
     rig.option("--keys", 20_000, "strings, as many hashes, and as many members of a sorted set")
     rig.option("--history", "128mb", "history-max-bytes")
     rig.option("--log", "64mb", "log-max-bytes. At a low rate, the usual limit is reached too late")
+    rig.option("--ttl", "300s", "of the keys that expire. The data grows for so long")
     rig.option("--svg", None, "the file for the plot", type=Path)
     options = rig.parse()
     if options.samples < MIN_SAMPLES or not 1 <= options.seconds / options.samples <= BOUND_SECONDS / 2:
@@ -66,7 +67,7 @@ def steady(rig: Rig) -> None:
         node.call("CONFIG", "SET", "history-max-bytes", options.history)
         node.call("CONFIG", "SET", "log-max-bytes", options.log)
     bench = Process(rig, "bench", *rig.heartwood, "bench", "--host", HOST, "--port", nodes.leader().port,
-                    "--loads", "mixed", "--clients", "50x16", "--keys", options.keys, "--rate", options.rate, "--ttl", "300s",
+                    "--loads", "mixed", "--clients", "50x16", "--keys", options.keys, "--rate", options.rate, "--ttl", options.ttl,
                     "--rounds", options.samples, "--warm-up", "0s", "--for", f"{1000 * options.seconds // options.samples}ms")
 
     # The p99 varies more than the others, because it also depends on what else uses the disk.
