@@ -75,6 +75,10 @@
     <test.limit>10 m</test.limit>
     <excludedGroups>nothing</excludedGroups>
     <test.long>false</test.long>
+    <!-- Where tests keep their temporary files: memory or disk. -->
+    <test.files>memory</test.files>
+    <!-- The file system must not decide the order of tests. -Dtest.order=SEED shuffles it. -->
+    <surefire.runOrder>alphabetical</surefire.runOrder>
     <!-- Each further JVM compiles the same code again. Only the largest modules gain from two. -->
     <test.forks>1</test.forks>
     <!-- In tests most code runs for seconds only: the second compiler would take more time than it saves. -->
@@ -220,7 +224,7 @@
       </dependency>
       <dependency>
         <groupId>com.tngtech.archunit</groupId>
-        <artifactId>archunit-junit5</artifactId>
+        <artifactId>archunit</artifactId>
         <version>${archunit.version}</version>
       </dependency>
       <dependency>
@@ -353,6 +357,7 @@
             <!-- Logs go to files here. NodeLogs, which JUnit detects, prints their ends when a test fails. -->
             <heartwood.node.logs>${project.build.directory}/node-logs</heartwood.node.logs>
             <test.long>${test.long}</test.long>
+            <test.files>${test.files}</test.files>
             <!-- Netty passes each TLS key through a key store in memory. By default, that hashes its empty password 10,000 times. -->
             <keystore.pkcs12.keyPbeIterationCount>1</keystore.pkcs12.keyPbeIterationCount>
           </systemPropertyVariables>
@@ -403,6 +408,7 @@
       <properties>
         <excludedGroups>nothing</excludedGroups>
         <test.long>true</test.long>
+        <test.files>disk</test.files>
         <errorprone>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -Xep:MissingSummary:OFF -Xep:EscapedEntity:OFF -Xep:ArrayRecordComponent:OFF -Xep:FutureReturnValueIgnored:OFF</errorprone>
       </properties>
       <dependencies>
@@ -415,6 +421,30 @@
           <scope>provided</scope>
         </dependency>
       </dependencies>
+    </profile>
+    <profile>
+      <!-- -Dtest.order=SEED shuffles the classes of each module, and the tests of each class. -->
+      <id>shuffled</id>
+      <activation>
+        <property>
+          <name>test.order</name>
+        </property>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <configuration>
+              <runOrder>random</runOrder>
+              <runOrderRandomSeed>${test.order}</runOrderRandomSeed>
+              <systemPropertyVariables>
+                <junit.jupiter.testclass.order.default>org.junit.jupiter.api.ClassOrderer$Random</junit.jupiter.testclass.order.default>
+              </systemPropertyVariables>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
     <profile>
       <!-- A report in each module's target/site/jacoco. It has no threshold. -->

@@ -57,7 +57,7 @@ def maven(module: str, *arguments: str) -> None:
 
 def junit(module: str, classes: str, *properties: str) -> None:
     """Runs test classes of a module, or of those that it needs."""
-    maven(module, f"-Dtest={classes}", "-Dsurefire.failIfNoSpecifiedTests=false", *properties)
+    maven(module, f"-Dtest={classes}", "-Dsurefire.failIfNoSpecifiedTests=false", "-Dtest.files=disk", *properties)
 
 
 def java_with_tests_of(module: str) -> list[str]:

@@ -320,7 +320,7 @@ public final class Journal implements AutoCloseable {
 
   /** Finds every complete record of a file whose number is above the safe one. */
   private void scan(int scanned, long safeSequence, List<Found> found) {
-    ByteBuffer bytes = ByteBuffer.allocate(fileBytes());
+    ByteBuffer bytes = files.borrowWriteBuffer();
     try (FileChannel channel = files.openForReading(scanned)) {
       while (bytes.hasRemaining() && channel.read(bytes, bytes.position()) > 0) {
         // Keep reading until the buffer is full.
@@ -329,12 +329,13 @@ public final class Journal implements AutoCloseable {
       throw JournalFiles.unreadable("journal: file " + scanned, e);
     }
     forEachRecord(
-        bytes,
+        bytes.flip(),
         scanned,
         owner,
         (sequence, place, body) -> {
           if (sequence > safeSequence) {
-            found.add(new Found(sequence, body));
+            ByteBuffer copy = ByteBuffer.allocate(body.remaining()).put(body).flip();
+            found.add(new Found(sequence, copy.asReadOnlyBuffer()));
           }
         });
   }

@@ -286,6 +286,11 @@ final class JournalFiles {
     return new JournalWriter(path(directory, number), writeBuffer, direct);
   }
 
+  /** A buffer of one file's size, which is valid until the next write. */
+  ByteBuffer borrowWriteBuffer() {
+    return writeBuffer.clear().slice(0, fileBytes);
+  }
+
   private static ByteBuffer firstBlock(long owner) {
     return ByteBuffer.allocate(BLOCK_BYTES).putLong(0, owner);
   }

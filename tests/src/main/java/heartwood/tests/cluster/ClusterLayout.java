@@ -2,7 +2,7 @@ package heartwood.tests.cluster;
 
 import heartwood.server.config.MemberAddress;
 import heartwood.storage.Directories;
-import heartwood.testsupport.Unchecked;
+import heartwood.testsupport.ScratchDirectory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -76,8 +76,7 @@ public final class ClusterLayout {
    * processes.
    */
   public static ClusterLayout of(int nodeCount, String... moreFlags) {
-    return Unchecked.get(
-        () -> new ClusterLayout(Files.createTempDirectory("heartwood-rig"), nodeCount, moreFlags));
+    return new ClusterLayout(ScratchDirectory.create("heartwood-rig").path(), nodeCount, moreFlags);
   }
 
   /** The addresses of nodes 1 to N on free ports, for a test that starts its own nodes. */

@@ -16,11 +16,6 @@ import com.tngtech.archunit.core.domain.JavaField;
 import com.tngtech.archunit.core.domain.JavaFieldAccess;
 import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.domain.JavaPackage;
-import com.tngtech.archunit.core.importer.ImportOption;
-import com.tngtech.archunit.core.importer.Location;
-import com.tngtech.archunit.junit.AnalyzeClasses;
-import com.tngtech.archunit.junit.ArchTest;
-import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import heartwood.server.config.Directive;
@@ -36,108 +31,120 @@ import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
 
 /** What may know what: the invariants of the map in docs/architecture.md. */
-@AnalyzeClasses(packages = "heartwood", importOptions = ArchitectureTest.MainCode.class)
+@Order(1)
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ArchitectureTest {
-  /** Leaves out test classes, whether Maven or another tool has compiled them. */
-  static final class MainCode implements ImportOption {
-    private static final Pattern TESTS = Pattern.compile(".*/target/([^/]+/)?test/.*");
-
-    @Override
-    public boolean includes(Location location) {
-      return Predefined.DO_NOT_INCLUDE_TESTS.includes(location) && !location.matches(TESTS);
-    }
-  }
+  private final JavaClasses classes = MainClasses.get();
 
   // ---- Modules ----
 
-  @ArchTest
-  static final ArchRule respDependsOnNoOtherModule =
-      noClasses()
-          .that()
-          .resideInAPackage("heartwood.resp..")
-          .should()
-          .dependOnClassesThat(
-              resideInAPackage("heartwood..").and(not(resideInAPackage("heartwood.resp.."))));
+  @Test
+  void respDependsOnNoOtherModule() {
+    noClasses()
+        .that()
+        .resideInAPackage("heartwood.resp..")
+        .should()
+        .dependOnClassesThat(
+            resideInAPackage("heartwood..").and(not(resideInAPackage("heartwood.resp.."))))
+        .check(classes);
+  }
 
-  @ArchTest
-  static final ArchRule raftDependsOnNoOtherModule =
-      noClasses()
-          .that()
-          .resideInAPackage("heartwood.raft..")
-          .should()
-          .dependOnClassesThat(
-              resideInAPackage("heartwood..").and(not(resideInAPackage("heartwood.raft.."))));
+  @Test
+  void raftDependsOnNoOtherModule() {
+    noClasses()
+        .that()
+        .resideInAPackage("heartwood.raft..")
+        .should()
+        .dependOnClassesThat(
+            resideInAPackage("heartwood..").and(not(resideInAPackage("heartwood.raft.."))))
+        .check(classes);
+  }
 
-  @ArchTest
-  static final ArchRule luaDependsOnlyOnTheJdk =
-      classes()
-          .that()
-          .resideInAPackage("heartwood.lua..")
-          .should()
-          .onlyDependOnClassesThat(
-              resideInAnyPackage("heartwood.lua..", "java..", "org.jspecify.annotations"));
+  @Test
+  void luaDependsOnlyOnTheJdk() {
+    classes()
+        .that()
+        .resideInAPackage("heartwood.lua..")
+        .should()
+        .onlyDependOnClassesThat(
+            resideInAnyPackage("heartwood.lua..", "java..", "org.jspecify.annotations"))
+        .check(classes);
+  }
 
-  @ArchTest
-  static final ArchRule rdbDependsOnlyOnTheJdk =
-      classes()
-          .that()
-          .resideInAPackage("heartwood.rdb")
-          .should()
-          .onlyDependOnClassesThat(
-              resideInAnyPackage("heartwood.rdb", "java..", "org.jspecify.annotations"));
+  @Test
+  void rdbDependsOnlyOnTheJdk() {
+    classes()
+        .that()
+        .resideInAPackage("heartwood.rdb")
+        .should()
+        .onlyDependOnClassesThat(
+            resideInAnyPackage("heartwood.rdb", "java..", "org.jspecify.annotations"))
+        .check(classes);
+  }
 
-  @ArchTest
-  static final ArchRule simulationDependsOnlyOnRaft =
-      classes()
-          .that()
-          .resideInAPackage("heartwood.simulation..")
-          .should()
-          .onlyDependOnClassesThat()
-          .resideInAnyPackage(
-              "heartwood.simulation..", "heartwood.raft..", "java..", "org.jspecify.annotations");
+  @Test
+  void simulationDependsOnlyOnRaft() {
+    classes()
+        .that()
+        .resideInAPackage("heartwood.simulation..")
+        .should()
+        .onlyDependOnClassesThat()
+        .resideInAnyPackage(
+            "heartwood.simulation..", "heartwood.raft..", "java..", "org.jspecify.annotations")
+        .check(classes);
+  }
 
-  @ArchTest
-  static final ArchRule storageDependsOnlyOnTheRaftLogInterfaces =
-      noClasses()
-          .that()
-          .resideInAPackage("heartwood.storage..")
-          .should()
-          .dependOnClassesThat(
-              resideInAPackage("heartwood..")
-                  .and(
-                      not(
-                          resideInAnyPackage(
-                              "heartwood.storage..",
-                              "heartwood.raft.log",
-                              "heartwood.raft.message"))));
+  @Test
+  void storageDependsOnlyOnTheRaftLogInterfaces() {
+    noClasses()
+        .that()
+        .resideInAPackage("heartwood.storage..")
+        .should()
+        .dependOnClassesThat(
+            resideInAPackage("heartwood..")
+                .and(
+                    not(
+                        resideInAnyPackage(
+                            "heartwood.storage..",
+                            "heartwood.raft.log",
+                            "heartwood.raft.message"))))
+        .check(classes);
+  }
 
-  @ArchTest
-  static final ArchRule noModuleDependsOnToolsOrTests =
-      noClasses()
-          .that()
-          .resideOutsideOfPackages("heartwood.tools..", "heartwood.tests..", "heartwood.dist..")
-          .should()
-          .dependOnClassesThat()
-          .resideInAnyPackage("heartwood.tools..", "heartwood.tests..");
+  @Test
+  void noModuleDependsOnToolsOrTests() {
+    noClasses()
+        .that()
+        .resideOutsideOfPackages("heartwood.tools..", "heartwood.tests..", "heartwood.dist..")
+        .should()
+        .dependOnClassesThat()
+        .resideInAnyPackage("heartwood.tools..", "heartwood.tests..")
+        .check(classes);
+  }
 
   /** Its jar has its own copy of the node, with a relocated Netty. */
-  @ArchTest
-  static final ArchRule noModuleDependsOnEmbedded =
-      noClasses()
-          .that()
-          .resideOutsideOfPackage("heartwood.embedded")
-          .should()
-          .dependOnClassesThat()
-          .resideInAPackage("heartwood.embedded");
+  @Test
+  void noModuleDependsOnEmbedded() {
+    noClasses()
+        .that()
+        .resideOutsideOfPackage("heartwood.embedded")
+        .should()
+        .dependOnClassesThat()
+        .resideInAPackage("heartwood.embedded")
+        .check(classes);
+  }
 
   /**
    * In each package, the folders with all that is below them, and the package's own classes, depend
    * on each other in one direction only.
    */
-  @ArchTest
-  static void packagesHaveNoCyclesAtAnyLevel(JavaClasses classes) {
+  @Test
+  void packagesHaveNoCyclesAtAnyLevel() {
     JavaPackage root = classes.getPackage("heartwood");
     Set<JavaPackage> parents = new HashSet<>(root.getSubpackagesInTree());
     parents.add(root);
@@ -167,67 +174,71 @@ class ArchitectureTest {
 
   // ---- The core is a function ----
 
-  @ArchTest
-  static final ArchRule coreUsesOnlyClassesAvailableInTheBrowser =
-      classes()
-          .that()
-          .resideInAPackage("heartwood.raft.core")
-          .should()
-          .onlyDependOnClassesThat()
-          .resideInAnyPackage(
-              "heartwood.raft.core",
-              "heartwood.raft.message",
-              "java.lang",
-              "java.lang.invoke", // how javac joins strings and makes lambdas
-              "java.lang.runtime", // and the methods of records
-              "java.util",
-              "java.util.function",
-              "java.util.stream",
-              "java.nio",
-              "org.jspecify.annotations");
+  @Test
+  void coreUsesOnlyClassesAvailableInTheBrowser() {
+    classes()
+        .that()
+        .resideInAPackage("heartwood.raft.core")
+        .should()
+        .onlyDependOnClassesThat()
+        .resideInAnyPackage(
+            "heartwood.raft.core",
+            "heartwood.raft.message",
+            "java.lang",
+            "java.lang.invoke", // how javac joins strings and makes lambdas
+            "java.lang.runtime", // and the methods of records
+            "java.util",
+            "java.util.function",
+            "java.util.stream",
+            "java.nio",
+            "org.jspecify.annotations")
+        .check(classes);
+  }
 
-  @ArchTest
-  static final ArchRule coreUsesNoThreadsClocksOrRandomness =
-      noClasses()
-          .that()
-          .resideInAPackage("heartwood.raft.core")
-          .should()
-          .dependOnClassesThat()
-          .belongToAnyOf(
-              Thread.class,
-              Runtime.class,
-              Process.class,
-              java.util.Random.class,
-              java.util.UUID.class,
-              java.util.Date.class,
-              java.util.Timer.class)
-          .orShould()
-          .callMethod(System.class, "currentTimeMillis")
-          .orShould()
-          .callMethod(System.class, "nanoTime");
+  @Test
+  void coreUsesNoThreadsClocksOrRandomness() {
+    noClasses()
+        .that()
+        .resideInAPackage("heartwood.raft.core")
+        .should()
+        .dependOnClassesThat()
+        .belongToAnyOf(
+            Thread.class,
+            Runtime.class,
+            Process.class,
+            java.util.Random.class,
+            java.util.UUID.class,
+            java.util.Date.class,
+            java.util.Timer.class)
+        .orShould()
+        .callMethod(System.class, "currentTimeMillis")
+        .orShould()
+        .callMethod(System.class, "nanoTime")
+        .check(classes);
+  }
 
   // ---- Commands ----
 
-  @ArchTest
-  static final ArchRule commandsDoNotDependOnRaftNettyOrLmdb =
-      noClasses()
-          .that()
-          .resideInAnyPackage(
-              "heartwood.server.command..",
-              "heartwood.server.keyspace..",
-              "heartwood.server.types..")
-          .should()
-          .dependOnClassesThat()
-          .resideInAnyPackage(
-              "heartwood.raft..",
-              "io.netty..",
-              "org.lmdbjava..",
-              "heartwood.storage.lmdb..",
-              "heartwood.resp.netty..");
+  @Test
+  void commandsDoNotDependOnRaftNettyOrLmdb() {
+    noClasses()
+        .that()
+        .resideInAnyPackage(
+            "heartwood.server.command..", "heartwood.server.keyspace..", "heartwood.server.types..")
+        .should()
+        .dependOnClassesThat()
+        .resideInAnyPackage(
+            "heartwood.raft..",
+            "io.netty..",
+            "org.lmdbjava..",
+            "heartwood.storage.lmdb..",
+            "heartwood.resp.netty..")
+        .check(classes);
+  }
 
   /** A number does not say what it stands for, and a constant would begin a second list. */
-  @ArchTest
-  static void clusterVersionIsTestedOnlyByFeature(JavaClasses classes) throws IOException {
+  @Test
+  void clusterVersionIsTestedOnlyByFeature() throws IOException {
     String version =
         "(\\b(rules|[cC]lusterVersion)\\b(\\(\\)|\\.getAsInt\\(\\))?|CLUSTER_VERSION_MAX\\))";
     String constant = "(\\d+|(\\w+\\.)?(?!LATEST)[A-Z][A-Z_\\d]+)\\b";
@@ -254,47 +265,53 @@ class ArchitectureTest {
     assertThat(found).as("add a constant to Feature, and ask has() or isIn()").isEmpty();
   }
 
-  @ArchTest
-  static final ArchRule coreOfTheEngineNamesNoType =
-      noClasses()
-          .that()
-          .resideInAnyPackage("heartwood.server.command..", "heartwood.server.keyspace..")
-          .should()
-          .dependOnClassesThat()
-          .resideInAPackage("heartwood.server.types..");
+  @Test
+  void coreOfTheEngineNamesNoType() {
+    noClasses()
+        .that()
+        .resideInAnyPackage("heartwood.server.command..", "heartwood.server.keyspace..")
+        .should()
+        .dependOnClassesThat()
+        .resideInAPackage("heartwood.server.types..")
+        .check(classes);
+  }
 
-  @ArchTest
-  static final ArchRule noTypeUsesAnother =
-      slices()
-          .matching("heartwood.server.types.(*)..")
-          .should()
-          .notDependOnEachOther()
-          .ignoreDependency(
-              resideInAPackage("heartwood.server.types.mixed"), resideInAPackage("heartwood.."));
+  @Test
+  void noTypeUsesAnother() {
+    slices()
+        .matching("heartwood.server.types.(*)..")
+        .should()
+        .notDependOnEachOther()
+        .ignoreDependency(
+            resideInAPackage("heartwood.server.types.mixed"), resideInAPackage("heartwood.."))
+        .check(classes);
+  }
 
   /** The row API that the package-info of the types describes. History is kept below it. */
-  @ArchTest
-  static final ArchRule typesUseOnlyTheRowApi =
-      noClasses()
-          .that()
-          .resideInAPackage("heartwood.server.types..")
-          .should()
-          .accessTargetWhere(
-              DescribedPredicate.<JavaAccess<?>>describe(
-                  "the target is below the row API",
-                  access ->
-                      access
-                          .getTarget()
-                          .getFullName()
-                          .matches(
-                              "heartwood\\.server\\.keyspace\\.(Keyspace\\.(writes|latest|past|at|history|floor|guard)\\("
-                                  + "|(MetadataRow|GarbageQueue|ExpiryIndex|Namespace\\w+|MomentGuard)\\.).*")));
+  @Test
+  void typesUseOnlyTheRowApi() {
+    noClasses()
+        .that()
+        .resideInAPackage("heartwood.server.types..")
+        .should()
+        .accessTargetWhere(
+            DescribedPredicate.<JavaAccess<?>>describe(
+                "the target is below the row API",
+                access ->
+                    access
+                        .getTarget()
+                        .getFullName()
+                        .matches(
+                            "heartwood\\.server\\.keyspace\\.(Keyspace\\.(writes|latest|past|at|history|floor|guard)\\("
+                                + "|(MetadataRow|GarbageQueue|ExpiryIndex|Namespace\\w+|MomentGuard)\\.).*")))
+        .check(classes);
+  }
 
   // ---- Configuration ----
 
   /** Goes by the list of directives, so a new group cannot escape. */
-  @ArchTest
-  static void everySettableDirectiveIsRead(JavaClasses classes) throws IllegalAccessException {
+  @Test
+  void everySettableDirectiveIsRead() throws IllegalAccessException {
     Set<Directive<?>> unread = new HashSet<>(Directives.all());
     unread.removeIf(directive -> directive.change() == Directive.Change.FIXED);
     unread.removeIf(
@@ -321,66 +338,76 @@ class ArchitectureTest {
 
   // ---- Libraries ----
 
-  @ArchTest
-  static final ArchRule onlyStorageLmdbUsesLmdb =
-      noClasses()
-          .that()
-          .resideOutsideOfPackage("heartwood.storage.lmdb")
-          .should()
-          .dependOnClassesThat()
-          .resideInAPackage("org.lmdbjava..");
+  @Test
+  void onlyStorageLmdbUsesLmdb() {
+    noClasses()
+        .that()
+        .resideOutsideOfPackage("heartwood.storage.lmdb")
+        .should()
+        .dependOnClassesThat()
+        .resideInAPackage("org.lmdbjava..")
+        .check(classes);
+  }
 
-  @ArchTest
-  static final ArchRule onlyNetAndTheCodecUseNetty =
-      noClasses()
-          .that()
-          .resideInAPackage("heartwood..")
-          .and()
-          .resideOutsideOfPackages(
-              "heartwood.server.net..",
-              "heartwood.server.admin",
-              "heartwood.resp.netty",
-              "heartwood.tools..", // clients of their own
-              "heartwood.tests..")
-          .and()
-          .doNotHaveFullyQualifiedName("heartwood.server.threads.NodeThreads") // owns the loops
-          .should()
-          .dependOnClassesThat()
-          .resideInAPackage("io.netty..");
+  @Test
+  void onlyNetAndTheCodecUseNetty() {
+    noClasses()
+        .that()
+        .resideInAPackage("heartwood..")
+        .and()
+        .resideOutsideOfPackages(
+            "heartwood.server.net..",
+            "heartwood.server.admin",
+            "heartwood.resp.netty",
+            "heartwood.tools..", // clients of their own
+            "heartwood.tests..")
+        .and()
+        .doNotHaveFullyQualifiedName("heartwood.server.threads.NodeThreads") // owns the loops
+        .should()
+        .dependOnClassesThat()
+        .resideInAPackage("io.netty..")
+        .check(classes);
+  }
 
   /** Otherwise the simulation and the rig could not run the code that ships. */
-  @ArchTest
-  static final ArchRule connectionKnowsNoSocketOrClock =
-      noClasses()
-          .that()
-          .resideInAPackage("heartwood.server.net.connection")
-          .should()
-          .dependOnClassesThat()
-          .resideInAnyPackage("io.netty.channel..", "java.net..")
-          .orShould()
-          .callMethod(System.class, "nanoTime")
-          .orShould()
-          .callMethod(System.class, "currentTimeMillis");
+  @Test
+  void connectionKnowsNoSocketOrClock() {
+    noClasses()
+        .that()
+        .resideInAPackage("heartwood.server.net.connection")
+        .should()
+        .dependOnClassesThat()
+        .resideInAnyPackage("io.netty.channel..", "java.net..")
+        .orShould()
+        .callMethod(System.class, "nanoTime")
+        .orShould()
+        .callMethod(System.class, "currentTimeMillis")
+        .check(classes);
+  }
 
-  @ArchTest
-  static final ArchRule onlyAdminUsesHttp =
-      noClasses()
-          .that()
-          .resideInAPackage("heartwood..")
-          .and()
-          .resideOutsideOfPackages("heartwood.server.admin", "heartwood.tests..")
-          .should()
-          .dependOnClassesThat()
-          .resideInAPackage("io.netty.handler.codec.http..");
+  @Test
+  void onlyAdminUsesHttp() {
+    noClasses()
+        .that()
+        .resideInAPackage("heartwood..")
+        .and()
+        .resideOutsideOfPackages("heartwood.server.admin", "heartwood.tests..")
+        .should()
+        .dependOnClassesThat()
+        .resideInAPackage("io.netty.handler.codec.http..")
+        .check(classes);
+  }
 
-  @ArchTest
-  static final ArchRule onlyNetWritesRepliesToNetty =
-      noClasses()
-          .that()
-          .resideInAPackage("heartwood.server..")
-          .and()
-          .resideOutsideOfPackage("heartwood.server.net..")
-          .should()
-          .dependOnClassesThat()
-          .resideInAPackage("heartwood.resp.netty");
+  @Test
+  void onlyNetWritesRepliesToNetty() {
+    noClasses()
+        .that()
+        .resideInAPackage("heartwood.server..")
+        .and()
+        .resideOutsideOfPackage("heartwood.server.net..")
+        .should()
+        .dependOnClassesThat()
+        .resideInAPackage("heartwood.resp.netty")
+        .check(classes);
+  }
 }

@@ -8,8 +8,6 @@ import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
-import com.tngtech.archunit.junit.AnalyzeClasses;
-import com.tngtech.archunit.junit.ArchTest;
 import java.time.Clock;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -23,14 +21,19 @@ import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
 
 /**
  * Code that runs while an entry is applied takes time and randomness from that entry only.
  * Otherwise nodes would compute different states from the same log.
  */
-// With the same options as ArchitectureTest, both share one import of the classes.
-@AnalyzeClasses(packages = "heartwood", importOptions = ArchitectureTest.MainCode.class)
+@Order(1)
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class DeterminismTest {
+  private final JavaClasses classes = MainClasses.get();
+
   /** Includes subpackages, so that new code is covered. */
   private static final Predicate<JavaClass> RUNS_IN_APPLY =
       resideInAnyPackage(
@@ -83,8 +86,8 @@ class DeterminismTest {
   private static final List<Class<?>> FORBIDDEN_TYPES =
       List.of(InstantSource.class, Date.class, Calendar.class, UUID.class, RandomGenerator.class);
 
-  @ArchTest
-  static void applyUsesNoClockOrRandomness(JavaClasses classes) {
+  @Test
+  void applyUsesNoClockOrRandomness() {
     Stream<String> calls =
         classes.stream()
             .filter(RUNS_IN_APPLY)
@@ -94,8 +97,8 @@ class DeterminismTest {
     assertThat(calls).as("clocks and randomness in code that every node runs").isEmpty();
   }
 
-  @ArchTest
-  static void everyExemptClassStillMeasuresDurations(JavaClasses classes) {
+  @Test
+  void everyExemptClassStillMeasuresDurations() {
     Stream<String> measuring =
         classes.stream()
             .flatMap(each -> each.getAccessesFromSelf().stream())
@@ -105,8 +108,8 @@ class DeterminismTest {
     assertThat(measuring).containsAll(MEASURE_DURATIONS);
   }
 
-  @ArchTest
-  static void findsCallsMethodReferencesAndLambdas(JavaClasses unused) {
+  @Test
+  void findsCallsMethodReferencesAndLambdas() {
     JavaClass example = new ClassFileImporter().importClass(Nondeterministic.class);
 
     assertThat(forbiddenCalls(example).map(JavaAccess::getName))

@@ -33,7 +33,11 @@ class LogShapeTest {
     List<String> wrong = new ArrayList<>();
     int callCount = 0;
     for (Path source : mainSources()) {
-      for (Matcher call = CALL.matcher(Files.readString(source)); call.find(); callCount++) {
+      String text = Files.readString(source);
+      if (!text.contains("logger")) {
+        continue;
+      }
+      for (Matcher call = CALL.matcher(text); call.find(); callCount++) {
         if (call.group(1) == null || !SHAPE.matcher(textOf(call.group(1))).matches()) {
           wrong.add(source.getFileName() + ": " + call.group());
         }

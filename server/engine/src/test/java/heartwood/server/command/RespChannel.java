@@ -29,7 +29,7 @@ public final class RespChannel {
   }
 
   public String receive() throws IOException {
-    int length = RespTree.completeLength(received.toString());
+    int length = received.isEmpty() ? -1 : RespTree.completeLength(received.toString());
     while (length < 0) {
       read();
       length = RespTree.completeLength(received.toString());
