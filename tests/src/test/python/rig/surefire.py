@@ -9,7 +9,7 @@ from rig.builds import maven
 
 def junit(rig: Rig, module: str, tests: str, *properties: str) -> None:
     """Runs tests of a module, or of those that it needs. Commas separate them, and each is CLASS or CLASS#METHOD."""
-    ran = run_tests(rig, module, f"-Dtest={tests}", "-Dsurefire.failIfNoSpecifiedTests=false", *properties)
+    ran = run_tests(rig, module, f"-Dtest={tests}", "-Dsurefire.failIfNoSpecifiedTests=false", "-Dtest.files=disk", *properties)
     for test in tests.split(","):
         rig.verdict.expect_judged(test in ran, f"{test} matches no test, or all its tests were skipped")
 
