@@ -206,7 +206,7 @@ def run_case(case: str, arguments: list[str]) -> Result:
     if checkout.describe(ROOT) != commit:
         commit += ", changed during the run"  # No checkout has this name, so the verdict is never reused.
     result = Result(case, arguments, commit, given, rig.sizes(), word, round(time.monotonic() - began), reasons)
-    print(result, file=sys.stderr)
+    print(f"\n{result}", file=sys.stderr)  # Maven does not end its last line.
     if word == "inconclusive" and os.environ.get("GITHUB_ACTIONS"):  # The job is green all the same.
         print(f"::warning title={case}::{reasons[0]}")
     return result

@@ -3,9 +3,11 @@
 A row chooses fewer parts or smaller sizes, and keeps every limit. Without options, the case runs whole.
 The seconds leave out the first build of this checkout and of earlier releases. Their sum aims at 90 minutes.
 """
+from rig.builds import LAST_RELEASE
+
 SHORT = {
     "upgrade": (100, "--keys 200"),
-    "largest": (40, "--shapes multi-values blpop-workers --memory 512m"),
+    "largest": (40, f"--shapes multi-values blpop-workers --memory 512m --releases {LAST_RELEASE}"),
 
     "new-seeds": (45, "--seconds 10"),
     "seeded-tests": (60, "--only PeerFrameTest RespFuzzerTest JsonFuzzTest WakeUpTest HistoryAgreementTest --fuzz-seconds 2"),
@@ -56,7 +58,7 @@ SHORT = {
     "search-clients": (45, "--kills 1 --only redis-py redis-om langchain"),
     "redisson": (20, ""),
 
-    "heavy-commands": (50, "--only aTransactionOfCopies takeAndDelete aScriptConcatenates"),
+    "heavy-commands": (50, "--only aTransactionOfCopies aScriptConcatenates"),
     "once-kills": (70, "--seconds 15"),
     "large-merge": (50, "--members 100000"),
     "large-import": (60, "--keys 50000"),
@@ -68,7 +70,7 @@ SHORT = {
     "search-speed": (120, "--rounds 3 --documents 5000 --parts history"),
     "waiting": (120, "--rounds 3 --turns 3 --seconds 3 --jobs queues --idle '1,000 clients in BLPOP' '1,000 clients with CLAIM'"),
     "pipelines": (60, ""),
-    "collections": (60, "--parts growth --types hash list --sizes 40000 400000"),
+    "collections": (60, "--parts growth --types hash sorted-set --sizes 40000 400000 --commands '^(HGET|HSET|HDEL|ZADD|ZRANK|ZREM) '"),
     "show-cost": (25, "--elements 100000"),
     "trickle": (75, "--seconds 60"),
     "footprint": (95, "--sets 1000000"),
@@ -76,7 +78,7 @@ SHORT = {
 
     "readme": (35, "--sources tarball"),
     "second-year": (80, "--steps renewal restore"),
-    "drop-in": (90, "--parts redis-volume upgrade --step 4"),
+    "drop-in": (90, "--parts redis-volume --step 4"),
     "drop-in-dump": (70, "--parts backups"),
     "guide": (100, "--steps switch undo-a-mistake back-up-and-restore"),
     "arm64": (150, ""),
