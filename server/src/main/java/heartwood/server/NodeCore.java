@@ -10,6 +10,7 @@ import heartwood.raft.node.NodeClock;
 import heartwood.raft.node.NodeExecutors;
 import heartwood.raft.node.NodeListener;
 import heartwood.raft.node.RaftNode;
+import heartwood.raft.node.ThreadCheck;
 import heartwood.raft.node.Ticker;
 import heartwood.server.backup.BackupCommands;
 import heartwood.server.backup.BackupService;
@@ -167,7 +168,9 @@ final class NodeCore {
             sizing.batchReaders(),
             this::onStateFailure);
     Executor loop = threads.raftLoop();
-    raftLoop = task -> loop.execute(() -> runOrFail(task));
+    raftLoop =
+        ThreadCheck.checked(
+            "the raft loop", task -> loop.execute(() -> runOrFail(task)), threads::isOnRaftLoop);
     contacts = new PeerContacts(self.id(), data.configuration());
     tracer = new Tracer(config);
     slowLog = new SlowLog(config, clock);

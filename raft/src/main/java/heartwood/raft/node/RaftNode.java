@@ -16,6 +16,7 @@ import heartwood.raft.message.NodeId;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,6 +41,7 @@ public final class RaftNode {
   private final LogStore log;
   private final Transport transport;
   private final NodeListener listener;
+  private final Executor loop;
   private final RaftCore core;
   private final EntryCache cache;
   private final EntrySender sender;
@@ -126,6 +128,7 @@ public final class RaftNode {
     this.log = log;
     this.transport = transport;
     this.listener = listener;
+    this.loop = executors.loop();
     CoreStart start = CoreStart.of(self, options.core(), seed, log, stateMachine, configuration);
     this.core = start.core();
     this.damagedAtStart = start.damaged();
@@ -363,6 +366,7 @@ public final class RaftNode {
   }
 
   public void readIndex(ReadRequest request) {
+    ThreadCheck.requireOn(loop);
     if (hasFailed) {
       request.failed();
       return;
@@ -377,6 +381,7 @@ public final class RaftNode {
    * @param term the peer's term at some time after the reads had reached it; 0 if it is unknown
    */
   public void readIndex(ReadRequest request, NodeId peer, long term) {
+    ThreadCheck.requireOn(loop);
     if (hasFailed) {
       request.failed();
       return;
@@ -572,6 +577,7 @@ public final class RaftNode {
   }
 
   private List<Effect> stepCore(Input input) {
+    ThreadCheck.requireOn(loop);
     if (hasFailed) {
       return List.of();
     }
@@ -758,6 +764,7 @@ public final class RaftNode {
    * could not replace it.
    */
   public void fail(Throwable failure) {
+    ThreadCheck.requireOn(loop);
     if (hasFailed) {
       return;
     }

@@ -1,5 +1,6 @@
 package heartwood.server.threads;
 
+import heartwood.raft.node.ThreadCheck;
 import heartwood.server.command.script.ScriptThread;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
@@ -84,7 +85,8 @@ public record NodeThreads(
    * later.
    */
   public Executor applying() {
-    return untilStopped(apply, apply::isShutdown);
+    return ThreadCheck.checked(
+        "the apply thread", untilStopped(apply, apply::isShutdown), apply::isCurrent);
   }
 
   /**
@@ -94,6 +96,11 @@ public record NodeThreads(
   public Executor raftLoop() {
     EventLoop loop = raft.next();
     return untilStopped(loop, loop::isShuttingDown);
+  }
+
+  /** Whether the calling thread is the raft loop. */
+  public boolean isOnRaftLoop() {
+    return raft.next().inEventLoop();
   }
 
   private static Executor untilStopped(Executor executor, BooleanSupplier isStopped) {

@@ -113,6 +113,11 @@ public class SerialThread extends ThreadPoolExecutor implements StandInExecutor 
     }
   }
 
+  /** Whether the calling thread is running one of the tasks, perhaps as a stand-in. */
+  final boolean isCurrent() {
+    return turn.isHeldByCurrentThread();
+  }
+
   /** Whether another thread is running a task in place of this one. */
   public final boolean hasStandIn() {
     return hasStandIn;

@@ -2,6 +2,7 @@ package heartwood.server.dispatch.consensus;
 
 import heartwood.raft.core.SplitMix64;
 import heartwood.raft.node.RaftNode;
+import heartwood.raft.node.ThreadCheck;
 import heartwood.server.dispatch.turns.TrialHost;
 import heartwood.server.dispatch.turns.WriteQueue;
 import heartwood.server.keyspace.ScriptClock;
@@ -155,6 +156,7 @@ public final class WritePath {
 
   /** Takes a batch of an event loop: writes, and commands that must stay behind them. */
   public void submit(CommandBatch batch) {
+    ThreadCheck.requireOn(raftLoop);
     advance();
     if (isOver(batch.term())) {
       giveBack(batch);

@@ -7,6 +7,7 @@ import heartwood.raft.message.MalformedException;
 import heartwood.raft.node.DigestRing;
 import heartwood.raft.node.Proposal;
 import heartwood.raft.node.StateMachine;
+import heartwood.raft.node.ThreadCheck;
 import heartwood.resp.ReplySink;
 import heartwood.resp.RespVersion;
 import heartwood.server.command.Arguments;
@@ -61,6 +62,7 @@ import java.nio.ByteBuffer;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.Executor;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
@@ -88,6 +90,7 @@ public final class ReplicatedKeyspace implements StateMachine {
       ManagementFactory.getThreadMXBean()::getCurrentThreadCpuTime;
 
   private final CommandTable table;
+  private final Executor applyThread;
   private final BatchReplies replies;
   private final Incidents incidents;
   private final KeyspaceCounters counters;
@@ -159,6 +162,7 @@ public final class ReplicatedKeyspace implements StateMachine {
       LongConsumer timeIsWanted,
       Readers readers) {
     this.table = table;
+    this.applyThread = readers.apply();
     this.retry = new BlockedRetry(table);
     this.incidents = observer.incidents();
     this.replies = new BatchReplies(replies, observer, table);
@@ -311,6 +315,7 @@ public final class ReplicatedKeyspace implements StateMachine {
 
   @Override
   public void apply(LogEntry entry, @Nullable Proposal proposal) {
+    ThreadCheck.requireOn(applyThread);
     try {
       applyEntry(entry, proposal instanceof EntryProposal own ? own : null);
     } catch (RuntimeException | Error e) {

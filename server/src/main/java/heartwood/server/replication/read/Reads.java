@@ -1,5 +1,6 @@
 package heartwood.server.replication.read;
 
+import heartwood.raft.node.ThreadCheck;
 import heartwood.resp.ReplySink;
 import heartwood.server.command.CommandSpec;
 import heartwood.server.command.CommandTable;
@@ -92,6 +93,7 @@ public final class Reads {
 
   /** Runs a batch of reads, each after the earlier reads of its client. */
   public void execute(CommandBatch commands, Mode mode) {
+    ThreadCheck.requireOn(readers.apply());
     ReadBatch batch = new ReadBatch(commands, mode, clockMillis.getAsLong());
     batch.awaitsReader = parallelReads.isForReader(commands);
     if (batch.awaitsReader) {
@@ -129,6 +131,7 @@ public final class Reads {
    * @param check runs regularly on that thread while it reads, and may throw
    */
   public StateView openView(Runnable check) {
+    ThreadCheck.requireOn(readers.apply());
     StateView view = new StateView(state, check, views::remove);
     views.add(view);
     return view;
@@ -167,6 +170,7 @@ public final class Reads {
    * @param onEnded runs once, on any thread, when the trial has closed its snapshot
    */
   public void begin(Trial trial, Runnable onEnded) {
+    ThreadCheck.requireOn(readers.apply());
     trials.add(trial);
     trial.begin(
         state,
@@ -209,6 +213,7 @@ public final class Reads {
 
   /** Answers a blocking read, unless its reply may be false at the time of its arrival. */
   public boolean tryExecuteBlocked(CommandBatch blocked, long sinceMillis) {
+    ThreadCheck.requireOn(readers.apply());
     ReadBatch batch = new ReadBatch(blocked, Mode.LEADER, sinceMillis);
     return scheduler.tryAddBlocked(new PendingRead(batch, 0));
   }
