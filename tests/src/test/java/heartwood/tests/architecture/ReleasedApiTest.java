@@ -2,9 +2,6 @@ package heartwood.tests.architecture;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.tngtech.archunit.core.domain.JavaClass;
-import com.tngtech.archunit.core.importer.ClassFileImporter;
-import com.tngtech.archunit.core.importer.ImportOption;
 import heartwood.tests.docs.DocPages;
 import java.io.IOException;
 import java.net.URL;
@@ -17,7 +14,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javax.tools.JavaCompiler;
 import javax.tools.ToolProvider;
@@ -29,20 +25,13 @@ import org.junit.jupiter.api.io.TempDir;
  * the signatures of all releases: each class, and indented below it the lines of {@link
  * Signatures}.
  *
- * <p>Each release adds all that is public by then. {@code -Dapi.record=REGEX} adds each signature
- * whose text {@code class: signature} matches as a whole. It never removes a line.
+ * <p>{@code -Dapi.record} adds the new signatures of the listed classes, and never removes a line.
+ * It adds no class: to make one API, first append its name to the list.
  */
 public class ReleasedApiTest {
   private static final Path BASELINE =
       DocPages.root()
           .resolve("tests/src/test/resources/heartwood/tests/architecture/released-api.txt");
-
-  /** Where API.md allows API, with the nested classes. */
-  private static final Pattern API =
-      Pattern.compile(
-          "heartwood\\.(raft|storage|resp|embedded)\\..*"
-              + "|heartwood\\.server\\.(ServerNode|StartException|trace\\.(Span|SpanSink)"
-              + "|config\\.(ServerConfig|ConfigReader|Directives))(\\$.*)?");
 
   /**
    * 0.1.0 changed the return type of these methods, and a Java class cannot have both forms.
@@ -61,9 +50,8 @@ public class ReleasedApiTest {
     List<String> breaks = new ArrayList<>();
     try (URLClassLoader loader =
         new URLClassLoader(new URL[] {embedded.toUri().toURL()}, getClass().getClassLoader())) {
-      String chosen = System.getProperty("api.record");
-      if (chosen != null) {
-        recordSignatures(Pattern.compile(chosen), loader);
+      if (System.getProperty("api.record") != null) {
+        recordSignatures(loader);
       }
       readBaseline()
           .forEach(
@@ -147,30 +135,16 @@ public class ReleasedApiTest {
     return types;
   }
 
-  private static void recordSignatures(Pattern chosen, URLClassLoader loader) throws IOException {
-    Map<String, Set<String>> types = readBaseline();
-    ClassFileImporter importer =
-        new ClassFileImporter().withImportOption(new ImportOption.DoNotIncludeTests());
-    List<JavaClass> classes = new ArrayList<>(importer.importPackages("heartwood"));
-    classes.addAll(importer.importUrls(List.of(loader.getURLs())));
-    int matchCount = 0;
-    for (JavaClass each : classes) {
-      if (API.matcher(each.getName()).matches()) {
-        for (String line : signaturesOf(each.getName(), loader)) {
-          if (chosen.matcher(each.getName() + ": " + line).matches()) {
-            types.computeIfAbsent(each.getName(), type -> new TreeSet<>()).add(line);
-            matchCount++;
-          }
-        }
-      }
-    }
-    assertThat(matchCount).as("signatures that match %s", chosen).isPositive();
+  private static void recordSignatures(ClassLoader loader) throws IOException {
     List<String> text = new ArrayList<>();
-    types.forEach(
-        (type, lines) -> {
-          text.add(type);
-          lines.forEach(line -> text.add("  " + line));
-        });
+    readBaseline()
+        .forEach(
+            (type, lines) -> {
+              lines.addAll(signaturesOf(type, loader));
+              assertThat(lines).as("the signatures of %s", type).isNotEmpty();
+              text.add(type);
+              lines.forEach(line -> text.add("  " + line));
+            });
     Files.write(BASELINE, text);
   }
 }
