@@ -2,7 +2,7 @@
 from pathlib import Path
 
 from rig import ROOT, Rig, peer, require, require_linux, run
-from rig.builds import LAST_RELEASE, java_with_tests_of, junit, launcher_of
+from rig.builds import BUILD_HELP, LAST_RELEASE, java_with_tests_of, junit, launcher_of
 from rig.servers import start_server
 
 TYPES = ["hash", "list", "set", "sorted-set", "stream", "geo",
@@ -60,17 +60,20 @@ def life(rig: Rig) -> None:
     rig.option("--lives", 100, "from 2,000 steps in all, each possible pair of steps must occur")
     rig.option("--steps", 20, "in each life")
     rig.option("--replay", [], "the steps of one life, as a failure prints them")
+    rig.option("--release", LAST_RELEASE, f"for the step LAST_RELEASE: {BUILD_HELP}")
     rig.option("--plain", False, "leave out what needs root, Redis or the last release, as mvn verify does")
     options = rig.parse(runs_heartwood=False)
-    release = ""
+    release, flags = "", ["-ea:heartwood...", "-XX:TieredStopAtLevel=1", f"-Djava.io.tmpdir={rig.directory}"]
     if not options.plain:
         require_linux(as_root=True)
         require("redis-server", "setpriv", "unshare")
-        (release,) = launcher_of(LAST_RELEASE)
+        (release,) = launcher_of(options.release)
+        node = start_server(rig, "release", program=[release, "server"])
+        flags.append(f"-Dlife.releaseVersion={int(node.call('CONFIG', 'GET', 'cluster-version-max')[1])}")
+        node.process.stop()
     rig.directory.chmod(0o755)  # Another user must reach its volumes.
     own_mounts = [] if options.plain else ["unshare", "--mount"]
-    run(*own_mounts, *java_with_tests_of("tests"), "-XX:TieredStopAtLevel=1", f"-Djava.io.tmpdir={rig.directory}",
-        "heartwood.tests.life.Lives", release, options.seed,
+    run(*own_mounts, *java_with_tests_of("tests"), *flags, "heartwood.tests.life.Lives", release, options.seed,
         *([1, *options.replay] if options.replay else [options.lives, options.steps]), is_shown=True)
 
 

@@ -8,6 +8,7 @@ import heartwood.resp.Reply;
 import heartwood.server.NodeControl;
 import heartwood.server.ServerNode;
 import heartwood.server.directory.Replacement;
+import heartwood.server.version.Feature;
 import heartwood.tests.cluster.RawConnection;
 import heartwood.tests.cluster.Replied;
 import heartwood.tests.life.Operator.Harm;
@@ -35,7 +36,8 @@ import org.jspecify.annotations.Nullable;
 
 /** One node from its first start on. Each {@link Step} has a method here. */
 final class Life implements AutoCloseable {
-  private static final String LAST_RELEASES_VERSION = "8";
+  /** The highest cluster version of the last release. tests/check asks that release for it. */
+  private static final String LAST_RELEASES_VERSION = System.getProperty("life.releaseVersion", "");
 
   /**
    * A dump, a backup or a copy, and what it must hold.
@@ -201,7 +203,7 @@ final class Life implements AutoCloseable {
     beforeWrites = null;
     switch (random.nextInt(6)) {
       case 0 -> volume.sh("rm -rf state/*");
-      case 1 -> volume.sh("truncate -s 8192 log/data.mdb");
+      case 1 -> volume.sh("dd if=/dev/null of=log/data.mdb bs=8192 seek=1");
       case 2, 3 -> garble("state/.*data.mdb");
       default -> garble("log/(data.mdb|journal.*)");
     }
@@ -260,7 +262,7 @@ final class Life implements AutoCloseable {
   void move() {
     operator.down();
     volume.replace(
-        pick(List.of("cp -aL . $new", "cp -rL . $new", "tar -chf - . | tar -xf - -C $new")));
+        pick(List.of("cp -aL . $new", "cp -RL . $new", "tar -chf - . | tar -xf - -C $new")));
   }
 
   /** Of a running node, it copies some files before a few writes, and the others after them. */
@@ -285,8 +287,7 @@ final class Life implements AutoCloseable {
                           : random.nextBoolean())
               .toList();
       files.removeAll(late);
-      String script = "cp -aL --parents -t " + folder + " %s; true"; // A file may be gone.
-      volume.sh(script.formatted(String.join(" ", files)));
+      volume.copyTo(folder, files);
       String mark = volume.sh("cksum log/SYNCED-*");
       for (int i = 0; i < 4; i++) {
         oracle.write(client, random, false);
@@ -297,7 +298,7 @@ final class Life implements AutoCloseable {
       }
       Await.until(
           "a sync mark", () -> !isMarkLate || !volume.sh("cksum log/SYNCED-*").equals(mark));
-      volume.sh(script.formatted(String.join(" ", late)));
+      volume.copyTo(folder, late);
     }
     copy = saved(folder, moments);
   }
@@ -319,7 +320,7 @@ final class Life implements AutoCloseable {
       volume.empty();
       volume.sh("cp -a " + source.path + "/. .");
     } else {
-      volume.sh("tar -cf - -C " + source.path + " . | tar -xf - --keep-directory-symlink");
+      volume.overwriteWith(source.path);
     }
     volume.giveToOwner();
     expect(source);
@@ -330,8 +331,7 @@ final class Life implements AutoCloseable {
     operator.harms.addAll(way == 2 ? Set.of(Harm.PUT_OVER_OTHERS) : Set.of());
     boolean mustBeRecognized = way == 0 && source.isLive;
     operator.mayHaveStrayDump = !mustBeRecognized || volume.sh("ls").contains(".put-back");
-    if (service.settings.containsKey("cluster-version-max")
-        || (!mustBeRecognized && random.nextBoolean())) {
+    if (!service.allows(Feature.COPY_GAPS) || (!mustBeRecognized && random.nextBoolean())) {
       oracle.highestRevision = 0;
     } else if (!mustBeRecognized) { // The manual's command for fencing tokens.
       operator.tool("recover --copy --dir DIR");
@@ -442,7 +442,7 @@ final class Life implements AutoCloseable {
       pick(tools).run();
     } catch (Service.Kill kill) {
       operator.wasToolKilled = true;
-      volume.sh("cp -a --no-clobber %1$s/. . ; rm -r %1$s".formatted(left));
+      volume.sh("cp -an %1$s/. . ; rm -r %1$s".formatted(left));
     } finally {
       stepsLeft.set(0);
     }
@@ -455,7 +455,8 @@ final class Life implements AutoCloseable {
     online("erase --yes --delete --db " + Type.databaseOf(key) + " " + key);
     oracle.onDeleted(key::equals);
     beforeWrites = null;
-    assertThat(volume.sh("grep -RlsF '" + Type.markOf(key) + "' .; true").lines())
+    String search = "find -L . -type f -exec grep -lF '%s' {} + 2>/dev/null; true";
+    assertThat(volume.sh(search.formatted(Type.markOf(key))).lines())
         .as("files with values of " + key)
         .allMatch(
             Pattern.compile("^./([^/]*\\.(rdb|aof)|appendonlydir|before-load)").asPredicate());

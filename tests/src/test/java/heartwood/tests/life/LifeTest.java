@@ -13,7 +13,8 @@ import org.junit.jupiter.api.Test;
 class LifeTest {
   @Test
   void aNodeLosesOnlyWhatItAnnouncesAndItsAdviceWorks() {
-    List<String> flags = List.of("-Xmx1g", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1");
+    List<String> flags =
+        List.of("-ea:heartwood...", "-Xmx1g", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1");
     String seed = "" + Seeds.of("life.seed");
 
     ProcessRun run = ProcessRun.of(ProcessRun.java(flags, Lives.class, "", seed, "5", "10"));

@@ -149,7 +149,7 @@ public final class Lives {
               .limit(8)
               .collect(Collectors.joining("\n")),
           seed,
-          lastRelease.isEmpty() ? " --plain" : "",
+          lastRelease.isEmpty() ? " --plain" : " --release " + lastRelease,
           plan.stream().map(Step::name).collect(Collectors.joining(" ")));
       return false;
     }

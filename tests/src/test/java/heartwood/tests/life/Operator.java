@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import heartwood.server.NodeControl;
 import heartwood.server.ServerNode;
 import heartwood.server.StartException;
+import heartwood.server.version.Feature;
 import heartwood.tests.cluster.RawConnection;
 import heartwood.tests.cluster.Replied;
 import heartwood.tests.life.Oracle.Value;
@@ -204,7 +205,7 @@ final class Operator {
     remove("log state");
     volume.links.clear();
     oracle.logins = Set.of(Oracle.ANYONE);
-    if (service.settings.containsKey("cluster-version-max")) {
+    if (!service.allows(Feature.COPY_GAPS)) {
       oracle.highestRevision = 0; // Only version 9 can skip revisions without the old files.
     }
   }

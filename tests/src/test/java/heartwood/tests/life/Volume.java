@@ -15,6 +15,8 @@ import java.util.function.Predicate;
 /**
  * A node's data folder. A shell does all work on it, as an operator's would. This JVM must not open
  * the files of a running node either, because closing one releases the node's locks.
+ *
+ * <p>Only the steps that need root may use GNU's options: {@code tests/check stranger} checks that.
  */
 final class Volume implements AutoCloseable {
   private static final String OTHER_USER = "4711";
@@ -53,7 +55,25 @@ final class Volume implements AutoCloseable {
 
   /** The relative paths of all files, also behind links. */
   List<String> files() {
-    return sh("find -L . -type f -printf '%P\\n' 2>/dev/null; true").lines().sorted().toList();
+    return sh("find -L . -type f 2>/dev/null | cut -c 3-").lines().sorted().toList();
+  }
+
+  /** Copies those of the files that still exist, with their folders. */
+  void copyTo(Path folder, List<String> files) {
+    String copy = "to=" + folder + "/$file; mkdir -p ${to%/*} && cp -pL $file $to";
+    sh("umask 077; for file in " + String.join(" ", files) + "; do " + copy + "; done; true");
+  }
+
+  /** Unpacks a copy over the files. Each subfolder has its own tar, so that a link stays one. */
+  void overwriteWith(Path copy) {
+    sh(
+        """
+        for name in $(ls -A %1$s); do
+          if [ -d $name ] && [ -d %1$s/$name ]; then folder=$name name=.; else folder=.; fi
+          tar -cf - -C %1$s/$folder $name | tar -xf - -C $folder || exit
+        done
+        """
+            .formatted(copy));
   }
 
   /** Goes on in a new folder, which a script fills. The script gets the folder as $new. */
@@ -85,7 +105,7 @@ final class Volume implements AutoCloseable {
     if (Files.exists(part) && !links.containsKey(part) && !mounts.contains(part)) {
       String leave = isMount ? "mkdir %1$s && mount --bind %2$s %1$s" : "ln -s %2$s %1$s";
       Path target = newFolder("disk/part");
-      sh(("mv -T %1$s %2$s && " + leave).formatted(part, target));
+      sh(("rmdir %2$s && mv %1$s %2$s && " + leave).formatted(part, target));
       if (isMount) {
         mounts.add(part);
       } else {
