@@ -15,7 +15,7 @@ from pathlib import Path
 import redis
 
 from rig import Rig, require, require_linux, run
-from rig.builds import LAST_RELEASE, launcher_of
+from rig.builds import LAST_RELEASE, RELEASE_0_7, launcher_of
 from rig.cluster import three_members
 from rig.servers import Node, retry
 
@@ -44,7 +44,7 @@ def aged(rig: Rig, options: argparse.Namespace) -> None:
 
 
 def upgraded(rig: Rig, options: argparse.Namespace) -> None:
-    age_and_repair(drop_in(rig, "upgraded", "--appendonly", "yes"), options, [*launcher_of(LAST_RELEASE), "redis-server"])
+    age_and_repair(drop_in(rig, "upgraded", "--appendonly", "yes"), options, [*launcher_of(RELEASE_0_7), "redis-server"])
 
 
 def age_and_repair(node: Node, options: argparse.Namespace, first_program: list[str]) -> None:

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import base64
 import contextlib
+import itertools
 import json
 import os
 import re
@@ -24,7 +25,7 @@ from typing import Any, NamedTuple
 import redis
 
 from rig import BOUND_SECONDS, HOST, ROOT, Process, Rig, network, peer, require, require_linux, run
-from rig.builds import LAST_RELEASE, RELEASE_0_6, launcher_of
+from rig.builds import LAST_RELEASE, RELEASE_0_6, RELEASE_0_7, launcher_of
 from rig.servers import Node
 
 PASSWORD = "a+password"
@@ -464,10 +465,11 @@ def check_client(rig: Rig, host: Host) -> None:
 
 
 def check_upgrade(rig: Rig, host: Host) -> None:
-    """The last release has imported the volume. Or it has started empty, with its image's default command."""
-    for command, owner in ("redis-server", REDIS_USER), ("server", "10001:10001"):
-        volume = Volume(rig, f"old-{command}", NO_COMMAND)
-        volume.node.start(program=[*launcher_of(LAST_RELEASE), command])
+    """An earlier release has imported the volume. Or it has started empty, with its image's default command."""
+    starts = ("redis-server", REDIS_USER), ("server", "10001:10001")
+    for release, (command, owner) in itertools.product((RELEASE_0_7, LAST_RELEASE), starts):
+        volume = Volume(rig, f"{release}-{command}", NO_COMMAND)
+        volume.node.start(program=[*launcher_of(release), command])
         volume.node.await_reply()
         if command == "redis-server":
             write_keys(volume.node.client(), "upgrade")
@@ -475,11 +477,11 @@ def check_upgrade(rig: Rig, host: Host) -> None:
         volume.node.process.stop()
         run("chown", "-R", owner, volume.path)
         for form in NO_COMMAND, NO_COMMAND.for_plain_tag(owner):
-            copy = rig.directory / f"{command}-{form.tag}"
+            copy = rig.directory / f"{release}-{command}-{form.tag}"
             run("cp", "-a", volume.path, copy)
             with host.running(copy, form):
                 assert keys_of(host.clients(form)) == volume.keys
-        print(f"ok: both tags have the keys after the last release's {command}")
+        print(f"ok: both tags have the keys after {command} of {release}")
 
 
 def check_habits(rig: Rig, host: Host) -> None:
@@ -632,7 +634,7 @@ def run_parts(rig: Rig, case: str, checks: Mapping[str, Callable[[Rig, Host], ob
     if not network.is_isolated():
         if not options.packages:
             run(*rig.heartwood, "dist", "--only", "image", "--out", rig.directory, is_shown=True)
-        for part, release in ("upgrade", LAST_RELEASE), ("speed", RELEASE_0_6):
+        for part, release in ("upgrade", RELEASE_0_7), ("upgrade", LAST_RELEASE), ("speed", RELEASE_0_6):
             if part in options.parts:
                 launcher_of(release)  # Its build may need the network.
         network.run_isolated(rig, case, options.packages or rig.directory, *["--targets"] * options.targets,

@@ -10,7 +10,7 @@ from pathlib import Path
 import redis
 
 from rig import BOUND_SECONDS, ROOT, Rig, run
-from rig.builds import BUILD_HELP, LAST_RELEASE, launcher_of
+from rig.builds import BUILD_HELP, LAST_RELEASE, RELEASE_0_7, launcher_of
 from rig.cluster import Cluster, three_members
 from rig.servers import Member
 from rig.writer import Writer
@@ -274,8 +274,13 @@ class Rollout:
         self.await_password('edited', 'second')
 
 
-def upgrade(rig: Rig) -> None:
-    rig.option('--from', LAST_RELEASE, BUILD_HELP, dest='old')
+def older_upgrade(rig: Rig) -> None:
+    """The last release may have this build's cluster version and state format. From this one, both rise."""
+    upgrade(rig, RELEASE_0_7)
+
+
+def upgrade(rig: Rig, release: str = LAST_RELEASE) -> None:
+    rig.option('--from', release, BUILD_HELP, dest='old')
     rig.option('--keys', 2000, 'of each type')
     options = rig.parse()
     rollout = Rollout(rig, launcher_of(options.old))

@@ -8,7 +8,8 @@ from pathlib import Path
 
 from rig import ROOT, Failed, Skipped, require, run
 
-LAST_RELEASE = "6bc00cbd"  # 0.7.0
+LAST_RELEASE = "643af762"  # 0.8.0
+RELEASE_0_7 = "6bc00cbd"  # It has cluster version 8 and state format 11, and its history leaves no space for an export.
 RELEASE_0_6 = "cd3cf22c"  # Its history ignores the disk, and its drop-in keeps no files for Redis.
 BUILD_HELP = "a commit, or the path of a heartwood command"
 JAVA = os.path.join(os.environ["JAVA_HOME"], "bin/java") if os.environ.get("JAVA_HOME") else "java"
