@@ -17,6 +17,7 @@ class LifeTest {
   void aNodeLosesOnlyWhatItAnnouncesAndItsAdviceWorks(@TempDir Path directory) {
     List<String> flags =
         List.of(
+            "-ea:heartwood...",
             "-Xmx1g",
             "-XX:+UseSerialGC",
             "-XX:TieredStopAtLevel=1",
