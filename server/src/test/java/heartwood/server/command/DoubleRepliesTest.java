@@ -158,7 +158,7 @@ class DoubleRepliesTest {
 
   private String call(Arguments args) {
     ByteBuf reply = Unpooled.buffer();
-    CommandSpec spec = requireNonNull(DataServer.TABLE.lookup(args));
+    CommandSpec spec = requireNonNull(server.table.lookup(args));
     server.write(spec, args, new ByteBufReplySink(reply, version));
     server.endEntry();
     return reply.toString(ISO_8859_1);

@@ -254,7 +254,7 @@ class CommandCostTest {
     }
 
     private long bytesOf(Arguments args) {
-      CommandSpec spec = requireNonNull(DataServer.TABLE.lookup(args));
+      CommandSpec spec = requireNonNull(server.table.lookup(args));
       reply.clear();
       long bytes = allocatedBy(() -> run(spec, args));
       assertThat(reply.getByte(0)).as("the reply's type").isNotEqualTo((byte) '-');

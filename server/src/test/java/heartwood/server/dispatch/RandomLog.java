@@ -4,9 +4,11 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandSpec;
+import heartwood.server.command.CommandTable;
 import heartwood.server.command.RandomRequests;
 import heartwood.server.command.spec.ArgumentDoc;
 import heartwood.server.keyspace.job.JobLimits;
+import heartwood.server.recovery.ReplayCommands;
 import heartwood.server.replication.StepBudget;
 import heartwood.server.search.PlainRecord;
 import heartwood.server.search.RandomRecords;
@@ -32,6 +34,7 @@ final class RandomLog {
     "k0", "k1", "j1", "k" + "x".repeat(520), "j" + "x".repeat(520)
   };
 
+  private final CommandTable table = ReplayCommands.table();
   private final Twins twins;
   private final DispatchRig leader;
   private final RandomCommands draws;
@@ -75,7 +78,7 @@ final class RandomLog {
 
   /** Sends each command of the table once by its syntax, with random steps in between. */
   void fill() {
-    List<CommandSpec> all = new ArrayList<>(Twins.TABLE.all());
+    List<CommandSpec> all = new ArrayList<>(table.all());
     all.removeIf(spec -> !(spec.isRead() || spec.isWrite()));
     all.sort(Comparator.comparing(CommandSpec::name));
     Collections.shuffle(all, random);
@@ -297,7 +300,7 @@ final class RandomLog {
     all.add(List.of("CLIENT", "SETNAME", draws.oneOf("good", "bad")));
     all.add(List.of("SELECT", random.nextInt(10) == 0 ? "1" : "0"));
     for (List<String> words : commands) {
-      CommandSpec spec = Twins.TABLE.lookup(Arguments.of(words.toArray(String[]::new)));
+      CommandSpec spec = table.lookup(Arguments.of(words.toArray(String[]::new)));
       if (spec != null
           && (spec.isRead() || spec.blocking() != null)
           && !commands.contains(List.of("MULTI"))) {

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.resp.RespVersion;
 import heartwood.resp.netty.ByteBufReplySink;
-import heartwood.server.command.CommandTable;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.recovery.ReplayCommands;
 import heartwood.server.replication.apply.Replay;
@@ -26,8 +25,6 @@ import org.assertj.core.util.introspection.FieldSupport;
  * checkpoints, so it keeps the versions that the other drops. Confined to one thread.
  */
 final class Twins {
-  static final CommandTable TABLE = ReplayCommands.table();
-
   /** Holds a whole log. */
   private static final long OVERLAY_BYTES = 1L << 30;
 
@@ -98,7 +95,8 @@ final class Twins {
       store =
           VersionedStore.openStepped(
               tables, Keyspace.rowKinds(), OVERLAY_BYTES, () -> Long.MAX_VALUE);
-      replay = new Replay(store, TABLE, leader.observer);
+      // The caches of scripts and libraries belong to the table.
+      replay = new Replay(store, ReplayCommands.table(), leader.observer);
       replay.captureReplies(
           new ByteBufReplySink(replies, RespVersion.RESP2),
           new ByteBufReplySink(replies, RespVersion.RESP3));

@@ -6,7 +6,6 @@ import heartwood.resp.RespVersion;
 import heartwood.server.command.Arguments;
 import heartwood.server.command.BlockedRetry;
 import heartwood.server.command.CommandSpec;
-import heartwood.server.command.DataServer;
 import heartwood.server.net.connection.BoundedCapture;
 import heartwood.server.replication.EntryProposal.Tries;
 import heartwood.server.replication.apply.ForwardOutcomes.Outcome;
@@ -53,7 +52,7 @@ class BlockedRetryTest {
           BlockedRetry.request(1 + number, number, batch.spec(0), args, 0, false, keyIndex);
       int bytes = CommandHeader.MIN_BYTES + (int) Arguments.encodedBytes(request);
       byte[] command = new byte[bytes];
-      CommandBatch.encode(BlockedRetry.of(DataServer.TABLE), 0, 0, request, command, 0);
+      CommandBatch.encode(BlockedRetry.of(leader.table), 0, 0, request, command, 0);
       return command;
     }
 

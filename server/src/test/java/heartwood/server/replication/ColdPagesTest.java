@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.server.command.Arguments;
+import heartwood.server.command.DataServer;
 import heartwood.server.command.HistoryRead;
 import heartwood.server.command.Moment;
 import heartwood.server.command.transaction.CommandQueue;
@@ -109,7 +110,7 @@ class ColdPagesTest {
     CommandBatch batch = new CommandBatch();
     batch.addWrite(
         replica.client("c"),
-        TransactionCommands.of(Replica.DATA).run(),
+        TransactionCommands.of(replica.table).run(),
         TransactionRequest.of(ByteBuffer.allocate(0), queued));
     turnCold();
 
@@ -118,9 +119,9 @@ class ColdPagesTest {
     assertThat(hinted).hasSize(2).isSubsetOf(lookedUp);
   }
 
-  private static void queue(CommandQueue queued, String... words) {
+  private void queue(CommandQueue queued, String... words) {
     Arguments command = Arguments.of(words);
-    queued.add(requireNonNull(Replica.DATA.lookup(command)), command);
+    queued.add(requireNonNull(replica.table.lookup(command)), command);
   }
 
   @Test
@@ -130,7 +131,7 @@ class ColdPagesTest {
     CommandBatch batch = new CommandBatch();
     batch.addPastRead(
         replica.client("c"),
-        HistoryRead.of(moment, requireNonNull(Replica.DATA.lookup(get)), get),
+        HistoryRead.of(moment, requireNonNull(replica.table.lookup(get)), get),
         moment);
     turnCold();
 
@@ -267,7 +268,7 @@ class ColdPagesTest {
   private Replica replica() {
     MemoryTables memory = new MemoryTables();
     Tables decorated = Proxies.answering(Tables.class, memory, "read", () -> onDisk(memory.read()));
-    return new Replica(memory, decorated, Replica.DATA);
+    return new Replica(memory, decorated, DataServer.newTable());
   }
 
   private TablesReader onDisk(TablesReader reader) {

@@ -253,11 +253,11 @@ class DiskLimitTest {
   private void pinAsATenant() {
     ConfigEntry user = new ConfigEntry(0);
     user.add(
-        Replica.DATA.get(InternalCommand.SET_USER),
+        replica.table.get(InternalCommand.SET_USER),
         Arguments.of("acl", "setuser", "tenant", "", "on", "~*", "+@all", "-@admin"));
     ConfigEntry pin = new ConfigEntry(1);
     pin.add(
-        Objects.requireNonNull(Replica.DATA.named("timeline|pin")),
+        Objects.requireNonNull(replica.table.named("timeline|pin")),
         Arguments.of("TIMELINE", "PIN", "p", "now"));
     for (ConfigEntry entry : List.of(user, pin)) {
       replica.apply(entry.seal(version, ++nowMillis, 42, isCommitted -> {}).payload(), null);

@@ -3,6 +3,7 @@ package heartwood.server.replication;
 import static heartwood.testsupport.Proxies.proxy;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import heartwood.server.command.DataServer;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.storage.Tables;
 import heartwood.storage.TablesReader;
@@ -31,7 +32,7 @@ class ReplayTimeTest implements Preloader {
   private final VersionedStore store =
       VersionedStore.open(onDisk(), Keyspace.rowKinds(), 64 << 20, () -> 0, this);
 
-  private final Replica replica = new Replica(memory, store, Replica.DATA);
+  private final Replica replica = new Replica(memory, store, DataServer.newTable());
 
   @BeforeEach
   void initialize() {

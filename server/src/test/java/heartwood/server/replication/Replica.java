@@ -8,6 +8,7 @@ import heartwood.raft.message.LogEntry;
 import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandSpec;
 import heartwood.server.command.CommandTable;
+import heartwood.server.command.DataServer;
 import heartwood.server.config.LiveConfig;
 import heartwood.server.config.ServerConfig;
 import heartwood.server.keyspace.Keyspace;
@@ -20,7 +21,6 @@ import heartwood.server.replication.read.Readers;
 import heartwood.server.replication.read.Reads;
 import heartwood.server.report.CommandObserver;
 import heartwood.server.report.SlowLog;
-import heartwood.server.types.DataCommands;
 import heartwood.server.version.ClusterVersion;
 import heartwood.storage.Tables;
 import heartwood.storage.memory.MemoryTables;
@@ -35,11 +35,6 @@ import org.jspecify.annotations.Nullable;
 /** A state machine over tables in memory, by a clock of its own. Confined. */
 final class Replica {
   private static final long OVERLAY_BYTES = 1 << 20;
-  static final CommandTable DATA = new CommandTable();
-
-  static {
-    DataCommands.register(DATA);
-  }
 
   /** What was answered, in order, as {@code client reply}. */
   final List<String> answers = new ArrayList<>();
@@ -53,7 +48,7 @@ final class Replica {
   final VersionedStore store;
   final ReplicatedKeyspace state;
   final KeyspaceCounters counters = new KeyspaceCounters();
-  private final CommandTable table;
+  final CommandTable table;
   private final Map<String, TestClient> clients = new HashMap<>();
   final List<Runnable> readers = new ArrayList<>();
   final List<Throwable> failures = new ArrayList<>();
@@ -63,7 +58,7 @@ final class Replica {
   private long index;
 
   Replica() {
-    this(new MemoryTables(), DATA);
+    this(new MemoryTables(), DataServer.newTable());
   }
 
   Replica(MemoryTables tables, CommandTable table) {
@@ -113,7 +108,7 @@ final class Replica {
 
   /** What a new process finds: the tables, as of the last checkpoint. */
   Replica restarted() {
-    return new Replica(tables.restart(), table);
+    return new Replica(tables.restart(), DataServer.newTable());
   }
 
   private void runOnLoop(Runnable delivery) {

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import heartwood.raft.message.MalformedException;
 import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandTable;
+import heartwood.server.command.DataServer;
 import heartwood.server.command.KeyspaceCommand;
 import heartwood.storage.memory.MemoryTables;
 import org.junit.jupiter.api.Test;
@@ -105,7 +106,7 @@ class ReplicaAgreementTest {
   }
 
   private static KeyspaceCommand command(String name) {
-    return requireNonNull(Replica.DATA.lookup(Arguments.of(name))).keyspaceCommand();
+    return requireNonNull(DataServer.newTable().lookup(Arguments.of(name))).keyspaceCommand();
   }
 
   @Test

@@ -31,13 +31,13 @@ import org.jspecify.annotations.Nullable;
  * over a store of the caller's, who then ends the entries.
  */
 public final class DataServer implements Server {
-  /** All tests share this table, and so its caches of scripts and libraries. */
-  public static final CommandTable TABLE = newTable();
-
   public final StrictStore store = new StrictStore();
   private final Store present;
   private final boolean isEntryEndedByCaller;
-  private final CommandTable table;
+
+  /** Each server has its own, because the caches of scripts and libraries belong to the table. */
+  public final CommandTable table;
+
   public final Keyspace keyspace;
   public final CommandExecutor executor;
   private final TreeSink sink = new TreeSink();
@@ -52,11 +52,7 @@ public final class DataServer implements Server {
   public int sweepRows = 3;
 
   public DataServer() {
-    this(TABLE);
-  }
-
-  private DataServer(CommandTable table) {
-    this.table = table;
+    table = newTable();
     keyspace = new Keyspace(DataTypes.ALL, Indexer::new);
     executor = new CommandExecutor(keyspace);
     present = store;
@@ -65,7 +61,7 @@ public final class DataServer implements Server {
   }
 
   public DataServer(Store anyStore) {
-    this(anyStore, TABLE, DataTypes.ALL);
+    this(anyStore, newTable(), DataTypes.ALL);
   }
 
   public DataServer(Store anyStore, CommandTable table, List<DataType> types) {
@@ -79,12 +75,7 @@ public final class DataServer implements Server {
     endEntry();
   }
 
-  /** For a test that measures a cost, which must not depend on earlier tests. */
-  public static DataServer withEmptyCaches() {
-    return new DataServer(newTable());
-  }
-
-  private static CommandTable newTable() {
+  public static CommandTable newTable() {
     CommandTable table = new CommandTable();
     DataCommands.register(table);
     return table;
@@ -96,7 +87,7 @@ public final class DataServer implements Server {
   }
 
   private DataServer(Store store, Applied applied) {
-    table = TABLE;
+    table = newTable();
     keyspace = new Keyspace(DataTypes.ALL, Indexer::new);
     executor = new CommandExecutor(keyspace);
     present = store;

@@ -35,7 +35,7 @@ class CollectionLoadTest {
     }
 
     List<String> all =
-        DataServer.TABLE.all().stream()
+        server.table.all().stream()
             .filter(each -> each.facts().group().equals(load.group))
             .filter(each -> each.isRead() || each.isWrite())
             .map(CommandSpec::name)
@@ -49,6 +49,6 @@ class CollectionLoadTest {
   private String run(String line) {
     byte[][] command = RandomCommands.bytes(line.split(" ", -1));
     assertThat(server.call(command).toString()).as(line).doesNotMatch("-[A-Z].*");
-    return requireNonNull(DataServer.TABLE.lookup(Arguments.of(command))).name();
+    return requireNonNull(server.table.lookup(Arguments.of(command))).name();
   }
 }

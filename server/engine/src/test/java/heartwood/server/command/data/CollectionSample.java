@@ -127,7 +127,7 @@ final class CollectionSample implements AutoCloseable {
   }
 
   private double redisMicros(String line) {
-    String name = requireNonNull(DataServer.TABLE.lookup(Arguments.of(words(line)))).name();
+    String name = requireNonNull(server.table.lookup(Arguments.of(words(line)))).name();
     Matcher stats =
         Pattern.compile(
                 "cmdstat_" + Pattern.quote(name) + ":calls=\\d+,usec=(\\d+),.*failed_calls=0")

@@ -8,6 +8,7 @@ import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandExecutor;
 import heartwood.server.command.CommandLine;
 import heartwood.server.command.CommandSpec;
+import heartwood.server.command.CommandTable;
 import heartwood.server.command.DataServer;
 import heartwood.server.command.TreeSink;
 import heartwood.server.command.spec.CommandFlag;
@@ -52,7 +53,7 @@ class EveryWriteBudgetTest extends SteppedServer {
   private record Example(boolean fitsBudget, List<String> setup, String command) {}
 
   static Stream<CommandSpec> writes() {
-    return DataServer.TABLE.all().stream()
+    return DataServer.newTable().all().stream()
         .filter(spec -> spec.isWrite() || spec.has(CommandFlag.MAY_REPLICATE))
         .filter(spec -> !spec.has(CommandFlag.NO_MULTI));
   }
@@ -76,7 +77,7 @@ class EveryWriteBudgetTest extends SteppedServer {
       queued.add(spec, Arguments.of(words(example.command(), i)));
     }
 
-    CommandSpec exec = TransactionCommands.of(DataServer.TABLE).run();
+    CommandSpec exec = TransactionCommands.of(server.table).run();
     boolean isCommitted = runAndCheck(exec, TransactionRequest.of(ByteBuffer.allocate(0), queued));
 
     assertThat(isCommitted).isEqualTo(example.fitsBudget());
@@ -98,7 +99,7 @@ class EveryWriteBudgetTest extends SteppedServer {
     List<byte[]> words = new ArrayList<>(List.of(utf8("EVAL"), utf8(script), utf8("0")));
     words.addAll(List.of(CommandLine.parse(example.command())));
 
-    CommandSpec eval = requireNonNull(DataServer.TABLE.named("eval"));
+    CommandSpec eval = requireNonNull(server.table.named("eval"));
     boolean isCommitted = runAndCheck(eval, Arguments.of(words.toArray(byte[][]::new)));
 
     assertThat(isCommitted).isEqualTo(example.fitsBudget());
@@ -189,6 +190,7 @@ class EveryWriteBudgetTest extends SteppedServer {
   }
 
   private static Map<String, Example> readExamples() {
+    CommandTable table = DataServer.newTable();
     Map<String, Example> examples = new TreeMap<>();
     try (InputStream in = EveryWriteBudgetTest.class.getResourceAsStream("write-examples.txt")) {
       List<String> setup = List.of();
@@ -199,7 +201,7 @@ class EveryWriteBudgetTest extends SteppedServer {
         } else if (!line.isBlank()) {
           boolean fits = line.startsWith("fits ");
           String command = line.substring(fits ? "fits ".length() : 0);
-          CommandSpec spec = DataServer.TABLE.lookup(Arguments.of(words(command, 0)));
+          CommandSpec spec = table.lookup(Arguments.of(words(command, 0)));
           examples.put(requireNonNull(spec, command).name(), new Example(fits, setup, command));
         }
       }

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.server.command.Arguments;
 import heartwood.server.command.DataRig;
-import heartwood.server.command.DataServer;
 import heartwood.server.command.KeyspaceCommand;
 import heartwood.server.command.TreeSink;
 import java.util.ArrayList;
@@ -343,7 +342,7 @@ class LayoutTest extends DataRig.OfTrees {
     assertThat(call("DBSIZE")).isEqualTo("1");
   }
 
-  private static KeyspaceCommand command(String name) {
-    return requireNonNull(DataServer.TABLE.named(name)).keyspaceCommand();
+  private KeyspaceCommand command(String name) {
+    return requireNonNull(server.table.named(name)).keyspaceCommand();
   }
 }

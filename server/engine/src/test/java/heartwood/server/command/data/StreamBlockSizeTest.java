@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.server.command.Arguments;
 import heartwood.server.command.DataRig;
-import heartwood.server.command.DataServer;
 import heartwood.server.command.InternalCommand;
 import org.junit.jupiter.api.Test;
 
@@ -44,7 +43,7 @@ class StreamBlockSizeTest extends DataRig.OfTexts {
   private String set(String value) {
     Arguments args = Arguments.of("CONFIG", "SET", "stream-node-max-entries", value);
     return server
-        .write(DataServer.TABLE.get(InternalCommand.SET_STREAM_BLOCK_SIZE).id(), args)
+        .write(server.table.get(InternalCommand.SET_STREAM_BLOCK_SIZE).id(), args)
         .toString();
   }
 

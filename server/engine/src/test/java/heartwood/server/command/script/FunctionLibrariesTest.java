@@ -3,7 +3,6 @@ package heartwood.server.command.script;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.server.command.DataRig;
-import heartwood.server.command.DataServer;
 import java.lang.management.ManagementFactory;
 import org.junit.jupiter.api.Test;
 
@@ -76,8 +75,7 @@ class FunctionLibrariesTest extends DataRig.OfTexts {
 
   @Test
   void aCallAllocatesNothingForTheOtherFunctionsOfItsLibrary() {
-    DataServer fresh = DataServer.withEmptyCaches();
-    fresh.ask(
+    server.ask(
         loadCommand(
             "a",
             "for i = 1, 1000 do redis.register_function('f' .. i, function() return i end) end"));
@@ -85,14 +83,14 @@ class FunctionLibrariesTest extends DataRig.OfTexts {
 
     ScriptThread.run(
         () -> {
-          fresh.ask("FCALL f1 0");
-          fresh.ask("FCALL f2 0");
+          server.ask("FCALL f1 0");
+          server.ask("FCALL f2 0");
           long before = threads.getCurrentThreadAllocatedBytes();
-          Object reply = fresh.ask("FCALL f3 0");
+          Object reply = server.ask("FCALL f3 0");
           assertThat(threads.getCurrentThreadAllocatedBytes() - before).isLessThan(100_000);
           assertThat(reply).hasToString("3");
         });
-    assertThat(fresh.executor.internalErrors()).isZero();
+    assertThat(server.executor.internalErrors()).isZero();
   }
 
   @Test

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandLine;
 import heartwood.server.command.DataRig;
-import heartwood.server.command.DataServer;
 import heartwood.server.command.TreeSink;
 import heartwood.server.keyspace.RecentScripts;
 import heartwood.server.keyspace.script.ScriptBodies;
@@ -108,7 +107,7 @@ class ScriptBodiesTest extends DataRig.OfTrees {
     for (String line : List.of("SCRIPT LOAD \"return 1\"", run)) {
       Arguments args = Arguments.of(CommandLine.parse(line));
       server.executor.run(
-          requireNonNull(DataServer.TABLE.lookup(args)).keyspaceCommand(), args, 0, replies);
+          requireNonNull(server.table.lookup(args)).keyspaceCommand(), args, 0, replies);
       assertThat(replies.take().toString()).doesNotStartWith("-");
     }
 

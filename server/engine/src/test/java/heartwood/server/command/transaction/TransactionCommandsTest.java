@@ -18,15 +18,14 @@ class TransactionCommandsTest {
   /** The other nodes may know the command, and would have another state. */
   @Test
   void unknownCommandInALoggedTransactionStopsTheNode() {
-    CommandSpec set = Objects.requireNonNull(DataServer.TABLE.named("set"));
+    CommandSpec set = Objects.requireNonNull(server.table.named("set"));
     CommandQueue queued = new CommandQueue();
     queued.add(set, Arguments.of("SET", "a", "1"));
     queued.add(set, Arguments.of("SET", "b", "1"));
     Arguments request = TransactionRequest.of(ByteBuffer.allocate(0), queued);
     ByteBuffer.wrap(request.array()).putShort(request.offset(3), (short) UNKNOWN_ID);
 
-    assertThatThrownBy(
-            () -> server.write(TransactionCommands.of(DataServer.TABLE).run().id(), request))
+    assertThatThrownBy(() -> server.write(TransactionCommands.of(server.table).run().id(), request))
         .isInstanceOf(UnknownCommandException.class);
   }
 }

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.resp.RespVersion;
 import heartwood.server.command.Arguments;
-import heartwood.server.command.DataServer;
 import heartwood.server.command.KeyspaceCommand;
 import heartwood.server.command.RespText;
 import org.junit.jupiter.api.BeforeEach;
@@ -78,7 +77,7 @@ class SearchRepliesTest extends SearchServer {
   @Test
   void resp3HasAMapForEachResult() {
     Arguments args = Arguments.of("FT.SEARCH idx * WITHSCORES RETURN 1 age LIMIT 0 1".split(" "));
-    KeyspaceCommand search = requireNonNull(DataServer.TABLE.lookup(args)).keyspaceCommand();
+    KeyspaceCommand search = requireNonNull(server.table.lookup(args)).keyspaceCommand();
     RespText reply = new RespText(() -> RespVersion.RESP3);
 
     server.executor.read(search, args, 0, store.read(), server.context(), reply);

@@ -7,7 +7,6 @@ import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandExecutor;
 import heartwood.server.command.CommandLine;
 import heartwood.server.command.DataRig;
-import heartwood.server.command.DataServer;
 import heartwood.server.command.KeyspaceCommand;
 import heartwood.server.command.TreeSink;
 import heartwood.server.keyspace.CommandContext;
@@ -478,7 +477,7 @@ class FieldExpiryTest extends DataRig.OfTrees {
     }
   }
 
-  private static String answers(CommandExecutor executor, ReadTxn rows, CommandContext context) {
+  private String answers(CommandExecutor executor, ReadTxn rows, CommandContext context) {
     List<Object> answers = new ArrayList<>();
     for (String line :
         List.of(
@@ -493,7 +492,7 @@ class FieldExpiryTest extends DataRig.OfTrees {
             "EXISTS h0 h1 h2")) {
       Arguments args = Arguments.of(CommandLine.parse(line));
       TreeSink sink = new TreeSink();
-      KeyspaceCommand command = requireNonNull(DataServer.TABLE.lookup(args)).keyspaceCommand();
+      KeyspaceCommand command = requireNonNull(server.table.lookup(args)).keyspaceCommand();
       executor.read(command, args, 0, rows, context, sink);
       answers.add(sink.take());
     }

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandLine;
 import heartwood.server.command.CommandSpec;
-import heartwood.server.command.DataServer;
 import heartwood.server.command.data.SteppedServer;
 import heartwood.server.command.transaction.CommandQueue;
 import heartwood.server.command.transaction.TransactionCommands;
@@ -154,8 +153,8 @@ class JsonHistoryTest extends SteppedServer {
     IntStream.range(0, 25).forEach(i -> write("JSON.SET k $ [`" + i + "x".repeat(60_000) + "`]"));
     Arguments args = Arguments.of(CommandLine.parse(line));
     CommandQueue queued = new CommandQueue();
-    queued.add(requireNonNull(DataServer.TABLE.lookup(args)), args);
-    CommandSpec exec = TransactionCommands.of(DataServer.TABLE).run();
+    queued.add(requireNonNull(server.table.lookup(args)), args);
+    CommandSpec exec = TransactionCommands.of(server.table).run();
 
     assertThat(step(exec, TransactionRequest.of(ByteBuffer.allocate(0), queued)))
         .contains("budget");

@@ -39,7 +39,7 @@ final class JsonRig {
   }
 
   String call(Arguments args) {
-    CommandSpec spec = requireNonNull(DataServer.TABLE.lookup(args));
+    CommandSpec spec = requireNonNull(server.table.lookup(args));
     RespText reply = new RespText(() -> version);
     events.setLength(0);
     if (!spec.accepts(args.count())) {

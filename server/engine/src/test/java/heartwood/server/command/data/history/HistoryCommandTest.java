@@ -8,7 +8,6 @@ import heartwood.server.command.CommandExecutor;
 import heartwood.server.command.CommandLine;
 import heartwood.server.command.CommandSpec;
 import heartwood.server.command.DataRig;
-import heartwood.server.command.DataServer;
 import heartwood.server.command.TreeSink;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.types.DataTypes;
@@ -263,7 +262,7 @@ class HistoryCommandTest extends DataRig.OfTrees {
   void revisionOfTheCurrentEntryHasThatEntrysTimestamp() {
     run("SET k 1");
     server.stampMillis += 50;
-    server.write(requireNonNull(DataServer.TABLE.named("set")).id(), Arguments.of("set", "k", "2"));
+    server.write(requireNonNull(server.table.named("set")).id(), Arguments.of("set", "k", "2"));
 
     assertThat(((List<?>) ((List<?>) call("HISTORY k")).get(0)).get(1))
         .isEqualTo(Long.toString(START + 51));
@@ -288,7 +287,7 @@ class HistoryCommandTest extends DataRig.OfTrees {
     server.executor.begin(server.store.write(server.revision), server.context());
     for (String line : lines) {
       Arguments args = Arguments.of(CommandLine.parse(line));
-      CommandSpec spec = requireNonNull(DataServer.TABLE.lookup(args));
+      CommandSpec spec = requireNonNull(server.table.lookup(args));
       server.keyspace.beginInner(spec.id());
       assertThat(server.executor.run(spec.keyspaceCommand(), args, 0, new TreeSink())).isTrue();
     }
@@ -305,7 +304,7 @@ class HistoryCommandTest extends DataRig.OfTrees {
 
     new CommandExecutor(view)
         .read(
-            requireNonNull(DataServer.TABLE.lookup(Arguments.of("history"))).keyspaceCommand(),
+            requireNonNull(server.table.lookup(Arguments.of("history"))).keyspaceCommand(),
             Arguments.of("history", "k"),
             0,
             server.store.past().at(1),

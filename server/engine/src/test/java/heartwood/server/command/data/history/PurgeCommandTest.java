@@ -5,7 +5,6 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.server.command.CommandSpec;
-import heartwood.server.command.DataServer;
 import heartwood.server.command.data.SteppedServer;
 import heartwood.server.command.spec.AclCategory;
 import java.util.List;
@@ -276,7 +275,7 @@ class PurgeCommandTest extends SteppedServer {
     assertThat(call("TIMELINE PURGE k AFTER @1")).isEqualTo("-ERR syntax error");
     assertThat(call("TIMELINE PURGE k BEFORE @99")).startsWith("-FUTURE");
     assertThat(call("TIMELINE PURGE nobody")).startsWith("[");
-    CommandSpec purge = requireNonNull(DataServer.TABLE.named("timeline|purge"));
+    CommandSpec purge = requireNonNull(server.table.named("timeline|purge"));
     assertThat(purge.facts().categories())
         .contains(AclCategory.ADMIN, AclCategory.DANGEROUS, AclCategory.HISTORY);
   }

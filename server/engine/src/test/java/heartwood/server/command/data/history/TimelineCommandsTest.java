@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandLine;
 import heartwood.server.command.DataRig;
-import heartwood.server.command.DataServer;
 import heartwood.server.command.settings.SharedSetting;
 import heartwood.server.keyspace.history.Pins;
 import heartwood.server.keyspace.settings.HistorySettings;
@@ -380,9 +379,9 @@ class TimelineCommandsTest extends DataRig.OfTrees {
     assertThat(server.keyspace.clock().soonestExpiryMet()).isEqualTo(START + 8);
   }
 
-  private static List<String> keysOf(String request) {
+  private List<String> keysOf(String request) {
     Arguments args = Arguments.of(request.split(" ", -1));
-    return CommandLine.keysOf(args, requireNonNull(DataServer.TABLE.lookup(args))::findKeys);
+    return CommandLine.keysOf(args, requireNonNull(server.table.lookup(args))::findKeys);
   }
 
   @Override

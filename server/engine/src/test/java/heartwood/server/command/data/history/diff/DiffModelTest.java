@@ -8,7 +8,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandLine;
-import heartwood.server.command.DataServer;
 import heartwood.server.command.InternalCommand;
 import heartwood.server.command.data.SteppedServer;
 import heartwood.server.command.data.history.RandomTrims;
@@ -75,7 +74,7 @@ class DiffModelTest extends DiffRig {
   void followsUnlinkedRanges() {
     startAtVersion(4);
     server.write(
-        DataServer.TABLE.get(InternalCommand.SET_STREAM_BLOCK_SIZE).id(),
+        server.table.get(InternalCommand.SET_STREAM_BLOCK_SIZE).id(),
         Arguments.of("CONFIG", "SET", "stream-node-max-entries", "1"));
     follow(new RandomTrims(random)::next);
   }

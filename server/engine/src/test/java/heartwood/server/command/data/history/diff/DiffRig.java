@@ -68,7 +68,7 @@ abstract class DiffRig extends SteppedServer {
             new ChangeId(revision, 0), new ChangeId(revision, Long.MAX_VALUE), Long.MAX_VALUE);
     KeyspaceCommand xrange =
         (args, present, reply) -> {
-          FeedRead read = new FeedRead(args.bytes(1), request, present, DataServer.TABLE);
+          FeedRead read = new FeedRead(args.bytes(1), request, present, server.table);
           while (!read.collect(present, key -> true, new Effort())) {}
           read.reply(CursorAge.Limits.of(present, server.stampMillis), reply);
         };
@@ -88,8 +88,8 @@ abstract class DiffRig extends SteppedServer {
     server.exec(commands.stream().filter(each -> isValidWrite(Arguments.of(each))).toList());
   }
 
-  private static boolean isValidWrite(Arguments args) {
-    CommandSpec spec = DataServer.TABLE.lookup(args);
+  private boolean isValidWrite(Arguments args) {
+    CommandSpec spec = server.table.lookup(args);
     return spec != null && spec.isWrite() && spec.accepts(args.count());
   }
 }

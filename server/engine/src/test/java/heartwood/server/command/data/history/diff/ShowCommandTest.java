@@ -8,7 +8,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandExecutor;
 import heartwood.server.command.CommandLine;
-import heartwood.server.command.DataServer;
 import heartwood.server.command.TreeSink;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.author.Author;
@@ -269,7 +268,7 @@ class ShowCommandTest extends DiffRig {
       TreeSink sink = new TreeSink();
       new CommandExecutor(view)
           .read(
-              requireNonNull(DataServer.TABLE.lookup(args)).keyspaceCommand(),
+              requireNonNull(server.table.lookup(args)).keyspaceCommand(),
               args,
               0,
               snapshot,

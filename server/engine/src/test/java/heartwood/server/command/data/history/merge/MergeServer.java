@@ -38,7 +38,7 @@ final class MergeServer {
   /** A trim of more than ten blocks unlinks its entries. */
   void setStreamBlockSize(int entries) {
     server.write(
-        DataServer.TABLE.get(InternalCommand.SET_STREAM_BLOCK_SIZE).id(),
+        server.table.get(InternalCommand.SET_STREAM_BLOCK_SIZE).id(),
         Arguments.of("CONFIG", "SET", "stream-node-max-entries", "" + entries));
     server.endEntry();
     server.author = UNNAMED;
