@@ -155,7 +155,7 @@ class WriteOnceTest {
   void delayedWriteOfAClientThatHasTimedOutDoesNotRun() throws IOException {
     cluster.call(leader, "ACL", "SETUSER", "slow", "on", ">pw", "~*", "+@all");
     cluster.call(leader, "CONFIG", "SET", "user-rate-limit", "slow 0 100");
-    LogLines log = new LogLines("heartwood.server.net.connection.RequestReader");
+    LogLines log = new LogLines("heartwood.server.net.connection.RequestReader").withInfo();
     try (log;
         RawConnection leaving = connect(leader)) {
       leaving.call("AUTH", "slow", "pw");

@@ -9,10 +9,14 @@ import java.util.List;
 import java.util.regex.Pattern;
 import org.slf4j.LoggerFactory;
 
-/** Collects the messages of a logger until it is closed. Thread-safe. */
+/**
+ * Collects the messages of a logger until it is closed, but none of other test classes.
+ * Thread-safe.
+ */
 public final class LogLines extends AppenderBase<ILoggingEvent> implements AutoCloseable {
   private final Logger logger;
-  private boolean wasQuiet;
+  private final TestLog owner = TestLog.current();
+  private Runnable restoreLevel = () -> {};
   private final List<String> lines = new ArrayList<>();
 
   public LogLines(Class<?> source) {
@@ -25,18 +29,19 @@ public final class LogLines extends AppenderBase<ILoggingEvent> implements AutoC
     logger.addAppender(this);
   }
 
-  /** Also collects the level INFO, which the tests of some modules turn off. */
+  /** Also collects the level INFO, which some modules' tests and any first import turn off. */
   public LogLines withInfo() {
-    wasQuiet = !logger.isInfoEnabled();
-    if (wasQuiet) {
-      logger.setLevel(Level.INFO);
-    }
+    Level former = logger.getLevel();
+    restoreLevel = () -> logger.setLevel(former);
+    logger.setLevel(Level.INFO);
     return this;
   }
 
   @Override
   protected synchronized void append(ILoggingEvent event) {
-    lines.add(event.getFormattedMessage());
+    if (owner.equals(TestLog.ofThread())) {
+      lines.add(event.getFormattedMessage());
+    }
   }
 
   public synchronized List<String> all() {
@@ -54,8 +59,6 @@ public final class LogLines extends AppenderBase<ILoggingEvent> implements AutoC
   @Override
   public void close() {
     logger.detachAppender(this);
-    if (wasQuiet) {
-      logger.setLevel(null);
-    }
+    restoreLevel.run();
   }
 }

@@ -10,7 +10,9 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.FileAppender;
 import ch.qos.logback.core.UnsynchronizedAppenderBase;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -22,14 +24,15 @@ import org.junit.jupiter.api.extension.ExtensionContext.Namespace;
 import org.junit.jupiter.api.extension.TestInstanceFactoryContext;
 import org.junit.jupiter.api.extension.TestInstancePreConstructCallback;
 import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.opentest4j.TestAbortedException;
 import org.slf4j.LoggerFactory;
 
 /**
  * Gives each test class a {@link TestLog}, and each test that runs beside others of its class.
  * Fails a test whose nodes have logged an error, and prints the log of a test that has failed.
- * Fails a class that has {@link OpenBuffers leaked a buffer}. JUnit finds this extension by itself.
- * Thread-safe.
+ * Fails a class that has {@link OpenBuffers leaked a buffer}. Restores the log levels after an
+ * isolated test. JUnit finds this extension by itself. Thread-safe.
  *
  * <p>Maven sets the system property {@code heartwood.node.logs}. The whole JVM then logs to a file
  * in that directory, and not to the console.
@@ -40,6 +43,9 @@ public final class NodeLogs
 
   /** Each real node reports its start to this logger, whatever has started it. */
   private static final String NODE = "heartwood.server.ServerNode";
+
+  /** What {@code RaftNode} logs when a failure or a kill ends a node without finishing its work. */
+  private static final String NODE_FAILED = "node failed, stopping";
 
   private static final InheritableThreadLocal<@Nullable Consumer<String>> COPY =
       new InheritableThreadLocal<>();
@@ -143,8 +149,12 @@ public final class NodeLogs
     store.put(TestLog.class, log);
     TestLog former = TestLog.makeCurrent(log);
     log.buffers.begin(nameOf(context));
+    boolean isAlone =
+        context.getTestClass().filter(type -> type.isAnnotationPresent(Isolated.class)).isPresent();
+    Runnable restoreLevels = isAlone ? saveLevels() : () -> {};
     AutoCloseable end =
         () -> {
+          restoreLevels.run();
           TestLog.makeCurrent(former);
           TestLog.Report report = log.endTest();
           log.buffers.begin(nameOf(context.getParent().orElse(context)));
@@ -155,6 +165,16 @@ public final class NodeLogs
           }
         };
     store.put(context.getUniqueId(), end);
+  }
+
+  /**
+   * Returns what restores the levels of all loggers. A level that stayed would hide later lines.
+   */
+  private static Runnable saveLevels() {
+    LoggerContext logback = (LoggerContext) LoggerFactory.getILoggerFactory();
+    Map<Logger, @Nullable Level> levels = new HashMap<>();
+    logback.getLoggerList().forEach(logger -> levels.put(logger, logger.getLevel()));
+    return () -> logback.getLoggerList().forEach(logger -> logger.setLevel(levels.get(logger)));
   }
 
   private static String nameOf(ExtensionContext context) {
@@ -187,6 +207,9 @@ public final class NodeLogs
         TestLog.current().failOnErrors();
       }
       boolean isError = event.getLevel().isGreaterOrEqual(Level.ERROR);
+      if (isError && event.getFormattedMessage().startsWith(NODE_FAILED)) {
+        TestLog.current().onNodeFailure();
+      }
       String text = encoder.getLayout().doLayout(event);
       TestLog.current().add(text, isError);
       Optional.ofNullable(COPY.get()).ifPresent(sink -> sink.accept(text));

@@ -43,7 +43,7 @@ public final class TestLog {
   private final List<String> errors = new ArrayList<>();
   private final List<String> allowedErrors = new ArrayList<>();
   private boolean failsOnErrors;
-  private boolean hasLoggedError;
+  private boolean hasFailedNode;
 
   final OpenBuffers buffers = new OpenBuffers();
 
@@ -90,6 +90,11 @@ public final class TestLog {
     failOnErrors();
   }
 
+  /** Exempts the running test from the leak check. */
+  synchronized void onNodeFailure() {
+    hasFailedNode = true;
+  }
+
   /** Adds an event of this JVM, with its stack trace if it has one. */
   synchronized void add(String event, boolean isError) {
     if (jvmEvents.size() == MAX_JVM_EVENTS) {
@@ -97,7 +102,6 @@ public final class TestLog {
     }
     jvmEvents.addLast(event);
     if (isError) {
-      hasLoggedError = true;
       addError(event);
     }
   }
@@ -130,10 +134,10 @@ public final class TestLog {
     }
     errors.removeIf(error -> !failsOnErrors || isAllowed(error));
     Report report = new Report(ends.toString(), List.copyOf(errors));
-    if (hasLoggedError) {
+    if (hasFailedNode) {
       buffers.excuseTest();
     }
-    hasLoggedError = false;
+    hasFailedNode = false;
     jvmEvents.clear();
     errors.clear();
     allowedErrors.clear();

@@ -4,6 +4,7 @@ import static java.nio.file.StandardOpenOption.APPEND;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Level;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.platform.engine.discovery.DiscoverySelectors;
 import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
 import org.junit.platform.launcher.core.LauncherFactory;
@@ -47,6 +49,21 @@ class NodeLogsTest {
         .singleElement()
         .extracting(Failure::getException, InstanceOfAssertFactories.THROWABLE)
         .hasMessageStartingWith("Netty buffers never released: 1\nLeakingSample.dropsABuffer ");
+  }
+
+  @Test
+  void anErrorThatEndsNoNodeExcusesNoLeak() {
+    assertThat(failuresOf(LeakingAndLoggingSample.class))
+        .singleElement()
+        .extracting(Failure::getException, InstanceOfAssertFactories.THROWABLE)
+        .hasMessageStartingWith("Netty buffers never released: 1");
+  }
+
+  @Test
+  void logLevelOfAnIsolatedTestEndsWithIt() {
+    assertThat(failuresOf(SilencingSample.class)).isEmpty();
+
+    assertThat(LoggerFactory.getLogger(SilencingSample.class).isErrorEnabled()).isTrue();
   }
 
   private static List<String> failedTestsOf(Class<?> sample) {
@@ -93,7 +110,23 @@ class NodeLogsTest {
     @Test
     void dropsABufferWhileANodeFails() {
       OpenBuffers.track(new Object());
-      logger.error("disk failed");
+      logger.error("node failed, stopping node=n1");
+    }
+  }
+
+  static class LeakingAndLoggingSample {
+    @Test
+    void dropsABuffer() {
+      OpenBuffers.track(new Object());
+      logger.error("command failed");
+    }
+  }
+
+  @Isolated
+  static class SilencingSample {
+    @Test
+    void silencesALogger() {
+      ((ch.qos.logback.classic.Logger) LoggerFactory.getLogger(getClass())).setLevel(Level.OFF);
     }
   }
 
@@ -159,6 +192,7 @@ class NodeLogsTest {
 
   @Test
   void logHasNoLinesOfAnotherClass() {
+    LogLines lines = new LogLines(NodeLogsTest.class);
     TestLog other = new TestLog();
     other.failOnErrors();
     TestLog.current().failOnErrors();
@@ -170,7 +204,9 @@ class NodeLogsTest {
           logErrorOnANewThread("their line");
         };
     CompletableFuture.runAsync(otherClass, NEW_THREAD).join();
+    lines.close();
 
+    assertThat(lines.all()).containsExactly("our line");
     assertThat(TestLog.current().endTest().ends()).contains("our line").doesNotContain("their");
     assertThat(other.endTest().errors()).singleElement().asString().contains("their line");
   }

@@ -8,7 +8,6 @@ import ch.qos.logback.core.read.ListAppender;
 import heartwood.resp.Reply;
 import heartwood.server.ServerNode;
 import heartwood.server.config.ConfigReader;
-import heartwood.server.config.ServerConfig;
 import heartwood.tools.client.ClientOptions;
 import heartwood.tools.client.RespConnection;
 import java.nio.charset.StandardCharsets;
@@ -16,7 +15,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
@@ -26,11 +24,6 @@ import org.slf4j.LoggerFactory;
 @Isolated("changes the log level of the process")
 class ServerCommandTest {
   private static final Logger ofTheServer = LoggerFactory.getLogger(ServerNode.class);
-
-  @AfterEach
-  void restoreTheLogLevel() {
-    LogSettings.applyLevel(ServerConfig.defaults());
-  }
 
   @Test
   void configSetChangesWhatIsLoggedWhileTheNodeRuns(@TempDir Path directory) throws Exception {
