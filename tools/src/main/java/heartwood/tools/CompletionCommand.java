@@ -1,6 +1,7 @@
 package heartwood.tools;
 
 import heartwood.tools.console.ExitCode;
+import heartwood.tools.console.Stdio;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.AutoComplete;
@@ -20,7 +21,7 @@ final class CompletionCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     if (spec != null) {
-      System.out.print(AutoComplete.bash("heartwood", spec.root().commandLine()));
+      Stdio.out().print(AutoComplete.bash("heartwood", spec.root().commandLine()));
     }
     return ExitCode.OK;
   }

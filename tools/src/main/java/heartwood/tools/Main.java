@@ -21,6 +21,7 @@ import heartwood.tools.console.ExitCode;
 import heartwood.tools.console.Failure;
 import heartwood.tools.console.HelpOptions;
 import heartwood.tools.console.SecretVariables;
+import heartwood.tools.console.Stdio;
 import heartwood.tools.console.Subcommand;
 import heartwood.tools.export.ExportCommand;
 import heartwood.tools.history.ChangesCommand;
@@ -99,27 +100,33 @@ public final class Main implements Runnable {
     int undecoded = Escapes.firstUndecoded(arguments);
     if (undecoded > 0) {
       // The argument may be a password, so it is not shown.
-      System.err.println(
-          "heartwood: argument "
-              + undecoded
-              + " has bytes that are not valid in the locale's encoding, so nothing was done."
-              + " For text, set a UTF-8 locale that is installed, such as LC_ALL=C.UTF-8. In a key or pattern, write such a byte as \\xac and add --escaped.");
+      Stdio.err()
+          .println(
+              "heartwood: argument "
+                  + undecoded
+                  + " has bytes that are not valid in the locale's encoding, so nothing was done."
+                  + " For text, set a UTF-8 locale that is installed, such as LC_ALL=C.UTF-8. In a key or pattern, write such a byte as \\xac and add --escaped.");
       System.exit(ExitCode.USAGE);
     }
     if (!isServer) {
-      SecretVariables.warnings(System.getenv()).forEach(System.err::println);
+      SecretVariables.warnings(System.getenv()).forEach(Stdio.err()::println);
     }
     System.exit(
         isServer
             ? serve(arguments[0], List.of(arguments).subList(1, arguments.length))
-            : commandLineFor(arguments).execute(arguments));
+            : execute(arguments));
+  }
+
+  /** Runs a subcommand with the streams of {@link Stdio}, and returns its exit code. */
+  public static int execute(String... arguments) {
+    return commandLineFor(arguments).execute(arguments);
   }
 
   /**
    * Describing all subcommands takes picocli about half a second of CPU time, and tools often share
    * the processors with a busy node. So most subcommands do without the others.
    */
-  public static CommandLine commandLineFor(String... arguments) {
+  static CommandLine commandLineFor(String... arguments) {
     for (Class<?> subcommand : Main.class.getAnnotation(Command.class).subcommands()) {
       String name = subcommand.getAnnotation(Command.class).name();
       if (arguments.length > 0 && arguments[0].equals(name)) {
@@ -147,10 +154,10 @@ public final class Main implements Runnable {
       return (isRedis ? new RedisServerCommand(arguments) : new ServerCommand(arguments))
           .runAsProcess();
     } catch (OutOfMemoryError e) { // Also thrown at a limit on threads.
-      System.err.println("heartwood: " + FileFault.describe(e));
+      Stdio.err().println("heartwood: " + FileFault.describe(e));
       return ExitCode.FAILED;
     } catch (Exception e) {
-      return onFailure(e, new PrintWriter(System.err, true, Charset.defaultCharset()));
+      return onFailure(e, new PrintWriter(Stdio.err(), true, Charset.defaultCharset()));
     }
   }
 
@@ -173,10 +180,9 @@ public final class Main implements Runnable {
   private static CommandLine withHandlers(CommandLine main) {
     HelpOptions.install(main);
     main.setExpandAtFiles(false);
-    // Given a RunLast itself, picocli drops the command's writers if System.out has changed since.
-    main.setExecutionStrategy(parsed -> new CommandLine.RunLast().execute(parsed));
+    main.setOut(Stdio.outWriter()).setErr(Stdio.errWriter());
     main.setParameterExceptionHandler(Main::onUsage);
-    main.setExecutionExceptionHandler((e, command, parsed) -> onFailure(e, command.getErr()));
+    main.setExecutionExceptionHandler((e, command, parsed) -> onFailure(e, Stdio.errWriter()));
     return main;
   }
 
@@ -205,7 +211,7 @@ public final class Main implements Runnable {
 
   private static int onUsage(ParameterException e, String[] arguments) {
     CommandLine command = e.getCommandLine();
-    PrintWriter err = command.getErr();
+    PrintWriter err = Stdio.errWriter();
     err.println("heartwood: " + inWords(String.valueOf(e.getMessage())));
     UnmatchedArgumentException.printSuggestions(e, err);
     err.println("Try: " + command.getCommandSpec().qualifiedName() + " --help");

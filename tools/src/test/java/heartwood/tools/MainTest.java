@@ -4,28 +4,31 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.server.BuildInfo;
+import heartwood.testsupport.Printed;
 import heartwood.tools.console.ExitCode;
+import heartwood.tools.console.Stdio;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.PrintStream;
-import java.io.PrintWriter;
-import java.io.StringWriter;
+import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Phaser;
+import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
-@Isolated("takes the standard output, and sets the log level of the process")
+@Isolated("sets the log level of the process")
 class MainTest {
   private final Path directory;
   private final ByteArrayOutputStream out = new ByteArrayOutputStream();
-  private final StringWriter err = new StringWriter();
+  private final Printed err = new Printed();
 
   MainTest(@TempDir Path directory) {
     this.directory = directory;
@@ -38,16 +41,26 @@ class MainTest {
   }
 
   @Test
-  void aCommandKeepsItsWriterWhenTheStandardOutputIsReplaced() {
-    CommandLine main = Main.commandLineFor("archive");
-    PrintStream console = System.out;
+  void concurrentRunsPrintToTheirOwnStreams() {
+    Phaser both = new Phaser(2);
+    Function<String, String> helpOf =
+        name -> {
+          Printed help = new Printed();
+          Stdio.redirect(
+              help,
+              () -> {
+                both.arriveAndAwaitAdvance();
+                return Main.execute(name, "--help");
+              });
+          return help.toString();
+        };
 
-    System.setOut(new PrintStream(out, true, UTF_8));
-    try {
-      assertThat(answer(main, "archive", "--help")).contains("--once");
-    } finally {
-      System.setOut(console);
-    }
+    CompletableFuture<String> server = CompletableFuture.supplyAsync(() -> helpOf.apply("server"));
+
+    assertThat(helpOf.apply("archive"))
+        .startsWith("Usage: heartwood archive")
+        .containsOnlyOnce("Usage:");
+    assertThat(server.join()).startsWith("Usage: heartwood server").containsOnlyOnce("Usage:");
   }
 
   @Test
@@ -187,34 +200,29 @@ class MainTest {
 
   @Test
   void subcommandAloneAnswersAsAmongTheOthers() {
-    CommandLine all = Main.commandLine();
-    for (Class<?> type : Main.class.getAnnotation(Command.class).subcommands()) {
-      String name = type.getAnnotation(Command.class).name();
-      CommandLine alone = Main.commandLineFor(name);
+    Stdio.redirect(
+        out,
+        () -> {
+          CommandLine all = Main.commandLine();
+          for (Class<?> type : Main.class.getAnnotation(Command.class).subcommands()) {
+            String name = type.getAnnotation(Command.class).name();
+            CommandLine alone = Main.commandLineFor(name);
 
-      assertThat(alone.getSubcommands()).containsOnlyKeys(name);
-      for (String option : List.of("-h", "--version", "--wrong")) {
-        assertThat(answer(alone, name, option)).isEqualTo(answer(all, name, option));
-      }
-    }
+            assertThat(alone.getSubcommands()).containsOnlyKeys(name);
+            for (String option : List.of("-h", "--version", "--wrong")) {
+              assertThat(answer(alone, name, option)).isEqualTo(answer(all, name, option));
+            }
+          }
+          return ExitCode.OK;
+        });
   }
 
-  private static String answer(CommandLine main, String... arguments) {
-    StringWriter text = new StringWriter();
-    PrintWriter writer = new PrintWriter(text);
-    int exitCode = main.setOut(writer).setErr(writer).execute(arguments);
-    return exitCode + " " + text;
+  private String answer(CommandLine main, String... arguments) {
+    out.reset();
+    return main.execute(arguments) + " " + out.toString(UTF_8);
   }
 
   private int run(String... arguments) {
-    PrintStream console = System.out;
-    System.setOut(new PrintStream(out, true, UTF_8));
-    try {
-      CommandLine main = Main.commandLineFor(arguments);
-      main.setErr(new PrintWriter(err, true));
-      return main.execute(arguments);
-    } finally {
-      System.setOut(console);
-    }
+    return Stdio.redirect(InputStream.nullInputStream(), out, err, () -> Main.execute(arguments));
   }
 }

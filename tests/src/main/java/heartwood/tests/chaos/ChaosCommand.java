@@ -7,6 +7,7 @@ import heartwood.tests.history.MalformedHistoryException;
 import heartwood.tools.console.DurationText;
 import heartwood.tools.console.ExitCode;
 import heartwood.tools.console.Failure;
+import heartwood.tools.console.Stdio;
 import heartwood.tools.console.Subcommand;
 import heartwood.tools.proxy.FaultProxy;
 import java.io.BufferedReader;
@@ -184,14 +185,14 @@ public final class ChaosCommand implements Subcommand {
             hasCounters,
             new ClusterSetup(roundTripMillis, directives, builds),
             chosen);
-    System.out.println("seed " + chosen);
-    return new ChaosRun(options, System.out).run() ? ExitCode.OK : ExitCode.FAILED;
+    Stdio.out().println("seed " + chosen);
+    return new ChaosRun(options, Stdio.out()).run() ? ExitCode.OK : ExitCode.FAILED;
   }
 
   private static int judge(Path file) throws IOException {
     try {
       HistoryVerdict judgement = new HistoryChecker().judge(HistoryFile.read(file));
-      System.out.print(judgement.text());
+      Stdio.out().print(judgement.text());
       return judgement.isLinearizable() ? ExitCode.OK : ExitCode.FAILED;
     } catch (MalformedHistoryException e) {
       throw Failure.usage(file + ": " + e.getMessage());
@@ -205,14 +206,14 @@ public final class ChaosCommand implements Subcommand {
         proxy.listen(FaultProxy.ANY_SERVER, route.getKey(), route.getValue());
       }
       BufferedReader input =
-          new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
+          new BufferedReader(new InputStreamReader(Stdio.in(), StandardCharsets.UTF_8));
       for (String line = input.readLine(); line != null; line = input.readLine()) {
         if (!line.matches("\\d{1,3}")) {
           throw Failure.usage(
               "round trip " + line + " (expected: 0.." + MAX_ROUND_TRIP_MILLIS + ")");
         }
         proxy.setRoundTripMillis(Integer.parseInt(line));
-        System.out.println("round trip " + line + " ms");
+        Stdio.out().println("round trip " + line + " ms");
       }
     }
     return ExitCode.OK;

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import heartwood.server.threads.Daemons;
 import heartwood.storage.PrivateFiles;
 import heartwood.testsupport.Unchecked;
+import heartwood.tools.console.Stdio;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -95,7 +96,7 @@ public final class SmallDisks implements AutoCloseable {
       try {
         run("umount", "-l", directory.toString());
       } catch (IOException e) {
-        System.err.println("heartwood: " + e.getMessage());
+        Stdio.err().println("heartwood: " + e.getMessage());
       }
     }
     mounted.clear();

@@ -6,6 +6,7 @@ import heartwood.simulation.SimulationFailure;
 import heartwood.tests.simulation.founding.FoundingSimulation;
 import heartwood.tests.simulation.mutation.MutantsCommand;
 import heartwood.tools.console.DurationText;
+import heartwood.tools.console.Stdio;
 import heartwood.tools.console.Subcommand;
 import java.io.PrintStream;
 import java.time.Duration;
@@ -110,10 +111,10 @@ public final class SimulateCommand implements Subcommand {
     try {
       return seed == null ? runMany() : replay(seed);
     } catch (SimulationFailure failure) {
-      System.out.println("\nFAILED: " + failure.getMessage());
+      Stdio.out().println("\nFAILED: " + failure.getMessage());
       Throwable cause = failure.getCause();
       if (cause != null) {
-        cause.printStackTrace(System.out);
+        cause.printStackTrace(Stdio.out());
       }
       return 1;
     } finally {
@@ -122,11 +123,11 @@ public final class SimulateCommand implements Subcommand {
   }
 
   private int replay(long chosen) {
-    Simulation.Result result = mode.of(chosen, isTracing ? System.out : null).run(steps);
+    Simulation.Result result = mode.of(chosen, isTracing ? Stdio.out() : null).run(steps);
     Simulation.Result again = mode.of(chosen, null).run(steps);
-    System.out.println(result);
+    Stdio.out().println(result);
     if (!again.equals(result)) {
-      System.out.println("FAILED: the same seed took another course: " + again);
+      Stdio.out().println("FAILED: the same seed took another course: " + again);
       return 1;
     }
     return 0;
@@ -135,7 +136,7 @@ public final class SimulateCommand implements Subcommand {
   private int runMany() throws InterruptedException {
     Duration limit = duration;
     long count = seeds != null ? seeds : limit != null ? Long.MAX_VALUE : DEFAULT_SEEDS;
-    new SeedRuns(each -> mode.of(each, null), first, count, steps, limit, System.out).run(threads);
+    new SeedRuns(each -> mode.of(each, null), first, count, steps, limit, Stdio.out()).run(threads);
     return 0;
   }
 }

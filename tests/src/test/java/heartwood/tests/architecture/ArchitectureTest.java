@@ -25,7 +25,10 @@ import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import heartwood.server.config.Directive;
 import heartwood.server.config.Directives;
+import heartwood.tests.cluster.NodeMain;
 import heartwood.tests.docs.DocPages;
+import heartwood.tools.console.Stdio;
+import java.io.FileDescriptor;
 import java.io.IOException;
 import java.lang.reflect.Field;
 import java.nio.file.Files;
@@ -36,6 +39,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import picocli.CommandLine;
 
 /** What may know what: the invariants of the map in docs/architecture.md. */
 @AnalyzeClasses(packages = "heartwood", importOptions = ArchitectureTest.MainCode.class)
@@ -317,6 +321,48 @@ class ArchitectureTest {
   private static boolean isReadByTheNode(JavaFieldAccess access) {
     return access.getAccessType() == JavaFieldAccess.AccessType.GET
         && !access.getOriginOwner().getPackageName().startsWith("heartwood.tests");
+  }
+
+  // ---- Tools ----
+
+  /** {@code NodeMain} is no tool: it connects a node's process to its parent. */
+  @ArchTest
+  static final ArchRule toolsReachTheStandardStreamsOnlyThroughStdio =
+      noClasses()
+          .that()
+          .resideInAnyPackage("heartwood.tools..", "heartwood.tests..", "heartwood.dist..")
+          .and()
+          .doNotBelongToAnyOf(Stdio.class, NodeMain.class)
+          .should()
+          .accessTargetWhere(
+              DescribedPredicate.<JavaAccess<?>>describe(
+                  "the target is a standard stream",
+                  access ->
+                      switch (access.getName()) {
+                        case "in", "out", "err" ->
+                            access.getTargetOwner().isEquivalentTo(System.class)
+                                || access.getTargetOwner().isEquivalentTo(FileDescriptor.class);
+                        case "getOut", "getErr" ->
+                            access.getTargetOwner().isEquivalentTo(CommandLine.class);
+                        default -> false;
+                      }));
+
+  /** All tests share the streams of {@code System}, and picocli's writers get only its help. */
+  @ArchTest
+  static void noTestReplacesAStandardStream(JavaClasses classes) throws IOException {
+    List<Path> found = new ArrayList<>();
+    for (String module : List.of("tools", "tools/dist", "tests")) {
+      try (Stream<Path> files = Files.walk(DocPages.root().resolve(module + "/src/test/java"))) {
+        for (Path file : files.filter(each -> each.toString().endsWith(".java")).toList()) {
+          String text = Files.readString(file);
+          if (Stream.of("In(", "Out(", "Err(").anyMatch(end -> text.contains(".set" + end))) {
+            found.add(file);
+          }
+        }
+      }
+    }
+
+    assertThat(found).as("use Stdio.redirect").isEmpty();
   }
 
   // ---- Libraries ----

@@ -2,17 +2,15 @@ package heartwood.tests.chaos;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.ByteArrayOutputStream;
-import java.io.PrintStream;
-import java.nio.charset.StandardCharsets;
+import heartwood.testsupport.Printed;
+import heartwood.tools.console.Stdio;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.Isolated;
 import picocli.CommandLine;
 
-@Isolated("takes the standard output")
 class ChaosCommandTest {
   @TempDir private Path directory = Path.of("");
 
@@ -20,15 +18,14 @@ class ChaosCommandTest {
   private String judge(String... operations) throws Exception {
     Path file = directory.resolve("history.txt");
     Files.writeString(file, "heartwood-history 1\n" + String.join("\n", operations) + "\n");
-    ByteArrayOutputStream said = new ByteArrayOutputStream();
-    PrintStream before = System.out;
-    System.setOut(new PrintStream(said, true, StandardCharsets.UTF_8));
-    try {
-      int code = new CommandLine(new ChaosCommand()).execute("--judge", file.toString());
-      return code + " " + said.toString(StandardCharsets.UTF_8);
-    } finally {
-      System.setOut(before);
-    }
+    Printed said = new Printed();
+    int code =
+        Stdio.redirect(
+            InputStream.nullInputStream(),
+            said,
+            Stdio.err(),
+            () -> new CommandLine(new ChaosCommand()).execute("--judge", file.toString()));
+    return code + " " + said;
   }
 
   @Test

@@ -5,9 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import heartwood.resp.Reply;
 import heartwood.tests.cluster.LocalCluster;
 import heartwood.tests.cluster.RawConnection;
+import heartwood.testsupport.Printed;
 import heartwood.tools.bench.BenchCommand;
-import java.io.PrintWriter;
-import java.io.StringWriter;
+import heartwood.tools.console.Stdio;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -26,8 +27,8 @@ class BenchCommandTest {
           + "update-zset,create-zset,update-large-hash,update-large-zset,"
           + "session-set,session-hash,jobs,mixed,shared";
 
-  private final StringWriter table = new StringWriter();
-  private final StringWriter progress = new StringWriter();
+  private final Printed table = new Printed();
+  private final Printed progress = new Printed();
 
   @Test
   void everyWorkloadRunsWithoutErrorsOnHeartwoodAndRedis(@TempDir Path out) throws Exception {
@@ -191,9 +192,10 @@ class BenchCommandTest {
   }
 
   private int run(String... arguments) {
-    return new CommandLine(new BenchCommand())
-        .setOut(new PrintWriter(table, true))
-        .setErr(new PrintWriter(progress, true))
-        .execute(arguments);
+    return Stdio.redirect(
+        InputStream.nullInputStream(),
+        table,
+        progress,
+        () -> new CommandLine(new BenchCommand()).execute(arguments));
   }
 }

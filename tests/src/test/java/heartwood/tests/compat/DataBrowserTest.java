@@ -768,7 +768,7 @@ class DataBrowserTest extends ClusterPerClass {
     String command = browser.text("#conflict-obstacles code").replace("'", "") + " --yes";
     closeDialog();
     String[] words = command.substring("heartwood ".length()).split(" ", -1);
-    assertThat(Main.commandLineFor(words).execute(words)).isZero();
+    assertThat(Main.execute(words)).isZero();
     assertThat(client.lrange("jobs", 0, -1)).containsExactly("a");
   }
 

@@ -47,7 +47,6 @@ public final class Lives {
    *     the first seed; the number of lives; and the number of steps in each, or their names
    */
   public static void main(String... arguments) throws InterruptedException, ExecutionException {
-    Service.captureToolOutput();
     ((Logger) LoggerFactory.getLogger(Logger.ROOT_LOGGER_NAME)).detachAndStopAllAppenders();
     Lives lives = new Lives(arguments[0]);
     long firstSeed = Long.parseLong(arguments[1]);

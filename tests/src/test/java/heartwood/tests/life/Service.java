@@ -8,13 +8,9 @@ import heartwood.tests.cluster.FreePorts;
 import heartwood.testsupport.ProcessRun;
 import heartwood.testsupport.Unchecked;
 import heartwood.tools.Main;
+import heartwood.tools.console.Stdio;
 import heartwood.tools.node.RedisServerCommand;
 import java.io.ByteArrayOutputStream;
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
-import java.io.PrintStream;
-import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -22,13 +18,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /** Runs nodes and tools in this JVM, through the code of their commands. Node 0 has the volume. */
 final class Service {
   static final Duration BOUND = Duration.ofMinutes(1);
-  private static final InheritableThreadLocal<@Nullable OutputStream> TOOL_OUTPUT =
-      new InheritableThreadLocal<>();
 
   private static final int MAX_BIND_TRIES = 100;
   static final int KILLED = 137;
@@ -45,27 +38,6 @@ final class Service {
   Service(Volume volume) {
     this.volume = volume;
     settings.putAll(Map.of("bind", "127.0.0.1", "busy-poll-us", "0", "leader-wait-ms", "60000"));
-  }
-
-  /** Some tools print to the standard streams, which the lives of a JVM share. */
-  static void captureToolOutput() {
-    PrintStream console = System.out;
-    OutputStream shared =
-        new OutputStream() {
-          @Override
-          public void write(int b) throws IOException {
-            write(new byte[] {(byte) b}, 0, 1);
-          }
-
-          @Override
-          public void write(byte[] bytes, int offset, int length) throws IOException {
-            OutputStream own = TOOL_OUTPUT.get();
-            (own == null ? console : own).write(bytes, offset, length);
-          }
-        };
-    System.setOut(new PrintStream(shared, true, UTF_8));
-    System.setErr(System.out);
-    System.setIn(InputStream.nullInputStream());
   }
 
   int port(int node) {
@@ -125,16 +97,11 @@ final class Service {
             .replace("DIR", volume.path.toString())
             .split(" ");
     ByteArrayOutputStream output = new ByteArrayOutputStream();
-    PrintWriter out = new PrintWriter(output, true, UTF_8);
-    TOOL_OUTPUT.set(output);
     try {
-      int exitCode = Main.commandLineFor(words).setOut(out).setErr(out).execute(words);
-      out.flush();
+      int exitCode = Stdio.redirect(output, () -> Main.execute(words));
       return new ProcessRun(exitCode, output.toString(UTF_8));
     } catch (Kill kill) {
       return new ProcessRun(KILLED, output.toString(UTF_8));
-    } finally {
-      TOOL_OUTPUT.remove();
     }
   }
 }

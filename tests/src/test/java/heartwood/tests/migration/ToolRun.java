@@ -3,9 +3,9 @@ package heartwood.tests.migration;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.testsupport.Await;
+import heartwood.testsupport.Printed;
 import heartwood.tools.Main;
-import java.io.PrintWriter;
-import java.io.StringWriter;
+import heartwood.tools.console.Stdio;
 import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
@@ -14,7 +14,7 @@ import java.util.function.Supplier;
 
 /** A run of the {@code heartwood} command, on a thread of this JVM. Thread-safe. */
 final class ToolRun implements AutoCloseable {
-  private final StringWriter output = new StringWriter();
+  private final Printed output;
   private final CompletableFuture<Integer> exitCode = new CompletableFuture<>();
   private final Thread thread;
 
@@ -29,19 +29,8 @@ final class ToolRun implements AutoCloseable {
 
   private ToolRun(Consumer<String> onLine, Object[] arguments) {
     String[] words = Arrays.stream(arguments).map(Object::toString).toArray(String[]::new);
-    PrintWriter out =
-        new PrintWriter(output, true) {
-          @Override
-          public void println(String line) {
-            super.println(line);
-            onLine.accept(line);
-          }
-        };
-    thread =
-        new Thread(
-            () ->
-                exitCode.complete(
-                    Main.commandLineFor(words).setOut(out).setErr(out).execute(words)));
+    output = new Printed(onLine);
+    thread = new Thread(() -> exitCode.complete(Stdio.redirect(output, () -> Main.execute(words))));
     thread.setUncaughtExceptionHandler((failed, cause) -> exitCode.completeExceptionally(cause));
     thread.start();
   }

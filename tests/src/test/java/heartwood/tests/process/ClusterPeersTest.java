@@ -23,11 +23,11 @@ import heartwood.tests.cluster.NodeProcess;
 import heartwood.tests.cluster.RawConnection;
 import heartwood.testsupport.Await;
 import heartwood.testsupport.HttpCall;
+import heartwood.testsupport.Printed;
 import heartwood.testsupport.Unchecked;
 import heartwood.tools.Main;
+import heartwood.tools.console.Stdio;
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
@@ -192,13 +192,8 @@ class ClusterPeersTest {
     List<String> arguments = new ArrayList<>(List.of(words));
     arguments.add(Files.write(directory.resolve("node.conf"), lines).toString());
     arguments.add("--if-needed");
-    StringWriter output = new StringWriter();
-    PrintWriter out = new PrintWriter(output, true);
-    int exitCode =
-        Main.commandLineFor(arguments.get(0))
-            .setOut(out)
-            .setErr(out)
-            .execute(arguments.toArray(String[]::new));
+    Printed output = new Printed();
+    int exitCode = Stdio.redirect(output, () -> Main.execute(arguments.toArray(String[]::new)));
     assertThat(exitCode).as(output.toString()).isZero();
     return output.toString();
   }

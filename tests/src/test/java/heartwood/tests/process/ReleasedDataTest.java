@@ -212,7 +212,7 @@ class ReleasedDataTest {
   }
 
   private static void run(String... words) {
-    assertThat(Main.commandLineFor(words).execute(words)).isZero();
+    assertThat(Main.execute(words)).isZero();
   }
 
   private static Clock clockFrom(long startMillis) {

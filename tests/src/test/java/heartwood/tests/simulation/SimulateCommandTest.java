@@ -5,18 +5,20 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import heartwood.simulation.Simulation;
 import heartwood.simulation.SimulationFailure;
+import heartwood.testsupport.Printed;
+import heartwood.tools.Main;
 import heartwood.tools.console.ExitCode;
+import heartwood.tools.console.Stdio;
 import java.io.ByteArrayOutputStream;
+import java.io.InputStream;
 import java.io.PrintStream;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.function.LongFunction;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
-import picocli.CommandLine;
 
 class SimulateCommandTest {
   private static final long STEPS = 2_000;
@@ -28,8 +30,8 @@ class SimulateCommandTest {
     QUIET.close();
   }
 
-  private final StringWriter printed = new StringWriter();
-  private final StringWriter complaints = new StringWriter();
+  private final Printed printed = new Printed();
+  private final Printed complaints = new Printed();
   private final ByteArrayOutputStream notes = new ByteArrayOutputStream();
 
   @Test
@@ -94,9 +96,9 @@ class SimulateCommandTest {
   }
 
   private int execute(String... arguments) {
-    return new CommandLine(new SimulateCommand())
-        .setOut(new PrintWriter(printed, true))
-        .setErr(new PrintWriter(complaints, true))
-        .execute(arguments);
+    String[] words =
+        Stream.concat(Stream.of("simulate"), Stream.of(arguments)).toArray(String[]::new);
+    return Stdio.redirect(
+        InputStream.nullInputStream(), printed, complaints, () -> Main.execute(words));
   }
 }

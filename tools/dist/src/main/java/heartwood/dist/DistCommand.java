@@ -2,6 +2,7 @@ package heartwood.dist;
 
 import heartwood.tools.console.ExitCode;
 import heartwood.tools.console.Failure;
+import heartwood.tools.console.Stdio;
 import heartwood.tools.console.Subcommand;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -56,7 +57,7 @@ public final class DistCommand implements Subcommand {
     String name = "heartwood-" + checkout.version();
     FileTree directory = new FileTree().addTree(name, installation);
     directory.writeTo(out);
-    System.out.println(out.resolve(name));
+    Stdio.out().println(out.resolve(name));
     if (wants(Format.TAR)) {
       write(name + ".tar.gz", FileTree.gzip(directory.tar(checkout.time())));
     }
@@ -72,7 +73,7 @@ public final class DistCommand implements Subcommand {
       write(name + "-image.tar", image.archive(OciImage.Tag.SERVER));
       write(name + "-redis.tar", image.archive(OciImage.Tag.REDIS));
       write("compose.yaml", checkout.template("image/compose.yaml"));
-      programs.warnings().forEach(text -> System.err.println("heartwood: warning: " + text));
+      programs.warnings().forEach(text -> Stdio.err().println("heartwood: warning: " + text));
     }
     return ExitCode.OK;
   }
@@ -83,7 +84,7 @@ public final class DistCommand implements Subcommand {
 
   private void write(String name, byte[] content) throws IOException {
     new FileTree().addFile(name, content).writeTo(out);
-    System.out.println(out.resolve(name));
+    Stdio.out().println(out.resolve(name));
   }
 
   static final class FormatName implements ITypeConverter<Format> {

@@ -9,6 +9,7 @@ import heartwood.tools.client.ToolRights;
 import heartwood.tools.console.DurationText;
 import heartwood.tools.console.ExitCode;
 import heartwood.tools.console.Failure;
+import heartwood.tools.console.Stdio;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -20,9 +21,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** {@code heartwood archive}: saves a cluster's log continuously, with base backups. */
 @Command(
@@ -41,8 +40,6 @@ public final class ArchiveCommand implements Callable<Integer> {
   private interface Work {
     void run() throws IOException;
   }
-
-  @Spec private @Nullable CommandSpec spec;
 
   @Option(
       names = "--to",
@@ -203,9 +200,6 @@ public final class ArchiveCommand implements Callable<Integer> {
   }
 
   private void print(String event) {
-    Objects.requireNonNull(spec)
-        .commandLine()
-        .getOut()
-        .println(Timeline.iso(System.currentTimeMillis()) + " " + event);
+    Stdio.outWriter().println(Timeline.iso(System.currentTimeMillis()) + " " + event);
   }
 }

@@ -9,26 +9,22 @@ import heartwood.storage.Directories;
 import heartwood.tools.console.ExitCode;
 import heartwood.tools.console.Failure;
 import heartwood.tools.console.Progress;
+import heartwood.tools.console.Stdio;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code heartwood verify SOURCE}: restores a backup or an archive into a temporary directory. */
 @Command(
@@ -38,8 +34,6 @@ import picocli.CommandLine.Spec;
 public final class BackupCheck implements Callable<Integer> {
   /** A binary file has a zero byte this early, and a configuration has none. */
   private static final int SNIFF_BYTES = 64;
-
-  @Spec private @Nullable CommandSpec spec;
 
   @Parameters(
       paramLabel = "SOURCE",
@@ -95,12 +89,12 @@ public final class BackupCheck implements Callable<Integer> {
               config,
               new Moment.Now(),
               Set.of(),
-              Objects.requireNonNull(spec).commandLine().getErr(),
+              Stdio.errWriter(),
               restore -> restore.check(System.currentTimeMillis())));
     } finally {
       Directories.delete(work);
     }
-    out()
+    Stdio.outWriter()
         .println(
             shortcomings.isEmpty()
                 ? "ok."
@@ -110,7 +104,7 @@ public final class BackupCheck implements Callable<Integer> {
 
   private void check(Storage storage, Restorer restorer) throws IOException {
     if (source.equals("-")) {
-      print(restorer.fromBackup("standard input", System.in));
+      print(restorer.fromBackup("standard input", Stdio.in()));
     } else if (Restorer.isFile(storage)) {
       try (InputStream in = storage.open("")) {
         print(restorer.fromBackup(source, in));
@@ -126,7 +120,7 @@ public final class BackupCheck implements Callable<Integer> {
     for (Map.Entry<String, Catalog> each : Restorer.requireArchive(storage).entrySet()) {
       String folder = storage.describe(each.getKey());
       Catalog catalog = each.getValue();
-      out().println(folder + ": " + catalog.files().size() + " files");
+      Stdio.outWriter().println(folder + ": " + catalog.files().size() + " files");
       Consumer<Restorer.Seam> onSeam =
           seam -> {
             catalog.addSeam(seam.segment);
@@ -147,9 +141,9 @@ public final class BackupCheck implements Callable<Integer> {
       } catch (Failure e) {
         faults.add(folder + ": " + e.getMessage());
       }
-      catalog.ranges().forEach(range -> out().println("restorable: " + range));
+      catalog.ranges().forEach(range -> Stdio.outWriter().println("restorable: " + range));
       for (String hole : catalog.holes()) {
-        out().println("hole: " + hole);
+        Stdio.outWriter().println("hole: " + hole);
         shortcomings.add("the log has a hole");
       }
     }
@@ -177,13 +171,9 @@ public final class BackupCheck implements Callable<Integer> {
     if (result.isImporting()) {
       shortcomings.add("an import had not finished, so keys may be missing");
     }
-    out()
+    Stdio.outWriter()
         .printf(
             "restored @%d (%s) as a test: %d keys, digests match%n",
             result.moment().revision(), Timeline.iso(result.moment().stampMillis()), result.keys());
-  }
-
-  private PrintWriter out() {
-    return Objects.requireNonNull(spec).commandLine().getOut();
   }
 }

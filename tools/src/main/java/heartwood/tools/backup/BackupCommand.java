@@ -8,16 +8,12 @@ import heartwood.tools.console.ExitCode;
 import heartwood.tools.console.Output;
 import heartwood.tools.console.OutputFile;
 import heartwood.tools.console.Progress;
+import heartwood.tools.console.Stdio;
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.util.Objects;
 import java.util.concurrent.Callable;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** {@code heartwood backup}: saves a running cluster's data in one file. */
 @Command(
@@ -25,7 +21,6 @@ import picocli.CommandLine.Spec;
     description = "Saves the data and history of a running cluster in one file.",
     footer = {"", "Check the file with heartwood verify, and use it with heartwood restore."})
 public final class BackupCommand implements Callable<Integer> {
-  @Spec private @Nullable CommandSpec spec;
 
   @Option(
       names = "--to",
@@ -54,10 +49,10 @@ public final class BackupCommand implements Callable<Integer> {
         Output output = isPiped ? OutputFile.standard() : storage.create("", mayReplace);
         NodeSource node = nodes.connect(mayBeStale)) {
       Manifest manifest = node.prepareBackup(mayBeStale);
-      node.warnOfImport(err());
+      node.warnOfImport(Stdio.errWriter());
       long bytes = node.save(manifest, output, throttle, entries -> {});
       Point end = manifest.end();
-      (isPiped ? err() : Objects.requireNonNull(spec).commandLine().getOut())
+      (isPiped ? Stdio.errWriter() : Stdio.outWriter())
           .printf(
               "saved @%d (%s) from %s to %s: %s%n",
               end.revision(),
@@ -80,14 +75,10 @@ public final class BackupCommand implements Callable<Integer> {
         node.reportBackup();
       }
     } catch (Refusal e) {
-      err()
+      Stdio.errWriter()
           .println(
               "heartwood: the backup is complete, but the metric does not show it: "
                   + e.getMessage());
     }
-  }
-
-  private PrintWriter err() {
-    return Objects.requireNonNull(spec).commandLine().getErr();
   }
 }

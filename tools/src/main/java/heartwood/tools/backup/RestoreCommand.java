@@ -14,13 +14,13 @@ import heartwood.server.recovery.Restore;
 import heartwood.tools.console.ExitCode;
 import heartwood.tools.console.Failure;
 import heartwood.tools.console.ShellWord;
+import heartwood.tools.console.Stdio;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
@@ -28,10 +28,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /**
  * {@code heartwood restore}: builds the first node of a new cluster from a backup or an archive.
@@ -47,8 +45,6 @@ import picocli.CommandLine.Spec;
     })
 public final class RestoreCommand implements Callable<Integer> {
   private static final long MAX_SKEW_MILLIS = 60_000;
-
-  @Spec private @Nullable CommandSpec spec;
 
   @Parameters(
       paramLabel = "SOURCE",
@@ -110,7 +106,7 @@ public final class RestoreCommand implements Callable<Integer> {
               config,
               moment,
               skippedIndexes,
-              Objects.requireNonNull(spec).commandLine().getErr(),
+              Stdio.errWriter(),
               restore -> restore.found(System.currentTimeMillis(), mayMissKeys));
       print(restore(restorer, storage), config, arguments);
     }
@@ -118,7 +114,7 @@ public final class RestoreCommand implements Callable<Integer> {
   }
 
   private boolean isNeeded(ServerConfig config) throws InterruptedException {
-    PrintWriter out = Objects.requireNonNull(spec).commandLine().getOut();
+    PrintWriter out = Stdio.outWriter();
     List<String> holders =
         NodeData.exists(config)
             ? List.of("this node")
@@ -131,7 +127,7 @@ public final class RestoreCommand implements Callable<Integer> {
 
   private Restore.Result restore(Restorer restorer, Storage storage) throws IOException {
     if (source.equals("-")) {
-      return restorer.fromBackup("standard input", System.in);
+      return restorer.fromBackup("standard input", Stdio.in());
     }
     if (!Restorer.isFile(storage)) {
       return restorer.fromArchive();
@@ -180,7 +176,7 @@ public final class RestoreCommand implements Callable<Integer> {
   }
 
   private void print(Restore.Result result, ServerConfig config, List<String> arguments) {
-    PrintWriter out = Objects.requireNonNull(spec).commandLine().getOut();
+    PrintWriter out = Stdio.outWriter();
     out.printf(
         "restored @%d (%s) into %s: %d keys%n",
         result.moment().revision(),

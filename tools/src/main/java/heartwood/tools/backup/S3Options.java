@@ -4,17 +4,15 @@ import heartwood.server.net.tls.Authorities;
 import heartwood.server.net.tls.UnusableTlsException;
 import heartwood.tools.console.DurationText;
 import heartwood.tools.console.Failure;
+import heartwood.tools.console.Stdio;
 import java.io.PrintWriter;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.S3Client;
@@ -27,9 +25,6 @@ final class S3Options {
 
   /** Longer than the SDK's 30 seconds for a response, whose error is more exact. */
   private static final Duration MAX_STALL = Duration.ofMinutes(1);
-
-  @Spec(Spec.Target.MIXEE)
-  private @Nullable CommandSpec spec;
 
   @Option(
       names = "--s3-endpoint",
@@ -82,7 +77,7 @@ final class S3Options {
       throw Failure.usage(
           "--s3-endpoint '" + url + "' (expected: http://HOST:PORT or https://HOST)");
     }
-    PrintWriter err = Objects.requireNonNull(spec).commandLine().getErr();
+    PrintWriter err = Stdio.errWriter();
     S3Retries retries =
         new S3Retries(
             retryTime, FIRST_PAUSE, MAX_STALL, notice -> err.println("heartwood: " + notice));

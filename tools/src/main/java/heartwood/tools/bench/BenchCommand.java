@@ -5,6 +5,7 @@ import heartwood.tools.client.TargetOptions;
 import heartwood.tools.console.DurationText;
 import heartwood.tools.console.ExitCode;
 import heartwood.tools.console.Failure;
+import heartwood.tools.console.Stdio;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -17,16 +18,12 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** {@code heartwood bench}: a load generator that compares servers. Confined to one thread. */
 @Command(
@@ -56,8 +53,6 @@ public final class BenchCommand implements Callable<Integer> {
 
   /** The limit on the total size of all values when --keys is not given. */
   private static final long USUAL_DATA_BYTES = 100_000_000;
-
-  @Spec private @Nullable CommandSpec spec;
 
   @Mixin private TargetOptions connect = new TargetOptions();
 
@@ -296,8 +291,7 @@ public final class BenchCommand implements Callable<Integer> {
   }
 
   private PrintWriter to(boolean isProgress) {
-    CommandLine line = Objects.requireNonNull(spec).commandLine();
-    return isProgress ? line.getErr() : line.getOut();
+    return isProgress ? Stdio.errWriter() : Stdio.outWriter();
   }
 
   private static void require(boolean isValid, String given) {

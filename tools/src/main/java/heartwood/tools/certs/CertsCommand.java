@@ -8,6 +8,7 @@ import heartwood.tools.client.ConnectOptions;
 import heartwood.tools.console.ExitCode;
 import heartwood.tools.console.Failure;
 import heartwood.tools.console.ShellWord;
+import heartwood.tools.console.Stdio;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -18,17 +19,14 @@ import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code heartwood certs}: makes a CA, and certificates for nodes and clients. */
 @Command(
@@ -47,8 +45,6 @@ import picocli.CommandLine.Spec;
 public final class CertsCommand implements Callable<Integer> {
   private static final String NODE = "node";
   private static final String FIRST_CLIENT = "client";
-
-  @Spec private @Nullable CommandSpec spec;
 
   @Option(
       names = "--out",
@@ -120,7 +116,7 @@ public final class CertsCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException {
     requireValidArguments();
-    PrintWriter out = Objects.requireNonNull(spec).commandLine().getOut();
+    PrintWriter out = Stdio.outWriter();
     Instant until = Instant.now().plus(Duration.ofDays(days));
     if (outDirectory != null) {
       issue(outDirectory, until, out);

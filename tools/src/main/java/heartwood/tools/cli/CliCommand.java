@@ -10,10 +10,9 @@ import heartwood.tools.client.TargetOptions;
 import heartwood.tools.console.Escapes;
 import heartwood.tools.console.ExitCode;
 import heartwood.tools.console.Failure;
+import heartwood.tools.console.Stdio;
 import heartwood.tools.console.Terminals;
 import java.io.BufferedOutputStream;
-import java.io.FileDescriptor;
-import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.net.URI;
@@ -21,15 +20,12 @@ import java.net.URISyntaxException;
 import java.net.URLDecoder;
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /**
  * {@code heartwood cli}: a client with the common options of redis-cli. Without a command it shows
@@ -109,8 +105,6 @@ public final class CliCommand implements Callable<Integer> {
           "Send a command about a node, such as CONFIG SET, to every member. Exits with 1 if it fails on any.")
   private boolean isForAllNodes;
 
-  @Spec private @Nullable CommandSpec spec;
-
   @Mixin private Escapes escapes = new Escapes();
   @Mixin private CliModes modes = new CliModes();
 
@@ -131,8 +125,7 @@ public final class CliCommand implements Callable<Integer> {
           uri != null
               ? List.of(first)
               : connect.all().stream().map(each -> first.at(each.host(), each.port())).toList();
-      EachNode.run(
-          seeds, words, form(isTerminal), Objects.requireNonNull(spec).commandLine().getOut());
+      EachNode.run(seeds, words, form(isTerminal), Stdio.outWriter());
       return ExitCode.OK;
     }
     PrintStream out = standardOutput();
@@ -144,7 +137,7 @@ public final class CliCommand implements Callable<Integer> {
             options(),
             notice -> {
               if (showsRedirects || !notice.startsWith("->")) {
-                System.err.println(notice);
+                Stdio.err().println(notice);
               }
             },
             push -> {});
@@ -171,7 +164,7 @@ public final class CliCommand implements Callable<Integer> {
 
   private int repeat(Shell shell, List<byte[]> words) throws IOException, InterruptedException {
     if (isLastFromInput) {
-      words.add(System.in.readAllBytes());
+      words.add(Stdio.in().readAllBytes());
     }
     for (long run = 0; run != repeat; run++) {
       int result = shell.execute(words, isStrict);
@@ -252,11 +245,10 @@ public final class CliCommand implements Callable<Integer> {
   }
 
   /**
-   * Not System.out, because that one encodes text, and replies are bytes. Buffered for long
+   * Not {@link Stdio#out}, because that one encodes text, and replies are bytes. Buffered for long
    * replies.
    */
   private static PrintStream standardOutput() {
-    return new PrintStream(
-        new BufferedOutputStream(new FileOutputStream(FileDescriptor.out)), false, UTF_8);
+    return new PrintStream(new BufferedOutputStream(Stdio.rawOut()), false, UTF_8);
   }
 }

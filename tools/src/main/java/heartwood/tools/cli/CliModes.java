@@ -9,6 +9,7 @@ import heartwood.tools.console.Escapes;
 import heartwood.tools.console.Failure;
 import heartwood.tools.console.Output;
 import heartwood.tools.console.OutputFile;
+import heartwood.tools.console.Stdio;
 import heartwood.tools.export.ExportCommand;
 import java.io.BufferedInputStream;
 import java.io.IOException;
@@ -125,6 +126,6 @@ final class CliModes {
     } catch (IOException e) {
       throw Failure.failed("--rdb: " + FileFault.describe(e));
     }
-    System.err.println("Transfer finished with success.");
+    Stdio.err().println("Transfer finished with success.");
   }
 }

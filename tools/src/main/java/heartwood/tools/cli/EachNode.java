@@ -8,6 +8,7 @@ import heartwood.tools.client.ClientOptions;
 import heartwood.tools.client.RedisClient;
 import heartwood.tools.client.Words;
 import heartwood.tools.console.Failure;
+import heartwood.tools.console.Stdio;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.time.Duration;
@@ -52,7 +53,7 @@ final class EachNode {
     nodes.forEach(
         (name, node) -> {
           if (hasSeveralHosts) { // Scripts rely on the lines of the standard output.
-            System.err.println(name + " is on " + node.host());
+            Stdio.err().println(name + " is on " + node.host());
           }
           out.println("# " + name);
           try (RedisClient client = node.logIn(TIMEOUT)) {

@@ -1,6 +1,7 @@
 package heartwood.tools.cli;
 
 import heartwood.tools.client.RedisClient;
+import heartwood.tools.console.Stdio;
 import heartwood.tools.console.Terminals;
 import java.io.IOException;
 
@@ -14,9 +15,9 @@ public final class PipedCommands {
       return false;
     }
     try {
-      System.in.mark(1);
-      boolean hasByte = System.in.read() >= 0;
-      System.in.reset();
+      Stdio.in().mark(1);
+      boolean hasByte = Stdio.in().read() >= 0;
+      Stdio.in().reset();
       return hasByte;
     } catch (IOException e) {
       return false; // nohup makes the input unreadable.
@@ -25,6 +26,6 @@ public final class PipedCommands {
 
   /** Executes all commands, and prints their replies as the prompt does. Returns the exit code. */
   public static int run(RedisClient client) throws IOException {
-    return new Shell(client, OutputForm.LABELLED, System.out, false).executeLines(false);
+    return new Shell(client, OutputForm.LABELLED, Stdio.out(), false).executeLines(false);
   }
 }

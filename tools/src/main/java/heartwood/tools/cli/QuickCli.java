@@ -6,6 +6,7 @@ import heartwood.tools.client.Words;
 import heartwood.tools.console.Escapes;
 import heartwood.tools.console.ExitCode;
 import heartwood.tools.console.Failure;
+import heartwood.tools.console.Stdio;
 import heartwood.tools.console.Terminals;
 import java.io.EOFException;
 import java.io.IOException;
@@ -47,8 +48,8 @@ public final class QuickCli {
   }
 
   public static void main(String[] arguments) {
-    int exitCode = new QuickCli(System.out, System.err).run(List.of(arguments));
-    System.out.flush();
+    int exitCode = new QuickCli(Stdio.out(), Stdio.err()).run(List.of(arguments));
+    Stdio.out().flush();
     System.exit(exitCode);
   }
 

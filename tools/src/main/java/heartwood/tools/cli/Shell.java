@@ -8,6 +8,7 @@ import heartwood.storage.FileFault;
 import heartwood.tools.client.RedisClient;
 import heartwood.tools.console.ExitCode;
 import heartwood.tools.console.Failure;
+import heartwood.tools.console.Stdio;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -67,7 +68,7 @@ final class Shell {
       isAnswered = true;
       boolean isError = reply instanceof Reply.SimpleError || reply instanceof Reply.BulkError;
       if (isError && isStrict) {
-        System.err.print(new String(OutputForm.RAW.format(reply), UTF_8).stripTrailing() + "\n");
+        Stdio.err().print(new String(OutputForm.RAW.format(reply), UTF_8).stripTrailing() + "\n");
         return ExitCode.FAILED;
       }
       printReplyTo(words, reply);
@@ -108,7 +109,7 @@ final class Shell {
 
   /** Executes commands from standard input, one per line. */
   int executeLines(boolean isStrict) throws IOException {
-    return executeLines(System.in, isStrict);
+    return executeLines(Stdio.in(), isStrict);
   }
 
   /** Reads the lines as ISO 8859-1, which keeps every byte of a value as it is. */
@@ -173,7 +174,7 @@ final class Shell {
 
   void tellLost(IOException e) {
     String address = client.options().address();
-    System.err.println("Could not reach " + address + ": " + FileFault.describe(e));
+    Stdio.err().println("Could not reach " + address + ": " + FileFault.describe(e));
   }
 
   private void remember(List<byte[]> words) {

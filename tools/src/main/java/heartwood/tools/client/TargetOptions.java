@@ -6,6 +6,7 @@ import heartwood.server.config.MemberAddress;
 import heartwood.tools.console.Failure;
 import heartwood.tools.console.HelpOptions;
 import heartwood.tools.console.ShellWord;
+import heartwood.tools.console.Stdio;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -138,7 +139,7 @@ public sealed class TargetOptions {
   /** Like {@link #withoutAddress}, but only warns of {@code -p}, which scripts may still give. */
   public ConnectOptions ignoringPorts() {
     if (!ports.isEmpty()) {
-      System.err.println("heartwood: -p is ignored, because --dir names the nodes");
+      Stdio.err().println("heartwood: -p is ignored, because --dir names the nodes");
       ports = List.of();
     }
     return withoutAddress();

@@ -1,7 +1,6 @@
 package heartwood.tools.cluster;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static java.util.Objects.requireNonNull;
 
 import heartwood.resp.Reply;
 import heartwood.server.BuildInfo;
@@ -16,6 +15,7 @@ import heartwood.tools.client.Words;
 import heartwood.tools.console.ExitCode;
 import heartwood.tools.console.Output;
 import heartwood.tools.console.OutputFile;
+import heartwood.tools.console.Stdio;
 import heartwood.tools.status.ClusterReports;
 import heartwood.tools.status.ClusterReports.NodeSight;
 import heartwood.tools.status.StatusSource;
@@ -34,9 +34,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** {@code heartwood bug-report}: one text file about all nodes. Confined to the main thread. */
 @Command(
@@ -80,8 +78,6 @@ public final class BugReportCommand implements Callable<Integer> {
   @Option(names = "--force", description = "Replace an existing file.")
   private boolean mayReplace;
 
-  @Spec private @Nullable CommandSpec spec;
-
   /** The redacted text of each part, by its node and title. */
   private final Map<String, String> texts = new LinkedHashMap<>();
 
@@ -107,7 +103,7 @@ public final class BugReportCommand implements Callable<Integer> {
       }
       output.commit();
     }
-    PrintWriter err = requireNonNull(spec).commandLine().getErr();
+    PrintWriter err = Stdio.errWriter();
     err.println(
         "Wrote "
             + (isPiped ? "the report" : file)

@@ -7,6 +7,7 @@ import heartwood.server.config.TlsMode;
 import heartwood.tools.client.ConnectOptions;
 import heartwood.tools.console.ExitCode;
 import heartwood.tools.console.Failure;
+import heartwood.tools.console.Stdio;
 import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -122,22 +123,23 @@ public final class ClusterCommand implements Runnable {
         files.members().stream().map(member -> String.valueOf(member.redirectPort())).toList();
     List<String> proxyPorts =
         files.members().stream().map(member -> String.valueOf(member.proxyPort())).toList();
-    files.plainAddresses().lines().forEach(System.out::println);
-    System.out.printf(
-        "%d nodes are running on 127.0.0.1, ports %s (redirect: redis-cli -c) and %s (proxy). The"
-            + " leader is %s.%n",
-        files.nodes().size(),
-        String.join(", ", ports),
-        String.join(", ", proxyPorts),
-        leader.address());
+    files.plainAddresses().lines().forEach(Stdio.out()::println);
+    Stdio.out()
+        .printf(
+            "%d nodes are running on 127.0.0.1, ports %s (redirect: redis-cli -c) and %s (proxy). The"
+                + " leader is %s.%n",
+            files.nodes().size(),
+            String.join(", ", ports),
+            String.join(", ", proxyPorts),
+            leader.address());
     ServerConfig first = files.config(files.nodes().get(0));
     if (TlsMode.of(first, TlsDirectives.CLIENTS) == TlsMode.REQUIRE) {
-      System.out.println("Clients need: --tls --cacert " + first.get(TlsDirectives.CA_CERT_FILE));
+      Stdio.out().println("Clients need: --tls --cacert " + first.get(TlsDirectives.CA_CERT_FILE));
     }
     String scheme = TlsMode.of(first, TlsDirectives.ADMIN) == TlsMode.REQUIRE ? "https" : "http";
     files.adminAddresses().stream()
         .findFirst()
-        .ifPresent(address -> System.out.println("Dashboard: " + scheme + "://" + address + "/"));
+        .ifPresent(address -> Stdio.out().println("Dashboard: " + scheme + "://" + address + "/"));
     return ExitCode.OK;
   }
 
@@ -172,7 +174,7 @@ public final class ClusterCommand implements Runnable {
       description = "Stops all nodes. Their data stays for the next heartwood cluster start.",
       mixinStandardHelpOptions = true)
   int stop(@Mixin Place place) {
-    System.out.println(stoppedText(place.cluster().stop()));
+    Stdio.out().println(stoppedText(place.cluster().stop()));
     return ExitCode.OK;
   }
 
@@ -250,7 +252,7 @@ public final class ClusterCommand implements Runnable {
   }
 
   private static int said(int node, String what) {
-    System.out.println("node " + node + " " + what + ".");
+    Stdio.out().println("node " + node + " " + what + ".");
     return ExitCode.OK;
   }
 }

@@ -18,6 +18,7 @@ import heartwood.tools.client.LocalLogin;
 import heartwood.tools.client.PlainAddresses;
 import heartwood.tools.console.Failure;
 import heartwood.tools.console.ShellWord;
+import heartwood.tools.console.Stdio;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -85,8 +86,13 @@ public final class ClusterFiles {
     int count =
         nodes.stream().mapToInt(node -> PrivateFiles.tighten(node.directory()).size()).sum();
     if (count > 0) {
-      System.err.println(
-          "made " + count + " files in " + directory + " private: other users could read them.");
+      Stdio.err()
+          .println(
+              "made "
+                  + count
+                  + " files in "
+                  + directory
+                  + " private: other users could read them.");
     }
   }
 

@@ -12,6 +12,7 @@ import heartwood.tools.client.Words;
 import heartwood.tools.console.ExitCode;
 import heartwood.tools.console.Failure;
 import heartwood.tools.console.Progress;
+import heartwood.tools.console.Stdio;
 import heartwood.tools.status.ClusterReports;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -22,12 +23,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.locks.LockSupport;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** {@code heartwood defrag}: runs RAFT DEFRAG on one member after another. */
 @Command(
@@ -51,8 +49,6 @@ public final class DefragCommand implements Callable<Integer> {
   private boolean shortensHistory;
 
   @Mixin private TargetOptions connect = new TargetOptions.WithDir();
-
-  @Spec private @Nullable CommandSpec spec;
 
   @Override
   public Integer call() {
@@ -107,9 +103,7 @@ public final class DefragCommand implements Callable<Integer> {
         String options = " " + connect.arguments() + (isWholeCluster ? " --cluster" : "");
         throw Failure.failed(error.endsWith(StateDefrag.SHORTEN) ? error + options : error);
       }
-      Objects.requireNonNull(spec)
-          .commandLine()
-          .getOut()
+      Stdio.outWriter()
           .printf(
               "%s: freed %s, the state takes %s%n",
               node.address(),

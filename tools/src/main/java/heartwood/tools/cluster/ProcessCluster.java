@@ -10,6 +10,7 @@ import heartwood.tools.client.ServerError;
 import heartwood.tools.client.ToolRights;
 import heartwood.tools.client.Words;
 import heartwood.tools.console.Failure;
+import heartwood.tools.console.Stdio;
 import heartwood.tools.console.Waiting;
 import java.io.IOException;
 import java.time.Duration;
@@ -270,7 +271,7 @@ final class ProcessCluster {
       }
       if (!hasReported && System.nanoTime() - start > QUIET_TIME.toNanos()) {
         String hint = warmUp == 0 ? "" : " (the warm-up takes " + warmUp + " s)";
-        System.err.println("waiting: " + complaint.get() + hint);
+        Stdio.err().println("waiting: " + complaint.get() + hint);
         hasReported = true;
       }
       for (NodeFiles node : started) {
@@ -317,12 +318,13 @@ final class ProcessCluster {
   private static void stop(NodeFiles node, ProcessHandle process) {
     askToStop(process);
     if (!ends(process, STOP_TIMEOUT)) {
-      System.err.println(
-          "node "
-              + node.number()
-              + " did not stop within "
-              + STOP_TIMEOUT.toSeconds()
-              + " s. Killing it.");
+      Stdio.err()
+          .println(
+              "node "
+                  + node.number()
+                  + " did not stop within "
+                  + STOP_TIMEOUT.toSeconds()
+                  + " s. Killing it.");
       kill(process);
     }
   }

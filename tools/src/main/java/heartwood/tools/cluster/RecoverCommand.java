@@ -20,6 +20,7 @@ import heartwood.storage.StorageException;
 import heartwood.tools.console.ExitCode;
 import heartwood.tools.console.Failure;
 import heartwood.tools.console.ShellWord;
+import heartwood.tools.console.Stdio;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -113,19 +114,8 @@ public final class RecoverCommand implements Callable<Integer> {
   @Parameters(arity = "0..1", paramLabel = "CONFIG", description = "Configuration file of a node.")
   private @Nullable Path configFile;
 
-  private final BufferedReader answers;
-
-  /** Reads the confirmation from standard input. */
-  public RecoverCommand() {
-    this(new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8)));
-  }
-
-  /**
-   * @param answers where to read the confirmation from
-   */
-  RecoverCommand(BufferedReader answers) {
-    this.answers = answers;
-  }
+  private final BufferedReader answers =
+      new BufferedReader(new InputStreamReader(Stdio.in(), StandardCharsets.UTF_8));
 
   @Override
   public Integer call() throws IOException, InterruptedException {
@@ -185,8 +175,9 @@ public final class RecoverCommand implements Callable<Integer> {
       Replacement.Finished finished = NodeData.finishInterrupted(config);
       if (isCopy) {
         SelfRepair.declareCopy(config);
-        System.out.println(
-            "Done. Start the node as before. It checks its files as a copy, and skips the revisions that its source may have used.");
+        Stdio.out()
+            .println(
+                "Done. Start the node as before. It checks its files as a copy, and skips the revisions that its source may have used.");
         return;
       }
       Path kept =
@@ -194,29 +185,31 @@ public final class RecoverCommand implements Callable<Integer> {
               ? finished.oldFiles()
               : null;
       if (kept == null) {
-        Salvage salvage = new Salvage(config, System.err::println);
+        Salvage salvage = new Salvage(config, Stdio.err()::println);
         try (salvage) {
           if (dropsHistory) {
             salvage.dropHistory();
           }
           salvage
               .prepare(new Recovery.Options(maySalvage, skippedIndexes, resetsTime))
-              .forEach(System.out::println);
+              .forEach(Stdio.out()::println);
           if (!isSure && !confirms("yes", "yes")) {
             throw Failure.failed("cancelled. Nothing was changed. Without a terminal, add --yes.");
           }
           kept = salvage.commit();
         }
       }
-      System.out.println(
-          "Done. Start the node as before. The old files, and the full report of any loss, are in "
-              + kept
-              + ".");
+      Stdio.out()
+          .println(
+              "Done. Start the node as before. The old files, and the full report of any loss, are in "
+                  + kept
+                  + ".");
       long freeBytes = DiskFault.freeBytes(kept);
       if (freeBytes / 2 < DiskSpace.minFreeBytes(config, kept)) {
-        System.out.printf(
-            "Only %d MB are free, so the node may refuse writes. Copy what you need of that folder, and run: rm -r %s%n",
-            freeBytes >> 20, ShellWord.of(kept));
+        Stdio.out()
+            .printf(
+                "Only %d MB are free, so the node may refuse writes. Copy what you need of that folder, and run: rm -r %s%n",
+                freeBytes >> 20, ShellWord.of(kept));
       }
     } catch (LogException | StorageException e) {
       throw Failure.failed(FileFault.describe(e));
@@ -232,13 +225,15 @@ public final class RecoverCommand implements Callable<Integer> {
     }
     recover(config, name);
     if (ListenAddress.hasPeers(config)) {
-      System.out.printf(
-          "Now set cluster-id to %s on all nodes, remove any cluster-expect-id, and start the other nodes with empty directories. They join by themselves.%n",
-          name);
+      Stdio.out()
+          .printf(
+              "Now set cluster-id to %s on all nodes, remove any cluster-expect-id, and start the other nodes with empty directories. They join by themselves.%n",
+              name);
     } else {
-      System.out.printf(
-          "Now change %s: set cluster-id to %s, remove any cluster-expect-id, and list only this node in cluster-members.%n",
-          file == null ? "the environment" : file, name);
+      Stdio.out()
+          .printf(
+              "Now change %s: set cluster-id to %s, remove any cluster-expect-id, and list only this node in cluster-members.%n",
+              file == null ? "the environment" : file, name);
     }
   }
 
@@ -249,12 +244,12 @@ public final class RecoverCommand implements Callable<Integer> {
     }
     if (!Recovery.isNeeded(config, name)) {
       String reason = NodeData.exists(config) ? "belongs to " + name : "has no data";
-      System.out.println("Nothing to recover: this node " + reason + ".");
+      Stdio.out().println("Nothing to recover: this node " + reason + ".");
       return;
     }
-    new OtherPeers(config, System.out::println).awaitStopped();
+    new OtherPeers(config, Stdio.out()::println).awaitStopped();
     recover(config.with(Directives.CLUSTER_ID, ""), name);
-    System.out.println("Recovered. The other nodes join with empty directories.");
+    Stdio.out().println("Recovered. The other nodes join with empty directories.");
   }
 
   private static String generatedName() {
@@ -274,11 +269,12 @@ public final class RecoverCommand implements Callable<Integer> {
     }
     String name = recover(files.config(survivor), wanted);
     files.makeSingle(survivor, name);
-    System.out.printf(
-        "node %d is now the only node of cluster %s. The files of the lost nodes are kept in the same directory.%n"
-            + "To start it: heartwood cluster start --dir %3$s%n"
-            + "To add a node: heartwood cluster add --dir %3$s%n",
-        number, name, ShellWord.of(files.directory()));
+    Stdio.out()
+        .printf(
+            "node %d is now the only node of cluster %s. The files of the lost nodes are kept in the same directory.%n"
+                + "To start it: heartwood cluster start --dir %3$s%n"
+                + "To add a node: heartwood cluster add --dir %3$s%n",
+            number, name, ShellWord.of(files.directory()));
   }
 
   /**
@@ -297,17 +293,17 @@ public final class RecoverCommand implements Callable<Integer> {
     if (begun == null && config.get(Directives.CLUSTER_ID).equals(name)) {
       throw Failure.usage("--new-cluster-id " + name + " is the name of the old cluster");
     }
-    recovery.plan(name).forEach(System.out::println);
+    recovery.plan(name).forEach(Stdio.out()::println);
     if (!isSure && !confirms("the name of the new cluster", name)) {
       throw Failure.failed("cancelled. Nothing was changed.");
     }
-    recovery.carryOut(name).forEach(System.out::println);
+    recovery.carryOut(name).forEach(Stdio.out()::println);
     return name;
   }
 
   private boolean confirms(String what, String name) {
-    System.out.print("Type " + what + " to continue: ");
-    System.out.flush();
+    Stdio.out().print("Type " + what + " to continue: ");
+    Stdio.out().flush();
     try {
       return name.equals(answers.readLine());
     } catch (IOException e) {

@@ -7,6 +7,7 @@ import heartwood.tools.client.TargetOptions;
 import heartwood.tools.client.ToolRights;
 import heartwood.tools.console.ExitCode;
 import heartwood.tools.console.Failure;
+import heartwood.tools.console.Stdio;
 import heartwood.tools.status.ClusterReports;
 import heartwood.tools.status.StatusSource;
 import java.nio.file.Path;
@@ -117,28 +118,28 @@ public final class StatusCommand implements Callable<Integer> {
   private static int show(ClusterStatus status, List<ClientOptions> nodes, boolean isJson) {
     PlainAddresses plain = status.plainAddresses(nodes);
     if (isJson) {
-      System.out.println(status.json(plain));
+      Stdio.out().println(status.json(plain));
     } else {
-      plain.lines().forEach(System.out::println);
-      System.out.print(status.table());
-      System.out.println(status.sentence());
+      plain.lines().forEach(Stdio.out()::println);
+      Stdio.out().print(status.table());
+      Stdio.out().println(status.sentence());
       if (!status.advice().isEmpty()) {
-        System.out.println(status.advice());
+        Stdio.out().println(status.advice());
       }
       if (status.isHealthy()) { // Otherwise a silent member could cost another timeout.
-        HistoryLines.reach(nodes).ifPresent(System.out::println);
+        HistoryLines.reach(nodes).ifPresent(Stdio.out()::println);
       }
-      status.reports().warningLines().forEach(System.out::println);
+      status.reports().warningLines().forEach(Stdio.out()::println);
       if (status.reports().warnings().stream()
           .anyMatch(each -> each.name().equals("HistoryShort"))) {
-        HistoryLines.writers(nodes).ifPresent(System.out::println);
+        HistoryLines.writers(nodes).ifPresent(Stdio.out()::println);
       }
-      status.infoWarnings().forEach(each -> System.out.println("Warning: " + each.text()));
-      status.unknownWarningLines().forEach(System.out::println);
+      status.infoWarnings().forEach(each -> Stdio.out().println("Warning: " + each.text()));
+      status.unknownWarningLines().forEach(Stdio.out()::println);
       if (status.hasNoAdminPort()) {
-        System.out.println(AdminPorts.HINT);
+        Stdio.out().println(AdminPorts.HINT);
       }
-      status.reports().crashLines().forEach(System.out::println);
+      status.reports().crashLines().forEach(Stdio.out()::println);
     }
     if (status.isLocked()) {
       return ExitCode.FAILED; // The health is unknown.

@@ -8,8 +8,7 @@ import heartwood.storage.Directories;
 import heartwood.storage.FileFault;
 import heartwood.storage.PrivateFiles;
 import java.io.BufferedOutputStream;
-import java.io.FileDescriptor;
-import java.io.FileOutputStream;
+import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
@@ -64,14 +63,14 @@ public final class OutputFile implements Output {
     return new OutputFile(file, mayReplace);
   }
 
-  /** Standard output. Unlike {@code System.out}, it reports a closed pipe or a full disk. */
+  /** Standard output. Unlike {@link Stdio#out}, it reports a closed pipe or a full disk. */
   public static Output standard() {
     OutputStream raw =
-        new FileOutputStream(FileDescriptor.out) {
+        new FilterOutputStream(Stdio.rawOut()) {
           @Override
           public void write(byte[] bytes, int offset, int length) throws IOException {
             try {
-              super.write(bytes, offset, length);
+              this.out.write(bytes, offset, length);
             } catch (IOException e) {
               throw writeFailure("standard output", e);
             }

@@ -53,7 +53,7 @@ public final class Progress implements AutoCloseable {
    * @param totalBytes or {@link #UNKNOWN}
    */
   public static Progress begin(String label, long totalBytes) {
-    return new Progress(label, totalBytes, System.err, Terminals.isOutput(), System::nanoTime);
+    return new Progress(label, totalBytes, Stdio.err(), Terminals.isOutput(), System::nanoTime);
   }
 
   /** Like {@link #begin}, for work that is counted in keys. */

@@ -1,7 +1,6 @@
 package heartwood.tools.export;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static java.util.Objects.requireNonNull;
 
 import heartwood.rdb.Crc64;
 import heartwood.storage.FileFault;
@@ -19,6 +18,7 @@ import heartwood.tools.console.Failure;
 import heartwood.tools.console.Output;
 import heartwood.tools.console.OutputFile;
 import heartwood.tools.console.Progress;
+import heartwood.tools.console.Stdio;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -32,13 +32,9 @@ import java.util.Locale;
 import java.util.concurrent.Callable;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** {@code heartwood export}. Confined to the main thread. */
 @Command(
@@ -49,8 +45,6 @@ public final class ExportCommand implements Callable<Integer> {
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
   private static final int CHUNK_BYTES = 64 << 10;
   private static final Pattern KEYS = Pattern.compile("\\+keys (\\d+) (\\d+) (\\d+)");
-
-  @Spec private @Nullable CommandSpec spec;
 
   @Option(
       names = "--to",
@@ -106,7 +100,7 @@ public final class ExportCommand implements Callable<Integer> {
     try (Output output =
             isStandard ? OutputFile.standard() : OutputFile.create(Path.of(target), mayReplace);
         RedisClient client = connectToFirst()) {
-      RunningImport.warn(client, requireNonNull(spec).commandLine().getErr());
+      RunningImport.warn(client, Stdio.errWriter());
       RespConnection connection = client.connection();
       connection.send(request());
       BufferedInputStream in = new BufferedInputStream(connection.rawInput());
@@ -121,8 +115,7 @@ public final class ExportCommand implements Callable<Integer> {
       }
       output.commit();
     }
-    CommandLine line = requireNonNull(spec).commandLine();
-    PrintWriter report = isStandard ? line.getErr() : line.getOut();
+    PrintWriter report = isStandard ? Stdio.errWriter() : Stdio.outWriter();
     report.printf(
         Locale.ROOT,
         "Exported %,d %s as of @%d to %s (%s).%n",

@@ -1,7 +1,6 @@
 package heartwood.tools.history;
 
 import static heartwood.tools.history.RewindCommand.require;
-import static java.util.Objects.requireNonNull;
 
 import heartwood.resp.Reply;
 import heartwood.server.command.feed.FeedName;
@@ -16,6 +15,7 @@ import heartwood.tools.client.Words;
 import heartwood.tools.console.Escapes;
 import heartwood.tools.console.ExitCode;
 import heartwood.tools.console.Failure;
+import heartwood.tools.console.Stdio;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.List;
@@ -23,9 +23,7 @@ import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** {@code heartwood changes}: prints the change feed. Confined to the main thread. */
 @Command(
@@ -73,8 +71,6 @@ public final class ChangesCommand implements Callable<Integer> {
 
   @Option(names = "--diff", description = "Add each changed element with its old and new value.")
   private boolean showsDiffs;
-
-  @Spec private @Nullable CommandSpec spec;
 
   /** The connection whose cluster was last checked, and the incarnation of the first one. */
   private @Nullable RespConnection checked;
@@ -128,7 +124,7 @@ public final class ChangesCommand implements Callable<Integer> {
 
   /** Prints until the last revision, or until the output is closed. */
   private void print(RetryingClient cluster, String firstId, long lastRevision) throws IOException {
-    PrintWriter out = requireNonNull(spec).commandLine().getOut();
+    PrintWriter out = Stdio.outWriter();
     String id = firstId;
     while (!isClosed(out) && !Thread.interrupted()) {
       List<Reply> entries = read(cluster, id);
@@ -186,7 +182,7 @@ public final class ChangesCommand implements Callable<Integer> {
 
   /** Both streams swallow a broken pipe. Asking them also flushes them. */
   private static boolean isClosed(PrintWriter out) {
-    return out.checkError() || System.out.checkError();
+    return out.checkError() || Stdio.out().checkError();
   }
 
   /** Ids are the same on all nodes, so a read may be repeated on any of them. */

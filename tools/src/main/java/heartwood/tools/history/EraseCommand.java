@@ -13,6 +13,7 @@ import heartwood.tools.console.Escapes;
 import heartwood.tools.console.ExitCode;
 import heartwood.tools.console.Failure;
 import heartwood.tools.console.ShellWord;
+import heartwood.tools.console.Stdio;
 import heartwood.tools.console.Terminals;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -102,7 +103,7 @@ public final class EraseCommand implements Callable<Integer> {
     ToolRights rights = deletes ? ToolRights.ERASE.and("DEL key", "INFO") : ToolRights.ERASE;
     rights = shortensHistory ? rights.and(ToolRights.SHORTEN) : rights;
     rights.in(databases.get(databases.size() - 1)).require(nodes);
-    PrintWriter out = requireNonNull(spec).commandLine().getOut();
+    PrintWriter out = Stdio.outWriter();
     try (RetryingClient cluster = RetryingClient.connectToCluster(nodes)) {
       Purge.requireSupport(cluster);
       NodeErasures files = new NodeErasures(cluster, isForced, shortensHistory, out);
@@ -206,7 +207,7 @@ public final class EraseCommand implements Callable<Integer> {
   private static boolean confirm(PrintWriter out) throws IOException {
     out.print("This cannot be undone. Erase? [y/N] ");
     out.flush();
-    String answer = new BufferedReader(new InputStreamReader(System.in, UTF_8)).readLine();
+    String answer = new BufferedReader(new InputStreamReader(Stdio.in(), UTF_8)).readLine();
     return answer != null && answer.strip().matches("(?i)y(es)?");
   }
 

@@ -1,6 +1,5 @@
 package heartwood.tools.history;
 
-import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
 import heartwood.resp.Reply;
@@ -12,18 +11,15 @@ import heartwood.tools.client.ToolRights;
 import heartwood.tools.client.Words;
 import heartwood.tools.console.Failure;
 import heartwood.tools.console.OutputFile;
+import heartwood.tools.console.Stdio;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /**
  * {@code heartwood rewind}: checks its options, pins the moment, and starts a {@link RewindRun}.
@@ -60,8 +56,6 @@ public final class RewindCommand implements Callable<Integer> {
 
   @Mixin private RewindRun.Options options = new RewindRun.Options();
 
-  @Spec private @Nullable CommandSpec spec;
-
   @Override
   public Integer call() throws IOException {
     selection.requireValid();
@@ -82,7 +76,7 @@ public final class RewindCommand implements Callable<Integer> {
       String pin = "rewind-" + first + "-" + rewind.untilRevision() + user;
       require(cluster.call("TIMELINE", "PIN", pin, "@" + first, "EX", PIN_SECONDS), "TIMELINE PIN");
       String program = "heartwood rewind " + connect.arguments();
-      int exitCode = new RewindRun(rewind, options, program, out()).run();
+      int exitCode = new RewindRun(rewind, options, program, Stdio.outWriter()).run();
       cluster.call("TIMELINE", "UNPIN", pin);
       return exitCode;
     }
@@ -120,7 +114,7 @@ public final class RewindCommand implements Callable<Integer> {
       if (!MomentOption.isRevision(to) && !selection.hasAuthor()) {
         throw MomentOption.withoutKeys("--to", to);
       }
-      out()
+      Stdio.outWriter()
           .println(
               "WARNING: the cluster held no key at "
                   + to
@@ -152,8 +146,8 @@ public final class RewindCommand implements Callable<Integer> {
     long revision = Words.number(found.get(0));
     String when =
         revision == 0 ? "before the first write" : "written at " + Words.text(found.get(2));
-    out().format(Locale.ROOT, "%-7s is revision @%d, %s%n", option, revision, when);
-    out().flush();
+    Stdio.outWriter().format(Locale.ROOT, "%-7s is revision @%d, %s%n", option, revision, when);
+    Stdio.outWriter().flush();
     return revision;
   }
 
@@ -163,9 +157,5 @@ public final class RewindCommand implements Callable<Integer> {
       throw Failure.failed(what + ": " + error);
     }
     return reply;
-  }
-
-  private PrintWriter out() {
-    return requireNonNull(spec).commandLine().getOut();
   }
 }

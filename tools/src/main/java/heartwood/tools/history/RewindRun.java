@@ -10,6 +10,7 @@ import heartwood.tools.console.ExitCode;
 import heartwood.tools.console.Output;
 import heartwood.tools.console.OutputFile;
 import heartwood.tools.console.Progress;
+import heartwood.tools.console.Stdio;
 import heartwood.tools.console.Terminals;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -65,7 +66,7 @@ final class RewindRun {
   private final Options options;
   private final String program;
   private final PrintWriter out;
-  private final BufferedReader in = new BufferedReader(new InputStreamReader(System.in, UTF_8));
+  private final BufferedReader in = new BufferedReader(new InputStreamReader(Stdio.in(), UTF_8));
   private final Writers writers;
   private Rewind rewind;
 

@@ -1,7 +1,6 @@
 package heartwood.tools.history;
 
 import static heartwood.tools.console.Progress.bytesText;
-import static java.util.Objects.requireNonNull;
 
 import heartwood.resp.Reply;
 import heartwood.server.keyspace.UsageScan.Usage;
@@ -13,6 +12,7 @@ import heartwood.tools.console.Escapes;
 import heartwood.tools.console.ExitCode;
 import heartwood.tools.console.Failure;
 import heartwood.tools.console.Progress;
+import heartwood.tools.console.Stdio;
 import heartwood.tools.console.TextTable;
 import java.io.PrintWriter;
 import java.util.List;
@@ -22,9 +22,7 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** {@code heartwood usage}: the sizes of a node's files, and of the keys by prefix. */
 @Command(
@@ -45,13 +43,11 @@ public final class UsageCommand implements Callable<Integer> {
 
   @Mixin private Escapes escapes = new Escapes();
 
-  @Spec private @Nullable CommandSpec spec;
-
   @Override
   public Integer call() {
     List<Integer> databases = EraseCommand.databases(onlyDatabase, onlyDatabase == null);
     ToolRights.USAGE.in(databases.get(databases.size() - 1)).require(connect.all());
-    PrintWriter out = requireNonNull(spec).commandLine().getOut();
+    PrintWriter out = Stdio.outWriter();
     TextTable table =
         new TextTable("db", "total", "keys", "current", "deleted", "history", "pattern");
     try (RetryingClient cluster = RetryingClient.connect(connect.all())) {

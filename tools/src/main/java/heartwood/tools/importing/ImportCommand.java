@@ -1,13 +1,12 @@
 package heartwood.tools.importing;
 
-import static java.util.Objects.requireNonNull;
-
 import heartwood.tools.client.ClientOptions;
 import heartwood.tools.client.RetryingClient;
 import heartwood.tools.client.TargetOptions;
 import heartwood.tools.client.ToolRights;
 import heartwood.tools.console.ExitCode;
 import heartwood.tools.console.Failure;
+import heartwood.tools.console.Stdio;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -16,10 +15,8 @@ import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code heartwood import}. Confined to the main thread. */
 @Command(
@@ -30,8 +27,6 @@ import picocli.CommandLine.Spec;
     })
 public final class ImportCommand implements Callable<Integer> {
   private static final int MAX_BATCH_BYTES = 512 << 10;
-
-  @Spec private @Nullable CommandSpec spec;
 
   @Parameters(
       arity = "0..1",
@@ -103,7 +98,7 @@ public final class ImportCommand implements Callable<Integer> {
   public Integer call() throws IOException {
     requireValidOptions();
     Path file = SourceUrl.isUrl(source) ? null : Path.of(source);
-    PrintWriter out = requireNonNull(spec).commandLine().getOut();
+    PrintWriter out = Stdio.outWriter();
     Settings settings =
         new Settings(
             replaces,
@@ -125,7 +120,7 @@ public final class ImportCommand implements Callable<Integer> {
         abort(cluster, settings);
         return ExitCode.OK;
       }
-      PrintWriter err = requireNonNull(spec).commandLine().getErr();
+      PrintWriter err = Stdio.errWriter();
       try (WayOut wayOut = new WayOut(cluster, connect.arguments(), err)) {
         try (Source opened = open(file, cluster, settings)) {
           run(opened, cluster, settings, wayOut);

@@ -11,6 +11,7 @@ import heartwood.storage.PrivateFiles;
 import heartwood.tools.console.Failure;
 import heartwood.tools.console.PackedInput;
 import heartwood.tools.console.Progress;
+import heartwood.tools.console.Stdio;
 import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -38,7 +39,7 @@ final class UnpackedFile implements AutoCloseable {
     boolean isStandard = source.equals(STANDARD_INPUT);
     name = isStandard ? "standard input" : source.toString();
     spool.snapshot().toFile().deleteOnExit(); // For Ctrl-C.
-    try (InputStream packed = isStandard ? System.in : new FileInputStream(source.toFile());
+    try (InputStream packed = isStandard ? Stdio.in() : new FileInputStream(source.toFile());
         InputStream in = PackedInput.unpack(name, packed)) {
       copy(in);
     } catch (IOException e) {

@@ -15,6 +15,7 @@ import heartwood.tools.client.ClusterDirOption;
 import heartwood.tools.client.ConnectOptions;
 import heartwood.tools.console.ExitCode;
 import heartwood.tools.console.Failure;
+import heartwood.tools.console.Stdio;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -35,10 +36,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code heartwood init}: writes one folder for each machine. Confined to the main thread. */
 @Command(
@@ -70,8 +69,6 @@ public final class InitCommand implements Callable<Integer> {
           ClusterCertificates.RETIRED);
   private static final int DEFAULT_PORT = 6379;
   private static final int SECRET_BYTES = 32;
-
-  @Spec private @Nullable CommandSpec spec;
 
   @Option(names = "--out", paramLabel = "DIR", description = "Where the files of a new cluster go.")
   private @Nullable Path out;
@@ -175,7 +172,7 @@ public final class InitCommand implements Callable<Integer> {
       Path folder = (out == null ? clusterDir.require().path() : out).resolve(each.getKey());
       NodeFolder.setDirective(folder, NodeFolder.PRIORITY, each.getValue().toString());
     }
-    PrintWriter writer = Objects.requireNonNull(spec).commandLine().getOut();
+    PrintWriter writer = Stdio.outWriter();
     writer.print(report);
     writer.flush();
     return ExitCode.OK;

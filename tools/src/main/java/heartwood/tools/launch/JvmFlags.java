@@ -7,6 +7,7 @@ import heartwood.server.config.RedisCommandLine;
 import heartwood.server.config.ServerConfig;
 import heartwood.server.directory.MeteredMark;
 import heartwood.tools.console.Failure;
+import heartwood.tools.console.Stdio;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.charset.Charset;
@@ -87,11 +88,12 @@ public final class JvmFlags {
       List<String> flags = new JvmFlags(System.getenv()).of(List.of(arguments));
       // A flag may hold a path, so use the encoding of paths.
       Charset encoding = Charset.forName(System.getProperty("sun.jnu.encoding", "UTF-8"));
-      System.out.writeBytes(
-          String.join("\n", "flags:", String.join("\n", flags), "end\n").getBytes(encoding));
-      System.out.flush();
+      Stdio.out()
+          .writeBytes(
+              String.join("\n", "flags:", String.join("\n", flags), "end\n").getBytes(encoding));
+      Stdio.out().flush();
     } catch (Failure e) {
-      System.err.println("heartwood: " + e.getMessage());
+      Stdio.err().println("heartwood: " + e.getMessage());
       System.exit(e.exitCode());
     }
   }

@@ -14,6 +14,7 @@ import heartwood.tools.client.Words;
 import heartwood.tools.cluster.ClusterFiles;
 import heartwood.tools.cluster.NodeFiles;
 import heartwood.tools.console.Failure;
+import heartwood.tools.console.Stdio;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -197,8 +198,12 @@ final class DemoCluster implements AutoCloseable {
     try {
       node.close();
     } catch (RuntimeException e) {
-      System.err.println(
-          "the node on port " + node.port() + " did not stop cleanly: " + FileFault.describe(e));
+      Stdio.err()
+          .println(
+              "the node on port "
+                  + node.port()
+                  + " did not stop cleanly: "
+                  + FileFault.describe(e));
     }
   }
 
@@ -206,7 +211,7 @@ final class DemoCluster implements AutoCloseable {
     try {
       Directories.delete(directory);
     } catch (UncheckedIOException e) {
-      System.err.println("cannot delete " + directory + ": " + FileFault.describe(e));
+      Stdio.err().println("cannot delete " + directory + ": " + FileFault.describe(e));
     }
   }
 }

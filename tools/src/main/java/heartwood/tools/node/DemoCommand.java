@@ -11,6 +11,7 @@ import heartwood.tools.client.RedisClient;
 import heartwood.tools.cluster.ClusterFiles;
 import heartwood.tools.console.DurationText;
 import heartwood.tools.console.ExitCode;
+import heartwood.tools.console.Stdio;
 import heartwood.tools.console.Terminals;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -100,7 +101,7 @@ public final class DemoCommand implements Callable<Integer> {
       if (isWithLoad) {
         startLoad(cluster);
       }
-      files.plainAddresses().lines().forEach(System.out::println);
+      files.plainAddresses().lines().forEach(Stdio.out()::println);
       welcome(cluster, directory, isTemporary, commandCount);
       return serve(client);
     }
@@ -127,7 +128,7 @@ public final class DemoCommand implements Callable<Integer> {
     } else if (!isWithoutShell && PipedCommands.await()) {
       return PipedCommands.run(client);
     } else {
-      System.out.println("Press Ctrl-C to stop.");
+      Stdio.out().println("Press Ctrl-C to stop.");
       never.await();
     }
     return ExitCode.OK;
@@ -136,29 +137,31 @@ public final class DemoCommand implements Callable<Integer> {
   private static void welcome(
       DemoCluster cluster, Path directory, boolean isTemporary, int commandCount) {
     List<ServerNode> nodes = cluster.nodes();
-    System.out.printf(
-        """
+    Stdio.out()
+        .printf(
+            """
         %d nodes are running, and node %d is the leader. Data directory: %s%s.
 
           redis-cli -c -p PORT   %s   redirect: for clients that know Redis Cluster
           redis-cli -p PORT      %s   proxy: for all other clients
         %s""",
-        nodes.size(),
-        cluster.leader() + 1,
-        directory,
-        isTemporary ? " (deleted at the end)" : "",
-        ports(nodes, ServerNode::port),
-        ports(nodes, ServerNode::proxyPort),
-        dashboard(nodes));
+            nodes.size(),
+            cluster.leader() + 1,
+            directory,
+            isTemporary ? " (deleted at the end)" : "",
+            ports(nodes, ServerNode::port),
+            ports(nodes, ServerNode::proxyPort),
+            dashboard(nodes));
     if (commandCount > 0) {
-      System.out.printf(
-          "%n%d commands have written sample data, with a past of %d minutes. Try:%n",
-          commandCount, SampleData.AGE.toMinutes());
-      System.out.println();
-      SampleData.SUGGESTIONS.forEach(command -> System.out.println("  " + command));
+      Stdio.out()
+          .printf(
+              "%n%d commands have written sample data, with a past of %d minutes. Try:%n",
+              commandCount, SampleData.AGE.toMinutes());
+      Stdio.out().println();
+      SampleData.SUGGESTIONS.forEach(command -> Stdio.out().println("  " + command));
     }
-    System.out.println();
-    System.out.flush();
+    Stdio.out().println();
+    Stdio.out().flush();
   }
 
   private static String dashboard(List<ServerNode> nodes) {

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import heartwood.server.config.ConfigException;
 import heartwood.server.config.RedisCommandLine;
 import heartwood.server.config.ServerConfig;
+import heartwood.tools.console.Stdio;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -64,7 +65,7 @@ public final class RedisServerCommand extends ServerCommand {
 
   @Override
   void printHelp() {
-    System.out.println("Usage: heartwood redis-server [CONFIG] [--directive value …]…");
-    System.out.print(SUMMARY + "\n" + HELP);
+    Stdio.out().println("Usage: heartwood redis-server [CONFIG] [--directive value …]…");
+    Stdio.out().print(SUMMARY + "\n" + HELP);
   }
 }

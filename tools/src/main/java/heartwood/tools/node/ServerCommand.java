@@ -16,6 +16,7 @@ import heartwood.tools.cluster.ProcessFaults;
 import heartwood.tools.console.ExitCode;
 import heartwood.tools.console.Failure;
 import heartwood.tools.console.HelpOptions;
+import heartwood.tools.console.Stdio;
 import heartwood.tools.launch.SmallLimit;
 import heartwood.tools.trace.OtlpExporter;
 import java.io.IOException;
@@ -279,8 +280,8 @@ public sealed class ServerCommand implements Callable<Integer> permits RedisServ
   }
 
   void printHelp() {
-    System.out.println("Usage: heartwood server [CONFIG] [--directive value …]…");
-    System.out.println(SUMMARY + "\n" + HELP);
-    System.out.print(ConfigHelp.flags());
+    Stdio.out().println("Usage: heartwood server [CONFIG] [--directive value …]…");
+    Stdio.out().println(SUMMARY + "\n" + HELP);
+    Stdio.out().print(ConfigHelp.flags());
   }
 }

@@ -8,16 +8,13 @@ import heartwood.server.recovery.DataCheck;
 import heartwood.tools.backup.BackupCheck;
 import heartwood.tools.console.ExitCode;
 import heartwood.tools.console.Failure;
+import heartwood.tools.console.Stdio;
 import java.io.IOException;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.Callable;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code heartwood verify}: checks the data of a stopped node, or a backup. */
 @Command(
@@ -37,7 +34,6 @@ import picocli.CommandLine.Spec;
       "Example: heartwood verify monday.backup"
     })
 public final class VerifyCommand implements Callable<Integer> {
-  @Spec private @Nullable CommandSpec spec;
 
   /** The same arguments as for the server, because its configuration names the directory. */
   @Parameters(arity = "0..*", hidden = true)
@@ -46,22 +42,21 @@ public final class VerifyCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException {
     if (ServerCommand.asksForHelp(arguments)) {
-      CommandLine.usage(this, System.out);
-      System.out.println();
-      CommandLine.usage(new BackupCheck(), System.out);
+      CommandLine.usage(this, Stdio.out());
+      Stdio.out().println();
+      CommandLine.usage(new BackupCheck(), Stdio.out());
       return ExitCode.OK;
     }
     if (BackupCheck.takes(arguments)) {
       BackupCheck check = new BackupCheck();
       CommandLine parser = new CommandLine(check).setExpandAtFiles(false);
-      parser.setOut(Objects.requireNonNull(spec).commandLine().getOut());
       parser.parseArgs(arguments.toArray(String[]::new));
       return check.call();
     }
     try {
       ServerConfig config = ConfigReader.read(arguments, System.getenv(), remark -> {});
-      boolean isSound = DataCheck.run(config, System.out::println);
-      System.out.println(isSound ? "ok." : "damaged.");
+      boolean isSound = DataCheck.run(config, Stdio.out()::println);
+      Stdio.out().println(isSound ? "ok." : "damaged.");
       return isSound ? ExitCode.OK : ExitCode.FAILED;
     } catch (ConfigException e) {
       throw Failure.usage(e.reason());

@@ -5,6 +5,7 @@ import heartwood.tools.cluster.AdminPorts;
 import heartwood.tools.cluster.ClusterFiles;
 import heartwood.tools.console.ExitCode;
 import heartwood.tools.console.Failure;
+import heartwood.tools.console.Stdio;
 import heartwood.tools.console.Terminals;
 import heartwood.tools.status.ClusterReports;
 import heartwood.tools.status.StatusSource;
@@ -54,9 +55,9 @@ public final class WatchCommand implements Callable<Integer> {
     if (isJson || isOnce || !Terminals.isOutput() || !Terminals.isInput()) {
       ClusterReports sight = source.look();
       if (isJson) {
-        System.out.println(sight.json());
+        Stdio.out().println(sight.json());
       } else {
-        new Frame(ZoneId.systemDefault()).lines(sight, WIDTH, HEIGHT).forEach(System.out::println);
+        new Frame(ZoneId.systemDefault()).lines(sight, WIDTH, HEIGHT).forEach(Stdio.out()::println);
       }
       return sight.isHealthy() ? ExitCode.OK : ExitCode.UNHEALTHY;
     }
@@ -66,8 +67,8 @@ public final class WatchCommand implements Callable<Integer> {
 
   /** Runs until the output is closed or this process is stopped. */
   private static int streamJson(StatusSource source) {
-    while (!System.out.checkError()) {
-      System.out.println(source.look().json());
+    while (!Stdio.out().checkError()) {
+      Stdio.out().println(source.look().json());
       try {
         Thread.sleep(JSON_MILLIS);
       } catch (InterruptedException e) {

@@ -6,11 +6,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import heartwood.server.ServerNode;
 import heartwood.server.config.ConfigReader;
 import heartwood.testsupport.Await;
+import heartwood.testsupport.Printed;
 import heartwood.tools.Main;
 import heartwood.tools.cluster.FreeBasePort;
 import heartwood.tools.console.ExitCode;
-import java.io.PrintWriter;
-import java.io.StringWriter;
+import heartwood.tools.console.Stdio;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ArchiveLoginTest {
   private final Path directory;
   private final ExecutorService thread = Executors.newSingleThreadExecutor();
-  private final StringWriter output = new StringWriter();
+  private final Printed output = new Printed();
 
   ArchiveLoginTest(@TempDir Path directory) {
     this.directory = directory;
@@ -83,10 +83,8 @@ class ArchiveLoginTest {
   }
 
   private Future<Integer> archive(String options) {
-    PrintWriter writer = new PrintWriter(output, true);
     String[] words = words("archive --to DIR/archive --interval 20ms --timeout 2m " + options);
-    return thread.submit(
-        () -> Main.commandLineFor(words).setOut(writer).setErr(writer).execute(words));
+    return thread.submit(() -> Stdio.redirect(output, () -> Main.execute(words)));
   }
 
   private String[] words(String line) {

@@ -15,11 +15,9 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.Isolated;
 
 /** Files of an archive disappear, or change their size. */
 @Tag("slow")
-@Isolated("takes the standard output")
 class ArchiveUpkeepTest {
   private final List<String> events = new ArrayList<>();
   private final Path directory;
@@ -190,10 +188,10 @@ class ArchiveUpkeepTest {
     try (TestNode node = new TestNode(directory.resolve("node"))) {
       node.run("IMPORT BEGIN start");
 
-      assertThat(ToolRun.allOutput("backup", "--to", backup, "-p", node.port()))
+      assertThat(ToolRun.of("backup", "--to", backup, "-p", node.port()).text())
           .contains("an import into the cluster has not finished");
       assertThat(
-              ToolRun.allOutput("export", "--to", directory.resolve("part.rdb"), "-p", node.port()))
+              ToolRun.of("export", "--to", directory.resolve("part.rdb"), "-p", node.port()).text())
           .contains("an import into the cluster has not finished");
     }
 

@@ -1,40 +1,31 @@
 package heartwood.tools.backup;
 
-import static java.lang.StackWalker.Option.RETAIN_CLASS_REFERENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import heartwood.testsupport.Printed;
 import heartwood.tools.Main;
 import heartwood.tools.console.ExitCode;
-import java.io.ByteArrayOutputStream;
-import java.io.PrintStream;
-import java.io.PrintWriter;
-import java.io.StringWriter;
-import java.nio.charset.StandardCharsets;
+import heartwood.tools.console.Stdio;
+import java.io.InputStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.parallel.Isolated;
 
 /** A run of {@code heartwood} in this JVM, and all that it printed. */
 public record ToolRun(int exitCode, String text) {
   public static ToolRun of(Object... words) {
-    StringWriter text = new StringWriter();
-    PrintWriter writer = new PrintWriter(text, true);
-    String[] arguments = Stream.of(words).map(String::valueOf).toArray(String[]::new);
-    int exitCode = Main.commandLineFor(arguments).setOut(writer).setErr(writer).execute(arguments);
+    Printed text = new Printed();
+    int exitCode = Stdio.redirect(text, () -> execute(words));
     return new ToolRun(exitCode, text.toString());
   }
 
-  /** Also captures {@code System.out}, so no other test may run meanwhile. */
-  public static String allOutput(Object... words) {
-    Class<?> test = StackWalker.getInstance(RETAIN_CLASS_REFERENCE).getCallerClass();
-    assertThat(test.getNestHost()).hasAnnotation(Isolated.class);
-    PrintStream standard = System.out;
-    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-    System.setOut(new PrintStream(bytes, true, StandardCharsets.UTF_8));
-    try {
-      return of(words).text() + bytes.toString(StandardCharsets.UTF_8);
-    } finally {
-      System.setOut(standard);
-    }
+  /** Leaves out standard error, where a slow run reports its progress. */
+  public static String standardOutput(Object... words) {
+    Printed out = new Printed();
+    Stdio.redirect(InputStream.nullInputStream(), out, Stdio.err(), () -> execute(words));
+    return out.toString();
+  }
+
+  private static int execute(Object[] words) {
+    return Main.execute(Stream.of(words).map(String::valueOf).toArray(String[]::new));
   }
 
   public static String succeeding(Object... words) {

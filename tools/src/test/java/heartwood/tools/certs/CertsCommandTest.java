@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import heartwood.server.net.tls.Authorities;
 import heartwood.server.net.tls.Identity;
+import heartwood.testsupport.Printed;
 import heartwood.tools.Main;
 import heartwood.tools.console.ExitCode;
+import heartwood.tools.console.Stdio;
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Also tests how a node reads such files, because only this module can write them. */
 class CertsCommandTest {
   private final Path directory;
-  private final StringWriter printed = new StringWriter();
+  private final Printed printed = new Printed();
 
   CertsCommandTest(@TempDir Path parent) {
     directory = parent.resolve("tls");
@@ -159,11 +159,9 @@ class CertsCommandTest {
   }
 
   private int certs(String... arguments) {
-    return Main.commandLineFor("certs")
-        .setOut(new PrintWriter(printed, true))
-        .setErr(new PrintWriter(printed, true))
-        .execute(
-            Stream.concat(Stream.of("certs", "--out", directory.toString()), Stream.of(arguments))
-                .toArray(String[]::new));
+    String[] words =
+        Stream.concat(Stream.of("certs", "--out", directory.toString()), Stream.of(arguments))
+            .toArray(String[]::new);
+    return Stdio.redirect(printed, () -> Main.execute(words));
   }
 }

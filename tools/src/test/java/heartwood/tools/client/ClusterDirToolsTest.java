@@ -15,12 +15,10 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.Isolated;
 
 /** Runs the tools on a node of {@code heartwood init}, whose certificate expires in a day. */
 @Tag("long")
 @Tag("slow")
-@Isolated("takes the standard output")
 class ClusterDirToolsTest {
   private static final String WARNING = "Warning: [^\n]*certificate";
 
@@ -106,7 +104,7 @@ class ClusterDirToolsTest {
     Await.value(
         pattern,
         Duration.ofMinutes(1),
-        () -> ToolRun.allOutput(words),
+        () -> ToolRun.of(words).text(),
         text -> text.matches("(?s).*" + pattern + ".*"));
   }
 }

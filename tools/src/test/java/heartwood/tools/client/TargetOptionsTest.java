@@ -9,8 +9,6 @@ import heartwood.tools.backup.ToolRun;
 import heartwood.tools.console.ExitCode;
 import heartwood.tools.console.Failure;
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -52,18 +50,15 @@ class TargetOptionsTest {
   void everySubcommandTakesAllConnectionOptionsOrRefusesAHost() {
     Set<String> options =
         new CommandLine(new TargetOptions()).getCommandSpec().optionsMap().keySet();
-    StringWriter err = new StringWriter();
-    CommandLine main = Main.commandLine(List.of()).setErr(new PrintWriter(err));
+    CommandLine main = Main.commandLine(List.of());
 
     main.getSubcommands()
         .forEach(
             (name, command) -> {
               if (WITHOUT_ADDRESS.contains(name)) {
-                err.getBuffer().setLength(0);
-                assertThat(main.execute(name, "-h", "127.0.0.1"))
+                assertThat(ToolRun.of(name, "-h", "127.0.0.1").requireExit(ExitCode.USAGE))
                     .as(name)
-                    .isEqualTo(ExitCode.USAGE);
-                assertThat(err.toString()).contains("-h takes no host");
+                    .contains("-h takes no host");
               } else {
                 assertThat(command.getCommandSpec().optionsMap().keySet())
                     .as(name)
@@ -73,8 +68,8 @@ class TargetOptionsTest {
                 assertThat(main.parseArgs(name, "-h").subcommand().isUsageHelpRequested()).isTrue();
               }
             });
-    assertThat(main.execute("cluster", "stop", "-h", "127.0.0.1")).isEqualTo(ExitCode.USAGE);
-    assertThat(main.execute("backup", "--to", "-", "-h")).isEqualTo(ExitCode.USAGE);
+    ToolRun.of("cluster", "stop", "-h", "127.0.0.1").requireExit(ExitCode.USAGE);
+    ToolRun.of("backup", "--to", "-", "-h").requireExit(ExitCode.USAGE);
   }
 
   @Test

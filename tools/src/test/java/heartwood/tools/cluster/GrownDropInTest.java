@@ -25,7 +25,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 
 /** A drop-in becomes a member without an admin port, and then a single node again. */
 @Tag("slow")
-@Isolated("takes the standard output, and changes the log's settings")
+@Isolated("changes the log's settings")
 class GrownDropInTest {
   private static final Duration BOUND = Duration.ofMinutes(1);
 
@@ -44,7 +44,7 @@ class GrownDropInTest {
           Await.value(
               "the warning",
               BOUND,
-              () -> ToolRun.allOutput("status", "-p", node.port()),
+              () -> ToolRun.of("status", "-p", node.port()).text(),
               text -> text.contains("has a rescue password"));
 
       assertThat(status).containsPattern("localhost:.* n4").doesNotContain("Warnings unknown");
@@ -71,7 +71,7 @@ class GrownDropInTest {
     try (ServerNode node = dropIn()) {
       awaitReply(node, "GET key", "saved");
       assertThat(node.peerPort()).isZero();
-      assertThat(ToolRun.allOutput("status", "-p", port))
+      assertThat(ToolRun.of("status", "-p", port).text())
           .contains("127.0.0.1:" + port)
           .doesNotContain("localhost");
     }

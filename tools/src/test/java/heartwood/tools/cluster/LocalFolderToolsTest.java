@@ -16,12 +16,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.Isolated;
 
 /** The folder of {@code cluster start}, with one process and a password. */
 @Tag("long")
 @Tag("slow")
-@Isolated("takes the standard output")
 class LocalFolderToolsTest {
   private final int basePort = FreeBasePort.find(1);
   private final Path folder;
@@ -34,7 +32,7 @@ class LocalFolderToolsTest {
     link = Files.createSymbolicLink(parent.resolve("link"), folder);
     NodeFiles files = ClusterFiles.create(link, 1, basePort).node(1);
     Files.writeString(files.config(), "requirepass secret\ndisk-min-free 0\n", APPEND);
-    started = ToolRun.allOutput("cluster", "start", "--dir", folder);
+    started = ToolRun.standardOutput("cluster", "start", "--dir", folder);
     node = ProcessHandle.of(Long.parseLong(Files.readString(files.pid()).trim())).orElseThrow();
   }
 
@@ -70,7 +68,8 @@ class LocalFolderToolsTest {
       ToolRun.succeeding("backup", option, link, "--to", file);
     }
 
-    assertThat(ToolRun.allOutput("cluster", "stop", "--dir", link)).isEqualTo("1 node stopped.\n");
+    assertThat(ToolRun.standardOutput("cluster", "stop", "--dir", link))
+        .isEqualTo("1 node stopped.\n");
   }
 
   /** On a busy machine the node may reply later than a tool waits, so this asks again. */
@@ -78,7 +77,7 @@ class LocalFolderToolsTest {
     Await.value(
         text,
         Duration.ofMinutes(1),
-        () -> ToolRun.allOutput(words),
+        () -> ToolRun.of(words).text(),
         output -> output.contains(text));
   }
 }

@@ -237,10 +237,9 @@ class ProcessClusterTest {
   }
 
   private static int run(Path directory, String line) {
-    return Main.commandLineFor(line.split(" ", -1))
-        .execute(
-            List.of(line.split(" ", -1)).stream()
-                .map(word -> word.replace("DIR", directory.toString()))
-                .toArray(String[]::new));
+    return Main.execute(
+        List.of(line.split(" ", -1)).stream()
+            .map(word -> word.replace("DIR", directory.toString()))
+            .toArray(String[]::new));
   }
 }

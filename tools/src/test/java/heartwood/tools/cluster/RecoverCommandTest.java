@@ -1,5 +1,6 @@
 package heartwood.tools.cluster;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -18,9 +19,9 @@ import heartwood.storage.lmdb.LmdbOptions;
 import heartwood.tools.backup.PlantedEntry;
 import heartwood.tools.client.RedisClient;
 import heartwood.tools.console.ExitCode;
-import java.io.BufferedReader;
+import heartwood.tools.console.Stdio;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.io.StringReader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -246,9 +247,14 @@ class RecoverCommandTest {
   }
 
   private static int recoverAfter(String typed, String... arguments) {
-    return new CommandLine(new RecoverCommand(new BufferedReader(new StringReader(typed))))
-        .setExecutionExceptionHandler((e, command, parsed) -> ExitCode.FAILED)
-        .execute(arguments);
+    return Stdio.redirect(
+        new ByteArrayInputStream(typed.getBytes(UTF_8)),
+        Stdio.out(),
+        Stdio.err(),
+        () ->
+            new CommandLine(new RecoverCommand())
+                .setExecutionExceptionHandler((e, command, parsed) -> ExitCode.FAILED)
+                .execute(arguments));
   }
 
   private static String incarnation(ClusterFiles cluster, int node) throws IOException {

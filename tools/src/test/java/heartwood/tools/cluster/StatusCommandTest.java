@@ -24,10 +24,8 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.Isolated;
 import picocli.CommandLine;
 
-@Isolated("takes the standard output")
 class StatusCommandTest {
   private static final Duration PATIENCE = Duration.ofMinutes(1);
 
@@ -62,7 +60,7 @@ class StatusCommandTest {
             "the warning, and no doubt of it",
             PATIENCE,
             () -> {
-              String output = ToolRun.allOutput(words);
+              String output = ToolRun.of(words).text();
               return output.contains("Redis' files")
                   && !output.contains("Warnings unknown")
                   && !output.contains("\"warningsKnown\":false");

@@ -1,5 +1,6 @@
 package heartwood.tests.simulation.mutation;
 
+import heartwood.tools.console.Stdio;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -36,7 +37,7 @@ public final class MutantsCommand implements Callable<Integer> {
             .filter(mutant -> wanted == null || mutant.name().contains(wanted))
             .toList();
     if (mutants.isEmpty()) {
-      System.err.println("no mutant's name contains " + wanted);
+      Stdio.err().println("no mutant's name contains " + wanted);
       return 2;
     }
     int survivors = 0;
@@ -45,15 +46,15 @@ public final class MutantsCommand implements Callable<Integer> {
       MutantRun run = new MutantRun(root, seeds == null ? mutant.mode().seeds : seeds, seconds);
       MutantRun.Verdict verdict = run.judge(mutant);
       survivors += verdict.isCaught() ? 0 : 1;
-      System.out.println(verdict.line());
+      Stdio.out().println(verdict.line());
       for (RareMutant rare : RareMutant.ALL) {
         if (!verdict.isCaught() && rare.name().equals(mutant.name())) {
           known++;
-          System.out.printf("  known: it needs %s. %s finds it%n", rare.needs(), rare.test());
+          Stdio.out().printf("  known: it needs %s. %s finds it%n", rare.needs(), rare.test());
         }
       }
     }
-    System.out.printf("%d mutants, %d survive%n", mutants.size(), survivors);
+    Stdio.out().printf("%d mutants, %d survive%n", mutants.size(), survivors);
     return survivors == known ? 0 : 1;
   }
 }

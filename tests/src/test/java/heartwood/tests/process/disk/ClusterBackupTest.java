@@ -9,11 +9,11 @@ import heartwood.tests.cluster.LocalCluster;
 import heartwood.tests.cluster.RawConnection;
 import heartwood.tests.cluster.Replied;
 import heartwood.testsupport.Await;
+import heartwood.testsupport.Printed;
 import heartwood.tools.Main;
 import heartwood.tools.console.ExitCode;
+import heartwood.tools.console.Stdio;
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -112,10 +112,9 @@ class ClusterBackupTest {
   }
 
   private static String run(int expectedExitCode, Object... words) {
-    StringWriter text = new StringWriter();
-    PrintWriter writer = new PrintWriter(text, true);
+    Printed text = new Printed();
     String[] arguments = Stream.of(words).map(String::valueOf).toArray(String[]::new);
-    int exitCode = Main.commandLineFor(arguments).setOut(writer).setErr(writer).execute(arguments);
+    int exitCode = Stdio.redirect(text, () -> Main.execute(arguments));
     assertThat(exitCode).as(text.toString()).isEqualTo(expectedExitCode);
     return text.toString();
   }

@@ -3,10 +3,10 @@ package heartwood.tests.process.disk;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.tests.cluster.LocalCluster;
+import heartwood.testsupport.Printed;
 import heartwood.tools.Main;
 import heartwood.tools.console.ExitCode;
-import java.io.PrintWriter;
-import java.io.StringWriter;
+import heartwood.tools.console.Stdio;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -19,15 +19,11 @@ class ClusterDefragTest {
     try (LocalCluster cluster = LocalCluster.of(3, "--overlay-max-bytes", "1mb")) {
       cluster.awaitVersion();
       String port = String.valueOf(cluster.address(1).redirectPort());
-      StringWriter output = new StringWriter();
+      Printed output = new Printed();
 
       CompletableFuture<Integer> exitCode =
           CompletableFuture.supplyAsync(
-              () ->
-                  Main.commandLineFor("defrag")
-                      .setOut(new PrintWriter(output))
-                      .setErr(new PrintWriter(output))
-                      .execute("defrag", "-p", port, "--cluster"));
+              () -> Stdio.redirect(output, () -> Main.execute("defrag", "-p", port, "--cluster")));
       int keys = 0;
       while (!exitCode.isDone()) {
         cluster.call(1, "SET", "key" + keys++, "x".repeat(2000));

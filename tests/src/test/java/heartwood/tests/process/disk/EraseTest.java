@@ -8,14 +8,14 @@ import heartwood.server.version.ClusterVersion;
 import heartwood.tests.cluster.LocalCluster;
 import heartwood.tests.cluster.Replied;
 import heartwood.testsupport.Await;
+import heartwood.testsupport.Printed;
 import heartwood.testsupport.Seeds;
 import heartwood.testsupport.commands.RemovedMarkers;
 import heartwood.tools.Main;
 import heartwood.tools.client.Words;
 import heartwood.tools.console.ExitCode;
+import heartwood.tools.console.Stdio;
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -37,7 +37,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class EraseTest {
   private static final List<Integer> NODES = List.of(1, 2, 3);
 
-  private final StringWriter output = new StringWriter();
+  private final Printed output = new Printed();
 
   @Test
   void underLoadAndThroughAKill(@TempDir Path temp) throws IOException {
@@ -277,7 +277,6 @@ class EraseTest {
   }
 
   private int run(String... arguments) {
-    PrintWriter writer = new PrintWriter(output, true);
-    return Main.commandLineFor(arguments).setOut(writer).setErr(writer).execute(arguments);
+    return Stdio.redirect(output, () -> Main.execute(arguments));
   }
 }

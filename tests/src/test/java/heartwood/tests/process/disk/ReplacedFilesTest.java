@@ -12,11 +12,11 @@ import heartwood.server.directory.Replacement;
 import heartwood.server.net.socket.LoopbackPorts;
 import heartwood.storage.Directories;
 import heartwood.tests.cluster.Replied;
+import heartwood.testsupport.Printed;
 import heartwood.tools.Main;
+import heartwood.tools.console.Stdio;
 import heartwood.tools.node.RedisServerCommand;
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -364,9 +364,8 @@ class ReplacedFilesTest {
 
   private static void heartwood(Object... words) {
     String[] arguments = Stream.of(words).map(String::valueOf).toArray(String[]::new);
-    StringWriter output = new StringWriter();
-    PrintWriter writer = new PrintWriter(output, true);
-    int exitCode = Main.commandLineFor(arguments).setOut(writer).setErr(writer).execute(arguments);
+    Printed output = new Printed();
+    int exitCode = Stdio.redirect(output, () -> Main.execute(arguments));
     assertThat(exitCode).as("%s", output).isZero();
   }
 

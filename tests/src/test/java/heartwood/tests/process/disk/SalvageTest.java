@@ -459,7 +459,6 @@ class SalvageTest {
   }
 
   private static int heartwood(Object... words) {
-    return Main.commandLineFor(words[0].toString())
-        .execute(Stream.of(words).map(String::valueOf).toArray(String[]::new));
+    return Main.execute(Stream.of(words).map(String::valueOf).toArray(String[]::new));
   }
 }

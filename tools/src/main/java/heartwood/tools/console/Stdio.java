@@ -1,0 +1,115 @@
+package heartwood.tools.console;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.BufferedInputStream;
+import java.io.FileDescriptor;
+import java.io.FileOutputStream;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.PrintStream;
+import java.io.PrintWriter;
+import java.nio.charset.Charset;
+import java.util.function.IntSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The standard streams of the running tool. They are those of the process, unless a caller has
+ * redirected its own run. So several tools can run in one JVM. Thread-safe.
+ *
+ * <p>Only the line editor, the screen of {@code watch} and the password prompt use the terminal
+ * directly. A node's log belongs to the process.
+ */
+public final class Stdio {
+  private static final Stdio OF_PROCESS = new Stdio();
+  private static final InheritableThreadLocal<@Nullable Stdio> REDIRECTED =
+      new InheritableThreadLocal<>();
+
+  private final InputStream in;
+  private final OutputStream rawOut;
+  private final PrintStream out;
+  private final PrintStream err;
+  private final PrintWriter outWriter;
+  private final PrintWriter errWriter;
+
+  private Stdio() {
+    in = System.in;
+    rawOut = new FileOutputStream(FileDescriptor.out);
+    out = System.out;
+    err = System.err;
+    outWriter = new PrintWriter(out, true, charsetOf("sun.stdout.encoding"));
+    errWriter = new PrintWriter(err, true, charsetOf("sun.stderr.encoding"));
+  }
+
+  private Stdio(InputStream input, OutputStream output, OutputStream errors) {
+    in = new BufferedInputStream(input);
+    rawOut = output;
+    out = new PrintStream(output, true, UTF_8);
+    err = new PrintStream(errors, true, UTF_8);
+    outWriter = new PrintWriter(out, true, UTF_8);
+    errWriter = new PrintWriter(err, true, UTF_8);
+  }
+
+  /** Picocli's rule. JDK 17 sets the property if the stream is a terminal. */
+  private static Charset charsetOf(String property) {
+    String name = System.getProperty(property);
+    return name != null && Charset.isSupported(name)
+        ? Charset.forName(name)
+        : Charset.defaultCharset();
+  }
+
+  /**
+   * Runs a tool with other streams, in UTF-8, and returns its exit code. The threads that it
+   * creates inherit them.
+   */
+  public static int redirect(InputStream in, OutputStream out, OutputStream err, IntSupplier tool) {
+    Stdio former = REDIRECTED.get();
+    REDIRECTED.set(new Stdio(in, out, err));
+    try {
+      return tool.getAsInt();
+    } finally {
+      REDIRECTED.set(former);
+    }
+  }
+
+  /** The same without input, and with one stream for output and errors. */
+  public static int redirect(OutputStream both, IntSupplier tool) {
+    return redirect(InputStream.nullInputStream(), both, both, tool);
+  }
+
+  /** Supports {@code mark}. */
+  public static InputStream in() {
+    return current().in;
+  }
+
+  /** Encodes text as the locale says, and holds nothing back. */
+  public static PrintStream out() {
+    return current().out;
+  }
+
+  public static PrintStream err() {
+    return current().err;
+  }
+
+  /**
+   * Writes to {@link #out} at each {@code println}, {@code printf} and {@code flush}. Since JDK 18,
+   * its text is UTF-8 in any locale.
+   */
+  public static PrintWriter outWriter() {
+    return current().outWriter;
+  }
+
+  public static PrintWriter errWriter() {
+    return current().errWriter;
+  }
+
+  /** Unlike {@link #out}, it throws at a closed pipe or a full disk. It has no buffer. */
+  public static OutputStream rawOut() {
+    return current().rawOut;
+  }
+
+  private static Stdio current() {
+    Stdio redirected = REDIRECTED.get();
+    return redirected == null ? OF_PROCESS : redirected;
+  }
+}
