@@ -1,10 +1,10 @@
 package heartwood.server.types.json;
 
-import heartwood.server.command.DataServer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.resp.RespVersion;
 import heartwood.server.command.CommandSpec;
+import heartwood.server.command.DataServer;
 import heartwood.server.command.spec.AclCategory;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -55,7 +55,9 @@ class JsonRepliesTest {
   @Test
   void allCommandsAreInTheScriptAndInTheCategoryAndNeedVersionFour() throws IOException {
     List<CommandSpec> commands =
-        DataServer.newTable().commands().stream().filter(each -> each.isIn(AclCategory.JSON)).toList();
+        DataServer.newTable().commands().stream()
+            .filter(each -> each.isIn(AclCategory.JSON))
+            .toList();
 
     assertThat(commands).hasSize(25);
     for (CommandSpec command : commands) {
