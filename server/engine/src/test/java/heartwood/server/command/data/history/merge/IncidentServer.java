@@ -5,15 +5,17 @@ import static heartwood.server.command.data.history.merge.KeyValue.unquoted;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.server.command.CommandLine;
+import heartwood.server.command.CommandTable;
 import heartwood.server.command.DataServer;
 import heartwood.server.command.Replies;
 import heartwood.server.keyspace.StrictStore;
 import heartwood.server.keyspace.author.Author;
 import heartwood.server.keyspace.job.JobLimits;
+import heartwood.server.types.DataTypes;
 import heartwood.storage.version.VersionedStore;
-import heartwood.testsupport.commands.Incident;
 import heartwood.testsupport.commands.Incident.Command;
 import heartwood.testsupport.commands.Incident.Write;
+import heartwood.testsupport.commands.Incident;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -28,6 +30,9 @@ final class IncidentServer {
   private static final String SCRIPT =
       "local i = 1 while ARGV[i] do redis.pcall(unpack(ARGV, i + 1, i + ARGV[i])) i = i + 1 + ARGV[i] end";
 
+  /** The oracles create thousands of servers, and a table takes a millisecond to fill. */
+  private static final CommandTable TABLE = DataServer.newTable();
+
   private final VersionedStore store;
   final DataServer data;
 
@@ -37,7 +42,7 @@ final class IncidentServer {
 
   IncidentServer(int clusterVersion) {
     store = StrictStore.stepped(1 << 28, clusterVersion);
-    data = new DataServer(store);
+    data = new DataServer(store, TABLE, DataTypes.ALL);
   }
 
   void upgrade() {
