@@ -55,7 +55,9 @@ class JsonRepliesTest {
   @Test
   void allCommandsAreInTheScriptAndInTheCategoryAndNeedVersionFour() throws IOException {
     List<CommandSpec> commands =
-        DataServer.TABLE.commands().stream().filter(each -> each.isIn(AclCategory.JSON)).toList();
+        DataServer.newTable().commands().stream()
+            .filter(each -> each.isIn(AclCategory.JSON))
+            .toList();
 
     assertThat(commands).hasSize(25);
     for (CommandSpec command : commands) {
