@@ -14,7 +14,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 
-/** One node for all tests of a class. Each test finds it empty. */
+/** One node, which the tests of a class may share. Each test finds it empty. */
 @Tag("slow")
 abstract class MigrationRig {
   Path directory;

@@ -17,11 +17,12 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 @NullMarked
 class RewindAgainTest extends MigrationRig {
-  @AutoClose private static final LocalCluster CLUSTER = LocalCluster.of(1);
+  /** An undo also looks at the writes before its interval, so tests share no history. */
+  @AutoClose private final LocalCluster cluster = LocalCluster.of(1);
 
   @Override
   LocalCluster cluster() {
-    return CLUSTER;
+    return cluster;
   }
 
   @Test

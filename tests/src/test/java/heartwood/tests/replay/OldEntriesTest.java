@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -25,6 +26,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Nodes of two releases apply the same entries during an upgrade, and must compute the same bytes.
  * If a released version fails here, do not record it again: put the change behind a new Feature.
  */
+@Order(1)
 class OldEntriesTest {
   private static final CommandTable TABLE = ReplayCommands.table();
   private static final Set<String> COLLECTIONS =
