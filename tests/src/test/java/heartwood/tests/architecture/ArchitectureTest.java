@@ -1,8 +1,5 @@
 package heartwood.tests.architecture;
 
-import org.junit.jupiter.api.Order;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
 import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
@@ -19,11 +16,6 @@ import com.tngtech.archunit.core.domain.JavaField;
 import com.tngtech.archunit.core.domain.JavaFieldAccess;
 import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.domain.JavaPackage;
-import com.tngtech.archunit.core.importer.ImportOption;
-import com.tngtech.archunit.core.importer.Location;
-import com.tngtech.archunit.junit.AnalyzeClasses;
-import com.tngtech.archunit.junit.ArchTest;
-import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import heartwood.server.config.Directive;
@@ -42,6 +34,9 @@ import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
 import picocli.CommandLine;
 
 /** What may know what: the invariants of the map in docs/architecture.md. */
@@ -50,103 +45,110 @@ import picocli.CommandLine;
 class ArchitectureTest {
   private final JavaClasses classes = MainClasses.get();
 
-
   // ---- Modules ----
 
   @Test
   void respDependsOnNoOtherModule() {
-      noClasses()
-          .that()
-          .resideInAPackage("heartwood.resp..")
-          .should()
-          .dependOnClassesThat(
-              resideInAPackage("heartwood..").and(not(resideInAPackage("heartwood.resp..")))).check(classes);
-}
+    noClasses()
+        .that()
+        .resideInAPackage("heartwood.resp..")
+        .should()
+        .dependOnClassesThat(
+            resideInAPackage("heartwood..").and(not(resideInAPackage("heartwood.resp.."))))
+        .check(classes);
+  }
 
   @Test
   void raftDependsOnNoOtherModule() {
-      noClasses()
-          .that()
-          .resideInAPackage("heartwood.raft..")
-          .should()
-          .dependOnClassesThat(
-              resideInAPackage("heartwood..").and(not(resideInAPackage("heartwood.raft..")))).check(classes);
-}
+    noClasses()
+        .that()
+        .resideInAPackage("heartwood.raft..")
+        .should()
+        .dependOnClassesThat(
+            resideInAPackage("heartwood..").and(not(resideInAPackage("heartwood.raft.."))))
+        .check(classes);
+  }
 
   @Test
   void luaDependsOnlyOnTheJdk() {
-      classes()
-          .that()
-          .resideInAPackage("heartwood.lua..")
-          .should()
-          .onlyDependOnClassesThat(
-              resideInAnyPackage("heartwood.lua..", "java..", "org.jspecify.annotations")).check(classes);
-}
+    classes()
+        .that()
+        .resideInAPackage("heartwood.lua..")
+        .should()
+        .onlyDependOnClassesThat(
+            resideInAnyPackage("heartwood.lua..", "java..", "org.jspecify.annotations"))
+        .check(classes);
+  }
 
   @Test
   void rdbDependsOnlyOnTheJdk() {
-      classes()
-          .that()
-          .resideInAPackage("heartwood.rdb")
-          .should()
-          .onlyDependOnClassesThat(
-              resideInAnyPackage("heartwood.rdb", "java..", "org.jspecify.annotations")).check(classes);
-}
+    classes()
+        .that()
+        .resideInAPackage("heartwood.rdb")
+        .should()
+        .onlyDependOnClassesThat(
+            resideInAnyPackage("heartwood.rdb", "java..", "org.jspecify.annotations"))
+        .check(classes);
+  }
 
   @Test
   void simulationDependsOnlyOnRaft() {
-      classes()
-          .that()
-          .resideInAPackage("heartwood.simulation..")
-          .should()
-          .onlyDependOnClassesThat()
-          .resideInAnyPackage(
-              "heartwood.simulation..", "heartwood.raft..", "java..", "org.jspecify.annotations").check(classes);
-}
+    classes()
+        .that()
+        .resideInAPackage("heartwood.simulation..")
+        .should()
+        .onlyDependOnClassesThat()
+        .resideInAnyPackage(
+            "heartwood.simulation..", "heartwood.raft..", "java..", "org.jspecify.annotations")
+        .check(classes);
+  }
 
   @Test
   void storageDependsOnlyOnTheRaftLogInterfaces() {
-      noClasses()
-          .that()
-          .resideInAPackage("heartwood.storage..")
-          .should()
-          .dependOnClassesThat(
-              resideInAPackage("heartwood..")
-                  .and(
-                      not(
-                          resideInAnyPackage(
-                              "heartwood.storage..",
-                              "heartwood.raft.log",
-                              "heartwood.raft.message")))).check(classes);
-}
+    noClasses()
+        .that()
+        .resideInAPackage("heartwood.storage..")
+        .should()
+        .dependOnClassesThat(
+            resideInAPackage("heartwood..")
+                .and(
+                    not(
+                        resideInAnyPackage(
+                            "heartwood.storage..",
+                            "heartwood.raft.log",
+                            "heartwood.raft.message"))))
+        .check(classes);
+  }
 
   @Test
   void noModuleDependsOnToolsOrTests() {
-      noClasses()
-          .that()
-          .resideOutsideOfPackages("heartwood.tools..", "heartwood.tests..", "heartwood.dist..")
-          .should()
-          .dependOnClassesThat()
-          .resideInAnyPackage("heartwood.tools..", "heartwood.tests..").check(classes);
-}
+    noClasses()
+        .that()
+        .resideOutsideOfPackages("heartwood.tools..", "heartwood.tests..", "heartwood.dist..")
+        .should()
+        .dependOnClassesThat()
+        .resideInAnyPackage("heartwood.tools..", "heartwood.tests..")
+        .check(classes);
+  }
 
   /** Its jar has its own copy of the node, with a relocated Netty. */
   @Test
   void noModuleDependsOnEmbedded() {
-      noClasses()
-          .that()
-          .resideOutsideOfPackage("heartwood.embedded")
-          .should()
-          .dependOnClassesThat()
-          .resideInAPackage("heartwood.embedded").check(classes);
-}
+    noClasses()
+        .that()
+        .resideOutsideOfPackage("heartwood.embedded")
+        .should()
+        .dependOnClassesThat()
+        .resideInAPackage("heartwood.embedded")
+        .check(classes);
+  }
 
   /**
    * In each package, the folders with all that is below them, and the package's own classes, depend
    * on each other in one direction only.
    */
   @Test
- void packagesHaveNoCyclesAtAnyLevel() {
+  void packagesHaveNoCyclesAtAnyLevel() {
     JavaPackage root = classes.getPackage("heartwood");
     Set<JavaPackage> parents = new HashSet<>(root.getSubpackagesInTree());
     parents.add(root);
@@ -178,68 +180,69 @@ class ArchitectureTest {
 
   @Test
   void coreUsesOnlyClassesAvailableInTheBrowser() {
-      classes()
-          .that()
-          .resideInAPackage("heartwood.raft.core")
-          .should()
-          .onlyDependOnClassesThat()
-          .resideInAnyPackage(
-              "heartwood.raft.core",
-              "heartwood.raft.message",
-              "java.lang",
-              "java.lang.invoke", // how javac joins strings and makes lambdas
-              "java.lang.runtime", // and the methods of records
-              "java.util",
-              "java.util.function",
-              "java.util.stream",
-              "java.nio",
-              "org.jspecify.annotations").check(classes);
-}
+    classes()
+        .that()
+        .resideInAPackage("heartwood.raft.core")
+        .should()
+        .onlyDependOnClassesThat()
+        .resideInAnyPackage(
+            "heartwood.raft.core",
+            "heartwood.raft.message",
+            "java.lang",
+            "java.lang.invoke", // how javac joins strings and makes lambdas
+            "java.lang.runtime", // and the methods of records
+            "java.util",
+            "java.util.function",
+            "java.util.stream",
+            "java.nio",
+            "org.jspecify.annotations")
+        .check(classes);
+  }
 
   @Test
   void coreUsesNoThreadsClocksOrRandomness() {
-      noClasses()
-          .that()
-          .resideInAPackage("heartwood.raft.core")
-          .should()
-          .dependOnClassesThat()
-          .belongToAnyOf(
-              Thread.class,
-              Runtime.class,
-              Process.class,
-              java.util.Random.class,
-              java.util.UUID.class,
-              java.util.Date.class,
-              java.util.Timer.class)
-          .orShould()
-          .callMethod(System.class, "currentTimeMillis")
-          .orShould()
-          .callMethod(System.class, "nanoTime").check(classes);
-}
+    noClasses()
+        .that()
+        .resideInAPackage("heartwood.raft.core")
+        .should()
+        .dependOnClassesThat()
+        .belongToAnyOf(
+            Thread.class,
+            Runtime.class,
+            Process.class,
+            java.util.Random.class,
+            java.util.UUID.class,
+            java.util.Date.class,
+            java.util.Timer.class)
+        .orShould()
+        .callMethod(System.class, "currentTimeMillis")
+        .orShould()
+        .callMethod(System.class, "nanoTime")
+        .check(classes);
+  }
 
   // ---- Commands ----
 
   @Test
   void commandsDoNotDependOnRaftNettyOrLmdb() {
-      noClasses()
-          .that()
-          .resideInAnyPackage(
-              "heartwood.server.command..",
-              "heartwood.server.keyspace..",
-              "heartwood.server.types..")
-          .should()
-          .dependOnClassesThat()
-          .resideInAnyPackage(
-              "heartwood.raft..",
-              "io.netty..",
-              "org.lmdbjava..",
-              "heartwood.storage.lmdb..",
-              "heartwood.resp.netty..").check(classes);
-}
+    noClasses()
+        .that()
+        .resideInAnyPackage(
+            "heartwood.server.command..", "heartwood.server.keyspace..", "heartwood.server.types..")
+        .should()
+        .dependOnClassesThat()
+        .resideInAnyPackage(
+            "heartwood.raft..",
+            "io.netty..",
+            "org.lmdbjava..",
+            "heartwood.storage.lmdb..",
+            "heartwood.resp.netty..")
+        .check(classes);
+  }
 
   /** A number does not say what it stands for, and a constant would begin a second list. */
   @Test
- void clusterVersionIsTestedOnlyByFeature() throws IOException {
+  void clusterVersionIsTestedOnlyByFeature() throws IOException {
     String version =
         "(\\b(rules|[cC]lusterVersion)\\b(\\(\\)|\\.getAsInt\\(\\))?|CLUSTER_VERSION_MAX\\))";
     String constant = "(\\d+|(\\w+\\.)?(?!LATEST)[A-Z][A-Z_\\d]+)\\b";
@@ -268,48 +271,51 @@ class ArchitectureTest {
 
   @Test
   void coreOfTheEngineNamesNoType() {
-      noClasses()
-          .that()
-          .resideInAnyPackage("heartwood.server.command..", "heartwood.server.keyspace..")
-          .should()
-          .dependOnClassesThat()
-          .resideInAPackage("heartwood.server.types..").check(classes);
-}
+    noClasses()
+        .that()
+        .resideInAnyPackage("heartwood.server.command..", "heartwood.server.keyspace..")
+        .should()
+        .dependOnClassesThat()
+        .resideInAPackage("heartwood.server.types..")
+        .check(classes);
+  }
 
   @Test
   void noTypeUsesAnother() {
-      slices()
-          .matching("heartwood.server.types.(*)..")
-          .should()
-          .notDependOnEachOther()
-          .ignoreDependency(
-              resideInAPackage("heartwood.server.types.mixed"), resideInAPackage("heartwood..")).check(classes);
-}
+    slices()
+        .matching("heartwood.server.types.(*)..")
+        .should()
+        .notDependOnEachOther()
+        .ignoreDependency(
+            resideInAPackage("heartwood.server.types.mixed"), resideInAPackage("heartwood.."))
+        .check(classes);
+  }
 
   /** The row API that the package-info of the types describes. History is kept below it. */
   @Test
   void typesUseOnlyTheRowApi() {
-      noClasses()
-          .that()
-          .resideInAPackage("heartwood.server.types..")
-          .should()
-          .accessTargetWhere(
-              DescribedPredicate.<JavaAccess<?>>describe(
-                  "the target is below the row API",
-                  access ->
-                      access
-                          .getTarget()
-                          .getFullName()
-                          .matches(
-                              "heartwood\\.server\\.keyspace\\.(Keyspace\\.(writes|latest|past|at|history|floor|guard)\\("
-                                  + "|(MetadataRow|GarbageQueue|ExpiryIndex|Namespace\\w+|MomentGuard)\\.).*"))).check(classes);
-}
+    noClasses()
+        .that()
+        .resideInAPackage("heartwood.server.types..")
+        .should()
+        .accessTargetWhere(
+            DescribedPredicate.<JavaAccess<?>>describe(
+                "the target is below the row API",
+                access ->
+                    access
+                        .getTarget()
+                        .getFullName()
+                        .matches(
+                            "heartwood\\.server\\.keyspace\\.(Keyspace\\.(writes|latest|past|at|history|floor|guard)\\("
+                                + "|(MetadataRow|GarbageQueue|ExpiryIndex|Namespace\\w+|MomentGuard)\\.).*")))
+        .check(classes);
+  }
 
   // ---- Configuration ----
 
   /** Goes by the list of directives, so a new group cannot escape. */
   @Test
- void everySettableDirectiveIsRead() throws IllegalAccessException {
+  void everySettableDirectiveIsRead() throws IllegalAccessException {
     Set<Directive<?>> unread = new HashSet<>(Directives.all());
     unread.removeIf(directive -> directive.change() == Directive.Change.FIXED);
     unread.removeIf(
@@ -339,29 +345,30 @@ class ArchitectureTest {
   /** {@code NodeMain} is no tool: it connects a node's process to its parent. */
   @Test
   void toolsReachTheStandardStreamsOnlyThroughStdio() {
-      noClasses()
-          .that()
-          .resideInAnyPackage("heartwood.tools..", "heartwood.tests..", "heartwood.dist..")
-          .and()
-          .doNotBelongToAnyOf(Stdio.class, NodeMain.class)
-          .should()
-          .accessTargetWhere(
-              DescribedPredicate.<JavaAccess<?>>describe(
-                  "the target is a standard stream",
-                  access ->
-                      switch (access.getName()) {
-                        case "in", "out", "err" ->
-                            access.getTargetOwner().isEquivalentTo(System.class)
-                                || access.getTargetOwner().isEquivalentTo(FileDescriptor.class).check(classes);
-}
-                        case "getOut", "getErr" ->
-                            access.getTargetOwner().isEquivalentTo(CommandLine.class);
-                        default -> false;
-                      }));
+    noClasses()
+        .that()
+        .resideInAnyPackage("heartwood.tools..", "heartwood.tests..", "heartwood.dist..")
+        .and()
+        .doNotBelongToAnyOf(Stdio.class, NodeMain.class)
+        .should()
+        .accessTargetWhere(
+            DescribedPredicate.<JavaAccess<?>>describe(
+                "the target is a standard stream",
+                access ->
+                    switch (access.getName()) {
+                      case "in", "out", "err" ->
+                          access.getTargetOwner().isEquivalentTo(System.class)
+                              || access.getTargetOwner().isEquivalentTo(FileDescriptor.class);
+                      case "getOut", "getErr" ->
+                          access.getTargetOwner().isEquivalentTo(CommandLine.class);
+                      default -> false;
+                    }))
+        .check(classes);
+  }
 
   /** All tests share the streams of {@code System}, and picocli's writers get only its help. */
   @Test
- void noTestReplacesAStandardStream() throws IOException {
+  void noTestReplacesAStandardStream() throws IOException {
     List<Path> found = new ArrayList<>();
     for (String module : List.of("tools", "tools/dist", "tests")) {
       try (Stream<Path> files = Files.walk(DocPages.root().resolve(module + "/src/test/java"))) {
@@ -381,69 +388,74 @@ class ArchitectureTest {
 
   @Test
   void onlyStorageLmdbUsesLmdb() {
-      noClasses()
-          .that()
-          .resideOutsideOfPackage("heartwood.storage.lmdb")
-          .should()
-          .dependOnClassesThat()
-          .resideInAPackage("org.lmdbjava..").check(classes);
-}
+    noClasses()
+        .that()
+        .resideOutsideOfPackage("heartwood.storage.lmdb")
+        .should()
+        .dependOnClassesThat()
+        .resideInAPackage("org.lmdbjava..")
+        .check(classes);
+  }
 
   @Test
   void onlyNetAndTheCodecUseNetty() {
-      noClasses()
-          .that()
-          .resideInAPackage("heartwood..")
-          .and()
-          .resideOutsideOfPackages(
-              "heartwood.server.net..",
-              "heartwood.server.admin",
-              "heartwood.resp.netty",
-              "heartwood.tools..", // clients of their own
-              "heartwood.tests..")
-          .and()
-          .doNotHaveFullyQualifiedName("heartwood.server.threads.NodeThreads") // owns the loops
-          .should()
-          .dependOnClassesThat()
-          .resideInAPackage("io.netty..").check(classes);
-}
+    noClasses()
+        .that()
+        .resideInAPackage("heartwood..")
+        .and()
+        .resideOutsideOfPackages(
+            "heartwood.server.net..",
+            "heartwood.server.admin",
+            "heartwood.resp.netty",
+            "heartwood.tools..", // clients of their own
+            "heartwood.tests..")
+        .and()
+        .doNotHaveFullyQualifiedName("heartwood.server.threads.NodeThreads") // owns the loops
+        .should()
+        .dependOnClassesThat()
+        .resideInAPackage("io.netty..")
+        .check(classes);
+  }
 
   /** Otherwise the simulation and the rig could not run the code that ships. */
   @Test
   void connectionKnowsNoSocketOrClock() {
-      noClasses()
-          .that()
-          .resideInAPackage("heartwood.server.net.connection")
-          .should()
-          .dependOnClassesThat()
-          .resideInAnyPackage("io.netty.channel..", "java.net..")
-          .orShould()
-          .callMethod(System.class, "nanoTime")
-          .orShould()
-          .callMethod(System.class, "currentTimeMillis").check(classes);
-}
+    noClasses()
+        .that()
+        .resideInAPackage("heartwood.server.net.connection")
+        .should()
+        .dependOnClassesThat()
+        .resideInAnyPackage("io.netty.channel..", "java.net..")
+        .orShould()
+        .callMethod(System.class, "nanoTime")
+        .orShould()
+        .callMethod(System.class, "currentTimeMillis")
+        .check(classes);
+  }
 
   @Test
   void onlyAdminUsesHttp() {
-      noClasses()
-          .that()
-          .resideInAPackage("heartwood..")
-          .and()
-          .resideOutsideOfPackages("heartwood.server.admin", "heartwood.tests..")
-          .should()
-          .dependOnClassesThat()
-          .resideInAPackage("io.netty.handler.codec.http..").check(classes);
-}
+    noClasses()
+        .that()
+        .resideInAPackage("heartwood..")
+        .and()
+        .resideOutsideOfPackages("heartwood.server.admin", "heartwood.tests..")
+        .should()
+        .dependOnClassesThat()
+        .resideInAPackage("io.netty.handler.codec.http..")
+        .check(classes);
+  }
 
   @Test
   void onlyNetWritesRepliesToNetty() {
-      noClasses()
-          .that()
-          .resideInAPackage("heartwood.server..")
-          .and()
-          .resideOutsideOfPackage("heartwood.server.net..")
-          .should()
-          .dependOnClassesThat()
-          .resideInAPackage("heartwood.resp.netty").check(classes);
-}
+    noClasses()
+        .that()
+        .resideInAPackage("heartwood.server..")
+        .and()
+        .resideOutsideOfPackage("heartwood.server.net..")
+        .should()
+        .dependOnClassesThat()
+        .resideInAPackage("heartwood.resp.netty")
+        .check(classes);
+  }
 }
