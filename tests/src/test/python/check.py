@@ -124,6 +124,11 @@ CHECKS = {
         "helm": ("packages", "the chart in a Kubernetes control plane"),
         "helm-pods": ("packages", "the chart's pods under load; needs root"),
     },
+    "builds": {
+        "rebuild": ("rebuild", "after an edit, ./heartwood keeps the lower modules and nothing stale; its time beside the last release"),
+        "stranger": ("stranger", "mvn verify on JDK 25, without root, Redis or GNU's options"),
+        "next-year": ("stranger", "mvn verify with the clock a year ahead"),
+    },
     "reports": {
         "one-node": ("one_node", "rate and CPU time of common commands on one node, beside Redis and the last release"),
         "cpu-cost": ("cpu_cost", "CPU time of SET, GET, HSET, LPUSH, ZADD, XADD and EVAL beside the last release"),

@@ -87,6 +87,10 @@ SHORT = {
     "helm": (90, ""),
     "helm-pods": (300, ""),
 
+    "rebuild": (150, "--parts stale"),
+    "stranger": (150, "--tests LifeTest,ReplacedFilesTest"),
+    "next-year": (180, "--tests ReleasedDataTest,CertsCommandTest"),
+
     "one-node": (50, "--loads GET SET --clients 50 --rounds 3"),
     "cpu-cost": (70, "--rounds 3 --loads SET GET --pipelines 16 --count 40000"),
     "json-speed": (90, "--rounds 3 --warm-up 20 --sizes '1 KB'"),

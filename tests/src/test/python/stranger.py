@@ -13,7 +13,7 @@ from pathlib import Path
 from typing import Any
 from xml.etree import ElementTree
 
-from rig import ROOT, Rig, Skipped, require, require_linux, run
+from rig import ROOT, Rig, Skipped, checkout, require, require_linux, run
 from rig.builds import JAVA
 
 # The options that GNU and macOS share. Give their arguments as separate words.
@@ -35,9 +35,11 @@ FAKETIME = [
 
 
 def stranger(rig: Rig) -> None:
-    rig.option("--jdk", None, "its folder; default: JDK 25 in /usr/lib/jvm", type=Path)
+    rig.option("--jdk", None, "its folder; default: JDK 25 in /usr/lib/jvm, or that of .ci/install-servers", type=Path)
     options = parse(rig)
     jdk = options.jdk or next((javac.parents[1] for javac in Path("/usr/lib/jvm").glob("*-25*/bin/javac")), None)
+    if not jdk and (installed := Path(os.environ.get("HEARTWOOD_TEST_SERVERS", ""), "java25")).is_dir():
+        jdk = shutil.copytree(installed, rig.directory / "java25", symlinks=True) / "lib/jvm"  # It may be in root's home.
     if not jdk:
         raise Skipped("it needs JDK 25 in /usr/lib/jvm, or --jdk")
     Home(rig, jdk.resolve()).verify(options)
@@ -59,8 +61,6 @@ def parse(rig: Rig) -> argparse.Namespace:
     rig.option("--tests", None, "only these classes, as for Maven's -Dtest", metavar="PATTERN")
     options = rig.parse(runs_heartwood=False)
     require_linux()
-    if not (ROOT / ".git").exists():
-        raise Skipped("it needs a git clone")
     return options
 
 
@@ -75,10 +75,7 @@ class Home:
         self.rig, self.jdk, self.path = rig, jdk, rig.directory / "home"
         self.sources, self.refusals = self.path / "heartwood", self.path / "refusals"
         install_programs(self.path / "bin", self.refusals, "mvn", *more_programs)
-        for name in run("git", "ls-files", "-z", "--cached", "--others", "--exclude-standard", cwd=ROOT).split("\0"):
-            if (ROOT / name).is_file():
-                (self.sources / name).parent.mkdir(parents=True, exist_ok=True)
-                shutil.copy(ROOT / name, self.sources / name)
+        checkout.copy(ROOT, self.sources)
         if (repository := Path.home() / ".m2/repository").exists():
             shutil.copytree(repository, self.path / ".m2/repository")
         self.user: dict[str, Any] = {}

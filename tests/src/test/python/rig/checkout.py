@@ -1,15 +1,28 @@
-"""Names the sources that a verdict is about. Other sources get another name."""
+"""Names and copies the sources of a checkout, with its uncommitted changes."""
 import fnmatch
 import hashlib
 import os
+import shutil
 import subprocess
 from collections.abc import Iterable, Iterator
 from pathlib import Path
 
+from rig import Skipped, run
+
 DIGITS = 12
 
 
+def copy(root: Path, target: Path) -> None:
+    if not (root / ".git").exists():
+        raise Skipped("it needs a git clone")
+    for name in run("git", "ls-files", "-z", "--cached", "--others", "--exclude-standard", cwd=root).split("\0"):
+        if (root / name).is_file():
+            (target / name).parent.mkdir(parents=True, exist_ok=True)
+            shutil.copy(root / name, target / name)
+
+
 def describe(root: Path) -> str:
+    """Other sources get another name."""
     def git(*words: str) -> str:
         # With --git-dir, git does not search the folders above an unpacked archive.
         return os.fsdecode(subprocess.run(["git", "--git-dir=.git", *words], cwd=root, capture_output=True, check=True).stdout)
