@@ -62,6 +62,8 @@
     <blockhound.version>1.0.18.RELEASE</blockhound.version>
     <!-- Error Prone makes the compiler four times slower, so only the profile "long" turns it on. -->
     <errorprone>-proc:none</errorprone>
+    <!-- Tells -Plong from -Plong -Dquick: see that profile's dependency. -->
+    <checked.scope>test</checked.scope>
     <lint.extra></lint.extra>
     <!-- While writing: -Dwarnings.fail=-Xdiags:verbose shows all warnings at once. -->
     <warnings.fail>-Werror</warnings.fail>
@@ -313,6 +315,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-compiler-plugin</artifactId>
+        <!-- ./heartwood needs a version that records the state of each dependency between builds. -->
         <version>3.16.0</version>
       </plugin>
       <plugin>
@@ -418,7 +421,7 @@
           <groupId>com.google.errorprone</groupId>
           <artifactId>error_prone_annotations</artifactId>
           <version>${errorprone.version}</version>
-          <scope>provided</scope>
+          <scope>${checked.scope}</scope>
         </dependency>
       </dependencies>
     </profile>
@@ -501,7 +504,7 @@
       </build>
     </profile>
     <profile>
-      <!-- What is checked while compiling; ./heartwood builds without it (-Dquick), every other build with it. -->
+      <!-- What is checked while compiling. ./heartwood and tests/check build without it (-Dquick). -->
       <id>checks</id>
       <activation>
         <!-- Error Prone uses the compiler's internals, which a later JDK may change. -->
@@ -510,6 +513,9 @@
           <name>!quick</name>
         </property>
       </activation>
+      <properties>
+        <checked.scope>provided</checked.scope>
+      </properties>
       <build>
         <plugins>
           <plugin>

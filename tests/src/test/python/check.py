@@ -5,7 +5,7 @@ Runs long checks, or single cases of them. Each case gets the options, which tes
 If a check and its case have one name, that name means the case when options follow. CHECK/CASE always does.
 A case whose tool is missing is skipped. With CI=true it fails instead.
 
---short runs the named cases, or all, at the sizes in short.py. It goes on where it stopped: a case that has passed
+--short runs the named cases, or all checks, at the sizes in short.py. It goes on where it stopped: a case that has passed
 with the same sources and sizes does not run again. --fresh forgets those verdicts.
 
 Exit codes: 0 passed, 1 failed, 2 wrong usage, 3 unjudged. Inconclusive and skipped are 3 with --short, otherwise 0.
@@ -35,6 +35,7 @@ VARIABLES = "JAVA_HOME", "HEARTWOOD_OPTS", "HEARTWOOD_MEMORY"
 CHECKS = {
     "upgrade": {
         "upgrade": ("upgrade", "a rolling upgrade from the last release under load, and the way back"),
+        "older-upgrade": ("upgrade", "the same from 0.7.0, so that the cluster version and the format rise"),
         "largest": ("largest", "the largest transactions, scripts and waits of earlier releases still run"),
     },
     "seeds": {
@@ -274,7 +275,8 @@ def main(words: list[str]) -> int:
         run(rig, function_of(rig.name))
         network.report_to_outer_run(rig)
         return 0
-    results = run_short(list(dict.fromkeys(cases or CASES)), is_fresh) if is_short else run_given(cases, arguments)
+    cases = cases or [case for case in CASES if case not in TOOLS]
+    results = run_short(list(dict.fromkeys(cases)), is_fresh) if is_short else run_given(cases, arguments)
     counts = collections.Counter(result.word for result in results)
     if len(results) > 1:
         print("\nAll verdicts:", *results, ", ".join(f"{count} {word}" for word, count in counts.items())

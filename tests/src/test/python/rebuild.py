@@ -99,7 +99,7 @@ def check_nothing_is_stale(root: Path) -> None:
     renamed = plant(root, "tools", "tools", "PlantedOld")
     (resource := root / "tools/src/main/resources/Planted.txt").touch()
     plant(root, "tools", "tools", "Planted", 'public static final String TEXT = "first";')
-    user = plant(root, "tools/dist", "dist", "PlantedUser", "String text = heartwood.tools.Planted.TEXT;")
+    plant(root, "tools/dist", "dist", "PlantedUser", "String text = heartwood.tools.Planted.TEXT;")
     start(root)
     assert len(planted_in(root, "tools")) == 5
 
@@ -114,11 +114,13 @@ def check_nothing_is_stale(root: Path) -> None:
     assert b"second" in planted_in(root, "tools/dist")["PlantedUser.class"], "an edit with an old time has not reached its user"
 
     plant(root, "tools", "tools", "Planted")
+    (resource := root / "tools/dist/src/main/resources/Planted.txt").touch()
     for _ in range(2):  # The first build leaves a new jar of tools beside the old one of dist.
         assert "PlantedUser" in failure_of(root, "./heartwood", "--version")
-    user.unlink()
+    resource.unlink()  # So dist has the sources of its last good build again.
+    plant(root, "tools", "tools", "Planted", 'public static final String TEXT = "third";')
     start(root)
-    assert not planted_in(root, "tools/dist"), "a class has outlived a failed build"
+    assert set(planted_in(root, "tools/dist")) == {"PlantedUser.class"}, "a resource has outlived a failed build"
 
 
 def check_null_away(root: Path) -> None:

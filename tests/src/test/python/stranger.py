@@ -31,7 +31,8 @@ UNCHECKED = ["sh", "expr", "env"]  # There is no bash, because that of macOS has
 FAKETIME = [
     "env", "FAKETIME_DONT_FAKE_MONOTONIC=1", "FAKETIME_FORCE_MONOTONIC_FIX=0",  # Or else the JVM's timed waits spin.
     "NO_FAKE_STAT=1", "FAKE_UTIME=0",  # It would shift the times of files for only some of Java's calls.
-    "faketime", "-m", "-f", "+366d"]
+    "FAKETIME_CACHE_DURATION=1000000",  # It then never parses its settings again, and needs no slow lock (-m).
+    "faketime", "-f", "+366d"]
 
 
 def stranger(rig: Rig) -> None:

@@ -23,11 +23,11 @@ import org.junit.jupiter.api.Test;
 /** What {@code heartwood rewind} refuses, and what it says that it has left out. */
 @Tag("slow")
 class RewindReportTest extends MigrationRig {
-  @AutoClose private static final LocalCluster CLUSTER = LocalCluster.of(1);
+  @AutoClose private final LocalCluster cluster = LocalCluster.of(1);
 
   @Override
   LocalCluster cluster() {
-    return CLUSTER;
+    return cluster;
   }
 
   @Test

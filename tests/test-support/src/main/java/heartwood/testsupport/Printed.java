@@ -4,12 +4,14 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.ByteArrayOutputStream;
 import java.io.OutputStream;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
 /** Collects what a tool prints, as UTF-8. Thread-safe. */
 public final class Printed extends OutputStream {
   private final ByteArrayOutputStream all = new ByteArrayOutputStream();
-  private final ByteArrayOutputStream line = new ByteArrayOutputStream();
+  private final Map<Thread, ByteArrayOutputStream> lines = new ConcurrentHashMap<>();
   private final Consumer<String> onLine;
 
   public Printed() {
@@ -31,6 +33,8 @@ public final class Printed extends OutputStream {
   @Override
   public void write(byte[] bytes, int offset, int length) {
     all.write(bytes, offset, length);
+    ByteArrayOutputStream line =
+        lines.computeIfAbsent(Thread.currentThread(), thread -> new ByteArrayOutputStream());
     for (int i = offset; i < offset + length; i++) {
       if (bytes[i] == '\n') {
         String text = line.toString(UTF_8);
