@@ -83,6 +83,8 @@
     <surefire.runOrder>alphabetical</surefire.runOrder>
     <!-- Each further JVM compiles the same code again. Only the largest modules gain from two. -->
     <test.forks>1</test.forks>
+    <!-- So many classes of tools and of tests run at once. The long ones start processes, so they get fewer. -->
+    <test.threads>4</test.threads>
     <!-- In tests most code runs for seconds only: the second compiler would take more time than it saves. -->
     <test.jvm>-XX:+UseSerialGC -XX:TieredStopAtLevel=1</test.jvm>
     <!-- Fewer collections and page faults save a tenth of the CPU time. Only Linux knows the flag for huge pages. -->
@@ -352,6 +354,8 @@
               junit.jupiter.execution.timeout.default = ${test.limit}
               junit.jupiter.execution.timeout.threaddump.enabled = true
               junit.jupiter.extensions.autodetection.enabled = true
+              junit.jupiter.execution.parallel.config.fixed.parallelism = ${test.threads}
+              junit.jupiter.execution.parallel.config.fixed.max-pool-size = ${test.threads}
             </configurationParameters>
           </properties>
           <systemPropertyVariables>
@@ -412,6 +416,7 @@
         <excludedGroups>nothing</excludedGroups>
         <test.long>true</test.long>
         <test.files>disk</test.files>
+        <test.threads>3</test.threads>
         <errorprone>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -Xep:MissingSummary:OFF -Xep:EscapedEntity:OFF -Xep:ArrayRecordComponent:OFF -Xep:FutureReturnValueIgnored:OFF</errorprone>
       </properties>
       <dependencies>

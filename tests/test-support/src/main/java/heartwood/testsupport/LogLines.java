@@ -29,7 +29,7 @@ public final class LogLines extends AppenderBase<ILoggingEvent> implements AutoC
     logger.addAppender(this);
   }
 
-  /** Also collects the level INFO, which some modules' tests and any first import turn off. */
+  /** Also collects the level INFO, which some modules' tests turn off. */
   public LogLines withInfo() {
     Level former = logger.getLevel();
     restoreLevel = () -> logger.setLevel(former);

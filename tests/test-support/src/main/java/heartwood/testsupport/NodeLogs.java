@@ -68,6 +68,8 @@ public final class NodeLogs
     // Not the root logger, whose appenders are replaced by the tests of the server's command.
     List.of("heartwood", "io.netty")
         .forEach(name -> logback.getLogger(name).addAppender(toTestLog));
+    // A first import raises the root's level, which must not hide the lines of other tests.
+    logback.getLogger("heartwood").setLevel(logback.getLogger("heartwood").getEffectiveLevel());
     if (!logback.getLogger(NODE).isInfoEnabled()) {
       logback.getLogger(NODE).setLevel(Level.INFO);
     }
@@ -151,7 +153,7 @@ public final class NodeLogs
     log.buffers.begin(nameOf(context));
     boolean isAlone =
         context.getTestClass().filter(type -> type.isAnnotationPresent(Isolated.class)).isPresent();
-    Runnable restoreLevels = isAlone ? saveLevels() : () -> {};
+    Runnable restoreLevels = isAlone ? lendLevels() : () -> {};
     AutoCloseable end =
         () -> {
           restoreLevels.run();
@@ -168,12 +170,14 @@ public final class NodeLogs
   }
 
   /**
-   * Returns what restores the levels of all loggers. A level that stayed would hide later lines.
+   * Lets the root's level apply, and returns what restores the levels of all loggers. A level that
+   * stayed would hide later lines.
    */
-  private static Runnable saveLevels() {
+  private static Runnable lendLevels() {
     LoggerContext logback = (LoggerContext) LoggerFactory.getILoggerFactory();
     Map<Logger, @Nullable Level> levels = new HashMap<>();
     logback.getLoggerList().forEach(logger -> levels.put(logger, logger.getLevel()));
+    logback.getLogger("heartwood").setLevel(null);
     return () -> logback.getLoggerList().forEach(logger -> logger.setLevel(levels.get(logger)));
   }
 

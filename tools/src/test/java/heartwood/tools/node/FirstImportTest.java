@@ -42,10 +42,8 @@ import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.Isolated;
 
 @Tag("slow")
-@Isolated("changes the log level of the process")
 class FirstImportTest {
   /** An RDB file without a checksum, in which k is "dump". */
   private static final String DUMP = "REDIS0009\0\1k\4dump\377\0\0\0\0\0\0\0\0";

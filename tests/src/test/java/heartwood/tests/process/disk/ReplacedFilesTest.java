@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import ch.qos.logback.classic.Logger;
 import heartwood.server.ServerNode;
 import heartwood.server.StartException;
 import heartwood.server.directory.NodeFile;
@@ -26,13 +25,11 @@ import java.util.Collections;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.slf4j.LoggerFactory;
 
 /**
  * Runs each real replacement, copies the folder after each of its steps as a kill would leave it,
@@ -58,15 +55,6 @@ class ReplacedFilesTest {
   ReplacedFilesTest(@TempDir Path root) {
     this.root = root;
     directory = root.resolve("data");
-  }
-
-  /**
-   * An import raises the root logger's level, which would hide the lines that other tests await.
-   */
-  @BeforeAll
-  static void detachLogLevelFromRoot() {
-    Logger all = (Logger) LoggerFactory.getLogger("heartwood");
-    all.setLevel(all.getEffectiveLevel());
   }
 
   @AfterEach
