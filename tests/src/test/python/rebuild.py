@@ -77,7 +77,7 @@ def report_times(ours: Path, other: Path, rounds: int) -> None:
             edit(root, module)
             seconds[root].append(start(root))
             print(f"{module}, {root.name}: {seconds[root][-1]:.1f} s")
-        new, old = map(statistics.median, seconds.values())
+        new, old = statistics.median(seconds[ours]), statistics.median(seconds[other])
         rows.append(f"| {module} | {new:.1f} | {old:.1f} | {new / old:.2f} |")
     print("\n| seconds after an edit in | this build | the other | ratio |\n|---|---|---|---|", *rows, sep="\n")
 
