@@ -21,7 +21,7 @@ jobs:
       fail-fast: false
       matrix:
         java: [17, 25]
-        part: [lint, unit, cluster, faults, packages]
+        part: [lint, unit, packages, faults, cluster]
     # .ci/run installs Debian's packages, as root.
     container:
       image: debian:bookworm

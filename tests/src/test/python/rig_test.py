@@ -189,7 +189,7 @@ class OptionsTest(unittest.TestCase):
         files = [file for module in ("*", "*/*") for file in ROOT.glob(f"{module}/src/*/java/**/*.java")]
         known = set(re.findall(r'["<{]([\w.]+)(?=[">}])', "".join(file.read_text("utf-8") for file in [ROOT / "pom.xml", *files])))
         given = {name for file in Path(__file__).parent.glob("*.py")
-                 for name in re.findall(r"-D(?!java\.|jdk\.|junit\.|mdep\.)([\w.]+)=", file.read_text("utf-8"))}
+                 for name in re.findall(r"-D(?!java\.|jdk\.|junit\.|mdep\.|surefire\.)([\w.]+)=", file.read_text("utf-8"))}
         mutants = "".join(file.read_text("utf-8") for file in files if file.stem.endswith("Mutants"))
         self.assertEqual([name for name in shlex.split(SHORT["mutants"][1])[1:] if f'"{name}"' not in mutants], [])
         self.assertEqual(given - known, set())
