@@ -69,6 +69,15 @@ class DataBrowserTest extends ClusterPerClass {
     client = new Jedis("127.0.0.1", cluster.address(other()).proxyPort(), (int) BOUND.toMillis());
   }
 
+  private void replaceCluster() {
+    browser.load("about:blank");
+    client.close();
+    cluster.close();
+    cluster = LocalCluster.withAdminPorts(3);
+    cluster.awaitVersion();
+    beginEmpty();
+  }
+
   @AfterEach
   void pageHadNoErrors() {
     client.close();
@@ -668,6 +677,7 @@ class DataBrowserTest extends ClusterPerClass {
 
   @Test
   void stoppedRestoreKeepsItsPinAndIsResumedAfterAReload() {
+    replaceCluster(); // The keys that other tests have deleted would fill the first page.
     for (int database : List.of(1, 0)) {
       client.select(database);
       run("SET key old");
