@@ -7,6 +7,7 @@ import heartwood.server.ServerNode;
 import heartwood.server.config.ConfigException;
 import heartwood.server.config.ConfigReader;
 import heartwood.server.config.MemberAddress;
+import heartwood.server.version.ClusterVersion;
 import heartwood.tests.cluster.FreePorts;
 import heartwood.tests.cluster.RawConnection;
 import heartwood.testsupport.Await;
@@ -97,6 +98,10 @@ class SingleServerTest {
         Jedis atSecond = plainClient(second)) {
       change(first, "MOVE", one);
       change(first, "ADD", two);
+      // Until the new node has applied the cluster version, it refuses newer commands with LOADING.
+      Await.until(
+          "node 2 has the cluster version",
+          () -> atSecond.info("raft").contains("cluster_version:" + ClusterVersion.LATEST));
 
       for (Jedis jedis : List.of(atFirst, atSecond)) { // One of the two is a follower.
         assertThat(jedis.get("old")).isEqualTo("kept");
