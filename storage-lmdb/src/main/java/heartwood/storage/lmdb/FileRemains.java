@@ -279,7 +279,9 @@ public final class FileRemains implements AutoCloseable {
   /** Reads any page as a leaf. A node that is no row is null. */
   private List<@Nullable Node> nodesOf(TreePage page, Visitor visitor) {
     List<@Nullable Node> nodes = new ArrayList<>();
-    for (int i = 0; page.mayBeLeaf() && i < page.nodeCount(); i++) {
+    // A damaged count can reach far beyond the page. Those nodes would all be null.
+    int count = Math.min(page.nodeCount(), file.pageBytes() / Short.BYTES);
+    for (int i = 0; page.mayBeLeaf() && i < count; i++) {
       try {
         byte[] key = page.key(i);
         ByteBuffer row = valueOf(page, i).order(ByteOrder.BIG_ENDIAN);
