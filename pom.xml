@@ -85,8 +85,10 @@
     <test.forks>1</test.forks>
     <!-- So many classes of tools and of tests run at once. The long ones start processes, so they get fewer. -->
     <test.threads>4</test.threads>
-    <!-- In tests most code runs for seconds only: the second compiler would take more time than it saves. -->
-    <test.jvm>-XX:+UseSerialGC -XX:TieredStopAtLevel=1</test.jvm>
+    <!-- In tests most code runs for seconds only: the second compiler would take more time than it saves.
+         The first one starts early, because the interpreter costs more. -->
+    <test.jvm>${test.collector} -XX:TieredStopAtLevel=1 -XX:Tier3InvocationThreshold=60 -XX:Tier3MinInvocationThreshold=30 -XX:Tier3CompileThreshold=500 -XX:Tier3BackEdgeThreshold=2000 -XX:Tier0InvokeNotifyFreqLog=5 -XX:Tier0BackedgeNotifyFreqLog=8</test.jvm>
+    <test.collector>-XX:+UseSerialGC -XX:MaxTenuringThreshold=1</test.collector>
     <!-- Fewer collections and page faults save a tenth of the CPU time. Only Linux knows the flag for huge pages. -->
     <test.memory>-Xms1g -XX:MetaspaceSize=256m -XX:ReservedCodeCacheSize=240m -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages</test.memory>
     <test.stack></test.stack>
@@ -341,7 +343,7 @@
         <configuration>
           <!-- Test classes run side by side, in processes of their own: they know nothing of each other. -->
           <forkCount>${test.forks}</forkCount>
-          <argLine>@{coverage.agent} ${jvm.opens} ${jvm.extra} ${test.jvm} ${test.memory} ${test.stack} -Xmx${test.heap} -Dio.netty.leakDetection.level=disabled</argLine>
+          <argLine>@{coverage.agent} ${jvm.opens} ${jvm.extra} ${test.jvm} ${test.memory} ${test.stack} -Xmx${test.heap} -Dio.netty.jfr.enabled=false -Dio.netty.leakDetection.level=disabled</argLine>
           <!-- Tests expect the C library's errors in English, and clients without the user's password. -->
           <environmentVariables>
             <LANGUAGE>en</LANGUAGE>

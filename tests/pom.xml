@@ -13,6 +13,8 @@
 
   <properties>
     <test.heap>2g</test.heap>
+    <!-- This module runs alone, so a serial collection would leave the other cores idle. -->
+    <test.collector>-XX:+UseParallelGC -Xmn800m</test.collector>
     <build.start>${maven.build.timestamp}</build.start>
   </properties>
 

@@ -14,6 +14,8 @@
   <properties>
     <opentelemetry.version>1.69.1</opentelemetry.version>
     <aws.version>2.61.4</aws.version>
+    <!-- These tests run alone, so a serial collection would leave the other cores idle. -->
+    <test.collector>-XX:+UseParallelGC</test.collector>
   </properties>
 
   <dependencies>

@@ -106,5 +106,29 @@
         <teavm.phase>prepare-package</teavm.phase>
       </properties>
     </profile>
+    <profile>
+      <!-- Only an order: this module then uses the core that is idle while javac compiles the server. -->
+      <id>after-engine</id>
+      <activation>
+        <property>
+          <name>!quick</name>
+        </property>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>heartwood</groupId>
+          <artifactId>engine</artifactId>
+          <version>${project.version}</version>
+          <type>pom</type>
+          <scope>test</scope>
+          <exclusions>
+            <exclusion>
+              <groupId>*</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
+      </dependencies>
+    </profile>
   </profiles>
 </project>

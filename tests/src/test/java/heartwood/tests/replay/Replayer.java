@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import heartwood.raft.message.LogEntry;
 import heartwood.resp.RespVersion;
 import heartwood.resp.netty.ByteBufReplySink;
+import heartwood.server.command.script.ScriptThread;
 import heartwood.server.config.LiveConfig;
 import heartwood.server.config.ServerConfig;
 import heartwood.server.keyspace.Keyspace;
@@ -39,6 +40,10 @@ public final class Replayer {
   /** Throws an {@link AssertionError} if a reply or a digest is not the recorded one. */
   static void requireSameResults(String kind, int version) throws IOException {
     Recording recording = Recording.read(kind, version);
+    ScriptThread.run(() -> requireSameResults(recording, version));
+  }
+
+  private static void requireSameResults(Recording recording, int version) {
     List<String> differences = new ArrayList<>();
     try (VersionedStore store =
         VersionedStore.openStepped(
