@@ -294,4 +294,6 @@ def upgrade(rig: Rig, release: str = LAST_RELEASE) -> None:
     rollout.require_tls_and_change_ca()
     rollout.end_load()
     rollout.edit_password()
+    for node in rollout.nodes:
+        assert b'Rival' not in node.process.log.read_bytes(), f'{node.name} took a member for a rival'
     data.require_in(rollout.nodes)

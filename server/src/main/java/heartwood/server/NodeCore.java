@@ -29,6 +29,7 @@ import heartwood.server.dispatch.EngineThreads;
 import heartwood.server.export.DropInDumps;
 import heartwood.server.export.NodeExports;
 import heartwood.server.founding.ProbeResponder;
+import heartwood.server.founding.Side;
 import heartwood.server.health.Watchdog;
 import heartwood.server.leadership.LeaderPriority;
 import heartwood.server.leadership.LeadershipTransfer;
@@ -68,6 +69,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -144,6 +146,7 @@ final class NodeCore {
 
   /**
    * @param gossip must be connected before {@link #start}
+   * @param side what the node answers to surveys
    * @param onFailure called on the raft loop when the node cannot go on
    */
   NodeCore(
@@ -151,6 +154,7 @@ final class NodeCore {
       Clock clock,
       NodeData data,
       Relay<GossipExchange> gossip,
+      Supplier<@Nullable Side> side,
       Consumer<Throwable> onFailure) {
     this.config = config;
     this.clock = clock;
@@ -222,7 +226,7 @@ final class NodeCore {
     notifications =
         new NotificationFeed(engine.state(), engine.leadership(), engine.exchange(), node, config);
 
-    network = newNetwork(gossip);
+    network = newNetwork(gossip, side);
     registerCommands();
   }
 
@@ -291,7 +295,7 @@ final class NodeCore {
         disk::onCopyFailure);
   }
 
-  private NodeNetwork newNetwork(Relay<GossipExchange> gossip) {
+  private NodeNetwork newNetwork(Relay<GossipExchange> gossip, Supplier<@Nullable Side> side) {
     NodeNetwork.PeerHandlers handlers =
         new NodeNetwork.PeerHandlers(
             peer -> node.core().configuration().isMember(peer),
@@ -309,7 +313,8 @@ final class NodeCore {
                 MemberAddress.of(self),
                 data.log(),
                 ListenAddress.hasPeers(config.current()),
-                engine::clusterVersion));
+                engine::clusterVersion,
+                side));
     return new NodeNetwork(
         transport, handlers, engine, sentinel, threads, config, clock, replies, tracer);
   }
@@ -378,7 +383,7 @@ final class NodeCore {
 
   /** Whether this node is the only member. */
   boolean isAlone() {
-    return node.status().configuration().isVoter(self.id()) && otherMembers().isEmpty();
+    return NodeData.isAlone(node.status().configuration(), self.id());
   }
 
   /** Runs a node alone during its start, until a condition holds on the raft loop. */

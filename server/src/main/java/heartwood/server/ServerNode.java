@@ -15,11 +15,13 @@ import heartwood.server.command.acl.UserTable;
 import heartwood.server.config.ConfigException;
 import heartwood.server.config.Directives;
 import heartwood.server.config.DumpSettings;
+import heartwood.server.config.ListenAddress;
 import heartwood.server.config.LiveConfig;
 import heartwood.server.config.PeerAddress;
 import heartwood.server.config.ServerConfig;
 import heartwood.server.directory.DirectoryModes;
 import heartwood.server.directory.NodeData;
+import heartwood.server.directory.SalvageAdvice;
 import heartwood.server.directory.UnusableDirectoryException;
 import heartwood.server.founding.ClusterIds;
 import heartwood.server.local.NodeCommands;
@@ -77,6 +79,7 @@ public final class ServerNode implements AutoCloseable {
   private final FirstValueCheck firstValues;
   private final SentinelService sentinel;
   private final Observability observability;
+  private final RivalWatch rivals;
   private final List<ScheduledFuture<?>> timers = new CopyOnWriteArrayList<>();
   private final CountDownLatch ended = new CountDownLatch(1);
   private final AtomicBoolean isShutdownRequested = new AtomicBoolean();
@@ -84,6 +87,8 @@ public final class ServerNode implements AutoCloseable {
 
   /** Completes after a successful start. A start that throws closes the node by itself. */
   private final CompletableFuture<Void> started = new CompletableFuture<>();
+
+  private final CompletableFuture<Void> clientPortsOpened = new CompletableFuture<>();
 
   final AtomicLong tickCount = new AtomicLong();
 
@@ -96,7 +101,8 @@ public final class ServerNode implements AutoCloseable {
   /**
    * Opens data, threads and listeners. Returns when the node accepts connections. Waits while the
    * node's own host name does not resolve, and while an empty node waits for its {@code
-   * cluster-peers}; an interrupt ends the wait.
+   * cluster-peers}; an interrupt ends the wait. Beside a rival cluster, it may return with the
+   * client ports closed. They open when the rival has stopped.
    *
    * @param configFile the file that CONFIG REWRITE writes, or null
    * @throws StartException if the node must not or cannot start. It has lost no data then
@@ -165,7 +171,11 @@ public final class ServerNode implements AutoCloseable {
         node.closeNow();
       }
       String advice =
-          data.adviceFor(e, NodeData.isAlone(data.configuration(), data.identity().nodeId()));
+          data.adviceFor(
+              e,
+              node != null
+                  ? node.core.isAlone()
+                  : NodeData.isAlone(data.configuration(), data.identity().nodeId()));
       if (!advice.isEmpty()) {
         throw new StartException(FileFault.describe(e) + "." + advice, e);
       }
@@ -207,6 +217,7 @@ public final class ServerNode implements AutoCloseable {
     this.beforeFailedStop = beforeFailedStop;
     Relay<NodeCore> toCore = new Relay<>();
     Relay<GossipExchange> toGossip = new Relay<>();
+    Relay<RivalWatch> toRivals = new Relay<>();
     // First, so that no thread needs to be stopped if the password's file cannot be used.
     password =
         new PasswordSharing(
@@ -217,10 +228,13 @@ public final class ServerNode implements AutoCloseable {
             UserTable.of(data.store().read()).defaultUser().replacedChange(),
             () -> toCore.get().otherMembers(),
             () -> toCore.get().sendGossip());
-    core = new NodeCore(config, clock, data, toGossip, this::onFailure);
+    core =
+        new NodeCore(config, clock, data, toGossip, () -> toRivals.get().side(), this::onFailure);
     toCore.connect(core);
     sentinel = new SentinelService(core);
     observability = new Observability(core);
+    rivals = new RivalWatch(core, this::openClientPorts);
+    toRivals.connect(rivals);
     firstValues = new FirstValueCheck(core.engine, config.current());
     lastConfiguration = new LastConfiguration(data.directory());
     users =
@@ -268,12 +282,12 @@ public final class ServerNode implements AutoCloseable {
     }
     ConfiguredUsers.warnOfDifferences(
         core.config.current(), users.configuredUsers(), core.engine.logins());
-    core.network.listen(core.self, core.config.current());
-    observability.status.onServing();
+    core.network.listenForPeers(core.self, core.config.current());
+    boolean isServing = rivals.start();
+    core.network.connect();
     password.onStarted();
     access.check(Runnable::run);
     reportRewrittenFiles();
-    DirectoryModes.maybeWarnOfSocket(core.config.current(), data.warnings());
     observability.admin.open();
     observability.status.open();
 
@@ -284,10 +298,31 @@ public final class ServerNode implements AutoCloseable {
             () -> {
               access.check(password.disk());
               observability.sample();
+              rivals.tick();
             },
             SAMPLE_MILLIS,
             SAMPLE_MILLIS,
             MILLISECONDS));
+    if (ListenAddress.isUnnamed(core.config.current()) && !core.isAlone()) {
+      logger.warn(
+          "settings name no cluster, but the data has other members remedy=\"{}\"",
+          SalvageAdvice.ofLastVolume(data.directory(), data.identity()));
+    }
+    if (!isServing) {
+      logger.warn(
+          "client ports stay closed until the rival cluster has stopped node={}", core.self.id());
+    }
+    clientPortsOpened.thenRun(this::logReady);
+  }
+
+  private void openClientPorts() {
+    core.network.listenForClients(core.self, core.config.current());
+    observability.status.onServing();
+    DirectoryModes.maybeWarnOfSocket(core.config.current(), data.warnings());
+    clientPortsOpened.complete(null);
+  }
+
+  private void logReady() {
     logPlainAddress();
     logger.info(
         "ready to accept connections node={} host={} redirectPort={} proxyPort={} peerPort={} appliedIndex={} cluster={}",
@@ -451,6 +486,7 @@ public final class ServerNode implements AutoCloseable {
       }
       isClosed = true;
     }
+    rivals.close();
     if (hasFailed) {
       observability.status.onStopping();
     } else {
@@ -475,6 +511,7 @@ public final class ServerNode implements AutoCloseable {
       }
       isClosed = true;
     }
+    rivals.close();
     try {
       core.network.close();
       observability.status.close(false);
@@ -511,7 +548,7 @@ public final class ServerNode implements AutoCloseable {
       String disk = DiskFault.describe(data.directory(), failure);
       whyFailed =
           (disk == null ? FileFault.describe(failure) : disk)
-              + data.adviceFor(failure, core.otherMembers().isEmpty());
+              + data.adviceFor(failure, core.isAlone());
       data.noteDamage(failure);
       core.observer.incidents().onFailure();
 

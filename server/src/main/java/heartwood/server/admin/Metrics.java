@@ -58,6 +58,10 @@ final class Metrics {
         warningCount(report, "RescuePassword"));
     text.gauge(
         "feed_hidden", "1 while a key hides a change feed", warningCount(report, "FeedHidden"));
+    text.gauge(
+        "rival_cluster",
+        "1 while another cluster claims the same nodes",
+        warningCount(report, Warning.RIVAL_CLUSTER));
     ProcessMetrics.write(text);
     return text.toString();
   }

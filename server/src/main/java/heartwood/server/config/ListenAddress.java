@@ -81,6 +81,11 @@ public final class ListenAddress {
     return config.get(Directives.CLUSTER_MEMBERS).isEmpty() && !hasPeers(config);
   }
 
+  /** Whether the settings name neither a cluster nor any of its nodes. */
+  public static boolean isUnnamed(ServerConfig config) {
+    return isStandalone(config) && config.get(Directives.CLUSTER_ID).isEmpty();
+  }
+
   /** Whether {@code cluster-peers} is set. */
   public static boolean hasPeers(ServerConfig config) {
     return !config.get(Directives.CLUSTER_PEERS).isEmpty();

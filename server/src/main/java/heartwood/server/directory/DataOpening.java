@@ -172,7 +172,9 @@ final class DataOpening {
               + (number == Directives.AUTO ? ", not to a node" : ", not to node " + number)
               + " of this one. Correct dir, node-id or cluster-id."
               + RecoveryMark.renamed(directory)
-              + growthAdvice(name));
+              + (ListenAddress.isUnnamed(config)
+                  ? " " + SalvageAdvice.ofLastVolume(directory, identity)
+                  : growthAdvice(name)));
     }
   }
 

@@ -321,9 +321,13 @@ public final class NodeData {
     return logged == null ? configuration : logged;
   }
 
-  /** The one meaning of alone: a membership has this node, and no other. */
-  public static boolean isAlone(Configuration members, NodeId self) {
-    return members.members().size() == 1 && members.member(self) != null;
+  /**
+   * The one meaning of alone: a membership has this node, and no other.
+   *
+   * @param self null if damage has destroyed the node's identity
+   */
+  public static boolean isAlone(Configuration members, @Nullable NodeId self) {
+    return members.members().size() == 1 && (self == null || members.isMember(self));
   }
 
   /**
@@ -351,6 +355,12 @@ public final class NodeData {
   public Member self(ServerConfig config) {
     Member told = addressOf(config, identity.nodeId());
     Member self = told != null ? told : configuration.member(identity.nodeId());
+    if (told == null && (self == null || self.peerPort() != 0)) {
+      Member newest = newestConfiguration().member(identity.nodeId());
+      if (newest != null && newest.peerPort() == 0) { // A recovery has made it a single node.
+        return newest;
+      }
+    }
     if (namesNoCluster(config) && (self == null || self.peerPort() != 0)) {
       if (isAlone()) { // The last member of a cluster. Its host name may be gone.
         return requireNonNull(alone(config, identity.nodeId()).member(identity.nodeId()));
@@ -359,8 +369,11 @@ public final class NodeData {
               && newestConfiguration().members().stream()
                   .anyMatch(member -> !NetworkRules.isLoopback(member.host())))) {
         throw new UnusableDirectoryException(
-            "dir %s belongs to node %s of a cluster with other members. Start it with that cluster's settings. To make it a single node, first remove the others with RAFT REMOVE."
-                .formatted(directory, identity.nodeId().number()));
+            "dir %s belongs to node %s of a cluster with other members. Start it with that cluster's settings. To make it a single node, first remove the others with RAFT REMOVE. %s"
+                .formatted(
+                    directory,
+                    identity.nodeId().number(),
+                    SalvageAdvice.ofLastVolume(directory, identity)));
       }
     }
     if (self == null) {
@@ -377,8 +390,7 @@ public final class NodeData {
    */
   public static boolean namesNoCluster(ServerConfig config) {
     return (config.isDropIn() || config.get(Directives.PORT) == 0)
-        && ListenAddress.isStandalone(config)
-        && config.get(Directives.CLUSTER_ID).isEmpty()
+        && ListenAddress.isUnnamed(config)
         && !config.isGiven(Directives.NODE_ID);
   }
 

@@ -1,5 +1,7 @@
 package heartwood.server.directory;
 
+import heartwood.raft.log.NodeIdentity;
+import heartwood.server.founding.ClusterIds;
 import heartwood.server.report.NodeReport.Warning.Severity;
 import heartwood.server.report.StandingWarnings;
 import java.nio.file.Path;
@@ -12,6 +14,13 @@ public final class SalvageAdvice {
   /** A sentence that ends with the command, so that it can be copied. */
   public static String of(Path directory) {
     return "To see what can be kept, run: " + command("--salvage", directory);
+  }
+
+  /** For a member's data under the settings of a single node. It too ends with the command. */
+  public static String ofLastVolume(Path directory, NodeIdentity member) {
+    String name = "single-" + ClusterIds.text(member.clusterId()).substring(0, 8);
+    return "If the other members are gone for good, this command makes it a single node, without any writes that only they had: "
+        + command("--new-cluster-id " + name + " --yes", directory);
   }
 
   /** A command line of {@code heartwood recover} for a node without peers. */

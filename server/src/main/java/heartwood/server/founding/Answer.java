@@ -3,6 +3,7 @@ package heartwood.server.founding;
 import heartwood.server.config.MemberAddress;
 import heartwood.server.founding.FoundingRecord.Founder;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** The answer to a {@link Probe}. All are immutable. */
 public sealed interface Answer {
@@ -24,13 +25,32 @@ public sealed interface Answer {
    * @param nextNumber the next free node number if the peer is a leader that can change its members
    *     now, otherwise 0
    * @param hasMetNumber whether it has met a node with the survey's number
+   * @param side null from a release before 0.9.0
    */
-  record Running(long clusterId, MemberAddress address, int nextNumber, boolean hasMetNumber)
-      implements Answer {}
+  record Running(
+      long clusterId,
+      MemberAddress address,
+      int nextNumber,
+      boolean hasMetNumber,
+      @Nullable Side side)
+      implements Answer {
+    /** An older release opens its client ports together with its peer port. */
+    boolean isServing() {
+      return side == null || side.isServing();
+    }
+  }
 
   /** The sender's membership is committed, under the number that it asked for. */
   record Admitted() implements Answer {}
 
-  /** The request was refused, or no answer came. */
-  record Failed(String reason) implements Answer {}
+  /**
+   * The request was refused, or no answer came.
+   *
+   * @param isAbsent whether nothing listens at the address, or its name does not resolve
+   */
+  record Failed(String reason, boolean isAbsent) implements Answer {
+    public Failed(String reason) {
+      this(reason, false);
+    }
+  }
 }

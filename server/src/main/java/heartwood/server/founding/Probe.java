@@ -3,7 +3,7 @@ package heartwood.server.founding;
 import heartwood.raft.message.NodeId;
 import heartwood.server.config.MemberAddress;
 
-/** A request of a node with an empty directory. Each gets one {@link Answer}. All are immutable. */
+/** A request to a node of any cluster. Each gets one {@link Answer}. All are immutable. */
 public sealed interface Probe {
   /**
    * Asks whether the peer has data.

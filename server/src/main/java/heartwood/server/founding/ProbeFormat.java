@@ -3,6 +3,7 @@ package heartwood.server.founding;
 import heartwood.raft.message.MalformedException;
 import heartwood.raft.message.NodeId;
 import heartwood.server.config.MemberAddress;
+import heartwood.server.config.PeerAddress;
 import heartwood.server.founding.FoundingRecord.Founder;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -11,7 +12,9 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 /**
  * Encodes probes and their answers, big endian. A reader ignores further bytes at the end, so a
@@ -21,13 +24,16 @@ import java.util.List;
  *   1 survey    number(4)
  *   2 join      cluster(8) number(4) address
  *   3 empty     name(8) founder count(2) record…
- *   4 running   cluster(8) address nextNumber(4) hasMetNumber(1)
+ *   4 running   cluster(8) address nextNumber(4) hasMetNumber(1), and since 0.9.0: side
  *   5 admitted
  *   6 failed    text
  *
  *   record  = cluster(8) count(2) founder…
  *   founder = address incarnation(8)
  *   address = number(4) host:text redirect(2) proxy(2) peer(2) admin(2)
+ *   side    = members:list voters:list peers:list linked:list
+ *             count(2) (number(4) incarnation(8))… isServing(1) lastWriteMillis(8) keyCount(8)
+ *   list    = count(2) (host:text port(2))…
  *   text    = length(2) modified UTF-8
  * </pre>
  */
@@ -105,6 +111,9 @@ public final class ProbeFormat {
       write(out, running.address());
       out.writeInt(running.nextNumber());
       out.writeBoolean(running.hasMetNumber());
+      if (running.side() != null) {
+        write(out, running.side());
+      }
     } else if (answer instanceof Answer.Admitted) {
       out.writeByte(ADMITTED);
     } else if (answer instanceof Answer.Failed failed) {
@@ -121,11 +130,59 @@ public final class ProbeFormat {
       case EMPTY ->
           new Answer.Empty(in.readLong(), readFounder(in), readList(in, ProbeFormat::readRecord));
       case RUNNING ->
-          new Answer.Running(in.readLong(), readAddress(in), in.readInt(), in.readBoolean());
+          new Answer.Running(
+              in.readLong(),
+              readAddress(in),
+              in.readInt(),
+              in.readBoolean(),
+              in.available() == 0 ? null : readSide(in));
       case ADMITTED -> new Answer.Admitted();
       case FAILED -> new Answer.Failed(in.readUTF());
       default -> throw new MalformedException("answer kind: " + kind + " (expected: 3..6)");
     };
+  }
+
+  private static void write(DataOutputStream out, Side side) throws IOException {
+    for (List<PeerAddress> list :
+        List.of(side.members(), side.voters(), side.peers(), side.linked())) {
+      out.writeShort(list.size());
+      for (PeerAddress address : list) {
+        out.writeUTF(address.host());
+        out.writeShort(address.port());
+      }
+    }
+    out.writeShort(side.incarnations().size());
+    for (Map.Entry<Integer, Long> each : side.incarnations().entrySet()) {
+      out.writeInt(each.getKey());
+      out.writeLong(each.getValue());
+    }
+    out.writeBoolean(side.isServing());
+    out.writeLong(side.lastWriteMillis());
+    out.writeLong(side.keyCount());
+  }
+
+  private static Side readSide(DataInputStream in) throws IOException {
+    return new Side(
+        readPeers(in),
+        readPeers(in),
+        readPeers(in),
+        readPeers(in),
+        readIncarnations(in),
+        in.readBoolean(),
+        in.readLong(),
+        in.readLong());
+  }
+
+  private static List<PeerAddress> readPeers(DataInputStream in) throws IOException {
+    return readList(in, each -> new PeerAddress(each.readUTF(), each.readUnsignedShort()));
+  }
+
+  private static Map<Integer, Long> readIncarnations(DataInputStream in) throws IOException {
+    Map<Integer, Long> incarnations = new HashMap<>();
+    for (int left = in.readUnsignedShort(); left > 0; left--) {
+      incarnations.put(in.readInt(), in.readLong());
+    }
+    return incarnations;
   }
 
   private static void write(DataOutputStream out, FoundingRecord record) throws IOException {

@@ -12,8 +12,10 @@ import heartwood.server.config.MemberAddress;
 import heartwood.server.version.Feature;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
-/** Answers the probes of empty nodes, on a node that has data. Confined to the raft loop. */
+/** Answers probes on a node that has data. Confined to the raft loop. */
 public final class ProbeResponder {
   private final RaftNode node;
   private final long clusterId;
@@ -21,6 +23,7 @@ public final class ProbeResponder {
   private final PeerBindings bindings;
   private final boolean hasPeers;
   private final IntSupplier clusterVersion;
+  private final Supplier<@Nullable Side> side;
 
   /**
    * @param address this node's address
@@ -32,20 +35,22 @@ public final class ProbeResponder {
       MemberAddress address,
       PeerBindings bindings,
       boolean hasPeers,
-      IntSupplier clusterVersion) {
+      IntSupplier clusterVersion,
+      Supplier<@Nullable Side> side) {
     this.node = node;
     this.clusterId = clusterId;
     this.address = address;
     this.bindings = bindings;
     this.hasPeers = hasPeers;
     this.clusterVersion = clusterVersion;
+    this.side = side;
   }
 
   /** Answers once: a survey at once, a request to join when its outcome is known. */
   public void onProbe(Probe probe, Consumer<Answer> reply) {
     if (probe instanceof Probe.Survey survey) {
       boolean hasMet = survey.number() > 0 && hasMet(survey.number());
-      reply.accept(new Answer.Running(clusterId, address, nextNumber(), hasMet));
+      reply.accept(new Answer.Running(clusterId, address, nextNumber(), hasMet, side.get()));
     } else if (probe instanceof Probe.Join join) {
       onJoin(join, reply);
     } else {

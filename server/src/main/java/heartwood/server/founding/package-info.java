@@ -11,8 +11,10 @@
  *     └───────────────────┴── Join ──► learner ── catches up ──► voter; the silent member leaves
  * </pre>
  *
+ * <p>A node with data sends the same surveys to find {@link heartwood.server.founding.Rivals}.
+ *
  * <p>The package knows no socket, file, thread or clock, so the simulation runs it. {@code
- * FirstStart} runs it in a server, before Raft starts.
+ * FirstStart} and {@code RivalWatch} run it in a server.
  */
 @NullMarked
 package heartwood.server.founding;

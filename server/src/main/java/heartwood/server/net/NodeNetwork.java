@@ -220,13 +220,22 @@ public final class NodeNetwork {
     return context;
   }
 
-  /** Listens for peers, then for clients, and begins to connect. */
-  public void listen(Member self, ServerConfig initial) {
+  /** Opens the peer port, if the node has one. */
+  public void listenForPeers(Member self, ServerConfig initial) {
     int given = initial.get(Directives.CLUSTER_PORT);
     int wanted = given == 0 ? self.peerPort() : given;
     if (wanted != 0) {
       peerPort = bound(listen(() -> peerServer.listen(self.host(), wanted)));
     }
+  }
+
+  /** Begins to connect to the peers. */
+  public void connect() {
+    raftLoop.execute(transport::open);
+  }
+
+  /** Opens the client ports and the Unix socket. */
+  public void listenForClients(Member self, ServerConfig initial) {
     PortKind ofPort = kindOfPort(initial);
     for (BindAddress address : peers.sockets().toBind(initial.get(Directives.BIND))) {
       try {
@@ -251,7 +260,6 @@ public final class NodeNetwork {
     if (self.peerPort() != 0 && NetworkRules.choosesReplicaPort(initial, self.host())) {
       replicaPort = listenOnChosenReplicaPort(new BindAddress(self.host(), false));
     }
-    raftLoop.execute(transport::open);
   }
 
   /** The kind of the port that the directive {@code port} names. */

@@ -11,6 +11,8 @@ import heartwood.raft.message.LogEntry;
 import heartwood.raft.message.Member;
 import heartwood.server.config.Directives;
 import heartwood.server.config.ListenAddress;
+import heartwood.server.config.MemberAddress;
+import heartwood.server.config.PeerAddress;
 import heartwood.server.config.ServerConfig;
 import heartwood.server.directory.NodeData;
 import heartwood.server.directory.NodeFile;
@@ -68,6 +70,9 @@ final class NewRecovery {
 
   /** Why the log may lack acknowledged entries, or null. */
   private final @Nullable String loss;
+
+  /** See {@link Recovery#dropAddress}. */
+  private boolean dropsAddress;
 
   private NewRecovery(
       ServerConfig config, Applied applied, SurvivingLog survivor, Options options) {
@@ -167,6 +172,21 @@ final class NewRecovery {
         damage);
   }
 
+  void dropAddress() {
+    dropsAddress = true;
+  }
+
+  boolean hasNoAddress() {
+    return NodeData.isAlone(before, identity.nodeId()) && before.members().get(0).peerPort() == 0;
+  }
+
+  List<PeerAddress> otherMembers() {
+    return before.members().stream()
+        .filter(member -> !member.id().equals(identity.nodeId()))
+        .map(member -> MemberAddress.of(member).peer())
+        .toList();
+  }
+
   List<String> plan(String newClusterId) {
     List<String> lines = new ArrayList<>(planOfTheCluster(newClusterId));
     lines.addAll(skipped.lines());
@@ -177,10 +197,21 @@ final class NewRecovery {
   }
 
   private List<String> planOfTheCluster(String newClusterId) {
-    return List.of(
+    String found =
         String.format(
             "%s holds %s of cluster %016x, whose voters were %s.",
-            directory, identity.nodeId(), identity.clusterId(), new TreeSet<>(before.voters())),
+            directory, identity.nodeId(), identity.clusterId(), new TreeSet<>(before.voters()));
+    if (loss == null && verdict == LogVerdict.KEEP && NodeData.isAlone(before, identity.nodeId())) {
+      return List.of(
+          found,
+          "Its log ends with entry %s. Its files list no other member. The log of a single node has all acknowledged writes."
+              .formatted(lastIndex),
+          "%s becomes the only member of a new cluster, %s."
+              .formatted(identity.nodeId(), newClusterId),
+          planOfTheIncarnation());
+    }
+    return List.of(
+        found,
         planOfTheLog(),
         String.format(
             "%s becomes the only member of a new cluster, %s. No node of the old one can come"
@@ -216,13 +247,10 @@ final class NewRecovery {
       return planWithoutTheLog();
     }
     return String.format(
-            "Its log ends with entry %d. The node does not know whether the last %d were committed."
-                + " All are kept, so writes that were never committed may take effect. Later entries"
-                + " that only the other nodes had are lost.",
-            lastIndex, Math.max(0, lastIndex - knownCommitted()))
-        + (NodeData.isAlone(before, identity.nodeId())
-            ? " Its files list no other member. The log of a single node has all acknowledged writes."
-            : "");
+        "Its log ends with entry %d. The node does not know whether the last %d were committed."
+            + " All are kept, so writes that were never committed may take effect. Later entries"
+            + " that only the other nodes had are lost.",
+        lastIndex, Math.max(0, lastIndex - knownCommitted()));
   }
 
   private String planWithoutTheLog() {
@@ -238,7 +266,7 @@ final class NewRecovery {
   }
 
   void replaceLog(String newClusterId) {
-    long newId = NodeData.clusterId(newClusterId);
+    long newId = RestoredCluster.clusterId(config, newClusterId);
     if (ClusterIds.haveSameName(newId, identity.clusterId())) {
       throw new UnusableDirectoryException(
           "the new cluster needs a name that differs from the old one");
@@ -259,7 +287,7 @@ final class NewRecovery {
   }
 
   private void write(long newId, Path target) {
-    NodeIdentity renewed = NodeData.newIdentity(newId, identity.nodeId());
+    NodeIdentity renewed = NodeData.newIdentity(newId, self().id());
     long term = Math.max(hardState.currentTerm(), applied.term()) + 1;
     long index = lastIndex + 1;
     List<LogEntry> founding = foundingEntries(index, term);
@@ -308,6 +336,9 @@ final class NewRecovery {
 
   /** The node's address from its configuration or, if there is none, from the old cluster. */
   private Member self() {
+    if (dropsAddress) {
+      return NodeData.alone(config, RestoredCluster.firstNode(config)).members().get(0);
+    }
     @Nullable Member told = NodeData.addressOf(config, identity.nodeId());
     Member self = told == null ? before.member(identity.nodeId()) : told;
     if (self == null) {

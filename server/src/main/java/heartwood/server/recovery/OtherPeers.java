@@ -6,21 +6,30 @@ import heartwood.server.config.PeerAddress;
 import heartwood.server.config.ServerConfig;
 import heartwood.server.founding.Answer;
 import heartwood.server.founding.Probe;
+import heartwood.server.founding.Rivals;
+import heartwood.server.founding.Split;
 import heartwood.server.net.probe.ProbeClient;
 import heartwood.server.net.tls.ProbeTls;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Asks the other nodes of {@code cluster-peers} before an unattended recovery or restore, which
- * must not found a cluster beside one that runs. Confined to one thread.
+ * Asks the other nodes of {@code cluster-peers} before a recovery or restore, which should not
+ * found a cluster beside one that runs. Confined to one thread.
  */
 public final class OtherPeers {
   private static final int PAUSE_MILLIS = 500;
 
-  /** The peers that have data, and those that did not answer, each with its reason. */
-  private record Survey(List<String> running, List<String> missing) {}
+  /**
+   * The peers that have data, and those that did not answer, each with its reason.
+   *
+   * @param refusing those of the missing that listen, but do not accept this node's TLS settings
+   */
+  private record Survey(List<String> running, List<String> missing, List<String> refusing) {}
 
   private final List<PeerAddress> peers;
   private final ProbeTls tls;
@@ -31,11 +40,60 @@ public final class OtherPeers {
    * @param onWait gets a sentence whenever the reason for a wait changes
    */
   public OtherPeers(ServerConfig config, Consumer<String> onWait) {
+    this(config, List.of(), onWait);
+  }
+
+  /**
+   * @param members further nodes to ask, which the settings may not name
+   */
+  public OtherPeers(ServerConfig config, List<PeerAddress> members, Consumer<String> onWait) {
     PeerAddress own = ListenAddress.ownPeer(config);
     peers =
-        config.get(Directives.CLUSTER_PEERS).stream().filter(peer -> !peer.equals(own)).toList();
+        Stream.concat(config.get(Directives.CLUSTER_PEERS).stream(), members.stream())
+            .distinct()
+            .filter(peer -> !peer.equals(own))
+            .toList();
     tls = new ProbeTls(config);
     this.onWait = onWait;
+  }
+
+  /**
+   * The peers that run with data now, or that run and require TLS, so that they may have data. Asks
+   * once.
+   */
+  public List<String> running() throws InterruptedException {
+    Survey survey = survey();
+    return Stream.concat(survey.running().stream(), survey.refusing().stream()).toList();
+  }
+
+  /** For a tool that founds a cluster anyway, as in a drill. Empty if no peer runs with data. */
+  public Optional<String> warning() throws InterruptedException {
+    List<String> running = running();
+    return running.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            "Warning: other nodes run with data: "
+                + String.join(", ", running)
+                + ". This node will belong to a new cluster, which they cannot join. If it replaces theirs, stop them and give them empty directories before you start it.");
+  }
+
+  /**
+   * What the running node with these settings reports as a rival, or null. This needs none of its
+   * client ports, which may be closed.
+   */
+  public static @Nullable Split splitOf(ServerConfig config) throws InterruptedException {
+    PeerAddress self = ListenAddress.ownPeer(config);
+    Probe survey = new Probe.Survey(Directives.AUTO);
+    ProbeTls tls = new ProbeTls(config);
+    if (self != null
+        && ProbeClient.askBriefly(List.of(self), survey, tls).get(self)
+            instanceof Answer.Running own
+        && own.side() != null) {
+      return new Rivals()
+          .onRound(own, ProbeClient.askBriefly(Rivals.toAsk(own), survey, tls), 0)
+          .split();
+    }
+    return null;
   }
 
   /** Returns the peers that have data. Blocks until there is one, or all have answered. */
@@ -57,7 +115,7 @@ public final class OtherPeers {
 
   /** An outdated DNS record may lead to another node, whose answer says nothing about this peer. */
   private Survey survey() throws InterruptedException {
-    Survey survey = new Survey(new ArrayList<>(), new ArrayList<>());
+    Survey survey = new Survey(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
     ProbeClient.ask(peers, new Probe.Survey(Directives.AUTO), tls)
         .forEach(
             (peer, answer) -> {
@@ -65,6 +123,9 @@ public final class OtherPeers {
                 survey.running().add(peer.toString());
               } else if (answer instanceof Answer.Failed failed) {
                 survey.missing().add(peer + " (" + failed.reason() + ")");
+                if (failed.equals(ProbeClient.NOT_UNDERSTOOD)) {
+                  survey.refusing().add(peer.toString());
+                }
               } else if (!(answer instanceof Answer.Empty node
                   && node.self().address().peer().equals(peer))) {
                 survey.missing().add(peer + " (another node answers)");

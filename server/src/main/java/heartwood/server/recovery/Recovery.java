@@ -6,6 +6,7 @@ import heartwood.server.command.Moment;
 import heartwood.server.command.Timeline;
 import heartwood.server.command.script.ScriptThread;
 import heartwood.server.config.Directives;
+import heartwood.server.config.PeerAddress;
 import heartwood.server.config.ServerConfig;
 import heartwood.server.directory.FileOwner;
 import heartwood.server.directory.NodeData;
@@ -148,6 +149,25 @@ public final class Recovery {
    */
   public @Nullable String begunAs() {
     return begun == null ? null : begun.clusterName();
+  }
+
+  /**
+   * The node gives up its number and address, so that it starts with a single server's settings.
+   */
+  public void dropAddress() {
+    if (fresh != null) {
+      fresh.dropAddress();
+    }
+  }
+
+  /** Whether the data is that of a single server already. */
+  public boolean hasNoAddress() {
+    return fresh != null && fresh.hasNoAddress();
+  }
+
+  /** The other members of the old cluster; none if an earlier run has replaced the log. */
+  public List<PeerAddress> otherMembers() {
+    return fresh == null ? List.of() : fresh.otherMembers();
   }
 
   /**

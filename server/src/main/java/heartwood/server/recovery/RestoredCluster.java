@@ -30,23 +30,27 @@ record RestoredCluster(NodeIdentity identity, Configuration configuration) {
       throw new UnusableDirectoryException(
           "the restored cluster begins with one node: list only this one in cluster-members, and add the others later");
     }
-    long clusterId = clusterId(config, new SecureRandom().nextLong());
+    long clusterId = clusterId(config, config.get(Directives.CLUSTER_ID));
     if (clusterId == oldClusterId) {
       throw new UnusableDirectoryException(
           "cluster-id "
               + config.get(Directives.CLUSTER_ID)
               + " is the name of the old cluster, whose nodes must not reach the restored one: choose another");
     }
-    int number = config.get(Directives.NODE_ID);
-    NodeId self = new NodeId(number == Directives.AUTO ? 1 : number);
+    NodeId self = firstNode(config);
     return new RestoredCluster(NodeData.newIdentity(clusterId, self), NodeData.alone(config, self));
+  }
+
+  static NodeId firstNode(ServerConfig config) {
+    int number = config.get(Directives.NODE_ID);
+    return new NodeId(number == Directives.AUTO ? 1 : number);
   }
 
   /**
    * Nodes with {@code cluster-join} compute the id from the name; peers learn it when they join.
    */
-  private static long clusterId(ServerConfig config, long random) {
-    String name = config.get(Directives.CLUSTER_ID);
+  static long clusterId(ServerConfig config, String name) {
+    long random = new SecureRandom().nextLong();
     if (ListenAddress.hasPeers(config)) {
       return ClusterIds.founded(NodeData.clusterId(name), random);
     }

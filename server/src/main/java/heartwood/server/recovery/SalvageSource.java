@@ -180,10 +180,7 @@ final class SalvageSource implements AutoCloseable {
       return null;
     } else if (members != null) {
       boolean mayHaveGrown = log.hasMetPeers() && (hasGap() || log.lostEndRecords() != 0);
-      return !mayHaveGrown
-              && (identity == null
-                  ? members.members().size() == 1
-                  : NodeData.isAlone(members, identity.nodeId()))
+      return !mayHaveGrown && NodeData.isAlone(members, identity == null ? null : identity.nodeId())
           ? members
           : null;
     } else if (identity == null || lastIndex == 0 || !log.hasNeverMetPeers()) {

@@ -268,8 +268,11 @@ public record NodeReport(
    */
   public record Warning(
       String name, Severity severity, @Nullable String node, String text, String remedy) {
-    /** The one warning that makes a cluster unhealthy: a command keeps all others waiting. */
+    /** A command keeps all others waiting. This makes a cluster unhealthy. */
     public static final String NODE_BLOCKED = "NodeBlocked";
+
+    /** Another cluster claims the same nodes. This makes a cluster unhealthy too. */
+    public static final String RIVAL_CLUSTER = "RivalCluster";
 
     /** From the most urgent to the least. */
     public enum Severity {

@@ -23,11 +23,27 @@ public final class StandingWarnings {
   public void put(String name, Severity severity, String text, String remedy) {
     Warning warning = new Warning(name, severity, node, text, remedy);
     if (!warning.equals(byName.put(name, warning))) {
-      logger.warn("status warning name={} text=\"{}\" remedy=\"{}\"", name, text, remedy);
+      log(warning);
     }
   }
 
-  /** The same, but logs only a new warning, because its text changes all the time. */
+  /** The same for a caller that decides when to log. */
+  public void put(Warning warning, boolean isLogged) {
+    byName.put(warning.name(), warning);
+    if (isLogged) {
+      log(warning);
+    }
+  }
+
+  private static void log(Warning warning) {
+    logger.warn(
+        "status warning name={} text=\"{}\" remedy=\"{}\"",
+        warning.name(),
+        warning.text(),
+        warning.remedy());
+  }
+
+  /** Logs only a new warning, because its text changes all the time. */
   void refresh(String name, Severity severity, String text, String remedy) {
     if (byName.replace(name, new Warning(name, severity, node, text, remedy)) == null) {
       put(name, severity, text, remedy);

@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
  * @param fromMillis the stop, or else the last sign of life; 0 if there is none
  * @param isExact whether that is the time of a stop
  */
-record Downtime(long fromMillis, boolean isExact) {
+public record Downtime(long fromMillis, boolean isExact) {
   private static final Logger logger = LoggerFactory.getLogger(Downtime.class);
 
   /** Elections and changes of members add entries without a time. */
@@ -33,7 +33,8 @@ record Downtime(long fromMillis, boolean isExact) {
         : this;
   }
 
-  private static long lastStampMillis(LogStore log) {
+  /** The time of the last entry that has one; 0 if none is found. Blocks. */
+  public static long lastStampMillis(LogStore log) {
     long beforeIndex = Math.max(log.baseIndex(), log.lastIndex() - MAX_ENTRIES_READ);
     try {
       for (long index = log.lastIndex(); index > beforeIndex; index--) {

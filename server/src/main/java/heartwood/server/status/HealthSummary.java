@@ -66,6 +66,18 @@ final class HealthSummary {
             health.mayFail());
   }
 
+  /** The usual advice for a missing member would be wrong, because a rival has its address. */
+  Health besideRival(boolean isServing) {
+    Health health = health();
+    return new Health(
+        isServing && health.state() != State.WAITING ? State.ATTENTION : State.WAITING,
+        "Two clusters claim the same nodes."
+            + (isServing ? "" : " " + self + " holds its clients back."),
+        "A restore or a recovery has founded a cluster beside nodes of another one.",
+        "Keep one of them, as the warning says.",
+        health.mayFail());
+  }
+
   private Health ofMember() {
     Set<NodeId> voters = diagnosis.voters();
     Set<NodeId> silent = diagnosis.silent();

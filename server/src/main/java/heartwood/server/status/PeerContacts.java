@@ -63,7 +63,7 @@ public final class PeerContacts {
   }
 
   /** Whether there is a connection to a member. True for this node itself. */
-  boolean isConnected(NodeId member) {
+  public boolean isConnected(NodeId member) {
     Contact contact = contacts.get(member);
     return contact == null || contact.isConnected;
   }

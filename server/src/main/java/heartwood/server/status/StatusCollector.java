@@ -94,6 +94,7 @@ public final class StatusCollector implements NodeReporter {
   private final Warnings rules;
   private final IdleRounds warningRounds = new IdleRounds(5);
   private final AtomicLong reportCount = new AtomicLong();
+  private volatile boolean isServing;
   private volatile Load load = NO_LOAD;
   private volatile NodeReport.@Nullable DiskForecast diskForecast;
 
@@ -164,6 +165,7 @@ public final class StatusCollector implements NodeReporter {
 
   /** The node is about to open its ports. */
   public void onServing() {
+    isServing = true;
     downtime.report(self.toString(), statistics.startedAfterCrash(), clock.millis(), events);
   }
 
@@ -198,12 +200,24 @@ public final class StatusCollector implements NodeReporter {
 
   /** The rules may be five seconds old, but a standing warning shows at once. */
   private @Nullable List<NodeReport.Warning> allWarnings() {
-    List<NodeReport.Warning> found = warnings;
+    List<NodeReport.Warning> found = warnings == null && hasRival() ? List.of() : warnings;
     return found == null
         ? null
         : Stream.concat(standing.stream(), found.stream())
             .sorted(Comparator.comparing(NodeReport.Warning::severity))
             .toList();
+  }
+
+  private boolean hasRival() {
+    return standing.stream().anyMatch(each -> each.name().equals(NodeReport.Warning.RIVAL_CLUSTER));
+  }
+
+  private NodeReport.Health health() {
+    HealthSummary summary = new HealthSummary(clusterState.diagnosis());
+    if (hasRival()) {
+      return summary.besideRival(isServing);
+    }
+    return statistics.blockedMillis() > 0 ? summary.whileBlocked() : summary.health();
   }
 
   /** Adds an event. Any thread. */
@@ -301,13 +315,12 @@ public final class StatusCollector implements NodeReporter {
   private NodeReport newReport() {
     RaftStatus raft = clusterState.raft();
     Leadership present = leadership.present();
-    HealthSummary summary = new HealthSummary(clusterState.diagnosis());
     return new NodeReport(
         clock.millis(),
         self.toString(),
         cluster,
         version,
-        statistics.blockedMillis() > 0 ? summary.whileBlocked() : summary.health(),
+        health(),
         raft(raft, present),
         log(raft),
         members(),
@@ -507,6 +520,9 @@ public final class StatusCollector implements NodeReporter {
    * node while the cluster has no voter to spare.
    */
   private String memberFailure(Configuration configuration) {
+    if (!isServing) {
+      return self + " holds its clients back, because another cluster claims the same nodes";
+    }
     if (!configuration.isMember(self)) {
       return self + " is not a member of a cluster";
     }

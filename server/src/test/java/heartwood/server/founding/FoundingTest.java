@@ -134,7 +134,7 @@ class FoundingTest {
   }
 
   private static Running running(Founder at, long clusterId, int nextNumber) {
-    return new Running(clusterId, at.address(), nextNumber, false);
+    return new Running(clusterId, at.address(), nextNumber, false, null);
   }
 
   private static NodeIdentity identity(int number, Founder directory) {

@@ -21,6 +21,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -140,9 +141,14 @@ record ClusterStatus(
     return this;
   }
 
-  /** Whether all members reply, know a leader, are fit, and are not blocked. */
+  /** Whether all members reply, know a leader, are fit, are not blocked, and have no rival. */
   boolean isHealthy() {
-    return leader() != null && members.stream().allMatch(MemberStatus::isReady);
+    return leader() != null && members.stream().allMatch(MemberStatus::isReady) && !hasRival();
+  }
+
+  private boolean hasRival() {
+    return Stream.concat(reports.warnings().stream(), infoWarnings().stream())
+        .anyMatch(warning -> warning.name().equals(NodeReport.Warning.RIVAL_CLUSTER));
   }
 
   /** The result in one sentence. */

@@ -48,6 +48,7 @@ import picocli.CommandLine.Parameters;
       "",
       "For a node without peers, use --salvage, --copy, --reset-time or --skip-entry with --dir or CONFIG.",
       "For a cluster on this machine, use --dir and --node.",
+      "To make a single node of a cluster's last volume, use --dir and --new-cluster-id.",
       "Otherwise use the node's CONFIG file, or its HEARTWOOD_ variables, and --new-cluster-id.",
       "Stop all nodes of the cluster first. Choose the surviving node with the longest log.",
       "Other nodes can join the new cluster only with empty data directories.",
@@ -55,7 +56,7 @@ import picocli.CommandLine.Parameters;
     })
 public final class RecoverCommand implements Callable<Integer> {
   private static final String USAGE =
-      "either --dir DIR --node N, or CONFIG --new-cluster-id NAME [--if-needed], or --salvage --dir DIR";
+      "either --dir DIR --node N, or CONFIG --new-cluster-id NAME [--if-needed], or --salvage --dir DIR, or --new-cluster-id NAME --dir DATA-DIR";
 
   @Option(
       names = "--dir",
@@ -136,7 +137,7 @@ public final class RecoverCommand implements Callable<Integer> {
         throw Failure.usage("--copy takes only --dir or CONFIG");
       } else if (local != null && file == null && number > 0 && !isConditional) {
         recoverLocal(ClusterFiles.open(local), name);
-      } else if (name != null && (local == null || (isConditional && number == 0))) {
+      } else if (name != null && (local == null || number == 0)) {
         recoverConfigured(file, name);
       } else if (name == null
           && number == 0
@@ -223,8 +224,15 @@ public final class RecoverCommand implements Callable<Integer> {
       maybeRecover(config, name);
       return;
     }
+    if (directory != null
+        && !NodeData.exists(config)
+        && !Replacement.Kind.RECOVERY.isCommittedIn(directory)) {
+      throw Failure.usage(USAGE); // It may be the folder of a local cluster.
+    }
     recover(config, name);
-    if (ListenAddress.hasPeers(config)) {
+    if (makesSingle(config)) {
+      Stdio.out().println("Done. Start the node with the settings of a single node.");
+    } else if (ListenAddress.hasPeers(config)) {
       Stdio.out()
           .printf(
               "Now set cluster-id to %s on all nodes, remove any cluster-expect-id, and start the other nodes with empty directories. They join by themselves.%n",
@@ -234,6 +242,34 @@ public final class RecoverCommand implements Callable<Integer> {
           .printf(
               "Now change %s: set cluster-id to %s, remove any cluster-expect-id, and list only this node in cluster-members.%n",
               file == null ? "the environment" : file, name);
+    }
+  }
+
+  /** Whether this is the form {@code --new-cluster-id NAME --dir DATA-DIR}. */
+  private boolean namesVolume() {
+    return directory != null && number == 0 && !isConditional;
+  }
+
+  private boolean makesSingle(ServerConfig config) {
+    return namesVolume() && ListenAddress.isUnnamed(config);
+  }
+
+  /**
+   * A single node has no peer port, so no later check would find a rival. The other forms only
+   * warn, because drills and standbys use them beside a running cluster.
+   */
+  private void checkOtherNodes(ServerConfig config, Recovery recovery) throws InterruptedException {
+    OtherPeers others = new OtherPeers(config, recovery.otherMembers(), reason -> {});
+    if (!namesVolume()) {
+      others.warning().ifPresent(Stdio.err()::println);
+      return;
+    }
+    List<String> running = others.running();
+    if (!running.isEmpty()) {
+      throw Failure.failed(
+          "other nodes still run: "
+              + String.join(", ", running)
+              + ". Nothing was changed. They may have later writes: to keep those, start this node with their cluster's settings. Otherwise stop them, and repeat this command.");
     }
   }
 
@@ -256,7 +292,8 @@ public final class RecoverCommand implements Callable<Integer> {
     return "local-" + UUID.randomUUID().toString().substring(0, 8);
   }
 
-  private void recoverLocal(ClusterFiles files, @Nullable String wanted) {
+  private void recoverLocal(ClusterFiles files, @Nullable String wanted)
+      throws InterruptedException {
     NodeFiles survivor = files.node(number);
     for (NodeFiles node : files.nodes()) {
       if (NodeProcess.of(node).isPresent()) {
@@ -284,7 +321,7 @@ public final class RecoverCommand implements Callable<Integer> {
    *     one
    * @return the name of the new cluster
    */
-  private String recover(ServerConfig config, @Nullable String wanted) {
+  private String recover(ServerConfig config, @Nullable String wanted) throws InterruptedException {
     Recovery recovery =
         Recovery.of(config, new Recovery.Options(maySalvage, skippedIndexes, resetsTime));
     String begun = recovery.begunAs();
@@ -292,6 +329,16 @@ public final class RecoverCommand implements Callable<Integer> {
     String name = wanted == null ? unasked : wanted;
     if (begun == null && config.get(Directives.CLUSTER_ID).equals(name)) {
       throw Failure.usage("--new-cluster-id " + name + " is the name of the old cluster");
+    }
+    if (makesSingle(config)) {
+      boolean changesData = maySalvage || resetsTime || !skippedIndexes.isEmpty();
+      if (!changesData && recovery.hasNoAddress() && !Recovery.isNeeded(config, name)) {
+        return name; // The command was repeated.
+      }
+      recovery.dropAddress();
+    }
+    if (!isConditional) {
+      checkOtherNodes(config, recovery);
     }
     recovery.plan(name).forEach(Stdio.out()::println);
     if (!isSure && !confirms("the name of the new cluster", name)) {

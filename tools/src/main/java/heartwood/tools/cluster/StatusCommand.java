@@ -1,6 +1,10 @@
 package heartwood.tools.cluster;
 
+import heartwood.server.config.ConfigException;
+import heartwood.server.config.ConfigReader;
 import heartwood.server.config.Deployment;
+import heartwood.server.founding.Split;
+import heartwood.server.recovery.OtherPeers;
 import heartwood.tools.client.ClientOptions;
 import heartwood.tools.client.PlainAddresses;
 import heartwood.tools.client.TargetOptions;
@@ -82,6 +86,10 @@ public final class StatusCommand implements Callable<Integer> {
     if (best.isLocked() || isJson) {
       return best;
     }
+    String held = heldNodeWarning();
+    if (!held.isEmpty()) {
+      throw Failure.unhealthy("this node accepts no clients.\n" + held);
+    }
     throw Failure.unhealthy(
         "no node replies at the default ports of this machine ("
             + usualPorts.get(0)
@@ -91,6 +99,22 @@ public final class StatusCommand implements Callable<Integer> {
             + (Deployment.CURRENT == Deployment.IMAGE
                 ? " If this container's node is still starting, its log says what it is doing."
                 : ""));
+  }
+
+  /**
+   * Why the node that the HEARTWOOD_ variables describe, as in its container, keeps its client
+   * ports closed. Empty unless a rival is the reason.
+   */
+  private static String heldNodeWarning() {
+    try {
+      Split split = OtherPeers.splitOf(ConfigReader.read(List.of(), System.getenv(), remark -> {}));
+      return split == null ? "" : "Warning: " + split.text() + " " + split.remedy();
+    } catch (ConfigException e) {
+      return ""; // The variables describe no node.
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return "";
+    }
   }
 
   /** Asks members for their admin ports first, because those know more than INFO. */
@@ -135,6 +159,9 @@ public final class StatusCommand implements Callable<Integer> {
         HistoryLines.writers(nodes).ifPresent(Stdio.out()::println);
       }
       status.infoWarnings().forEach(each -> Stdio.out().println("Warning: " + each.text()));
+      if (status.members().stream().noneMatch(MemberStatus::isReachable)) {
+        heldNodeWarning().lines().forEach(Stdio.out()::println);
+      }
       status.unknownWarningLines().forEach(Stdio.out()::println);
       if (status.hasNoAdminPort()) {
         Stdio.out().println(AdminPorts.HINT);

@@ -68,7 +68,13 @@ final class MemberProcess implements StateMachine, NodeListener {
             this);
     responder =
         new ProbeResponder(
-            node, identity.clusterId(), machine.address(), log, true, () -> ClusterVersion.LATEST);
+            node,
+            identity.clusterId(),
+            machine.address(),
+            log,
+            true,
+            () -> ClusterVersion.LATEST,
+            () -> null);
   }
 
   /** Runs its tasks in order, each after a delay. */

@@ -1,0 +1,222 @@
+package heartwood.server;
+
+import heartwood.raft.message.Configuration;
+import heartwood.raft.message.Member;
+import heartwood.raft.message.NodeId;
+import heartwood.server.config.Directives;
+import heartwood.server.config.ListenAddress;
+import heartwood.server.config.MemberAddress;
+import heartwood.server.config.PeerAddress;
+import heartwood.server.founding.Answer;
+import heartwood.server.founding.Probe;
+import heartwood.server.founding.Rivals;
+import heartwood.server.founding.Side;
+import heartwood.server.founding.Split;
+import heartwood.server.net.probe.ProbeClient;
+import heartwood.server.net.tls.ProbeTls;
+import heartwood.server.replication.apply.ReplicatedKeyspace;
+import heartwood.server.report.NodeReport.Warning;
+import heartwood.server.report.NodeReport.Warning.Severity;
+import heartwood.server.report.StandingWarnings;
+import heartwood.server.status.Downtime;
+import heartwood.server.threads.Daemons;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs the rounds of {@link Rivals} in a server: one at the start, and then one a second while a
+ * member or peer is missing. It opens the client ports, and keeps the warnings current.
+ * Thread-safe. Only one round runs at a time.
+ */
+final class RivalWatch {
+  private static final Logger logger = LoggerFactory.getLogger(RivalWatch.class);
+  private static final String POSSIBLE_RIVAL = "PossibleRival";
+  private static final long REMINDER_MILLIS = 30_000;
+
+  private final NodeCore core;
+  private final Runnable openClientPorts;
+  private final Rivals rivals = new Rivals();
+  private final ExecutorService asker = Daemons.worker("rivals", 5);
+  private final AtomicBoolean isAsking = new AtomicBoolean();
+
+  /** From before Raft starts. A cluster without clients still logs entries, such as expiries. */
+  private final long lastWriteAtStartMillis;
+
+  private volatile boolean isServing;
+  private volatile boolean hasWarning;
+
+  // Guarded by this.
+  private boolean isClosed;
+  private String loggedRemedy = "";
+  private long loggedMillis;
+
+  /**
+   * @param openClientPorts runs at most once, and not after {@link #close}
+   */
+  RivalWatch(NodeCore core, Runnable openClientPorts) {
+    this.core = core;
+    this.openClientPorts = openClientPorts;
+    lastWriteAtStartMillis =
+        Math.max(core.data.store().applied().stamp(), Downtime.lastStampMillis(core.data.log()));
+  }
+
+  /** What this node reports about its cluster. Reads the log's file. */
+  Side side() {
+    Map<Integer, Long> incarnations = new HashMap<>();
+    if (ListenAddress.hasPeers(core.config.current())) {
+      incarnations.put(core.self.id().number(), core.data.identity().incarnation());
+      for (NodeId id : core.otherMembers()) {
+        core.data.log().peerIncarnation(id).ifPresent(met -> incarnations.put(id.number(), met));
+      }
+    }
+    return side(incarnations);
+  }
+
+  private Side side(Map<Integer, Long> incarnations) {
+    Configuration configuration = core.node.status().configuration();
+    List<PeerAddress> members = new ArrayList<>();
+    List<PeerAddress> voters = new ArrayList<>();
+    List<PeerAddress> linked = new ArrayList<>();
+    for (Member listed : configuration.members()) {
+      NodeId id = listed.id();
+      // A copy that runs elsewhere still lists itself at the address of its source.
+      PeerAddress address = MemberAddress.of(id.equals(core.self.id()) ? core.self : listed).peer();
+      members.add(address);
+      if (configuration.isVoter(id)) {
+        voters.add(address);
+      }
+      if (!id.equals(core.self.id()) && core.contacts.isConnected(id)) {
+        linked.add(address);
+      }
+    }
+    linked.add(MemberAddress.of(core.self).peer());
+    ReplicatedKeyspace state = core.engine.state();
+    return new Side(
+        members,
+        voters,
+        core.config.get(Directives.CLUSTER_PEERS),
+        linked,
+        incarnations,
+        isServing,
+        Math.max(lastWriteAtStartMillis, isServing ? state.applied().present().stampMillis() : 0),
+        state.statistics().sizes().stream().mapToLong(size -> size.keys()).sum());
+  }
+
+  private List<PeerAddress> toAsk() {
+    return Rivals.toAsk(own(side(Map.of())));
+  }
+
+  private Answer.Running own(Side side) {
+    return new Answer.Running(
+        core.data.identity().clusterId(), MemberAddress.of(core.self), 0, false, side);
+  }
+
+  /**
+   * Runs the first round, when the peer port listens. Returns whether the client ports are open.
+   */
+  boolean start() {
+    try {
+      onAnswers(ProbeClient.askBriefly(toAsk(), new Probe.Survey(Directives.AUTO), tls()));
+      return isServing;
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new StartException("the node was interrupted while it asked its peers", e);
+    }
+  }
+
+  /** Called once a second. Does not block. */
+  void tick() {
+    if (core.self.peerPort() != 0
+        && !core.network.faults().isCut()
+        && (hasWarning || !toAsk().isEmpty())
+        && !isAsking.getAndSet(true)) {
+      asker.execute(this::runRound);
+    }
+  }
+
+  private void runRound() {
+    try {
+      onAnswers(ProbeClient.ask(toAsk(), new Probe.Survey(Directives.AUTO), tls()));
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    } catch (UncheckedIOException e) { // A client port was taken during the wait.
+      core.onStateFailure(e);
+    } finally {
+      isAsking.set(false);
+    }
+  }
+
+  private ProbeTls tls() {
+    return new ProbeTls(core.config.current());
+  }
+
+  private synchronized void onAnswers(Map<PeerAddress, Answer> answers) {
+    if (isClosed) {
+      return;
+    }
+    long nowMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
+    Rivals.Verdict verdict = rivals.onRound(own(side()), answers, nowMillis);
+    if (verdict.mayServe() && !isServing) {
+      isServing = true;
+      openClientPorts.run();
+    }
+    hasWarning = verdict.split() != null || !verdict.doubtful().isEmpty();
+    report(verdict.split(), nowMillis);
+    reportDoubtful(verdict.doubtful());
+  }
+
+  private void report(@Nullable Split split, long nowMillis) {
+    StandingWarnings warnings = core.data.warnings();
+    if (split == null) {
+      if (!loggedRemedy.isEmpty()) {
+        logger.info("rival cluster is gone node={}", core.self.id());
+      }
+      loggedRemedy = "";
+      warnings.remove(Warning.RIVAL_CLUSTER);
+      return;
+    }
+    String remedy =
+        split.remedy()
+            + (isServing ? "" : " If a node still holds its clients back after that, restart it.");
+    // The text changes with each write. The reminder keeps the steps near the end of the log.
+    boolean isLogged = !remedy.equals(loggedRemedy) || nowMillis - loggedMillis >= REMINDER_MILLIS;
+    warnings.put(
+        new Warning(Warning.RIVAL_CLUSTER, Severity.CRITICAL, null, split.text(), remedy),
+        isLogged);
+    if (isLogged) {
+      loggedRemedy = remedy;
+      loggedMillis = nowMillis;
+    }
+  }
+
+  private void reportDoubtful(List<PeerAddress> nodes) {
+    if (nodes.isEmpty()) {
+      core.data.warnings().remove(POSSIBLE_RIVAL);
+      return;
+    }
+    core.data
+        .warnings()
+        .put(
+            POSSIBLE_RIVAL,
+            Severity.WARNING,
+            "Another cluster with this name runs an older release on "
+                + nodes.stream().map(PeerAddress::toString).collect(Collectors.joining(" and "))
+                + ". Both may accept writes.",
+            "If the same clients can reach both clusters, stop one. Otherwise remove those addresses from this cluster's members and cluster-peers.");
+  }
+
+  /** No port opens after this. A round in flight ends by itself, and so does the idle thread. */
+  synchronized void close() {
+    isClosed = true;
+  }
+}

@@ -1,0 +1,59 @@
+package heartwood.server.founding;
+
+import heartwood.server.config.PeerAddress;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/**
+ * What a node reports about its cluster, so that the asker can recognize a {@linkplain Rivals
+ * rival}. Immutable.
+ *
+ * @param members the addresses in its Raft configuration
+ * @param peers its {@code cluster-peers}
+ * @param linked its own address, and those of the members that it is connected to
+ * @param incarnations of the members that it has met, and its own, by node number; empty without
+ *     {@code cluster-peers}
+ * @param isServing whether this node has opened its client ports
+ * @param lastWriteMillis the log time of its last write, or 0
+ */
+public record Side(
+    List<PeerAddress> members,
+    List<PeerAddress> voters,
+    List<PeerAddress> peers,
+    List<PeerAddress> linked,
+    Map<Integer, Long> incarnations,
+    boolean isServing,
+    long lastWriteMillis,
+    long keyCount) {
+
+  public Side {
+    members = List.copyOf(members);
+    voters = List.copyOf(voters);
+    peers = List.copyOf(peers);
+    linked = List.copyOf(linked);
+    incarnations = Map.copyOf(incarnations);
+  }
+
+  /** The addresses of its members and peers. */
+  public List<PeerAddress> claimed() {
+    return Stream.concat(members.stream(), peers.stream()).distinct().toList();
+  }
+
+  /** The claimed addresses at which it has found no node of its own. */
+  public List<PeerAddress> missing() {
+    return claimed().stream().filter(address -> !linked.contains(address)).toList();
+  }
+
+  /**
+   * Whether the two know different directories under one node number. A cluster with {@code
+   * cluster-peers} grants each number once, so they are then two clusters.
+   */
+  boolean contradicts(Side other) {
+    return incarnations.entrySet().stream()
+        .anyMatch(
+            each ->
+                !each.getValue()
+                    .equals(other.incarnations.getOrDefault(each.getKey(), each.getValue())));
+  }
+}

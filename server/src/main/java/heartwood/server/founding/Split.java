@@ -1,0 +1,104 @@
+package heartwood.server.founding;
+
+import static java.util.Objects.requireNonNull;
+
+import heartwood.server.config.PeerAddress;
+import heartwood.server.founding.Answer.Running;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/**
+ * Describes two {@link Rivals} to the operator, with the steps to keep either one. Cluster A is the
+ * one with the lowest address, so that the nodes of both use the same letters. Immutable.
+ */
+public final class Split {
+  private record Cluster(long id, Side side, List<PeerAddress> nodes, boolean isServing) {}
+
+  private final Cluster first;
+  private final Cluster second;
+
+  /**
+   * Each list has the nodes of one cluster that have answered, and begins with one that has a side.
+   */
+  Split(List<Running> ours, List<Running> theirs) {
+    Cluster own = cluster(ours, theirs);
+    Cluster rival = cluster(theirs, ours);
+    boolean isOwnFirst = names(own).compareTo(names(rival)) < 0;
+    first = isOwnFirst ? own : rival;
+    second = isOwnFirst ? rival : own;
+  }
+
+  /** A silent address that is a member of both is left out, because either may own its data. */
+  private static Cluster cluster(List<Running> answers, List<Running> others) {
+    Side side = requireNonNull(answers.get(0).side());
+    Set<PeerAddress> nodes = new TreeSet<>(Comparator.comparing(PeerAddress::toString));
+    nodes.addAll(side.members());
+    requireNonNull(others.get(0).side()).members().forEach(nodes::remove);
+    nodes.addAll(side.linked());
+    others.forEach(other -> nodes.remove(other.address().peer()));
+    answers.forEach(node -> nodes.add(node.address().peer()));
+    return new Cluster(
+        answers.get(0).clusterId(),
+        side,
+        List.copyOf(nodes),
+        answers.stream().anyMatch(Running::isServing));
+  }
+
+  public String text() {
+    return "Two clusters claim the same nodes. "
+        + describe("A", first)
+        + " "
+        + describe("B", second);
+  }
+
+  public String remedy() {
+    return keep("A", first, second)
+        + " "
+        + keep("B", second, first)
+        + " The cluster that you keep does not get the other's writes, so keep the moved data.";
+  }
+
+  private static String describe(String letter, Cluster cluster) {
+    long millis = cluster.side().lastWriteMillis();
+    return "Cluster %s on %s %s (keys: %s, last write: %s, id: %s)."
+        .formatted(
+            letter,
+            names(cluster),
+            cluster.isServing() ? "accepts clients" : "holds its clients back",
+            cluster.side().keyCount(),
+            millis == 0 ? "none" : Instant.ofEpochSecond(millis / 1000),
+            ClusterIds.text(cluster.id()));
+  }
+
+  private static String keep(String letter, Cluster kept, Cluster dropped) {
+    boolean isOne = dropped.nodes().size() == 1;
+    String steps =
+        "To keep cluster %s, stop %s, move %s data away, and "
+            .formatted(letter, names(dropped), isOne ? "its" : "their");
+    List<PeerAddress> voters = kept.side().voters();
+    if (!voters.isEmpty()
+        && 2 * voters.stream().filter(dropped.nodes()::contains).count() >= voters.size()) {
+      return steps
+          + "stop cluster %s too, because it has lost its majority. Then run heartwood recover --new-cluster-id NEW-NAME with the settings of %s, and follow its steps."
+              .formatted(letter, kept.nodes().size() == 1 ? names(kept) : "one of its nodes");
+    }
+    if (!kept.side().peers().containsAll(dropped.nodes())) {
+      return steps + "add " + (isOne ? "it as a new member." : "them as new members.");
+    }
+    return steps
+        + (isOne
+            ? "start it with an empty directory or volume"
+            : "start them with empty directories or volumes")
+        + (ClusterIds.haveSameName(kept.id(), dropped.id())
+            ? "."
+            : ", and with the cluster-id of cluster " + letter + ".");
+  }
+
+  private static String names(Cluster cluster) {
+    return cluster.nodes().stream().map(PeerAddress::toString).collect(Collectors.joining(" and "));
+  }
+}
