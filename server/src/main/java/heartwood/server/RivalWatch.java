@@ -109,7 +109,8 @@ final class RivalWatch {
         incarnations,
         isServing,
         Math.max(lastWriteAtStartMillis, isServing ? state.applied().present().stampMillis() : 0),
-        state.statistics().sizes().stream().mapToLong(size -> size.keys()).sum());
+        state.statistics().sizes().stream().mapToLong(size -> size.keys()).sum(),
+        core.data.directory().toString());
   }
 
   private List<PeerAddress> toAsk() {

@@ -33,6 +33,7 @@ import java.util.Map;
  *   address = number(4) host:text redirect(2) proxy(2) peer(2) admin(2)
  *   side    = members:list voters:list peers:list linked:list
  *             count(2) (number(4) incarnation(8))… isServing(1) lastWriteMillis(8) keyCount(8)
+ *             directory:text
  *   list    = count(2) (host:text port(2))…
  *   text    = length(2) modified UTF-8
  * </pre>
@@ -159,6 +160,7 @@ public final class ProbeFormat {
     out.writeBoolean(side.isServing());
     out.writeLong(side.lastWriteMillis());
     out.writeLong(side.keyCount());
+    out.writeUTF(side.directory());
   }
 
   private static Side readSide(DataInputStream in) throws IOException {
@@ -170,7 +172,8 @@ public final class ProbeFormat {
         readIncarnations(in),
         in.readBoolean(),
         in.readLong(),
-        in.readLong());
+        in.readLong(),
+        in.readUTF());
   }
 
   private static List<PeerAddress> readPeers(DataInputStream in) throws IOException {

@@ -16,6 +16,7 @@ import java.util.stream.Stream;
  *     {@code cluster-peers}
  * @param isServing whether this node has opened its client ports
  * @param lastWriteMillis the log time of its last write, or 0
+ * @param directory its data directory, for the steps that give up this side
  */
 public record Side(
     List<PeerAddress> members,
@@ -25,7 +26,8 @@ public record Side(
     Map<Integer, Long> incarnations,
     boolean isServing,
     long lastWriteMillis,
-    long keyCount) {
+    long keyCount,
+    String directory) {
 
   public Side {
     members = List.copyOf(members);

@@ -2,6 +2,7 @@ package heartwood.server.founding;
 
 import static java.util.Objects.requireNonNull;
 
+import heartwood.server.config.Deployment;
 import heartwood.server.config.PeerAddress;
 import heartwood.server.founding.Answer.Running;
 import java.time.Instant;
@@ -59,7 +60,7 @@ public final class Split {
     return keep("A", first, second)
         + " "
         + keep("B", second, first)
-        + " The cluster that you keep does not get the other's writes, so keep the moved data.";
+        + " The cluster that you keep does not get the other's writes. Those stay in the old files, which no step deletes.";
   }
 
   private static String describe(String letter, Cluster cluster) {
@@ -77,8 +78,8 @@ public final class Split {
   private static String keep(String letter, Cluster kept, Cluster dropped) {
     boolean isOne = dropped.nodes().size() == 1;
     String steps =
-        "To keep cluster %s, stop %s, move %s data away, and "
-            .formatted(letter, names(dropped), isOne ? "its" : "their");
+        "To keep cluster %s, stop %s, %s, and "
+            .formatted(letter, names(dropped), emptying(dropped));
     List<PeerAddress> voters = kept.side().voters();
     if (!voters.isEmpty()
         && 2 * voters.stream().filter(dropped.nodes()::contains).count() >= voters.size()) {
@@ -90,12 +91,21 @@ public final class Split {
       return steps + "add " + (isOne ? "it as a new member." : "them as new members.");
     }
     return steps
-        + (isOne
-            ? "start it with an empty directory or volume"
-            : "start them with empty directories or volumes")
+        + (isOne ? "start it again" : "start them again")
         + (ClusterIds.haveSameName(kept.id(), dropped.id())
             ? "."
-            : ", and with the cluster-id of cluster " + letter + ".");
+            : ", with the cluster-id of cluster " + letter + ".");
+  }
+
+  private static String emptying(Cluster dropped) {
+    if (dropped.side().peers().size() < 2) {
+      return "move the data away";
+    }
+    return "run heartwood restore --replace --from-peers "
+        + (Deployment.CURRENT == Deployment.IMAGE
+            ? "--dir " + dropped.side().directory()
+            : "--config NODE.conf")
+        + (dropped.nodes().size() == 1 ? " on it" : " on each");
   }
 
   private static String names(Cluster cluster) {

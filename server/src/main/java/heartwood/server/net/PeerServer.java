@@ -44,6 +44,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -86,6 +87,8 @@ final class PeerServer {
   private final Map<String, ForwardServer> newestForwards = new HashMap<>();
 
   private long lastEpoch;
+  private String lastStrangerReason = "";
+  private long lastStrangerNanos;
   private final ChannelGroup accepted = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE, true);
 
   /**
@@ -211,6 +214,22 @@ final class PeerServer {
       } else {
         throw new MalformedException("unexpected frame of kind " + frame.kind());
       }
+    }
+
+    /** Another cluster's nodes connect several times a second, and would bury all other lines. */
+    @Override
+    protected boolean isWorthLogging(String reason) {
+      if (hello != null) {
+        return true;
+      }
+      long nowNanos = System.nanoTime();
+      if (reason.equals(lastStrangerReason)
+          && nowNanos - lastStrangerNanos < TimeUnit.MINUTES.toNanos(1)) {
+        return false;
+      }
+      lastStrangerReason = reason;
+      lastStrangerNanos = nowNanos;
+      return true;
     }
 
     private void onProbe(ChannelHandlerContext ctx, Probe probe) {

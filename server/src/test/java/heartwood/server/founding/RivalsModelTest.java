@@ -234,7 +234,8 @@ class RivalsModelTest {
                 Map.of(1, isNew ? 2L : 1L),
                 isServing,
                 0,
-                0);
+                0,
+                "/data");
         return new Running(
             ClusterIds.founded(7, isNew && !sharesId ? -1 : 0), address, 0, false, side);
       }

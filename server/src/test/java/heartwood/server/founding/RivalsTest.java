@@ -68,7 +68,15 @@ class RivalsTest {
   private static Running node(long id, String linked, String members, String peers) {
     Side side =
         new Side(
-            peers(members), peers(members), peers(peers), peers(linked), Map.of(), false, 9000, 5);
+            peers(members),
+            peers(members),
+            peers(peers),
+            peers(linked),
+            Map.of(),
+            false,
+            9000,
+            5,
+            "/data");
     return new Running(id, address(linked.substring(0, 1)), 0, false, side);
   }
 

@@ -181,6 +181,7 @@ final class PeerMachines implements AutoCloseable {
 
     /** Repeats a command until it succeeds, because the nodes may be electing a leader. */
     String call(String... words) {
+      Await.until("its port opens", this::acceptsClients);
       return Await.value(
               words[0], () -> RawConnection.askAt(port, words), RawConnection::hasSucceeded)
           .toString();

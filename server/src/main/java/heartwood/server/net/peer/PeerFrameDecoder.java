@@ -131,11 +131,18 @@ public abstract class PeerFrameDecoder extends ByteToMessageDecoder {
     }
   }
 
-  private static void refuse(ChannelHandlerContext ctx, Throwable cause) {
-    logger.warn(
-        "peer connection closed address={} reason=\"{}\"",
-        ctx.channel().remoteAddress(),
-        cause.getMessage());
+  /** Whether to log this reason for closing the connection. */
+  protected boolean isWorthLogging(String reason) {
+    return true;
+  }
+
+  private void refuse(ChannelHandlerContext ctx, Throwable cause) {
+    if (isWorthLogging(String.valueOf(cause.getMessage()))) {
+      logger.warn(
+          "peer connection closed address={} reason=\"{}\"",
+          ctx.channel().remoteAddress(),
+          cause.getMessage());
+    }
     ctx.close();
   }
 
