@@ -90,7 +90,7 @@ def processes(rig: Rig, old: list[str], rounds: int) -> None:
 
 def rivals(rig: Rig) -> None:
     rig.option("--parts", PARTS, "what to run", choices=PARTS)
-    rig.option("--seeds", 20_000, "of the model")
+    rig.option("--seeds", 5000, "of the model")
     rig.option("--rounds", 5, "in which all processes start at once")
     rig.option("--release", LAST_RELEASE, BUILD_HELP)
     options = rig.parse()

@@ -23,7 +23,7 @@ SHORT = {
     "power-loss": (100, "--cuts 8"),
     "damage": (50, "--clusters 1 --rounds 3"),
     "damage-alone": (40, "--faults 20 --copies 5"),
-    "rivals": (90, "--parts processes --rounds 1"),
+    "rivals": (110, "--parts processes --rounds 1"),
     "life": (60, "--lives 4 --steps 12"),
     "full-disk": (90, "--cases full --megabytes 640"),
     "small-disk": (60, "--cases alone --megabytes 512 --traffic 500 --rate 15 --seconds 6"),

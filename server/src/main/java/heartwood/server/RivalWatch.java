@@ -26,6 +26,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
@@ -141,7 +142,11 @@ final class RivalWatch {
         && !core.network.faults().isCut()
         && (hasWarning || !toAsk().isEmpty())
         && !isAsking.getAndSet(true)) {
-      asker.execute(this::runRound);
+      try {
+        asker.execute(this::runRound);
+      } catch (RejectedExecutionException e) {
+        logger.debug("no further round, because the node stops");
+      }
     }
   }
 
@@ -216,8 +221,9 @@ final class RivalWatch {
             "If the same clients can reach both clusters, stop one. Otherwise remove those addresses from this cluster's members and cluster-peers.");
   }
 
-  /** No port opens after this. A round in flight ends by itself, and so does the idle thread. */
+  /** No port opens after this. Probes in flight end by their timeouts. */
   synchronized void close() {
     isClosed = true;
+    asker.shutdownNow();
   }
 }
