@@ -55,6 +55,7 @@ CHECKS = {
         "damage": ("damage", "seeded faults in the files of one node, which the cluster must repair"),
         "damage-alone": ("damage", "such faults in a node without peers, and copies of a running one"),
         "rivals": ("rivals", "two clusters under one name, in each order of starts and behind a partition"),
+        "replaced-files": ("java_programs", "each tool that replaces files, on FUSE, and with the last release after each step"),
         "life": ("java_programs", "seeded lives of a drop-in, with crashes, copies, tools and upgrades in any order; needs root"),
         "full-disk": ("full_disk", "snapshots and a backup under load, on disks that are three quarters full; needs root"),
         "small-disk": ("small_disk", "history gives way to writes on a disk of 1 GB, but not to another program; needs root"),

@@ -2,6 +2,7 @@
 
 Compose itself parses and validates the file. A hosts file stands in for Docker's DNS, and socat for a published port.
 The service with Redis' image runs this machine's redis-server. A key or an option that is not known here fails the check.
+Nothing restarts a container that exits.
 """
 from __future__ import annotations
 
@@ -17,7 +18,17 @@ from rig import BOUND_SECONDS, HOST, Process, Rig, peer, run
 from rig.cgroup import Cgroup
 
 OUR_IMAGE, REDIS_IMAGE = "heartwood:VERSION-redis", "redis:7"
-KEYS = {"image", "command", "environment", "hostname", "networks", "ports", "volumes", "mem_limit", "stop_grace_period", "profiles"}
+KEYS = {"image", "command", "environment", "hostname", "networks", "ports", "volumes", "mem_limit", "stop_grace_period", "profiles",
+        "pull_policy", "restart"}
+
+
+class Refused(Exception):
+    """Docker would print an error."""
+
+
+def refuse_unless(condition: object, reason: str) -> None:
+    if not condition:
+        raise Refused(reason)
 
 
 class Container(NamedTuple):
@@ -34,6 +45,7 @@ class Project:
         self.hosts: dict[str, Host] = {}
         self.limits: dict[str, list[str]] = {}
         self.containers: dict[str, Container] = {}
+        self.expects_slips = False  # Then a container may exit, or be missing from the file.
         self.app: dict[str, Any] = {}
         self.file: dict[str, Any] = {}
         (folder / "volumes").mkdir(parents=True, exist_ok=True)
@@ -45,13 +57,30 @@ class Project:
         for service in self.file["services"].values():
             assert {key for key, value in service.items() if value} <= KEYS, service
 
+    def run_line(self, line: str) -> tuple[bool, str]:
+        """Runs a line of the manual, and returns whether it has succeeded, with its output. A comment names a part of that."""
+        parts = re.fullmatch(r"docker (.*?)(?: < (\S+)| > (\S+))?(?: &&| +# (?:prints|repeat until): (.*))?", line)
+        assert parts, "not a docker command"
+        command, source, target, expected = parts.groups("")
+        words = run("sh", "-uc", f"printf '%s\\n' {command}").splitlines()
+        assert "-T" in words or not source + target, "a terminal would change the bytes"
+        refuse_unless((self.folder / source).exists(), f"no such file: {source}")
+        result = self.docker(words, (self.folder / source).read_bytes() if source else b"")
+        if target:
+            (self.folder / target).write_bytes(result.stdout)
+        shown = (result.stderr if target else result.stderr + result.stdout).decode()
+        print(re.sub(r"(?m)^(?=.)", "    ", shown), end="")
+        return result.returncode == 0 and expected in shown, shown
+
     def docker(self, words: list[str], given: bytes = b"") -> subprocess.CompletedProcess[bytes]:
         count = next((position for position in range(2, len(words)) if not re.match(r"-|\d", words[position])), len(words))
         verb, names, output = " ".join(words[:count]).removeprefix("compose "), words[count:], b""
+        for name in [] if verb == "volume rm" else names[:1] if verb.startswith(("exec", "run")) else names:
+            refuse_unless(name in self.file["services"], f"no such service: {name}")
         if verb in ("exec", "exec -T", "run --rm", "run --rm -T"):
             name, *command = names
             if verb.startswith("exec"):
-                assert self._is_running(name), f"{name} does not run"
+                refuse_unless(self.is_running(name), f"{name} does not run")
                 command = self._inside(name, self.containers[name].service, command)
             else:
                 command = self._entry(f"{name}-run", self.file["services"][name], command)
@@ -59,21 +88,21 @@ class Project:
         if verb == "up --detach" and not names:
             self._up()
         elif verb in ("stop", "rm --force", "rm --stop --force"):
-            self._stop(names if "stop" in verb else [])
+            self.stop(names if "stop" in verb else [])
             for name in names if "rm" in verb else []:
-                assert not self._is_running(name), f"{name} still runs"
-                del self.containers[name]
+                refuse_unless(not self.is_running(name), f"{name} still runs")
+                self.containers.pop(name, None)
+        elif verb == "down":
+            self.docker(["compose", "rm", "--stop", "--force", *self.file["services"]])
         elif verb == "kill":
             for process in self.containers[names[0]].process, *self.containers[names[0]].published_ports:
                 process.kill()
             self._update_names()
         elif verb == "volume rm":
             for path in (self.folder / "volumes" / name for name in names):
-                assert all(path not in each.service["mounts"].values() for each in self.containers.values()), f"{path.name} is in use"
+                refuse_unless(all(path not in each.service["mounts"].values() for each in self.containers.values()), f"{path.name} is in use")
+                refuse_unless(path.exists(), f"no such volume: {path.name}")
                 shutil.rmtree(path)
-        elif verb == "cp":
-            name, target = names[0].split(":")
-            run("cp", "-r", self.containers[name].service["mounts"][target], self.folder / names[1])
         else:
             assert verb == "logs --tail 5", f"unknown: {verb}"
             output = b"".join(self.containers[names[0]].process.log.read_bytes().splitlines(True)[-5:])
@@ -82,36 +111,41 @@ class Project:
     def _up(self) -> None:
         wanted = {name: self._with_mounts(service) for name, service in self.file["services"].items()
                   if name != "app" and "profiles" not in service}
-        assert self.containers.keys() <= wanted.keys(), "the file leaves orphans"
-        self._stop([name for name, container in self.containers.items() if container.service != wanted[name]])
+        assert self.expects_slips or self.containers.keys() <= wanted.keys(), "the file leaves orphans"
+        self.stop([name for name, container in self.containers.items() if container.service != wanted.get(name, container.service)])
         self.app = self.file["services"]["app"]
         for name, service in wanted.items():
-            if not self._is_running(name):
-                process = Process(self.rig, name, *self._entry(name, service, []), cwd=service["mounts"]["/data"])
+            if not self.is_running(name):
+                self.stop([name])
+                self.rig.clear_logs(name)
+                process = Process(self.rig, name, *self._entry(name, service, []), cwd=service["mounts"]["/data"],
+                                  is_watched=not self.expects_slips)
                 self.containers[name] = Container(service, process, [
                     Process(self.rig, "ports", "socat", f"TCP-LISTEN:{port['published']},bind={port['host_ip']},fork,reuseaddr",
                             f"TCP:{self.hosts[name].address}:{port['target']}") for port in service.get("ports", [])])
         self._update_names()
 
-    def _stop(self, names: list[str]) -> None:
+    def stop(self, names: list[str]) -> None:
         """Docker would kill a container after its grace period. Here that fails the check."""
-        running = [self.containers[name] for name in names if self._is_running(name)]
+        running = [self.containers[name] for name in names if self.is_running(name)]
         for container in running:
             container.process.terminate()
         for container in running:
             grace = re.findall(r"(\d+)([ms])", container.service.get("stop_grace_period", "10s"))
-            container.process.finish(sum(int(count) * (60 if unit == "m" else 1) for count, unit in grace))
-            for port in container.published_ports:
-                port.kill()
+            seconds = sum(int(count) * (60 if unit == "m" else 1) for count, unit in grace)
+            assert container.process.wait(seconds) == 0 or self.expects_slips, f"{container.process.name} has failed to stop"
+        for container in (self.containers[name] for name in names if name in self.containers):
+            for process in container.process, *container.published_ports:
+                process.kill()
         self._update_names()
 
-    def _is_running(self, name: str) -> bool:
+    def is_running(self, name: str) -> bool:
         return name in self.containers and self.containers[name].process.poll() is None
 
     def _update_names(self) -> None:
         """Readers never see an empty file."""
         lines = [f"{HOST} localhost\n"]
-        for name in filter(self._is_running, self.containers):
+        for name in filter(self.is_running, self.containers):
             aliases = (self.containers[name].service["networks"]["default"] or {}).get("aliases", [])
             lines += [f"{self.hosts[name].address} {each}\n" for each in (name, *aliases)]
         with open(self.image.root / "etc/hosts", "r+") as hosts:

@@ -20,6 +20,7 @@ from rig.browser import Browser
 from rig.manual import all_blocks, blocks
 from rig.servers import retry
 from rig.writer import Writer
+from slips import Slips
 
 PAGE = "drop-in.md"
 TEXT = (ROOT / "docs" / PAGE).read_text()
@@ -33,6 +34,8 @@ def guide(rig: Rig) -> None:
     rig.option("--steps", list(HEADINGS), "the sections to follow", choices=list(HEADINGS), metavar="STEP")
     rig.option("--keep", None, "a folder that keeps the file and the volumes, so that a later run can resume with --steps")
     rig.option("--pictures", str(ROOT / "target/screenshots"), "the folder for the screenshots")
+    rig.option("--slips", 0, "runs with one slip each, in place of --steps; --keep then saves each section's volumes", least=0)
+    rig.option("--seed", 1, "of the first slip")
     options = rig.parse(runs_heartwood=False)
     require_linux(as_root=True)
     require("ip", "unshare", "nsenter", "chroot", "setpriv", "socat", "redis-server", "chromium", peer("compose", "docker-compose"))
@@ -46,6 +49,9 @@ def guide(rig: Rig) -> None:
     os.environ.update(PASSWORDS)
     network.create_network("10.77.0.1")
     project = Project(rig, Image(rig, Path(options.packages)), Path(options.keep or rig.directory).resolve() / "shop")
+    if options.slips:
+        Slips(rig, project, {step: all_blocks(PAGE, heading) for step, heading in HEADINGS.items()}).run(options.seed, options.slips)
+        return
     kept = project.folder / "compose.yaml"
     project.use(kept.read_text() if kept.exists() else blocks(PAGE, "The way back", "yaml")[0])
     project.docker(["compose", "up", "--detach"])
@@ -104,6 +110,7 @@ class Application:
 class Reader:
     def __init__(self, rig: Rig, project: Project, app: Application, pictures: Path) -> None:
         self.rig, self.project, self.app, self.pictures = rig, project, app, pictures
+        self.restore_time = 0.0
 
     def follow(self, step: str) -> None:
         if step == "undo-a-mistake":
@@ -115,6 +122,9 @@ class Reader:
             self._run_blocks(step)
         for name, container in self.project.containers.items():
             assert not any((path / "ca.key").exists() for path in container.service["mounts"].values()), f"{name} has the CA's key"
+        if step == "switch":
+            log = self.project.containers["redis"].process.log.read_text()
+            assert "Imported 0 keys" not in log and re.search(r"Heartwood has [\d,]{3,} keys", log), "the import does not count its keys"
         if step == "grow-to-three-nodes":
             browser = self._log_in("desktop")
             browser.find("#members", "redis-3")
@@ -127,32 +137,27 @@ class Reader:
                 self.project.use(block)
             else:
                 for line in block.splitlines():
-                    self._run(line.removesuffix(" &&"))
+                    self._run(line)
 
     def _run(self, line: str) -> None:
         print(f"  $ {line}")
-        parts = re.fullmatch(r"docker (.*?)(?: < (\S+)| > (\S+))?(?: +# (prints|repeat until): (.*))?", line)
-        assert parts, "not a docker command"
-        command, source, target, comment, expected = parts.groups("")
-        words = run("sh", "-uc", f"printf '%s\\n' {command}").splitlines()
-        assert "-T" in words or not source + target, "a terminal would change the bytes"
+        words = line.split()
         if "backup" in words:
             self.app.backup_time = time.monotonic()
-        elif "restore" in words:
-            self.app.restore_time = time.monotonic()
+        elif "/data/before-load" in words:  # The writes that the restore took away return, and the later ones go.
+            self.app.lost.clear()
+            self.app.backup_time, self.app.restore_time = self.restore_time, time.monotonic()
+        elif "restore" in words and "--from-peers" not in words:
+            self.app.restore_time = self.restore_time = time.monotonic()
 
         def succeeds() -> bool:
-            result = self.project.docker(words, (self.project.folder / source).read_bytes() if source else b"")
-            if target:
-                (self.project.folder / target).write_bytes(result.stdout)
-            shown = (result.stderr if target else result.stderr + result.stdout).decode()
-            print(re.sub(r"(?m)^(?=.)", "    ", shown), end="")
+            is_success, shown = self.project.run_line(line)
             assert "REMOVE" not in words or re.search("OK|TRYAGAIN", shown), line
-            return result.returncode == 0 and expected in shown and not re.search("Warnings unknown|heartwood server", shown)
+            return is_success and not re.search("Warnings unknown|heartwood server", shown)
 
-        if comment == "repeat until" or "REMOVE" in words:  # The page says to repeat a removal.
+        if "# repeat until" in line or "REMOVE" in words:  # The page says to repeat a removal.
             self.app.writer.await_writes()  # A tool would take CPU time from the starting nodes.
-            self.rig.until(expected, succeeds, 1)
+            self.rig.until(line, succeeds, 1)
         else:
             assert succeeds(), line
         if "kill" in words:

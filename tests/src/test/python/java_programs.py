@@ -83,6 +83,15 @@ def life(rig: Rig) -> None:
         *([1, *options.replay] if options.replay else [options.lives, options.steps]), is_shown=True)
 
 
+def replaced_files(rig: Rig) -> None:
+    rig.option("--release", LAST_RELEASE, BUILD_HELP)
+    rig.option("--only", [], "test methods; default: all")
+    options = rig.parse(runs_heartwood=False)
+    require("bindfs")
+    (release,) = launcher_of(options.release)
+    soak(rig, ",".join(f"ReplacedFilesTest#{test}" for test in options.only) or "ReplacedFilesTest", f"-Dreplaced.release={release}")
+
+
 def mutants(rig: Rig) -> None:
     rig.option("--only", [], "parts of the mutants' names; default: all")
     options = rig.parse("flags for heartwood simulate mutants, such as --seeds N")

@@ -376,11 +376,46 @@ def replacement(machine: Machine) -> Iterator[object]:
         node.start()
         writes.require_in(node, was_damaged=kind in ("rebuild", "salvage"))
         assert machine.has(f"n1/{ends[kind]}"), f"the {kind} has not ended"
+        assert "rescue login" not in node.process.log.read_text(), "a load warns of its own importer"
         assert kind in ("rebuild", "salvage") or not machine.has("n1/before-[rs]*"), "the new files needed a repair"
         yield files and f"{kind}, with {' '.join(sorted(files))}"
 
 
-PHASES = {phase.__name__: phase for phase in (founding, journal, checkpoint, snapshot, defrag, backup, restore, replacement)}
+def in_place(machine: Machine) -> Iterator[object]:
+    """restore --replace takes a backup, a dump and the old files in turn. Each cut must leave both sets of files."""
+    node, writes = Node(machine.rig, "n1"), Writes(machine)
+    node.directory, node.program = machine.root / node.name, [*machine.rig.heartwood, "redis-server"]
+    node.directory.mkdir(mode=0o700)
+    node.start()
+    node.await_reply()
+    sources = {"backup": machine.rig.directory / "in-place.backup", "dump": machine.rig.directory / "in-place.rdb",
+               "return": node.directory / "before-load"}
+    steps = itertools.cycle(["*.ready/state", "*.ready/[DIM]*", "*.ready", "*/new/*", "*.ready/log"])
+    for kind, step in zip(itertools.cycle(["backup", "return", "dump", "return"]), steps):
+        if kind != "return":
+            run("rm", "-rf", *node.directory.glob("before-*"))
+            writes.write(node, 10)
+            node.call("SET", "side", "saved")
+            machine.start("backup" if kind == "backup" else "export", "--force", "--to", sources[kind], "-p", node.port).finish()
+            node.call("SET", "side", "old")
+        node.process.stop()
+        machine.rig.clear_logs()
+        run("sync", "--file-system", machine.root)
+        command = ["restore", sources[kind], "--replace", "--dir", node.directory]
+        kept = "n1/before-load-2" if kind == "return" else "n1/before-load"
+        machine.start(*command)
+        machine.await_file(f"n1/{step}", kept)
+        files = machine.cut(lambda: machine.has("n1/*.ready/*") + machine.has("n1/*/new/*"))
+        if not machine.has("n1/*.ready") and not machine.has(kept):
+            machine.start(*command).finish()
+        node.start()
+        writes.require_in(node)
+        assert node.call("GET", "side") == (b"old" if kind == "return" else b"saved")
+        assert machine.has(f"{kept}/log") and machine.has(f"{kept}/state"), "the old files are lost"
+        yield files and f"{kind}, with {' '.join(sorted(files))}"
+
+
+PHASES = {phase.__name__: phase for phase in (founding, journal, checkpoint, snapshot, defrag, backup, restore, replacement, in_place)}
 
 
 def run_phase(machine: Machine, name: str, wanted: int) -> int:

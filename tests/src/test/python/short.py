@@ -20,10 +20,11 @@ SHORT = {
 
     "mutants": (40, "--only 'commits without a majority' 'founds in one phase' 'expires by the local clock'"),
 
-    "power-loss": (100, "--cuts 8"),
+    "power-loss": (110, "--cuts 9"),
     "damage": (50, "--clusters 1 --rounds 3"),
     "damage-alone": (40, "--faults 20 --copies 5"),
     "rivals": (110, "--parts processes --rounds 1"),
+    "replaced-files": (60, "--only worksOnFuse"),
     "life": (60, "--lives 4 --steps 12"),
     "full-disk": (90, "--cases full --megabytes 640"),
     "small-disk": (60, "--cases alone --megabytes 512 --traffic 500 --rate 15 --seconds 6"),

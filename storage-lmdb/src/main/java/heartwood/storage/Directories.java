@@ -3,6 +3,7 @@ package heartwood.storage;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
+import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
@@ -11,11 +12,15 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Makes directory entries as durable as the contents of the files. Stateless. */
 public final class Directories {
+  private static final int MAX_DELETE_TRIES = 100;
+
   private Directories() {}
 
   /** Makes the entries of a directory, or the bytes of a file, durable. */
@@ -74,9 +79,26 @@ public final class Directories {
           delete(child);
         }
       }
-      Files.deleteIfExists(path);
+      deleteEmptied(path);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
+    }
+  }
+
+  /**
+   * FUSE and NFS learn late that a file is closed. Until then, they keep it under a hidden name.
+   */
+  private static void deleteEmptied(Path path) throws IOException {
+    for (int tries = 1; ; tries++) {
+      try {
+        Files.deleteIfExists(path);
+        return;
+      } catch (DirectoryNotEmptyException e) {
+        if (tries == MAX_DELETE_TRIES) {
+          throw e;
+        }
+        LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(10));
+      }
     }
   }
 

@@ -160,26 +160,6 @@ public final class RedisCommandLine {
     return config;
   }
 
-  /**
-   * The configuration of a private node that creates this node's data in another directory. It
-   * listens on a free port of loopback, and has neither users nor limits for clients.
-   */
-  public ServerConfig configForImport(Path directory, String password) {
-    return config
-        .withDropIn(false)
-        .withContainer(Container.NONE)
-        .without(Directives.CLIENT_GROUP)
-        .without(Directives.ADMIN_GROUP)
-        .without(Directives.ACCESS_GROUP)
-        .without(Directives.LIMIT_GROUP)
-        .without(TlsDirectives.GROUP)
-        .with(Directives.DIR, directory.toString())
-        .with(Directives.PORT, 0)
-        .with(Directives.BIND, List.of("127.0.0.1"))
-        .with(Directives.CLUSTER_ENABLED, false)
-        .with(Directives.REQUIREPASS, password);
-  }
-
   public Path directory() {
     return Path.of(config.get(Directives.DIR));
   }

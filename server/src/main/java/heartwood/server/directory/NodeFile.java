@@ -150,4 +150,11 @@ public enum NodeFile {
   public boolean holdsValues() {
     return holdsValues;
   }
+
+  /** Whether it holds values that neither the node, a running export nor the operator needs. */
+  boolean isDeletedByErasure() {
+    return holdsValues
+        && (lifetime == Lifetime.UNTIL_ERASED
+            || (lifetime == Lifetime.TASK && this != EXPORT_DRAFT && this != COMMITTED));
+  }
 }

@@ -1,8 +1,5 @@
 package heartwood.server.directory;
 
-import static heartwood.server.directory.NodeFile.BEFORE_LOAD;
-import static heartwood.server.directory.NodeFile.BEFORE_REBUILD;
-import static heartwood.server.directory.NodeFile.BEFORE_RECOVERY;
 import static heartwood.server.directory.NodeFile.IMPORT_WORK;
 import static heartwood.server.directory.NodeFile.LOG;
 import static heartwood.server.directory.NodeFile.RECOVERY_WORK;
@@ -36,13 +33,16 @@ import org.slf4j.LoggerFactory;
  *
  * <pre>
  *   dir/WORK/new    1. the caller builds the new files here. The lock of WORK keeps nodes out
- *   dir/NAME.ready  2. renamed from WORK: the commit
+ *   dir/NAME.ready  2. all of WORK but its lock moves here, with one rename: the commit
  *   dir/log, …      3. each old file moves into NAME.ready, and the new one takes its place
  *   dir/before-…    4. renamed from NAME.ready, if the kind keeps the old files
  * </pre>
  *
  * <p>The process may die between any two steps. Before the commit, the old files are untouched.
  * After it, {@link #finishInterrupted} does the rest. The new files get the owner of the old ones.
+ *
+ * <p>No folder is renamed or deleted while a file in it is open, because Windows' shared folders,
+ * FUSE and NFS refuse that. So WORK stays in place, and locked, until the end.
  */
 public final class Replacement implements AutoCloseable {
   private static final Logger logger = LoggerFactory.getLogger(Replacement.class);
@@ -56,7 +56,7 @@ public final class Replacement implements AutoCloseable {
   /** A salvage that loses something writes this file beside {@link #folder}. */
   public static final String REPORT = "REPORT.txt";
 
-  private static final String NEW = "new";
+  static final String NEW = "new";
 
   /** Who replaces the files. */
   public enum Kind {
@@ -66,6 +66,8 @@ public final class Replacement implements AutoCloseable {
     IMPORT(IMPORT_WORK, "import.ready", "IMPORTED DUMPED state log"),
     /** 0.7.0 has used the name {@code load.ready} for another layout. */
     LOAD(IMPORT_WORK, "loaded.ready", "IMPORTED DUMPED state log"),
+    /** A restore in place. It commits as a load, so 0.8.0 too keeps its old files. */
+    REPLACE(RESTORE_WORK, "loaded.ready", "IMPORTED DUMPED state log"),
     /** Also a rebuild of the state, which keeps the log. */
     SALVAGE(SALVAGE_WORK, "salvage.ready", "state log");
 
@@ -81,11 +83,15 @@ public final class Replacement implements AutoCloseable {
 
     /** Whether such a replacement is committed, and not finished. */
     public boolean isCommittedIn(Path directory) {
-      return Files.exists(directory.resolve(ready));
+      return Files.exists(readyIn(directory));
+    }
+
+    Path readyIn(Path directory) {
+      return directory.resolve(ready);
     }
 
     /** What may move into the directory. The log is last, because it makes that a node's. */
-    private List<String> parts() {
+    List<String> parts() {
       return List.of(parts.split(" ", -1));
     }
 
@@ -99,7 +105,6 @@ public final class Replacement implements AutoCloseable {
   private final Path work;
   private final boolean isDirectoryNew;
   private final DirectoryLock lock;
-  private boolean isCommitted;
   private boolean isClosed;
 
   /**
@@ -121,14 +126,16 @@ public final class Replacement implements AutoCloseable {
     lock = DirectoryLock.acquire(work);
     try {
       if (kind == Kind.RESTORE) { // An interrupted one may have moved some files up.
-        kind.parts().forEach(name -> Directories.delete(directory.resolve(name)));
-        if (isDirectoryNew) {
-          FileOwner.inherit(directory);
+        if (kind.isCommittedIn(directory)) {
+          DirectoryLock.acquire(kind.readyIn(directory)).close();
+          Directories.rename(kind.readyIn(directory), freeName(work, NEW));
         }
+        kind.parts().forEach(name -> Directories.delete(directory.resolve(name)));
       }
-      Directories.list(work).stream()
-          .filter(child -> !child.endsWith(DirectoryLock.FILE_NAME))
-          .forEach(Directories::delete);
+      if (isDirectoryNew && kind.work == RESTORE_WORK) {
+        FileOwner.inherit(directory);
+      }
+      contentsOf(work).forEach(Directories::delete);
       Directories.create(folder());
       FileOwner.keep(directory);
       afterStep();
@@ -140,19 +147,15 @@ public final class Replacement implements AutoCloseable {
 
   /** No node has seen the files of an interrupted restore, so another restore may discard them. */
   private void requireEmpty() {
-    Path ready = directory.resolve(kind.ready);
-    if (Files.exists(ready) && !LOG.isIn(directory)) {
-      DirectoryLock.acquire(ready).close();
-      Directories.rename(ready, work);
-    }
-    boolean wasInterrupted = Files.exists(work) && !LOG.isIn(directory);
+    boolean wasInterrupted =
+        (Files.exists(work) || kind.isCommittedIn(directory)) && !LOG.isIn(directory);
     for (Path child : isDirectoryNew ? List.<Path>of() : Directories.list(directory)) {
       String name = String.valueOf(child.getFileName());
       if (!name.equals("lost+found")
           && !child.equals(work)
-          && !(wasInterrupted && kind.parts().contains(name))) {
+          && !(wasInterrupted && (kind.parts().contains(name) || name.equals(kind.ready)))) {
         throw new UnusableDirectoryException(
-            "dir %s is not empty: it has %s. A restore overwrites nothing. Choose a new directory, or move the contents away."
+            "dir %s is not empty: it has %s. A restore overwrites nothing. Choose a new directory, or move the contents away. To replace a stopped node's data and keep its old files, add --replace."
                 .formatted(directory, name));
       }
     }
@@ -176,6 +179,20 @@ public final class Replacement implements AutoCloseable {
     return work.resolve(NEW);
   }
 
+  /**
+   * Takes the new files from the folder in which an earlier replacement has kept them. They stay
+   * there until the commit, because {@link #folder} becomes a link.
+   */
+  public void takeFrom(Path kept) throws IOException {
+    Files.delete(folder());
+    Files.createSymbolicLink(folder(), Path.of("..").resolve(kept.getFileName()));
+  }
+
+  /** Also replaces these files. One that {@link #folder} lacks at this time only moves away. */
+  public void include(List<String> names) throws IOException {
+    Swap.writePlan(work, names);
+  }
+
   /** Checks that the new files can be committed. Call it before a prompt, which may never end. */
   public void requireCommittable() {
     requireMovable(directory, kind, kind.partsIn(folder()));
@@ -184,7 +201,8 @@ public final class Replacement implements AutoCloseable {
 
   /**
    * Puts the new files in place. Their contents must be durable, and the old log must be closed.
-   * Durable on return.
+   * Durable on return. After a failure the old files are in place, unless its message says
+   * otherwise.
    *
    * @return where the old files are kept, or null if this kind keeps none
    */
@@ -192,16 +210,25 @@ public final class Replacement implements AutoCloseable {
     if (isClosed) {
       throw new UnusableDirectoryException("the command was interrupted.");
     }
-    DirectoryLock ofLog = LOG.isIn(directory) ? DirectoryLock.acquire(LOG.in(directory)) : null;
-    try (ofLog) {
+    try (Swap swap = new Swap(directory, kind)) {
+      swap.lockLog();
       requireCommittable();
       Directories.sync(folder());
-      Directories.sync(work);
+      Path packed = pack();
       afterStep();
-      move(work, directory.resolve(kind.ready));
-      isCommitted = true;
-      return finish(directory, kind);
+      return swap.commit(packed);
     }
+  }
+
+  /** Returns a folder with all that the caller has built, and a free lock. */
+  private Path pack() {
+    List<Path> built = contentsOf(work);
+    Path packed = work.resolve("packed");
+    Directories.create(packed);
+    DirectoryLock.acquire(packed).close();
+    built.forEach(file -> rename(file, packed.resolve(file.getFileName())));
+    FileOwner.keep(directory);
+    return packed;
   }
 
   /**
@@ -215,16 +242,8 @@ public final class Replacement implements AutoCloseable {
     ReleasedReplacements.finish(directory);
     Finished finished = null;
     for (Kind kind : Kind.values()) {
-      Path ready = directory.resolve(kind.ready);
-      if (Files.exists(ready)) {
-        DirectoryLock lock = DirectoryLock.acquire(ready);
-        try (lock) {
-          requireMovable(
-              directory, kind, kind.partsIn(ready.resolve(NEW))); // Mounts may have changed.
-          finished = new Finished(kind, finish(directory, kind));
-        }
-        logger.warn(
-            "interrupted replacement finished kind={} oldFiles={}", kind, finished.oldFiles());
+      if (kind.isCommittedIn(directory)) {
+        finished = finishInterrupted(directory, kind);
       }
       // Without a log, these folders explain why the node must not start empty.
       if (kind.work.isIn(directory) && (LOG.isIn(directory) || kind.work == IMPORT_WORK)) {
@@ -232,6 +251,26 @@ public final class Replacement implements AutoCloseable {
       }
     }
     return finished;
+  }
+
+  private static @Nullable Finished finishInterrupted(Path directory, Kind kind) {
+    Path work = kind.work.in(directory);
+    Directories.create(work);
+    DirectoryLock lock = DirectoryLock.acquire(work);
+    try (Swap swap = new Swap(directory, kind)) {
+      swap.lockReady();
+      if (swap.tryWithdrawLoad(freeName(work, NEW))) {
+        logger.warn("interrupted load discarded, because LOAD was removed");
+        return null;
+      }
+      // Mounts may have changed.
+      requireMovable(directory, kind, kind.partsIn(kind.readyIn(directory).resolve(NEW)));
+      Path kept = swap.finish();
+      logger.warn("interrupted replacement finished kind={} oldFiles={}", kind, kept);
+      return new Finished(kind, kept);
+    } finally {
+      delete(work, lock);
+    }
   }
 
   /**
@@ -247,53 +286,32 @@ public final class Replacement implements AutoCloseable {
 
   private static void discard(Path work) {
     try {
-      DirectoryLock lock = DirectoryLock.acquire(work);
-      try (lock) {
-        Directories.delete(work);
-      }
+      delete(work, DirectoryLock.acquire(work));
     } catch (UncheckedIOException e) { // It may belong to root. The node needs nothing in it.
       logger.warn(
           "files of an interrupted command cannot be deleted reason=\"{}\"", FileFault.describe(e));
     }
   }
 
-  /** Each step shows by its files whether it is done, so any number of runs may share the work. */
-  private static @Nullable Path finish(Path directory, Kind kind) {
-    Path ready = directory.resolve(kind.ready);
-    if (kind == Kind.LOAD) { // They describe the old data.
-      for (NodeFile file : List.of(NodeFile.BACKUP, NodeFile.RUNNING, NodeFile.LOAD)) {
-        if (Files.notExists(file.in(ready), NOFOLLOW_LINKS)) {
-          move(file.in(directory), file.in(ready));
-        }
+  /** Releases the lock when the folder has nothing else. */
+  private static void delete(Path work, DirectoryLock lock) {
+    try (lock) {
+      if (Files.exists(work)) {
+        contentsOf(work).forEach(Directories::delete);
       }
     }
-    for (String name : kind.parts()) {
-      Path fresh = ready.resolve(NEW).resolve(name);
-      if (Files.exists(fresh)) {
-        Path target = linkedFolder(directory, directory.resolve(name));
-        if (target != null) {
-          logger.warn(
-              "link replaced by a folder, delete its old files when they are not needed, and the link to them in before-load or log-before-recovery link={} old={}",
-              directory.resolve(name),
-              target);
-        }
-        move(directory.resolve(name), ready.resolve(name));
-        move(fresh, directory.resolve(name));
-      }
-    }
-    Directories.delete(ready.resolve(NEW));
-    Path kept = placeOfOldFiles(directory, kind);
-    if (kept != null) {
-      move(kind == Kind.RECOVERY ? LOG.in(ready) : ready, kept);
-    }
-    Directories.delete(ready);
-    return kept;
+    Directories.delete(work);
+  }
+
+  private static List<Path> contentsOf(Path work) {
+    return Directories.list(work).stream()
+        .filter(child -> !child.endsWith(DirectoryLock.FILE_NAME))
+        .toList();
   }
 
   /** Deletes the old files of all replacements. A folder behind a link may be in use again. */
   static void deleteOldFiles(Path directory) {
-    for (Path old :
-        NodeFile.list(directory, row -> row.lifetime() == NodeFile.Lifetime.UNTIL_ERASED)) {
+    for (Path old : NodeFile.list(directory, NodeFile::isDeletedByErasure)) {
       for (Path part : List.of(old, LOG.in(old), NodeFile.STATE.in(old))) {
         Path target = linkedFolder(directory, part);
         if (target != null) {
@@ -308,7 +326,7 @@ public final class Replacement implements AutoCloseable {
   }
 
   /** The folder that a link names, or named before it left the directory. Null if there is none. */
-  private static @Nullable Path linkedFolder(Path directory, Path link) {
+  static @Nullable Path linkedFolder(Path directory, Path link) {
     try {
       Path target = directory.resolve(Files.readSymbolicLink(link));
       return Files.isDirectory(target) ? target : null;
@@ -317,25 +335,12 @@ public final class Replacement implements AutoCloseable {
     }
   }
 
-  private static @Nullable Path placeOfOldFiles(Path directory, Kind kind) {
-    if (kind == Kind.RECOVERY || kind == Kind.LOAD) {
-      return freeName(directory, (kind == Kind.LOAD ? BEFORE_LOAD : BEFORE_RECOVERY).fileName());
-    } else if (kind != Kind.SALVAGE) {
-      return null;
-    } else if (Files.exists(directory.resolve(kind.ready).resolve(REPORT))) {
-      return firstFree(number -> directory.resolve("before-salvage-" + number));
-    }
-    // A bad disk must not fill up with the states of its rebuilds.
-    Directories.delete(BEFORE_REBUILD.in(directory));
-    return BEFORE_REBUILD.in(directory);
-  }
-
   /** The name itself, or the first of NAME-2, NAME-3 and so on that is not in use. */
   public static Path freeName(Path directory, String name) {
     return firstFree(number -> directory.resolve(number == 1 ? name : name + "-" + number));
   }
 
-  private static Path firstFree(IntFunction<Path> names) {
+  static Path firstFree(IntFunction<Path> names) {
     return IntStream.iterate(1, number -> number + 1)
         .mapToObj(names)
         .filter(path -> !Files.exists(path, NOFOLLOW_LINKS))
@@ -384,7 +389,7 @@ public final class Replacement implements AutoCloseable {
     }
   }
 
-  private static void afterStep() {
+  static void afterStep() {
     Optional.ofNullable(AFTER_STEP.get()).ifPresent(Runnable::run);
   }
 
@@ -394,14 +399,10 @@ public final class Replacement implements AutoCloseable {
       return;
     }
     isClosed = true;
-    try (lock) {
-      if (!isCommitted) {
-        Directories.delete(work);
-      }
-      FileOwner.keep(directory);
-      if (isDirectoryNew && Directories.list(directory).isEmpty()) {
-        Directories.delete(directory);
-      }
+    delete(work, lock);
+    FileOwner.keep(directory);
+    if (isDirectoryNew && Directories.list(directory).isEmpty()) {
+      Directories.delete(directory);
     }
   }
 }

@@ -8,13 +8,16 @@ import static java.nio.file.StandardOpenOption.TRUNCATE_EXISTING;
 import static java.nio.file.StandardOpenOption.WRITE;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
+import heartwood.resp.Request;
 import heartwood.server.command.CommandException;
 import heartwood.server.command.Connection;
 import heartwood.server.command.Moment;
 import heartwood.server.command.script.ScriptThread;
 import heartwood.server.config.DumpSettings;
+import heartwood.server.config.ListenAddress;
 import heartwood.server.config.LiveConfig;
 import heartwood.server.directory.DiskSample;
+import heartwood.server.directory.NodeFile;
 import heartwood.server.local.Exports;
 import heartwood.server.replication.apply.ReplicatedKeyspace;
 import heartwood.server.report.StandingWarnings;
@@ -60,6 +63,7 @@ public final class DropInDumps implements Exports, AutoCloseable {
   private static final String COSTLY = "DumpsCostly";
   private static final String FAILED = "DumpFailed";
   private static final String NOT_LOADED = "DumpNotLoaded";
+  private static final String LOAD_WAITING = "LoadWaiting";
   private static final String TOO_NEW = "DumpTooNew";
   private static final Request CURRENT = Request.ofCurrent(new Moment.Resolved(0, 0), true);
   private static final int TICKS_A_LOOK = 10;
@@ -210,6 +214,7 @@ public final class DropInDumps implements Exports, AutoCloseable {
 
   private void lookForPutBack() {
     noteWritten(0);
+    warnOfWaitingLoad();
     try {
       DumpFiles files = new DumpFiles(settings());
       List<Path> found = files.keepPutBack();
@@ -236,6 +241,25 @@ public final class DropInDumps implements Exports, AutoCloseable {
       synchronized (this) {
         isLooking = false;
       }
+    }
+  }
+
+  private void warnOfWaitingLoad() {
+    Path load = NodeFile.LOAD.in(settings().directory());
+    if (!Files.exists(load)) {
+      warnings.remove(LOAD_WAITING);
+    } else if (ListenAddress.isStandalone(config.current()) && isAlone.getAsBoolean()) {
+      warnings.put(
+          LOAD_WAITING,
+          WARNING,
+          "The next start, also after a crash, replaces all keys with those in " + load + ".",
+          "To load it, restart the node now. To keep the node's data, move the file away.");
+    } else {
+      warnings.put(
+          LOAD_WAITING,
+          WARNING,
+          "The next start will fail, because only a single node can load " + load + ".",
+          "Move the file away. To restore a dump, see heartwood restore --help.");
     }
   }
 

@@ -4,9 +4,11 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
 
 import heartwood.rdb.RdbFormat;
+import heartwood.server.config.ConfigFile;
 import heartwood.server.config.DumpSettings;
 import heartwood.server.config.ServerConfig;
 import heartwood.server.directory.DiskSpace;
+import heartwood.server.directory.NodeFile;
 import heartwood.server.directory.RedisFiles;
 import heartwood.server.directory.Replacement;
 import heartwood.server.export.DumpRecord.Kind;
@@ -26,7 +28,9 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -194,9 +198,44 @@ public final class DumpFiles {
     for (Path file : Files.isDirectory(loaded) ? Directories.list(loaded) : List.of(loaded)) {
       noteOrigin(file);
     }
+    writeDisowned(newFiles, isDumpCurrent ? DumpRecord.IMPORTED : DumpRecord.LOADED);
+  }
+
+  /**
+   * Like {@link #onImported}, for a tool. That does not know the node's names for Redis' files, so
+   * it notes all likely ones, also as imported. Writes nothing where no drop-in and no Redis has
+   * run.
+   */
+  public void onRestored(Path newFiles) throws IOException {
+    Set<String> imported = new LinkedHashSet<>();
+    if (RedisFiles.areImported(directory)) {
+      imported.addAll(Files.readAllLines(NodeFile.IMPORTED.in(directory)));
+    }
+    List<Path> files = new ArrayList<>(filesOf(settings));
+    for (Path place : RedisFiles.in(directory)) {
+      files.addAll(Files.isDirectory(place) ? Directories.list(place) : List.of(place));
+    }
+    for (Path file :
+        files.stream().filter(Files::isRegularFile).filter(Files::isReadable).toList()) {
+      if (record.kindOf(file) == null) {
+        record.add(Kind.FOUND, file, file);
+        noteOrigin(file);
+      }
+      if (!isByHeartwood(file)) {
+        imported.add(RedisFiles.fingerprint(directory.relativize(file), file));
+      }
+    }
+    if (hasRecord(directory) || !imported.isEmpty()) {
+      ConfigFile.replace(NodeFile.IMPORTED.in(newFiles), List.copyOf(imported));
+      // A node that joins has nothing to export yet.
+      writeDisowned(newFiles, NodeFile.LOG.isIn(newFiles) ? DumpRecord.LOADED : 0);
+    }
+  }
+
+  private void writeDisowned(Path newFiles, long revision) throws IOException {
     record.disown();
     record.incarnation = -1;
-    record.revision = isDumpCurrent ? DumpRecord.IMPORTED : DumpRecord.LOADED;
+    record.revision = revision;
     record.writeTo(newFiles);
   }
 

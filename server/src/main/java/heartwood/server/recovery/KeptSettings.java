@@ -5,6 +5,7 @@ import heartwood.raft.message.Configuration;
 import heartwood.raft.message.ConfigurationCodec;
 import heartwood.raft.message.EntryKind;
 import heartwood.raft.message.LogEntry;
+import heartwood.raft.message.NodeId;
 import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandSpec;
 import heartwood.server.command.CommandTable;
@@ -79,6 +80,21 @@ public final class KeptSettings {
       KeptSettings kept = new KeptSettings(config, old);
       kept.readRows();
       kept.build(folder, members, skipsRevisions);
+    }
+  }
+
+  /**
+   * Like {@link #write}, but also from the files of a member. The new node is alone.
+   *
+   * @param alone the configuration of the new node, which names its folder
+   */
+  public static void writeAlone(ServerConfig config, ServerConfig alone) throws IOException {
+    try (SalvageSource old = new SalvageSource(config, step -> {})) {
+      NodeIdentity identity = old.log.identity();
+      NodeId self = identity == null ? new NodeId(1) : identity.nodeId();
+      KeptSettings kept = new KeptSettings(alone, old);
+      kept.readRows();
+      kept.build(NodeData.directoryOf(alone), NodeData.alone(alone, self), true);
     }
   }
 

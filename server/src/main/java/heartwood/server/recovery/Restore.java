@@ -22,10 +22,13 @@ import heartwood.server.threads.Daemons;
 import heartwood.server.users.PasswordChange;
 import heartwood.storage.Directories;
 import heartwood.storage.StorageException;
+import heartwood.storage.lmdb.LmdbLogStore;
 import heartwood.storage.lmdb.LmdbTables;
 import heartwood.storage.snapshot.StateDirectory;
 import heartwood.storage.version.StateCheck;
 import heartwood.storage.version.VersionedStore;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
@@ -74,6 +77,8 @@ public final class Restore implements AutoCloseable {
   private final Replacement files;
   private final Thread cleaner;
   private final StateDirectory directory;
+  private final @Nullable OldFiles old;
+  private boolean isOfDump;
   private @Nullable RestoredState state;
 
   /**
@@ -82,10 +87,23 @@ public final class Restore implements AutoCloseable {
    *     fit
    */
   public Restore(ServerConfig config, long oldClusterId) {
+    this(config, oldClusterId, null);
+  }
+
+  /**
+   * @param oldClusterId that of the backup, or 0 for a dump
+   * @param old what the restore replaces, or null if the directory must be empty
+   */
+  public Restore(ServerConfig config, long oldClusterId, @Nullable OldFiles old) {
+    this.old = old;
     this.config = config;
     this.oldClusterId = oldClusterId;
-    cluster = RestoredCluster.of(config, oldClusterId);
-    files = new Replacement(NodeData.directoryOf(config), Replacement.Kind.RESTORE);
+    cluster =
+        RestoredCluster.of(config, List.of(oldClusterId, old == null ? 0 : old.sharedClusterId()));
+    files =
+        new Replacement(
+            NodeData.directoryOf(config),
+            old == null ? Replacement.Kind.RESTORE : Replacement.Kind.REPLACE);
     cleaner = new Thread(files::close, "remove-partial-restore");
     Runtime.getRuntime().addShutdownHook(cleaner);
     directory =
@@ -97,7 +115,7 @@ public final class Restore implements AutoCloseable {
     return directory.dataFile();
   }
 
-  /** A place for a temporary file of the caller. */
+  /** A place for a temporary file or folder of the caller. */
   public Path scratchFile() {
     return files.folder().resolve("scratch");
   }
@@ -113,6 +131,19 @@ public final class Restore implements AutoCloseable {
     }
     state = new RestoredState(directory.openTables(), moment, skippedIndexes);
     return state;
+  }
+
+  /** In place of {@link #open}: takes the data of a stopped node that has imported a dump. */
+  public void openImported(ServerConfig importer) throws IOException {
+    isOfDump = true;
+    try (StateDirectory imported = NodeData.openState(importer)) {
+      Files.move(imported.dataFile(), stateFile());
+    }
+    RestoredState opened = open(new Moment.Now(), Set.of());
+    try (LmdbLogStore log = NodeData.openLog(importer)) {
+      NodeData.forEachEntry(log, opened.applied().index(), log.lastIndex(), opened::apply);
+    }
+    Directories.delete(scratchFile());
   }
 
   /**
@@ -155,7 +186,7 @@ public final class Restore implements AutoCloseable {
     RestoredState restored = Objects.requireNonNull(state);
     RestoredState.Settled settled = restored.settle(mayMissKeys, () -> beginCluster(restored));
     Timeline.Point moment = settled.moment();
-    boolean isPinned = tryPin(restored, moment, nowMillis);
+    boolean isPinned = !isOfDump && tryPin(restored, moment, nowMillis);
     Result result = result(restored, settled, nowMillis, isPinned);
     if (restored.endsAtTime() && result.keys() == 0 && result.omissions().isEmpty()) {
       throw new UnusableDirectoryException(
@@ -171,13 +202,17 @@ public final class Restore implements AutoCloseable {
     directory.close();
     String line =
         String.format(
-            "RESTORE revision %d of cluster %s as cluster %s%s",
+            "RESTORE revision %d of %s as cluster %s%s",
             moment.revision(),
-            ClusterIds.text(oldClusterId),
+            isOfDump ? "a dump" : "cluster " + ClusterIds.text(oldClusterId),
             ClusterIds.text(cluster.identity().clusterId()),
             restored.skipped().note());
-    RecoveryMark.note(line, files.folder(), files.folder());
-    files.commit();
+    RecoveryMark.note(line, NodeData.directoryOf(config), files.folder());
+    if (old == null) {
+      files.commit();
+    } else {
+      old.replaceWith(files, isOfDump);
+    }
     return result;
   }
 

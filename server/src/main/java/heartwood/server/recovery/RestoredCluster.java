@@ -10,6 +10,7 @@ import heartwood.server.directory.NodeData;
 import heartwood.server.directory.UnusableDirectoryException;
 import heartwood.server.founding.ClusterIds;
 import java.security.SecureRandom;
+import java.util.List;
 
 /**
  * The new cluster that a restore founds. It has one member, and an id that the nodes of the old
@@ -21,7 +22,7 @@ record RestoredCluster(NodeIdentity identity, Configuration configuration) {
    * @throws UnusableDirectoryException if the node could meet the old cluster under the same id, or
    *     if other nodes with this configuration could found a second cluster
    */
-  static RestoredCluster of(ServerConfig config, long oldClusterId) {
+  static RestoredCluster of(ServerConfig config, List<Long> oldClusterIds) {
     if (ClusterIds.expected(config).isPresent()) {
       throw new UnusableDirectoryException(
           "a restore founds a cluster with a new id: remove cluster-expect-id");
@@ -31,7 +32,7 @@ record RestoredCluster(NodeIdentity identity, Configuration configuration) {
           "the restored cluster begins with one node: list only this one in cluster-members, and add the others later");
     }
     long clusterId = clusterId(config, config.get(Directives.CLUSTER_ID));
-    if (clusterId == oldClusterId) {
+    if (oldClusterIds.contains(clusterId)) {
       throw new UnusableDirectoryException(
           "cluster-id "
               + config.get(Directives.CLUSTER_ID)

@@ -190,6 +190,11 @@ final class SalvageSource implements AutoCloseable {
     return NodeData.alone(config, identity.nodeId());
   }
 
+  /** The newest membership that can be read. */
+  @Nullable Configuration members() {
+    return members;
+  }
+
   @Nullable StateRemains state() {
     return state;
   }

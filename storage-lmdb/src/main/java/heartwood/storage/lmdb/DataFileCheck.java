@@ -50,6 +50,7 @@ final class DataFileCheck {
   private static final int MAGIC = 0xBEEFC0DE;
   private static final int VERSION = 1;
   private static final int USUAL_PAGE_BYTES = 4096;
+  private static final int MAX_PAGE_BYTES = 64 << 10;
   private static final int META = 0x08;
   static final int HEADER_BYTES = 16;
   static final int TABLE_BYTES = 48;
@@ -133,7 +134,7 @@ final class DataFileCheck {
   ByteBuffer anyMeta() throws IOException {
     ByteBuffer first = read(0, META_END);
     boolean hasFirst = hasPageSize(first);
-    ByteBuffer second = read(hasFirst ? first.getInt(META_TABLES) : USUAL_PAGE_BYTES, META_END);
+    ByteBuffer second = read(hasFirst ? first.getInt(META_TABLES) : findPageBytes(), META_END);
     if (!hasFirst && !hasPageSize(second)) {
       throw damaged("it has no meta page of LMDB");
     }
@@ -141,10 +142,25 @@ final class DataFileCheck {
         hasPageSize(second) && (!hasFirst || txnOf(second) > txnOf(first)) ? second : first);
   }
 
+  /** The page size without the first meta page: the second one holds its own offset. */
+  private int findPageBytes() {
+    for (int bytes = USUAL_PAGE_BYTES; bytes <= MAX_PAGE_BYTES; bytes *= 2) {
+      try {
+        ByteBuffer meta = read(bytes, META_END);
+        if (hasPageSize(meta) && meta.getInt(META_TABLES) == bytes) {
+          return bytes;
+        }
+      } catch (IOException unreadable) {
+        // This may be a part of the first page.
+      }
+    }
+    return USUAL_PAGE_BYTES;
+  }
+
   /** The meta pages that can be read, the newest first. Learns or assumes the page size. */
   List<ByteBuffer> intactMetas() {
     List<ByteBuffer> metas = new ArrayList<>();
-    pageBytes = USUAL_PAGE_BYTES;
+    pageBytes = findPageBytes();
     for (int number = 0; number < 2; number++) {
       try {
         ByteBuffer meta = read((long) number * pageBytes, META_END);

@@ -10,6 +10,7 @@ import heartwood.storage.Table;
 import heartwood.storage.TablesWriter;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -38,6 +39,22 @@ class DataFileCheckTest {
         .isInstanceOf(StorageException.Corrupt.class)
         .hasMessageContaining(file + " is damaged")
         .hasMessageContaining("the file was cut short");
+  }
+
+  @Test
+  void theSecondMetaPageIsFoundWithPagesOf16Kilobytes() throws IOException {
+    int largeBytes = 16 << 10;
+    write(1, 1);
+    ByteBuffer pages = ByteBuffer.allocate(2 * largeBytes).order(ByteOrder.nativeOrder());
+    pages.put(largeBytes, Files.readAllBytes(file), 0, PAGE_BYTES);
+    Files.write(file, pages.putInt(largeBytes + DataFileCheck.META_TABLES, largeBytes).array());
+
+    try (FileChannel channel = FileChannel.open(file)) {
+      DataFileCheck check = new DataFileCheck(file, channel);
+
+      assertThat(check.intactMetas()).containsExactly(check.anyMeta());
+      assertThat(check.pageBytes()).isEqualTo(largeBytes);
+    }
   }
 
   @Test

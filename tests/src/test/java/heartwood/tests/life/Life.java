@@ -397,6 +397,38 @@ final class Life implements AutoCloseable {
     operator.tool("restore " + backup.path + " --config CONFIG");
   }
 
+  /**
+   * Restores a backup or a dump in place. Sometimes it writes, and then returns to the old files.
+   */
+  void replace() {
+    boolean returns = random.nextInt(3) == 0;
+    if (returns) {
+      operator.up();
+    }
+    Saved before = saved(volume.path, List.of(oracle.keys));
+    boolean hasLinks = !volume.links.isEmpty(); // The operator deletes their old files.
+    replaceBy(dump == null || (backup != null && random.nextBoolean()));
+    if (returns && !hasLinks && !volume.isOnSmallDisk) {
+      String wayBack = operator.wayBack;
+      write();
+      operator.down();
+      expect(before);
+      service.settings.compute("cluster-id", (name, old) -> before.clusterId);
+      oracle.highestRevision = service.allows(Feature.COPY_GAPS) ? oracle.highestRevision : 0;
+      operator.tool(wayBack);
+    }
+  }
+
+  private void replaceBy(boolean isBackup) {
+    operator.down();
+    Saved source = requireNonNull(isBackup ? backup : dump);
+    Set<String> logins = oracle.logins;
+    expect(source);
+    oracle.logins = isBackup ? oracle.logins : logins;
+    operator.tool("restore " + source.path + " --replace --config CONFIG");
+    operator.harms.clear();
+  }
+
   private void restoreAnything() {
     if (backup != null) {
       restore();
@@ -421,6 +453,7 @@ final class Life implements AutoCloseable {
   void killTool() {
     List<Runnable> tools = new ArrayList<>(List.of(this::recover, this::salvage));
     tools.addAll(backup == null ? List.of() : List.of(this::restore));
+    boolean isInPlace = backup != null && random.nextInt(4) == 0;
     tools.addAll(
         dump == null
             ? List.of()
@@ -430,7 +463,7 @@ final class Life implements AutoCloseable {
                   operator.up();
                 }));
     Path left = volume.newFolder("killed");
-    AtomicInteger stepsLeft = new AtomicInteger(1 + random.nextInt(8));
+    AtomicInteger stepsLeft = new AtomicInteger(1 + random.nextInt(isInPlace ? 24 : 8));
     Replacement.AFTER_STEP.set(
         () -> {
           if (stepsLeft.decrementAndGet() == 0) {
@@ -439,10 +472,17 @@ final class Life implements AutoCloseable {
           }
         });
     try {
-      pick(tools).run();
+      if (isInPlace) {
+        replaceBy(true);
+      } else {
+        pick(tools).run();
+      }
     } catch (Service.Kill kill) {
       operator.wasToolKilled = true;
       volume.sh("cp -an %1$s/. . ; rm -r %1$s".formatted(left));
+      if (isInPlace && !Replacement.Kind.REPLACE.isCommittedIn(volume.path)) {
+        replaceBy(true); // As the manual says. Otherwise the next start finishes it.
+      }
     } finally {
       stepsLeft.set(0);
     }

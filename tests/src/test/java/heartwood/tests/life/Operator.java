@@ -85,6 +85,9 @@ final class Operator {
   /** The links that the product says it has replaced by folders. A killed tool could not say so. */
   private final Set<Path> replacedLinks = ConcurrentHashMap.newKeySet();
 
+  /** The last printed command that returns to old files. */
+  String wayBack = "";
+
   boolean wasToolKilled;
   int refusalCount;
   volatile String lastError = "";
@@ -266,6 +269,9 @@ final class Operator {
     if (hasCauseForLoss() && output.contains("keys are kept")) {
       usersAdvice += output;
       oracle.excuse(output + volume.sh("cat $(ls -t */REPORT.txt | head -1) </dev/null"));
+    }
+    if (output.contains("To return to them")) {
+      wayBack = first("stop the node and run: heartwood (.*)", output).group(1);
     }
     if (output.contains("run: rm -r ")) {
       volume.sh(first("run: (rm -r .*)", output).group(1));

@@ -27,6 +27,7 @@ enum Step {
   LOAD(Life::load, Where.ALONE),
   BACKUP(Life::backUp, Where.ANYWHERE),
   RESTORE(Life::restore, Where.ALONE),
+  REPLACE(Life::replace, Where.ALONE),
   RECOVER(Life::recover, Where.ALONE),
   SALVAGE(Life::salvage, Where.ALONE),
   KILL_TOOL(Life::killTool, Where.ALONE),
@@ -64,6 +65,7 @@ enum Step {
           case PUT_BACK -> earlier.contains(COPY);
           case LOAD -> earlier.contains(SAVE);
           case RESTORE -> earlier.contains(BACKUP);
+          case REPLACE -> earlier.contains(BACKUP) || earlier.contains(SAVE);
           default -> true;
         };
   }

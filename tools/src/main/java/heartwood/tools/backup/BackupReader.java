@@ -30,7 +30,12 @@ final class BackupReader {
     byte[] start = this.in.readNBytes(Long.BYTES);
     offset = start.length;
     if (!beginsLikeBackup(start)) {
-      throw Failure.failed(name + " is not a Heartwood backup, or is damaged at offset 0.");
+      throw Failure.failed(
+          name
+              + " is not a Heartwood backup, or is damaged at offset 0."
+              + (DumpRestore.beginsLikeDump(start)
+                  ? " It looks like a dump of Redis, which heartwood restore checks and loads."
+                  : ""));
     }
     int version = ByteBuffer.wrap(read(Integer.BYTES)).getInt();
     if (version < BackupFormat.FIRST_VERSION || version > BackupFormat.VERSION) {

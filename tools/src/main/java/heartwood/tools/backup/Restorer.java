@@ -12,6 +12,7 @@ import heartwood.server.command.script.ScriptThread;
 import heartwood.server.config.ServerConfig;
 import heartwood.server.directory.UnusableDirectoryException;
 import heartwood.server.keyspace.limit.HeapTooSmallException;
+import heartwood.server.recovery.OldFiles;
 import heartwood.server.recovery.Restore;
 import heartwood.server.recovery.RestoredState;
 import heartwood.server.users.PasswordChange;
@@ -23,6 +24,7 @@ import heartwood.storage.StorageException;
 import heartwood.tools.backup.BackupReader.Block;
 import heartwood.tools.console.Failure;
 import heartwood.tools.console.Progress;
+import heartwood.tools.console.ShellWord;
 import heartwood.tools.console.Waiting;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
@@ -66,6 +68,9 @@ final class Restorer {
   private final PrintWriter err;
   private final Function<Restore, Restore.Result> lastStep;
 
+  /** What the restore replaces. Null if the directory must be empty. */
+  @Nullable OldFiles old;
+
   /**
    * @param config of the node; names the directory
    * @param moment a revision, a time, or now for the end
@@ -104,9 +109,20 @@ final class Restorer {
   static SortedMap<String, Catalog> requireArchive(Storage storage) throws IOException {
     SortedMap<String, Catalog> catalogs = Catalog.of(storage);
     if (catalogs.isEmpty()) {
-      throw Failure.failed("there is no backup and no archive at " + storage.describe("") + ".");
+      throw Failure.failed(
+          "there is no backup and no archive at "
+              + storage.describe("")
+              + "."
+              + adviceFor(storage));
     }
     return catalogs;
+  }
+
+  private static String adviceFor(Storage storage) {
+    return storage instanceof FolderStorage && OldFiles.areIn(Path.of(storage.describe("")))
+        ? " It has a node's files. To check them, run: heartwood verify --dir "
+            + ShellWord.of(storage.describe(""))
+        : "";
   }
 
   /** Restores from the one backup that a stream has. */
@@ -295,14 +311,23 @@ final class Restorer {
     }
   }
 
-  /** Runs on one thread with the stack for scripts, so that no script call needs its own. */
   private <T> T restore(
       BackupReader base, List<ArchiveFile> segments, Moment until, Function<Restore, T> last) {
+    return onScriptThread(() -> build(base, segments, until, last));
+  }
+
+  /** Replays entries. */
+  interface Replaying<T> {
+    T run() throws IOException;
+  }
+
+  /** Runs on one thread with the stack for scripts, so that no script call needs its own. */
+  static <T> T onScriptThread(Replaying<T> work) {
     AtomicReference<T> result = new AtomicReference<>();
     ScriptThread.run(
         () -> {
           try {
-            result.set(build(base, segments, until, last));
+            result.set(work.run());
           } catch (IOException e) {
             throw new UncheckedIOException(e);
           }
@@ -326,7 +351,7 @@ final class Restorer {
               + Moment.incarnationText(manifest.incarnation())
               + ".");
     }
-    try (Restore restore = new Restore(config, manifest.clusterId())) {
+    try (Restore restore = new Restore(config, manifest.clusterId(), old)) {
       unpack(base, restore);
       RestoredState state = restore.open(until, skippedIndexes);
       long logBytes =

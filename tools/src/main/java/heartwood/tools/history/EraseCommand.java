@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
 import heartwood.rdb.KeyText;
+import heartwood.server.directory.NodeFile;
 import heartwood.server.directory.StateDefrag;
 import heartwood.tools.client.ClientOptions;
 import heartwood.tools.client.RetryingClient;
@@ -23,6 +24,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -229,6 +232,7 @@ public final class EraseCommand implements Callable<Integer> {
             "earlier backups, the archive, and the disks of nodes that were removed",
             "RDB files and AOFs, such as dump.rdb in a node's directory",
             "the dumps that a drop-in has kept, such as dump.rdb.kept: it rewrites only its latest exports",
+            "any of these in a node's directory: " + operatorsFiles(),
             "values in the body of a script or function",
             "the text logs, the audit log, and the logs of your applications"));
     if (orphansObstacle != null) {
@@ -252,6 +256,13 @@ public final class EraseCommand implements Callable<Integer> {
             ? "Apart from these, the old values are in no node's log or state."
             : "The erasure is incomplete. Remove the cause, and run the same command again.");
     out.flush();
+  }
+
+  private static String operatorsFiles() {
+    return Stream.of(NodeFile.values())
+        .filter(file -> file.holdsValues() && file.lifetime() == NodeFile.Lifetime.OPERATOR)
+        .map(NodeFile::fileName)
+        .collect(Collectors.joining(", "));
   }
 
   /** Those that repeat this erasure. They delete nothing, because a key may have a new value. */

@@ -1,6 +1,9 @@
 package heartwood.tools.importing;
 
 import heartwood.server.ServerNode;
+import heartwood.server.config.Directives;
+import heartwood.server.config.ServerConfig;
+import heartwood.server.directory.NodeData;
 import heartwood.tools.client.ClientOptions;
 import heartwood.tools.client.RetryingClient;
 import java.io.IOException;
@@ -8,6 +11,7 @@ import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Imports a file into a node that the caller discards after a failure. Immutable.
@@ -17,6 +21,26 @@ import java.util.function.Consumer;
  */
 public record FileImport(Path file, boolean loadsTruncated, boolean skipsUnsupported) {
   /**
+   * Starts a node, imports, and stops it.
+   *
+   * @param config from {@link ServerConfig#forImport}. Its directory may have users and settings
+   * @param onProgress null for standard error
+   */
+  public void runInPrivateNode(
+      ServerConfig config, PrintWriter out, @Nullable Consumer<String> onProgress)
+      throws IOException {
+    String password = config.get(Directives.REQUIREPASS);
+    boolean hasUsers = NodeData.exists(config); // Its default user may be off.
+    try (ServerNode node =
+        ServerNode.start(
+            hasUsers ? config.with(Directives.RESCUE_PASSWORD, password) : config, null)) {
+      ClientOptions login =
+          ClientOptions.of("127.0.0.1", node.port()).withLogin(hasUsers ? "rescue" : "", password);
+      run(node, login, NodeData.directoryOf(config).resolve("spool"), out, onProgress);
+    }
+  }
+
+  /**
    * @param spool where a gzipped file is unpacked
    * @param out receives the report
    */
@@ -25,7 +49,7 @@ public record FileImport(Path file, boolean loadsTruncated, boolean skipsUnsuppo
       ClientOptions login,
       Path spool,
       PrintWriter out,
-      Consumer<String> onProgress)
+      @Nullable Consumer<String> onProgress)
       throws IOException {
     Settings settings = Settings.ofNewImport(skipsUnsupported, spool, out);
     try (RetryingClient cluster = RetryingClient.connect(List.of(login.withName(Settings.NAME)));

@@ -140,6 +140,9 @@ final class FileSource implements Source {
       writer.flush();
     }
     if (hasCommands) {
+      long keyCount = RemoteValues.keyCount(cluster);
+      settings.report(
+          "After these commands, Heartwood has %s.", RdbLoad.count(keyCount, "key", "keys"));
       settings.report("The result of commands cannot be compared with a file.");
     } else if (settings.compares()) {
       compare();
@@ -167,7 +170,10 @@ final class FileSource implements Source {
       done.add(RdbLoad.count(replay.commandCount(), "command", "commands"));
     }
     progress.close();
-    settings.report("Imported %s from %s.", String.join(" and ", done), file.name());
+    // Redis begins with an empty base file. In a node's log, that would read like a loss.
+    if (ownNode == null || !hasCommands || !done.equals(List.of("0 keys"))) {
+      settings.report("Imported %s from %s.", String.join(" and ", done), file.name());
+    }
   }
 
   private void compare() throws IOException {

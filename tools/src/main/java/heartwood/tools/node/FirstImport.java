@@ -3,7 +3,6 @@ package heartwood.tools.node;
 import heartwood.server.ServerNode;
 import heartwood.server.StartException;
 import heartwood.server.config.ConfigFile;
-import heartwood.server.config.Directives;
 import heartwood.server.config.ListenAddress;
 import heartwood.server.config.RedisCommandLine;
 import heartwood.server.config.ServerConfig;
@@ -14,6 +13,7 @@ import heartwood.server.directory.Replacement;
 import heartwood.server.directory.UnusableDirectoryException;
 import heartwood.server.export.DumpFiles;
 import heartwood.server.recovery.KeptSettings;
+import heartwood.server.recovery.OldFiles;
 import heartwood.server.recovery.SalvageSpace;
 import heartwood.server.recovery.SelfRepair;
 import heartwood.server.recovery.UnusedData;
@@ -22,8 +22,8 @@ import heartwood.storage.DirectoryLock;
 import heartwood.storage.DiskFault;
 import heartwood.storage.FileFault;
 import heartwood.storage.StorageException;
-import heartwood.tools.client.ClientOptions;
 import heartwood.tools.console.Failure;
+import heartwood.tools.console.ShellWord;
 import heartwood.tools.importing.FileImport;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -113,6 +113,12 @@ final class FirstImport {
     try {
       Path kept = importFrom(source, Replacement.Kind.LOAD);
       logger.warn("data replaced, delete the old data when it is not needed old=\"{}\"", kept);
+      if (kept != null && OldFiles.areIn(kept)) {
+        logger.warn(
+            "to return to the old data, stop the node and run this command=\"heartwood restore {} --replace --dir {}\"",
+            ShellWord.of(kept),
+            ShellWord.of(directory));
+      }
     } catch (StartException
         | UnusableDirectoryException
         | StorageException
@@ -126,7 +132,12 @@ final class FirstImport {
                 .formatted(
                     DiskFault.freeBytes(directory) >> 20, SalvageSpace.advice(redis.config()));
       }
-      throw Failure.failed("cannot load %s: %s".formatted(source, reason));
+      String advice =
+          Replacement.Kind.LOAD.isCommittedIn(directory) || !Files.exists(source)
+              ? ""
+              : "\nTo give the load up, remove %s. heartwood restore --replace reads a dump from any place."
+                  .formatted(source);
+      throw Failure.failed("cannot load %s: %s%s".formatted(source, reason, advice));
     }
   }
 
@@ -218,7 +229,7 @@ final class FirstImport {
 
   /** Stands in for old data that the operator has moved away. It has the configured settings. */
   private ServerConfig emptyNode(Path folder) {
-    ServerConfig config = redis.configForImport(folder, UUID.randomUUID().toString());
+    ServerConfig config = redis.config().forImport(folder, UUID.randomUUID().toString());
     ServerNode.start(config, null).close();
     return config;
   }
@@ -238,21 +249,12 @@ final class FirstImport {
   }
 
   private void copy(Path source, Path staging) throws IOException {
-    String password = UUID.randomUUID().toString();
-    ServerConfig config = redis.configForImport(staging, password);
-    boolean hasUsers = NodeFile.LOG.isIn(staging);
-    if (hasUsers) { // Its default user may be off.
-      config = config.with(Directives.RESCUE_PASSWORD, password);
-    }
     StringWriter report = new StringWriter();
-    try (ServerNode node = ServerNode.start(config, null)) {
+    try {
       boolean mayBeTruncated = redis.dumpSettings().isAppendOnly() && redis.loadsTruncated();
       new FileImport(source, mayBeTruncated, redis.skipsUnsupported())
-          .run(
-              node,
-              ClientOptions.of("127.0.0.1", node.port())
-                  .withLogin(hasUsers ? "rescue" : "", password),
-              staging.resolve("spool"),
+          .runInPrivateNode(
+              redis.config().forImport(staging, UUID.randomUUID().toString()),
               new PrintWriter(report),
               line -> logger.info("import in progress text=\"{}\"", line));
     } finally {

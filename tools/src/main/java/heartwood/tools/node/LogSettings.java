@@ -79,7 +79,7 @@ public final class LogSettings {
   static void onlyWarningsExcept(org.slf4j.Logger kept) {
     ((Logger) kept).setLevel(root().getLevel());
     root().setLevel(Level.WARN);
-    setUnhidden(null);
+    setUnhidden(Level.ERROR); // The importer's own login is no event for an auditor.
   }
 
   /** Logs nothing until the next {@link #applyLevel}. */

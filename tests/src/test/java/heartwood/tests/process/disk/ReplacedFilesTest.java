@@ -11,8 +11,12 @@ import heartwood.server.directory.NodeFile;
 import heartwood.server.directory.Replacement;
 import heartwood.server.net.socket.LoopbackPorts;
 import heartwood.storage.Directories;
+import heartwood.tests.cluster.RawConnection;
 import heartwood.tests.cluster.Replied;
+import heartwood.testsupport.Await;
+import heartwood.testsupport.Installed;
 import heartwood.testsupport.Printed;
+import heartwood.testsupport.Unchecked;
 import heartwood.tools.Main;
 import heartwood.tools.console.Stdio;
 import heartwood.tools.node.RedisServerCommand;
@@ -23,6 +27,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -40,8 +45,11 @@ class ReplacedFilesTest {
   private static final int OTHER_USER = 12345;
   private static final boolean IS_ROOT = "root".equals(System.getProperty("user.name"));
 
+  /** The command of the last release, which tests/check gives. */
+  private static final String LAST_RELEASE = System.getProperty("replaced.release", "");
+
   private final Path root;
-  private final Path directory;
+  private Path directory;
 
   enum Kind {
     RECOVER,
@@ -49,7 +57,14 @@ class ReplacedFilesTest {
     IMPORT,
     LOAD,
     REBUILD,
-    SALVAGE
+    SALVAGE,
+    REPLACE_BY_BACKUP,
+    REPLACE_BY_DUMP,
+    RETURN;
+
+    String restoredValue() {
+      return this == IMPORT || this == LOAD || this == REPLACE_BY_DUMP ? "saved" : "last";
+    }
   }
 
   ReplacedFilesTest(@TempDir Path root) {
@@ -63,7 +78,7 @@ class ReplacedFilesTest {
   }
 
   @ParameterizedTest
-  @EnumSource
+  @EnumSource(names = {"RECOVER", "RESTORE", "IMPORT", "LOAD", "REBUILD", "SALVAGE"})
   void aKillAfterAnyStepLeavesTheOldDataOrTheNew(Kind kind) throws Exception {
     prepare(kind);
     if (IS_ROOT) {
@@ -75,6 +90,10 @@ class ReplacedFilesTest {
           Path copy = root.resolve("killed-" + copies.size());
           program("cp", "-a", directory, copy);
           copies.add(copy);
+          assertNoFileHasMovedWhileOpen();
+          if (!LAST_RELEASE.isEmpty()) {
+            assertThatTheLastReleaseIsLockedOut();
+          }
         });
 
     replace(kind, directory);
@@ -86,6 +105,9 @@ class ReplacedFilesTest {
       if (kind != Kind.IMPORT) { // Only the node itself imports.
         assertOwnedByTheOtherUser(copy);
       }
+      if (isCommitted && !LAST_RELEASE.isEmpty()) {
+        assertThatTheLastReleaseFinishes(kind, copy);
+      }
       if (!isCommitted) {
         if (kind == Kind.RESTORE) {
           assertThatThrownBy(() -> new LoneNode(copy)).hasMessageContaining("restore again");
@@ -96,14 +118,153 @@ class ReplacedFilesTest {
         if (kind != Kind.IMPORT) {
           node.logIn();
         }
-        boolean isFromDump = kind == Kind.IMPORT || kind == Kind.LOAD;
-        assertThat(Replied.text(node.run("GET k")))
-            .as("%s", copy)
-            .isEqualTo(isFromDump ? "saved" : "last");
+        assertThat(Replied.text(node.run("GET k"))).as("%s", copy).isEqualTo(kind.restoredValue());
       }
       assertThat(Directories.list(copy)).allMatch(file -> NodeFile.of(file) != null);
       assertThat(copy).isDirectoryNotContaining("glob:**.{partial,ready,recovered}");
       assertThat(NodeFile.LOAD.in(copy)).doesNotExist();
+      assertOldFilesAreKept(kind, copy);
+    }
+  }
+
+  @Tag("long")
+  @ParameterizedTest
+  @EnumSource(names = {"REPLACE_BY_BACKUP", "REPLACE_BY_DUMP", "RETURN"})
+  void aKillOfARestoreInPlaceLeavesTheOldDataOrTheNew(Kind kind) throws Exception {
+    aKillAfterAnyStepLeavesTheOldDataOrTheNew(kind);
+  }
+
+  /** FUSE cannot delete a folder in which a deleted file is still open. */
+  @Tag("long")
+  @ParameterizedTest
+  @EnumSource
+  void worksOnFuse(Kind kind) throws Exception {
+    Installed.require("bindfs");
+    Path mount = Files.createDirectory(root.resolve("fuse"));
+    prepare(kind);
+    Path disk = Files.createDirectory(root.resolve("disk"));
+    Files.move(directory, disk.resolve("data"));
+    program("bindfs", "--no-allow-other", disk, mount);
+    directory = mount.resolve("data");
+    assumeTrue(Files.exists(directory), "needs the right to mount with FUSE");
+    try {
+      replace(kind, directory);
+
+      try (LoneNode node = new LoneNode(directory)) {
+        assertThat(Replied.text(node.run("AUTH rescue " + LoneNode.PASSWORD, "GET k")))
+            .isEqualTo(kind.restoredValue());
+      }
+      assertThat(directory).isDirectoryNotContaining("glob:**.{partial,ready,recovered}");
+    } finally {
+      program("fusermount", "-uz", mount);
+    }
+  }
+
+  /** Windows cannot rename a folder with an open file. Linux shows where such a file has gone. */
+  private void assertNoFileHasMovedWhileOpen() {
+    Path descriptors = Path.of("/proc/self/fd");
+    for (Path each : Files.exists(descriptors) ? Directories.list(descriptors) : List.<Path>of()) {
+      try {
+        Path file = Files.readSymbolicLink(each);
+        if (file.startsWith(directory)) {
+          assertThat(directory.relativize(file).toString())
+              .doesNotMatch(".*(before-|[.]ready/.*/|/packed/|deleted).*");
+        }
+      } catch (IOException closed) {
+        // Other tests run in this process.
+      }
+    }
+  }
+
+  private static void assertOldFilesAreKept(Kind kind, Path copy) {
+    if (kind == Kind.LOAD || kind.compareTo(Kind.SALVAGE) > 0) {
+      Path kept = copy.resolve(kind == Kind.RETURN ? "before-load-2" : "before-load");
+      assertThat(kept.toFile().list()).contains("log", "state");
+    }
+  }
+
+  private void assertThatTheLastReleaseIsLockedOut() {
+    Process tool = startLastRelease("verify", "--dir", directory.toString());
+    assertThat(tool.onExit().join().exitValue()).isOne();
+    assertThat(outputOfLastRelease())
+        .containsPattern(NodeFile.LOG.isIn(directory) ? "in use" : "in use|no ");
+  }
+
+  private void assertThatTheLastReleaseFinishes(Kind kind, Path killed) throws IOException {
+    Path copy = Path.of(killed + "-released");
+    program("cp", "-a", killed, copy);
+    int port = LoopbackPorts.reserve();
+    Process node =
+        startLastRelease(
+            "redis-server", "--dir", "" + copy, "--port", "" + port, "--bind", "127.0.0.1");
+    try {
+      Await.until(
+          "its start",
+          LoneNode.BOUND,
+          () -> !node.isAlive() || outputOfLastRelease().contains("eady to accept"));
+      assertThat(node.isAlive()).as(outputOfLastRelease()).isTrue();
+      try (RawConnection client = RawConnection.open(port, LoneNode.BOUND)) {
+        if (kind != Kind.IMPORT) {
+          assertThat(RawConnection.errorOf(client.ask("GET", "k"))).startsWith("NOAUTH");
+          client.ask("AUTH", "secret");
+        }
+        assertThat(Replied.text(client.ask("GET", "k"))).isEqualTo(kind.restoredValue());
+      }
+      assertOldFilesAreKept(kind, copy);
+    } finally {
+      node.destroyForcibly().onExit().join();
+    }
+    Directories.delete(copy);
+  }
+
+  private Process startLastRelease(String... words) {
+    ProcessBuilder builder = new ProcessBuilder(LAST_RELEASE).redirectErrorStream(true);
+    Collections.addAll(builder.command(), words);
+    builder.environment().put("HEARTWOOD_OPTS", "-XX:TieredStopAtLevel=1");
+    return Unchecked.get(builder.redirectOutput(root.resolve("release.txt").toFile())::start);
+  }
+
+  private String outputOfLastRelease() {
+    return Unchecked.get(() -> Files.readString(root.resolve("release.txt")));
+  }
+
+  @Test
+  void aFileThatCannotMoveTakesTheReplacementBack() throws Exception {
+    prepare(Kind.LOAD);
+    Path ready = directory.resolve("loaded.ready");
+    AtomicBoolean hasFailed = new AtomicBoolean();
+    Replacement.AFTER_STEP.set(
+        () -> {
+          if (NodeFile.LOG.isIn(ready) && !hasFailed.getAndSet(true)) {
+            throw new UncheckedIOException(new IOException("Device or resource busy"));
+          }
+        });
+
+    assertThatThrownBy(() -> startDropIn(directory)).hasMessageContaining("files are unchanged");
+
+    Files.delete(directory.resolve("LOAD"));
+    try (LoneNode node = new LoneNode(directory).logIn()) {
+      assertThat(Replied.text(node.run("GET k"))).isEqualTo("last");
+    }
+  }
+
+  /** 0.8.0 leaves these files if LOAD is a mount point. */
+  @Test
+  void aCommittedLoadWhoseDumpWasRemovedIsDiscarded() throws Exception {
+    prepare(Kind.LOAD);
+    Path killed = root.resolve("killed");
+    Replacement.AFTER_STEP.set(
+        () -> {
+          if (Replacement.Kind.LOAD.isCommittedIn(directory) && Files.notExists(killed)) {
+            program("cp", "-a", directory, killed);
+          }
+        });
+    startDropIn(directory);
+
+    Files.delete(killed.resolve("LOAD"));
+
+    try (LoneNode node = new LoneNode(killed).logIn()) {
+      assertThat(Replied.text(node.run("GET k"))).isEqualTo("last");
     }
   }
 
@@ -312,8 +473,9 @@ class ReplacedFilesTest {
       node.run("SET k saved", "SAVE", "SET k last");
       Files.copy(directory.resolve("dump.rdb"), dump);
       node.run("ACL SETUSER default >secret");
-      if (kind == Kind.RESTORE) {
+      if (kind == Kind.RESTORE || kind == Kind.REPLACE_BY_BACKUP) {
         heartwood("backup", "--to", root.resolve("backup"), "-p", node.node.port(), "-a", "secret");
+        node.run("SET k later");
       }
       node.node.close();
     }
@@ -326,6 +488,8 @@ class ReplacedFilesTest {
       Directories.delete(directory.resolve("state"));
     } else if (kind == Kind.SALVAGE) {
       Files.delete(directory.resolve("log/data.mdb"));
+    } else if (kind == Kind.RETURN) {
+      replace(Kind.REPLACE_BY_DUMP, directory);
     }
   }
 
@@ -339,6 +503,12 @@ class ReplacedFilesTest {
               "new",
               "--yes");
       case RESTORE -> heartwood("restore", root.resolve("backup"), "--dir", target);
+      case REPLACE_BY_BACKUP ->
+          heartwood("restore", root.resolve("backup"), "--replace", "--dir", target);
+      case REPLACE_BY_DUMP ->
+          heartwood("restore", root.resolve("saved.rdb"), "--replace", "--dir", target);
+      case RETURN ->
+          heartwood("restore", target.resolve("before-load"), "--replace", "--dir", target);
       case IMPORT, LOAD -> startDropIn(target);
       case REBUILD -> ServerNode.start(LoneNode.config(target), null).close();
       case SALVAGE -> heartwood("recover", "--salvage", "--dir", target, "--yes");
@@ -354,7 +524,8 @@ class ReplacedFilesTest {
 
   private static void assertOwnedByTheOtherUser(Path copy) throws IOException {
     try (Stream<Path> files = IS_ROOT ? Files.walk(copy) : Stream.empty()) {
-      for (Path file : files.toList()) {
+      for (Path file :
+          files.filter(each -> !each.endsWith("new") || !Files.isSymbolicLink(each)).toList()) {
         assertThat(Files.getAttribute(file, "unix:uid", NOFOLLOW_LINKS))
             .as("%s", file)
             .isEqualTo(OTHER_USER);

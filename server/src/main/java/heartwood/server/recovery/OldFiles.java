@@ -1,0 +1,176 @@
+package heartwood.server.recovery;
+
+import static heartwood.server.directory.NodeFile.LOG;
+import static heartwood.server.directory.NodeFile.STATE;
+import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
+
+import heartwood.raft.log.NodeIdentity;
+import heartwood.raft.message.Configuration;
+import heartwood.server.config.Directives;
+import heartwood.server.config.DumpSettings;
+import heartwood.server.config.MemberAddress;
+import heartwood.server.config.PeerAddress;
+import heartwood.server.config.ServerConfig;
+import heartwood.server.directory.FileOwner;
+import heartwood.server.directory.NodeData;
+import heartwood.server.directory.NodeFile;
+import heartwood.server.directory.Replacement;
+import heartwood.server.directory.UnusableDirectoryException;
+import heartwood.server.export.DumpFiles;
+import heartwood.storage.Directories;
+import heartwood.storage.DirectoryLock;
+import heartwood.storage.StorageException;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The files of a stopped node that a restore replaces in place. They may be damaged or missing.
+ * They move to {@code before-load}, from where they can return. Confined to one thread.
+ */
+public final class OldFiles {
+  private static final List<String> PASSWORD = List.of("PASSWORD", "PASSWORD.copy");
+
+  private final ServerConfig config;
+  private final Path directory;
+  private List<PeerAddress> otherMembers = List.of();
+  private long sharedClusterId;
+  private @Nullable Path kept;
+
+  /**
+   * Finishes an interrupted replacement.
+   *
+   * @throws UnusableDirectoryException if the node or another tool is running
+   */
+  public OldFiles(ServerConfig config) {
+    directory = NodeData.directoryOf(config);
+    this.config = config.with(Directives.DIR, directory.toString());
+    NodeData.finishInterrupted(config);
+    if (LOG.isIn(directory)) {
+      try {
+        DirectoryLock.acquire(LOG.in(directory)).close();
+        FileOwner.keep(directory);
+      } catch (StorageException.WrongDirectory e) {
+        throw new UnusableDirectoryException(
+            e.getMessage() + ". Nothing was changed. Stop the node, and repeat this command.", e);
+      }
+    }
+  }
+
+  public boolean exist() {
+    return areIn(directory);
+  }
+
+  /** Whether a folder has a node's data. */
+  public static boolean areIn(Path folder) {
+    return Files.exists(LOG.in(folder), NOFOLLOW_LINKS)
+        || Files.exists(STATE.in(folder), NOFOLLOW_LINKS);
+  }
+
+  /** Reads the files, and returns the {@link #otherMembers}. */
+  public List<PeerAddress> readMembers() {
+    try (SalvageSource source = new SalvageSource(config, step -> {})) {
+      NodeIdentity self = source.log.identity();
+      Configuration members = source.members();
+      if (self != null && members != null) {
+        otherMembers =
+            members.members().stream()
+                .filter(each -> !each.id().equals(self.nodeId()))
+                .map(each -> MemberAddress.of(each).peer())
+                .toList();
+        sharedClusterId = otherMembers.isEmpty() ? 0 : self.clusterId();
+      }
+    } catch (IOException | RuntimeException unreadable) {
+      // Damage can cause any exception, and must not prevent a restore.
+    }
+    return otherMembers;
+  }
+
+  /** Empty if the files do not show any. */
+  public List<PeerAddress> otherMembers() {
+    return otherMembers;
+  }
+
+  /** The id of the cluster if it has other members, or 0. */
+  long sharedClusterId() {
+    return sharedClusterId;
+  }
+
+  /** Where they are after their replacement. Null if there were none. */
+  public @Nullable Path kept() {
+    return kept;
+  }
+
+  /** A dump has no password, and its state has the users and settings of the old files, if any. */
+  void replaceWith(Replacement next, boolean isOfDump) {
+    List<String> names = new ArrayList<>(isOfDump ? List.of() : PASSWORD);
+    names.addAll(namesOf(NodeFile.METERED, NodeFile.RECOVERIES));
+    names.addAll(isOfDump && exist() ? List.of() : namesOf(NodeFile.CONFIGURED));
+    commit(next, names);
+  }
+
+  /** Leaves the directory without data, so that the node joins its peers. */
+  public void moveAway() {
+    try (Replacement next = new Replacement(directory, Replacement.Kind.LOAD)) {
+      // If 0.8.0 takes over, it can start on a log without a state, but not the other way round.
+      List<String> names = new ArrayList<>(namesOf(STATE, LOG, NodeFile.CONFIGURED));
+      names.addAll(PASSWORD);
+      commit(next, names);
+    }
+  }
+
+  /**
+   * Moves back the files that an earlier replacement has kept. They are not copied, because a
+   * member that returned to them twice would forget its votes and entries.
+   */
+  public void returnTo(Path earlier) throws IOException {
+    if (!Files.isDirectory(directory) || !Files.isSameFile(earlier.resolve(".."), directory)) {
+      throw new UnusableDirectoryException(
+          "%s is not in %s. A node can return only to its own old files."
+              .formatted(earlier, directory));
+    } else if (!LOG.isIn(earlier) || !STATE.isIn(earlier)) {
+      throw new UnusableDirectoryException(
+          earlier + " lacks log or state, or has a broken link to one. Nothing was changed.");
+    }
+    try (Replacement next = new Replacement(directory, Replacement.Kind.REPLACE)) {
+      next.takeFrom(earlier);
+      FileIdentity.note(earlier, true); // Clients may have stored later revisions.
+      List<String> names = new ArrayList<>(NodeFile.PASSWORD.isIn(earlier) ? PASSWORD : List.of());
+      names.addAll(namesOf(NodeFile.CONFIGURED));
+      commit(next, names);
+    }
+    deleteIfWithoutValues(earlier);
+  }
+
+  private void commit(Replacement next, List<String> names) {
+    names.addAll(namesOf(NodeFile.RECENT, NodeFile.ORIGIN));
+    try {
+      new DumpFiles(new DumpSettings(config)).onRestored(next.folder());
+      next.include(names);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    Path folder = Objects.requireNonNull(next.commit());
+    kept = areIn(folder) ? folder : null;
+    deleteIfWithoutValues(folder);
+  }
+
+  private static List<String> namesOf(NodeFile... files) {
+    return Stream.of(files).map(NodeFile::fileName).toList();
+  }
+
+  /** The operator may have put other files there. */
+  private static void deleteIfWithoutValues(Path folder) {
+    List<Path> others = new ArrayList<>(Directories.list(folder));
+    others.removeAll(NodeFile.list(folder, file -> !file.holdsValues()));
+    if (others.stream().allMatch(file -> file.endsWith(DirectoryLock.FILE_NAME))) {
+      Directories.delete(folder);
+    }
+  }
+}

@@ -1,0 +1,311 @@
+"""Follows a section of docs/drop-in.md with one slip, and then the printed advice. It is a part of the case guide.
+
+A run without slips saves the project before each section. Each slip begins with such a copy.
+"""
+from __future__ import annotations
+
+import contextlib
+import itertools
+import json
+import os
+import random
+import re
+import time
+from collections.abc import Iterator
+from pathlib import Path
+from typing import Any, NamedTuple
+
+import redis
+
+from compose import REDIS_IMAGE, Project, Refused
+from rig import Rig, run
+
+UP = "docker compose up --detach"
+SPLIT = "Two clusters claim the same nodes"
+MAX_REMEDIES = 5
+HEALTH_SECONDS = 40
+
+# The recipe of 0.8.0's guide, which lives on in scripts.
+RELEASED_RESTORE = ["docker compose stop redis &&", "docker compose rm --force redis &&", "docker volume rm shop_redis-data &&",
+                    "docker compose run --rm -T redis restore - --dir /data < monday.backup &&", UP]
+
+
+class Slip(NamedTuple):
+    """An action is a command, or the text of a Compose file."""
+
+    section: str
+    what: str
+    actions: list[str]
+    old_volumes: str = ""  # The section whose volumes of the further nodes are still there.
+
+
+def is_file(action: str) -> bool:
+    return not action.startswith("docker ")
+
+
+class Slips:
+    def __init__(self, rig: Rig, project: Project, blocks: dict[str, list[tuple[str, str]]]) -> None:
+        self.rig, self.project = rig, project
+        self.sections = {section: [action for kind, text in found for action in ([text] if kind == "yaml" else text.splitlines())]
+                         for section, found in blocks.items() if section != "undo-a-mistake"}
+        self.recipes = {section: blocks[section][-1][1].splitlines() for section in self.sections}
+        project.expects_slips = True
+        os.environ["HEARTWOOD_OPTS"] = "-XX:TieredStopAtLevel=1"
+
+    def run(self, first_seed: int, count: int) -> None:
+        self._save_sections()
+        for seed in range(first_seed, first_seed + count):
+            slip, began = self._draw(seed), time.monotonic()
+            print(f"slip {seed}: in {slip.section}, {slip.what}")
+            try:
+                user = self._begin(slip.section, seed, slip.old_volumes)
+                user.follow(slip.actions)
+                print(f"slip {seed}: passed in {time.monotonic() - began:.0f} s; advice: {'; '.join(user.followed) or 'none'}")
+            except AssertionError as error:
+                self.rig.verdict.failures.append(f"slip {seed}: {error}")
+                print(f"slip {seed}: FAILED: {error}")
+                for name, container in self.project.containers.items():
+                    print(f"==> {name} <==", *container.process.log.read_text().splitlines()[-8:], sep="\n")
+
+    def _draw(self, seed: int) -> Slip:
+        """The kinds take turns, and no slip repeats before all have run."""
+        kinds = [list(kind()) for kind in (self._skips, self._repeats, self._recipes, self._files, self._restarts, self._leftovers)]
+        for kind in kinds:
+            random.Random(len(kind)).shuffle(kind)
+        slips = [slip for turn in itertools.zip_longest(*kinds) for slip in turn if slip]
+        return slips[(seed - 1) % len(slips)]
+
+    def _commands(self) -> Iterator[tuple[str, list[str], str, list[str]]]:
+        """Each command that changes something, between the actions before and after it."""
+        for section, actions in self.sections.items():
+            for at, action in enumerate(actions):
+                if not is_file(action) and not re.search(" (status|verify|logs|backup|certs|ACL) ", f"{action} "):
+                    yield section, actions[:at], action, actions[at + 1:]
+
+    def _skips(self) -> Iterator[Slip]:
+        for section, before, command, after in self._commands():
+            if command != UP:  # The user runs that in the end anyway.
+                yield Slip(section, f"skips {command}", before + after)
+
+    def _repeats(self) -> Iterator[Slip]:
+        for section, before, command, after in self._commands():
+            if re.search(" (run|exec) ", command):
+                yield Slip(section, f"repeats {command}", [*before, command, command, *after])
+
+    def _restarts(self) -> Iterator[Slip]:
+        for section, before, command, after in self._commands():
+            if before and command != UP:
+                yield Slip(section, f"runs down and up before {command}", [*before, "docker compose down", UP, command, *after])
+
+    def _recipes(self) -> Iterator[Slip]:
+        for earlier, section in itertools.combinations(self.sections, 2):
+            if re.search(" (restore|recover) ", " ".join(self.recipes[earlier])):
+                yield Slip(section, f"uses the recipe of {earlier}", self.recipes[earlier])
+
+    def _files(self) -> Iterator[Slip]:
+        for earlier, section in itertools.combinations(self.sections, 2):
+            for file in filter(is_file, self.sections[earlier]):
+                if file != self._file_of(section) and section != "the-way-back":
+                    yield Slip(section, f"uses the Compose file of {earlier}", [file, *itertools.filterfalse(is_file, self.sections[section])])
+
+    def _leftovers(self) -> Iterator[Slip]:
+        for later in "try-a-failover", "shrink-to-one-node":
+            yield Slip("grow-to-three-nodes", f"finds the volumes of {later}", self.sections["grow-to-three-nodes"], later)
+            yield Slip(later, "restores one volume as 0.8.0 advised, and leaves the others", RELEASED_RESTORE)
+
+    def _file_of(self, section: str) -> str:
+        """The Compose file at the section's end."""
+        names = list(self.sections)
+        return [action for name in names[:names.index(section) + 1] for action in self.sections[name] if is_file(action)][-1]
+
+    def _saved(self, section: str) -> Path:
+        return self.project.folder.with_name(f"before-{section}")
+
+    def _save_sections(self) -> None:
+        names = list(self.sections)
+        for previous, section in zip(["", *names], names):
+            if not self._saved(section).exists():
+                print(f"saving the project before {section}")
+                user = self._begin(previous, 0) if previous else User(self.rig, self.project, 0)
+                user.follow(self.sections[previous] if previous else [self._file_of("the-way-back"), UP])
+                assert not user.followed, "the guide needs advice without a slip"
+                self.project.stop(list(self.project.containers))
+                user.notes.write_text(json.dumps(user.keys))
+                run("cp", "-a", self.project.folder, self._saved(section))
+
+    def _begin(self, section: str, seed: int, old_volumes: str = "") -> User:
+        for container in self.project.containers.values():
+            container.process.kill()
+        self.project.stop(list(self.project.containers))
+        self.project.containers.clear()
+        run("rm", "-r", self.project.folder)
+        run("cp", "-a", self._saved(section), self.project.folder)
+        if old_volumes:
+            run("cp", "-a", *self._saved(old_volumes).glob("volumes/shop_redis-[23]"), self.project.folder / "volumes")
+        user = User(self.rig, self.project, seed)
+        user.right_file = (self.project.folder / "compose.yaml").read_text()
+        self.project.use(user.right_file)
+        user.run(UP)
+        return user
+
+
+class User:
+    """Runs commands as a shell would, writes to each node in between, and does what messages say."""
+
+    def __init__(self, rig: Rig, project: Project, seed: int) -> None:
+        self.rig, self.project, self.random = rig, project, random.Random(seed)
+        self.notes = project.folder / "keys.json"
+        # The keys that must exist "now", and those in each backup and folder of old files.
+        self.keys: dict[str, list[str]] = json.loads(self.notes.read_text()) if self.notes.exists() else {"now": []}
+        self.restored: list[str] | None = None  # What a restore has promised, if the user keeps its cluster.
+        self.right_file = ""
+        self.followed: list[str] = []
+
+    def follow(self, actions: list[str]) -> None:
+        skips = False
+        for action in actions:
+            if is_file(action):
+                self.project.use(action)
+            elif "# repeat until" in action:
+                self._make_healthy()
+            else:
+                skips = (skips or not self._run_as_advised(action)) and action.endswith("&&")
+        if "# repeat until" not in actions[-1]:
+            self._make_healthy()
+
+    def run(self, line: str) -> tuple[bool, str]:
+        print(f"  $ {line}")
+        try:
+            is_success, shown = self.project.run_line(line)
+        except Refused as error:
+            print(f"    {error}")
+            return False, ""
+        if is_success and (backup := re.search(r"> (\S+backup)", line)):
+            self.keys[backup[1]] = list(self.keys["now"])
+        if is_success and (source := re.search(r" redis restore (?:- .*< )?(/data/\S+|\S+backup)", line)):
+            promised = list(self.keys.get(source[1], []))
+            for kept in re.findall(r"old files are in (\S+)\.", shown):
+                self.keys[kept] = list(self.keys["now"])
+            self.restored = promised
+        if line == UP:
+            self.rig.until("the nodes' starts", lambda: all(map(self._has_started, self.project.containers)))
+        if " status" not in line:
+            self._write()
+        return is_success, shown
+
+    def _log(self, name: str) -> str:
+        return self.project.containers[name].process.log.read_text()
+
+    def _has_started(self, name: str) -> bool:
+        return not self.project.is_running(name) or bool(re.search(f"eady to accept|{SPLIT}|waiting", self._log(name)))
+
+    def _running(self) -> list[str]:
+        return sorted(filter(self.project.is_running, self.project.containers))
+
+    def _has_tls(self, name: str) -> bool:
+        return "HEARTWOOD_TLS_CLIENTS" in self.project.containers[name].service.get("environment", {})
+
+    def _ask(self, name: str, *words: str) -> Any:
+        """None after an error."""
+        trust: dict[str, Any] = {"ssl": True, "ssl_ca_certs": self.project.folder / "ca.crt"} if self._has_tls(name) else {}
+        with contextlib.suppress(redis.RedisError), redis.Redis(self.project.hosts[name].address, socket_timeout=2,
+                                                                password=os.environ["REDIS_PASSWORD"], **trust) as client:
+            return client.execute_command(*words)
+        return None
+
+    def _write(self) -> dict[str, str]:
+        """Returns the new key of each node that has acknowledged one."""
+        keys = {name: f"{name}:{time.time_ns()}" for name in self._running()}
+        written = {name: key for name, key in keys.items() if self._ask(name, "SET", key, "1")}
+        self.keys["now"] += written.values()
+        if self.restored is not None and "redis" in written:
+            self.keys["now"], self.restored = [*self.restored, *written.values()], None
+        for name in written:
+            assert self._ask(name, "EXISTS", *written.values()) in (None, len(written)), "two clusters take writes"
+        return written
+
+    def _run_as_advised(self, line: str) -> bool:
+        is_success, shown = self.run(line)
+        for _ in range(MAX_REMEDIES):
+            if is_success:
+                return True
+            if re.search("Stop the node|in use by another node", shown):
+                self.followed.append("stop the node")
+                self.project.stop(re.findall(r" (redis\S*) ", line)[:1])
+            elif "stop all its nodes" in shown:
+                self.followed.append("restore the whole cluster")
+                self.project.stop(self._running())
+                self.project.use(self.right_file)
+                assert self.run(line)[0], "the advised restore fails"
+                self._run_on(["redis-2", "redis-3"], shown)
+                return True
+            elif " logs " in line:  # The guide says not to go on without that line.
+                self.followed.append("start and stop once more")
+                self.run(UP)
+                self.project.stop(["redis"])
+            elif "TRYAGAIN" not in shown:
+                return False
+            is_success, shown = self.run(line)
+        raise AssertionError(f"the advice does not help: {shown}")
+
+    def _run_on(self, names: list[str], message: str) -> None:
+        """Runs the last command in a message."""
+        command = re.findall(r"heartwood (re\w+ --[^\n:]*?--dir /data)", message)[-1]
+        for name in names:
+            is_success, shown = self.run(f"docker compose run --rm {name} {command}")
+            assert is_success, f"the advised command fails: {shown}"
+
+    def _make_healthy(self) -> None:
+        for _ in range(MAX_REMEDIES):
+            trouble = self.rig.until("health, or advice", self._look, 1, HEALTH_SECONDS)
+            if trouble is True:
+                for name in self._running():
+                    count = self.rig.until("the keys", lambda: self._ask(name, "EXISTS", *self.keys["now"]))
+                    assert count == len(self.keys["now"]), f"{name} lacks {len(self.keys['now']) - count} acknowledged writes"
+                return
+            self._remedy(*trouble)
+            self.run(UP)
+        raise AssertionError(f"the advice does not help: {self.followed}")
+
+    def _look(self) -> bool | tuple[str, str]:
+        """Whether all is well, or a node and its message. The logs are cheaper than the status, so they come first."""
+        names = [name for name in self.project.file["services"] if name.startswith("redis")]
+        for name in names:
+            if not self.project.is_running(name):
+                has_refused = name in self.project.containers and self.project.containers[name].process.returncode in (1, 2)
+                return name, self._log(name).splitlines()[-1] if has_refused else ""
+        if self._write().keys() >= set(names):
+            return self.project.containers["redis"].service["image"] == REDIS_IMAGE or self._status("redis")[0]
+        for name in names:
+            if SPLIT in self._log(name) and SPLIT in (status := self._status(name)[1]):
+                return name, status
+        return False
+
+    def _status(self, name: str) -> tuple[bool, str]:
+        return self.run(f"docker compose exec {name} heartwood status" + " --cacert /tls/ca.crt" * self._has_tls(name))
+
+    def _remedy(self, name: str, message: str) -> None:
+        print(f"  {name}: {'a split' if SPLIT in message else message or 'stopped'}")
+        if not message:
+            return
+        if SPLIT in message:
+            self._keep_a_side(message)
+        elif "To make a cluster of a single node's data" in message:
+            self.followed.append("recover, to grow")
+            self._run_on([name], message)
+        elif "with that cluster's settings" in message:
+            self.followed.append("use the cluster's settings")
+            self.project.use(self.right_file)
+        else:
+            raise AssertionError(f"no advice in: {message}")
+
+    def _keep_a_side(self, message: str) -> None:
+        """Keeps the side that has taken writes, because the message says that the other's writes go."""
+        serving = re.findall(r"Cluster (.) on [^(]*accepts clients", message)
+        choices = dict(re.findall(r"To keep cluster (.), stop ([^,]*),", message))
+        letter = serving[0] if serving else "A"
+        dropped = [host.replace("redis-1", "redis") for host in re.findall(r"redis-\d", choices[letter])]
+        self.followed.append(f"give up {' and '.join(dropped)}")
+        self.restored = None if "redis" in dropped else self.restored
+        self.project.stop(dropped)
+        self._run_on(dropped, message)
