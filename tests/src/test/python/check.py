@@ -60,6 +60,7 @@ CHECKS = {
         "full-disk": ("full_disk", "snapshots and a backup under load, on disks that are three quarters full; needs root"),
         "small-disk": ("small_disk", "history gives way to writes on a disk of 1 GB, but not to another program; needs root"),
         "aged-disk": ("aged_disk", "a drop-in saves, erases, loads and salvages on a disk that history has filled; needs root"),
+        "first-undo": ("first_undo", "a user who changed only the image, and has no password, undoes a flush in Chromium; needs root"),
         "last-night": ("java_programs", "the dashboard shows a stall, a setting, a full disk, a bad deploy, a crash, failed logins and a downtime"),
         "prefixes": ("usage", "heartwood usage names the largest prefixes among a million keys"),
         "reclaim": ("usage", "heartwood erase --delete empties a full disk, also after an interruption; needs root"),

@@ -45,11 +45,11 @@ def large_import(rig: Rig) -> None:
 
 
 def undo_oracle(rig: Rig) -> None:
-    rig.option("--seeds", 2000, "for each of the seven types")
+    rig.option("--seeds", 2000, "for each of the seven types, and for the printed commands")
     rig.option("--seed", 1, "the first one", least=0)
     rig.option("--cluster-version", 9, "of the sequences of undos; with 8, the incidents in a row are only counted")
     options = rig.parse(runs_heartwood=False)
-    junit(rig, "server/engine", "UndoOracleTest,FinishedUndoTest,SecondIncidentTest,BadDeployTest",
+    junit(rig, "tests", "UndoOracleTest,FinishedUndoTest,SecondIncidentTest,BadDeployTest,UndoAdviceTest", "-DexcludedGroups=nothing",
           "-Djunit.jupiter.execution.timeout.mode=disabled", f"-Doracle.seeds={options.seeds}",
           f"-Doracle.firstSeed={options.seed}", f"-Doracle.clusterVersion={options.cluster_version}")
 

@@ -356,6 +356,7 @@ final class NodeCore {
     await(threads.raft(), node::start);
     await(threads.raft(), disk::observeRepairs);
     await(threads.apply(), engine.state().statistics()::sample);
+    await(threads.apply(), engine.state().listeners()::maybeReportPastFlushes);
     boolean hasKeys =
         engine.state().statistics().sizes().stream().anyMatch(size -> size.keys() > 0);
     RedisFiles.warnAbout(data, config.current(), hasKeys);

@@ -11,6 +11,7 @@ import heartwood.server.local.SharedPassword;
 import heartwood.server.net.NodeNetwork;
 import heartwood.server.net.ProxyCaller;
 import heartwood.server.report.NodeReport.Warning;
+import heartwood.server.report.OpenFlush;
 import heartwood.server.status.ClusterState;
 import heartwood.server.status.NodeCounters;
 import heartwood.server.status.NodeParts;
@@ -58,7 +59,8 @@ final class Observability {
             core.disk.scrub::present,
             core.disk.repairs,
             core.disk.defrag::present,
-            core.backups::status);
+            core.backups::status,
+            this::openFlushes);
     faults = new Faults(config.get(Directives.DEV), name, network.faults(), core::askForVotes);
     status =
         new StatusCollector(
@@ -92,6 +94,10 @@ final class Observability {
             faults,
             caller,
             core.engine.logins());
+  }
+
+  private List<OpenFlush> openFlushes() {
+    return status.openFlushes();
   }
 
   private int adminPort() {

@@ -1,4 +1,4 @@
-// Shows a flush at the top of the page until it is undone or dismissed.
+// Shows a flush at the top of the page until it is undone or dismissed. If it leaves the history, only a page that shows it already says so.
 
 import { byId, counted, timeOf } from './data/elements.js';
 import { say, set } from './svg.js';
@@ -14,7 +14,7 @@ const idOf = ({ atMillis, change }) => `${change.revision}-${atMillis}`;
 const settled = () => JSON.parse(localStorage.getItem(SETTLED) ?? '[]');
 
 export class FlushNotice {
-  /** The events of the flushes that this page has seen, by their ids. A restarted node forgets them. */
+  /** The events of the flushes that this page has seen, by their ids. */
   #flushes = new Map();
   #horizonRevision = 0;
   #dataPage = '';
@@ -29,12 +29,12 @@ export class FlushNotice {
    * @param {string} dataPage the address of the data browser; empty on that page
    */
   draw(reports, dataPage) {
+    this.#horizonRevision = Math.max(this.#horizonRevision, ...reports.map(report => report.history.horizonRevision));
     for (const event of reports.flatMap(report => report.events)) {
-      if (event.kind === 'flush' && !this.#flushes.get(idOf(event))?.change.isUndone) {
+      if (event.kind === 'flush' && event.change.revision > this.#horizonRevision && !this.#flushes.get(idOf(event))?.change.isUndone) {
         this.#flushes.set(idOf(event), event);
       }
     }
-    this.#horizonRevision = Math.max(this.#horizonRevision, ...reports.map(report => report.history.horizonRevision));
     this.#dataPage = dataPage;
     this.#show();
   }

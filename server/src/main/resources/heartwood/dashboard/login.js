@@ -23,6 +23,8 @@ export class Login {
   #password = html('input', { id: 'login-password', type: 'password', autocomplete: 'current-password' });
   #tokenPart = html('div', { class: 'token' }, field('Admin token (optional)', this.#token),
     hint('It opens the status without a user. heartwood init writes it to the file admin-token.'));
+  #advice = html('div', { id: 'login-advice' },
+    hint('A user of the database, as for AUTH. For the password of requirepass, leave the user empty. heartwood init creates admin, with the password in the file admin-password.'));
   #error = html('p', { id: 'login-error', class: 'alarm', role: 'alert' });
   #dialog = html('dialog', { id: 'login', 'aria-labelledby': 'login-title' });
   #onLogin;
@@ -41,8 +43,7 @@ export class Login {
     // The inputs have no names, so no browser can put them into an address.
     const form = html('form', {},
       html('h2', { id: 'login-title' }, 'Log in'),
-      html('div', {}, field('User', this.#user), field('Password', this.#password),
-        hint('A user of the database, as for AUTH. For the password of requirepass, leave the user empty. heartwood init creates admin, with the password in the file admin-password.')),
+      html('div', {}, field('User', this.#user), field('Password', this.#password), this.#advice),
       this.#tokenPart,
       this.#error,
       html('div', { class: 'actions' }, html('button', { class: 'primary' }, 'Log in'),
@@ -78,6 +79,9 @@ export class Login {
       return;
     }
     if (error instanceof TokenNeeded && !this.#needsToken) {
+      if (error.lacksPassword) {
+        this.#advice.replaceChildren(...firstUserAdvice());
+      }
       this.#needsToken = true;
       this.#open(sessionStorage.getItem(AUTHORIZATION) ? 'The node no longer accepts your login.' : '');
       sessionStorage.removeItem(AUTHORIZATION);
@@ -187,6 +191,16 @@ export class Login {
 const field = (name, input) => html('label', {}, name, input);
 
 const hint = text => html('p', { class: 'note' }, text);
+
+/** The password is random, because people paste such a command as it is. */
+function firstUserAdvice() {
+  const password = [...crypto.getRandomValues(new Uint8Array(12))].map(byte => byte.toString(16).padStart(2, '0')).join('');
+  return [
+    hint('This node has no password, but the dashboard needs one. Create a user with this command. Your application needs no change.'),
+    html('code', {}, `redis-cli ACL SETUSER me on '>${password}' '~*' +@all`),
+    hint(`With Compose, put “docker compose exec redis” before it. Then log in as me, with the password ${password}, and save that password.`)
+  ];
+}
 
 /** Throws LoginRefused unless the login is valid. The user needs no right to PING. */
 const ping = login => send([['PING']], { login });

@@ -26,7 +26,10 @@ export class ReplyLost extends Error {}
 /** The admin port refuses a reply of more than 4 MB. */
 export class TooLarge extends Error {}
 
-export class TokenNeeded extends Error {}
+export class TokenNeeded extends Error {
+  /** Whether the node has neither a password nor a token. */
+  lacksPassword = false;
+}
 
 /** The name of the node that last reported its status; empty before the first report. */
 export let nodeName = '';
@@ -62,7 +65,7 @@ export async function request(path, form, timeoutSeconds, address = addresses[0]
     return JSON.parse(text);
   }
   if (response.status === 401 && address === HOME) {
-    throw new TokenNeeded(text.trim());
+    throw Object.assign(new TokenNeeded(text.trim()), { lacksPassword: response.headers.has('heartwood-no-password') });
   }
   const noReply = response.headers.get('heartwood-no-reply');
   if (noReply !== null) {

@@ -2,6 +2,7 @@ package heartwood.tools;
 
 import heartwood.server.BuildInfo;
 import heartwood.server.StartException;
+import heartwood.server.config.Deployment;
 import heartwood.server.directory.UnusableDirectoryException;
 import heartwood.storage.FileFault;
 import heartwood.storage.StorageException;
@@ -50,6 +51,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.IVersionProvider;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.UsageMessageSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 import picocli.CommandLine.UnmatchedArgumentException;
@@ -174,6 +176,7 @@ public final class Main implements Runnable {
     main.addSubcommand("cli", cli());
     others.forEach(main::addSubcommand);
     main.addSubcommand("completion", new CompletionCommand());
+    main.getHelpSectionMap().put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, CommandList::render);
     return withHandlers(main);
   }
 
@@ -213,9 +216,25 @@ public final class Main implements Runnable {
     CommandLine command = e.getCommandLine();
     PrintWriter err = Stdio.errWriter();
     err.println("heartwood: " + inWords(String.valueOf(e.getMessage())));
-    UnmatchedArgumentException.printSuggestions(e, err);
+    if (e instanceof UnmatchedArgumentException unmatched
+        && command.getParent() == null
+        && !unmatched.isUnknownOption()) {
+      suggestCommand(unmatched.getUnmatched().get(0), command, err);
+    } else {
+      UnmatchedArgumentException.printSuggestions(e, err);
+    }
     err.println("Try: " + command.getCommandSpec().qualifiedName() + " --help");
     return ExitCode.USAGE;
+  }
+
+  /** Picocli would suggest any command that shares two letters, such as erase for dashboard. */
+  private static void suggestCommand(String word, CommandLine main, PrintWriter err) {
+    List<String> similar = CommandList.similarTo(word, main.getSubcommands().keySet());
+    if (word.matches("dashboard|ui|web")) {
+      err.println("A node serves the dashboard itself. " + Deployment.CURRENT.dashboardAdvice());
+    } else if (!similar.isEmpty()) {
+      err.println("Did you mean: heartwood " + String.join(" or heartwood ", similar) + "?");
+    }
   }
 
   /** Replaces the names of Java types and exceptions in messages of picocli. */

@@ -75,6 +75,27 @@ class MainTest {
   }
 
   @Test
+  void onlySimilarCommandsAreSuggested() {
+    assertThat(run("dashboard")).isEqualTo(ExitCode.USAGE);
+    assertThat(run("password")).isEqualTo(ExitCode.USAGE);
+    assertThat(err.toString()).contains("--dashboard yes").doesNotContain("Did you mean");
+
+    run("undo");
+    run("bakcup");
+    assertThat(err.toString()).contains("mean: heartwood rewind?", "mean: heartwood backup?");
+  }
+
+  @Test
+  void helpListsEachCommandOnceUnderItsTask() {
+    run("--help");
+
+    String help = out.toString(UTF_8);
+    assertThat(help).containsSubsequence("Every day:", "  status ", "Run nodes:", "  server ");
+    assertThat(Main.commandLine().getSubcommands().keySet())
+        .allSatisfy(name -> assertThat(help).containsOnlyOnce("\n  " + name + " "));
+  }
+
+  @Test
   void anUnknownDirectiveEndsAServerBeforeItStarts() {
     assertThat(run("server", "--prot", "1")).isEqualTo(ExitCode.USAGE);
     assertThat(err.toString()).contains("--prot: unknown directive");

@@ -270,10 +270,13 @@ final class AdminHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
         : "An admin-token is required.\n";
   }
 
-  private static FullHttpResponse unauthorized(String text) {
+  private FullHttpResponse unauthorized(String text) {
     FullHttpResponse refusal = text(HttpResponseStatus.UNAUTHORIZED, text);
     // Not Basic: a browser would ask for a password, but the dashboard has its own form for it.
     refusal.headers().set(HttpHeaderNames.WWW_AUTHENTICATE, "Bearer");
+    if (!rules.isTokenSet() && users.lacksPassword()) {
+      refusal.headers().set("heartwood-no-password", "1"); // The form says how to create a user.
+    }
     return refusal;
   }
 

@@ -2,6 +2,7 @@ package heartwood.server.admin;
 
 import heartwood.server.command.Arguments;
 import heartwood.server.command.Caller;
+import heartwood.server.command.Login;
 import heartwood.server.command.acl.Denial;
 import heartwood.server.command.acl.Logins;
 import heartwood.server.command.acl.User;
@@ -51,6 +52,11 @@ final class UserAccess {
   /** Whether AUTH would accept a login. That is enough on a node without a token. */
   boolean accepts(BasicLogin login) {
     return logins.check(login.user(), login.password()) != null;
+  }
+
+  /** Whether clients need no password. The default user then cannot log in here. */
+  boolean lacksPassword() {
+    return logins.check(Login.DEFAULT_NAME, new byte[0]) != null;
   }
 
   /** The admin port asks for no certificate, so it must not be a way around that. */

@@ -16,7 +16,7 @@ public enum Deployment {
   /** A tool on the host may be asking a node in a container. */
   public String dashboardAdvice() {
     return (this == IMAGE
-            ? "For the dashboard, give the container HEARTWOOD_DASHBOARD=yes and a password, and publish port %s."
+            ? "For the dashboard, give the container HEARTWOOD_DASHBOARD=yes and a password, and publish port %s. Without a password, its login page shows how to create a user."
             : "heartwood server has a dashboard and metrics only with an admin port: start it with --admin-port %s. In a container, or for other machines, use --dashboard yes and a password instead.")
         .formatted(DashboardDefaults.PORT);
   }

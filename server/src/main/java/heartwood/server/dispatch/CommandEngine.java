@@ -408,6 +408,7 @@ public final class CommandEngine {
     } else {
       store.refresh();
     }
+    state.listeners().maybeReportPastFlushes();
     state.reads().dropExpiredCursors();
     state.feeds().hidden().sample();
   }

@@ -23,6 +23,7 @@ import heartwood.server.report.NodeStatistics.Memory;
 import heartwood.server.report.NodeStatistics.Scrub;
 import heartwood.server.report.NodeStatistics.Storage;
 import heartwood.server.report.NodeStatistics.Traffic;
+import heartwood.server.report.OpenFlush;
 import heartwood.server.report.TlsStatus;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -341,6 +342,10 @@ final class StatisticsSections {
     lines.put("log_file_bytes", storage.logFileBytes());
     lines.put("log_limit_bytes", storage.logLimitBytes());
     lines.put("replay_estimate_ms", storage.replayMillis());
+    List<OpenFlush> flushes = statistics.openFlushes();
+    for (int i = 0; i < flushes.size(); i++) {
+      lines.put(OpenFlush.FIELD + i, flushes.get(i).encode());
+    }
     Rights rights = users.rightsOf(connection.userNumber(), null);
     Arguments info = Arguments.of("info");
     putBusiest(lines, "key", history.busiestKeys(), key -> rights.mayRead(info, key));

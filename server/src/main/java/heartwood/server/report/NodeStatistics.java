@@ -44,6 +44,9 @@ public interface NodeStatistics {
 
   Repairs repairs();
 
+  /** The flushes that can be undone, the newest first. */
+  List<OpenFlush> openFlushes();
+
   Defrag defrag();
 
   BackupStatus backups();

@@ -3,6 +3,7 @@ package heartwood.server.status;
 import heartwood.server.keyspace.event.DestructiveWrites.Kind;
 import heartwood.server.keyspace.event.DestructiveWrites.Total;
 import heartwood.server.keyspace.event.DestructiveWrites.Undo;
+import heartwood.server.keyspace.rewind.PastFlushes;
 import heartwood.server.report.NodeReport.Change;
 import heartwood.server.report.NodeReport.Event;
 import java.util.ArrayDeque;
@@ -41,14 +42,7 @@ final class DataEvents {
     Series before = removeContinued(total.kind(), user, stampMillis);
     Set<Integer> emptied =
         new HashSet<>(total.kind() == Kind.FLUSH ? total.databases() : List.of());
-    // A flush that is not undone is the last to go, because the dashboard shows it until then.
-    if (series.size() == MAX_EVENTS) {
-      series.remove(
-          series.stream()
-              .filter(each -> each.emptied.isEmpty())
-              .findFirst()
-              .orElse(series.getFirst()));
-    }
+    makeSpace();
     series.addLast(
         before == null
             ? new Series(id, total, user, revision, revision, stampMillis, emptied)
@@ -60,6 +54,37 @@ final class DataEvents {
                 revision,
                 stampMillis,
                 emptied));
+  }
+
+  /** Takes a flush from the history. A snapshot may also have the undo of a known one. */
+  void addPast(long id, PastFlushes.Flush flush) {
+    for (Series each : series) {
+      if (each.total.kind() == Kind.FLUSH && each.revision == flush.revision()) {
+        each.emptied.retainAll(flush.emptied());
+        return;
+      }
+    }
+    makeSpace();
+    series.addLast(
+        new Series(
+            id,
+            flush.total(),
+            flush.user(),
+            flush.revision(),
+            flush.revision(),
+            flush.stampMillis(),
+            new HashSet<>(flush.emptied())));
+  }
+
+  private void makeSpace() {
+    // A flush that is not undone is the last to go, because the dashboard shows it until then.
+    if (series.size() == MAX_EVENTS) {
+      series.remove(
+          series.stream()
+              .filter(each -> each.emptied.isEmpty())
+              .findFirst()
+              .orElse(series.getFirst()));
+    }
   }
 
   void onUndo(Undo undo) {

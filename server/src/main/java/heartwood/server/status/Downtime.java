@@ -26,7 +26,8 @@ public record Downtime(long fromMillis, boolean isExact) {
 
   /** Adds what the log knows. Must be called before it gets a new entry. Blocks. */
   Downtime orLastEntry(LogStore log, long nowMillis) {
-    long stampMillis = isExact ? 0 : lastStampMillis(log);
+    // Without a sign of life, this is a first start. An import or a restore has written the log.
+    long stampMillis = isExact || fromMillis == 0 ? 0 : lastStampMillis(log);
     // Log time may be ahead of this node's clock.
     return stampMillis > fromMillis && stampMillis <= nowMillis
         ? new Downtime(stampMillis, false)

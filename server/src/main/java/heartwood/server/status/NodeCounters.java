@@ -15,6 +15,7 @@ import heartwood.server.replication.apply.ReplicatedKeyspace;
 import heartwood.server.report.BackupStatus;
 import heartwood.server.report.CommandObserver;
 import heartwood.server.report.NodeStatistics;
+import heartwood.server.report.OpenFlush;
 import heartwood.server.report.Repairs;
 import heartwood.server.report.TlsStatus;
 import heartwood.server.tracking.TrackingTable;
@@ -72,6 +73,7 @@ public final class NodeCounters implements NodeStatistics {
   private final Supplier<Disk> disk;
   private final Supplier<Scrub> scrub;
   private final Repairs repairs;
+  private final Supplier<List<OpenFlush>> openFlushes;
   private final Supplier<Defrag> defrag;
   private final Supplier<BackupStatus> backups;
   private final boolean startedWithoutState;
@@ -98,7 +100,9 @@ public final class NodeCounters implements NodeStatistics {
       Supplier<Scrub> scrub,
       Repairs repairs,
       Supplier<Defrag> defrag,
-      Supplier<BackupStatus> backups) {
+      Supplier<BackupStatus> backups,
+      Supplier<List<OpenFlush>> openFlushes) {
+    this.openFlushes = openFlushes;
     this.network = network;
     this.commands = commands;
     this.stateBytes = stateBytes;
@@ -338,6 +342,11 @@ public final class NodeCounters implements NodeStatistics {
   @Override
   public Defrag defrag() {
     return defrag.get();
+  }
+
+  @Override
+  public List<OpenFlush> openFlushes() {
+    return openFlushes.get();
   }
 
   @Override

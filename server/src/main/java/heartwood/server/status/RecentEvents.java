@@ -3,6 +3,7 @@ package heartwood.server.status;
 import heartwood.raft.message.NodeId;
 import heartwood.server.keyspace.event.DestructiveWrites.Total;
 import heartwood.server.keyspace.event.DestructiveWrites.Undo;
+import heartwood.server.keyspace.rewind.PastFlushes;
 import heartwood.server.report.Days;
 import heartwood.server.report.NodeReport.Event;
 import heartwood.server.report.SlowLog;
@@ -103,6 +104,10 @@ final class RecentEvents {
 
   synchronized void onDestructiveWrite(Total total, String user, long revision, long stampMillis) {
     dataEvents.add(++lastId, total, user, revision, stampMillis);
+  }
+
+  synchronized void onPastFlushes(List<PastFlushes.Flush> flushes) {
+    flushes.forEach(flush -> dataEvents.addPast(++lastId, flush));
   }
 
   synchronized void onUndo(Undo undo) {

@@ -27,6 +27,7 @@ import heartwood.server.report.NodeReport.Load;
 import heartwood.server.report.NodeReport.Percentiles;
 import heartwood.server.report.NodeReporter;
 import heartwood.server.report.NodeStatistics;
+import heartwood.server.report.OpenFlush;
 import heartwood.server.report.RaftStatus;
 import heartwood.server.report.ReplicationProgress;
 import heartwood.server.report.ReplicationProgress.Position;
@@ -158,6 +159,7 @@ public final class StatusCollector implements NodeReporter {
     keyspace = parts.engine().state().statistics();
     parts.engine().state().listeners().onDestructiveWrites(events::onDestructiveWrite);
     parts.engine().state().listeners().onUndo(events::onUndo);
+    parts.engine().state().listeners().onPastFlushes(events::onPastFlushes);
     leadership.onChange(this::onLeadership);
     faults.onFault(events::onFault);
     statistics.repairs().onEvent(text -> events.add("repair", text));
@@ -218,6 +220,11 @@ public final class StatusCollector implements NodeReporter {
       return summary.besideRival(isServing);
     }
     return statistics.blockedMillis() > 0 ? summary.whileBlocked() : summary.health();
+  }
+
+  /** The flushes that can be undone, the newest first. Any thread. */
+  public List<OpenFlush> openFlushes() {
+    return OpenFlush.among(events.events(), statistics.history().horizonRevision());
   }
 
   /** Adds an event. Any thread. */

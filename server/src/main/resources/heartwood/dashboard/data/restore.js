@@ -137,14 +137,18 @@ export class RestoreDialog {
     let text;
     try {
       await pin(plan, RUN_PIN_SECONDS);
-      const before = await lastRevision();
+      job.before = Number(sessionStorage.getItem(startOf(plan)) ?? await lastRevision());
+      if (plan.key === undefined) {
+        sessionStorage.setItem(startOf(plan), job.before);
+      }
       for (const run = pages(plan, false, job.tally); !job.isStopped && !(await run.next()).done;) {
         drawProgress();
       }
-      job.undo = await undoOf(plan, before);
+      job.undo = await undoOf(plan, job.before);
       const isComplete = !job.isStopped || plan.key !== undefined;
       if (isComplete) {
         this.#unfinished.delete(idOf(plan));
+        sessionStorage.removeItem(startOf(plan));
         await (needsDecisions(job) ? pin(plan, PREVIEW_PIN_SECONDS) : this.#release(job));
         this.#listener.onPlan(null);
       }
@@ -163,11 +167,12 @@ export class RestoreDialog {
 
   /** Runs the treatment of a conflict, so that the undo of the job includes it. */
   async #write(job, action, onConflict) {
+    job.before ??= await lastRevision();
     job.hasSubtracted ||= onConflict === 'subtract';
     try {
       return await action();
     } finally {
-      job.undo = await undoOf(job.hasSubtracted ? { ...job.plan, onConflict: 'subtract' } : job.plan);
+      job.undo = await undoOf(job.hasSubtracted ? { ...job.plan, onConflict: 'subtract' } : job.plan, job.before);
       job.state = 'done';
       this.#draw(job, job.tally.changed ? doneText(job, true) : '');
       this.#listener.onWritten(job.plan, false);
@@ -264,6 +269,9 @@ const hasWriter = ({ by, client }) => by !== undefined || client !== undefined;
 const needsDecisions = ({ plan, tally }) => tally.conflictCount > 0 && plan.onConflict !== 'restore';
 
 const idOf = ({ to, until }) => `${to}-${until}`;
+
+/** Under this name the tab keeps the revision at which an unfinished run began, so that one undo takes back all its parts. */
+const startOf = plan => `heartwood-run-${idOf(plan)}`;
 
 function shortfallText({ plan, preview, tally }) {
   const keyCount = Math.max(preview.changed - tally.changed, plan.onConflict === 'restore' ? 0 : tally.conflictCount - preview.conflictCount);

@@ -41,6 +41,7 @@ const TIMEOUT_SECONDS = 600;
  * @property {string} [key] the only key; otherwise there is a pattern
  * @property {string} [pattern]
  * @property {boolean} [isOnlyRewound] whether to take only the keys that a REWIND wrote last
+ * @property {string} [blockedIn] only in a printed command: it takes just the keys in which the undo of this interval is blocked
  * @property {boolean} [needsKeys] whether `to` is refused if the cluster held no key then
  * @property {string} [by] the only user whose writes are undone
  * @property {string} [client] a pattern for the names of the connections whose writes are undone
@@ -173,7 +174,8 @@ async function findObstacle(plan, conflict) {
   const [, [row]] = await call(words, { database }).catch(() => ['0', []]); // An older node lacks the option.
   if (row) {
     const [revision, to, until, action] = row;
-    const remedy = action === 'restore' ? { database, pattern: literal(key), to, until, onConflict: 'restore' } : { ...plan, to, until };
+    const remedy = action === 'restore' ? { database, pattern: literal(key), to, until, onConflict: 'restore' }
+      : { ...plan, to, until, blockedIn: `@${plan.to},@${plan.until}` };
     Object.assign(conflict, { cause: 'undo', obstacle: { revision, remedy } });
   }
 }
@@ -303,14 +305,14 @@ export async function unpin(plan) {
  * The plan that undoes a run, and keeps what clients have written meanwhile.
  *
  * @param {Plan} plan
- * @param {number} [before] the last revision before the run of one key
+ * @param {number} before the last revision before the run. Earlier rewinds stay
  * @returns {Promise<Plan>}
  */
 export async function undoOf(plan, before) {
   if (plan.key === undefined) {
     const { database, pattern } = plan;
     const onConflict = plan.onConflict === 'subtract' ? 'subtract' : await isVersion4() ? 'merge' : undefined;
-    return { database, pattern, to: plan.until, until: await lastRevision(), isOnlyRewound: true, onConflict };
+    return { database, pattern, to: before, until: await lastRevision(), isOnlyRewound: true, onConflict };
   }
   const versions = await call(['HISTORY', plan.key, 'NOVALUES', 'COUNT', SEARCHED_VERSIONS], { database: plan.database });
   const [written] = versions.findLast(([revision, , command]) => revision > before && /^rewind/i.test(command)) ?? [];
@@ -331,7 +333,7 @@ export function commandOf(plan, addresses) {
   const match = /[^ -~]/.test(plan.pattern) ? ` --escaped${option('match', escapedPattern(plan.pattern))}` : option('match', plan.pattern);
   return `heartwood rewind -p ${addresses}${plan.pattern === '*' ? '' : match}`
     + ` ${plan.database === null ? '--all' : `--db ${plan.database}`} --to @${plan.to} --until @${plan.until}`
-    + (plan.isOnlyRewound ? ' --only-rewound' : '') + option('by', plan.by) + option('client', plan.client)
+    + (plan.isOnlyRewound ? ' --only-rewound' : '') + option('by', plan.by) + option('client', plan.client) + option('blocked-in', plan.blockedIn)
     + (plan.onConflict === undefined ? '' : ` --on-conflict ${plan.onConflict}`);
 }
 

@@ -35,6 +35,7 @@ import heartwood.server.report.ClusterView;
 import heartwood.server.report.CommandObserver;
 import heartwood.server.report.HistorySpace;
 import heartwood.server.report.NodeStatistics;
+import heartwood.server.report.OpenFlush;
 import heartwood.server.report.RaftStatus;
 import heartwood.server.report.Repairs;
 import heartwood.server.report.SentinelView;
@@ -418,6 +419,11 @@ public final class FakeNode
   @Override
   public BackupStatus backups() {
     return new BackupStatus(NOW_MILLIS - 3_600_000, NOW_MILLIS - 4000, 90);
+  }
+
+  @Override
+  public List<OpenFlush> openFlushes() {
+    return List.of();
   }
 
   @Override

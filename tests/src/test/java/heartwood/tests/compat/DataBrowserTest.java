@@ -398,15 +398,18 @@ class DataBrowserTest extends ClusterPerClass {
     assertThat(client.get("price:1")).isEqualTo("bad");
     assertThat(pins()).hasSize(1);
 
+    long beforeRun = Long.parseLong(now().substring(1));
     page.click("#restore-run");
     browser.awaitText("#restore-status", "Changed 3 keys.");
     assertThat(client.mget("price:1", "price:2", "price:3", "price:4", "name"))
         .containsExactly("good", "good", "corrected", null, "new");
     assertThat(browser.text("#restore-command"))
         .matches(
-            "heartwood rewind -p \\S+ --match 'price:\\*' --db 0 --to "
-                + after
+            "heartwood rewind -p \\S+ --match 'price:\\*' --db 0 --to @\\d+"
                 + " --until @\\d+ --only-rewound --on-conflict merge");
+    assertThat(
+            Long.parseLong(browser.text("#restore-command").replaceAll(".* --to @| --until.*", "")))
+        .isBetween(beforeRun, lastRevisionOf("price:1") - 1);
 
     page.click("#restore-undo");
     page.click("#restore-run");

@@ -237,6 +237,14 @@ public sealed class TargetOptions {
     return words.stream().map(ShellWord::of).collect(joining(" "));
   }
 
+  /** Like {@link #arguments}, for nodes that the tool has found by itself. */
+  public String argumentsFor(List<ClientOptions> nodes) {
+    String addresses = nodes.stream().map(ClientOptions::address).collect(joining(","));
+    return Stream.concat(Stream.of("-p", addresses), connect.arguments().stream())
+        .map(ShellWord::of)
+        .collect(joining(" "));
+  }
+
   private String portList(int defaultPort) {
     return ports.isEmpty() ? String.valueOf(defaultPort) : String.join(",", ports);
   }

@@ -7,6 +7,7 @@ import heartwood.server.report.NodeReport;
 import heartwood.server.report.NodeReport.Health;
 import heartwood.server.report.NodeReport.Health.State;
 import heartwood.server.report.NodeReport.Member;
+import heartwood.server.report.OpenFlush;
 import heartwood.tools.client.ClientOptions;
 import heartwood.tools.client.PlainAddresses;
 import heartwood.tools.console.Failure;
@@ -184,6 +185,11 @@ record ClusterStatus(
    * @param logins the options for some members. The others get those of the first
    */
   PlainAddresses plainAddresses(List<ClientOptions> logins) {
+    return PlainAddresses.ask(reachable(logins));
+  }
+
+  /** The options for each member that has replied. */
+  List<ClientOptions> reachable(List<ClientOptions> logins) {
     List<ClientOptions> nodes = new ArrayList<>();
     for (MemberStatus member : members) {
       if (member.isReachable()) {
@@ -195,7 +201,7 @@ record ClusterStatus(
         nodes.add(login.at(member.host(), member.port()).withTimeout(TIMEOUT));
       }
     }
-    return PlainAddresses.ask(nodes);
+    return nodes;
   }
 
   /** Whether members reply, and none has named an admin port. */
@@ -274,7 +280,7 @@ record ClusterStatus(
     return commitIndex - member.appliedIndex();
   }
 
-  String json(PlainAddresses plain) {
+  String json(PlainAddresses plain, List<OpenFlush> flushes) {
     List<Object> rows = new ArrayList<>();
     for (MemberStatus member : members) {
       Map<String, @Nullable Object> row = new LinkedHashMap<>();
@@ -307,6 +313,9 @@ record ClusterStatus(
     all.put("warnings", isKnown || !warnings.isEmpty() ? warnings : null);
     all.put("members", rows);
     all.put("connect", plain);
+    if (!flushes.isEmpty()) {
+      all.put("flushes", flushes);
+    }
     return JsonText.of(all);
   }
 }

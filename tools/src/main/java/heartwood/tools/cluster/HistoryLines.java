@@ -59,7 +59,7 @@ final class HistoryLines {
     return Optional.empty();
   }
 
-  private static Map<String, String> ask(ClientOptions node) {
+  static Map<String, String> ask(ClientOptions node) {
     try (RedisClient client = new RedisClient(node.withTimeout(ClusterStatus.TIMEOUT))) {
       return Words.infoFields(client.call("INFO", "history"));
     } catch (IOException e) {

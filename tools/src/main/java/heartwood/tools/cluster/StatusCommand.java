@@ -5,12 +5,14 @@ import heartwood.server.config.ConfigReader;
 import heartwood.server.config.Deployment;
 import heartwood.server.founding.Split;
 import heartwood.server.recovery.OtherPeers;
+import heartwood.server.report.OpenFlush;
 import heartwood.tools.client.ClientOptions;
 import heartwood.tools.client.PlainAddresses;
 import heartwood.tools.client.TargetOptions;
 import heartwood.tools.client.ToolRights;
 import heartwood.tools.console.ExitCode;
 import heartwood.tools.console.Failure;
+import heartwood.tools.console.ShellWord;
 import heartwood.tools.console.Stdio;
 import heartwood.tools.status.ClusterReports;
 import heartwood.tools.status.StatusSource;
@@ -60,14 +62,14 @@ public final class StatusCommand implements Callable<Integer> {
     }
     if (connect.isNamed()) {
       List<ClientOptions> seeds = connect.seeds();
-      return show(ask(seeds), seeds, isJson);
+      return show(ask(seeds), seeds, connect.arguments(), isJson);
     }
     ClusterStatus status = found();
     List<ClientOptions> members =
         status.members().stream()
             .map(each -> connect.withoutAddress().to(each.host(), each.port()))
             .toList();
-    return show(status, members, isJson);
+    return show(status, members, connect.argumentsFor(members), isJson);
   }
 
   /** The status from the first usual port at which a node replies. */
@@ -136,13 +138,16 @@ public final class StatusCommand implements Callable<Integer> {
   static int show(ClusterFiles files, boolean isJson) {
     ClusterReports sight = AdminPorts.of(files, StatusSource.environmentToken()).look();
     ClusterStatus status = ClusterStatus.ask(files.clients(), files.numbers(), sight);
-    return show(requireRights(status, files.clients()), files.clients(), isJson);
+    String arguments = "--dir " + ShellWord.of(files.directory());
+    return show(requireRights(status, files.clients()), files.clients(), arguments, isJson);
   }
 
-  private static int show(ClusterStatus status, List<ClientOptions> nodes, boolean isJson) {
+  private static int show(
+      ClusterStatus status, List<ClientOptions> nodes, String arguments, boolean isJson) {
+    List<OpenFlush> flushes = FlushLines.find(status, nodes);
     PlainAddresses plain = status.plainAddresses(nodes);
     if (isJson) {
-      Stdio.out().println(status.json(plain));
+      Stdio.out().println(status.json(plain, flushes));
     } else {
       plain.lines().forEach(Stdio.out()::println);
       Stdio.out().print(status.table());
@@ -167,6 +172,7 @@ public final class StatusCommand implements Callable<Integer> {
         Stdio.out().println(AdminPorts.HINT);
       }
       status.reports().crashLines().forEach(Stdio.out()::println);
+      FlushLines.of(flushes, arguments).forEach(Stdio.out()::println);
     }
     if (status.isLocked()) {
       return ExitCode.FAILED; // The health is unknown.

@@ -109,12 +109,19 @@ record Rewind(
 
   /** Rewinds the keys of a database while the caller iterates over their results. */
   Iterable<Key> keys(int database, boolean isDryRun) {
+    String blockedIn = selection.blockedIn;
+    return blockedIn == null
+        ? matchingKeys(database, selection.pattern(), isDryRun)
+        : BlockedKeys.rewind(this, blockedIn, database, isDryRun);
+  }
+
+  Iterable<Key> matchingKeys(int database, byte[] pattern, boolean isDryRun) {
     if (!isVersion4
         && isEmpty(cluster, database, toRevision)
         && isEmpty(cluster, database, untilRevision)) {
       return List.of(); // Its pages would read the changes of all other databases.
     }
-    List<byte[]> command = Words.of("REWIND", "MATCH", selection.pattern());
+    List<byte[]> command = Words.of("REWIND", "MATCH", pattern);
     command.addAll(Words.of("TO", "@" + toRevision, "UNTIL", "@" + untilRevision));
     command.addAll(
         isVersion4 ? Words.of("WITHMISSING", "ONCONFLICT", onConflict) : Words.of("WITHKEYS"));
@@ -130,12 +137,30 @@ record Rewind(
         new Pages<>(database, command, 1, result -> key(database, Words.list(result)), null);
   }
 
+  /** Rewinds keys with one command. No name may be a keyword of REWIND. */
+  List<Key> namedKeys(int database, List<byte[]> names, boolean isDryRun) {
+    List<byte[]> command = Words.of("REWIND");
+    command.addAll(names);
+    command.addAll(Words.of("TO", "@" + toRevision, "UNTIL", "@" + untilRevision));
+    command.addAll(Words.of("ONCONFLICT", onConflict));
+    selection.addAuthor(command);
+    if (isDryRun) {
+      command.add(Words.word("DRYRUN"));
+    }
+    Reply reply =
+        RewindCommand.require(call(database, command), "REWIND failed in database " + database);
+    return Words.list(reply).stream().map(result -> key(database, Words.list(result))).toList();
+  }
+
   private Key key(int database, List<Reply> result) {
     byte[] name = Words.bytes(result.get(0));
     Outcome outcome = Outcome.valueOf(Words.text(result.get(1)).toUpperCase(Locale.ROOT));
     if (!isVersion4) {
       return new Key(database, name, outcome, "", 0, 0, false, Cause.NONE, false);
     }
+    // The reply for named keys has no causes, so their conflicts may be doubts.
+    boolean hasCause = hasCauses && result.size() > 7;
+    Cause unknown = hasCauses && Words.number(result.get(4)) > 0 ? Cause.DOUBT : Cause.NONE;
     return new Key(
         database,
         name,
@@ -144,8 +169,8 @@ record Rewind(
         Words.number(result.get(4)),
         Words.number(result.get(5)),
         Words.number(result.get(6)) == 1,
-        hasCauses ? Cause.valueOf(Words.text(result.get(7)).toUpperCase(Locale.ROOT)) : Cause.NONE,
-        hasCauses && Words.number(result.get(8)) == 1);
+        hasCause ? Cause.valueOf(Words.text(result.get(7)).toUpperCase(Locale.ROOT)) : unknown,
+        hasCause && Words.number(result.get(8)) == 1);
   }
 
   /** The conflicts that a page has reported for a key: at least one, from cluster version 4 on. */

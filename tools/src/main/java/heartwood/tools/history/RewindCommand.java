@@ -74,9 +74,10 @@ public final class RewindCommand implements Callable<Integer> {
       String name = nodes.get(0).user();
       String user = name.isEmpty() ? "" : "-%08x".formatted(name.hashCode());
       String pin = "rewind-" + first + "-" + rewind.untilRevision() + user;
+      boolean isResumed = cluster.call("TIMELINE", "RESOLVE", "#" + pin) instanceof Reply.Array;
       require(cluster.call("TIMELINE", "PIN", pin, "@" + first, "EX", PIN_SECONDS), "TIMELINE PIN");
       String program = "heartwood rewind " + connect.arguments();
-      int exitCode = new RewindRun(rewind, options, program, Stdio.outWriter()).run();
+      int exitCode = new RewindRun(rewind, options, program, isResumed, Stdio.outWriter()).run();
       cluster.call("TIMELINE", "UNPIN", pin);
       return exitCode;
     }

@@ -78,10 +78,17 @@ final class RewindRun {
 
   private boolean hasRun;
 
+  /** Whether an interrupted run of the same interval may have changed keys. */
+  private final boolean isResumed;
+
+  /** This rewind has written only after this revision. Valid once it {@link #hasRun}. */
+  private long startRevision;
+
   /**
    * @param program the beginning of the commands that it prints
    */
-  RewindRun(Rewind rewind, Options options, String program, PrintWriter out) {
+  RewindRun(Rewind rewind, Options options, String program, boolean isResumed, PrintWriter out) {
+    this.isResumed = isResumed;
     this.rewind = rewind;
     this.options = options;
     this.program = program;
@@ -146,6 +153,9 @@ final class RewindRun {
   }
 
   private Tally undo(Tally preview) throws IOException {
+    if (!hasRun) {
+      startRevision = isResumed ? rewind.untilRevision() : rewind.lastRevision();
+    }
     hasRun = true;
     say("If this is interrupted, resume it with:");
     say("  %s%s", commandOf(rewind), Selection.option("--conflicts", conflictFile(false)));
@@ -154,21 +164,34 @@ final class RewindRun {
     say("Changed %s. To undo this rewind:", Tally.keys(done.changed()));
     say(
         "  %s --only-rewound%s",
-        commandLine(rewind.untilRevision(), rewind.lastRevision()),
+        commandLine(rewind.selection().keyOptions(), startRevision, rewind.lastRevision()),
         rewind.onConflict().merges() ? " --on-conflict " + rewind.onConflict() : "");
+    if (isResumed) {
+      say("That includes the interrupted run, and every other rewind after @%d.", startRevision);
+    }
     sayWarnings(warnings(done, false));
     return done;
   }
 
   private String commandOf(Rewind plan) {
+    Selection selection = plan.selection();
+    return commandOf(
+        plan, selection.keyOptions() + Selection.option("--blocked-in", selection.blockedIn));
+  }
+
+  private String commandOf(Rewind plan, Rewind.Key key) {
+    return commandOf(plan, Selection.optionsOf(key.database(), key.name()));
+  }
+
+  private String commandOf(Rewind plan, String keyOptions) {
     boolean isDefault = plan.onConflict() == plan.selection().defaultOnConflict();
-    return commandLine(plan.toRevision(), plan.untilRevision())
+    return commandLine(keyOptions, plan.toRevision(), plan.untilRevision())
         + plan.selection().authorOptions()
         + (isDefault ? "" : " --on-conflict " + plan.onConflict());
   }
 
-  private String commandLine(long first, long last) {
-    return program + rewind.selection().keyOptions() + " --to @" + first + " --until @" + last;
+  private String commandLine(String keyOptions, long first, long last) {
+    return program + keyOptions + " --to @" + first + " --until @" + last;
   }
 
   /** Goes over all keys once, and prints the totals. */
@@ -220,15 +243,21 @@ final class RewindRun {
       losses.add(key);
       return;
     }
+    losses.obstacles.add(key, obstacle, commandPast(obstacle, key));
+  }
+
+  /** The command changes only keys that have this obstacle. */
+  private String commandPast(Obstacle obstacle, Rewind.Key key) {
     long to = obstacle.toRevision();
     long until = obstacle.untilRevision();
-    String command =
-        obstacle.restoresKey()
-            ? program
-                + Selection.optionsOf(key.database(), key.name())
-                + (" --to @" + to + " --until @" + until + " --on-conflict restore")
-            : commandOf(rewind.between(to, until));
-    losses.obstacles.add(key, obstacle, command);
+    if (obstacle.restoresKey()) {
+      return commandLine(Selection.optionsOf(key.database(), key.name()), to, until)
+          + " --on-conflict restore";
+    }
+    Rewind remedy = rewind.between(to, until);
+    return rewind.selection().blockedIn == null
+        ? commandOf(remedy) + BlockedKeys.optionOf(rewind)
+        : commandOf(remedy, key);
   }
 
   /** The file that a pass writes. A restore ends its conflicts, so the preview's file stays. */
@@ -277,6 +306,10 @@ final class RewindRun {
     OnConflict remedy = shortfall.remedy();
     if (remedy == null || !rewind.isVersion4()) {
       return shortfall.exists() ? List.of(shortfall.warning()) : List.of();
+    }
+    // The same selection would also treat the conflicts that the user has seen and accepted.
+    if (shortfall.hadConflicts() || rewind.selection().blockedIn != null) {
+      return shortfall.linesForEachKey(remedy, key -> commandOf(rewind.with(remedy), key));
     }
     return List.of(
         shortfall.warning(),

@@ -52,6 +52,13 @@ final class Selection {
   @Option(names = "--only-rewound", description = "Only what a rewind wrote.")
   boolean isOnlyRewound;
 
+  @Option(
+      names = "--blocked-in",
+      paramLabel = "@TO,@UNTIL",
+      description =
+          "Only the keys for which the undo of that interval advises this one, because an earlier undo is in the way.")
+  @Nullable String blockedIn;
+
   @Mixin private Escapes escapes = new Escapes();
 
   /** Fails if the options select nothing, or contradict each other. */
@@ -61,6 +68,8 @@ final class Selection {
       throw Failure.usage("give either --db or --all");
     } else if (database != null && !ALL_DATABASES.contains(database)) {
       throw Failure.usage("--db must be between 0 and " + (ALL_DATABASES.size() - 1));
+    } else if (blockedIn != null && !blockedIn.matches("@\\d{1,18},@\\d{1,18}")) {
+      throw Failure.usage("--blocked-in takes two revisions, such as @48213,@48290");
     } else if (isOnlyRewound && hasAuthor()) {
       throw Failure.usage("--only-rewound does not go with --by or --client");
     } else if (!isAll && database == null && pattern == null && !hasAuthor()) {

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the keys for which a run did less than its preview showed. Confined to one thread. */
@@ -19,8 +20,9 @@ final class Shortfall {
   /** What the preview left undone, by a hash of the key. */
   private final Map<Long, Long> previewed = new HashMap<>();
 
-  private final List<String> names = new ArrayList<>();
+  private final List<Rewind.Key> named = new ArrayList<>();
   private long keyCount;
+  private boolean hadConflicts;
   private boolean hasConflicts;
   private boolean hasIncrements;
   private boolean mayMerge;
@@ -30,6 +32,7 @@ final class Shortfall {
   }
 
   void onPreview(Rewind.Key key) {
+    hadConflicts |= key.hasConflicts();
     if (leftUndone(key) > 0) {
       previewed.put(Hash64.hash(key.database(), key.name()), leftUndone(key));
     }
@@ -38,7 +41,7 @@ final class Shortfall {
   void onRun(Rewind.Key key) {
     if (leftUndone(key) > previewed.getOrDefault(Hash64.hash(key.database(), key.name()), 0L)) {
       if (keyCount++ < NAMED) {
-        names.add(KeyText.quote(key.name()));
+        named.add(key);
       }
       hasConflicts |= key.hasConflicts() && key.outcome() != Outcome.EXPIRED;
       hasIncrements |= key.cause() == Cause.INCREMENTED;
@@ -64,11 +67,30 @@ final class Shortfall {
     return keyCount > 0;
   }
 
+  /** Whether the preview had conflicts already. */
+  boolean hadConflicts() {
+    return hadConflicts;
+  }
+
+  /** The warning, and a command for each key that it names. */
+  List<String> linesForEachKey(OnConflict remedy, Function<Rewind.Key, String> commandOf) {
+    List<String> lines = new ArrayList<>(List.of(warning()));
+    lines.add(
+        remedy == OnConflict.RESTORE
+            ? "To finish, and DROP the later writes of these keys:"
+            : "To finish, and keep the later writes:");
+    named.forEach(key -> lines.add("  " + commandOf.apply(key)));
+    if (keyCount > NAMED) {
+      lines.add("  Then run this undo again, to decide on the other conflicts.");
+    }
+    return lines;
+  }
+
   String warning() {
     return "WARNING: the run fell short of its preview in "
         + Tally.keys(keyCount)
         + ", which changed meanwhile: "
-        + String.join(" ", names)
+        + String.join(" ", named.stream().map(key -> KeyText.quote(key.name())).toList())
         + (keyCount > NAMED ? " and more" : "");
   }
 

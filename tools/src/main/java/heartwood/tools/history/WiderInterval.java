@@ -15,7 +15,7 @@ final class WiderInterval {
 
   /** The same rewind, from the author's last silent minute on and up to its last write. */
   static Rewind of(Rewind rewind, Writers writers) {
-    if (!rewind.selection().hasAuthor()) {
+    if (!rewind.selection().hasAuthor() || rewind.selection().blockedIn != null) {
       return rewind;
     }
     long now = rewind.lastRevision();

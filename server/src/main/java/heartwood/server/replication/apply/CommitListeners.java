@@ -1,5 +1,6 @@
 package heartwood.server.replication.apply;
 
+import heartwood.server.command.SlicedRewind;
 import heartwood.server.keyspace.KeyEventFlags;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.KeyspaceEvents;
@@ -8,6 +9,7 @@ import heartwood.server.keyspace.event.KeyspaceChanges;
 import heartwood.server.keyspace.event.KeyspaceEvent;
 import heartwood.server.keyspace.event.WriteListener;
 import heartwood.server.keyspace.history.PurgedSlots;
+import heartwood.server.keyspace.rewind.PastFlushes;
 import heartwood.server.replication.CurrentState;
 import heartwood.server.report.SlowLog;
 import heartwood.server.version.Feature;
@@ -15,12 +17,16 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The listeners of committed revisions. They stay when a snapshot replaces the state. Confined to
  * the apply thread.
  */
 public final class CommitListeners {
+  private static final Logger logger = LoggerFactory.getLogger(CommitListeners.class);
+
   private final CurrentState state;
   private final SlowLog slowLog;
   private @Nullable WriteListener writes;
@@ -30,6 +36,11 @@ public final class CommitListeners {
   private Consumer<KeyEventFlags> onFlags = shared -> {};
   private volatile Consumer<DestructiveWrites.Undo> undone = undo -> {};
   private volatile DestructiveListener destructive = (total, user, revision, stampMillis) -> {};
+
+  private volatile @Nullable Consumer<List<PastFlushes.Flush>> pastFlushes;
+
+  /** Whether a state was loaded whose flushes the listener does not know. */
+  private boolean hasUnreportedFlushes;
 
   /** The slow log has no value that was purged up to this revision. */
   private long purgedRevision;
@@ -46,6 +57,7 @@ public final class CommitListeners {
   }
 
   void onLoaded() {
+    hasUnreportedFlushes = true;
     purgeSlowLog(); // A snapshot may include a purge.
     state.keyspace().events().listener(events);
     state.keyspace().changes().listener(changes);
@@ -113,6 +125,27 @@ public final class CommitListeners {
   /** Sets the listener for completed rewinds of whole databases. Any thread. */
   public void onUndo(Consumer<DestructiveWrites.Undo> listener) {
     undone = listener;
+  }
+
+  /** Sets the listener for the flushes in the history of a loaded state. Any thread. */
+  public void onPastFlushes(Consumer<List<PastFlushes.Flush>> listener) {
+    pastFlushes = listener;
+  }
+
+  /** Called regularly. Reads the history only after a start or a snapshot. */
+  public void maybeReportPastFlushes() {
+    Consumer<List<PastFlushes.Flush>> listener = pastFlushes;
+    if (!hasUnreportedFlushes || listener == null) {
+      return;
+    }
+    hasUnreportedFlushes = false;
+    try {
+      if (state.isInitialized()) {
+        listener.accept(new PastFlushes(state.reading(), SlicedRewind::isRewind).find());
+      }
+    } catch (RuntimeException e) { // Damage in old history must not keep a node from starting.
+      logger.warn("cannot read the flushes in the history", e);
+    }
   }
 
   /** Called after each write, with the number of its user. */

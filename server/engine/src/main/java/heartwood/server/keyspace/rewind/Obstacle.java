@@ -2,6 +2,8 @@ package heartwood.server.keyspace.rewind;
 
 import heartwood.server.keyspace.history.KeyHistory;
 import heartwood.server.keyspace.limit.Slice;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -48,10 +50,14 @@ public record Obstacle(
         : new Obstacle(last, last, scope.untilRevision(), false);
   }
 
-  /** An undo that contains the earlier ones counts them as parts of itself. */
+  /**
+   * An undo that contains the earlier ones counts them as parts of itself. The intervals must leave
+   * no gap, because the writes in a gap are good.
+   */
   private static @Nullable Obstacle tryWiden(UndoneKey past, List<UndoRecord> undos, long start) {
     long to = past.scope.toRevision();
     long until = past.scope.untilRevision();
+    List<UndoScope> joined = new ArrayList<>(List.of(past.scope));
     for (UndoRecord undo : undos) {
       UndoScope other = undo.scope();
       if (undo.revision() <= start) {
@@ -60,9 +66,25 @@ public record Obstacle(
           || !(past.scope.hasAuthorsOf(other) && other.hasAuthorsOf(past.scope))) {
         return null;
       }
+      joined.add(other);
       to = Math.min(to, other.toRevision());
       until = Math.max(until, other.untilRevision());
     }
-    return to < past.start ? null : new Obstacle(undos.get(0).revision(), to, until, false);
+    // A logged command keeps the reply of release 0.8.0, so that all nodes give the same.
+    return to < past.start || (hasGap(joined) && !past.keyspace.isWriting())
+        ? null
+        : new Obstacle(undos.get(0).revision(), to, until, false);
+  }
+
+  private static boolean hasGap(List<UndoScope> scopes) {
+    scopes.sort(Comparator.comparingLong(UndoScope::toRevision));
+    long end = scopes.get(0).toRevision();
+    for (UndoScope scope : scopes) {
+      if (scope.toRevision() > end) {
+        return true;
+      }
+      end = Math.max(end, scope.untilRevision());
+    }
+    return false;
   }
 }

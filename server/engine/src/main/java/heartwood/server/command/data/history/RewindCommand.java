@@ -413,11 +413,17 @@ public final class RewindCommand {
       }
       Mode mode =
           new Mode(options.isDryRun, options.listsKeys, options.listsCauses, next, until, scope);
-      boolean restoresIndexes =
-          keyspace.has(Feature.SEARCH)
-              && next == 0
-              && (!options.isDryRun || options.listsCauses)
-              && (undoesAll || undoesFlush(point.revision(), endRevision, scope));
+      boolean mayRestoreIndexes =
+          keyspace.has(Feature.SEARCH) && next == 0 && (!options.isDryRun || options.listsCauses);
+      long flush =
+          mayRestoreIndexes && !undoesAll
+              ? lastUndoneFlush(point.revision(), endRevision, scope)
+              : 0;
+      if (flush != 0 && hasAllKeys && options.page.excluded.isEmpty() && !options.isDryRun) {
+        Undo undo = new Undo(keyspace.databases().selected(), flush - 1, flush);
+        keyspace.destructiveWrites().beginLastPage(undo, keyspace.context().revision());
+      }
+      boolean restoresIndexes = mayRestoreIndexes && (undoesAll || flush != 0);
       return new Plan(
           keys,
           Collections.nCopies(keys.size(), then),
@@ -427,13 +433,16 @@ public final class RewindCommand {
           restoresIndexes ? point.revision() : RewindJob.NONE);
     }
 
-    /** Whether a flush or swap of the database is among the writes that are undone. */
-    private boolean undoesFlush(long to, long until, @Nullable UndoScope scope) {
+    /** The last flush or swap of the database among the writes that are undone, or 0. */
+    private long lastUndoneFlush(long to, long until, @Nullable UndoScope scope) {
       RevisionAuthors authors = new RevisionAuthors(keyspace);
-      return !options.isOnlyRewound
-          && Namespaces.spans(keyspace.past(), keyspace.databases().selected(), to, until).stream()
-              .filter(span -> span.first() > to)
-              .anyMatch(span -> scope == null || scope.isByAuthor(authors, span.first()));
+      return options.isOnlyRewound
+          ? 0
+          : Namespaces.spans(keyspace.past(), keyspace.databases().selected(), to, until).stream()
+              .mapToLong(Namespaces.Span::first)
+              .filter(first -> first > to && (scope == null || scope.isByAuthor(authors, first)))
+              .findFirst()
+              .orElse(0);
     }
 
     /** Returns whether the page has room for more. */

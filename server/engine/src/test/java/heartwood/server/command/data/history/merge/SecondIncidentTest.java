@@ -2,6 +2,8 @@ package heartwood.server.command.data.history.merge;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import heartwood.server.command.CommandLine;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
@@ -137,6 +139,22 @@ class SecondIncidentTest {
         () -> ++sliceCount[0] != slice || server.write("good", "RPUSH k b") > 0);
 
     assertThat(read("LINDEX k -1")).isEqualTo("b");
+  }
+
+  @Test
+  void onlyALoggedCommandStillJoinsTwoSeparateIntervals() {
+    long start = server.write("good", "SET k 100");
+    long first = server.write("admin", "FLUSHALL");
+    long between = server.write("good", "INCR k");
+    long second = server.write("admin", "FLUSHALL");
+    server.write("good", "INCR k");
+    server.undo("TO @%d UNTIL @%d ONCONFLICT SUBTRACT".formatted(between, second), SLICE_BYTES);
+    String ask = "TIMELINE CONFLICTS k @%d @%d OBSTACLE".formatted(start, first);
+
+    assertThat(read(ask)).contains("restore");
+    assertThat(server.data.exec(List.of(CommandLine.parse("SET x 1"), CommandLine.parse(ask))))
+        .asString()
+        .contains("repeat");
   }
 
   private Map<String, String> undo(String client, String policy) {

@@ -1,0 +1,57 @@
+package heartwood.server.report;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** A flush that is not undone, and that history still has. Immutable. */
+public record OpenFlush(long revision, long atMillis, long keys, List<Integer> databases) {
+  /** The fields of {@code INFO history} have this name, and a number from 0. */
+  public static final String FIELD = "history_flush";
+
+  private static final Pattern INFO =
+      Pattern.compile("revision=(\\d+),time_ms=(\\d+),keys=(\\d+),databases=([\\d ]+)");
+
+  /** Those among a node's events, the newest first. */
+  public static List<OpenFlush> among(List<NodeReport.Event> events, long horizonRevision) {
+    List<OpenFlush> flushes = new ArrayList<>();
+    for (NodeReport.Event event : events) {
+      NodeReport.Change change = event.kind().equals("flush") ? event.change() : null;
+      if (change != null && !change.isUndone() && change.revision() > horizonRevision) {
+        flushes.add(
+            new OpenFlush(change.revision(), event.atMillis(), change.keys(), change.databases()));
+      }
+    }
+    flushes.sort(Comparator.comparingLong(OpenFlush::revision).reversed());
+    return flushes;
+  }
+
+  /** The value of its field in INFO. */
+  public String encode() {
+    return "revision="
+        + revision
+        + ",time_ms="
+        + atMillis
+        + ",keys="
+        + keys
+        + ",databases="
+        + databases.stream().map(String::valueOf).collect(Collectors.joining(" "));
+  }
+
+  /** Returns null for any other text. */
+  public static @Nullable OpenFlush decode(String text) {
+    Matcher parts = INFO.matcher(text);
+    return parts.lookingAt()
+        ? new OpenFlush(
+            Long.parseLong(parts.group(1)),
+            Long.parseLong(parts.group(2)),
+            Long.parseLong(parts.group(3)),
+            Stream.of(parts.group(4).split(" ", -1)).map(Integer::valueOf).toList())
+        : null;
+  }
+}

@@ -1,0 +1,99 @@
+package heartwood.tests.migration;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import heartwood.tests.cluster.LocalCluster;
+import heartwood.testsupport.Await;
+import java.time.Duration;
+import java.util.Map;
+import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Each node reports a flush for as long as it can be undone. */
+@Tag("slow")
+@NullMarked
+class FlushNoticeTest {
+  @Test
+  void statusPrintsTheUndoAcrossRestartsUntilItHasRun() {
+    try (LocalCluster cluster = LocalCluster.of(1)) {
+      flush(cluster, 1);
+      assertThat(status(cluster)).contains("A flush deleted 2 keys in database 0");
+      cluster.restart(1);
+      cluster.awaitLeader();
+
+      String status = status(cluster);
+      assertThat(status).containsOnlyOnce("A flush deleted 2 keys in database 0");
+      String command = status.substring(status.indexOf("rewind -p")).lines().toList().get(0);
+      new ToolRun((Object[]) (command + " --yes").split(" ", -1)).expect(0);
+
+      assertThat(cluster.integer(1, "EXISTS", "a", "b")).isEqualTo(2);
+      assertThat(status(cluster)).doesNotContain("flush");
+      cluster.restart(1);
+      assertThat(hasFlush(cluster, 1)).isFalse();
+    }
+  }
+
+  @Test
+  @Tag("long")
+  void undoByWriterEndsTheNoticeAndSoDoesTheEndOfHistory() {
+    try (LocalCluster cluster = LocalCluster.of(1)) {
+      flush(cluster, 1);
+      String flush = String.valueOf(cluster.info(1, "history").get("history_flush0"));
+      long to = Long.parseLong(flush.split("[=,]", -1)[1]) - 1;
+      int port = cluster.address(1).proxyPort();
+      new ToolRun("rewind", "-p", port, "--by", "default", "--to", "@" + to, "--yes").expect(0);
+      assertThat(hasFlush(cluster, 1)).isFalse();
+
+      flush(cluster, 1);
+      cluster.kill(1);
+      cluster.start(1);
+      Await.until("the flush", () -> hasFlush(cluster, 1));
+      assertThat(cluster.info(1, "history")).doesNotContainKey("history_flush1");
+      cluster.clock(1).advance(Duration.ofHours(25));
+      cluster.call(1, "SET", "later", "1");
+
+      Await.until("the end of the notice", () -> !hasFlush(cluster, 1));
+    }
+  }
+
+  @Test
+  @Tag("long")
+  void nodeThatGotASnapshotReportsTheSameFlush() {
+    try (LocalCluster cluster = LocalCluster.of(3, "--log-max-bytes", "1mb")) {
+      int leader = cluster.awaitLeader();
+      int away = cluster.follower();
+      cluster.awaitVersion();
+      cluster.stop(away);
+      flush(cluster, leader);
+      long flushIndex = cluster.raft(leader, "commit_index");
+      Await.until(
+          "the log has dropped the flush",
+          () -> {
+            cluster.call(leader, "SET", "filler", "x".repeat(200_000));
+            return cluster.raft(leader, "first_log_index") > flushIndex;
+          });
+      cluster.start(away);
+      cluster.awaitLog(away, "pulling snapshot");
+
+      Map<String, String> info = cluster.info(leader, "history");
+      assertThat(info).containsKey("history_flush0");
+      cluster.awaitInfo(
+          away, "history", "history_flush0", String.valueOf(info.get("history_flush0")));
+    }
+  }
+
+  private static void flush(LocalCluster cluster, int node) {
+    cluster.awaitVersion();
+    cluster.call(node, "MSET", "a", "1", "b", "2");
+    cluster.call(node, "FLUSHALL");
+  }
+
+  private static boolean hasFlush(LocalCluster cluster, int node) {
+    return cluster.info(node, "history").containsKey("history_flush0");
+  }
+
+  private static String status(LocalCluster cluster) {
+    return new ToolRun("status", "-p", cluster.address(1).proxyPort()).expect(0);
+  }
+}

@@ -1,0 +1,62 @@
+package heartwood.tools.cluster;
+
+import heartwood.server.report.NodeReport;
+import heartwood.server.report.OpenFlush;
+import heartwood.tools.client.ClientOptions;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.stream.Collectors;
+
+/** Names the flushes that can still be undone, each with its command. Stateless. */
+final class FlushLines {
+  private static final int SHOWN_FLUSHES = 3;
+
+  private FlushLines() {}
+
+  /** The newest first. Without a report, this asks the first member that has replied. */
+  static List<OpenFlush> find(ClusterStatus status, List<ClientOptions> logins) {
+    NodeReport report = status.reports().main();
+    if (report != null) {
+      return OpenFlush.among(report.events(), report.history().horizonRevision());
+    }
+    return status.reachable(logins).stream()
+        .limit(1)
+        .flatMap(node -> HistoryLines.ask(node).entrySet().stream())
+        .filter(field -> field.getKey().startsWith(OpenFlush.FIELD))
+        .map(field -> OpenFlush.decode(field.getValue()))
+        .filter(Objects::nonNull)
+        .sorted(Comparator.comparingLong(OpenFlush::revision).reversed())
+        .toList();
+  }
+
+  /**
+   * @param arguments the options with which a tool reaches the cluster
+   */
+  static List<String> of(List<OpenFlush> flushes, String arguments) {
+    List<String> lines = new ArrayList<>();
+    for (OpenFlush flush : flushes.subList(0, Math.min(flushes.size(), SHOWN_FLUSHES))) {
+      lines.add(
+          String.format(
+              Locale.ROOT,
+              "A flush deleted %,d %s in %s %s at %s. If that was a mistake, undo it:",
+              flush.keys(),
+              flush.keys() == 1 ? "key" : "keys",
+              flush.databases().size() == 1 ? "database" : "databases",
+              flush.databases().stream().map(String::valueOf).collect(Collectors.joining(", ")),
+              Instant.ofEpochSecond(flush.atMillis() / 1000)));
+      lines.add(
+          "  heartwood rewind "
+              + arguments
+              + (" --all --to @" + (flush.revision() - 1))
+              + (" --until @" + flush.revision()));
+    }
+    if (flushes.size() > SHOWN_FLUSHES) {
+      lines.add("Earlier flushes can be undone too. --json lists them.");
+    }
+    return lines;
+  }
+}
