@@ -330,7 +330,8 @@ class RivalClustersTest {
     }
     first.wipe();
     if (slip == Slip.RESTORE) {
-      succeed("restore", backup, "--config", first.file());
+      assertThat(succeed("restore", backup, "--config", first.file()))
+          .contains("Warning: other nodes run with data");
       machines.down();
     } else {
       machines.down();
@@ -367,7 +368,14 @@ class RivalClustersTest {
     List<Machine> dropped =
         machines.three.stream().filter(machine -> named.contains(machine.peer)).toList();
     dropped.forEach(Machine::stop);
-    dropped.forEach(Machine::wipe);
+    String command = find("To keep cluster " + letter + ", [^,]+, run heartwood (.+?) on ", alarm);
+    for (Machine machine : dropped) {
+      succeed(
+          Stream.of(command.split(" ", -1))
+              .map(word -> word.equals("NODE.conf") ? machine.file() : word)
+              .toArray());
+      assertThat(machine.data.resolve("before-load/log")).exists();
+    }
     return dropped;
   }
 
