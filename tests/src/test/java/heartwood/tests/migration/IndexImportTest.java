@@ -182,17 +182,19 @@ class IndexImportTest extends MigrationRig {
 
   @Test
   void aScanRebuildsDefinitionsFromInfo() throws IOException {
+    String unscored = "FT.CREATE unscored ON HASH PREFIX 1 u: SCORE 0 SCHEMA n AS n NUMERIC";
     try (LocalCluster other = LocalCluster.of(1)) {
       other.awaitVersion();
       try (Client source = new Client(other.address(1).proxyPort())) {
         source.run(EVERY_OPTION);
-        source.run("SELECT 3", PLAIN);
+        source.run("SELECT 3", PLAIN, unscored);
 
         importing("redis://127.0.0.1:" + source.port, "--scan").expect(0);
       }
     }
 
-    assertThat(definitions()).containsExactly(EVERY_OPTION[0], EVERY_OPTION[1], "SELECT 3", PLAIN);
+    assertThat(definitions())
+        .containsExactly(EVERY_OPTION[0], EVERY_OPTION[1], "SELECT 3", PLAIN, unscored);
   }
 
   @Test

@@ -89,14 +89,20 @@ final class RemoteIndexes {
   static List<String> arguments(String name, Reply info) {
     List<String> words = new ArrayList<>(List.of(name));
     List<Reply> definition = Words.list(Words.field(info, "index_definition"));
+    List<String> options = new ArrayList<>();
     for (int i = 0; i + 1 < definition.size(); i += 2) {
       String option = Words.text(definition.get(i));
+      options.add(option);
       if (option.equals("prefixes")) {
         addCounted(words, "PREFIX", strings(definition.get(i + 1)));
       } else if (!option.equals("indexes_all")) { // It changes no answer.
         Collections.addAll(
             words, OPTIONS.getOrDefault(option, option), string(definition.get(i + 1)));
       }
+    }
+    if (!options.contains("default_score") && options.contains("indexes_all")) {
+      // RediSearch leaves out a score of 0. Servers without indexes_all may never show a score.
+      Collections.addAll(words, "SCORE", "0");
     }
     words.addAll(strings(Words.field(info, "index_options")));
     if (Words.field(info, "stopwords_list") instanceof Reply.Array stopWords) {

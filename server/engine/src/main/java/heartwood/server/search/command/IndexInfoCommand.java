@@ -46,7 +46,21 @@ final class IndexInfoCommand {
   private static final List<String> CURSOR_STATISTICS =
       List.of("global_idle", "global_total", "index_capacity", "index_total");
 
-  private static final int OTHER_PAIRS = 11;
+  /** Newer versions of RediSearch have these in between. At the end, they move no other pair. */
+  private static final List<String> NEWER_STATISTICS =
+      List.of(
+          "tag_overhead_sz_mb",
+          "text_overhead_sz_mb",
+          "total_index_memory_sz_mb",
+          "geoshapes_sz_mb",
+          "total_indexing_time",
+          "number_of_uses",
+          "cleaning");
+
+  private static final List<String> DIALECT_STATISTICS =
+      List.of("dialect_1", "dialect_2", "dialect_3", "dialect_4");
+
+  private static final int OTHER_PAIRS = 10;
 
   private IndexInfoCommand() {}
 
@@ -54,9 +68,15 @@ final class IndexInfoCommand {
     Index index = IndexAccess.readable(args, keyspace, IndexAccess.UNKNOWN);
     Search.Census census = new Search(keyspace, index).census(MAX_FAILURES);
     double progress = progressOf(index, keyspace);
+    DefinitionInfo info = new DefinitionInfo(index.definition(), keyspace.present().isWriting());
 
-    reply.map(DefinitionInfo.PAIRS + MEMORY_STATISTICS.size() + OTHER_PAIRS);
-    DefinitionInfo.reply(index.definition(), reply);
+    reply.map(
+        DefinitionInfo.PAIRS
+            + MEMORY_STATISTICS.size()
+            + OTHER_PAIRS
+            + (info.showsStopWords() ? 1 : 0)
+            + (info.isLogged() ? 0 : NEWER_STATISTICS.size() + 1));
+    info.reply(reply);
     pair("num_docs", census.documents(), reply);
     pair("max_doc_id", census.documents(), reply);
     MEMORY_STATISTICS.forEach(name -> pair(name, 0, reply));
@@ -66,10 +86,16 @@ final class IndexInfoCommand {
     reply.doubleValue(progress);
     zeros("gc_stats", GC_STATISTICS, reply);
     zeros("cursor_stats", CURSOR_STATISTICS, reply);
-    DefinitionInfo.replyStopWords(index.definition(), reply);
+    if (info.showsStopWords()) {
+      DefinitionInfo.pair("stopwords_list", index.definition().stopWords(), reply);
+    }
     replyErrors(census, reply);
     replyFailures(census.failures(), reply);
     DefinitionInfo.pair("aliases", Catalog.of(keyspace).aliasesOf(index), reply);
+    if (!info.isLogged()) {
+      NEWER_STATISTICS.forEach(name -> pair(name, 0, reply));
+      zeros("dialect_stats", DIALECT_STATISTICS, reply);
+    }
   }
 
   /** A backfill has no history, and an answer about the past must never change. */

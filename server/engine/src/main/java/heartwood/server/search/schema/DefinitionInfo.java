@@ -2,44 +2,95 @@ package heartwood.server.search.schema;
 
 import heartwood.resp.ReplySink;
 import heartwood.resp.RespVersion;
+import heartwood.server.search.schema.Field.Flag;
+import heartwood.server.search.text.StopWords;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
 
-/** The definition's part of FT.INFO. Clients read it by position, so its order is fixed. */
-public final class DefinitionInfo {
+/**
+ * The definition's part of FT.INFO. Clients read it by position, so its order is fixed. Libraries
+ * rebuild a definition from it and compare that with their own, so it shows a default only where
+ * RediSearch does. Immutable.
+ *
+ * @param isLogged whether a logged command asks. That gets the definition as it is stored, because
+ *     every release must compute the same reply
+ */
+public record DefinitionInfo(IndexDefinition definition, boolean isLogged) {
   /** How many pairs {@link #reply} writes. */
   public static final int PAIRS = 4;
 
-  private DefinitionInfo() {}
+  /** With more indexed TEXT fields, RediSearch adds MAXTEXTFIELDS. */
+  private static final int NARROW_TEXT_FIELDS = 32;
+
+  private static final List<Flag> FLAG_ORDER =
+      List.of(
+          Flag.CASESENSITIVE,
+          Flag.SORTABLE,
+          Flag.UNF,
+          Flag.NOSTEM,
+          Flag.NOINDEX,
+          Flag.WITHSUFFIXTRIE,
+          Flag.INDEXEMPTY,
+          Flag.INDEXMISSING);
+
+  /** The only tuning options that RediSearch shows, each with its default. */
+  private static final List<String> HNSW_DEFAULTS =
+      List.of("M", "16", "EF_CONSTRUCTION", "200", "EF_RUNTIME", "10");
 
   /** Writes the first pairs of the reply. */
-  public static void reply(IndexDefinition definition, ReplySink reply) {
+  public void reply(ReplySink reply) {
+    boolean hasScore = isLogged || definition.score() != 0;
     pair("index_name", definition.name(), reply);
-    pair("index_options", definition.options(), reply);
+    pair("index_options", isLogged ? definition.options() : impliedOptions(), reply);
     reply.bulk("index_definition");
-    reply.map(3);
+    reply.map(2 + (hasScore ? 1 : 0) + (isLogged ? 0 : 1));
     pair("key_type", definition.keyType().name(), reply);
     pair("prefixes", definition.prefixes(), reply);
-    reply.bulk("default_score");
-    reply.doubleValue(definition.score());
+    if (hasScore) {
+      reply.bulk("default_score");
+      reply.doubleValue(definition.score());
+    }
+    if (!isLogged) {
+      pair("indexes_all", "false", reply);
+    }
     reply.bulk("attributes");
     reply.array(definition.fields().size());
     definition.fields().forEach(field -> replyField(field, reply));
   }
 
-  /** Writes one pair. */
-  public static void replyStopWords(IndexDefinition definition, ReplySink reply) {
-    pair("stopwords_list", definition.stopWords(), reply);
+  public boolean showsStopWords() {
+    return isLogged || !definition.stopWords().equals(StopWords.DEFAULT);
   }
 
-  private static void replyField(Field field, ReplySink reply) {
-    List<String> flags = field.flags().stream().map(Field.Flag::name).toList();
+  private List<String> impliedOptions() {
+    List<String> given = definition.options();
+    List<String> options = new ArrayList<>();
+    if (given.contains("NOOFFSETS")) {
+      options.add("NOOFFSETS");
+    }
+    if (given.contains("NOOFFSETS") || given.contains("NOHL")) {
+      options.add("NOHL");
+    }
+    long textCount =
+        definition.fields().stream()
+            .filter(field -> field.type() == FieldType.TEXT && !field.has(Flag.NOINDEX))
+            .count();
+    if (given.contains("MAXTEXTFIELDS") || textCount > NARROW_TEXT_FIELDS) {
+      options.add("MAXTEXTFIELDS");
+    }
+    return options;
+  }
+
+  private void replyField(Field field, ReplySink reply) {
+    Collection<Flag> order = isLogged ? field.flags() : FLAG_ORDER;
+    List<String> flags = order.stream().filter(field::has).map(Flag::name).toList();
     int pairs =
         switch (field.type()) {
           case NUMERIC, GEO -> 3;
           case TAG, TEXT -> 4;
-          case VECTOR -> 7 + field.vector().tuning().size() / 2;
+          case VECTOR -> 7 + tuningOf(field.vector()).size() / 2;
         };
     if (reply.version() == RespVersion.RESP3) {
       reply.map(pairs + 1);
@@ -52,7 +103,7 @@ public final class DefinitionInfo {
     }
   }
 
-  private static void replyPairs(Field field, ReplySink reply) {
+  private void replyPairs(Field field, ReplySink reply) {
     pair("identifier", field.identifier(), reply);
     pair("attribute", field.attribute(), reply);
     pair("type", field.type().name(), reply);
@@ -66,15 +117,16 @@ public final class DefinitionInfo {
     }
   }
 
-  private static void replyVector(VectorOptions vector, ReplySink reply) {
+  private void replyVector(VectorOptions vector, ReplySink reply) {
     pair("algorithm", vector.algorithm().name(), reply);
     pair("data_type", vector.elementType().name(), reply);
     reply.bulk("dim");
     reply.integer(vector.dimensions());
     pair("distance_metric", vector.metric().name(), reply);
-    for (int i = 0; i < vector.tuning().size(); i += 2) {
-      String name = vector.tuning().get(i);
-      double value = Decimals.parse(vector.tuning().get(i + 1));
+    List<String> tuning = tuningOf(vector);
+    for (int i = 0; i < tuning.size(); i += 2) {
+      String name = tuning.get(i);
+      double value = Decimals.parse(tuning.get(i + 1));
       reply.bulk(name.equals("M") ? name : name.toLowerCase(Locale.ROOT));
       if (value == (int) value) {
         reply.integer((int) value);
@@ -82,6 +134,22 @@ public final class DefinitionInfo {
         reply.doubleValue(value);
       }
     }
+  }
+
+  private List<String> tuningOf(VectorOptions vector) {
+    if (isLogged) {
+      return vector.tuning();
+    }
+    List<String> shown =
+        new ArrayList<>(
+            vector.algorithm() == VectorOptions.Algorithm.HNSW ? HNSW_DEFAULTS : List.of());
+    for (int i = 0; i < shown.size(); i += 2) {
+      int given = vector.tuning().lastIndexOf(shown.get(i));
+      if (given >= 0) {
+        shown.set(i + 1, vector.tuning().get(given + 1));
+      }
+    }
+    return shown;
   }
 
   private static void pair(String name, String value, ReplySink reply) {

@@ -94,10 +94,11 @@ class DefinitionParserTest {
     TreeSink reply = new TreeSink();
     reply.map(DefinitionInfo.PAIRS);
 
-    DefinitionInfo.reply(
-        create(
-            "PREFIX 1 p SCHEMA a TEXT SORTABLE v VECTOR HNSW 8 M 4 DIM 2 TYPE FLOAT32 DISTANCE_METRIC L2"),
-        reply);
+    new DefinitionInfo(
+            create(
+                "PREFIX 1 p SCHEMA a TEXT SORTABLE v VECTOR HNSW 8 M 4 DIM 2 TYPE FLOAT32 DISTANCE_METRIC L2"),
+            true)
+        .reply(reply);
 
     assertThat(reply.take().toString().replaceAll("[\",]", ""))
         .isEqualTo(
