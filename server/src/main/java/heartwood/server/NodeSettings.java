@@ -83,7 +83,8 @@ final class NodeSettings {
         FirstValues.toLog(config.current()),
         NodeData.hasPlaceholder(config.current(), self)
             ? config.get(Directives.PROXY_PORT)
-            : self.proxyPort());
+            : self.proxyPort(),
+        () -> config.get(Directives.PUBLISH_UNCERTAIN).equals("zero"));
   }
 
   /** The largest command budget that this node's heap and its operator allow. */

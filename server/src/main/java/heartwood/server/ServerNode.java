@@ -27,6 +27,7 @@ import heartwood.server.founding.ClusterIds;
 import heartwood.server.local.NodeCommands;
 import heartwood.server.local.NodeServices;
 import heartwood.server.local.ReportCommand;
+import heartwood.server.local.Shard;
 import heartwood.server.recovery.SelfRepair;
 import heartwood.server.replication.apply.FailedEntry;
 import heartwood.server.start.CannotStartException;
@@ -233,6 +234,9 @@ public final class ServerNode implements AutoCloseable {
     toCore.connect(core);
     sentinel = new SentinelService(core);
     observability = new Observability(core);
+    core.engine
+        .leadership()
+        .divideSlotsBy(slot -> Shard.isOwn(slot, observability.clusterState.topology()));
     rivals = new RivalWatch(core, this::openClientPorts);
     toRivals.connect(rivals);
     firstValues = new FirstValueCheck(core.engine, config.current());

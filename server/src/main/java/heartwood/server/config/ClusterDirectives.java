@@ -140,6 +140,12 @@ public interface ClusterDirectives {
           .help(
               "Maximum age in milliseconds of the data that a follower returns after READONLY; 0: no"
                   + " limit.");
+  Directive<String> PUBLISH_UNCERTAIN =
+      CLUSTER_GROUP
+          .live("publish-uncertain", choice("error", "zero"), "error")
+          .help(
+              "The reply to a client of this node whose PUBLISH or SPUBLISH may have been lost in a"
+                  + " failover: the error UNCERTAIN, or 0 for libraries that never handle an error.");
   Directive<Integer> ASOF_MAX_WAIT =
       CLUSTER_GROUP
           .live("asof-max-wait", integer(0, 600_000), "1000")

@@ -27,6 +27,7 @@ import java.util.function.Supplier;
  * @param maxBudgetBytes the largest command budget that this node accepts
  * @param firstValues what this node logs first if it is the first leader of a new cluster
  * @param proxyPort the proxy port that clients are told; 0: none
+ * @param repliesZeroIfUncertain whether a PUBLISH with an unknown outcome replies 0
  */
 public record DispatchSettings(
     BooleanSupplier allowsCrossSlot,
@@ -41,4 +42,5 @@ public record DispatchSettings(
     IntSupplier maxClusterVersion,
     LongSupplier maxBudgetBytes,
     Map<SharedSetting, String> firstValues,
-    int proxyPort) {}
+    int proxyPort,
+    BooleanSupplier repliesZeroIfUncertain) {}

@@ -79,7 +79,7 @@ public final class EngineState {
                 settings.longReadMaxMillis(),
                 settings.parallelReads(),
                 onStateFailure));
-    exchange = new MessageExchange(this::leaderTerm, kept);
+    exchange = new MessageExchange(this::leaderTerm, kept, settings.repliesZeroIfUncertain());
     keyspace.attachTo(exchange);
     logClock.reached(keyspace.stampMillis());
     keyspace

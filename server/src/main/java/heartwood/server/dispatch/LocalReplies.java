@@ -15,6 +15,7 @@ import heartwood.server.report.CommandMeter;
 import heartwood.server.report.CommandObserver;
 import heartwood.server.report.Refusal;
 import java.util.Arrays;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -104,6 +105,20 @@ public final class LocalReplies {
   /** The same with an error. The command counts as failed, and MONITOR shows it. */
   Outcome fail(DispatchedClient client, CommandSpec spec, Request request, String message) {
     begin(client).error(message);
+    return endBegun(client, spec, request);
+  }
+
+  /** Answers a command in the leader's place. */
+  Outcome answer(
+      DispatchedClient client, CommandSpec spec, Request request, Consumer<ReplySink> reply) {
+    if (mustWait(client)) {
+      return Outcome.AWAITS_REPLIES;
+    }
+    reply.accept(begin(client));
+    return endBegun(client, spec, request);
+  }
+
+  private Outcome endBegun(DispatchedClient client, CommandSpec spec, Request request) {
     ran(client, spec, Arguments.from(request), 0);
     if (!client.isSilent()) {
       sendBegun(client);

@@ -87,6 +87,7 @@ public final class LoopDispatcher implements Dispatcher {
   private final Admission admission;
   private final ScriptExemptions exemptions;
   private final FunctionStatsPath functionStats;
+  private final MergedCounts mergedCounts;
 
   /** How many clients have commands that came back and must be sent again. */
   private int returningCount;
@@ -177,6 +178,7 @@ public final class LoopDispatcher implements Dispatcher {
             engine.state().statistics(),
             logins.users(),
             localReplies);
+    mergedCounts = new MergedCounts(leadership::ownsSlot, localReplies);
     userChanges = new UserChangePath(table, logins, leaderWait, localReplies, this::route);
     AccessCheck access =
         new AccessCheck(logins, applied, leaderWait, localReplies, transactions, userChanges);
@@ -350,6 +352,10 @@ public final class LoopDispatcher implements Dispatcher {
       return Outcome.AWAITS_TICK;
     }
     Leadership present = leadership.present();
+    Outcome ofCounts = mergedCounts.take(client, spec, request, present);
+    if (ofCounts != null) {
+      return ofCounts;
+    }
     if (present.isSelf()) {
       return lead(client, spec, request);
     }
@@ -645,6 +651,9 @@ public final class LoopDispatcher implements Dispatcher {
             command.version(),
             !command.isSilent(),
             () -> {
+              if (command.isLostMessage()) {
+                return localReplies.answer(client, spec, request, reply -> reply.integer(0));
+              }
               if (isTooLate) {
                 return rejectForRetry(client, spec, request, ErrorReplies.NOT_EXECUTED);
               }

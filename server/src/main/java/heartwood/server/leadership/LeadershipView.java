@@ -2,6 +2,7 @@ package heartwood.server.leadership;
 
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.IntPredicate;
 
 /** Shows the present {@link Leadership} to all threads. The raft loop sets it. */
 public final class LeadershipView {
@@ -9,6 +10,7 @@ public final class LeadershipView {
   private volatile Leadership present;
   private volatile boolean isVoter;
   private volatile boolean isAlone;
+  private volatile IntPredicate ownSlots = slot -> present().isSelf();
 
   public LeadershipView(long nowNanos) {
     present = new Leadership(false, 0, null, null, nowNanos);
@@ -36,6 +38,15 @@ public final class LeadershipView {
   public void setMembership(boolean votes, int memberCount) {
     isVoter = votes;
     isAlone = votes && memberCount == 1;
+  }
+
+  /** Whether this node is a slot's primary under {@code cluster-primaries all}. */
+  public boolean ownsSlot(int slot) {
+    return ownSlots.test(slot);
+  }
+
+  public void divideSlotsBy(IntPredicate isOwn) {
+    ownSlots = isOwn;
   }
 
   /** The listener is called on the raft loop after each change. */

@@ -32,10 +32,17 @@ public final class ScriptKill {
 
   private final LongScripts scripts;
   private final boolean isForFunction;
+
+  /**
+   * Some cluster clients send one kill to all nodes. The slower nodes must not end other scripts.
+   */
+  private final boolean mayHaveTwins;
+
   private int lookCount;
   private int lastLook;
 
-  private ScriptKill(LongScripts scripts, boolean isForFunction) {
+  private ScriptKill(LongScripts scripts, boolean isForFunction, boolean mayHaveTwins) {
+    this.mayHaveTwins = mayHaveTwins;
     this.scripts = scripts;
     this.isForFunction = isForFunction;
   }
@@ -46,7 +53,13 @@ public final class ScriptKill {
           boolean isKilled =
               connection
                   .heldWork()
-                  .await(() -> new ScriptKill(scripts, args.is(0, "function")).look());
+                  .await(
+                      () ->
+                          new ScriptKill(
+                                  scripts,
+                                  args.is(0, "function"),
+                                  connection.portKind().isCluster())
+                              .look());
           Errors.require(isKilled, NOT_BUSY);
           reply.ok();
         };
@@ -69,7 +82,10 @@ public final class ScriptKill {
         return scripts
             .tryKill(script)
             .thenCompose(
-                isKilled -> isKilled ? CompletableFuture.completedFuture(true) : maybeLookAgain());
+                isKilled ->
+                    isKilled || mayHaveTwins
+                        ? CompletableFuture.completedFuture(isKilled)
+                        : maybeLookAgain());
       }
     }
     Errors.require(

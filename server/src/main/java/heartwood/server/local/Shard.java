@@ -15,7 +15,8 @@ import java.util.List;
  *
  * @param members with the primary, in the order of their numbers
  */
-record Shard(int firstSlot, int lastSlot, ClusterMember primary, List<ClusterMember> members) {
+public record Shard(
+    int firstSlot, int lastSlot, ClusterMember primary, List<ClusterMember> members) {
   /** The shards that a port shows. Members without slots are replicas in the first one. */
   static List<Shard> of(Topology topology, PortKind port) {
     List<ClusterMember> live = topology.members().stream().filter(Shard::isLiveVoter).toList();
@@ -31,6 +32,14 @@ record Shard(int firstSlot, int lastSlot, ClusterMember primary, List<ClusterMem
       shards.add(new Shard(i * Slots.COUNT / primaries.size(), end - 1, primary, members));
     }
     return shards;
+  }
+
+  /** Whether this node has a slot when all voters are primaries. */
+  public static boolean isOwn(int slot, Topology topology) {
+    return of(topology, PortKind.PRIMARY).stream()
+        .anyMatch(
+            each ->
+                topology.isSelf(each.primary) && each.firstSlot <= slot && slot <= each.lastSlot);
   }
 
   private static boolean isLiveVoter(ClusterMember member) {

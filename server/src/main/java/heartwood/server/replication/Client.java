@@ -36,6 +36,11 @@ public interface Client extends Caller {
 
   void lastReadIndex(long index);
 
+  /** Whether the client is connected to another node. Any thread. */
+  default boolean isForwarded() {
+    return false;
+  }
+
   /** The ticket with which another node has forwarded the next command. */
   default Ticket ticket() {
     return Ticket.NONE;

@@ -151,6 +151,7 @@ final class DispatchRig implements NodeListener {
   boolean allowsCrossSlot;
   boolean triesScripts = true;
   boolean readsAtFollower;
+  boolean repliesZeroIfUncertain;
   boolean isLeaseWanted;
   long maxStalenessMillis;
   long leaderWaitMillis;
@@ -242,7 +243,8 @@ final class DispatchRig implements NodeListener {
                 () -> ClusterVersion.LATEST,
                 () -> budgetBytes,
                 Map.of(),
-                7101),
+                7101,
+                () -> repliesZeroIfUncertain),
             failure -> {
               throw new AssertionError("the state has failed", failure);
             });

@@ -20,7 +20,7 @@ class DroppedMessageTest {
 
   private final DispatchRig rig = new DispatchRig().lead();
   private final MessageExchange follower =
-      new MessageExchange(() -> 0, new KeptMemory(Long.MAX_VALUE));
+      new MessageExchange(() -> 0, new KeptMemory(Long.MAX_VALUE), () -> false);
   private final long term = rig.node.core().currentTerm();
 
   DroppedMessageTest() {
@@ -39,6 +39,18 @@ class DroppedMessageTest {
 
     assertThat(rig.ask(rig.client(), "PUBLISH news late")).startsWith("-UNCERTAIN");
     assertThat(rig.ask(rig.client(), "PUBLISH unheard late")).isEqualTo(":0");
+  }
+
+  @Test
+  void leaderRepliesZeroOnlyToItsOwnClients() {
+    rig.repliesZeroIfUncertain = true;
+    follower.answer(message(new Place(term + 1, 1, 0), new byte[1]));
+
+    assertThat(rig.client().ask("PUBLISH news late")).isEqualTo(":0");
+    assertThat(rig.client().viaFollower().ask("PUBLISH news late"))
+        .startsWith("-UNCERTAIN")
+        .contains("publish-uncertain");
+    assertThat(rig.engine.exchange().uncertain().count()).isEqualTo(1);
   }
 
   @Test

@@ -7,6 +7,8 @@ import heartwood.raft.message.Message.Heartbeat;
 import heartwood.raft.message.NodeId;
 import heartwood.server.dispatch.client.ErrorReplies;
 import heartwood.server.net.forward.ReplyRecord;
+import heartwood.server.pubsub.ChannelKind;
+import heartwood.server.pubsub.Subscriptions;
 import heartwood.server.replication.NoResult;
 import java.util.Collections;
 import java.util.concurrent.TimeUnit;
@@ -66,6 +68,60 @@ class FailoverTest {
     String local = client.heard.get(1);
     assertThat(local).startsWith(reply);
     assertThat(client.heard).containsExactly(":1", local, ":2", local, ":3");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"PUBLISH", "SPUBLISH"})
+  void lostMessageIsUncertainAndNamesTheSetting(String command) {
+    send(command + " news a");
+
+    leader.breakLink();
+
+    assertThat(client.lastHeard()).startsWith(UNCERTAIN).contains("publish-uncertain zero");
+    assertThat(rig.engine.exchange().uncertain().count()).isEqualTo(1);
+  }
+
+  @Test
+  void lostMessagesThatReplyZeroFailNoEarlierCommandAndAreNotSentAgain() {
+    rig.repliesZeroIfUncertain = true;
+    rig.engine
+        .exchange()
+        .registry()
+        .subscribe(new Subscriptions(), ChannelKind.CHANNEL, "news".getBytes(UTF_8));
+    send("PUBLISH news a", "INCR n", "PING", "PUBLISH news b", "GET n", "SPUBLISH news c");
+    assertThat(leader.received()).hasSize(5);
+    leader.breakLink();
+    assertThat(client.heard).containsExactly(":0");
+
+    rig.lead();
+    tick();
+    send("PUBLISH news d");
+
+    assertThat(client.heard).containsExactly(":0", ":1", "+PONG", ":0", "$1 1", ":0", ":1");
+    assertThat(rig.engine.exchange().uncertain().count()).isEqualTo(3);
+  }
+
+  @Test
+  void lostMessageKeepsItsPlaceBetweenCommandsThatTheLogAnswers() {
+    rig.repliesZeroIfUncertain = true;
+    send("GET n", "PUBLISH news a", "INCR n");
+    leader.commit(2);
+
+    leader.breakLink();
+
+    assertThat(client.heard).containsExactly("$-1", ":0", ":1");
+  }
+
+  @Test
+  void followersSettingAlsoReplacesTheErrorOfADeposedLeaderButNotThatOfAScript() {
+    String error = "-UNCERTAIN The leader changed";
+    send("PUBLISH news a", "PUBLISH news b", "EVAL script 0");
+
+    leader.reply(error);
+    rig.repliesZeroIfUncertain = true;
+    leader.reply(error, error);
+
+    assertThat(client.heard).containsExactly(error, ":0", error);
   }
 
   @Test

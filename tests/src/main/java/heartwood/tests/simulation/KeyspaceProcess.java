@@ -179,7 +179,8 @@ final class KeyspaceProcess {
                 () -> maxClusterVersion,
                 () -> maxBudgetBytes,
                 firstValues,
-                0),
+                0,
+                this::repliesZeroIfUncertain),
             failure -> {
               throw new SimulationFailure(node.id() + " cannot read its state", failure);
             });
@@ -188,6 +189,10 @@ final class KeyspaceProcess {
 
   static boolean hasSmallBudget(Simulation simulation) {
     return Math.floorMod(simulation.seed(), 7) < 3;
+  }
+
+  boolean repliesZeroIfUncertain() {
+    return Math.floorMod(simulation.seed(), 5) < 2;
   }
 
   /** Some trials last long enough for kills, departures and elections to meet them. */

@@ -205,6 +205,10 @@ final class TimerClient extends SimClient implements SimPeer {
       if (request.publishes()) {
         workload.messages().onNotExecuted(request);
       }
+    } else if (request.name().equals("PUBLISH")
+        && text.equals(":0")
+        && from.process().repliesZeroIfUncertain()) {
+      simulation.coverage().hit("timer: PUBLISH replies 0"); // Each node has a subscriber.
     } else if (sent.replies().stream()
         .noneMatch(each -> isRefusal(each) || each.startsWith("-UNCERTAIN"))) {
       check(from, request, sent.start(), List.of(String.join(" ", sent.replies()).split(" ", -1)));

@@ -3,12 +3,13 @@ package heartwood.server.pubsub;
 import heartwood.server.keyspace.limit.KeptMemory;
 import heartwood.server.keyspace.limit.LongReadException;
 import heartwood.server.pubsub.PubSubRequest.Place;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
  * Brings messages to the subscribers of all nodes, and counts them. Confined to the apply thread,
- * except {@link #registry} and {@link #answer}.
+ * except {@link #registry}, {@link #uncertain} and {@link #answer}.
  */
 public final class MessageExchange {
   /**
@@ -39,6 +40,7 @@ public final class MessageExchange {
 
   private final SubscriberRegistry registry;
   private final MessageInbox inbox;
+  private final UncertainMessages uncertain;
   private final long maxWaitingBytes = Runtime.getRuntime().maxMemory() / WAITING_SHARE;
   private final LongSupplier leaderTerm;
   private OtherNodes others = NONE;
@@ -48,8 +50,10 @@ public final class MessageExchange {
   /**
    * @param leaderTerm the term in which this node leads, or 0 if it does not
    * @param kept counts all that this node's clients keep
+   * @param repliesZero whether {@code publish-uncertain} is {@code zero}
    */
-  public MessageExchange(LongSupplier leaderTerm, KeptMemory kept) {
+  public MessageExchange(LongSupplier leaderTerm, KeptMemory kept, BooleanSupplier repliesZero) {
+    this.uncertain = new UncertainMessages(repliesZero);
     this.registry = SubscriberRegistry.within(kept);
     this.inbox = new MessageInbox(registry);
     this.leaderTerm = leaderTerm;
@@ -63,6 +67,11 @@ public final class MessageExchange {
   /** The subscribers of this node. Any thread. */
   public SubscriberRegistry registry() {
     return registry;
+  }
+
+  /** Any thread. */
+  public UncertainMessages uncertain() {
+    return uncertain;
   }
 
   /** Whether this node leads, and so may ask. */

@@ -49,7 +49,7 @@ public record PubSubRequest(Kind kind, @Nullable Place place, List<byte[]> words
     return new Message(kind == Kind.SPUBLISH, words.get(0), words.get(1));
   }
 
-  boolean isMessage() {
+  public boolean isMessage() {
     return kind == Kind.PUBLISH || kind == Kind.SPUBLISH;
   }
 

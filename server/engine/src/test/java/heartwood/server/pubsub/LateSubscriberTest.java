@@ -14,7 +14,7 @@ class LateSubscriberTest {
   private static final byte[] NAME = "news".getBytes(UTF_8);
 
   private final MessageExchange follower =
-      new MessageExchange(() -> 0, new KeptMemory(Long.MAX_VALUE));
+      new MessageExchange(() -> 0, new KeptMemory(Long.MAX_VALUE), () -> false);
 
   @ParameterizedTest
   @EnumSource(ChannelKind.class)

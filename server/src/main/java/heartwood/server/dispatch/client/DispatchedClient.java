@@ -106,6 +106,7 @@ public abstract class DispatchedClient implements Client {
   protected abstract void resume();
 
   /** Whether another node has forwarded this client's commands. They are never forwarded twice. */
+  @Override
   public final boolean isForwarded() {
     return forwardedBy() != null;
   }

@@ -15,6 +15,8 @@ import org.jspecify.annotations.Nullable;
  * Immutable.
  *
  * @param past the command as a read of the past; null if it reads the present
+ * @param isLostMessage the exception: a PUBLISH that may have run. It is not sent again, and only
+ *     keeps the place of its reply among the returned commands
  */
 public record UnexecutedCommand(
     CommandSpec spec,
@@ -22,7 +24,21 @@ public record UnexecutedCommand(
     @Nullable HistoryRead past,
     int database,
     RespVersion version,
-    boolean isSilent) {
+    boolean isSilent,
+    boolean isLostMessage) {
+  public UnexecutedCommand(
+      CommandSpec spec,
+      Request request,
+      @Nullable HistoryRead past,
+      int database,
+      RespVersion version,
+      boolean isSilent) {
+    this(spec, request, past, database, version, isSilent, false);
+  }
+
+  public UnexecutedCommand asLostMessage() {
+    return new UnexecutedCommand(spec, request, past, database, version, isSilent, true);
+  }
 
   /**
    * A command as it was encoded.

@@ -54,6 +54,9 @@ final class ForwardedCommand {
   /** Whether {@link #reply} is an error of this node, which found no result. */
   boolean hasNoResult;
 
+  /** Whether it is a message whose lost reply is replaced by 0. */
+  boolean isLostMessage;
+
   /** An old leader's reply that is either a {@link NoResult} or the script's own error. */
   byte @Nullable [] ambiguousReply;
 
@@ -96,7 +99,11 @@ final class ForwardedCommand {
     return spec.isWrite()
         || spec.has(CommandTrait.NOT_REPEATABLE)
         || spec.action() instanceof ChangeMembers
-        || (spec.action() instanceof AskNodes asking && !asking.isRepeatable());
+        || isMessage();
+  }
+
+  boolean isMessage() {
+    return spec.action() instanceof AskNodes asking && !asking.isRepeatable();
   }
 
   /** Whether the command may write and then return any error. Only scripts have a bare carrier. */
@@ -167,6 +174,7 @@ final class ForwardedCommand {
   }
 
   UnexecutedCommand unexecuted() {
-    return UnexecutedCommand.command(spec, bytes, 0, version, isSilent);
+    UnexecutedCommand command = UnexecutedCommand.command(spec, bytes, 0, version, isSilent);
+    return isLostMessage ? command.asLostMessage() : command;
   }
 }

@@ -87,7 +87,9 @@ public final class Forwarder implements Forwarding {
     this.flushReplies = flushReplies;
     this.leadership = engine.leadership();
     this.leaderWait = engine.leaderWait();
-    this.shared = new ForwardingClient.Shared(origin, leaderWait, engine.observer(), transport);
+    this.shared =
+        new ForwardingClient.Shared(
+            origin, leaderWait, engine.observer(), transport, engine.exchange().uncertain());
     this.notReadySinceNanos = leaderWait.nowNanos();
     leadership.onChange(() -> loop.execute(this::onLeadership));
   }

@@ -11,6 +11,7 @@ import heartwood.server.dispatch.client.ErrorReplies;
 import heartwood.server.leadership.LeaderWait;
 import heartwood.server.net.forward.ForwardedCommand.State;
 import heartwood.server.net.forward.ReplyRecord.Kind;
+import heartwood.server.pubsub.UncertainMessages;
 import heartwood.server.replication.NoResult;
 import heartwood.server.replication.Ticket;
 import heartwood.server.replication.apply.ForwardOutcomes.Outcome;
@@ -42,12 +43,22 @@ import org.jspecify.annotations.Nullable;
  * <p>The leader answers in order. A command that it did not execute is kept until the outcome of
  * all commands of the client is known. Then it is given back and dispatched again. If a later
  * command has an answer, that would change their order, so the client is told that the earlier one
- * was not executed.
+ * was not executed. A message whose lost reply is replaced by 0 has no such effect: it is given
+ * back with the earlier commands, and answered after them.
  */
 final class ForwardingClient {
   /** What the clients of one event loop share. */
   record Shared(
-      Origin origin, LeaderWait leaderWait, CommandObserver observer, ForwardTransport transport) {}
+      Origin origin,
+      LeaderWait leaderWait,
+      CommandObserver observer,
+      ForwardTransport transport,
+      UncertainMessages uncertain) {}
+
+  private static final byte[] ZERO = ":0\r\n".getBytes(StandardCharsets.US_ASCII);
+  private static final byte[] LOST_MESSAGE =
+      ("-" + ErrorReplies.UNCERTAIN + UncertainMessages.ADVICE + "\r\n")
+          .getBytes(StandardCharsets.US_ASCII);
 
   private final DispatchedClient client;
   private final HeldReplies replies;
@@ -229,7 +240,8 @@ final class ForwardingClient {
     boolean isPlain = silentCount == 0 && !hasFailed();
     for (int i = 0, start = 0; i < count; start = ends[i++]) {
       ends[i] = i == count - 1 || !hasBytes ? bytes.length : endOf(bytes, start);
-      isPlain &= noResultOf(kind, bytes, start, ends[i]) == null;
+      isPlain &=
+          noResultOf(kind, bytes, start, ends[i]) == null && !isUncertain(bytes, start, ends[i]);
     }
     if (isPlain) {
       passOn(bytes, ends);
@@ -282,6 +294,13 @@ final class ForwardingClient {
     };
   }
 
+  /** Of a message, this is how a deposed leader says that some nodes have dropped it. */
+  private static boolean isUncertain(byte[] bytes, int start, int end) {
+    return start < end
+        && bytes[start] == '-'
+        && String.valueOf(new EncodedReply(bytes, start, end).error()).startsWith("UNCERTAIN ");
+  }
+
   /** The usual case: the client gets the replies as they are. */
   private void passOn(byte[] bytes, int[] ends) {
     boolean mustCatchUp = false;
@@ -299,7 +318,9 @@ final class ForwardingClient {
         command = each.next();
       }
       NoResult why = noResultOf(kind, bytes, start, ends[i]);
-      if (why == null) {
+      if (why == null && command.isMessage() && isUncertain(bytes, start, ends[i])) {
+        onMessageLost(command, Arrays.copyOfRange(bytes, start, ends[i]));
+      } else if (why == null) {
         answer(command, Arrays.copyOfRange(bytes, start, ends[i]));
       } else if (kind == Kind.UNMARKED && command.isWritingScript()) {
         // The script may have returned this error itself. Only the log can tell.
@@ -337,12 +358,19 @@ final class ForwardingClient {
   private void onReplyLost(ForwardedCommand command, long sinceNanos) {
     if (!command.hasEffects()) {
       move(command, State.REFUSED);
+    } else if (command.isMessage()) {
+      onMessageLost(command, LOST_MESSAGE);
     } else if (command.watched == null) {
       fail(command, NoResult.UNCERTAIN);
     } else {
       doubtSinceNanos = doubtCount == 0 ? sinceNanos : doubtSinceNanos;
       move(command, State.IN_DOUBT);
     }
+  }
+
+  private void onMessageLost(ForwardedCommand message, byte[] error) {
+    message.isLostMessage = shared.uncertain().countAndReplyZero();
+    answer(message, message.isLostMessage ? ZERO : error);
   }
 
   boolean isInDoubt() {
@@ -399,8 +427,9 @@ final class ForwardingClient {
       if (command.state != State.ANSWERED && command.state != State.REFUSED) {
         break;
       }
+      boolean canWait = command.isLostMessage && dueCount < position;
       position++;
-      dueCount = command.state == State.ANSWERED ? position : dueCount;
+      dueCount = command.state == State.ANSWERED && !canWait ? position : dueCount;
     }
     if (dueCount > 0) {
       deliver(dueCount);

@@ -69,8 +69,13 @@ final class PubSubRequests {
         asked.question(),
         state.revision(),
         tally -> {
+          boolean isZero =
+              asked.question().isMessage()
+                  && tally.hasMissed()
+                  && !batch.client(operation).isForwarded()
+                  && exchange.uncertain().countAndReplyZero();
           if (!batch.isSilent(operation)) {
-            asked.reply().accept(tally, reply.sink());
+            asked.reply().accept(isZero ? new SubscriberCounts() : tally, reply.sink());
           }
           replies.end(reply);
         });

@@ -16,6 +16,7 @@ import heartwood.server.pubsub.PubSubRequest;
 import heartwood.server.pubsub.PubSubRequest.Kind;
 import heartwood.server.pubsub.SubscriberCounts;
 import heartwood.server.pubsub.SubscriberTable;
+import heartwood.server.pubsub.UncertainMessages;
 import heartwood.server.version.Feature;
 import java.util.ArrayList;
 import java.util.List;
@@ -96,7 +97,8 @@ final class PublishCommands {
   private static void replyReceivers(SubscriberCounts tally, ReplySink reply) {
     if (tally.hasMissed()) {
       reply.error(
-          "UNCERTAIN The leader changed: the message may have reached only some subscribers");
+          "UNCERTAIN The leader changed: the message may have reached only some subscribers"
+              + UncertainMessages.ADVICE);
     } else {
       reply.integer(tally.of(new byte[0]));
     }

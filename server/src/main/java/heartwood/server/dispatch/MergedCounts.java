@@ -1,0 +1,59 @@
+package heartwood.server.dispatch;
+
+import heartwood.resp.Request;
+import heartwood.server.command.Arguments;
+import heartwood.server.command.CommandAction.AskNodes;
+import heartwood.server.command.CommandException;
+import heartwood.server.command.CommandSpec;
+import heartwood.server.command.NodesCommand.Asked;
+import heartwood.server.dispatch.client.DispatchedClient;
+import heartwood.server.dispatch.client.Outcome;
+import heartwood.server.keyspace.name.Slots;
+import heartwood.server.leadership.Leadership;
+import heartwood.server.pubsub.PubSubRequest;
+import heartwood.server.pubsub.PubSubRequest.Kind;
+import heartwood.server.pubsub.SubscriberCounts;
+import java.util.function.IntPredicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Answers PUBSUB with no subscribers, where another node reports them. A node of a Redis Cluster
+ * reports only its own subscribers, so cluster clients add up the replies of all nodes. Here one
+ * node reports the total, which also suits clients that ask only the masters. Confined to an event
+ * loop.
+ *
+ * @param ownsSlot whether this node is a slot's primary under {@code cluster-primaries all}
+ */
+record MergedCounts(IntPredicate ownsSlot, LocalReplies localReplies) {
+  /** Returns null if the command takes its usual route. */
+  @Nullable Outcome take(
+      DispatchedClient client, CommandSpec spec, Request request, Leadership present) {
+    if (!(spec.action() instanceof AskNodes asking)
+        || !asking.isRepeatable()
+        || client.isProxied()
+        || !present.isKnown()) { // This node may be the next leader.
+      return null;
+    }
+    Asked asked;
+    try {
+      asked = asking.question().ask(Arguments.from(request));
+    } catch (CommandException e) {
+      return localReplies.reject(client, spec, e.reply());
+    }
+    return reportsTotal(client, asked.question(), present)
+        ? null
+        : localReplies.answer(
+            client, spec, request, reply -> asked.reply().accept(new SubscriberCounts(), reply));
+  }
+
+  /** Redisson asks only the primary of the first channel's slot. */
+  private boolean reportsTotal(
+      DispatchedClient client, PubSubRequest question, Leadership present) {
+    boolean namesChannels = question.kind() == Kind.NUMSUB || question.kind() == Kind.SHARDNUMSUB;
+    if (client.isAtPrimary() && namesChannels && !question.words().isEmpty()) {
+      byte[] channel = question.words().get(0);
+      return ownsSlot.test(Slots.slotOf(channel, 0, channel.length));
+    }
+    return present.isSelf();
+  }
+}
