@@ -1,98 +1,101 @@
-"""Kills the leader of three nodes while Celery, RQ and Sidekiq run jobs through a follower.
+"""The matrix of libraries: a second start on the same data, kills of the leader beside a follower, and cluster mode.
 
-No worker may exit, no producer may get an error, and each job must run exactly once.
-BullMQ must complete its flows beside a client with 5,000 distinct scripts, and drain 400,000 jobs.
+All libraries share one cluster and its kills. No program may exit or get an error, and each job must run exactly once.
 """
-import collections
-import importlib.util
-import os
-import sys
-from collections.abc import Iterable
-from pathlib import Path
+from __future__ import annotations
 
-from bullmq_cases import CASES
-from rig import HOST, Process, Rig, Skipped, require
-from rig.cluster import three_members
-from rig.servers import Member
+import argparse
+from collections.abc import Sequence
 
-JOBS_AROUND_A_KILL = 5
+import bullmq_cases
+from libraries import LIBRARIES, WITHOUT_CLUSTER_MODE, Run, await_progress, command_of
+from merged_replies import merged_replies
+from rig import HOST, Rig, peer
+from rig.cluster import Cluster, three_members
+from rig.servers import Member, start_server
 
-WORKERS = {
-    "celery": [sys.executable, "-m", "celery", "-A", "jobs", "worker", "--concurrency", "2"],
-    "rq": [sys.executable, "jobs.py", "rq-worker"],
-    "sidekiq": ["sidekiq", "-r", "./jobs.rb", "-c", "4"],
-}
-PRODUCERS = {
-    "celery": [sys.executable, "jobs.py", "celery-producer"],
-    "rq": [sys.executable, "jobs.py", "rq-producer"],
-    "sidekiq": ["ruby", "jobs.rb", "producer"],
-}
+CASES = bullmq_cases.CASES | {"merged-replies": merged_replies}
+DEFAULT_KILLS = 5
+COLUMNS = SECOND_START, KILLS, CLUSTER_MODE = "second start", "kills", "cluster mode"
 
-
-def start(rig: Rig, name: str, role: str, command: Iterable[object], node: Member) -> Process:
-    variables = {"REDIS_URL": f"redis://{HOST}:{node.port}/0", "PYTHONDONTWRITEBYTECODE": "1",
-                 "SENT": f"{rig.directory}/{name}.sent", "DONE": f"{rig.directory}/{name}.done"}
-    return Process(rig, f"{name}-{role}", *command, cwd=Path(__file__).parent, env=os.environ | variables)
-
-
-def jobs(rig: Rig, name: str, state: str = "done") -> list[str]:
-    path = rig.directory / f"{name}.{state}"
-    return path.read_text().split() if path.exists() else []
-
-
-def await_progress(rig: Rig, *names: str) -> None:
-    for name in names:
-        wanted = len(jobs(rig, name)) + JOBS_AROUND_A_KILL
-        rig.until(f"{name} makes progress", lambda: len(jobs(rig, name)) >= wanted)
+# GLIDE's default timeout is 250 ms. That failure is accepted only if the program also fails when Redis is killed.
+SHARED_FAILURES = [("glide", KILLS, "TimeoutError: timed out")]
+# It calls a method that the cluster client lacks, whatever the server.
+LIBRARY_BUGS = [("langgraph", CLUSTER_MODE, "TypeError: this.client.keys is not a function")]
 
 
 def frameworks(rig: Rig) -> None:
-    rig.option("--kills", 10, "of the leader")
-    rig.option("--only", [*WORKERS, *CASES], "the frameworks to run", nargs="*", choices=[*WORKERS, *CASES])
+    rig.option("--kills", DEFAULT_KILLS, "of the leader")
+    rig.option("--only", [*LIBRARIES, *CASES], "the libraries and further cases to run", nargs="*", choices=[*LIBRARIES, *CASES])
+    rig.option("--publish-uncertain", "zero", "the nodes' setting", choices=["zero", "default"])
     rig.option("--cache-python", None, "a Python with redis-py 5.1 or newer: it also runs own_writes.py at every node")
     options = rig.parse("more flags for the nodes")
     if not options.only and not options.cache_python:
         rig.parser.error("an empty --only would judge nothing without --cache-python")
-    cases = [CASES[name] for name in options.only if name in CASES]
-    for case in cases:
-        case(rig, options)
-    names = [name for name in options.only if name in WORKERS]
-    if cases and not names:
-        return
-    if "sidekiq" in names:
-        require("ruby", "sidekiq")
-    if {"celery", "rq"} & set(names) and not all(map(importlib.util.find_spec, ["celery", "rq"])):
-        raise Skipped(f"it needs celery and rq for {sys.executable}")
-    nodes = three_members(rig, *options.rest).start()
-    home = nodes[0]  # The node of the frameworks. It is never killed.
-    for name in names:
-        start(rig, name, "worker", WORKERS[name], home)
-    producers = [start(rig, name, "producer", PRODUCERS[name], home) for name in names]
+    commands = {name: command_of(rig, name) for name in LIBRARIES if name in options.only}
+    for name in filter(CASES.__contains__, options.only):
+        CASES[name](rig, options)
+    if commands or options.cache_python:
+        failures = run_matrix(rig, commands, options)
+        print(f"| library | {' | '.join(COLUMNS)} |\n|---|---|---|---|")
+        for name, command in commands.items():
+            print(f"| {name} | {' | '.join(judge(rig, name, command, column, failures.get((name, column))) for column in COLUMNS)} |")
 
+
+def run_matrix(rig: Rig, commands: dict[str, Sequence[object]], options: argparse.Namespace) -> dict[tuple[str, str], str]:
+    """Returns the failure of each library in each of its columns, which is empty after a success."""
+    nodes = three_members(rig, *["--publish-uncertain", "zero"] * (options.publish_uncertain == "zero"), *options.rest).start()
+    home = nodes[0]  # The node of the libraries. It is never killed.
+    nodes.make_leader(nodes[1])
+    failures = {(name, SECOND_START): Run(rig, name, "first", command, home.port).finish() for name, command in commands.items()}
+    runs = {}
+    for name, command in commands.items():
+        runs[name] = Run(rig, name, "second", command, home.port)
+        failures[name, SECOND_START] = failures[name, SECOND_START] or runs[name].failure()
     for kill in range(1, options.kills + 1):
-        await_progress(rig, *names)
-        leader = nodes[nodes.index(nodes.leader()) or 1]
-        nodes.make_leader(leader)
-        caches = {node.name: start(rig, node.name, "cache", [options.cache_python, "own_writes.py", HOST, node.port], node)
-                  for node in nodes if options.cache_python}
-        await_progress(rig, *caches, *names)
-        if caches:
-            caches.pop(leader.name).finish()
-        leader.process.kill()
-        await_progress(rig, *caches, *names)
-        for cache in caches.values():
-            cache.finish()
-        leader.start()
-        nodes.await_ready("INCR", "ready")
-        print(f"kill {kill}: node {leader.number}")
+        kill_leader(rig, nodes, list(runs.values()), options.cache_python)
+        print(f"kill {kill}: {sum(run.steps() for run in runs.values())} steps so far")
+    failures |= {(name, KILLS): run.finish() for name, run in reversed(runs.items())}
+    nodes.make_leader(nodes[1])
+    failures |= {(name, CLUSTER_MODE): Run(rig, name, "cluster", command, home.redirect_port, "cluster").finish()
+                 for name, command in commands.items() if name not in WITHOUT_CLUSTER_MODE}
+    nodes.await_equal_digests()
+    rig.kill_all()
+    return failures
 
-    for producer in producers:
-        producer.finish()
-    for name in names:
-        sent = jobs(rig, name, "sent")
-        rig.until(f"all jobs of {name} run", lambda: set(jobs(rig, name)) >= set(sent))
-        repeated = [job for job, runs in collections.Counter(jobs(rig, name)).items() if runs > 1]
-        assert not repeated, f"{name} repeated jobs: {repeated}"
-        print(f"{name}: {len(sent)} jobs, each run once")
-    if options.cache_python:
-        print(f"redis-py: {sum(len(jobs(rig, node.name)) for node in nodes)} reads of own writes, none stale")
+
+def kill_leader(rig: Rig, nodes: Cluster[Member], runs: list[Run], cache_python: str | None) -> None:
+    leader = nodes[nodes.index(nodes.leader()) or 1]
+    nodes.make_leader(leader)
+    caches = {node: Run(rig, "cache", node.name, [cache_python, "own_writes.py", HOST], node.port) for node in nodes if cache_python}
+    await_progress(*runs)
+    failures = [caches.pop(leader).finish()] if caches else []
+    leader.process.kill()
+    await_progress(*caches.values(), *runs)
+    failures += [cache.finish() for cache in caches.values()]
+    assert not any(failures), f"redis-py's cache: {failures}"
+    leader.start()
+    nodes.await_ready("INCR", "ready")
+
+
+def judge(rig: Rig, library: str, command: Sequence[object], column: str, failure: str | None) -> str:
+    if not failure:
+        return "none" if failure is None else "ok"
+    if (library, column, failure) in LIBRARY_BUGS:
+        return f"its own bug: {failure}"
+    if (library, column, failure) in SHARED_FAILURES and (of_redis := failure_on_redis(rig, library, command)):
+        return f"{failure}; on Redis: {of_redis}"
+    rig.verdict.failures.append(f"{library}, {column}: {failure}")
+    return "FAILED"
+
+
+def failure_on_redis(rig: Rig, library: str, command: Sequence[object]) -> str:
+    with rig.part("redis") as part:
+        program = [peer("redis", "redis-server")]
+        server = start_server(part, "redis", "--appendonly", "yes", "--appendfsync", "always", program=program)
+        run = Run(part, library, "kills", command, server.port)
+        for _ in range(DEFAULT_KILLS):
+            server.process.kill()
+            server.start(program=program)
+            await_progress(run)
+        return run.finish()

@@ -23,7 +23,7 @@ def redisson(rig: Rig) -> None:
 
 
 def redisson_command(rig: Rig, source: str) -> list[object]:
-    sources, class_path = ROOT / "tests/src/test/redisson", rig.directory / "classpath.txt"
+    sources, class_path = ROOT / "tests/src/test/redisson", rig.directory / "redisson-classpath.txt"
     if not class_path.exists():
         run("mvn", "-B", "-q", "dependency:build-classpath", f"-Dmdep.outputFile={class_path}", cwd=sources)
     return [JAVA, "-cp", class_path.read_text(), sources / source]

@@ -1,15 +1,13 @@
-"""Runs libraries that need FT.* through a follower. Then it kills leaders during one LangGraph run."""
+"""Runs libraries that need FT.* through a follower. frameworks.py adds second starts, kills and cluster mode."""
 import os
 from pathlib import Path
 
 from rig import ROOT, Process, Rig, peer, run
 from rig.builds import JAVA
-from rig.cluster import Cluster, three_members
-from rig.servers import Member
+from rig.cluster import three_members
 
 SOURCES = ROOT / "tests/src/test/search-clients"
 LIBRARIES = ["node-redis", "redis-py", "redis-om", "langchain", "langgraph", "spring-ai", "redis-om-spring"]
-STEPS_AROUND_A_KILL = 10
 
 # LangChain sends traces to its maker if the environment asks for that.
 ENVIRONMENT = {name: value for name, value in os.environ.items() if not name.startswith(("LANGCHAIN_", "LANGSMITH_", "OTEL_"))}
@@ -33,34 +31,9 @@ def command_of(rig: Rig, library: str) -> list[object]:
     return ["node", SOURCES / f"{library}.js"]
 
 
-def run_through_kills(rig: Rig, nodes: Cluster[Member], kills: int) -> None:
-    graph = Process(rig, "langgraph-run", *command_of(rig, "langgraph-run"), nodes[0].port, env=ENVIRONMENT)
-
-    def steps() -> int:
-        return graph.log.read_text().splitlines().count("step")
-
-    def await_progress() -> None:
-        wanted = steps() + STEPS_AROUND_A_KILL
-        rig.until("the run makes progress", lambda: steps() >= wanted)
-
-    for _ in range(kills):
-        leader = nodes[nodes.index(nodes.leader()) or 1]
-        nodes.make_leader(leader)
-        await_progress()
-        leader.process.kill()
-        await_progress()
-        leader.start()
-        nodes.await_ready("INCR", "ready")
-    graph.finish()
-    print(f"langgraph: {steps()} steps through {kills} kills, each with one checkpoint")
-
-
 def search_clients(rig: Rig) -> None:
-    rig.option("--kills", 3, "of the leader", least=0)
-    rig.option("--only", LIBRARIES, "the libraries to run before the kills", nargs="*", choices=LIBRARIES)
+    rig.option("--only", LIBRARIES, "the libraries to run", choices=LIBRARIES)
     options = rig.parse("more flags for the nodes")
-    if not options.only and not options.kills:
-        rig.parser.error("an empty --only would judge nothing without --kills")
     run("npm", "ci", "--silent", "--ignore-scripts", "--no-audit", "--no-fund", cwd=SOURCES)
     commands = {library: command_of(rig, library) for library in options.only}
     nodes = three_members(rig, *options.rest).start()
@@ -72,5 +45,4 @@ def search_clients(rig: Rig) -> None:
             searches = node.client().info("commandstats").get("cmdstat_ft.search", {})
             assert not searches.get("failed_calls") and not searches.get("rejected_calls"), f"{library}: {searches}"
         print(f"{library}: ok")
-    run_through_kills(rig, nodes, options.kills)
     nodes.await_equal_digests()

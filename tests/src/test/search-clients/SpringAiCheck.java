@@ -1,5 +1,6 @@
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ForkJoinPool;
 import java.util.stream.IntStream;
 import org.springframework.ai.document.Document;
 import org.springframework.ai.embedding.Embedding;
@@ -9,22 +10,25 @@ import org.springframework.ai.embedding.EmbeddingResponse;
 import org.springframework.ai.vectorstore.SearchRequest;
 import org.springframework.ai.vectorstore.redis.RedisVectorStore;
 import org.springframework.ai.vectorstore.redis.RedisVectorStore.MetadataField;
-import redis.clients.jedis.DefaultJedisClientConfig;
-import redis.clients.jedis.HostAndPort;
 import redis.clients.jedis.JedisPooled;
 
-/** Uses Spring AI's vector store on a port of this machine, and fails at the first wrong result. */
+/** Uses Spring AI's vector store on a port of this machine until the input closes. */
 public final class SpringAiCheck {
+  private static final int PAUSE_MILLIS = 100;
 
-  public static void main(String[] args) {
-    var address = new HostAndPort("127.0.0.1", Integer.parseInt(args[0]));
-    var config = DefaultJedisClientConfig.builder().timeoutMillis(60_000).build();
-    try (JedisPooled jedis = new JedisPooled(address, config)) {
-      check(
+  public static void main(String[] args) throws InterruptedException {
+    var input = ForkJoinPool.commonPool().submit(() -> System.in.read());
+    try (JedisPooled jedis = new JedisPooled("127.0.0.1", Integer.parseInt(args[0]))) {
+      RedisVectorStore store =
           RedisVectorStore.builder(jedis, new TopicCounts())
               .metadataFields(MetadataField.tag("kind"), MetadataField.numeric("year"))
               .initializeSchema(true)
-              .build());
+              .build();
+      do {
+        check(store);
+        System.out.println("step");
+        Thread.sleep(PAUSE_MILLIS);
+      } while (!input.isDone());
     }
   }
 

@@ -10,12 +10,14 @@ const MAX_STEPS = 50_000;
 console.error = (...words) => fail(words.join(' ')); // The checkpointer only prints some errors.
 process.stdin.resume();
 
-const checkpointer = await RedisSaver.fromUrl(url);
-const store = await RedisStore.fromConnString(url);
+const name = `run${process.pid}`;
+const isCluster = process.argv[3] === 'cluster';
+const checkpointer = await (isCluster ? RedisSaver.fromCluster([{ url }]) : RedisSaver.fromUrl(url));
+const store = await (isCluster ? RedisStore.fromCluster([{ url }]) : RedisStore.fromConnString(url));
 const graph = new StateGraph(Annotation.Root({ count: /** @type {typeof Annotation<number>} */ (Annotation)() }))
   .addNode('step', async ({ count }) => {
-    deepEqual((await store.search(['run'])).map(item => item.value), count === 0 ? [] : [{ count }]);
-    await store.put(['run'], 'progress', { count: count + 1 });
+    deepEqual((await store.search([name])).map(item => item.value), count === 0 ? [] : [{ count }]);
+    await store.put([name], 'progress', { count: count + 1 });
     console.log('step');
     return { count: count + 1 };
   })
@@ -23,7 +25,7 @@ const graph = new StateGraph(Annotation.Root({ count: /** @type {typeof Annotati
   .addConditionalEdges('step', () => (process.stdin.readableEnded ? END : 'step'))
   .compile({ checkpointer });
 
-const thread = { configurable: { thread_id: 'run' } };
+const thread = { configurable: { thread_id: name } };
 const { count } = await graph.invoke({ count: 0 }, { ...thread, recursionLimit: MAX_STEPS, durability: 'sync' });
 
 equal((await graph.getState(thread)).values.count, count);
