@@ -88,12 +88,12 @@ CHECKS = {
         "cleanup": ("cleanup", "a small node erases a million keys; large trims and a destroyed group delay no other client"),
     },
     "clients": {
-        "frameworks": ("frameworks", "Celery, RQ, Sidekiq and BullMQ while leaders are killed"),
+        "frameworks": ("frameworks", "libraries from Celery to Socket.IO: a second start, kills of the leader, and cluster mode"),
         "applications": ("applications", "SeaweedFS, Nchan and Redisson's expiry listener beside Redis, while leaders are killed"),
         "init-sentinel": ("applications", "a Sentinel client of init's cluster, with TLS, while each node dies in turn"),
         "connect": ("connect", "the programs of docs/connect.md, while one leader is killed and another one hangs"),
         "shards": ("shards", "the manual's recipe for two clusters behind nutcracker, while a leader is killed"),
-        "search-clients": ("search_clients", "Redis OM, LangGraph, LangChain and Spring AI, and a run while leaders are killed"),
+        "search-clients": ("search_clients", "Redis OM, LangGraph, LangChain and Spring AI, with each kind of query"),
         "redisson": ("java_clients", "Redisson's Bloom filter and bit set"),
     },
     "soak": {

@@ -98,4 +98,5 @@ def failure_on_redis(rig: Rig, library: str, command: Sequence[object]) -> str:
             server.process.kill()
             server.start(program=program)
             await_progress(run)
-        return run.finish()
+        failure = run.finish()
+    return failure

@@ -28,7 +28,8 @@ NODE_PROGRAMS = {
 }
 # They start in this order. The last ones never pause, and would slow down the others' start.
 LIBRARIES = ["redis-om-spring", "spring-ai", "redisson", "redisvl", *NODE_PROGRAMS, "langgraph", *JOB_FRAMEWORKS]
-WITHOUT_CLUSTER_MODE = ["spring-ai", *JOB_FRAMEWORKS]
+# Given a cluster, Redis OM Spring would still search at its default address.
+WITHOUT_CLUSTER_MODE = ["redis-om-spring", "spring-ai", *JOB_FRAMEWORKS]
 
 
 def command_of(rig: Rig, library: str) -> Sequence[object]:
@@ -74,7 +75,7 @@ class Run:
     def failure(self, is_finishing: bool = False) -> str:
         for process in self.processes:
             if process.poll() is not None and not (is_finishing and process is self.processes[0] and process.returncode == 0):
-                errors = re.findall(r"\w*(?:Error|Exception)(?: \[\w+\])?: .*", process.log.read_text())
+                errors: list[str] = re.findall(r"\w*(?:Error|Exception)(?: \[\w+\])?: .*", process.log.read_text())
                 return errors[-1] if errors else f"exit code {process.returncode} from {process.name}"
         return ""
 

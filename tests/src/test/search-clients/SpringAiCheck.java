@@ -35,6 +35,7 @@ public final class SpringAiCheck {
   private static void check(RedisVectorStore store) {
     store.afterPropertiesSet();
     store.afterPropertiesSet(); // A second start must find the index.
+    store.delete("year > 0"); // Results come in the order of writing.
     store.add(
         List.of(
             new Document("a", "oak", Map.of("kind", "tree", "year", 1620)),

@@ -13,13 +13,12 @@ import org.springframework.data.domain.Example;
 import org.springframework.data.domain.Page;
 import org.springframework.data.domain.PageRequest;
 import org.springframework.data.domain.Sort;
-import org.springframework.data.redis.connection.RedisClusterConfiguration;
 import org.springframework.data.redis.connection.RedisStandaloneConfiguration;
 import org.springframework.data.redis.connection.jedis.JedisConnectionFactory;
 
 /**
  * Redis OM Spring's paged findAll by example, which uses cursors. Then it saves and finds until the
- * input closes. Arguments: PORT [cluster].
+ * input closes. The argument is a port.
  */
 @SpringBootApplication
 @EnableRedisDocumentRepositories(basePackages = "check", considerNestedRepositories = true)
@@ -27,7 +26,6 @@ public class OmSpringCheck {
   private static final int PAUSE_MILLIS = 50;
 
   private static int port;
-  private static boolean isCluster;
 
   public interface Trees extends RedisDocumentRepository<Tree, String> {
     List<Tree> findByKind(String kind);
@@ -35,13 +33,10 @@ public class OmSpringCheck {
 
   @Bean
   JedisConnectionFactory jedisConnectionFactory() {
-    return isCluster
-        ? new JedisConnectionFactory(new RedisClusterConfiguration().clusterNode("127.0.0.1", port))
-        : new JedisConnectionFactory(new RedisStandaloneConfiguration("127.0.0.1", port));
+    return new JedisConnectionFactory(new RedisStandaloneConfiguration("127.0.0.1", port));
   }
 
   public static void main(String[] args) throws InterruptedException {
-    isCluster = args.length > 1;
     port = Integer.parseInt(args[0]);
     try (var context =
         SpringApplication.run(

@@ -289,6 +289,10 @@ final class Metrics {
         "missed_wakeups_total",
         "Times that blocked clients were served late, because a bug had lost their wake-up",
         statistics.missedWakeUps());
+    text.counter(
+        "uncertain_publishes_total",
+        "Messages of this node's clients that a failover may have lost; the reply was UNCERTAIN or 0",
+        statistics.uncertainMessages());
     List<CommandStatistics> commands = statistics.executedCommands();
     text.histograms("command_duration_seconds", "Duration of commands on this node, by name");
     for (CommandStatistics command : commands) {

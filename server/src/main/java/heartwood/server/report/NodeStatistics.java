@@ -77,6 +77,9 @@ public interface NodeStatistics {
   /** How often blocked clients were found waiting beside an element, because of a bug. */
   long missedWakeUps();
 
+  /** Messages of this node's clients that may have reached only some subscribers. */
+  long uncertainMessages();
+
   Blocking blocking();
 
   /** How many scripts the cluster knows. */

@@ -173,6 +173,11 @@ public final class NodeCounters implements NodeStatistics {
   }
 
   @Override
+  public long uncertainMessages() {
+    return engine.exchange().uncertain().count();
+  }
+
+  @Override
   public long missedWakeUps() {
     return keyspace.missedWakeUps.sum();
   }

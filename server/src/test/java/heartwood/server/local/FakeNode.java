@@ -321,6 +321,11 @@ public final class FakeNode
   }
 
   @Override
+  public long uncertainMessages() {
+    return 0;
+  }
+
+  @Override
   public long missedWakeUps() {
     return 0;
   }
