@@ -164,6 +164,18 @@ public final class PasswordFile {
     }
   }
 
+  /** Whether the last change has set a password. A file that cannot be read may have one. */
+  public static boolean hasChangedPassword(Path directory) {
+    try {
+      Content content = new PasswordFile(directory).read();
+      return content != null
+          && content.change().number() > 0
+          && !content.change().requirepass().isEmpty();
+    } catch (UnusableDirectoryException damaged) {
+      return true; // The start explains the damage.
+    }
+  }
+
   private Path copy() {
     return directory.resolve("PASSWORD.copy");
   }

@@ -43,14 +43,17 @@ public sealed interface Answer {
   /** The sender's membership is committed, under the number that it asked for. */
   record Admitted() implements Answer {}
 
-  /**
-   * The request was refused, or no answer came.
-   *
-   * @param isAbsent whether nothing listens at the address, or its name does not resolve
-   */
-  record Failed(String reason, boolean isAbsent) implements Answer {
+  /** The request was refused, or no answer came. */
+  record Failed(String reason, Port port) implements Answer {
+    /** Whether something listens at the address. A name that does not resolve counts as closed. */
+    public enum Port {
+      OPEN,
+      CLOSED,
+      UNKNOWN
+    }
+
     public Failed(String reason) {
-      this(reason, false);
+      this(reason, Port.UNKNOWN);
     }
   }
 }

@@ -75,7 +75,7 @@ public final class Rivals {
             }
           } else if (last != null && answer instanceof Failed failed) {
             // A rival that is paused or partitioned has not stopped.
-            if (!isServing && !failed.isAbsent()) {
+            if (!isServing && failed.port() != Failed.Port.CLOSED) {
               sightings.put(asked, new Sighting(last.node(), nowMillis));
             } else if (nowMillis - last.atMillis() < GRACE_MILLIS) {
               sightings.put(asked, last);

@@ -123,7 +123,7 @@ public final class KeptSettings {
             && (source.hasGap() || (!source.isLogSound && !source.isCopy));
     if (areUsersInDoubt) {
       throw new UnusableDirectoryException(
-          "the old files do not prove its users and settings. If the node still starts without LOAD, start and stop it once. Otherwise, "
+          "the old files do not prove its users and settings. If the node still starts on them, remove any LOAD, and start and stop it once. Otherwise, "
               + WITHOUT_USERS);
     }
   }

@@ -6,6 +6,7 @@ import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
 import heartwood.raft.log.NodeIdentity;
 import heartwood.raft.message.Configuration;
+import heartwood.server.auth.PasswordFile;
 import heartwood.server.config.Directives;
 import heartwood.server.config.DumpSettings;
 import heartwood.server.config.MemberAddress;
@@ -39,6 +40,7 @@ public final class OldFiles {
 
   private final ServerConfig config;
   private final Path directory;
+  private final @Nullable Path keptByInterrupted;
   private List<PeerAddress> otherMembers = List.of();
   private long sharedClusterId;
   private @Nullable Path kept;
@@ -51,7 +53,9 @@ public final class OldFiles {
   public OldFiles(ServerConfig config) {
     directory = NodeData.directoryOf(config);
     this.config = config.with(Directives.DIR, directory.toString());
-    NodeData.finishInterrupted(config);
+    Replacement.Finished finished = NodeData.finishInterrupted(config);
+    keptByInterrupted = finished == null ? null : finished.oldFiles();
+    requireNodeFiles();
     if (LOG.isIn(directory)) {
       try {
         DirectoryLock.acquire(LOG.in(directory)).close();
@@ -61,6 +65,30 @@ public final class OldFiles {
             e.getMessage() + ". Nothing was changed. Stop the node, and repeat this command.", e);
       }
     }
+  }
+
+  /** Other programs have folders named log and state too. */
+  private void requireNodeFiles() {
+    if (Stream.of("log/LOCK", "log/data.mdb", "state/LOCK")
+        .anyMatch(name -> Files.exists(directory.resolve(name)))) {
+      return;
+    }
+    for (Path part : List.of(LOG.in(directory), STATE.in(directory))) {
+      if (Files.isDirectory(part) ? !Directories.list(part).isEmpty() : Files.exists(part)) {
+        throw new UnusableDirectoryException(
+            part
+                + " does not belong to a node. Nothing was changed. Correct --dir, or move it away.");
+      }
+    }
+  }
+
+  /** The folders in which replacements have kept a node's data. */
+  public static List<Path> keptIn(Path directory) {
+    return Files.isDirectory(directory)
+        ? NodeFile.list(directory, NodeFile.BEFORE_LOAD::equals).stream()
+            .filter(OldFiles::areIn)
+            .toList()
+        : List.of();
   }
 
   public boolean exist() {
@@ -109,7 +137,12 @@ public final class OldFiles {
 
   /** A dump has no password, and its state has the users and settings of the old files, if any. */
   void replaceWith(Replacement next, boolean isOfDump) {
-    List<String> names = new ArrayList<>(isOfDump ? List.of() : PASSWORD);
+    // A backup from before the first password must not open the node.
+    boolean keepsPassword =
+        isOfDump
+            || (!NodeFile.PASSWORD.isIn(next.folder())
+                && PasswordFile.hasChangedPassword(directory));
+    List<String> names = new ArrayList<>(keepsPassword ? List.of() : PASSWORD);
     names.addAll(namesOf(NodeFile.METERED, NodeFile.RECOVERIES));
     names.addAll(isOfDump && exist() ? List.of() : namesOf(NodeFile.CONFIGURED));
     commit(next, names);
@@ -134,6 +167,10 @@ public final class OldFiles {
       throw new UnusableDirectoryException(
           "%s is not in %s. A node can return only to its own old files."
               .formatted(earlier, directory));
+    } else if (keptByInterrupted != null && !areIn(earlier)) { // That was this return.
+      kept = areIn(keptByInterrupted) ? keptByInterrupted : null;
+      deleteIfWithoutValues(earlier);
+      return;
     } else if (!LOG.isIn(earlier) || !STATE.isIn(earlier)) {
       throw new UnusableDirectoryException(
           earlier + " lacks log or state, or has a broken link to one. Nothing was changed.");

@@ -4,13 +4,17 @@ import heartwood.server.config.Directives;
 import heartwood.server.config.ListenAddress;
 import heartwood.server.config.PeerAddress;
 import heartwood.server.config.ServerConfig;
+import heartwood.server.directory.NodeData;
 import heartwood.server.founding.Answer;
+import heartwood.server.founding.ClusterIds;
 import heartwood.server.founding.Probe;
 import heartwood.server.founding.Rivals;
+import heartwood.server.founding.Side;
 import heartwood.server.founding.Split;
 import heartwood.server.net.probe.ProbeClient;
 import heartwood.server.net.tls.ProbeTls;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -27,11 +31,13 @@ public final class OtherPeers {
   /**
    * The peers that have data, and those that did not answer, each with its reason.
    *
-   * @param refusing those of the missing that listen, but do not accept this node's TLS settings
+   * @param related those that run, or listen without an answer, and may belong to this cluster
    */
-  private record Survey(List<String> running, List<String> missing, List<String> refusing) {}
+  private record Survey(List<String> running, List<String> missing, List<String> related) {}
 
   private final List<PeerAddress> peers;
+  private final @Nullable PeerAddress own;
+  private final long nameId;
   private final ProbeTls tls;
   private final Consumer<String> onWait;
   private String lastReason = "";
@@ -47,7 +53,8 @@ public final class OtherPeers {
    * @param members further nodes to ask, which the settings may not name
    */
   public OtherPeers(ServerConfig config, List<PeerAddress> members, Consumer<String> onWait) {
-    PeerAddress own = ListenAddress.ownPeer(config);
+    own = ListenAddress.ownPeer(config);
+    nameId = NodeData.clusterId(config.get(Directives.CLUSTER_ID));
     peers =
         Stream.concat(config.get(Directives.CLUSTER_PEERS).stream(), members.stream())
             .distinct()
@@ -58,12 +65,11 @@ public final class OtherPeers {
   }
 
   /**
-   * The peers that run with data now, or that run and require TLS, so that they may have data. Asks
-   * once.
+   * The peers that may run with data of this cluster now. That includes one that is paused, or
+   * refuses our TLS settings. Asks once.
    */
   public List<String> running() throws InterruptedException {
-    Survey survey = survey();
-    return Stream.concat(survey.running().stream(), survey.refusing().stream()).toList();
+    return survey().related();
   }
 
   /** For a tool that founds a cluster anyway, as in a drill. Empty if no peer runs with data. */
@@ -121,10 +127,13 @@ public final class OtherPeers {
             (peer, answer) -> {
               if (answer instanceof Answer.Running node && node.address().peer().equals(peer)) {
                 survey.running().add(peer.toString());
+                if (!isUnrelated(node)) {
+                  survey.related().add(peer.toString());
+                }
               } else if (answer instanceof Answer.Failed failed) {
                 survey.missing().add(peer + " (" + failed.reason() + ")");
-                if (failed.equals(ProbeClient.NOT_UNDERSTOOD)) {
-                  survey.refusing().add(peer.toString());
+                if (failed.port() == Answer.Failed.Port.OPEN) {
+                  survey.related().add(peer.toString());
                 }
               } else if (!(answer instanceof Answer.Empty node
                   && node.self().address().peer().equals(peer))) {
@@ -132,6 +141,19 @@ public final class OtherPeers {
               }
             });
     return survey;
+  }
+
+  /** Whether a cluster of another name shares only this one address with ours. */
+  private boolean isUnrelated(Answer.Running node) {
+    Side side = node.side();
+    List<PeerAddress> ours =
+        Stream.concat(peers.stream(), Stream.ofNullable(own))
+            .filter(peer -> !peer.equals(node.address().peer()))
+            .toList();
+    return side != null
+        && !ClusterIds.haveSameName(node.clusterId(), nameId)
+        && !ours.isEmpty()
+        && Collections.disjoint(side.claimed(), ours);
   }
 
   private void pause(String sentence, List<String> names) throws InterruptedException {

@@ -19,11 +19,15 @@ import heartwood.server.founding.Step;
 import heartwood.server.net.probe.ProbeClient;
 import heartwood.server.net.probe.ProbeListener;
 import heartwood.server.net.tls.ProbeTls;
+import heartwood.server.recovery.OldFiles;
 import heartwood.server.recovery.SelfRepair;
 import heartwood.storage.FileFault;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -165,7 +169,10 @@ public final class FirstStart {
               ? Math.min(MAX_PAUSE_MILLIS, 2 * pauseMillis)
               : PAUSE_MILLIS;
       Step step = founding.decide(state, answers, random.nextLong());
-      if (step instanceof Step.Prepare prepare) {
+      List<Path> kept = OldFiles.keptIn(NodeData.directoryOf(config));
+      if (step instanceof Step.Prepare && !kept.isEmpty()) {
+        pause(reasonOf(kept));
+      } else if (step instanceof Step.Prepare prepare) {
         file.write(prepare.state());
         state = prepare.state();
       } else if (step instanceof Step.Activate activate) {
@@ -187,6 +194,17 @@ public final class FirstStart {
         throw new AssertionError(step);
       }
     }
+  }
+
+  /**
+   * A node that has put its data aside expects that of its peers. An empty cluster would hide the
+   * loss.
+   */
+  private static String reasonOf(List<Path> kept) {
+    Path last =
+        Collections.max(kept, Comparator.comparingLong(path -> path.toFile().lastModified()));
+    return "no peer has data, and this node has put its own aside. Stop the nodes, and restore a backup or return to the old files on each: heartwood restore %s --replace --dir %s. For an empty cluster, move the before-load folders away"
+        .formatted(last, last.getParent());
   }
 
   /** A short wait is normal, so only a reason that lasts is a warning. */

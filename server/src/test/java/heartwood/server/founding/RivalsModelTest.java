@@ -207,7 +207,7 @@ class RivalsModelTest {
         }
         return other.isListening
             ? ProbeFormat.decodeAnswer(ProbeFormat.encode(other.own()))
-            : new Answer.Failed("refused", true);
+            : new Answer.Failed("refused", Answer.Failed.Port.CLOSED);
       }
 
       void stop() {

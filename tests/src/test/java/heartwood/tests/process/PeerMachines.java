@@ -15,6 +15,7 @@ import heartwood.tests.cluster.FreePorts;
 import heartwood.tests.cluster.RawConnection;
 import heartwood.tests.rig.Certificates;
 import heartwood.testsupport.Await;
+import heartwood.testsupport.HttpCall;
 import heartwood.testsupport.Printed;
 import heartwood.testsupport.TestLog;
 import heartwood.testsupport.Unchecked;
@@ -176,6 +177,15 @@ final class PeerMachines implements AutoCloseable {
         return RawConnection.hasSucceeded(RawConnection.askAt(port, "PING"));
       } catch (UncheckedIOException refused) {
         return false;
+      }
+    }
+
+    /** Empty while its admin port is closed. */
+    String readiness() {
+      try {
+        return HttpCall.to(adminPort, "/readyz").get().body();
+      } catch (UncheckedIOException refused) {
+        return "";
       }
     }
 

@@ -24,6 +24,8 @@ import heartwood.tools.console.ExitCode;
 import heartwood.tools.proxy.FaultProxy;
 import heartwood.tools.proxy.LinkCondition;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -199,7 +201,7 @@ class RivalClustersTest {
   }
 
   @Test
-  void standbyCloneAndUnrelatedClusterRaiseNoAlarm() throws InterruptedException {
+  void standbyCloneAndUnrelatedClusterRaiseNoAlarm() throws InterruptedException, IOException {
     found();
     Machine standby = addStandby();
     requireCalm(standby);
@@ -223,6 +225,28 @@ class RivalClustersTest {
     List.of(first, second).forEach(Machine::stop);
     List.of(first, second).forEach(Machine::start);
     requireCalm(first, second, third, standby, clone);
+
+    List.of(first, second, standby).forEach(Machine::stop);
+    try (ServerSocket paused =
+        new ServerSocket(second.peerPort, 1, InetAddress.getLoopbackAddress())) {
+      assertThat(run("restore", backup, "--replace", "--config", first.file()).text())
+          .contains("other nodes are running", ":" + paused.getLocalPort())
+          .doesNotContain(third.peer);
+    }
+  }
+
+  @Test
+  void nodesThatAllPutTheirDataAsideFoundNoEmptyCluster() {
+    found();
+    machines.down();
+    machines.three.forEach(
+        each -> succeed("restore", "--from-peers", "--replace", "--config", each.file()));
+
+    machines.three.forEach(Machine::launch);
+
+    String advice = "heartwood restore " + first.data.resolve("before-load");
+    Await.until("a decision", () -> first.acceptsClients() || first.readiness().contains(advice));
+    assertThat(machines.three).noneMatch(Machine::acceptsClients);
   }
 
   @Test

@@ -2,6 +2,7 @@ package heartwood.tools.backup;
 
 import heartwood.server.config.Deployment;
 import heartwood.server.config.Directives;
+import heartwood.server.config.ListenAddress;
 import heartwood.server.config.PeerAddress;
 import heartwood.server.config.ServerConfig;
 import heartwood.server.directory.NodeData;
@@ -9,6 +10,7 @@ import heartwood.server.directory.NodeFile;
 import heartwood.server.directory.Replacement;
 import heartwood.server.recovery.OldFiles;
 import heartwood.server.recovery.OtherPeers;
+import heartwood.tools.cluster.ClusterFiles;
 import heartwood.tools.console.Failure;
 import heartwood.tools.console.ShellWord;
 import heartwood.tools.console.Stdio;
@@ -33,17 +35,31 @@ final class InPlace {
   InPlace(ServerConfig config, String flags) {
     this.config = config;
     this.flags = flags;
+    Path directory = NodeData.directoryOf(config);
+    if (ClusterFiles.exists(directory)) {
+      throw Failure.failed(
+          directory
+              + " holds a local cluster, not one node's data. Nothing was changed. Restore into a new directory.");
+    }
     old = new OldFiles(config);
   }
 
   /** The files may name members that the settings lack, as with an outdated Compose file. */
   void requirePeersStopped() throws InterruptedException {
-    List<PeerAddress> members = Waiting.during("reading the old files", old::readMembers);
+    requireStopped(readMembers(), adviceForOthers());
+  }
+
+  private List<PeerAddress> readMembers() {
+    return Waiting.during("reading the old files", old::readMembers);
+  }
+
+  private void requireStopped(List<PeerAddress> members, String advice)
+      throws InterruptedException {
     List<String> running = new OtherPeers(config, members, line -> {}).running();
     if (!running.isEmpty()) {
       throw Failure.failed(
           "other nodes are running with data: %s. Nothing was changed. To restore the whole cluster, stop all its nodes, and repeat this command. %s"
-              .formatted(String.join(", ", running), adviceForOthers()));
+              .formatted(String.join(", ", running), advice));
     }
   }
 
@@ -66,9 +82,13 @@ final class InPlace {
     printWayBack();
   }
 
-  void returnTo(Path earlier) throws IOException {
+  void returnTo(Path earlier) throws IOException, InterruptedException {
     if (!Files.isDirectory(earlier)) {
       throw Failure.failed(earlier + " does not exist. The node may have returned to it already.");
+    }
+    List<PeerAddress> members = readMembers();
+    if (!members.isEmpty() && OldFiles.areIn(earlier)) {
+      requireStopped(members, "Each node must return to its own old files.");
     }
     old.returnTo(earlier);
     out.println(
@@ -91,14 +111,18 @@ final class InPlace {
 
   void printResult(boolean isOfDump) {
     if (!isOfDump) {
-      out.println("The users and passwords are now those of the backup.");
+      out.println(
+          "The users and passwords are now those of the backup. If it has no requirepass, the present one stays.");
     } else if (old.kept() != null) {
       out.println("The users, passwords and settings stay. History begins again.");
     } else {
       out.println("A dump has no users, so the node has only those of its configuration.");
     }
     printWayBack();
-    if (!old.otherMembers().isEmpty() || config.get(Directives.CLUSTER_PEERS).size() > 1) {
+    if (!old.otherMembers().isEmpty() && ListenAddress.isUnnamed(config)) {
+      out.println(
+          "The old files belong to a cluster, but these settings name none. So this is now a single node, and the other nodes must stay stopped. To restore the cluster instead, repeat this command with this node's cluster settings.");
+    } else if (!old.otherMembers().isEmpty() || config.get(Directives.CLUSTER_PEERS).size() > 1) {
       out.println("This node begins a new cluster. " + adviceForOthers());
     }
   }
@@ -119,8 +143,8 @@ final class InPlace {
             kept.resolveSibling(part.fileName()));
       }
     }
-    NodeFile.list(NodeData.directoryOf(config), NodeFile.BEFORE_LOAD::equals).stream()
-        .filter(other -> !other.equals(kept) && OldFiles.areIn(other))
+    OldFiles.keptIn(NodeData.directoryOf(config)).stream()
+        .filter(other -> !other.equals(kept))
         .forEach(
             other -> out.println("The files from before an earlier restore are in " + other + "."));
   }

@@ -3,6 +3,7 @@ package heartwood.server.net.probe;
 import heartwood.raft.message.MalformedException;
 import heartwood.server.config.PeerAddress;
 import heartwood.server.founding.Answer;
+import heartwood.server.founding.Answer.Failed.Port;
 import heartwood.server.founding.Probe;
 import heartwood.server.founding.ProbeFormat;
 import heartwood.server.net.tls.ProbeTls;
@@ -30,7 +31,8 @@ public final class ProbeClient {
   /** The peer has closed the connection, and has probably logged a warning. */
   public static final Answer NOT_UNDERSTOOD =
       new Answer.Failed(
-          "no valid answer: not a peer port, a release before 0.2.0, or one that requires TLS");
+          "no valid answer: not a peer port, a release before 0.2.0, or one that requires TLS",
+          Port.OPEN);
 
   private static final int CONNECT_TIMEOUT_MILLIS = 1000;
   private static final int ANSWER_TIMEOUT_MILLIS = 3000;
@@ -99,23 +101,25 @@ public final class ProbeClient {
    */
   private static Answer exchange(
       PeerAddress peer, byte[] frame, ProbeTls tls, IntSupplier onConnected) {
+    Port port = Port.UNKNOWN;
     try (Socket socket = new Socket(Proxy.NO_PROXY)) {
       socket.connect(new InetSocketAddress(peer.host(), peer.port()), CONNECT_TIMEOUT_MILLIS);
+      port = Port.OPEN;
       socket.setSoTimeout(onConnected.getAsInt());
       socket.setTcpNoDelay(true);
       ProbeTls.Streams streams = tls.connect(socket);
       streams.out().write(frame);
       return ProbeFormat.decodeAnswer(ProbeFrames.read(streams.in()));
     } catch (UnknownHostException e) {
-      return new Answer.Failed("its name does not resolve", true);
+      return new Answer.Failed("its name does not resolve", Port.CLOSED);
     } catch (ConnectException e) {
-      return new Answer.Failed(FileFault.describe(e), true);
+      return new Answer.Failed(FileFault.describe(e), Port.CLOSED);
     } catch (EOFException | MalformedException e) {
       return NOT_UNDERSTOOD;
     } catch (SSLException e) {
-      return new Answer.Failed(TlsFailures.explain(e));
+      return new Answer.Failed(TlsFailures.explain(e), port);
     } catch (IOException e) {
-      return new Answer.Failed(FileFault.describe(e));
+      return new Answer.Failed(FileFault.describe(e), port);
     }
   }
 }

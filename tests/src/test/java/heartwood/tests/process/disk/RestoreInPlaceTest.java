@@ -25,6 +25,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code heartwood restore} with dumps, and with {@code --replace}. */
 @Tag("slow")
@@ -96,6 +98,48 @@ class RestoreInPlaceTest {
   }
 
   @Test
+  void aBackupWithoutAPasswordRemovesNone() throws Exception {
+    try (LoneNode node = new LoneNode(directory)) {
+      node.run("SET k saved");
+      heartwood(0, "backup", "--to", file, "-p", node.node.port());
+      node.run("SET k last", "CONFIG SET requirepass later");
+    }
+
+    replace(0, file);
+
+    try (LoneNode node = new LoneNode(directory)) {
+      assertThat(ask(node.node, "GET k", "AUTH later", "GET k")).matches(".*NOAUTH.*OK.*saved.*");
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"log/app.log", "state/app.json", "node-1/node.conf"})
+  void aFolderThatIsNoNodesStaysAsItIs(String name) throws Exception {
+    Path own = directory.resolve(name);
+    Files.createDirectories(own.getParent());
+    Files.createFile(own);
+
+    assertThat(replace(1, Files.writeString(file, SET))).contains("Nothing was changed");
+
+    try (Stream<Path> files = Files.walk(directory)) {
+      assertThat(files).containsExactly(directory, own.getParent(), own);
+    }
+  }
+
+  @Test
+  void aReturnThatWasKilledAfterItsCommitSucceedsWhenRepeated() throws Exception {
+    replace(0, Files.writeString(file, SET));
+    replace(0, file);
+    Path earlier = directory.resolve("before-load");
+    Files.createSymbolicLink(
+        Files.createDirectory(directory.resolve("loaded.ready")).resolve("new"),
+        Path.of("../before-load"));
+
+    assertThat(replace(0, earlier)).contains("restore " + earlier + "-2");
+    assertThat(earlier).doesNotExist();
+  }
+
+  @Test
   void anAppendOnlyFolderFillsANewDirectory() throws Exception {
     Files.createDirectory(file);
     Files.writeString(file.resolve("a.manifest"), "file a.1.incr.aof seq 1 type i\n");
@@ -145,7 +189,14 @@ class RestoreInPlaceTest {
     heartwood(0, "restore", "--from-peers", "--replace", "--config", configs.get(0));
     heartwood(0, "restore", "--from-peers", "--replace", "--config", configs.get(2));
 
-    withCluster(configs, nodes -> awaitOnAll(nodes, "logged"));
+    withCluster(
+        configs,
+        nodes -> {
+          awaitOnAll(nodes, "logged");
+          nodes.get(1).close();
+          restore[1] = root.resolve("n1/before-load");
+          assertThat(heartwood(1, restore)).contains("other nodes are running");
+        });
     for (int i = 0; i < 3; i++) {
       heartwood(
           0,
