@@ -3,6 +3,9 @@
 
 const UTF8 = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
 
+/** A call's arguments must fit on the stack. */
+const MAX_ARGUMENTS = 8192;
+
 /** The characters that redis-cli writes as a backslash and a letter, by that letter. */
 const ESCAPES = new Map([['n', '\n'], ['r', '\r'], ['t', '\t'], ['b', '\b'], ['a', '\x07'], ['"', '"'], ['\\', '\\']]);
 
@@ -14,7 +17,19 @@ const WORD = /[ \t]*(?:"((?:[^"\\]|\\.)*)"|'((?:\\'|[^'])*)'|([^ \t"'][^ \t]*))(
  *
  * @param {string} text
  */
-export const bytesOf = text => Array.from(new TextEncoder().encode(text), byte => String.fromCharCode(byte)).join('');
+export const bytesOf = text => bytesOfArray(new TextEncoder().encode(text));
+
+/** @param {Uint8Array} array */
+export function bytesOfArray(array) {
+  let bytes = '';
+  for (let offset = 0; offset < array.length; offset += MAX_ARGUMENTS) {
+    bytes += String.fromCharCode.apply(null, array.subarray(offset, offset + MAX_ARGUMENTS));
+  }
+  return bytes;
+}
+
+/** @param {string} bytes */
+export const arrayOf = bytes => new Uint8Array(bytes.length).map((_, offset) => bytes.charCodeAt(offset));
 
 /**
  * The text that bytes encode; null if they are not UTF-8.
@@ -23,7 +38,7 @@ export const bytesOf = text => Array.from(new TextEncoder().encode(text), byte =
  */
 export function textOf(bytes) {
   try {
-    return UTF8.decode(Uint8Array.from(bytes, byte => byte.charCodeAt(0)));
+    return /[\x80-\xff]/.test(bytes) ? UTF8.decode(arrayOf(bytes)) : bytes;
   } catch {
     return null;
   }

@@ -142,7 +142,10 @@ class Row {
   }
 }
 
-function roleOf({ name, role, member }, { cutOff }) {
+function roleOf({ name, role, member }, { cutOff, nodes }) {
+  if (nodes.length === 1 && role === 'leader') {
+    return 'single node';
+  }
   if (cutOff.includes(name)) {
     return 'cut off';
   }
@@ -155,7 +158,7 @@ export class Overview {
 
   constructor() {
     byId('member-columns').append(...['Node', 'Address', ...Object.keys(COLUMNS)]
-      .map(name => html('th', { role: 'columnheader', scope: 'col' }, name)));
+      .map(name => html('th', { role: 'columnheader', scope: 'col', 'data-name': name }, name)));
     byId('safeguards').append(...this.#safeguards.map(({ name, cell }) => html('div', {}, html('dt', {}, name), cell.element)));
   }
 
@@ -165,6 +168,7 @@ export class Overview {
       this.#rows = new Map(names.map(name => [name, new Row(name)]));
       byId('members').replaceChildren(...[...this.#rows.values()].map(row => row.element));
     }
+    byId('members').parentElement.classList.toggle('single', names.length === 1);
     picture.nodes.forEach(node => this.#rows.get(node.name).draw(node, picture));
     const live = picture.nodes.filter(({ view }) => view.isLive).map(({ view }) => view.report);
     const clientCount = live.reduce((sum, { load }) => sum + load.clients, 0);

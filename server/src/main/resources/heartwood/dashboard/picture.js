@@ -36,7 +36,7 @@ export function pictureOf(cluster, now) {
   const warnings = teller ? warningsOf(nodes, teller) : [];
   const told = teller ? health(nodes, teller, leader, cutOff) : silence(cluster);
   const crashes = (cluster.events ?? []).filter(({ kind, atMillis }) => kind === 'crash' && teller?.report.atMillis - atMillis < CRASH_MILLIS);
-  return { health: withCrashes(withWarnings(told, warnings, leader), crashes), teller, leader, nodes, cutOff, warnings };
+  return { health: withCrashes(withWarnings(told, warnings, nodes.length > 1 ? leader : null), crashes), teller, leader, nodes, cutOff, warnings };
 }
 
 /** Whether the reporting node is in contact with a member. */
@@ -188,6 +188,9 @@ function silence(cluster) {
 /** The leader's health summary, unless the other nodes' reports contradict it. */
 function health(nodes, teller, leader, cutOff) {
   const told = teller.report.health;
+  if (nodes.length === 1 && told.state === 'healthy') {
+    return { ...told, title: `Healthy. ${nodes[0].name} runs as a single node.`, cause: 'No other node has a copy of the data, so keep backups.' };
+  }
   if (cutOff.length > 0) {
     const others = nodes.filter(node => node.isRunning && !cutOff.includes(node.name));
     const stale = nodes.find(node => cutOff.includes(node.name) && node.role === 'leader');

@@ -8,11 +8,17 @@ const UNKNOWN = ['unknown'];
 
 const HISTORY_LIMITS = { disk: 'disk limit', 'history-max-bytes': 'size limit', pin: 'pinned' };
 
-/** Each function returns a value, its unit, and whether it needs attention. A node of release 0.1.0 reports no data. */
+/** Each function returns a value, its unit, and whether it needs attention; or null to hide the figure. A node of release 0.1.0 reports no data. */
 const FIGURES = {
   'Fault tolerance': ({ health, nodes }) =>
-    [count(health.mayFail), health.mayFail === 1 ? 'node' : 'nodes', health.mayFail === 0 && nodes.length > 1],
+    (nodes.length === 1 ? null : [count(health.mayFail), health.mayFail === 1 ? 'node' : 'nodes', health.mayFail === 0]),
   Keys: ({ teller: { report: { data } } }) => (data ? [count(data.keys)] : UNKNOWN),
+  'Hit rate since start': ({ nodes }) => {
+    const counts = nodes.filter(({ view }) => view.isLive).map(({ view }) => view.report.data);
+    const [hits, misses] = ['hits', 'misses'].map(name => counts.reduce((sum, data) => sum + data?.[name], 0));
+    // A node before release 0.9.0 does not report them.
+    return Number.isNaN(hits) ? UNKNOWN : hits + misses === 0 ? NONE : [tenths(Math.floor(1000 * hits / (hits + misses)) / 10), '%'];
+  },
   'History reaches back': ({ teller: { report: { history, atMillis } } }) => {
     const oldest = history.oldestMillis ?? history.horizonMillis;
     const limit = HISTORY_LIMITS[history.limitedBy] ?? `limit ${duration(history.retentionMillis)}`;
@@ -43,8 +49,8 @@ export class State {
     this.#figures = Object.entries(FIGURES).map(([name, of]) => {
       const value = html('span');
       const unit = html('small');
-      figures.append(html('div', {}, html('dt', {}, name), html('dd', {}, value, ' ', unit)));
-      return { value, unit, of };
+      const element = figures.appendChild(html('div', {}, html('dt', {}, name), html('dd', {}, value, ' ', unit)));
+      return { element, value, unit, of };
     });
   }
 
@@ -56,7 +62,9 @@ export class State {
     const name = clusterName || 'Heartwood';
     document.title = `${name}: ${health.title.split('.')[0].toLowerCase()}${clusterName ? ' · Heartwood' : ''}`;
     for (const figure of this.#figures) {
-      const [value, unit = '', isAlarm = false] = teller ? figure.of(picture) : UNKNOWN;
+      const shown = teller ? figure.of(picture) : UNKNOWN;
+      const [value, unit = '', isAlarm = false] = shown ?? NONE;
+      figure.element.hidden = shown === null;
       say(figure.value, value);
       say(figure.unit, unit);
       set(figure.value, { class: isAlarm ? 'alarm' : value === UNKNOWN[0] ? 'unknown' : '' });

@@ -227,8 +227,10 @@ public record NodeReport(
    * @param keys the number of keys in all databases, with expired ones that are not deleted yet
    * @param freeDiskBytes the free space of the data directory's file system
    * @param isDiskLow whether the node would refuse commands that add data, as a leader
+   * @param hits the reads of existing keys, since the start or CONFIG RESETSTAT
+   * @param misses likewise, the reads of missing keys
    */
-  public record Data(long keys, long freeDiskBytes, boolean isDiskLow) {}
+  public record Data(long keys, long freeDiskBytes, boolean isDiskLow, long hits, long misses) {}
 
   /**
    * What runs out or gets old unless an operator takes care of it.

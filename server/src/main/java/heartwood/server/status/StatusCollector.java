@@ -579,7 +579,9 @@ public final class StatusCollector implements NodeReporter {
     NodeStatistics.Disk disk = statistics.disk();
     long keys =
         statistics.databases().stream().mapToLong(NodeStatistics.DatabaseStatistics::keys).sum();
-    return new NodeReport.Data(keys, disk.freeBytes(), disk.isLow());
+    NodeStatistics.Traffic traffic = statistics.traffic();
+    return new NodeReport.Data(
+        keys, disk.freeBytes(), disk.isLow(), traffic.keyspaceHits(), traffic.keyspaceMisses());
   }
 
   private NodeReport.Upkeep upkeep() {

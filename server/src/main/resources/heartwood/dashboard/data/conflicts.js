@@ -2,7 +2,7 @@
 
 import { quoted } from '../bytes.js';
 import { html, say, set } from '../svg.js';
-import { conflictPages, makeMerged, makeRow, makeWrites, mergeOf } from './damage.js';
+import { conflictPages, makeMerged, makeRows, makeWrites, mergeOf } from './damage.js';
 import { button, byId, counted } from './elements.js';
 import { drawGroups } from './groups.js';
 import { batchesOf, commandOf, copyBeside, treat } from './rewind.js';
@@ -122,17 +122,24 @@ async function treatAll(plan, conflicts, onConflict, write) {
 }
 
 /**
- * Lists examples of the keys that a run would merge without a conflict.
+ * Lists examples of the keys that a run would merge or restore without a conflict.
  *
  * @param {Plan} plan
  * @param {import('./rewind.js').Tally} tally
+ * @returns {number} how many are listed
  */
-export function drawMerges(plan, { merges }) {
-  byId('merge-list').replaceChildren(...merges.map(merge => {
+export function drawMerges(plan, { merges, restores, isVersion4 }) {
+  // One key's restore has no interval. The page behind the dialog shows its difference.
+  const keys = [...merges, ...(isVersion4 && plan.until !== null ? restores : [])].slice(0, LISTED_KEYS);
+  byId('merge-list').replaceChildren(...keys.map((merge, i) => {
     const line = html('details', { 'data-key': quoted(merge.key) }, html('summary', {}, ...titleOf(merge)));
-    line.addEventListener('toggle', () => line.append(makeMerged(plan, merge)), { once: true });
+    const isRestored = i >= merges.length;
+    // Of a collection that is restored as a whole, the preview may have only the size.
+    line.addEventListener('toggle', () => line.append(makeMerged(plan, merge, isRestored),
+      isRestored && merge.type !== 'string' ? makeWrites(plan, merge) : ''), { once: true });
     return line;
   }));
+  return keys.length;
 }
 
 const titleOf = ({ key, database, type }) => [html('code', {}, quoted(key)), html('span', { class: 'quiet' }, `db ${database} · ${type}`)];
@@ -183,9 +190,9 @@ class ConflictLine {
     const units = this.#units(mergeOf(this.#plan));
     const parts = await units.next();
     const canMerge = !['key', 'move'].includes(parts[0]?.[0]);
-    const rows = html('tbody', {}, ...[...(whole ? [whole] : []), ...(canMerge ? parts : [])].map(makeRow));
+    const rows = html('tbody', {}, ...await makeRows([...(whole ? [whole] : []), ...(canMerge ? parts : [])], this.#conflict));
     const more = button({ class: 'link' }, () => this.#attempt(async () => {
-      rows.append(...(await units.next()).map(makeRow));
+      rows.append(...await makeRows(await units.next(), this.#conflict));
       more.hidden = units.isDone;
     }), 'Show more');
     more.hidden = units.isDone;

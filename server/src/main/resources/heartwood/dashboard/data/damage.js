@@ -2,10 +2,13 @@
 
 import { quoted } from '../bytes.js';
 import { PageSize, call } from '../commands.js';
+import { Decoder } from '../decode/decoder.js';
 import { html } from '../svg.js';
 import { clock } from '../words.js';
+import { clipped as expandable } from './cells.js';
+import { decodeRest, drawDecoded, mapInTurn } from './decoded.js';
 import { button, counted, dateOf, pagedList } from './elements.js';
-import { commandText, makeChange, makeDiff, showRevision, shown } from './revision.js';
+import { commandText, decodeName, makeChange, makeDiff, showRevision, shown } from './revision.js';
 import { writerWords } from './rewind.js';
 import { DOCUMENT, TYPES, sizeText } from './types.js';
 
@@ -13,6 +16,9 @@ const PAGE = 20;
 
 /** A cell shows the start of a longer value. The key's own view has all of it. */
 const MAX_LETTERS = 300;
+
+/** The server cuts the content of a value at this size. */
+const CONTENT_BYTES = 4096;
 
 /** A write names so many of its other keys. */
 const NAMED = 5;
@@ -38,41 +44,73 @@ export function conflictPages(plan, { database, key }, mode, ...options) {
   return cursor => pageSize.read(count => call([...words, 'CURSOR', cursor, 'COUNT', count], { database }));
 }
 
-/** @param {Unit} unit */
-export const makeRow = ([kind, name, before, after, now, sum]) => html('tr', {},
-  html('th', { scope: 'row' }, clipped(labelOf(kind, name)),
-    sum ? html('em', {}, sum.startsWith('-') ? ` the damage took ${sum.slice(1)}` : ` the damage added ${sum}`) : ''),
-  ...[before, after, now].map(value => html('td', value ? {} : { class: 'quiet' }, value ? textOf(kind, value, clipped) : kind === 'expiry' ? 'none' : 'absent')));
+/**
+ * @param {Unit[]} units
+ * @param {{database: number, key: string}} target
+ */
+export function makeRows(units, target) {
+  const decoder = new Decoder();
+  return mapInTurn(units, async ([kind, name, before, after, now, sum]) => {
+    const values = [before, after, now];
+    const label = html('span', {});
+    const cells = values.map(value => html('td', value ? {} : { class: 'quiet' }));
+    const decoded = await mapInTurn(values, value => decodeValue(decoder, target, kind, name, value));
+    const note = drawDecoded(values.map(value => value && textOf(kind, value, clipped)), decoded, (texts, _, nameText) => {
+      label.replaceChildren(clipped(labelOf(kind, nameText)));
+      texts.forEach((text, i) => cells[i].replaceChildren(...expandable(text ?? (kind === 'expiry' ? 'none' : 'absent'), [], 'mark')));
+    }, await decodeName(decoder, name));
+    return html('tr', {}, html('th', { scope: 'row' }, label,
+      sum ? html('em', {}, sum.startsWith('-') ? ` the damage took ${sum.slice(1)}` : ` the damage added ${sum}`) : '', note), ...cells);
+  });
+}
+
+/**
+ * @param {Value} value
+ * @returns {Promise<import('./decoded.js').Decoded | null>}
+ */
+async function decodeValue(decoder, { database, key }, kind, name, value) {
+  if (!value || kind === 'expiry') {
+    return null;
+  }
+  const [type, , , revision, content] = value;
+  const isCut = content.join('').length >= CONTENT_BYTES;
+  const place = type === 'string' || type === 'hash' ? { database, key, revision, field: name ?? undefined } : null;
+  const parts = await mapInTurn(content.map(String), (part, i) => (isCut && i === content.length - 1 ? decodeRest(decoder, part, place) : decoder.decode(part)));
+  const note = [...new Set(parts.flatMap(part => part?.note ?? []))].join(' · ');
+  return { note, text: parts.some(part => part?.text) ? textOf(kind, value, undefined, parts) : undefined };
+}
 
 export const makeWrites = (plan, target) =>
-  makeSection('writes', 'What the damage did, newest first', conflictPages(plan, target, 'MERGE', 'WRITES'), write => makeWrite(write, target));
+  makeSection('writes', 'What the damage did, newest first', conflictPages(plan, target, 'MERGE', 'WRITES'), (write, decoder) => makeWrite(write, target, decoder));
 
 export const mergeOf = plan => (plan.onConflict === 'subtract' ? 'SUBTRACT' : 'MERGE');
 
-export const makeMerged = (plan, target) =>
-  makeSection('merged', 'A merge changes this, and keeps the rest', conflictPages(plan, target, mergeOf(plan), 'PREVIEW'),
-    ([kind, name, merged, , now]) => makeChange(labelOf(kind, name), now && textOf(kind, now), merged && textOf(kind, merged)));
+export const makeMerged = (plan, target, isRestored = false) =>
+  makeSection('merged', isRestored ? 'The undo changes this' : 'A merge changes this, and keeps the rest', conflictPages(plan, target, mergeOf(plan), 'PREVIEW'),
+    async ([kind, name, merged, , now], decoder) => makeChange(nameText => labelOf(kind, nameText), name, [now, merged].map(value => value && textOf(kind, value)),
+      await mapInTurn([now, merged], value => decodeValue(decoder, target, kind, name, value)), decoder));
 
 const makeSection = (name, title, readPage, makeItem) => html('section', { class: name }, html('h4', {}, title), pagedList(async cursor => {
   const [next, items] = await readPage(cursor);
-  return [next, items.map(makeItem)];
+  const decoder = new Decoder();
+  return [next, await mapInTurn(items, item => makeItem(item, decoder))];
 }));
 
-function makeWrite([revision, command, changes, cut, otherCount, others], target) {
+async function makeWrite([revision, command, changes, cut, otherCount, others], target, decoder) {
   const names = others.slice(0, NAMED).map(([database, key]) => clipped(quoted(key)) + (database === target.database ? '' : ` (db ${database})`));
   return html('div', {},
     html('p', {}, button({ class: 'link' }, () => showRevision(revision), `@${revision}`), ` ${commandText(command)}`, cut ? ' (not all changes are shown)' : ''),
-    makeDiff(changes),
+    await makeDiff(changes, { database: target.database, key: target.key, revision }, decoder),
     otherCount > 0 ? html('p', { class: 'note alarm' },
       `This conflict splits the write. It also changed ${counted(otherCount, 'other key')}: ${names.join(' ')}${otherCount > names.length ? ' …' : ''}`) : '');
 }
 
-const labelOf = (kind, name) => WHOLE[kind] ?? (name === null ? kind : `${kind} ${shown(name)}`);
+const labelOf = (kind, nameText) => WHOLE[kind] ?? (nameText === null ? kind : `${kind} ${nameText}`);
 
 /** A value of a unit that is not absent. */
-function textOf(kind, [type, size, expiry, , content], clip = text => text) {
+function textOf(kind, [type, size, expiry, , content], clip = text => text, decoded = []) {
   const expires = expiry < 0 ? '' : `expires ${dateOf(expiry)} ${clock(expiry)}`;
-  const parts = content.map(part => shown(String(part)));
+  const parts = content.map((part, i) => decoded[i]?.text ?? shown(String(part)));
   if (kind === 'expiry') {
     return expires || 'none';
   }

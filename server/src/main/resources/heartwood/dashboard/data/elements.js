@@ -15,6 +15,12 @@ export function button(attributes, onClick, ...children) {
 /** Such as "1 key" or "2,000 keys". */
 export const counted = (number, one, many = `${one}s`) => `${count(number)} ${number === 1 ? one : many}`;
 
+/** A rounded size, such as "1.5 KB". */
+export function bytesText(bytes) {
+  const power = Math.min(3, Math.floor(Math.log2(Math.max(1, bytes)) / 10));
+  return `${Number((bytes / 1024 ** power).toPrecision(2)).toLocaleString('en')} ${['bytes', 'KB', 'MB', 'GB'][power]}`;
+}
+
 /** The local date, as 2026-01-31. */
 export function dateOf(millis) {
   const time = new Date(millis);

@@ -4,6 +4,8 @@
 //                             ├─ value.js     a value: types.js, strings.js and documents.js read it, rows.js compares, cells.js draws, editor.js and edits.js write
 //                             ├─ versions.js  the history of the key; revision.js draws what one write changed
 //                             └─ restore.js   the preview and the run of rewind.js, with writers.js, conflicts.js and groups.js
+//
+// ../decode/decoder.js turns serialized and compressed values into text. decoded.js shows that text in the dialogs.
 
 import { addressOf } from '../addresses.js';
 import { quoted } from '../bytes.js';

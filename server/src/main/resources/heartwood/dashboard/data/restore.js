@@ -188,7 +188,7 @@ export class RestoreDialog {
   #drawConflicts(job, mayWrite) {
     if (job === this.#job) {
       byId('conflicts').hidden = job.tally.conflictCount === 0;
-      drawMerges(job.plan, job.tally);
+      byId('merges').hidden = job.state !== 'previewed' || drawMerges(job.plan, job.tally) === 0;
       drawConflicts(job.plan, job.tally, mayWrite ? (action, onConflict) => this.#write(job, action, onConflict) : null,
         this.#listener.addresses());
     }
@@ -243,7 +243,7 @@ export class RestoreDialog {
     byId('restore-revived').hidden = tally.revivedCount === 0;
     byId('restore-left-out').replaceChildren(...leftOutOf(job).map(line => html('li', {}, line)));
     byId('conflicts').hidden ||= state !== 'previewed' && state !== 'done';
-    byId('merges').hidden = state !== 'previewed' || tally.merges.length === 0;
+    byId('merges').hidden ||= state !== 'previewed';
     set(byId('restore-progress'), { value: null });
     byId('restore-progress').hidden = state !== 'comparing' && state !== 'running';
     byId('restore-scope').disabled = hasRun;

@@ -2,9 +2,11 @@
 
 import { quoted, readable } from '../bytes.js';
 import { call } from '../commands.js';
+import { Decoder } from '../decode/decoder.js';
 import { html, say } from '../svg.js';
 import { clock } from '../words.js';
 import { clipped } from './cells.js';
+import { decodeRest, decodeString, drawDecoded, mapInTurn } from './decoded.js';
 import { differingRanges } from './diff.js';
 import { byId, dateOf, pagedList, timeOf } from './elements.js';
 import { authorText } from './writers.js';
@@ -14,6 +16,9 @@ const MAX_MARKED_LETTERS = 2000;
 
 /** A version names so many of its fields or paths. */
 const NAMED = 3;
+
+/** The kinds of changes whose values an application has chosen. */
+const STORED = ['value', 'field', 'element', 'entry'];
 
 /** @returns {any} an object for the names and values of a reply */
 const fieldsOf = flat => Object.fromEntries(flat.flatMap((name, i) => (i % 2 ? [] : [[name, flat[i + 1]]])));
@@ -25,15 +30,16 @@ export function showRevision(revision) {
   byId('revision-body').replaceChildren(author, pagedList(async cursor => {
     const page = fieldsOf(await call(['TIMELINE', 'SHOW', `@${revision}`, 'CURSOR', cursor]));
     say(author, [timeOf(page.time), authorText(page.user, page.client)].filter(Boolean).join(' · '));
-    return [page.cursor, page.keys.map(key => makeKey(fieldsOf(key)))];
+    const decoder = new Decoder();
+    return [page.cursor, await mapInTurn(page.keys, key => makeKey(fieldsOf(key), revision, decoder))];
   }));
   byId('revision').showModal();
 }
 
-const makeKey = ({ db, key, type, command, unknown, changes }) => html('section', {},
+const makeKey = async ({ db, key, type, command, unknown, changes }, revision, decoder) => html('section', {},
   html('h3', {}, key === null ? 'The whole database' : html('code', {}, quoted(key)),
     html('span', { class: 'quiet' }, [`db ${db}`, type, commandText(command)].filter(Boolean).join(' · '))),
-  unknown === null ? makeDiff(changes) : html('p', { class: 'note alarm' }, `The changes are unknown: history ${unknown}.`));
+  unknown === null ? await makeDiff(changes, { database: db, key, revision }, decoder) : html('p', { class: 'note alarm' }, `The changes are unknown: history ${unknown}.`));
 
 export const commandText = command => command.toUpperCase().replace('|', ' ');
 
@@ -46,21 +52,52 @@ export async function changedNames(revision, database, key) {
     : names.slice(0, NAMED).map(name => shown(name.slice(0, MAX_MARKED_LETTERS))).join(', ') + (names.length > NAMED || cursor !== '0' ? ', …' : '');
 }
 
-/** @param {string[][]} changes as the server replies with them */
-export const makeDiff = changes => html('div', {}, ...changes.map(fieldsOf).map(change => {
+/**
+ * @param {string[][]} replied the changes of a key, as the server replies with them
+ * @param {import('./decoded.js').Place} place the key, and the revision that changed it
+ * @param {Decoder} decoder
+ */
+export async function makeDiff(replied, place, decoder) {
+  const places = [{ ...place, revision: place.revision - 1 }, place];
+  const changes = replied.map(fieldsOf);
+  const elements = await mapInTurn(changes, change => makeRepliedChange(change, places, decoder));
+  const body = html('div', {}, ...elements);
+  // A large string changes in parts, but can be decoded only as a whole.
+  const whole = changes.some(({ kind }) => kind === 'bytes') ? await mapInTurn(places, each => decodeString(decoder, each)) : [];
+  const decoded = whole.every(each => each?.text !== undefined) ? whole : whole.filter(each => !each?.text);
+  const others = elements.filter((_, i) => !['bytes', 'length'].includes(changes[i].kind));
+  return html('div', {}, body, drawDecoded([null, null], decoded, (texts, isDecoded) =>
+    body.replaceChildren(...(isDecoded ? [makeLines('value', texts), ...others] : elements))));
+}
+
+async function makeRepliedChange(change, places, decoder) {
   const { kind, name, part, cut } = change;
-  const label = [kind, ...[name, part].filter(each => each !== undefined).map(shown), ...(cut ? ['(only the beginning)'] : [])];
-  return makeChange(label.join(' '), valueText(kind, change.old), valueText(kind, change.new));
-}));
+  const values = [change.old, change.new];
+  const decoded = await mapInTurn(values, (bytes, side) => (bytes === undefined || !STORED.includes(kind) ? null
+    : cut ? decodeRest(decoder, bytes, ['value', 'field'].includes(kind) ? { ...places[side], field: name } : null) : decoder.decode(bytes)));
+  const labelOf = (nameText, isWhole) => [kind, nameText, part !== undefined && shown(part), cut && !isWhole && '(only the beginning)'].filter(Boolean).join(' ');
+  return makeChange(labelOf, name ?? null, values.map(bytes => valueText(kind, bytes)), decoded, decoder);
+}
 
 /**
- * @param {string} label
- * @param {string | null} before null if it was added
- * @param {string | null} after null if it was removed
+ * @param {(name: string | null, isWhole: boolean) => string} labelOf also learns whether both values are shown decoded
+ * @param {string | null} name of the field or member, as bytes
+ * @param {(string | null)[]} raw the text before and after; null if it was added or removed
+ * @param {(import('./decoded.js').Decoded | null)[]} decoded
+ * @param {Decoder} decoder
  */
-export function makeChange(label, before, after) {
-  const texts = [before, after];
-  const marks = texts.every(text => text && text.length <= MAX_MARKED_LETTERS) ? differingRanges(before, after) : [[], []];
+export async function makeChange(labelOf, name, raw, decoded, decoder) {
+  const body = html('div', {});
+  const isWhole = raw.every((text, side) => text === null || decoded[side]?.text);
+  return html('div', {}, body, drawDecoded(raw, decoded, (texts, isDecoded, nameText) =>
+    body.replaceChildren(makeLines(labelOf(nameText, isDecoded && isWhole), texts)), await decodeName(decoder, name)));
+}
+
+/** @returns {Promise<import('./decoded.js').Name | null>} */
+export const decodeName = async (decoder, name) => (name === null ? null : { raw: shown(name), ...await decoder.decode(name) });
+
+function makeLines(label, texts) {
+  const marks = texts.every(text => text && text.length <= MAX_MARKED_LETTERS) ? differingRanges(texts[0], texts[1]) : [[], []];
   return html('div', { class: 'diff' }, ...texts.map((text, side) => (text === null ? '' : html('div', { class: ['old', 'new'][side] },
     html('b', {}, ['−', '+'][side]), html('span', {}, ...clipped(label, [], 'mark')), html('span', {}, ...clipped(text, marks[side], ['del', 'ins'][side]))))));
 }

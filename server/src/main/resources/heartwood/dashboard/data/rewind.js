@@ -3,7 +3,7 @@
 
 import { hexOf, quoted } from '../bytes.js';
 import { DATABASE_COUNT, PageSize, call, keptLogin, replyOf, send } from '../commands.js';
-import { literal } from './scan.js';
+import { literal } from './globs.js';
 
 const PAGE_KEYS = 10_000;
 const MAX_ATTEMPTS = 5;
@@ -71,6 +71,8 @@ export class Tally {
   revivedCount = 0;
   /** @type {{database: number, key: string, type: string}[]} the first keys that are merged without a conflict */
   merges = [];
+  /** @type {Tally['merges']} the first keys that are restored without a conflict */
+  restores = [];
   /** False if the cluster is too old for authors, conflicts and the keys without history. */
   isVersion4 = true;
   #missing = new Set();
@@ -84,6 +86,8 @@ export class Tally {
       }
     } else if (outcome === 'merged' && this.merges.length < KEPT_MERGES) {
       this.merges.push({ database, key, type });
+    } else if (outcome === 'restored' && this.restores.length < KEPT_MERGES) {
+      this.restores.push({ database, key, type });
     }
     const id = `${database} ${key}`;
     if (MISSING.includes(outcome) && this.#missing.size === this.#missing.add(id).size) {

@@ -3,8 +3,10 @@
 import { bytesOf, wordsOf } from '../bytes.js';
 import { PageSize, call, callAll } from '../commands.js';
 import { count } from '../words.js';
-import { counted } from './elements.js';
+import { bytesText, counted } from './elements.js';
+import { containing } from './globs.js';
 import { at } from './moments.js';
+import { TYPES, sizeCommand, sizeText } from './types.js';
 
 /** Rows that one request reads. */
 const PAGE_ROWS = 10_000;
@@ -17,12 +19,6 @@ const MAX_NAMES = 2_000_000;
 
 /** Fewer sampled keys than this give no useful estimate. */
 const MIN_SAMPLED = 30;
-
-/** A glob pattern for exactly these bytes. */
-export const literal = bytes => bytes.replace(/[*?[\\]/g, '\\$&');
-
-/** A glob pattern for all names that contain these bytes. */
-export const containing = bytes => `*${literal(bytes)}*`;
 
 /** The bytes of a search text. In double quotes it may have escapes. */
 export function searchedBytes(text) {
@@ -48,10 +44,17 @@ export function searchOf(typed) {
 
 const callAllAt = (database, moment, commands) => callAll(commands.map(words => at(moment, words)), { database });
 
-/** For each key, its type and the milliseconds that it has left, or -1. */
+/** For each key, its type, its size as text, and the milliseconds that it has left, or -1. */
 export async function describeKeys(database, moment, names) {
   const results = await callAllAt(database, moment, names.flatMap(name => [['TYPE', name], ['PTTL', name]]));
-  return names.map((_, i) => ({ label: results[2 * i].reply?.replace('ReJSON-RL', 'json') ?? '', ttlMillis: results[2 * i + 1].reply ?? -1 }));
+  const keys = names.map((name, i) => ({ name, type: results[2 * i].reply ?? '', ttlMillis: results[2 * i + 1].reply ?? -1, size: '' }));
+  const existing = keys.filter(({ type }) => TYPES[type]);
+  const sizes = await callAllAt(database, moment, existing.map(({ type, name }) => sizeCommand(type, name)));
+  existing.forEach((key, i) => {
+    const size = sizes[i].reply ?? null;
+    key.size = size === null ? '' : TYPES[key.type].units[0] === 'byte' && size >= 1024 ? bytesText(size) : sizeText(key.type, size);
+  });
+  return keys.map(({ type, ttlMillis, size }) => ({ label: type.replace('ReJSON-RL', 'json'), ttlMillis, size }));
 }
 
 /** The names that pages of a cursor have brought so far. */

@@ -1,73 +1,47 @@
-// A string value as formatted JSON, as lines of text, or as a hex dump.
+// A string value as decoded text, as formatted JSON, as lines of text, or as a hex dump.
 
-import { hexOf, isText, textOf } from '../bytes.js';
+import { bytesOf, hexOf, isText } from '../bytes.js';
+import { Decoder, UNKNOWN, notDecoded } from '../decode/decoder.js';
+import { formatOf } from '../decode/formats.js';
+import { JSON_START, indented } from '../decode/json.js';
 import { unmatched } from './diff.js';
 
 /** What one request reads of a string. */
 export const CHUNK_BYTES = 64 * 1024;
 
-/** JSON is formatted only as a whole, and a reply has at most 4 MB. */
-const MAX_JSON_BYTES = 4_000_000;
+/** A value is decoded or formatted only as a whole, and a reply has at most 4 MB. */
+const MAX_WHOLE_BYTES = 4_000_000;
 
 /** A longer line is divided. */
 const MAX_LINE_BYTES = 1024 * 1024;
-
-const MAX_INDENT = 40;
-const JSON_START = /^\s*[[{]/;
-const JSON_TOKEN = /"[^"\\]*(?:\\.[^"\\]*)*"|[[{][ \t\r\n]*[\]}]|[[\]{},:]|[^ \t\r\n[\]{},:"]+/g;
-
-/**
- * A JSON object or array with indentation, as bytes; null for anything else. Only white space
- * changes, so numbers keep all their digits and members keep their order.
- *
- * @param {string} bytes
- */
-export function indented(bytes) {
-  if (!JSON_START.test(bytes)) {
-    return null;
-  }
-  try {
-    JSON.parse(textOf(bytes) ?? '');
-  } catch {
-    return null;
-  }
-  let depth = 0;
-  const newLine = () => `\n${'  '.repeat(Math.min(depth, MAX_INDENT))}`;
-  return bytes.match(JSON_TOKEN).map(token => {
-    if (token === '{' || token === '[') {
-      depth++;
-      return token + newLine();
-    }
-    if (token === '}' || token === ']') {
-      depth--;
-      return newLine() + token;
-    }
-    return token === ',' ? `,${newLine()}` : token === ':' ? ': ' : JSON_START.test(token) ? token.replace(/\s/g, '') : token;
-  }).join('');
-}
 
 /** Reads the beginning of a string, and finds the format that suits it. */
 export async function inspect(value) {
   const head = await value.call('GETRANGE', 0, CHUNK_BYTES - 1);
   const isWhole = head.length < CHUNK_BYTES;
-  const mayBeJson = JSON_START.test(head) && value.size <= MAX_JSON_BYTES;
-  const json = mayBeJson ? indented(isWhole ? head : await value.call('GET') ?? '') : null;
   const wholeLetters = isWhole ? head : head.replace(/[\xc0-\xff][\x80-\xbf]{0,3}$/, '');
-  return { head, json, format: json !== null ? 'json' : isText(wholeLetters) ? 'text' : 'hex' };
+  const rawFormat = isText(wholeLetters) ? 'text' : 'hex';
+  const isEncoded = formatOf(wholeLetters) !== undefined;
+  const readsAll = (isEncoded || JSON_START.test(head)) && value.size <= MAX_WHOLE_BYTES;
+  const whole = isWhole ? head : readsAll ? await value.call('GET') ?? '' : null;
+  const decoded = whole !== null ? await new Decoder().decode(whole)
+    : isEncoded ? notDecoded('it has more than 4 MB') : rawFormat === 'hex' ? notDecoded(UNKNOWN) : null;
+  const formatted = decoded?.text === undefined ? indented(whole ?? '') : bytesOf(decoded.text);
+  return { head, whole, decoded, formatted, format: formatted === null ? rawFormat : 'json' };
 }
 
 /** @returns {import('./rows.js').Source} */
 export function linesOf(value, format) {
-  const json = format === 'json' ? value.json : null;
+  const formatted = format === 'json' ? value.formatted : null;
   let offset = 0;
   let lineCount = 0;
   let unfinished = '';
   return {
     isDone: false,
     async read() {
-      const chunk = json ?? (offset === 0 ? value.head : await value.call('GETRANGE', offset, offset + CHUNK_BYTES - 1));
+      const chunk = formatted ?? (offset === 0 ? value.head : await value.call('GETRANGE', offset, offset + CHUNK_BYTES - 1));
       offset += chunk.length;
-      this.isDone = json !== null || chunk.length < CHUNK_BYTES;
+      this.isDone = formatted !== null || chunk.length < CHUNK_BYTES;
       const lines = (unfinished + chunk).split('\n');
       unfinished = this.isDone || lines.at(-1).length >= MAX_LINE_BYTES ? '' : lines.pop();
       return lines.map(line => ({ name: String(++lineCount), value: line }));

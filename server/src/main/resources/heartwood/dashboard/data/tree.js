@@ -22,7 +22,7 @@ export class Tree {
   #isOpen = new Map();
   /** How many entries a level shows, by its prefix. */
   #limits = new Map();
-  /** Promises of the type and TTL of the keys that were drawn. */
+  /** Promises of the type, size and TTL of the keys that were drawn. */
   #details = new Map();
   #isScanning = false;
   #readsAll = false;
@@ -148,14 +148,14 @@ export class Tree {
     return html('li', {}, button(attributes, () => this.#onKey(key), html('code', {}, quoted(key.slice(parent.length))), html('small')));
   }
 
-  /** Adds type and TTL. They only decorate a name: the value's pane reports a key that cannot be read. */
+  /** Adds type, size and TTL. They only decorate a name: the value's pane reports a key that cannot be read. */
   #describe(buttons) {
     const unknown = buttons.map(each => each.dataset.key).filter(key => !this.#details.has(key));
     const described = this.#scan.describe(unknown).catch(() => []);
     unknown.forEach((key, i) => this.#details.set(key, described.then(all => all[i])));
     for (const each of buttons) {
-      this.#details.get(each.dataset.key).then(({ label = '', ttlMillis = -1 } = {}) => {
-        say(each.lastChild, ttlMillis < 0 ? label : `${duration(ttlMillis)} · ${label}`);
+      this.#details.get(each.dataset.key).then(({ label = '', size = '', ttlMillis = -1 } = {}) => {
+        say(each.lastChild, [label, size, ttlMillis >= 0 && `TTL ${duration(ttlMillis)}`].filter(Boolean).join(' · '));
         set(each.lastChild, { class: label });
       });
     }

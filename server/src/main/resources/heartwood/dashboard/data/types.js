@@ -2,9 +2,10 @@
 
 import { readable } from '../bytes.js';
 import { PageSize } from '../commands.js';
+import { clock, duration } from '../words.js';
 import { partsOf } from './documents.js';
-import { byName, counted } from './elements.js';
-import { containing } from './scan.js';
+import { byName, counted, dateOf } from './elements.js';
+import { containing } from './globs.js';
 import { linesOf } from './strings.js';
 
 const PAGE_ELEMENTS = 1000;
@@ -23,7 +24,7 @@ const byScore = (one, other) => scoreOf(one) - scoreOf(other) || byCellName(one,
 /**
  * For each type: its name, what its elements are called, the command that counts them, and their
  * source. Types with an order are compared by the names of their elements, the others as sequences.
- * A source gets the value (value.js) and the view's format, search and isComparing.
+ * A source gets the value (value.js) and the view's format, isComparing and match, which is a text for the node to search.
  */
 export const TYPES = {
   string: { name: 'String', units: ['byte'], rowUnits: ['line'], size: 'STRLEN', source: (value, { format }) => linesOf(value, format) },
@@ -38,12 +39,12 @@ export const TYPES = {
   },
   set: {
     name: 'Set', units: ['member'], size: 'SCARD', order: byCellName, hidesNames: true,
-    source: (value, { search }) => scanned(value, 'SSCAN', search, members => members.sort(byName).map(name => ({ name, value: name })))
+    source: (value, { match }) => scanned(value, 'SSCAN', match, members => members.sort(byName).map(name => ({ name, value: name })))
   },
   zset: {
     name: 'Sorted set', units: ['member'], size: 'ZCARD', order: byScore, hasNames: true, hasPlainValues: true,
-    source: (value, { search, isComparing }) => (search || isComparing
-      ? scanned(value, 'ZSCAN', search, flat => pairsOf(flat).sort(byScore))
+    source: (value, { match, isComparing }) => (match || isComparing
+      ? scanned(value, 'ZSCAN', match, flat => pairsOf(flat).sort(byScore))
       : ranged(async (first, last) => pairsOf(await value.call('ZRANGE', first, last, 'WITHSCORES'))))
   },
   stream: {
@@ -94,6 +95,9 @@ function scanned(value, command, search, cellsOf) {
   };
 }
 
+/** An id outside the years 2000 to 2099 is probably a counter, and gets no date. */
+const DATED_MILLIS = [Date.UTC(2000), Date.UTC(2100)];
+
 /** A position before that of every stream id. */
 const GROUPS_POSITION = -(1n << 128n);
 
@@ -102,14 +106,14 @@ const GROUPS_POSITION = -(1n << 128n);
  *
  * @returns {Source}
  */
-function entriesOf(value) {
+function entriesOf(value, { isComparing }) {
   const pageSize = new PageSize(PAGE_ELEMENTS);
   let end = '+';
   return {
     isDone: false,
     position: GROUPS_POSITION,
     async read() {
-      const groups = end === '+' ? (await value.groups()).map(groupCell) : [];
+      const groups = end === '+' ? await groupCells(value, isComparing) : [];
       const entries = (await pageSize.read(count => value.call('XREVRANGE', end, '-', 'COUNT', count))).map(entryCell);
       this.isDone = entries.length < pageSize.count;
       this.position = this.isDone ? Infinity : entries.at(-1).position;
@@ -123,11 +127,20 @@ function entryCell([id, flat]) {
   const [millis, sequence] = id.split('-').map(BigInt);
   // The value is for comparing and searching. Its lengths keep different entries apart.
   const value = flat.map(part => `${part}\0${part.length}\0`).join('');
-  return { name: id, value, fields: pairsOf(flat), position: -((millis << 64n) + sequence) };
+  const date = millis >= DATED_MILLIS[0] && millis < DATED_MILLIS[1] ? `${dateOf(Number(millis))} ${clock(Number(millis))}` : undefined;
+  return { name: id, date, value, fields: pairsOf(flat), position: -((millis << 64n) + sequence) };
 }
 
-function groupCell(reply) {
-  const group = Object.fromEntries(pairsOf(reply).map(({ name, value }) => [name, value]));
-  const value = `${group.pending} pending, read up to ${group['last-delivered-id']}`;
-  return { name: `group ${group.name}`, value, text: readable(value), position: GROUPS_POSITION };
+const objectOf = flat => Object.fromEntries(pairsOf(flat).map(({ name, value }) => [name, value]));
+
+/** Each group has a line for each consumer. A comparison omits idle times, because they always differ. */
+async function groupCells(stream, isComparing) {
+  const groups = (await stream.groups()).map(objectOf);
+  const consumers = await stream.consumers(groups.map(({ name }) => name)).catch(({ message }) => groups.map(() => ({ error: message })));
+  return groups.map((group, i) => {
+    const lines = [`${group.pending} pending, read up to ${group['last-delivered-id']}`,
+      ...consumers[i].reply?.map(objectOf).map(({ name, pending, idle }) =>
+        `consumer ${name}: ${pending} pending${isComparing ? '' : `, idle ${duration(Number(idle))}`}`) ?? [`The consumers are unknown. ${consumers[i].error}`]];
+    return { name: `group ${group.name}`, value: lines.join('\n'), text: lines.map(readable).join('\n'), position: GROUPS_POSITION };
+  });
 }

@@ -1,14 +1,16 @@
 // The pane with the value of a key, at one moment or at two side by side.
 
-import { quoted } from '../bytes.js';
+import { quoted, readable } from '../bytes.js';
 import { call, callAll, replyOf } from '../commands.js';
+import { Decoder } from '../decode/decoder.js';
 import { html, say, set } from '../svg.js';
 import { count, duration } from '../words.js';
-import { makeRow } from './cells.js';
+import { decodeRow, makeNote, makeRow } from './cells.js';
+import { mapInTurn } from './decoded.js';
 import { documentRows, readPart } from './documents.js';
 import { Editor } from './editor.js';
 import { targetOf } from './edits.js';
-import { byId, counted, timeOf } from './elements.js';
+import { byId, bytesText, counted, timeOf } from './elements.js';
 import { at, nameOf } from './moments.js';
 import { NOTHING, aligned, joinedByName, unrelated } from './rows.js';
 import { searchedBytes } from './scan.js';
@@ -27,6 +29,8 @@ export class ValuePane {
   #key = null;
   /** The format that the user has chosen for this key; null leaves it to the value. */
   #format = null;
+  /** Whether a part of this key was decoded. The format 'json' then also decodes, and is named so. */
+  #isEncoded = false;
   /** For each part of a document that the user has folded or opened, whether it is folded. */
   #folds = new Map();
   /** The table that is being filled. Replies for any other are dropped. */
@@ -58,6 +62,7 @@ export class ValuePane {
     if (this.#key !== `${database} ${key}`) {
       this.#key = `${database} ${key}`;
       this.#format = null;
+      this.#setEncoded(false);
       this.#folds.clear();
       byId('value-search').value = '';
       this.#clear('');
@@ -81,6 +86,11 @@ export class ValuePane {
 
   offerNewKey(database, isNow) {
     this.#editor.offerNewKey(database, isNow);
+  }
+
+  #setEncoded(isEncoded) {
+    this.#isEncoded = isEncoded;
+    say(byId('formats').firstElementChild, isEncoded ? 'Decoded' : 'JSON');
   }
 
   #clear(text) {
@@ -110,10 +120,13 @@ export class ValuePane {
     const isComparing = values.length === 2 && values[0].type === values[1].type && types[0] !== undefined;
     const formats = values.map(value => value.format);
     const canBeJson = formats.includes('json') || values.some(value => TYPES[value.type] && value.type !== 'string');
-    const format = this.#format ?? (formats.includes('hex') ? 'hex' : canBeJson ? 'json' : 'text');
+    const hasDecoded = values.some(({ decoded }) => decoded?.text !== undefined);
+    this.#setEncoded(this.#isEncoded || hasDecoded);
+    const format = this.#format ?? (formats.includes('hex') && !hasDecoded ? 'hex' : canBeJson ? 'json' : 'text');
     const search = searchedBytes(byId('value-search').value);
     const showsAll = !isComparing || !byId('only-differences').checked;
-    const view = { format, isComparing, search, isFiltered: search !== '' || !showsAll, folds: this.#folds };
+    const match = this.#isEncoded && format === 'json' ? '' : search; // The node cannot search decoded text.
+    const view = { format, isComparing, search, match, isFiltered: search !== '' || !showsAll, folds: this.#folds };
     const isDump = format === 'hex' && values.every(value => value.type === 'string' || value.type === 'none');
     for (const each of byId('formats').children) {
       set(each, { 'aria-pressed': each.value === format });
@@ -126,7 +139,7 @@ export class ValuePane {
     set(byId('value-table'), { class: `${names} ${values.length === 2 ? 'two' : 'one'}${hasDocument ? ' document' : ''}` });
     byId('columns').replaceChildren(...values.flatMap(() => [html('col', { class: 'name' }), html('col')]));
     this.#clear('');
-    byId('sides').append(...values.map(value => makeHead(value, values)));
+    byId('sides').append(...values.map(value => makeHead(value, values, format)));
     this.#table = {
       view, types, isDump, rows: isDump ? dumpOf(values, view) : rowsOf(values, view),
       showsAll, waiting: [], readCount: 0, differingCount: 0, foundCount: 0
@@ -134,31 +147,45 @@ export class ValuePane {
     await this.#fill(this.#table, rowCount);
   }
 
-  #makeRow(row, { types, view }) {
-    const element = makeRow(row, types, view);
+  #makeRow(row, { types, view }, decodings) {
+    this.#setEncoded(this.#isEncoded || [...decodings.values()].some(each => each?.text !== undefined));
+    const element = makeRow(row, types, view, decodings);
     element.lastChild.prepend(this.#editor.buttonOf(row.left));
     return element;
+  }
+
+  /** Does no work for a table that is no longer shown. */
+  async #decode(row, table, decoder) {
+    return table === this.#table && table.view.format === 'json' ? decodeRow(row, table.types, decoder) : new Map();
+  }
+
+  /** Whether the decoded text of a row has the searched text. */
+  async #findDecoded(row, table) {
+    const decodings = await this.#decode(row, table, new Decoder());
+    return [...decodings.values()].some(each => each?.text?.includes(readable(table.view.search)));
   }
 
   /** Adds a page of rows. A search or a filter may have to read much of the value for that. */
   async #fill(table, rowCount = PAGE_ROWS) {
     set(byId('value'), { 'aria-busy': true });
     byId('more-rows').hidden = true;
+    const decoder = new Decoder();
     let space = rowCount;
     try {
       for (;;) {
         const shown = table.waiting.splice(0, space);
         space -= shown.length;
-        byId('rows').append(...shown.map(row => this.#makeRow(row, table)));
+        const decodings = await mapInTurn(shown, row => this.#decode(row, table, decoder));
+        if (table !== this.#table) {
+          return;
+        }
+        byId('rows').append(...shown.map((row, i) => this.#makeRow(row, table, decodings[i])));
         say(byId('value-summary'), summaryOf(table, this.#values));
         if (space === 0 || table.rows.isDone) {
           break;
         }
         const rows = await table.rows.read();
-        if (table !== this.#table) {
-          return;
-        }
-        take(table, rows);
+        take(table, rows, table.view.search ? await mapInTurn(rows, row => this.#findDecoded(row, table)) : []);
       }
       byId('more-rows').hidden = table.rows.isDone && table.waiting.length === 0;
     } catch (error) {
@@ -176,7 +203,8 @@ async function valueAt(database, key, moment) {
   const value = {
     moment, type: 'none', size: 0, expiry: -1, memoryBytes: null, format: null,
     call: (command, ...words) => call(at(moment, [command, key, ...words]), { database }),
-    groups: () => call(at(moment, ['XINFO', 'GROUPS', key]), { database })
+    groups: () => call(at(moment, ['XINFO', 'GROUPS', key]), { database }),
+    consumers: groups => callAll(groups.map(group => at(moment, ['XINFO', 'CONSUMERS', key, group])), { database })
   };
   value.type = await value.call('TYPE');
   if (TYPES[value.type]) {
@@ -205,14 +233,14 @@ function dumpOf(values, { search }) {
 }
 
 /** Counts the rows that were read, and keeps those that pass the search and the filter. */
-function take(table, rows) {
+function take(table, rows, isFoundDecoded) {
   const { search } = table.view;
   const has = (cell, type) => cell !== undefined && ((type.hasNames && cell.name.includes(search))
     || !cell.isContainer && (cell.fields?.flatMap(({ name, value }) => [name, value]) ?? [cell.value]).some(bytes => bytes.includes(search)));
-  for (const row of rows) {
+  for (const [i, row] of rows.entries()) {
     table.readCount++;
     table.differingCount += Number(row.differs);
-    const isFound = search === '' || (row.isFound ?? (has(row.left, table.types[0]) || has(row.right, table.types[1])));
+    const isFound = search === '' || isFoundDecoded[i] || (row.isFound ?? (has(row.left, table.types[0]) || has(row.right, table.types[1])));
     if (isFound && (table.showsAll || row.differs)) {
       table.foundCount++;
       table.waiting.push(row);
@@ -238,13 +266,13 @@ function summaryOf({ view, types, rows, isDump, readCount, differingCount, found
     return `${count(differingCount)} of ${counted(readCount, one, many)} ${differingCount === 1 ? 'differs' : 'differ'}.`;
   }
   const [left, right] = values;
-  if (view.format === 'json' && left.type === 'string' && (left.size !== right.size || left.head !== right.head)) {
-    return 'Only white space differs.';
+  if (view.format === 'json' && left.type === 'string' && (left.size !== right.size || left.whole !== right.whole)) {
+    return left.decoded || right.decoded ? 'Only the encoding differs.' : 'Only white space differs.';
   }
   return left.expiry === right.expiry ? 'The contents are the same.' : 'The contents are the same, but the expiry differs.';
 }
 
-function makeHead({ moment, type, size, expiry, memoryBytes }, values) {
+function makeHead({ moment, type, size, expiry, memoryBytes, decoded }, values, format) {
   const title = html('b', {}, moment.word === null ? 'Now' : nameOf(moment));
   if (!TYPES[type]) {
     return html('th', { colspan: 2, scope: 'colgroup' }, title, html('span', {}, 'The key does not exist.'));
@@ -254,10 +282,6 @@ function makeHead({ moment, type, size, expiry, memoryBytes }, values) {
   const stored = memoryBytes === null || TYPES[type].units[0] === 'byte' ? '' : `about ${bytesText(memoryBytes)} · `;
   return html('th', { colspan: 2, scope: 'colgroup' }, title,
     html('span', {}, `${TYPES[type].name} · ${sizeText(type, size)} · ${stored}`,
-      html(!isChanged ? 'span' : moment === values[0].moment ? 'del' : 'ins', { title: expiry < 0 ? null : `Expires at ${timeOf(expiry)}` }, ttl)));
-}
-
-function bytesText(bytes) {
-  const power = Math.min(3, Math.floor(Math.log2(Math.max(1, bytes)) / 10));
-  return `${count(Number((bytes / 1024 ** power).toPrecision(2)))} ${['bytes', 'KB', 'MB', 'GB'][power]}`;
+      html(!isChanged ? 'span' : moment === values[0].moment ? 'del' : 'ins', { title: expiry < 0 ? null : `Expires at ${timeOf(expiry)}` }, ttl)),
+    makeNote((format === 'json' || decoded?.text === undefined) && decoded?.note));
 }

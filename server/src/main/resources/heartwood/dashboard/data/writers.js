@@ -6,7 +6,7 @@ import { html, say } from '../svg.js';
 import { count } from '../words.js';
 import { button, byId, counted } from './elements.js';
 import { databasesOf, isEmpty } from './rewind.js';
-import { literal } from './scan.js';
+import { literal } from './globs.js';
 
 const SHOWN = 100;
 const PAGE_KEYS = 1000;

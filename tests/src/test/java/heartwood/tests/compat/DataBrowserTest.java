@@ -135,7 +135,7 @@ class DataBrowserTest extends ClusterPerClass {
 
     browser.enter("#first-text", "" + millis);
 
-    page.awaitTexts("#keys button", "gone23 h · string");
+    page.awaitTexts("#keys button", "gonestring · 3 bytes · TTL 23 h");
     page.click("#keys button");
     page.awaitTexts("#sides th > span", "String · 3 bytes · TTL 23 h|The key does not exist.");
     page.awaitTexts("#rows td", "old|");
@@ -155,16 +155,16 @@ class DataBrowserTest extends ClusterPerClass {
     run("FT.CREATE orders PREFIX 1 order: SCHEMA state TAG total NUMERIC");
 
     browser.enter("#query", "@state:{open} @total:[100 +inf]");
-    page.awaitTexts("#keys ul button", "2hash|3hash");
+    page.awaitTexts("#keys ul button", "2hash · 2 fields|3hash · 2 fields");
     browser.awaitText("#query-fields", "@total");
 
     browser.enter("#first-text", before);
-    page.awaitTexts("#keys ul button", "1hash|3hash");
+    page.awaitTexts("#keys ul button", "1hash · 2 fields|3hash · 2 fields");
     page.click("[data-key='order:1']");
     browser.awaitText("#rows", "120");
 
     load(browser.evaluate("location.hash.slice(1)"));
-    page.awaitTexts("#keys ul button", "1hash|3hash");
+    page.awaitTexts("#keys ul button", "1hash · 2 fields|3hash · 2 fields");
 
     browser.enter("#query", "@total:[");
     browser.awaitText("#key-summary", "Syntax error");
@@ -286,7 +286,7 @@ class DataBrowserTest extends ClusterPerClass {
     requireDifference(
         "stream",
         "2 of 3 entries differ.",
-        "group g|0 pending, read up to 0-0|group g|1 pending, read up to 1-0|||2-0|f: w");
+        "group g|0 pending, read up to 0-0|group g|1 pending, read up to 1-0\nconsumer c: 1 pending|||2-0|f: w");
     requireDifference("retyped", "The type has changed.", "");
     page.awaitTexts(CELLS, "1|v||m");
   }

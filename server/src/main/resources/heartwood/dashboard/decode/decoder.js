@@ -1,0 +1,182 @@
+// Turns serialized and compressed values into text, for display only. It never runs anything that a value names.
+//
+// The text has one field or element in each line, and no commas, so that a change of one field changes one line.
+
+import { hexOf, isText, textOf } from '../bytes.js';
+import { formatOf } from './formats.js';
+import { indented } from './json.js';
+import { Budget, ITEM_COST, Malformed, OverLimit, requireDepth } from './values.js';
+
+/**
+ * @typedef {import('./values.js').Value} Value
+ * @typedef {{text?: string, note: string}} Decoded the note names the formats, or says why there is no text
+ */
+
+/** In bytes read, expanded and printed. Small values can expand greatly, so all values of a page have a limit too. */
+const VALUE_BUDGET = 24_000_000;
+const PAGE_BUDGET = 3 * VALUE_BUDGET;
+
+/** The fixed cost of trying a format on a string inside a value. */
+const GUESS_COST = 2000;
+
+/** After so long, the browser gets to handle clicks. */
+const BUSY_MILLIS = 100;
+let pausedAt = 0;
+
+export const UNKNOWN = 'the format is unknown, or the value is damaged';
+
+/** @type {(reason: string) => Decoded} */
+export const notDecoded = reason => ({ note: `Not decoded: ${reason}.` });
+
+/** Decodes the values of one page, one at a time. */
+export class Decoder {
+  #left = PAGE_BUDGET;
+
+  /**
+   * @param {string} bytes
+   * @returns {Promise<Decoded | null>} null for plain text
+   */
+  async decode(bytes) {
+    const format = formatOf(bytes);
+    const unknown = () => (isText(bytes) ? null : notDecoded(UNKNOWN));
+    if (!format) {
+      return unknown();
+    }
+    if (this.#left <= 0) {
+      return notDecoded('the values before it are too large');
+    }
+    if (performance.now() - pausedAt > BUSY_MILLIS) {
+      await new Promise(resolve => setTimeout(resolve));
+      pausedAt = performance.now();
+    }
+    const budget = new Budget(VALUE_BUDGET);
+    try {
+      const printer = new Printer(budget);
+      const { names, content } = await unwrap(bytes, budget);
+      if (names.length === 0) {
+        return format.isVague ? unknown() : notDecoded(`it begins like ${format.name}, but is truncated, damaged or of another kind`);
+      }
+      await printer.printContent(content, '', 0);
+      return { text: printer.text, note: `Decoded as ${names.join(' → ')}` };
+    } catch (error) {
+      if (error instanceof OverLimit) {
+        return notDecoded(`it begins like ${format.name}, but ${error.message}`);
+      }
+      throw error;
+    } finally {
+      this.#left -= VALUE_BUDGET - budget.left;
+    }
+  }
+}
+
+/**
+ * Takes off one format after another, until a container or plain bytes remain.
+ *
+ * @param {string} bytes
+ * @param {Budget} budget
+ * @returns {Promise<{names: string[], content: Value | string}>} the content is a string after a compression
+ */
+async function unwrap(bytes, budget) {
+  const names = [];
+  /** @type {Value | string} */
+  let content = bytes;
+  for (let inner = bytes, format = formatOf(inner); format; format = formatOf(inner)) {
+    requireDepth(names.length);
+    budget.spend(GUESS_COST + inner.length);
+    try {
+      content = await format.read(inner, budget);
+    } catch (error) {
+      if (error instanceof Malformed) {
+        break;
+      }
+      throw error;
+    }
+    names.push(format.name);
+    inner = typeof content === 'string' ? content : content.bytes ?? '';
+  }
+  return { names, content };
+}
+
+class Printer {
+  text = '';
+  #budget;
+  /** @type {Set<Value>} the containers around the current value */
+  #open = new Set();
+
+  /** @param {Budget} budget */
+  constructor(budget) {
+    this.#budget = budget;
+  }
+
+  /**
+   * Prints what unwrap has left. JSON is formatted, and a compressed text keeps its lines.
+   *
+   * @param {Value | string} content
+   * @param {string} indent
+   * @param {number} depth
+   */
+  async printContent(content, indent, depth) {
+    if (typeof content !== 'string') {
+      return this.#print(content, indent, depth);
+    }
+    const lines = isText(content) ? indented(content) ?? (depth === 0 ? content : null) : null;
+    if (lines === null) {
+      return this.#write(stringText({ bytes: content }));
+    }
+    this.#budget.spend(lines.length);
+    textOf(lines).replace(/\p{Bidi_Control}/gu, escapedLetter).split('\n').forEach((line, i) => this.#write(i ? `\n${indent}${line}` : line));
+  }
+
+  /**
+   * @param {Value} value
+   * @param {string} indent
+   * @param {number} depth
+   */
+  async #print(value, indent, depth) {
+    requireDepth(depth);
+    if (value.literal !== undefined || this.#open.has(value)) {
+      return this.#write(nameText(value.literal ?? '(cycle)'));
+    }
+    if (value.bytes !== undefined) {
+      const { names, content } = await unwrap(value.isOpaque ? '' : value.bytes, this.#budget);
+      this.#write(names.length ? `${names.join(' → ')} → ` : stringText(value));
+      return names.length ? this.printContent(content, indent, depth + 1) : undefined;
+    }
+    const { name, brackets, entries } = value;
+    const isOneLine = entries.length === 0 || (name && brackets === '()' && entries.length === 1 && !entries[0][0]);
+    const inner = isOneLine ? indent : `${indent}  `;
+    this.#open.add(value);
+    this.#write(nameText(name) + (name && brackets === '{}' ? ' ' : '') + brackets[0]);
+    for (const [key, item] of entries) {
+      this.#write(isOneLine ? '' : `\n${inner}`);
+      if (key) {
+        await this.#print(key, inner, depth + 1);
+        this.#write(': ');
+      }
+      await this.#print(item, inner, depth + 1);
+    }
+    this.#write((isOneLine ? '' : `\n${indent}`) + brackets[1]);
+    this.#open.delete(value);
+  }
+
+  /** @param {string} part */
+  #write(part) {
+    this.#budget.spend(ITEM_COST + part.length);
+    this.text += part;
+  }
+}
+
+/** @param {string} letter */
+const escapedLetter = letter => `\\u{${letter.codePointAt(0).toString(16)}}`;
+
+/** @param {string} text */
+const visible = text => text.replace(/[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/gu, escapedLetter);
+
+/** @param {string} bytes */
+const nameText = bytes => visible(textOf(bytes) ?? bytes);
+
+/** @param {Value} string */
+function stringText({ bytes, isBinary }) {
+  const text = isBinary && !isText(bytes) ? null : textOf(bytes);
+  return text === null ? `b"${bytes.replace(/[^ -~]|["\\]/g, byte => `\\x${hexOf(byte)}`)}"` : (isBinary ? 'b' : '') + visible(JSON.stringify(text));
+}
