@@ -12,7 +12,9 @@ import time
 from argparse import Namespace
 from collections.abc import Sequence
 
+import repeated_scripts
 from rig import Rig, require_linux
+from rig.builds import BUILD_HELP, LAST_RELEASE
 from rig.cluster import Cluster, three_members
 from rig.servers import Member, Node, encode, has_reply, start_server
 from rig.writer import Writer
@@ -355,7 +357,8 @@ def no_trials(rig: Rig, options: Namespace) -> None:
     nodes.await_equal_digests()
 
 
-CASES = {"alone": alone, "follower": follower, "kills": kills, "transaction": transaction, "crowd": crowd, "no-trials": no_trials}
+CASES = {"alone": alone, "follower": follower, "kills": kills, "transaction": transaction, "crowd": crowd, "no-trials": no_trials,
+         **repeated_scripts.CASES}
 
 
 def runaway(rig: Rig) -> None:
@@ -365,6 +368,8 @@ def runaway(rig: Rig) -> None:
     rig.option("--keys", 100_000, "that each script of the transaction scans")
     rig.option("--queued", 50_000, "scripts in the transaction")
     rig.option("--clients", 100, "that send endless scripts in crowd and no-trials")
+    rig.option("--starved-seconds", 180, "for which starved retries its script")
+    rig.option("--against", LAST_RELEASE, f"the other release in mixed: {BUILD_HELP}")
     options = rig.parse()
     for case in options.cases:
         with rig.part(case) as part:

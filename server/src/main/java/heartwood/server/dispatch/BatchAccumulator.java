@@ -43,7 +43,8 @@ final class BatchAccumulator {
       return peerReads.computeIfAbsent(peer, PeerReads::new).batch(client.ticket().term());
     }
     long term = client.inFlight().term();
-    if (log.bytes() >= WritePath.MAX_ENTRY_BYTES) {
+    if (log.bytes() >= WritePath.MAX_ENTRY_BYTES
+        || log.maxScriptCount() >= CommandBatch.MAX_SCRIPTS) {
       handOver();
     }
     if (lane == Lane.LOG && log.term() != term) {

@@ -4,7 +4,9 @@ import heartwood.raft.core.SplitMix64;
 import heartwood.server.command.ClientPause;
 import heartwood.server.dispatch.consensus.WritePath;
 import heartwood.server.dispatch.turns.TrialHost;
+import heartwood.server.keyspace.settings.SharedLimit;
 import heartwood.server.replication.CommandBatch;
+import heartwood.server.replication.apply.AppliedView;
 import heartwood.server.replication.read.Trial;
 import heartwood.server.threads.Relay;
 import heartwood.server.version.Feature;
@@ -27,6 +29,17 @@ final class TrialRunner implements TrialHost {
     this.pause = pause;
     this.writes = writes;
     this.seeds = new SplitMix64(seed);
+  }
+
+  @Override
+  public Limits limits() {
+    AppliedView applied = local.keyspace().applied();
+    return new Limits(applied.sharedLimits().get(SharedLimit.SCRIPT_STEPS), applied.budgetBytes());
+  }
+
+  @Override
+  public long monotonicNanos() {
+    return local.clock.monotonicNanos();
   }
 
   @Override

@@ -7,6 +7,7 @@ import heartwood.server.command.CommandSpec;
 import heartwood.server.command.HistoryRead;
 import heartwood.server.command.Moment;
 import heartwood.server.command.OnceRequest;
+import heartwood.server.command.spec.CommandTrait;
 import heartwood.server.keyspace.author.Author;
 import heartwood.server.trace.SpanIds;
 import java.util.ArrayList;
@@ -43,6 +44,11 @@ public final class CommandBatch {
   /** Where the first write begins in the write bytes. */
   public static final int FIRST_WRITE = EntryFormat.HEADER_BYTES;
 
+  /**
+   * The most scripts in a batch or an entry. Each needs a microsecond of the entry's millisecond.
+   */
+  public static final int MAX_SCRIPTS = 1000;
+
   private static final byte UNDONE = 2;
   private static final byte RESP3 = 4;
   private static final byte SILENT = 8;
@@ -63,6 +69,7 @@ public final class CommandBatch {
   private int writeEnd = FIRST_WRITE;
   private boolean isPayloadTaken;
   private int writeCount;
+  private int maxScriptCount;
 
   /** The name of each write's client, when it sent the write. */
   private final List<String> names = new ArrayList<>();
@@ -172,7 +179,19 @@ public final class CommandBatch {
     addTrace(client.nextTrace());
     add(client, WRITE, spec, writeEnd);
     writeEnd = encode(spec, client.database(), user, ticket, request, writeBytes, writeEnd);
+    countWrite(spec);
+  }
+
+  private void countWrite(CommandSpec spec) {
     writeCount++;
+    if (!spec.isQuick() && (spec.carried() != null || spec.has(CommandTrait.RUNS_SCRIPT))) {
+      maxScriptCount++;
+    }
+  }
+
+  /** The number of writes that may run scripts. */
+  public int maxScriptCount() {
+    return maxScriptCount;
   }
 
   private void addTrace(@Nullable SpanIds trace) {
@@ -247,7 +266,7 @@ public final class CommandBatch {
       System.arraycopy(source.writeBytes, from, writeBytes, writeEnd, length);
       offsets[count] = writeEnd;
       writeEnd += length;
-      writeCount++;
+      countWrite(source.specs[operation]);
     } else {
       int length = source.sideEnd(operation) - from;
       sideBytes = withRoom(sideBytes, sideLength, length);
@@ -483,6 +502,9 @@ public final class CommandBatch {
   /** A write's trial has ended, and it is to be logged with this cap. */
   public void onTried(int operation, int cap) {
     kinds[operation] |= TRIED;
+    if (steps != null) {
+      steps[operation] = 0; // A large write keeps the batch of its discarded run.
+    }
     cap(operation, cap);
   }
 

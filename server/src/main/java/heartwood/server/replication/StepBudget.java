@@ -32,10 +32,15 @@ public record StepBudget(int scale) {
         : (budgetSteps << cap) >> BUDGET_CAP;
   }
 
+  /** The same for this budget. */
+  public long capSteps(int cap) {
+    return capSteps(stepsOf(scale), cap);
+  }
+
   /** The lowest cap above an earlier one that allows twice these steps, if there is any. */
   public int capAfter(int earlierCap, long steps) {
     for (int cap = earlierCap + 1; cap <= MAX_CAP; cap++) {
-      if (capSteps(stepsOf(scale), cap) / 2 >= steps) {
+      if (capSteps(cap) / 2 >= steps) {
         return cap;
       }
     }

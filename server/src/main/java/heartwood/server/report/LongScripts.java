@@ -23,7 +23,7 @@ public final class LongScripts {
   public static final String KILLED =
       "ERR Script killed by user with SCRIPT KILL... nothing was written";
 
-  private static final String WARNING = "ScriptOnTrial";
+  public static final String WARNING = "ScriptOnTrial";
   private static final long WARNING_MILLIS = 1000;
 
   /** A younger script counts only in a trial. A kill must not hit an ordinary one. */
@@ -147,7 +147,7 @@ public final class LongScripts {
             Severity.WARNING,
             "%s has been trying %s for %d s. Only long scripts wait for it."
                 .formatted(incidents.node(), run.describe(), run.ageMillis() / 1000),
-            "It has written nothing yet. To end it, send %s KILL to any node."
+            "It has written nothing yet. To end it, send %s KILL to any node. Until then, defrag and erase cannot finish on this node."
                 .formatted(describe(run, State.KILLABLE).isFunction() ? "FUNCTION" : "SCRIPT"));
         return;
       }

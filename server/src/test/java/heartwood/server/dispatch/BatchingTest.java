@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -35,6 +36,23 @@ class BatchingTest {
     times.addAll(numbers(batchOf(script)));
 
     assertThat(times).isSorted().doesNotHaveDuplicates().startsWith(rig.clockMillis * 1000);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"950,50", "920,50", "990,50", "500,1100"})
+  void aScriptsTimeIsInTheMillisecondByWhichKeysExpire(int microsOfMilli, int count) {
+    String script =
+        "local t=redis.call('TIME') t=t[1]*1e6+t[2] redis.call('PSETEX','k',1,1)"
+            + " return math.floor(t/1000)+1==redis.call('PEXPIRETIME','k') and t or 0";
+    String sha = rig.proxiedClient().runWords("SCRIPT", "LOAD", script).lastHeard().substring(4);
+    String[] calls = Collections.nCopies(count, "EVALSHA " + sha + " 0").toArray(String[]::new);
+    rig.microsOfMilli = microsOfMilli;
+
+    List<Long> times = numbers(batch(calls));
+    times.addAll(numbers(batch(calls)));
+
+    assertThat(times).doesNotContain(0L).isSorted().doesNotHaveDuplicates();
+    assertThat(times.get(0) - rig.clockMillis * 1000 - microsOfMilli).isBetween(0L, count - 1L);
   }
 
   @Test

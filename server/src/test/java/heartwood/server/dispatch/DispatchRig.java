@@ -157,6 +157,7 @@ final class DispatchRig implements NodeListener {
   long leaderWaitMillis;
   long monotonicNanos;
   long clockMillis = 1_700_000_000_000L;
+  long microsOfMilli;
   long momentWaitMillis;
   long longReadMaxMillis = Long.MAX_VALUE;
   long maxTrackedKeys;
@@ -174,7 +175,23 @@ final class DispatchRig implements NodeListener {
   private int clientCount;
 
   /** The monotonic clock is the test's; the time of day is as far as {@link #clockMillis}. */
-  private final NodeClock clock = NodeClock.of(() -> monotonicNanos, () -> clockMillis);
+  private final NodeClock clock =
+      new NodeClock() {
+        @Override
+        public long monotonicNanos() {
+          return monotonicNanos;
+        }
+
+        @Override
+        public long wallMillis() {
+          return clockMillis;
+        }
+
+        @Override
+        public long wallMicros() {
+          return clockMillis * 1000 + microsOfMilli;
+        }
+      };
 
   DispatchRig() {
     this(1_000_000);

@@ -14,6 +14,7 @@ import heartwood.server.version.ClusterVersion;
 import heartwood.server.version.Feature;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -32,6 +33,8 @@ class TrialsTest {
   private static final String ENDLESS = "1e99";
   private static final String KILLED =
       "-ERR Script killed by user with SCRIPT KILL... nothing was written";
+
+  private static final String STARVED = "-ERR Script not run";
 
   private DispatchRig rig = start(ClusterVersion.LATEST);
   private ScriptedClient client = rig.proxiedClient();
@@ -371,6 +374,182 @@ class TrialsTest {
     runOneTrial();
 
     assertThat(client.lastHeard()).startsWith(reply);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"eval", "function", "multi", "forwarded", "large", "signed"})
+  void routineScriptIsTriedOnce(String form) {
+    send(form, LONG);
+    runOneTrial();
+
+    for (String rounds : List.of(LONG, "1", LONG, LONG)) {
+      send(form, rounds);
+    }
+
+    assertThat(rig.readers).isEmpty();
+    assertThat(other.ask("GET runs")).isEqualTo("$1 5");
+    assertThat(eval(rig.loggedIn("app"), LONG).heard).doesNotContain(":6");
+  }
+
+  /** The highest earned cap has 262,144 steps. It would only delay a longer script's discard. */
+  @ParameterizedTest
+  @CsvSource({
+    "40000,80000,0",
+    "40000,140000,1",
+    "200000,250000,0",
+    "200000,270000,1",
+    "300000,40000,1"
+  })
+  void earnedCapFollowsTheTrialUpToACeiling(String tried, String later, int trialCount) {
+    eval(client, tried);
+    runOneTrial();
+
+    eval(client, later);
+
+    assertThat(rig.readers).hasSize(trialCount);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"discarded", "undone"})
+  void earnedCapIsLostAtTheFirstBadRun(String run) {
+    String script = "if ARGV[1]=='0' then string.rep('x',2^32) end " + BODY;
+    client.runWords("EVAL", script, "0", LONG);
+    runOneTrial();
+    assertThat(client.runWords("EVAL", script, "0", LONG).lastHeard()).isEqualTo(":2");
+
+    client.runWords("EVAL", script, "0", run.equals("undone") ? "0" : ENDLESS);
+
+    assertThat(other.runWords("EVAL", script, "0", LONG).heard).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({LONG + ",0", "10000,1"})
+  void earnedCapLastsForADayAfterTheLastLongCall(String between, int trialCount) {
+    eval(client, LONG);
+    runOneTrial();
+
+    rig.advance(TimeUnit.HOURS.toMillis(23));
+    eval(client, between);
+    rig.advance(TimeUnit.HOURS.toMillis(2));
+    eval(client, LONG);
+
+    assertThat(rig.readers).hasSize(trialCount);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"eval", "function", "multi", "once", "forwarded", "large", "signed"})
+  void endlessCallWhoseTrialsStarveRunsWithoutACapOnlyOnce(String form) {
+    for (int i = 0; i < 3; i++) {
+      rig.advance(1); // ONCE gets another token.
+      send(form, ENDLESS);
+      starveOneTrial();
+    }
+
+    assertThat(results())
+        .map(reply -> reply.startsWith(STARVED))
+        .containsExactly(false, true, true);
+    assertThat(other.ask("EXISTS runs")).isEqualTo(":0");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"arguments", "database", "limit", "ten minutes", "passed trial"})
+  void starvedCallRunsAgainAfterAChange(String change) {
+    other.ask("SET rounds " + ENDLESS);
+    client.runWords("EVAL", BODY, "1", "a");
+    starveOneTrial();
+    other.run("SET rounds 300000", "COPY rounds rounds DB 1");
+    client.runWords("EVAL", BODY, "1", "a");
+    starveOneTrial();
+    assertThat(client.lastHeard()).startsWith(STARVED);
+
+    switch (change) {
+      case "database" -> client.run("SELECT 1");
+      case "limit" -> other.run("CONFIG SET script-max-steps 5000000");
+      case "ten minutes" -> rig.advance(TimeUnit.MINUTES.toMillis(10));
+      case "passed trial" -> {
+        client.runWords("EVAL", BODY, "1", "a").run("DEL runs");
+        runOneTrial();
+      }
+      default -> {}
+    }
+    client.runWords("EVAL", BODY, "1", change.equals("arguments") ? "b" : "a");
+    starveOneTrial();
+
+    assertThat(client.lastHeard()).isEqualTo(":1");
+  }
+
+  @Test
+  void correctScriptWhoseTrialsStarveRecoversFromAKill() {
+    eval(client, LONG);
+    other.ask("SCRIPT KILL");
+    runOneTrial();
+
+    eval(client, LONG);
+    starveOneTrial();
+    assertThat(eval(client, LONG).heard).containsExactly(KILLED, ":1", ":2");
+
+    eval(client, "300000").disconnect();
+    starveOneTrial();
+    assertThat(other.ask("GET runs")).isEqualTo("$1 3");
+  }
+
+  @Test
+  void killEndsAllWaitingCallsWithTheSameUserScriptAndArguments() {
+    List<ScriptedClient> same =
+        List.of(client, rig.proxiedClient(), rig.proxiedClient().viaFollower());
+    same.forEach(each -> eval(each, LONG).run("SET a 1"));
+    eval(rig.proxiedClient(), "100001");
+    eval(rig.loggedIn("app"), LONG);
+    rig.proxiedClient().run("FCALL f 0 " + LONG);
+
+    assertThat(other.ask("SCRIPT KILL")).isEqualTo("+OK");
+    finish();
+
+    assertThat(same).allSatisfy(each -> assertThat(each.heard).containsExactly(KILLED, "+OK"));
+    assertThat(other.ask("GET runs")).isEqualTo("$1 3");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void killReachesTheSameCallsAfterItsClientOrItsTermHasGone(boolean endsTerm) {
+    eval(client, LONG);
+    ScriptedClient same = eval(rig.proxiedClient(), LONG);
+    other.ask("SCRIPT KILL");
+
+    if (endsTerm) {
+      rig.follow();
+    } else {
+      client.state().onKilled();
+      client.disconnect();
+      rig.tick();
+    }
+    finish();
+
+    assertThat(same.heard).containsExactly(KILLED);
+  }
+
+  @Test
+  void nextTrialWaitsForATriedWriteThatACutHasSkipped() {
+    other.ask("SET rounds " + ENDLESS);
+    client.runWords("EVAL", "redis.call('SET','rounds',1) " + BODY, "0", LONG);
+    ScriptedClient next = rig.loggedIn("app").runWords("EVAL", BODY, "0");
+    rig.isApplyStuck = true;
+    for (int i = 0; i < 2; i++) {
+      rig.proxiedClient().runWords("EVAL", "for i=1,1e5 do end --" + i, "0");
+    }
+    runOneTrial();
+
+    rig.isApplyStuck = false;
+    finish();
+
+    assertThat(next.lastHeard()).isEqualTo(":2");
+  }
+
+  private void starveOneTrial() {
+    rig.headroomBytes /= 4;
+    rig.tick();
+    rig.headroomBytes *= 4;
+    runOneTrial();
   }
 
   private ScriptedClient send(String form, String rounds) {

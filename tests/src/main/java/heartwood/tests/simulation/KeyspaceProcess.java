@@ -160,7 +160,7 @@ final class KeyspaceProcess {
             store,
             new Outboxes(replyMemory),
             new CommandObserver(new SlowLog(config, clock)),
-            NodeClock.of(node::monotonicNanos, () -> wrongDate.clockMillis(node)),
+            new LateClock(node, wrongDate, 999 - Math.floorMod(seed, 5)),
             new EngineThreads(
                 threads.loop(),
                 task -> threads.apply().execute(() -> runOrCrash(task)),
@@ -185,6 +185,29 @@ final class KeyspaceProcess {
               throw new SimulationFailure(node.id() + " cannot read its state", failure);
             });
     links = new SimLinks(simulation, this, processes, leaderWaitMillis);
+  }
+
+  /** Stands at the end of each millisecond, so that an entry's scripts often need the next one. */
+  private record LateClock(SimNode node, WrongDate date, int microsOfMilli) implements NodeClock {
+    @Override
+    public long monotonicNanos() {
+      return node.monotonicNanos();
+    }
+
+    @Override
+    public long wallMillis() {
+      return date.clockMillis(node);
+    }
+
+    @Override
+    public long wallMicros() {
+      return wallMillis() * 1000 + microsOfMilli;
+    }
+  }
+
+  /** In half of the processes, it keeps falling to a quarter, which starves a running trial. */
+  private long headroomBytes() {
+    return (seed & 16) == 0 && ticks % 2 == 0 ? Long.MAX_VALUE / 4 : Long.MAX_VALUE;
   }
 
   static boolean hasSmallBudget(Simulation simulation) {
@@ -235,7 +258,7 @@ final class KeyspaceProcess {
             local,
             raft,
             new FreeSpace(
-                () -> null, () -> null, () -> false, () -> Long.MAX_VALUE, this::stateSpace),
+                () -> null, () -> null, () -> false, this::headroomBytes, this::stateSpace),
             seed);
     engine.limitJobs(RewindRequests.LIMITS);
     if (hasSmallBudget(simulation)) {

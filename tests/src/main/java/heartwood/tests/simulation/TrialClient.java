@@ -28,6 +28,11 @@ final class TrialClient extends SimClient {
       "redis.call('APPEND',KEYS[1],ARGV[1]) local n=redis.call('STRLEN',KEYS[2]) for i=1,1e4+5e4*n do end ";
 
   private static final String SUCCEEDS = LONG + "return n";
+
+  /** For each small budget, one of its lengths passes the first cap, but not an earned one. */
+  private static final String ROUTINE =
+      "redis.call('APPEND',KEYS[1],ARGV[1]) for i=1,ARGV[2] do end return 0";
+
   private static final String FAILS = LONG + "string.rep('x',2^32)";
 
   private final KeyspaceWorkload workload;
@@ -68,6 +73,11 @@ final class TrialClient extends SimClient {
     private final String guard;
     private final Session operator;
     private final Session writer;
+    private final String routineLength = String.valueOf(100 << (3 * random.below(3)));
+
+    /** Further connections of the writer's user. */
+    private final List<Session> twins = new ArrayList<>();
+
     private final Set<String> acknowledged = new TreeSet<>();
     private final Set<String> refused = new TreeSet<>();
 
@@ -79,6 +89,8 @@ final class TrialClient extends SimClient {
       this.guard = "{" + name + "}";
       this.operator = operator;
       this.writer = writer;
+      twins.add(new Session(writer.connection.process()));
+      twins.add(new Session(operator.connection.process()));
     }
 
     void begin() {
@@ -97,6 +109,7 @@ final class TrialClient extends SimClient {
     }
 
     private void write() {
+      twins.forEach(twin -> twin.send(reply -> {}, "AUTH", name, "any"));
       for (char letter = 'a'; letter < 'f'; letter++) {
         String own = String.valueOf(letter);
         events.schedule((letter - 'a') * 3000L, () -> writeOne(own));
@@ -106,16 +119,24 @@ final class TrialClient extends SimClient {
 
     private void writeOne(String letter) {
       Consumer<String> outcome = reply -> onOutcome(letter, reply);
-      switch (random.below(7)) {
+      switch (random.below(9)) {
         case 0, 1 -> writer.send(outcome, "APPEND", name, letter);
         case 2 -> writer.send(outcome, "EVAL", SUCCEEDS, "3", name, guard, guard + "q", letter);
-        case 3 -> {
-          refused.add(letter);
-          writer.send(outcome, "EVAL", FAILS, "2", name, guard, letter);
-        }
+        case 3 -> failThrice(letter, outcome);
         case 4 -> writeTwice(letter);
         case 5 -> transact(letter, outcome);
+        case 6, 7 -> writer.send(outcome, "EVAL", ROUTINE, "1", name, letter, routineLength);
         default -> watch(letter);
+      }
+    }
+
+    /** Equal calls share a kill, and only one of them may run without a cap. */
+    private void failThrice(String letter, Consumer<String> outcome) {
+      String[] call = {"EVAL", FAILS, "2", name, guard, letter};
+      refused.add(letter);
+      writer.send(outcome, call);
+      for (Session twin : twins) {
+        twin.send(outcome, call);
       }
     }
 
@@ -174,6 +195,8 @@ final class TrialClient extends SimClient {
       refused.add(letter);
       if (reply.contains("killed")) {
         simulation.coverage().hit("trial: killed");
+      } else if (reply.startsWith("-ERR Script not run")) {
+        simulation.coverage().hit("trial: starved again");
       } else if (reply.contains("permissions")) {
         simulation.coverage().hit("trial: rights revoked");
       } else {

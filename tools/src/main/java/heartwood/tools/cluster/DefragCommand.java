@@ -8,6 +8,7 @@ import heartwood.tools.client.ClientOptions;
 import heartwood.tools.client.RedisClient;
 import heartwood.tools.client.TargetOptions;
 import heartwood.tools.client.ToolRights;
+import heartwood.tools.client.TrialNotice;
 import heartwood.tools.client.Words;
 import heartwood.tools.console.ExitCode;
 import heartwood.tools.console.Failure;
@@ -120,11 +121,13 @@ public final class DefragCommand implements Callable<Integer> {
     Map<String, String> info = info(client);
     String process = info.get("run_id");
     long totalBytes = MemberStatus.number(info, "data_bytes");
+    TrialNotice notice = new TrialNotice(client, Stdio.errWriter());
     try (Progress progress = Progress.begin(client.options().address(), totalBytes)) {
       for (long shown = 0; MemberStatus.isTrue(info.getOrDefault("defrag_in_progress", "")); ) {
         long doneBytes = totalBytes * MemberStatus.number(info, "defrag_current_perc") / 100;
         progress.add(doneBytes - shown);
         shown = doneBytes;
+        notice.maybePrint();
         LockSupport.parkNanos(POLL.toNanos());
         info = info(client);
       }

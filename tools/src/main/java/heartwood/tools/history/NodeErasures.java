@@ -10,6 +10,7 @@ import heartwood.tools.client.Member;
 import heartwood.tools.client.RedisClient;
 import heartwood.tools.client.RetryingClient;
 import heartwood.tools.client.ServerError;
+import heartwood.tools.client.TrialNotice;
 import heartwood.tools.client.Words;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -168,6 +169,7 @@ final class NodeErasures {
     List<String> purgedIds = List.of();
     String shown = "";
     try (RedisClient client = clientOf(member)) {
+      TrialNotice notice = new TrialNotice(client, out);
       for (long answered = System.nanoTime(); ; LockSupport.parkNanos(POLL.toNanos())) {
         String trouble;
         try {
@@ -193,6 +195,9 @@ final class NodeErasures {
               moveLeadershipFrom(member); // It may have been elected since.
               out.println(member.node() + ": " + STEPS.getOrDefault(step, step));
               out.flush();
+            }
+            if (step.equals("state")) {
+              notice.maybePrint();
             }
             shown = step;
             answered = System.nanoTime();

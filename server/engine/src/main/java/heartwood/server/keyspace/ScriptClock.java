@@ -40,9 +40,8 @@ public final class ScriptClock {
    * Puts the leader's microsecond into the seed of an entry. Without it, a script's time would
    * precede that of a plain {@code TIME} from earlier in the same millisecond.
    */
-  public static long seedAt(long seed, long stampMillis, long clockMicros) {
-    long micros = Math.min(MICROS_A_MILLI - 1, clockMicros - stampMillis * MICROS_A_MILLI);
-    return (seed & ~SEED_MICROS_MASK) | Math.max(0, micros);
+  public static long seedAt(long seed, long entryMicros) {
+    return (seed & ~SEED_MICROS_MASK) | (entryMicros % MICROS_A_MILLI);
   }
 
   void load(ReadTxn txn) {

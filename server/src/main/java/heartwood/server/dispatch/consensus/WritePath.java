@@ -73,7 +73,7 @@ public final class WritePath {
   private final Executor raftLoop;
   private final Executor apply;
   private final LongSupplier clockMillis;
-  private final LongSupplier wallMicros;
+  private final ScriptTimes scriptTimes;
   private final BooleanSupplier isStateFull;
   private final IntSupplier clusterVersion;
   private final BatchCompletion completion;
@@ -135,7 +135,7 @@ public final class WritePath {
     this.raftLoop = raftLoop;
     this.apply = apply;
     this.clockMillis = clockMillis;
-    this.wallMicros = wallMicros;
+    this.scriptTimes = new ScriptTimes(clockMillis, wallMicros);
     this.isStateFull = isStateFull;
     this.clusterVersion = clusterVersion;
     this.completion = completion;
@@ -369,10 +369,14 @@ public final class WritePath {
     int count = 0;
     long bytes = 0;
     long steps = 0;
+    int scriptCount = 0;
     long payloadBytes = EntryFormat.HEADER_BYTES;
     for (CommandBatch batch : queue.admitted()) {
       steps += batch.estimatedSteps();
-      if (count > 0 && (mustBeginEntry(batch, bytes) || steps > queue.budget().admittedSteps())) {
+      scriptCount += batch.maxScriptCount();
+      boolean isFull =
+          steps > queue.budget().admittedSteps() || scriptCount > CommandBatch.MAX_SCRIPTS;
+      if (count > 0 && (isFull || mustBeginEntry(batch, bytes))) {
         break;
       }
       bytes += batch.bytes();
@@ -403,7 +407,20 @@ public final class WritePath {
     if (isSweepWaiting && batches.stream().anyMatch(batch -> batch.writeCount() > 0)) {
       flags |= EntryFormat.SWEEP; // Without a write, these flags would mean a backfill.
     }
-    propose(batches, blocked.get().triesFor(batches), flags, version, clockMillis.getAsLong());
+    List<Tries> tries = blocked.get().triesFor(batches);
+    boolean hasMicros = Feature.RISING_SCRIPT_TIME.isIn(version);
+    long micros = scriptTimes.reserve(hasMicros ? maxScriptCount(batches) : 0);
+    long stampMillis = micros / ScriptTimes.MICROS_A_MILLI;
+    long seed = hasMicros ? ScriptClock.seedAt(seeds.nextLong(), micros) : seeds.nextLong();
+    propose(new EntryProposal(batches, tries, flags, version, stampMillis, seed, this::onFate));
+  }
+
+  private static int maxScriptCount(List<CommandBatch> batches) {
+    int count = 0;
+    for (CommandBatch batch : batches) {
+      count += batch.maxScriptCount();
+    }
+    return count;
   }
 
   private EntryProposal propose(List<CommandBatch> batches, int flags, long stampMillis) {
@@ -412,17 +429,8 @@ public final class WritePath {
 
   private EntryProposal propose(
       List<CommandBatch> batches, int flags, int version, long stampMillis) {
-    return propose(batches, List.of(), flags, version, stampMillis);
-  }
-
-  private EntryProposal propose(
-      List<CommandBatch> batches, List<Tries> tries, int flags, int version, long stampMillis) {
-    long seed = seeds.nextLong();
-    if (Feature.RISING_SCRIPT_TIME.isIn(version)) {
-      seed = ScriptClock.seedAt(seed, stampMillis, wallMicros.getAsLong());
-    }
     return propose(
-        new EntryProposal(batches, tries, flags, version, stampMillis, seed, this::onFate));
+        new EntryProposal(batches, flags, version, stampMillis, seeds.nextLong(), this::onFate));
   }
 
   private EntryProposal propose(EntryProposal proposal) {

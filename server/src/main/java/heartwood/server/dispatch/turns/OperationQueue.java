@@ -46,7 +46,9 @@ final class OperationQueue {
   }
 
   private static boolean isClosed(CommandBatch batch) {
-    return batch.staysWhole() || batch.bytes() >= MAX_BATCH_BYTES;
+    return batch.staysWhole()
+        || batch.bytes() >= MAX_BATCH_BYTES
+        || batch.maxScriptCount() >= CommandBatch.MAX_SCRIPTS;
   }
 
   /** Puts the operations of another queue before these. */

@@ -1,17 +1,13 @@
 package heartwood.server.dispatch.turns;
 
-import heartwood.server.command.Arguments;
-import heartwood.server.command.CarriedCommands;
-import heartwood.server.command.CommandSpec;
-import heartwood.server.command.spec.CommandTrait;
-import heartwood.server.command.transaction.TransactionRequest;
+import heartwood.server.dispatch.turns.WriteScripts.Kind;
 import heartwood.server.replication.CommandBatch;
 import heartwood.server.replication.StepBudget;
-import java.util.HashSet;
+import java.util.BitSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.Set;
-import java.util.zip.CRC32C;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,6 +20,12 @@ final class ScriptCaps {
 
   /** About a million steps by default. */
   private static final int SUSPECT_CAP = 1;
+
+  /** Eight times the first cap. A routine script that turns endless blocks for so long, once. */
+  private static final int MAX_EARNED_CAP = FIRST_CAP + 3;
+
+  /** How long an earned cap lasts without a call that needs it. */
+  private static final long EARNED_NANOS = TimeUnit.DAYS.toNanos(1);
 
   // A transaction's cap doubles at so many scripts, and again at twice as many.
   private static final int MANY_SCRIPTS = 1000;
@@ -39,96 +41,119 @@ final class ScriptCaps {
     /** The number of its last trial, or 0. */
     long lastTurn;
 
-    /** Whether a trial has succeeded since the discard. */
-    boolean isCleared;
+    /** The low cap, or the one that it has earned since its last discard. */
+    private int cap = SUSPECT_CAP;
+
+    private long lastLongNanos;
+
+    void fail() {
+      hasFailed = true;
+      cap = SUSPECT_CAP;
+    }
   }
 
-  private record Kind(int user, long scripts) {}
+  private final StepBudget budget;
+  private final LongSupplier nanos;
 
   /** The least recently used first. */
   private final Map<Kind, Suspect> suspects = new LinkedHashMap<>(16, 0.75f, true);
 
+  /** Spares other scripts the hash of their text. Invariant: it has the hint of each suspect. */
+  private final BitSet hints = new BitSet();
+
+  ScriptCaps(StepBudget budget, LongSupplier monotonicNanos) {
+    this.budget = budget;
+    this.nanos = monotonicNanos;
+  }
+
   /** Sets the caps of the writes that have had no trial. */
   void assign(CommandBatch batch, boolean isOn) {
     for (int i = 0; i < batch.count(); i++) {
-      if (batch.isWrite(i) && !batch.isTried(i) && mayRunLua(batch.spec(i))) {
-        batch.cap(i, isOn ? capOf(batch, i) : StepBudget.UNCAPPED);
+      if (batch.isWrite(i) && !batch.isTried(i) && WriteScripts.mayRunLua(batch.spec(i))) {
+        batch.cap(i, isOn ? capOf(new WriteScripts(batch, i)) : StepBudget.UNCAPPED);
       }
     }
   }
 
-  private int capOf(CommandBatch batch, int operation) {
-    Scripts scripts = new Scripts(batch, operation, !suspects.isEmpty());
+  private int capOf(WriteScripts scripts) {
     // Other clients write during a trial, so a transaction with WATCH might never succeed.
-    if (scripts.count == 0 || scripts.hasWatched) {
+    if (scripts.count() == 0 || scripts.hasWatched()) {
       return StepBudget.UNCAPPED;
     }
-    Suspect suspect = suspects.get(scripts.kind());
-    return (suspect == null || suspect.isCleared ? FIRST_CAP : SUSPECT_CAP)
-        + Math.min(MAX_DOUBLINGS, scripts.count / MANY_SCRIPTS);
+    int doublings = Math.min(MAX_DOUBLINGS, scripts.count() / MANY_SCRIPTS);
+    Suspect script = find(scripts);
+    int cap = script == null ? FIRST_CAP : currentCap(script);
+    return Math.max(cap, Math.min(cap, FIRST_CAP) + doublings);
   }
 
-  /** From now on, calls of this write's scripts get the low cap. */
-  Suspect suspect(CommandBatch batch, int operation) {
-    Suspect suspect =
-        suspects.computeIfAbsent(new Scripts(batch, operation, true).kind(), kind -> new Suspect());
-    suspect.isCleared = false;
+  private @Nullable Suspect find(WriteScripts scripts) {
+    return hints.get(scripts.hint()) ? suspects.get(scripts.kind()) : null;
+  }
+
+  private int currentCap(Suspect script) {
+    if (script.cap > FIRST_CAP && nanos.getAsLong() - script.lastLongNanos >= EARNED_NANOS) {
+      script.cap = FIRST_CAP;
+    }
+    return script.cap;
+  }
+
+  /** From now on, calls of these scripts get the low cap. */
+  Suspect suspect(WriteScripts scripts) {
+    Suspect suspect = suspects.computeIfAbsent(scripts.kind(), kind -> new Suspect());
+    suspect.cap = SUSPECT_CAP;
+    hints.set(scripts.hint());
     if (suspects.size() > MAX_SUSPECTS) {
       suspects.remove(suspects.keySet().iterator().next());
     }
     return suspect;
   }
 
-  /** Without suspects, no script needs a checksum. No write may be waiting for a trial. */
-  void forgetCleared() {
-    suspects.values().removeIf(each -> each.isCleared);
+  /** A script has reached its end after so many steps, and earns a cap for twice as many. */
+  void clear(Suspect script, long steps) {
+    // A cap that is still too low would only make each discarded run longer.
+    int earned =
+        steps > budget.capSteps(MAX_EARNED_CAP)
+            ? FIRST_CAP
+            : Math.min(MAX_EARNED_CAP, budget.capAfter(FIRST_CAP - 1, steps));
+    script.cap = Math.max(currentCap(script), earned);
+    script.hasFailed = false;
+    script.lastLongNanos = nanos.getAsLong();
   }
 
-  private static boolean mayRunLua(CommandSpec spec) {
-    return !spec.isQuick() && (spec.carried() != null || runsLua(spec));
-  }
-
-  private static boolean runsLua(CommandSpec spec) {
-    return spec.has(CommandTrait.RUNS_SCRIPT) || spec.has(CommandTrait.LOADS_LIBRARY);
-  }
-
-  /** The scripts of one write. */
-  private static final class Scripts implements CarriedCommands.Visitor {
-    private final int user;
-
-    /** Null if the kind is not needed. */
-    private final @Nullable Set<Long> checksums;
-
-    private long sum;
-    int count;
-    boolean hasWatched;
-
-    Scripts(CommandBatch batch, int operation, boolean needsKind) {
-      user = batch.user(operation);
-      checksums = needsKind ? new HashSet<>() : null;
-      command(batch.spec(operation), batch.arguments(operation), 0);
+  /** Learns from an executed write that no limit has undone. */
+  void onExecuted(CommandBatch batch, int operation) {
+    boolean replacesTrial = batch.isTried(operation) && batch.cap(operation) == StepBudget.UNCAPPED;
+    if (!replacesTrial && batch.steps(operation) <= budget.capSteps(FIRST_CAP)) {
+      return;
     }
-
-    /** It depends neither on the order of the scripts, nor on how often they are called. */
-    Kind kind() {
-      return new Kind(user, sum);
+    Suspect script = find(new WriteScripts(batch, operation));
+    if (script != null && replacesTrial) {
+      clear(script, batch.steps(operation));
+    } else if (script != null) {
+      script.lastLongNanos = nanos.getAsLong();
     }
+  }
 
-    @Override
-    public void command(CommandSpec spec, Arguments args, int database) {
-      CarriedCommands carried = spec.carried();
-      if (carried != null) {
-        hasWatched |= spec.name().equals("exec") && TransactionRequest.hasWatched(args);
-        carried.forEach(args, this);
-      } else if (runsLua(spec)) {
-        count++;
-        if (checksums != null) {
-          int code = spec.has(CommandTrait.RUNS_SCRIPT) ? 1 : args.count() - 1;
-          CRC32C checksum = new CRC32C();
-          checksum.update(args.array(), args.offset(code), args.length(code));
-          sum += checksums.add(checksum.getValue()) ? checksum.getValue() : 0;
-        }
+  /** Learns from a write that a limit has undone. */
+  void onUndone(CommandBatch batch, int operation) {
+    WriteScripts scripts = new WriteScripts(batch, operation);
+    if (batch.isTried(operation)) {
+      suspect(scripts).fail();
+    } else if (batch.steps(operation) > budget.costlySteps()
+        && batch.cap(operation) != StepBudget.UNCAPPED) {
+      suspect(scripts); // It may run out of memory just below its cap, at each retry.
+    } else {
+      Suspect script = find(scripts);
+      if (script != null) {
+        script.cap = Math.min(FIRST_CAP, script.cap);
       }
     }
+  }
+
+  /** Forgets the scripts that have the first cap again. No write may be waiting for a trial. */
+  void forgetOrdinary() {
+    suspects.values().removeIf(each -> currentCap(each) == FIRST_CAP);
+    hints.clear();
+    suspects.keySet().forEach(kind -> hints.set(kind.hint()));
   }
 }

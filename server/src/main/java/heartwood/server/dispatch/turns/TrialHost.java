@@ -5,6 +5,13 @@ import heartwood.server.replication.read.Trial;
 
 /** What trials need from their node. Called on the raft loop; no method blocks. */
 public interface TrialHost {
+  /** The settings that can undo a script. */
+  record Limits(long scriptSteps, long budgetBytes) {}
+
+  Limits limits();
+
+  long monotonicNanos();
+
   /** Whether new writes get caps. */
   boolean isOn();
 

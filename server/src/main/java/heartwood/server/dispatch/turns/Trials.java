@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import heartwood.server.dispatch.client.DispatchedClient;
 import heartwood.server.dispatch.turns.ScriptCaps.Suspect;
 import heartwood.server.keyspace.limit.MemoryBounds;
+import heartwood.server.replication.CommandBatch;
 import heartwood.server.replication.CommandBatch.Cursor;
 import heartwood.server.replication.StepBudget;
 import heartwood.server.replication.read.Trial;
@@ -31,6 +32,9 @@ import org.jspecify.annotations.Nullable;
  *                   └──► dropped with its client
  * </pre>
  *
+ * <p>A starved trial counts as failed if its call is among the {@link EndlessCalls}. A kill also
+ * answers the waiting writes with the same call.
+ *
  * <p>A trial is only advice. Whatever it finds, all nodes apply the same entries.
  */
 final class Trials {
@@ -42,6 +46,7 @@ final class Trials {
   private static final class Candidate {
     final WaitingClient queue;
     final Suspect script;
+    final long callHash;
 
     /** The number of the last trial before it came. New scripts must not overtake it for ever. */
     final long arrivalTurn;
@@ -49,7 +54,8 @@ final class Trials {
     /** Whether its trial was cancelled for a script that has not failed. That happens only once. */
     boolean hasYielded;
 
-    Candidate(WaitingClient queue, Suspect script, long arrivalTurn) {
+    Candidate(WaitingClient queue, Suspect script, long callHash, long arrivalTurn) {
+      this.callHash = callHash;
       this.arrivalTurn = arrivalTurn;
       this.queue = queue;
       this.script = script;
@@ -67,6 +73,7 @@ final class Trials {
   private final Turns turns;
   private final ScriptCaps caps;
   private final TrialHost host;
+  private final EndlessCalls endless;
 
   /** In the order of their discards, with the running one. */
   private final Set<Candidate> candidates = new LinkedHashSet<>();
@@ -90,19 +97,35 @@ final class Trials {
     this.turns = turns;
     this.caps = caps;
     this.host = host;
+    this.endless = new EndlessCalls(host);
   }
 
   /** A client's first waiting operation has passed its cap. */
   void add(DispatchedClient client) {
     WaitingClient queue = turns.park(client);
-    candidates.add(
-        new Candidate(
-            queue, caps.suspect(queue.first().batch(), queue.first().operation()), lastTurn));
+    WriteScripts scripts = new WriteScripts(queue.first().batch(), queue.first().operation());
+    candidates.add(new Candidate(queue, caps.suspect(scripts), scripts.callHash(), lastTurn));
     host.onWaiting(true);
   }
 
-  /** The entry with a tried write has ended. */
-  void onLogged() {
+  /** Learns from a write that has run, whether or not it was tried. */
+  void onExecuted(CommandBatch batch, int operation) {
+    if (batch.isTried(operation)) {
+      logging = null;
+    }
+    if (!batch.isUndone(operation)) {
+      caps.onExecuted(batch, operation);
+    } else if (WriteScripts.mayRunLua(batch.spec(operation))) {
+      caps.onUndone(batch, operation);
+      if (batch.cap(operation) == StepBudget.UNCAPPED
+          && batch.steps(operation) > budget.costlySteps()) {
+        endless.add(new WriteScripts(batch, operation).callHash());
+      }
+    }
+  }
+
+  /** The entry with a tried write has failed. */
+  void onLost() {
     logging = null;
   }
 
@@ -127,7 +150,7 @@ final class Trials {
 
   private void onEmpty() {
     userTurns.clear();
-    caps.forgetCleared();
+    caps.forgetOrdinary();
     host.onWaiting(false);
   }
 
@@ -202,39 +225,52 @@ final class Trials {
   private void onEnded() {
     Running ended = requireNonNull(running);
     running = null;
-    if (ended.trial.verdict() != Verdict.CANCELLED && candidates.remove(ended.candidate)) {
-      follow(ended.trial, ended.candidate.queue, ended.candidate.script);
-      paused.add(ended.candidate.queue.client);
+    if (ended.trial.verdict() == Verdict.KILLED) {
+      killSameCalls(ended);
+    } else if (ended.trial.verdict() != Verdict.CANCELLED && candidates.contains(ended.candidate)) {
+      follow(ended.trial, ended.candidate);
     }
 
     tick();
   }
 
-  private void follow(Trial trial, WaitingClient queue, Suspect script) {
-    if (trial.verdict() == Verdict.FAILED || trial.verdict() == Verdict.KILLED) {
-      script.hasFailed = true;
-      script.isCleared = false;
+  private void killSameCalls(Running killed) {
+    for (Candidate each : List.copyOf(candidates)) {
+      if (each.callHash == killed.candidate.callHash) {
+        follow(killed.trial, each);
+      }
+    }
+  }
+
+  private void follow(Trial trial, Candidate candidate) {
+    WaitingClient queue = candidate.queue;
+    candidates.remove(candidate);
+    paused.add(queue.client);
+    boolean mayRun =
+        trial.verdict() == Verdict.PASSED
+            || (trial.verdict() == Verdict.STARVED && !endless.contains(candidate.callHash));
+    if (!mayRun) {
+      candidate.script.fail();
       host.fail(queue.removeFirst(), trial);
       return;
     }
     Cursor write = queue.first();
     int cap = StepBudget.UNCAPPED;
     if (trial.verdict() == Verdict.PASSED) {
-      script.hasFailed = false;
-      script.isCleared = true;
+      caps.clear(candidate.script, trial.steps());
+      endless.remove(candidate.callHash);
       cap = budget.capAfter(write.batch().cap(write.operation()), trial.steps());
     }
     write.batch().onTried(write.operation(), cap);
     logging = queue.client;
   }
 
-  /** Forgets all writes. {@link Turns} gives them back, except one whose kill was confirmed. */
+  /** Forgets all writes. {@link Turns} gives them back, except those whose kill was confirmed. */
   void endTerm() {
     if (running != null
         && !running.trial.tryEnd(Verdict.CANCELLED)
-        && running.trial.verdict() == Verdict.KILLED
-        && candidates.contains(running.candidate)) {
-      follow(running.trial, running.candidate.queue, running.candidate.script);
+        && running.trial.verdict() == Verdict.KILLED) {
+      killSameCalls(running);
     }
     candidates.clear();
     paused.clear();

@@ -45,7 +45,7 @@ public final class WriteQueue {
   private final StepBudget budget;
   private final CostEstimates estimates;
   private final Turns turns;
-  private final ScriptCaps caps = new ScriptCaps();
+  private final ScriptCaps caps;
   private final Trials trials;
   private final TrialHost trialHost;
   private final Consumer<List<CommandBatch>> onDropped;
@@ -74,6 +74,7 @@ public final class WriteQueue {
     this.budget = budget;
     this.estimates = new CostEstimates(budget, canCut);
     this.turns = new Turns(budget, estimates);
+    this.caps = new ScriptCaps(budget, trialHost::monotonicNanos);
     this.trials = new Trials(budget, turns, caps, trialHost);
     this.trialHost = trialHost;
     this.onDropped = onDropped;
@@ -177,7 +178,7 @@ public final class WriteQueue {
     pendingSteps -= estimatedSteps;
     long steps = 0;
     for (CommandBatch batch : entry.batches()) {
-      steps += learnFrom(batch);
+      steps += learnFrom(batch, entry.cut() != null);
     }
     if (entry.cut() != null) {
       cut.add(entry);
@@ -188,25 +189,18 @@ public final class WriteQueue {
     }
   }
 
-  private long learnFrom(CommandBatch batch) {
+  private long learnFrom(CommandBatch batch, boolean isRequeued) {
     long sum = 0;
     for (int i = 0; i < batch.count(); i++) {
       int steps = batch.steps(i);
       if (steps > 0) {
         estimates.learn(batch, i);
+        trials.onExecuted(batch, i);
+      } else if (batch.isTried(i) && !isRequeued) {
+        trials.onLost();
       }
       if (steps > budget.costlySteps()) {
         turns.onCostly((DispatchedClient) batch.client(i), steps);
-      }
-      if (batch.isTried(i)) {
-        trials.onLogged();
-      }
-      if (batch.isUndone(i) && batch.isTried(i)) {
-        caps.suspect(batch, i).hasFailed = true;
-      } else if (batch.isUndone(i)
-          && steps > budget.costlySteps()
-          && batch.cap(i) != StepBudget.UNCAPPED) {
-        caps.suspect(batch, i); // It may run out of memory just below its cap, at each retry.
       }
       sum += steps;
     }

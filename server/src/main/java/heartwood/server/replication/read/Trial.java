@@ -44,8 +44,11 @@ import org.slf4j.LoggerFactory;
 public final class Trial {
   private static final Logger logger = LoggerFactory.getLogger(Trial.class);
 
-  /** A shorter trial leaves no log line, unless its write will run without a cap. */
+  /** A shorter trial leaves no log line, unless it has starved. */
   private static final long LOGGED_MILLIS = 1000;
+
+  private static final String STARVED_AGAIN =
+      "ERR Script not run: the same call hit a limit in the last ten minutes, and its trial lacks memory or disk space; nothing was written";
 
   /** How a trial has ended. */
   public enum Verdict {
@@ -110,9 +113,15 @@ public final class Trial {
     return steps;
   }
 
-  /** Answers a batch's only write, which has failed or was killed. Apply thread. */
+  /** Answers a batch's only write, which this trial keeps from running. Apply thread. */
   void fail(CommandBatch write, BatchReplies replies) {
-    replies.begin(write, 0).error(verdict() == Verdict.KILLED ? LongScripts.KILLED : lastError);
+    String error =
+        switch (verdict()) {
+          case KILLED -> LongScripts.KILLED;
+          case STARVED -> STARVED_AGAIN;
+          default -> lastError;
+        };
+    replies.begin(write, 0).error(error);
     replies.calls().onFailedTrial(requireNonNull(recorder));
     replies.end(write, 0, write.arguments(0), beginNanos);
     replies.flush();

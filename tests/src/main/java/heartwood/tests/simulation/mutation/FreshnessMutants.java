@@ -29,10 +29,9 @@ final class FreshnessMutants {
         freshness(
             "a read gets an earlier entry's time",
             WRITE_PATH,
-            "blocked.get().triesFor(batches), flags, version, clockMillis.getAsLong());",
+            "micros / ScriptTimes.MICROS_A_MILLI;",
             """
-            blocked.get().triesFor(batches), flags, version,
-            batches.stream().allMatch(each -> each.writeCount() == 0) ? 1 : clockMillis());
+            batches.stream().allMatch(each -> each.writeCount() == 0) ? 1 : micros / 1000;
             """),
         freshness(
             "a lost report of subscribers goes unnoticed",
