@@ -49,7 +49,7 @@ SHORT = {
     "hoarders": (60, "--parts short-keys"),
     "large-replies": (50, "--cases mget write --clients 8"),
     "reconnects": (35, "--clients 2000"),
-    "runaway": (60, "--cases kills crowd"),
+    "runaway": (130, "--cases kills crowd routine same-calls rewrites times"),
     "sweep": (60, "--every 40 --slowest 2"),
     "hot-undo": (25, "--increments 200000"),
     "cleanup": (50, "--parts erase stream --erased 100000 --pending 200000 --trimmed 80000"),
