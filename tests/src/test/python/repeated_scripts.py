@@ -205,12 +205,12 @@ def times(rig: Rig, _: Namespace) -> None:
 
 
 def mixed(rig: Rig, options: Namespace) -> None:
-    """All these loads in a cluster with an earlier release, which leads first."""
+    """All these loads in a cluster with an earlier release. Each release leads once."""
     nodes = three_members(rig, program=with_1_gb(rig.heartwood))
     old, new = nodes[:2]
     old.program = with_1_gb(launcher_of(options.against))
     nodes.start()
-    for leader, home in (old, new), (new, old):
+    for leader, home in (new, old), (old, new):
         nodes.make_leader(leader)
         print(f"{options.against if leader is old else 'this build'} leads")
         with start_load(home) as load:
@@ -219,7 +219,8 @@ def mixed(rig: Rig, options: Namespace) -> None:
             assert pipeline_times(nodes, 3000) == 0 or leader is old
             with little_memory(leader) as size:
                 home.call("EVAL", LARGE, 0, size)
-                hungry = SCAN.replace("= key end", "= key:rep(20) end")  # It reaches the command budget sooner.
+                print("a large script has run")
+                hungry = SCAN.replace("= key end", "= key:rep(200) end")  # It reaches the command budget sooner.
                 replies = [reply_to(home, "EVAL", hungry, 0) for _ in range(2)]
             assert all(b"nothing was written" in each for each in replies), replies
             assert replies[1].startswith(NOT_RUN) or leader is old, replies

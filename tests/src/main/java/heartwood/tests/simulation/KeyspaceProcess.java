@@ -118,6 +118,7 @@ final class KeyspaceProcess {
   private final Cadence loopTicks = new Cadence(DISPATCHER_TICKS);
   private final Cadence samples = new Cadence(SAMPLE_TICKS);
   private long ticks;
+  private int headroomLooks;
   private long quietUntilMicros;
   private boolean wasAlwaysVoter;
   private boolean wasEverAlone;
@@ -205,9 +206,9 @@ final class KeyspaceProcess {
     }
   }
 
-  /** In half of the processes, it keeps falling to a quarter, which starves a running trial. */
+  /** In half of the processes, it falls at most looks, which starves a trial at its first tick. */
   private long headroomBytes() {
-    return (seed & 16) == 0 && ticks % 2 == 0 ? Long.MAX_VALUE / 4 : Long.MAX_VALUE;
+    return (seed & 16) == 0 ? Long.MAX_VALUE >> (2 * (headroomLooks++ % 8)) : Long.MAX_VALUE;
   }
 
   static boolean hasSmallBudget(Simulation simulation) {

@@ -119,10 +119,10 @@ final class TrialClient extends SimClient {
 
     private void writeOne(String letter) {
       Consumer<String> outcome = reply -> onOutcome(letter, reply);
-      switch (random.below(9)) {
+      switch (random.below(11)) {
         case 0, 1 -> writer.send(outcome, "APPEND", name, letter);
         case 2 -> writer.send(outcome, "EVAL", SUCCEEDS, "3", name, guard, guard + "q", letter);
-        case 3 -> failThrice(letter, outcome);
+        case 3, 8, 9 -> failThrice(letter, outcome);
         case 4 -> writeTwice(letter);
         case 5 -> transact(letter, outcome);
         case 6, 7 -> writer.send(outcome, "EVAL", ROUTINE, "1", name, letter, routineLength);

@@ -8,13 +8,14 @@ import java.util.function.LongSupplier;
  *
  * <p>Each script takes a microsecond: see {@code ScriptClock}. If too few are left, the entry gets
  * the next millisecond. An earlier start would precede a plain {@code TIME} that a client has seen.
- * The entry is then ahead by less than a microsecond for each script, and running them takes
- * longer.
+ *
+ * <p>Such an entry is ahead of the clock, and moves log time if it is applied that soon. Scripts
+ * usually take longer, but transactions and skipped scripts may not. So the lead has a bound, which
+ * counts from the wall clock. At that bound, {@code TIME} may pass its millisecond.
  */
 final class ScriptTimes {
   static final int MICROS_A_MILLI = 1000;
 
-  /** Scripts that are skipped or lost take no time, so the lead needs a bound. */
   private static final long MAX_LEAD_MICROS = 5 * MICROS_A_MILLI;
 
   private final LongSupplier logMillis;
@@ -22,6 +23,9 @@ final class ScriptTimes {
 
   /** The first microsecond that no script of the proposed entries can take. */
   private long freeMicros;
+
+  /** How far log time is ahead of the wall clock for other reasons. Usually 0. */
+  private long baseOffsetMicros;
 
   ScriptTimes(LongSupplier logMillis, LongSupplier wallMicros) {
     this.logMillis = logMillis;
@@ -33,21 +37,26 @@ final class ScriptTimes {
     if (scriptCount == 0) {
       return logMillis.getAsLong() * MICROS_A_MILLI;
     }
-    long now = nowMicros();
+    long wall = wallMicros.getAsLong(); // First, because a millisecond may end between the two.
+    long log = logMillis.getAsLong() * MICROS_A_MILLI;
+    // Log time has microseconds only while it follows this node's clock.
+    long now = startOfMilli(wall) == log ? wall : log;
     long first = Math.max(now, freeMicros);
     if (first % MICROS_A_MILLI + scriptCount > MICROS_A_MILLI) {
       first = startOfMilli(first + MICROS_A_MILLI - 1);
     }
-    first = Math.min(first, startOfMilli(now) + MAX_LEAD_MICROS);
+    first = Math.max(now, Math.min(first, latestMicros(startOfMilli(wall), log)));
     freeMicros = first + scriptCount;
     return Math.max(now, startOfMilli(first));
   }
 
-  /** Log time has microseconds only while it follows this node's clock. */
-  private long nowMicros() {
-    long wall = wallMicros.getAsLong(); // First, because a millisecond may end between the two.
-    long log = logMillis.getAsLong() * MICROS_A_MILLI;
-    return startOfMilli(wall) == log ? wall : log;
+  /** An offset that the lead cannot explain comes from another leader, or from a wrong clock. */
+  private long latestMicros(long wall, long log) {
+    long leadMicros = log - wall - baseOffsetMicros;
+    if (leadMicros < 0 || leadMicros > 2 * MAX_LEAD_MICROS) {
+      baseOffsetMicros = log - wall;
+    }
+    return wall + baseOffsetMicros + MAX_LEAD_MICROS;
   }
 
   private static long startOfMilli(long micros) {

@@ -6,8 +6,9 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class ScriptTimesTest {
+  private long logMillis = 10;
   private long wallMicros = 10_990;
-  private final ScriptTimes times = new ScriptTimes(() -> 10, () -> wallMicros);
+  private final ScriptTimes times = new ScriptTimes(() -> logMillis, () -> wallMicros);
 
   @Test
   void entriesInFlightShareTheMicroseconds() {
@@ -20,6 +21,25 @@ class ScriptTimesTest {
     wallMicros = 99_999;
 
     assertThat(times.reserve(50)).isEqualTo(10_000);
+  }
+
+  @Test
+  void aLeadThatMovesLogTimeDoesNotAccumulate() {
+    for (int i = 0; i < 100; i++) {
+      wallMicros += 500;
+      logMillis = Math.max(logMillis, wallMicros / 1000);
+      logMillis = times.reserve(501) / 1000;
+    }
+
+    assertThat(logMillis - wallMicros / 1000).isEqualTo(5);
+  }
+
+  @Test
+  void aLogThatIsFarAheadStillGetsTheNextMillisecond() {
+    logMillis = 900;
+
+    assertThat(IntStream.of(501, 501).mapToLong(times::reserve))
+        .containsExactly(900_000L, 901_000L);
   }
 
   @Test
