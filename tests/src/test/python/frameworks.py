@@ -55,8 +55,10 @@ def run_matrix(rig: Rig, commands: dict[str, Sequence[object]], options: argpars
     for kill in range(1, options.kills + 1):
         kill_leader(rig, nodes, list(runs.values()), options.cache_python)
         print(f"kill {kill}: {sum(run.steps() for run in runs.values())} steps so far")
+    for leader in home, nodes[1]:  # Transfers to and from their node, as in a rolling restart.
+        nodes.make_leader(leader)
+        await_progress(*runs.values())
     failures |= {(name, KILLS): run.finish() for name, run in reversed(runs.items())}
-    nodes.make_leader(nodes[1])
     failures |= {(name, CLUSTER_MODE): Run(rig, name, "cluster", command, home.redirect_port, "cluster").finish()
                  for name, command in commands.items() if name not in WITHOUT_CLUSTER_MODE}
     nodes.await_equal_digests()

@@ -13,6 +13,8 @@ import heartwood.server.pubsub.Subscriptions;
 import heartwood.server.replication.Ticket;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** PUBLISH does not count a subscriber whose node drops the message. */
 class DroppedMessageTest {
@@ -51,6 +53,21 @@ class DroppedMessageTest {
         .startsWith("-UNCERTAIN")
         .contains("publish-uncertain");
     assertThat(rig.engine.exchange().uncertain().count()).isEqualTo(1);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false, -CLUSTERDOWN", "true, :0"})
+  void deposedLeaderSendsNoMessageButStillCounts(boolean repliesZero, String expected) {
+    rig.repliesZeroIfUncertain = repliesZero;
+    rig.isApplyStuck = true;
+    ScriptedClient client = rig.proxiedClient().run("PUBLISH news late", "PUBSUB NUMSUB news");
+
+    rig.follow();
+    rig.isApplyStuck = false;
+    rig.settle();
+
+    assertThat(client.heard).hasSize(2).endsWith("*2 $4 news :1");
+    assertThat(client.heard.get(0)).startsWith(expected);
   }
 
   @Test

@@ -74,8 +74,8 @@ public final class MessageExchange {
     return uncertain;
   }
 
-  /** Whether this node leads, and so may ask. */
-  public boolean mayAsk() {
+  /** Whether this node leads, and so may give messages their order. */
+  public boolean mayPublish() {
     return leaderTerm.getAsLong() > 0;
   }
 

@@ -464,7 +464,9 @@ final class ForwardingClient {
       ForwardedCommand first = commands.getFirst();
       byte[] reply = first.reply != null ? first.reply : first.ownReply();
       boolean hasRun = reply != null && !first.hasNoResult;
-      if (reply == null) {
+      if (reply == null && first.isMessage() && shared.uncertain().tryDropUnsent()) {
+        reply = ZERO;
+      } else if (reply == null) {
         shared.observer().abandoned(first.spec);
         reply = NoResult.NOT_EXECUTED.reply();
       }

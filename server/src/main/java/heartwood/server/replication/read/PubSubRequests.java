@@ -37,10 +37,6 @@ final class PubSubRequests {
   }
 
   void ask(CommandBatch batch, int operation, AskNodes command) {
-    if (!exchange.mayAsk()) {
-      replies.notExecuted(batch, operation);
-      return;
-    }
     long begin = System.nanoTime();
     Arguments arguments = batch.arguments(operation);
     Asked asked;
@@ -48,6 +44,17 @@ final class PubSubRequests {
       asked = command.question().ask(arguments);
     } catch (CommandException e) {
       replies.reject(batch, operation, e.reply());
+      return;
+    }
+    // A deposed leader can still count for its own clients. Other nodes ask the next leader.
+    boolean isForwarded = batch.client(operation).isForwarded();
+    if (!exchange.mayPublish() && (isForwarded || asked.question().isMessage())) {
+      if (!isForwarded && exchange.uncertain().tryDropUnsent()) {
+        replies.begin(batch, operation).integer(0);
+        replies.end(batch, operation, arguments, begin);
+      } else {
+        replies.notExecuted(batch, operation);
+      }
       return;
     }
     if (exchange.isAlone() && !exchange.isLarge(asked.question())) {
@@ -72,7 +79,7 @@ final class PubSubRequests {
           boolean isZero =
               asked.question().isMessage()
                   && tally.hasMissed()
-                  && !batch.client(operation).isForwarded()
+                  && !isForwarded
                   && exchange.uncertain().countAndReplyZero();
           if (!batch.isSilent(operation)) {
             asked.reply().accept(isZero ? new SubscriberCounts() : tally, reply.sink());
