@@ -54,12 +54,12 @@ SHORT = {
     "hot-undo": (25, "--increments 200000"),
     "cleanup": (50, "--parts erase stream --erased 100000 --pending 200000 --trimmed 80000"),
 
-    "frameworks": (40, "--kills 2 --only celery rq sidekiq"),
+    "frameworks": (90, "--kills 2 --only celery rq sidekiq socket.io redisvl merged-replies"),
     "applications": (45, "--only nchan redisson"),
     "init-sentinel": (35, ""),
     "connect": (50, "--only Python Go"),
     "shards": (45, ""),
-    "search-clients": (45, "--kills 1 --only redis-py redis-om langchain"),
+    "search-clients": (45, "--only redis-py redis-om langchain"),
     "redisson": (20, ""),
 
     "heavy-commands": (70, "--only aTransactionOfCopies aScriptConcatenates"),

@@ -32,17 +32,10 @@ public final class ScriptKill {
 
   private final LongScripts scripts;
   private final boolean isForFunction;
-
-  /**
-   * Some cluster clients send one kill to all nodes. The slower nodes must not end other scripts.
-   */
-  private final boolean mayHaveTwins;
-
   private int lookCount;
   private int lastLook;
 
-  private ScriptKill(LongScripts scripts, boolean isForFunction, boolean mayHaveTwins) {
-    this.mayHaveTwins = mayHaveTwins;
+  private ScriptKill(LongScripts scripts, boolean isForFunction) {
     this.scripts = scripts;
     this.isForFunction = isForFunction;
   }
@@ -53,13 +46,7 @@ public final class ScriptKill {
           boolean isKilled =
               connection
                   .heldWork()
-                  .await(
-                      () ->
-                          new ScriptKill(
-                                  scripts,
-                                  args.is(0, "function"),
-                                  connection.portKind().isCluster())
-                              .look());
+                  .await(() -> new ScriptKill(scripts, args.is(0, "function")).look());
           Errors.require(isKilled, NOT_BUSY);
           reply.ok();
         };
@@ -82,10 +69,7 @@ public final class ScriptKill {
         return scripts
             .tryKill(script)
             .thenCompose(
-                isKilled ->
-                    isKilled || mayHaveTwins
-                        ? CompletableFuture.completedFuture(isKilled)
-                        : maybeLookAgain());
+                isKilled -> isKilled ? CompletableFuture.completedFuture(true) : maybeLookAgain());
       }
     }
     Errors.require(

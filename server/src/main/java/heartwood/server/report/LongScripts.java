@@ -44,6 +44,9 @@ public final class LongScripts {
 
   private volatile boolean expectsTrials;
 
+  /** Guarded by this. */
+  private @Nullable LongScript lastKilled;
+
   LongScripts(Incidents incidents) {
     this.incidents = incidents;
   }
@@ -98,23 +101,38 @@ public final class LongScripts {
    * @param victim the id of a script to kill, or null. The answer then has only what was killed
    */
   public List<LongScript> answer(@Nullable String victim) {
+    if (victim != null) {
+      return kill(victim);
+    }
     List<LongScript> found = new ArrayList<>();
-    killable.forEach(
-        (command, tryKill) -> {
-          if (victim == null
-              ? isLong(command)
-              : victim.equals(idOf(command)) && tryKill.getAsBoolean()) {
-            found.add(describe(command, State.KILLABLE));
-          }
-        });
+    for (RunningCommand command : killable.keySet()) {
+      if (isLong(command)) {
+        found.add(describe(command, State.KILLABLE));
+      }
+    }
     RunningCommand blocking = logged.get();
-    if (victim == null && blocking != null && isLong(blocking)) {
+    if (blocking != null && isLong(blocking)) {
       found.add(describe(blocking, blocking.isFinal ? State.UNKILLABLE : State.CAPPED));
     }
-    if (victim == null && expectsTrials) {
+    if (expectsTrials) {
       found.add(new LongScript("", State.CAPPED, 0, -1, false, "", List.of()));
     }
     return found;
+  }
+
+  /**
+   * Some cluster clients send one kill to all nodes. Each must succeed, or it would seek another
+   * victim.
+   */
+  private synchronized List<LongScript> kill(String victim) {
+    killable.forEach(
+        (command, tryKill) -> {
+          if (victim.equals(idOf(command)) && tryKill.getAsBoolean()) {
+            killable.remove(command);
+            lastKilled = describe(command, State.KILLABLE);
+          }
+        });
+    return lastKilled != null && lastKilled.id().equals(victim) ? List.of(lastKilled) : List.of();
   }
 
   private static boolean isLong(RunningCommand command) {

@@ -5,14 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import heartwood.server.command.PortKind;
 import heartwood.server.pubsub.ChannelKind;
 import heartwood.server.pubsub.Subscriptions;
-import heartwood.server.report.LongScript;
-import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Commands that a cluster client sends to all nodes count and act once. */
+/** Commands that a cluster client sends to all nodes count once. */
 class MergedRepliesTest {
   private static final int SLOT_OF_A = 15495;
 
@@ -62,19 +59,5 @@ class MergedRepliesTest {
 
     assertThat(client.heard).startsWith(":2", ":0").hasSize(3);
     assertThat(client.lastHeard()).startsWith("-ERR unknown subcommand or wrong number");
-  }
-
-  @Test
-  void killWhoseScriptAnotherNodeHasKilledLooksForNoOther() {
-    LongScript running = new LongScript("1", LongScript.State.KILLABLE, 0, 0, false, "", List.of());
-    rig.engine
-        .observer()
-        .incidents()
-        .scripts()
-        .attachTo(
-            victim ->
-                CompletableFuture.completedFuture(victim == null ? List.of(running) : List.of()));
-
-    assertThat(rig.client(PortKind.REDIRECT).ask("SCRIPT KILL")).startsWith("-NOTBUSY");
   }
 }

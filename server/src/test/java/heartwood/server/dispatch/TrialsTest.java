@@ -83,6 +83,18 @@ class TrialsTest {
   }
 
   @Test
+  void killThatAnotherNodeHasOvertakenSucceedsToo() {
+    send("eval", LONG).run("PING");
+    var scripts = rig.engine.observer().incidents().scripts();
+    var chosen = scripts.answer(null).get(0);
+
+    assertThat(other.ask("SCRIPT KILL")).isEqualTo("+OK");
+    finish();
+
+    assertThat(scripts.tryKill(chosen)).isCompletedWithValue(true);
+  }
+
+  @Test
   void endlessLibraryIsTriedToo() {
     client.runWords("FUNCTION", "LOAD", "#!lua name=e\nwhile true do end");
 

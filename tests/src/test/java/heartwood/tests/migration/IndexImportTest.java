@@ -189,7 +189,8 @@ class IndexImportTest extends MigrationRig {
         source.run(EVERY_OPTION);
         source.run("SELECT 3", PLAIN, unscored);
 
-        importing("redis://127.0.0.1:" + source.port, "--scan").expect(0);
+        assertThat(importing("redis://127.0.0.1:" + source.port, "--scan").expect(0))
+            .contains("EPSILON");
       }
     }
 

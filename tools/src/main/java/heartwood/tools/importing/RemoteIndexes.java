@@ -56,14 +56,20 @@ final class RemoteIndexes {
         isHeartwood
             ? IntStream.range(0, Keyspace.DEFAULT_DATABASES).boxed().toList()
             : RemoteValues.keyCounts(server).keySet();
+    boolean hasIndex = false;
     for (int database : databases) {
       for (String name : strings(server.callIn(database, "FT._LIST"))) {
+        hasIndex = true;
         // RediSearch lists the indexes of database 0 in every database.
         if (isHeartwood || database == 0 || !strings(listed).contains(name)) {
           visit(
               database, name, server.callIn(database, "FT.INFO", ByteStrings.bytes(name)), visitor);
         }
       }
+    }
+    if (hasIndex) {
+      settings.report(
+          "FT.INFO does not show a vector's EPSILON, INITIAL_CAP or BLOCK_SIZE, so --scan leaves them out. They have no effect in Heartwood.");
     }
     if (!isHeartwood && !strings(listed).isEmpty()) {
       settings.report(

@@ -41,17 +41,14 @@ public record DefinitionInfo(IndexDefinition definition, boolean isLogged) {
 
   /** Writes the first pairs of the reply. */
   public void reply(ReplySink reply) {
-    boolean hasScore = isLogged || definition.score() != 0;
     pair("index_name", definition.name(), reply);
     pair("index_options", isLogged ? definition.options() : impliedOptions(), reply);
     reply.bulk("index_definition");
-    reply.map(2 + (hasScore ? 1 : 0) + (isLogged ? 0 : 1));
+    reply.map(isLogged ? 3 : 4);
     pair("key_type", definition.keyType().name(), reply);
     pair("prefixes", definition.prefixes(), reply);
-    if (hasScore) {
-      reply.bulk("default_score");
-      reply.doubleValue(definition.score());
-    }
+    reply.bulk("default_score"); // RediSearch leaves out 0, but released importers need it.
+    reply.doubleValue(definition.score());
     if (!isLogged) {
       pair("indexes_all", "false", reply);
     }

@@ -18,7 +18,7 @@ class IndexInfoTest extends SearchServer {
     "SCHEMA t TEXT, index_total 0] Index Errors",
     "STOPWORDS 0 SCHEMA t TEXT, index_total 0] stopwords_list [] Index Errors",
     "STOPWORDS 2 B a SCHEMA t TEXT, stopwords_list [a b]",
-    "PREFIX 1 p LANGUAGE english SCORE 0 SCHEMA t TEXT, prefixes [p] indexes_all false]",
+    "PREFIX 1 p LANGUAGE english SCORE 0 SCHEMA t TEXT, prefixes [p] default_score 0 indexes_all false]",
     "MAXTEXTFIELDS NOOFFSETS SCHEMA t TEXT, index_options [NOOFFSETS NOHL MAXTEXTFIELDS]",
     "SCHEMA t TEXT NOSTEM INDEXEMPTY SORTABLE NOINDEX, 1 SORTABLE NOSTEM NOINDEX INDEXEMPTY]",
     "SCHEMA t TAG INDEXMISSING CASESENSITIVE SORTABLE, CASESENSITIVE SORTABLE UNF INDEXMISSING]",
