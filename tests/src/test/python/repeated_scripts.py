@@ -221,9 +221,9 @@ def mixed(rig: Rig, options: Namespace) -> None:
                 home.call("EVAL", LARGE, 0, size)
                 print("a large script has run")
                 hungry = SCAN.replace("= key end", "= key:rep(200) end")  # It reaches the command budget sooner.
-                replies = [reply_to(home, "EVAL", hungry, 0) for _ in range(2)]
+                replies = [reply_to(home, "EVAL", hungry, 0) for _ in range(3)]  # The first may end below its cap.
             assert all(b"nothing was written" in each for each in replies), replies
-            assert replies[1].startswith(NOT_RUN) or leader is old, replies
+            assert replies[-1].startswith(NOT_RUN) or leader is old, replies
         assert not load.errors, load.errors[:3]
         assert nodes.leader() is leader, "there was an election"
         nodes.await_equal_digests()
