@@ -125,9 +125,12 @@ test('random MessagePack, with maps and with records', async () => {
 
 test('objects, dates and cycles of Python look the same in every protocol', async () => {
   const cases = {
-    'User()': '__main__.User( "name": "Ada" "me": (cycle) )',
+    'User()': '__main__.User( "name": "Ada" "me": (cycle, 1 up) )',
     'Call()': 'print("only shown")',
-    'cycle': '( [ (cycle) ] )',
+    'cycle': '( [ (cycle, 2 up) ] )',
+    '[cycle, cycle[0]]': '[ ( [ (cycle, 2 up) ] ) (same as $.0.0) ]',
+    '{(c,) for c in "dbeac"}': 'set { ( "a" ) ( "b" ) ( "c" ) ( "d" ) ( "e" ) }',
+    '"[1,2]"': '[ 1, 2 ]',
     '[shared, shared]': '[ [ 1 ] [ 1 ] ]',
     '({"b", "c", "a"}, frozenset([1]), b"", bytearray(b"x"), 1.0, -0.0)': '( set { "a" "b" "c" } frozenset { 1 } b"" b"x" 1.0 -0.0 )',
     '(date(2026, 1, 31), time(9, 5), datetime(2026, 1, 31, 23, 5, 7, 80))':
@@ -147,10 +150,10 @@ cycle[0].append(cycle)`);
 });
 
 test('objects, references and cycles of PHP', async () => {
-  const user = 'User { "me": (cycle) protected plan: Plan::Gold private id: 7 }';
+  const user = 'User { "me": (cycle, 1 up) protected plan: Plan::Gold private id: 7 }';
   const cases = {
-    'serialize([&$n, &$n, $user, $user])': `[ 5 5 ${user} ${user} ]`,
-    'session(["a" => 1.0, "b" => $user, "c" => $user])': `{ "a": 1.0 "b": ${user} "c": ${user} }`,
+    'serialize([&$n, &$n, $user, $user])': `[ 5 5 ${user} (same as $.2) ]`,
+    'session(["a z" => 1.0, "b" => $user, "c" => $user])': `{ "a z": 1.0 "b": ${user} "c": (same as $.b) }`,
     'serialize(serialize([3 => -INF]))': '{ 3: -Infinity }',
     'serialize([new Old, $empty, 1, 2, $empty])': '[ Old(PHP → [ 1 ]) stdClass {} 1 2 (reference 5) ]'
   };
@@ -175,7 +178,7 @@ test('plain text and numbers are no format', async () => {
   for (const text of texts) {
     assert.equal(await decode(Buffer.from(text)), null, text);
   }
-  for (const bytes of ['£100', 'Über', '\x93abc', ...[1, 2, 4, 8].flatMap(width => times(256, i => String.fromCharCode(i).padEnd(width, '\0')))]) {
+  for (const bytes of ['£100', 'Über', '\x93abc', ...[1, 2, 4, 8].flatMap(width => times(width > 1 ? 2 ** 13 : 256, i => (width > 1 ? String.fromCharCode(0x80 + i % 32, i >> 5) : String.fromCharCode(i)).padEnd(width, '\0')))]) {
     assert.equal((await decode(latin1(bytes)))?.text, undefined, bytes);
   }
 });
@@ -196,6 +199,8 @@ test('values beyond the limits end quickly, and say why', async context => {
     ['deep MessagePack', latin1(`${'\x91'.repeat(1e6)}\xc0`), /100 levels/],
     ['deep pickle', latin1(`\x80\x02N${'\x85'.repeat(2e5)}.`), /100 levels/],
     ['deep PHP', latin1(`${'a:1:{i:0;'.repeat(2e5)}N;${'}'.repeat(2e5)}`), /100 levels/],
+    ['deep JSON', gzipSync('['.repeat(1e6) + ']'.repeat(1e6)), /100 levels/],
+    ['many binary strings', pack(new Array(4e5).fill(Buffer.of(255))), /too large/],
     ['deep gzip', times(300, String).reduce(bytes => gzipSync(bytes), latin1('x')), /100 levels/],
     ['a false length', latin1('\xdd\xff\xff\xff\xff\x01'), /damaged/],
     ['a truncated pickle', doubled.subarray(0, 50), /pickle, but is truncated/]

@@ -58,8 +58,8 @@ export function drawDecoded(raw, decoded, draw, name = null) {
   const canDecode = [name, ...decoded].some(each => each?.text);
   const whole = raw.map((text, i) => decoded[i]?.text ?? text);
   const texts = canDecode ? differingLines(whole) : raw;
-  if (canDecode && new Set(whole).size === 1 && new Set(raw).size > 1) {
-    notes.push('Only the encoding differs.');
+  if (decoded.some(each => each?.text) && new Set(whole).size === 1) {
+    notes.push('The decoded texts are the same.');
   }
   let isDecoded = canDecode;
   const redraw = () => draw(isDecoded ? texts : raw, isDecoded, name && ((isDecoded && name.text) || name.raw));

@@ -2,7 +2,7 @@
 
 import { quoted, readable } from '../bytes.js';
 import { call } from '../commands.js';
-import { Decoder } from '../decode/decoder.js';
+import { Decoder, notDecoded } from '../decode/decoder.js';
 import { html, say } from '../svg.js';
 import { clock } from '../words.js';
 import { clipped } from './cells.js';
@@ -64,7 +64,7 @@ export async function makeDiff(replied, place, decoder) {
   const body = html('div', {}, ...elements);
   // A large string changes in parts, but can be decoded only as a whole.
   const whole = changes.some(({ kind }) => kind === 'bytes') ? await mapInTurn(places, each => decodeString(decoder, each)) : [];
-  const decoded = whole.every(each => each?.text !== undefined) ? whole : whole.filter(each => !each?.text);
+  const decoded = whole.every(each => each?.text !== undefined) ? whole : whole.map(each => (each?.text ? notDecoded('the other version has no decoded text. Open the key to compare them') : each));
   const others = elements.filter((_, i) => !['bytes', 'length'].includes(changes[i].kind));
   return html('div', {}, body, drawDecoded([null, null], decoded, (texts, isDecoded) =>
     body.replaceChildren(...(isDecoded ? [makeLines('value', texts), ...others] : elements))));

@@ -142,7 +142,7 @@ export class ValuePane {
     byId('sides').append(...values.map(value => makeHead(value, values, format)));
     this.#table = {
       view, types, isDump, rows: isDump ? dumpOf(values, view) : rowsOf(values, view),
-      showsAll, waiting: [], readCount: 0, differingCount: 0, foundCount: 0
+      showsAll, waiting: [], readCount: 0, differingCount: 0, foundCount: 0, skippedCount: 0
     };
     await this.#fill(this.#table, rowCount);
   }
@@ -159,10 +159,13 @@ export class ValuePane {
     return table === this.#table && table.view.format === 'json' ? decodeRow(row, table.types, decoder) : new Map();
   }
 
-  /** Whether the decoded text of a row has the searched text. */
-  async #findDecoded(row, table) {
-    const decodings = await this.#decode(row, table, new Decoder());
-    return [...decodings.values()].some(each => each?.text?.includes(readable(table.view.search)));
+  /** For each row, whether its decoded text has the searched text. */
+  async #findDecoded(rows, table) {
+    const decoder = new Decoder();
+    const isFound = await mapInTurn(rows, async row =>
+      [...(await this.#decode(row, table, decoder)).values()].some(each => each?.text?.includes(readable(table.view.search))));
+    table.skippedCount += decoder.skippedCount;
+    return isFound;
   }
 
   /** Adds a page of rows. A search or a filter may have to read much of the value for that. */
@@ -185,7 +188,7 @@ export class ValuePane {
           break;
         }
         const rows = await table.rows.read();
-        take(table, rows, table.view.search ? await mapInTurn(rows, row => this.#findDecoded(row, table)) : []);
+        take(table, rows, table.view.search ? await this.#findDecoded(rows, table) : []);
       }
       byId('more-rows').hidden = table.rows.isDone && table.waiting.length === 0;
     } catch (error) {
@@ -248,12 +251,13 @@ function take(table, rows, isFoundDecoded) {
   }
 }
 
-function summaryOf({ view, types, rows, isDump, readCount, differingCount, foundCount }, values) {
+function summaryOf({ view, types, rows, isDump, readCount, differingCount, foundCount, skippedCount }, values) {
   if (!types.some(Boolean)) {
     return '';
   }
   if (view.search) {
-    return `${counted(foundCount, 'match', 'matches')}${rows.isDone ? '.' : ' so far.'}`;
+    return `${counted(foundCount, 'match', 'matches')}${rows.isDone ? '.' : ' so far.'}`
+      + (skippedCount ? ` Too much to decode: ${counted(skippedCount, 'value was', 'values were')} searched only as bytes.` : '');
   }
   if (!view.isComparing) {
     return types.length === 2 && types.every(Boolean) ? 'The type has changed.' : '';

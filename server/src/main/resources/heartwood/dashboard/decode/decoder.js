@@ -19,6 +19,9 @@ const PAGE_BUDGET = 3 * VALUE_BUDGET;
 /** The fixed cost of trying a format on a string inside a value. */
 const GUESS_COST = 2000;
 
+/** Finding that a string is not UTF-8 takes an exception. */
+const BINARY_COST = 400;
+
 /** After so long, the browser gets to handle clicks. */
 const BUSY_MILLIS = 100;
 let pausedAt = 0;
@@ -31,6 +34,8 @@ export const notDecoded = reason => ({ note: `Not decoded: ${reason}.` });
 /** Decodes the values of one page, one at a time. */
 export class Decoder {
   #left = PAGE_BUDGET;
+  /** The values that it has left alone, because they or the page were beyond a limit. */
+  skippedCount = 0;
 
   /**
    * @param {string} bytes
@@ -43,6 +48,7 @@ export class Decoder {
       return unknown();
     }
     if (this.#left <= 0) {
+      this.skippedCount++;
       return notDecoded('the values before it are too large');
     }
     if (performance.now() - pausedAt > BUSY_MILLIS) {
@@ -60,6 +66,7 @@ export class Decoder {
       return { text: printer.text, note: `Decoded as ${names.join(' → ')}` };
     } catch (error) {
       if (error instanceof OverLimit) {
+        this.skippedCount++;
         return notDecoded(`it begins like ${format.name}, but ${error.message}`);
       }
       throw error;
@@ -100,8 +107,12 @@ async function unwrap(bytes, budget) {
 class Printer {
   text = '';
   #budget;
-  /** @type {Set<Value>} the containers around the current value */
-  #open = new Set();
+  /** @type {Map<Value, number>} the level of each container around the current value */
+  #open = new Map();
+  /** @type {Map<Value, string>} the path of each printed container that leads to a cycle. Printing those again would multiply the text */
+  #cyclic = new Map();
+  #referenceCount = 0;
+  #path = '$';
 
   /** @param {Budget} budget */
   constructor(budget) {
@@ -109,21 +120,22 @@ class Printer {
   }
 
   /**
-   * Prints what unwrap has left. JSON is formatted, and a compressed text keeps its lines.
+   * Prints what unwrap has left. JSON is formatted, and a text keeps its lines.
    *
    * @param {Value | string} content
    * @param {string} indent
    * @param {number} depth
    */
   async printContent(content, indent, depth) {
-    if (typeof content !== 'string') {
-      return this.#print(content, indent, depth);
-    }
-    const lines = isText(content) ? indented(content) ?? (depth === 0 ? content : null) : null;
+    const isBare = typeof content === 'string';
+    const value = isBare ? { bytes: content } : content;
+    const lines = value.bytes === undefined || !isText(value.bytes) ? null : indented(value.bytes, level => {
+      requireDepth(depth + level);
+      this.#budget.spend(ITEM_COST + level);
+    }) ?? (depth === 0 && (isBare || value.bytes.includes('\n')) ? value.bytes : null);
     if (lines === null) {
-      return this.#write(stringText({ bytes: content }));
+      return this.#print(value, indent, depth);
     }
-    this.#budget.spend(lines.length);
     textOf(lines).replace(/\p{Bidi_Control}/gu, escapedLetter).split('\n').forEach((line, i) => this.#write(i ? `\n${indent}${line}` : line));
   }
 
@@ -134,20 +146,28 @@ class Printer {
    */
   async #print(value, indent, depth) {
     requireDepth(depth);
-    if (value.literal !== undefined || this.#open.has(value)) {
-      return this.#write(nameText(value.literal ?? '(cycle)'));
+    if (value.literal !== undefined) {
+      return this.#write(nameText(value.literal));
+    }
+    if (this.#open.has(value) || this.#cyclic.has(value)) {
+      this.#referenceCount++;
+      return this.#write(this.#open.has(value) ? `(cycle, ${this.#open.size - this.#open.get(value)} up)` : `(same as ${nameText(this.#cyclic.get(value))})`);
     }
     if (value.bytes !== undefined) {
       const { names, content } = await unwrap(value.isOpaque ? '' : value.bytes, this.#budget);
-      this.#write(names.length ? `${names.join(' → ')} → ` : stringText(value));
+      const text = names.length ? `${names.join(' → ')} → ` : stringText(value);
+      this.#budget.spend(text.startsWith('b"') ? BINARY_COST : 0);
+      this.#write(text);
       return names.length ? this.printContent(content, indent, depth + 1) : undefined;
     }
     const { name, brackets, entries } = value;
     const isOneLine = entries.length === 0 || (name && brackets === '()' && entries.length === 1 && !entries[0][0]);
     const inner = isOneLine ? indent : `${indent}  `;
-    this.#open.add(value);
+    const [path, referenceCount] = [this.#path, this.#referenceCount];
+    this.#open.set(value, this.#open.size);
     this.#write(nameText(name) + (name && brackets === '{}' ? ' ' : '') + brackets[0]);
-    for (const [key, item] of entries) {
+    for (const [position, [key, item]] of entries.entries()) {
+      this.#path = `${path}.${key?.bytes ?? key?.literal ?? position}`;
       this.#write(isOneLine ? '' : `\n${inner}`);
       if (key) {
         await this.#print(key, inner, depth + 1);
@@ -157,6 +177,9 @@ class Printer {
     }
     this.#write((isOneLine ? '' : `\n${indent}`) + brackets[1]);
     this.#open.delete(value);
+    if (this.#referenceCount > referenceCount) {
+      this.#cyclic.set(value, path);
+    }
   }
 
   /** @param {string} part */

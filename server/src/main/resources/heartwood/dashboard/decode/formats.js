@@ -25,7 +25,7 @@ const FORMATS = [
   { name: 'pickle', begins: head => head[0] === '\x80' && head[1] >= '\x02' && head[1] <= '\x05', read: readPickle },
   { name: 'MessagePack', begins: beginsAsMessagePack, read: readMessagePack, isVague: true },
   { name: 'PHP', begins: head => /^(a:\d+:\{([is]:\d|i:-|\})|[sOCE]:\d+:")/.test(head), read: readPhp, mayBeText: true },
-  { name: 'PHP session', begins: head => /^[^|\s]+\|(N;|[bid]:[^;]+;|[asOCE]:\d+:[{"])/.test(head), read: readPhpSession, mayBeText: true, isVague: true }
+  { name: 'PHP session', begins: head => /^[^|"\n]+\|(N;|[bid]:[-+.\dEINFA]+;|[asOCE]:\d+:[{"])/.test(head), read: readPhpSession, mayBeText: true }
 ];
 
 /**
@@ -39,12 +39,12 @@ function beginsAsZlib(head) {
 
 /**
  * Only maps, arrays and records count: "7" is also a valid integer, and "£100" in Latin-1 a valid string.
- * A short one must hold more than small integers, or the binary number 97 00 00 00 00 00 00 00 would be an array.
+ * A short one must hold more than small integers, which may be letters. One with the width of a binary number must hold a word.
  *
  * @param {string} head
  */
 function beginsAsMessagePack(head) {
-  return /^([\x81-\x9f].*[\x80-\xff]|[\xdc-\xdf]|\xd4[rs])/s.test(head);
+  return /^([\x81-\x9f].*[\x80-\xff]|[\xdc-\xdf]|\xd4[rs])/s.test(head) && (![2, 4, 8].includes(head.length) || /[\xa1-\xa6][A-Za-z]/.test(head));
 }
 
 /** @param {string} bytes a value, or at least its first HEAD_BYTES */

@@ -8,12 +8,16 @@ const MAX_BYTES = 4_000_000;
 /** A browser expands each piece of input at once, to up to 1,032 times its size. */
 const PIECE_BYTES = 2048;
 
+/** Opening a stream takes about a millisecond. */
+const STREAM_COST = 20_000;
+
 /**
  * @param {CompressionFormat} format
  * @param {string} bytes
  * @param {import('./values.js').Budget} budget
  */
 export async function inflate(format, bytes, budget) {
+  budget.spend(STREAM_COST);
   let offset = 0;
   const reader = new ReadableStream({
     pull: input => (offset < bytes.length ? input.enqueue(arrayOf(bytes.slice(offset, offset += PIECE_BYTES))) : input.close())

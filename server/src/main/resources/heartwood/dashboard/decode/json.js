@@ -11,8 +11,9 @@ const JSON_TOKEN = /"[^"\\]*(?:\\.[^"\\]*)*"|[[{][ \t\r\n]*[\]}]|[[\]{},:]|[^ \t
  * changes, so numbers keep all their digits and members keep their order.
  *
  * @param {string} bytes
+ * @param {(depth: number) => void} onToken may throw, to end the work
  */
-export function indented(bytes) {
+export function indented(bytes, onToken = () => {}) {
   if (!JSON_START.test(bytes)) {
     return null;
   }
@@ -23,7 +24,8 @@ export function indented(bytes) {
   }
   let depth = 0;
   const newLine = () => `\n${'  '.repeat(Math.min(depth, MAX_INDENT))}`;
-  return bytes.match(JSON_TOKEN).map(token => {
+  return Array.from(bytes.matchAll(JSON_TOKEN), ([token]) => {
+    onToken(depth);
     if (token === '{' || token === '[') {
       depth++;
       return token + newLine();

@@ -95,7 +95,7 @@ class Reader {
       const code = this.#cursor.take(2);
       expect(code === 'i:' || code === 's:');
       const key = this.#begin(code);
-      value.entries.push([value.name ? propertyOf(key) : key, this.read(depth + 1)]);
+      value.entries.push([value.name ? propertyOf(key, value.name) : key, this.read(depth + 1)]);
     }
     this.#cursor.skip('}');
     // With its indexes, an insertion into a list would change all later lines.
@@ -121,8 +121,8 @@ class Reader {
   }
 }
 
-/** @type {(key: Value) => Value} */
-function propertyOf(key) {
+/** @type {(key: Value, className: string) => Value} */
+function propertyOf(key, className) {
   const [, owner, name] = /^\0([^\0]+)\0(.+)$/s.exec(key.bytes ?? '') ?? [];
-  return name ? literal(`${owner === '*' ? 'protected' : 'private'} ${name}`) : key;
+  return name ? literal(owner === '*' ? `protected ${name}` : `private ${owner === className ? '' : `${owner}::`}${name}`) : key;
 }

@@ -9,6 +9,9 @@ import { Cursor, ITEM_COST, Malformed, container, expect, float, literal } from 
 
 const SETS = ['set', 'frozenset'];
 
+/** How much of a member decides its place in a set. */
+const SORTED = { levels: 3, entries: 8, bytes: 256 };
+
 /** The length of each class' packed form. */
 const TIME_BYTES = new Map([['datetime.date', 4], ['datetime.time', 6], ['datetime.datetime', 10]]);
 
@@ -50,10 +53,24 @@ class Machine {
     }
     expect(this.#cursor.isAtEnd && this.#stack.length === 1 && this.#marked.length === 0);
     this.#states.forEach(([state, object]) => this.#add(state.brackets === '{}' && !state.name ? state.entries : [[literal('state'), state]], object));
-    // Each Python process has its own order for a set, which would show as a change.
-    const wordOf = ([, item]) => (item.literal ?? item.bytes ?? '').slice(0, 256);
-    this.#sets.forEach(set => set.entries.sort((one, other) => Number(wordOf(one) > wordOf(other)) - Number(wordOf(one) < wordOf(other))));
+    this.#sets.forEach(set => this.#sort(set));
     return this.#stack[0];
+  }
+
+  /**
+   * Each Python process has its own order for a set, which would show as a change.
+   *
+   * @param {Value} set
+   */
+  #sort(set) {
+    /** @type {(value: Value, levels: number) => string} */
+    const wordOf = ({ literal, bytes, entries }, levels) => {
+      const word = (literal ?? bytes ?? entries.slice(0, levels ? SORTED.entries : 0).map(([, item]) => wordOf(item, levels - 1)).join()).slice(0, SORTED.bytes);
+      this.#budget.spend(ITEM_COST + word.length);
+      return word;
+    };
+    set.entries = set.entries.map(entry => ({ entry, word: wordOf(entry[1], SORTED.levels) }))
+      .sort((one, other) => Number(one.word > other.word) - Number(one.word < other.word)).map(({ entry }) => entry);
   }
 
   /**

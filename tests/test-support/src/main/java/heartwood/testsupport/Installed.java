@@ -38,7 +38,12 @@ public final class Installed {
           Map.entry("etcd", new Versions("3.4", "Version: 3\\.4\\.", "--version")),
           Map.entry("promtool", new Versions("of Prometheus 2", "version 2\\.", "--version")),
           Map.entry("haproxy", new Versions("2.6 to 3", "version (2\\.[6-9]|3\\.)", "-v")),
-          Map.entry("node", new Versions("20 or newer", "^v[2-9]\\d\\.", "--version")),
+          Map.entry(
+              "node",
+              new Versions(
+                  "20.19, or 22.7 or newer",
+                  "^v(20\\.(19|[2-9]\\d)|22\\.([7-9]|\\d\\d)|2[3-9]|[3-9]\\d)\\.",
+                  "--version")),
           Map.entry(
               PYTHON,
               new Versions(
