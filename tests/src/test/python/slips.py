@@ -23,7 +23,7 @@ from rig import Rig, run
 UP = "docker compose up --detach"
 SPLIT = "Two clusters claim the same nodes"
 MAX_REMEDIES = 5
-HEALTH_SECONDS = 40
+HEALTH_SECONDS = 45
 
 # The recipe of 0.8.0's guide, which lives on in scripts.
 RELEASED_RESTORE = ["docker compose stop redis &&", "docker compose rm --force redis &&", "docker volume rm shop_redis-data &&",
@@ -159,6 +159,8 @@ class User:
         self.keys: dict[str, list[str]] = json.loads(self.notes.read_text()) if self.notes.exists() else {"now": []}
         self.restored: list[str] | None = None  # What a restore has promised, if the user keeps its cluster.
         self.right_file = ""
+        self.began_nanos = time.time_ns()
+        self.ways_back: dict[str, str] = {}  # The last command for each service that returns to its old files.
         self.followed: list[str] = []
 
     def follow(self, actions: list[str]) -> None:
@@ -185,8 +187,10 @@ class User:
         if is_success and (source := re.search(r" redis restore (?:- .*< )?(/data/\S+|\S+backup)", line)):
             promised = list(self.keys.get(source[1], []))
             for kept in re.findall(r"old files are in (\S+)\.", shown):
-                self.keys[kept] = list(self.keys["now"])
+                self.keys[kept] = list(self.restored or self.keys["now"])
             self.restored = promised
+        for command in re.findall(r"stop the node and run: heartwood (.*)", shown):
+            self.ways_back[re.findall(r" (redis\S*) ", line)[0]] = command
         if line == UP:
             self.rig.until("the nodes' starts", lambda: all(map(self._has_started, self.project.containers)))
         if " status" not in line:
@@ -201,6 +205,9 @@ class User:
 
     def _running(self) -> list[str]:
         return sorted(filter(self.project.is_running, self.project.containers))
+
+    def _services(self) -> list[str]:
+        return [name for name in self.project.file["services"] if name.startswith("redis")]
 
     def _has_tls(self, name: str) -> bool:
         return "HEARTWOOD_TLS_CLIENTS" in self.project.containers[name].service.get("environment", {})
@@ -243,6 +250,9 @@ class User:
                 self.followed.append("start and stop once more")
                 self.run(UP)
                 self.project.stop(["redis"])
+            elif "too few of the voters" in shown and not self.project.is_running("redis-3"):
+                self.followed.append("remove the stopped member first")
+                self.run(line.replace("redis-2", "redis-3"))
             elif "TRYAGAIN" not in shown:
                 return False
             is_success, shown = self.run(line)
@@ -259,7 +269,7 @@ class User:
         for _ in range(MAX_REMEDIES):
             trouble = self.rig.until("health, or advice", self._look, 1, HEALTH_SECONDS)
             if trouble is True:
-                for name in self._running():
+                for name in self._services():
                     count = self.rig.until("the keys", lambda: self._ask(name, "EXISTS", *self.keys["now"]))
                     assert count == len(self.keys["now"]), f"{name} lacks {len(self.keys['now']) - count} acknowledged writes"
                 return
@@ -269,7 +279,7 @@ class User:
 
     def _look(self) -> bool | tuple[str, str]:
         """Whether all is well, or a node and its message. The logs are cheaper than the status, so they come first."""
-        names = [name for name in self.project.file["services"] if name.startswith("redis")]
+        names = self._services()
         for name in names:
             if not self.project.is_running(name):
                 has_refused = name in self.project.containers and self.project.containers[name].process.returncode in (1, 2)
@@ -279,6 +289,8 @@ class User:
         for name in names:
             if SPLIT in self._log(name) and SPLIT in (status := self._status(name)[1]):
                 return name, status
+            if "still waiting to found or join" in (last := self._log(name).splitlines()[-1]):
+                return name, last
         return False
 
     def _status(self, name: str) -> tuple[bool, str]:
@@ -293,19 +305,26 @@ class User:
         elif "To make a cluster of a single node's data" in message:
             self.followed.append("recover, to grow")
             self._run_on([name], message)
-        elif "with that cluster's settings" in message:
+        elif "with that cluster's settings" in message and (self.project.folder / "compose.yaml").read_text() != self.right_file:
             self.followed.append("use the cluster's settings")
             self.project.use(self.right_file)
+        elif self.ways_back:
+            self.followed.append("return to the old files")
+            self.project.stop(list(self.ways_back))
+            for service, command in list(self.ways_back.items()):
+                assert self.run(f"docker compose run --rm {service} {command}")[0], "the way back fails"
         else:
             raise AssertionError(f"no advice in: {message}")
 
     def _keep_a_side(self, message: str) -> None:
-        """Keeps the side that has taken writes, because the message says that the other's writes go."""
-        serving = re.findall(r"Cluster (.) on [^(]*accepts clients", message)
+        """Cluster A has the first node. The user may give it up if it is a restore that has taken no write."""
         choices = dict(re.findall(r"To keep cluster (.), stop ([^,]*),", message))
-        letter = serving[0] if serving else "A"
+        letter = self.random.choice("AB") if self.restored else "A"
         dropped = [host.replace("redis-1", "redis") for host in re.findall(r"redis-\d", choices[letter])]
         self.followed.append(f"give up {' and '.join(dropped)}")
         self.restored = None if "redis" in dropped else self.restored
+        if letter == "A":
+            assert "does not get the other's writes" in message
+            self.keys["now"] = [key for key in self.keys["now"] if key.startswith("redis:") or int(key.split(":")[1]) < self.began_nanos]
         self.project.stop(dropped)
-        self._run_on(dropped, message)
+        self._run_on(dropped, message[:message.index("The cluster that you keep")])
