@@ -33,6 +33,9 @@ final class MessageChecker {
     /** The processes that ran when it was sent. Later ones may replay it from the log. */
     final List<KeyspaceProcess> subscribers;
 
+    /** The process that was the only member when it was sent, if there was one. */
+    final List<KeyspaceProcess> alone;
+
     final Set<KeyspaceProcess> asked = new HashSet<>();
     final Set<KeyspaceProcess> delivered = new HashSet<>();
 
@@ -50,6 +53,10 @@ final class MessageChecker {
     Published(long connectionId, List<KeyspaceProcess> subscribers) {
       this.connectionId = connectionId;
       this.subscribers = subscribers;
+      alone =
+          subscribers.stream()
+              .filter(each -> each.isAlive() && each.engine().leadership().isAlone())
+              .toList();
     }
 
     /** The number of subscribers that have got it, or whose process has died or lags. */
@@ -94,7 +101,9 @@ final class MessageChecker {
     if (message.subscribers.contains(process)) {
       String last =
           lastTokens.merge(message.connectionId, token, BinaryOperator.maxBy(String::compareTo));
-      message.isOvertaken |= !token.equals(last);
+      // A single node logs a later write without waiting for the message. See docs/pubsub.md.
+      boolean hasJoinedSince = !message.alone.isEmpty() && !message.alone.contains(process);
+      message.isOvertaken |= !token.equals(last) && !hasJoinedSince;
     }
   }
 
