@@ -115,9 +115,9 @@ final class FirstImport {
       logger.warn("data replaced, delete the old data when it is not needed old=\"{}\"", kept);
       if (kept != null && OldFiles.areIn(kept)) {
         logger.warn(
-            "to return to the old data, stop the node and run this command=\"heartwood restore {} --replace --dir {}\"",
-            ShellWord.of(kept),
-            ShellWord.of(directory));
+            "to return to the old data, stop the node and run this command=\"{}\"",
+            "heartwood restore %s --replace --dir %s"
+                .formatted(ShellWord.of(kept), ShellWord.of(directory)));
       }
     } catch (StartException
         | UnusableDirectoryException
