@@ -10,6 +10,8 @@ import heartwood.tests.rig.Dialogue;
 import heartwood.testsupport.RedisProcess;
 import java.io.IOException;
 import java.util.List;
+import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -84,7 +86,14 @@ class DialogueTest {
         SCRIPTS,
         PUBSUB,
         SCRIPT_TRACKING);
-    assertSame(cluster.address(follower).redirectPort(), PUBSUB);
+    assertSame(cluster.address(follower).redirectPort(), DialogueTest::withoutSubscribers, PUBSUB);
+  }
+
+  /** Cluster clients add up the replies to PUBSUB, so only the leader reports subscribers. */
+  private static String withoutSubscribers(String dialogue) {
+    return Pattern.compile("(?m)^(\\w> PUBSUB \\w*NUM.*\n)([\\[\\d].*)")
+        .matcher(dialogue.replaceAll("(?m)^(\\w> PUBSUB \\w*CHANNELS.*\n)\\[.*", "$1[]"))
+        .replaceAll(found -> "$1" + found.group(2).replaceAll("(?<=^|, )\\d+", "0"));
   }
 
   @Test
@@ -198,8 +207,13 @@ class DialogueTest {
   }
 
   private static void assertSame(int port, String... names) throws IOException {
+    assertSame(port, UnaryOperator.identity(), names);
+  }
+
+  private static void assertSame(int port, UnaryOperator<String> edit, String... names)
+      throws IOException {
     for (String name : names) {
-      String expected = Dialogue.read(DialogueTest.class, name);
+      String expected = edit.apply(Dialogue.read(DialogueTest.class, name));
       Dialogue.with(port, "a> FLUSHALL\na> SCRIPT FLUSH");
       // A follower that applied the flush later would invalidate the dialogue's caches.
       assertThat(Dialogue.with(port, "s> SUBSCRIBE flushed\na> PUBLISH flushed done\ns<"))
