@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** Who counts as a rival. Each letter is a host. */
+/** Tests which clusters are rivals. Each letter is a host. */
 class RivalsTest {
   private static final long SHOP = ClusterIds.founded(1, 0);
   private static final long NEW_SHOP = ClusterIds.founded(1, -1);
