@@ -14,7 +14,8 @@ import java.util.function.Function;
  *   type 1 │ value │ version 2 │ checksum of all earlier bytes 8      little-endian
  * </pre>
  *
- * In version 15, the checksum may be 0: Redis omits it when it replicates a template hash.
+ * From Redis' version 15 on, the checksum may be 0: Redis omits it when it replicates a template
+ * hash.
  */
 public final class DumpPayload {
   private static final int FOOTER_BYTES = 10;
@@ -34,8 +35,63 @@ public final class DumpPayload {
     this.readsDocuments = readsDocuments;
   }
 
-  /** Checks the version and the checksum, but not the value. */
+  /**
+   * Checks the version and the checksum, but not the value. Logged commands call this, so it takes
+   * only the versions 1 to 15 and 80.
+   */
   public static DumpPayload of(byte[] array, int offset, int length) throws RdbException {
+    DumpPayload payload = ofAnyVersion(array, offset, length);
+    if (payload.dialect.isNewer()) {
+      throw Dialect.unknownVersion(payload.version(), payload.bodyBytes);
+    }
+    return payload;
+  }
+
+  /**
+   * Returns a payload of DUMP or FUNCTION DUMP in a version that {@link #of} takes. One of a newer
+   * version is read first, and fails unless all of it is known. Any other is returned as it is.
+   */
+  public static byte[] downgrade(byte[] bytes) throws RdbException {
+    DumpPayload payload = ofAnyVersion(bytes, 0, bytes.length);
+    if (!payload.dialect.isNewer()) {
+      return bytes;
+    }
+    if (payload.bodyBytes > 0 && NewerRecords.isEvictionFlag(bytes[0] & 0xff, payload.dialect)) {
+      payload = new DumpPayload(bytes, 1, payload.bodyBytes - 1, payload.dialect, true);
+    }
+    payload.requireKnown();
+    return payload.withVersion(
+        payload.dialect.isValkey() ? Dialect.VALKEY_VERSION : Dialect.REDIS_15_VERSION);
+  }
+
+  private void requireKnown() throws RdbException {
+    try {
+      if (bodyBytes == 0 || (array[offset] & 0xff) == Codes.FUNCTION) {
+        FunctionPayload.decode(this, MemoryLimit.NONE);
+      } else {
+        read(MemoryLimit.NONE, new ValueVisitor() {});
+      }
+    } catch (RdbException e) {
+      throw e.kind() == Kind.DAMAGED || e.kind() == Kind.TRUNCATED
+          ? e.inNewerVersion(version())
+          : e;
+    }
+  }
+
+  private byte[] withVersion(int version) {
+    byte[] copy = new byte[bodyBytes + FOOTER_BYTES];
+    ByteBuffer out = ByteBuffer.wrap(copy).order(ByteOrder.LITTLE_ENDIAN);
+    out.put(array, offset, bodyBytes).putShort((short) version);
+    out.putLong(Crc64.update(0, copy, 0, out.position()));
+    return copy;
+  }
+
+  private int version() {
+    return (array[offset + bodyBytes] & 0xff) | (array[offset + bodyBytes + 1] & 0xff) << 8;
+  }
+
+  private static DumpPayload ofAnyVersion(byte[] array, int offset, int length)
+      throws RdbException {
     if (length < FOOTER_BYTES) {
       throw new RdbException(Kind.TRUNCATED, "truncated: the payload ends", length);
     }
@@ -44,11 +100,14 @@ public final class DumpPayload {
         ByteBuffer.wrap(array, offset + bodyBytes, FOOTER_BYTES).order(ByteOrder.LITTLE_ENDIAN);
     int version = Short.toUnsignedInt(footer.getShort());
     long checksum = footer.getLong();
-    boolean isOmitted = checksum == 0 && version == Dialect.LAST_REDIS_VERSION;
+    // A payload does not name its server. Valkey leaves the versions below 80 to Redis.
+    boolean isValkey = version >= Dialect.VALKEY_VERSION;
+    boolean isOmitted = checksum == 0 && version >= Dialect.REDIS_15_VERSION && !isValkey;
     if (!isOmitted && checksum != Crc64.update(0, array, offset, offset + bodyBytes + 2)) {
       throw new RdbException(Kind.CHECKSUM, "damaged: wrong checksum", bodyBytes + 2L);
     }
-    return new DumpPayload(array, offset, bodyBytes, Dialect.of(version, bodyBytes), true);
+    return new DumpPayload(
+        array, offset, bodyBytes, Dialect.of(version, isValkey, bodyBytes), true);
   }
 
   /** This payload, for which a JSON document is as unsupported as any other module's value. */
@@ -105,11 +164,11 @@ public final class DumpPayload {
   }
 
   private ValueType typeOf(int code, RdbInput input) throws RdbException {
-    if (code == Codes.KEY_META && dialect != Dialect.VALKEY) {
+    if (code == Codes.KEY_META && !dialect.isValkey()) {
       throw UnsupportedData.failure(UnsupportedData.skipKeyMetadata(input), 0);
     }
     if (UnsupportedData.isValue(code, dialect)) {
-      throw UnsupportedData.failure(UnsupportedData.skipValue(code, input), 0);
+      throw UnsupportedData.failure(UnsupportedData.skipValue(code, dialect, input), 0);
     }
     return ValueReader.typeOf(code, dialect, input);
   }

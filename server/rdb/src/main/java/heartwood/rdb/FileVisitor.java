@@ -4,6 +4,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Receives the contents of a file in their order. The checksum is verified only at its end. */
 public interface FileVisitor {
+  /** Describes such a set to {@link #unsupported}. */
+  String EXPIRING_SET = "a set whose members expire";
+
   /** A fact about the file, such as {@code redis-ver}. */
   default void aux(byte[] name, byte[] value) {}
 

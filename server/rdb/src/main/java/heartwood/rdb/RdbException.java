@@ -14,6 +14,8 @@ public final class RdbException extends Exception {
     CHECKSUM,
     /** Its version is unknown. */
     VERSION,
+    /** It has a newer version, and a record or an encoding that is unknown. */
+    NEWER,
     /** It may be valid, but holds data that has no events, such as the value of a module. */
     UNSUPPORTED
   }
@@ -36,6 +38,16 @@ public final class RdbException extends Exception {
   /** Bytes from the start of the input. Inside a block of small elements, that of the block. */
   public long offset() {
     return offset;
+  }
+
+  /** In a newer version, what looks like damage may be a new encoding inside a known record. */
+  RdbException inNewerVersion(int version) {
+    String cause = " (a new encoding of RDB version " + version + ", or damage)";
+    return new RdbException(Kind.NEWER, problem + cause, offset);
+  }
+
+  RdbException afterKey(byte[] key) {
+    return new RdbException(kind, "after key " + KeyText.quote(key) + ": " + problem, offset);
   }
 
   RdbException inKey(byte[] key) {

@@ -24,8 +24,10 @@ import org.jspecify.annotations.Nullable;
  * The checksum exists since version 5. It is 0 if the writer had {@code rdbchecksum no}.
  */
 public final class RdbFile {
-  private static final Pattern HEADER = Pattern.compile("(?:REDIS|VALKEY)(\\d+)");
-  private static final int HEADER_BYTES = 9;
+  public static final int HEADER_BYTES = 9;
+
+  private static final Pattern HEADER = Pattern.compile("(REDIS|VALKEY)(\\d+)");
+  private static final String COMPRESSED_HEADER = "VCS";
   private static final int FIRST_VERSION_WITH_CHECKSUM = 5;
 
   private final RdbInput input;
@@ -41,11 +43,14 @@ public final class RdbFile {
   /** Describes the skipped metadata of the next key, if it has any. */
   private @Nullable String metadata;
 
+  private byte @Nullable [] lastKey;
+
   /** Reads the header. */
   RdbFile(RdbInput input, FileVisitor visitor) throws RdbException {
     this.input = input;
-    version = readVersion(input);
-    dialect = Dialect.of(version, 0);
+    Matcher header = readHeader(input);
+    version = Integer.parseInt(header.group(2));
+    dialect = Dialect.of(version, header.group(1).equals("VALKEY"), 0);
     this.visitor = visitor;
     templates = new HashTemplates(input);
   }
@@ -60,9 +65,19 @@ public final class RdbFile {
   public static long read(InputStream stream, long size, MemoryLimit memory, FileVisitor visitor)
       throws RdbException {
     RdbFile file = new RdbFile(new RdbInput(stream, size, memory), visitor);
-    while (file.readNext()) {}
+    try {
+      while (file.readNext()) {}
+    } catch (RdbException e) {
+      throw file.dialect.isNewer() && e.kind() == Kind.DAMAGED ? e.inNewerVersion(file.version) : e;
+    }
     file.readChecksum();
     return file.offset();
+  }
+
+  /** Whether the first bytes of a file are those of an RDB file, of any server and version. */
+  public static boolean hasHeader(byte[] start) {
+    String text = new String(start, ISO_8859_1);
+    return HEADER.matcher(text).lookingAt() || text.startsWith(COMPRESSED_HEADER);
   }
 
   void readChecksum() throws RdbException {
@@ -82,7 +97,7 @@ public final class RdbFile {
   /** Reads only the beginning of a file that Heartwood has written, and returns its indexes. */
   public static List<SavedIndex> readOwnIndexes(InputStream stream, long size) throws RdbException {
     RdbInput input = new RdbInput(stream, size, MemoryLimit.NONE);
-    readVersion(input);
+    readHeader(input);
     List<SavedIndex> indexes = new ArrayList<>();
     while (input.unsignedByte() == Codes.AUX) {
       readAux(input, indexes::add, (name, value) -> {});
@@ -101,14 +116,21 @@ public final class RdbFile {
     }
   }
 
-  private static int readVersion(RdbInput input) throws RdbException {
+  private static Matcher readHeader(RdbInput input) throws RdbException {
     byte[] header = new byte[HEADER_BYTES];
     input.fill(header);
-    Matcher matcher = HEADER.matcher(new String(header, ISO_8859_1));
+    String text = new String(header, ISO_8859_1);
+    if (text.startsWith(COMPRESSED_HEADER)) {
+      throw new RdbException(
+          Kind.NEWER,
+          "a file that Valkey has compressed as a whole (with rdbcompression yes, SAVE and BGREWRITEAOF write plain files)",
+          0);
+    }
+    Matcher matcher = HEADER.matcher(text);
     if (!matcher.matches()) {
       throw new RdbException(Kind.DAMAGED, "not an RDB file: no REDIS or VALKEY header", 0);
     }
-    return Integer.parseInt(matcher.group(1));
+    return matcher;
   }
 
   /** Reads a record, with the prefixes just before it. False at the end of the records. */
@@ -124,11 +146,12 @@ public final class RdbFile {
     return true;
   }
 
-  private static boolean isPrefix(int code) {
+  private boolean isPrefix(int code) {
     return code == Codes.EXPIRETIME
         || code == Codes.EXPIRETIME_MS
         || code == Codes.FREQ
-        || code == Codes.IDLE;
+        || code == Codes.IDLE
+        || NewerRecords.isEvictionFlag(code, dialect);
   }
 
   /** Whether a record that was read already belongs to the next key. */
@@ -149,21 +172,25 @@ public final class RdbFile {
       case Codes.SLOT_INFO -> skipNumbers(3);
       case Codes.MODULE_AUX -> readModuleAux(offset);
       case Codes.KEY_META -> {
-        if (dialect == Dialect.VALKEY) {
+        if (dialect.isValkey()) {
           visitor.unsupported(UnsupportedData.skipSlotImport(input), null, offset);
         } else {
           metadata = UnsupportedData.skipKeyMetadata(input);
         }
       }
       case Codes.HASH_TEMPLATE -> {
-        if (dialect == Dialect.REDIS_15) {
+        if (dialect.hasTemplates()) {
           templates.readTemplate();
         } else {
           readKey(code, offset); // It fails.
         }
       }
       case Codes.FUNCTION_PRE_GA -> throw FunctionPayload.preReleaseFormat(offset);
-      default -> readKey(code, offset);
+      default -> {
+        if (!NewerRecords.isEvictionFlag(code, dialect)) {
+          readKey(code, offset);
+        }
+      }
     }
   }
 
@@ -194,9 +221,9 @@ public final class RdbFile {
   }
 
   private void readKey(int code, long offset) throws RdbException {
-    ValueType type =
-        UnsupportedData.isValue(code, dialect) ? null : ValueReader.typeOf(code, dialect, input);
+    ValueType type = UnsupportedData.isValue(code, dialect) ? null : typeOf(code);
     byte[] key = input.string();
+    lastKey = key;
     if (metadata != null) {
       visitor.unsupported(metadata, key, offset);
     }
@@ -204,7 +231,7 @@ public final class RdbFile {
       if (code == Codes.MODULE_2) {
         readModuleValue(key, offset);
       } else if (type == null) {
-        visitor.unsupported(UnsupportedData.skipValue(code, input), key, offset);
+        visitor.unsupported(UnsupportedData.skipValue(code, dialect, input), key, offset);
       } else {
         new ValueReader(input, dialect, templates, visitor.key(database, key, expiry))
             .read(type, code);
@@ -214,6 +241,20 @@ public final class RdbFile {
     }
     expiry = ValueVisitor.NO_EXPIRY;
     metadata = null;
+  }
+
+  /** If the record is unknown, the error names its key, or else the key before it. */
+  private ValueType typeOf(int code) throws RdbException {
+    try {
+      return ValueReader.typeOf(code, dialect, input);
+    } catch (RdbException e) {
+      if (e.kind() == Kind.DAMAGED) {
+        throw e;
+      } else if (NewerRecords.hasKey(code)) {
+        throw e.inKey(input.string());
+      }
+      throw lastKey == null ? e : e.afterKey(lastKey);
+    }
   }
 
   private void readModuleValue(byte[] key, long offset) throws RdbException {

@@ -16,6 +16,9 @@ import java.util.List;
  *   field   attribute │ 0, or 1 and identifier │ type │ flags │ sort position │ options of the type
  *   rule    key type │ prefixes │ four optional strings │ score │ language │ INDEXALL (from 24 on)
  * </pre>
+ *
+ * Each item has a tag, so a later encoding is read if its layout is the same. Encoding 28 adds only
+ * numbers after a vector's options, and 29 changes only indexes on disk.
  */
 final class SearchEncoding {
   private static final String INDEXES = "ft_index0";
@@ -24,7 +27,6 @@ final class SearchEncoding {
   private static final int FIRST_ENCODING = 22;
   private static final int FIRST_WITH_INDEXALL = 24;
   private static final int FIRST_WITHOUT_CAPACITY = 25;
-  private static final int LAST_ENCODING = 27;
 
   private static final int HAS_STOP_WORDS = 0x8;
   private static final int IS_WIDE = 0x80;
@@ -96,7 +98,7 @@ final class SearchEncoding {
   private void readAll(boolean hasIndexes) throws RdbException {
     items.integer(); // Before or after the keys.
     for (long rest = items.isAtEnd() ? 0 : items.integer(); rest != 0; rest--) {
-      expect(hasIndexes && encoding >= FIRST_ENCODING && encoding <= LAST_ENCODING);
+      expect(hasIndexes && encoding >= FIRST_ENCODING);
       readIndex();
     }
     expect(items.isAtEnd());

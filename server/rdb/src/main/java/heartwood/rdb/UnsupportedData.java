@@ -1,8 +1,8 @@
 package heartwood.rdb;
 
 /**
- * Names and skips data that has no events: that of most modules, and Redis' arrays. Each method
- * returns a description of what it has skipped. Stateless.
+ * Names and skips data that has no events: that of most modules, Redis' arrays, and {@link
+ * NewerRecords}. Each method returns a description of what it has skipped. Stateless.
  */
 final class UnsupportedData {
   private static final String NAME_LETTERS =
@@ -14,10 +14,14 @@ final class UnsupportedData {
   static boolean isValue(int code, Dialect dialect) {
     return code == Codes.MODULE_PRE_GA
         || code == Codes.MODULE_2
-        || (code == Codes.ARRAY && dialect != Dialect.VALKEY);
+        || (code == Codes.ARRAY && !dialect.isValkey())
+        || NewerRecords.isValue(code, dialect);
   }
 
-  static String skipValue(int code, RdbInput input) throws RdbException {
+  static String skipValue(int code, Dialect dialect, RdbInput input) throws RdbException {
+    if (NewerRecords.isValue(code, dialect)) {
+      return NewerRecords.skipValue(code, input);
+    }
     if (code == Codes.ARRAY) {
       skipArray(input);
       return "an array";

@@ -56,8 +56,10 @@ final class ValueReader {
       // Its format is not known, so the reader cannot skip it.
       case Codes.GCRA -> throw UnsupportedData.failure("a GCRA rate limiter", input.offset() - 1);
       default ->
-          throw new RdbException(
-              RdbException.Kind.DAMAGED, "unknown type or opcode " + code, input.offset() - 1);
+          throw dialect.isNewer()
+              ? NewerRecords.unknown(code, dialect, input.offset() - 1)
+              : new RdbException(
+                  RdbException.Kind.DAMAGED, "unknown type or opcode " + code, input.offset() - 1);
     };
   }
 
@@ -199,7 +201,7 @@ final class ValueReader {
   private void readField(int code, long baseMillis) throws RdbException {
     if (code == Codes.HASH) {
       visitor.field(input.string(), input.string(), NO_EXPIRY);
-    } else if (dialect == Dialect.VALKEY) {
+    } else if (dialect.isValkey()) {
       byte[] field = input.string();
       byte[] value = input.string();
       long expiry = input.littleEndian(8);

@@ -3,9 +3,9 @@
  *
  * <p>Reading turns bytes into events, one for each element. It needs memory for the largest
  * element, or the largest block of small elements, or the largest JSON document, but not for a
- * whole collection. It reads Redis' versions 1 to 15 and Valkey's version 80, with the documents of
- * RedisJSON. Invalid input ends with an {@link heartwood.rdb.RdbException}, which names the cause
- * and the offset.
+ * whole collection. It reads Redis' and Valkey's files of any version whose records it knows, with
+ * the documents of RedisJSON. Invalid input ends with an {@link heartwood.rdb.RdbException}, which
+ * names the cause and the offset.
  *
  * <ul>
  *   <li>{@link heartwood.rdb.RdbFile} reads a file into a {@link heartwood.rdb.FileVisitor}.

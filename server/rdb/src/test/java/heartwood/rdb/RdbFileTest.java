@@ -100,9 +100,9 @@ class RdbFileTest {
   }
 
   @Test
-  void refusesNewerVersionsAndOtherFiles() {
-    assertThatThrownBy(() -> Events.ofFile(Sample.file(16, "")))
-        .hasMessageStartingWith("unknown RDB version 16");
+  void refusesOtherFiles() {
+    assertThatThrownBy(() -> Events.ofFile(Sample.bytes("564353 01010001 04224d18")))
+        .hasMessageContainingAll("Valkey has compressed", "rdbcompression yes");
     assertThatThrownBy(() -> Events.ofFile("*1\r\n$4\r\nPING\r\n".getBytes(US_ASCII)))
         .hasMessageStartingWith("not an RDB file");
   }

@@ -173,7 +173,8 @@ record Sample(String name, int version, String hex, String events) {
   }
 
   static byte[] file(int version, String records) {
-    String header = version == 80 ? "VALKEY080" : "REDIS%04d".formatted(version);
+    String header =
+        version >= 80 ? "VALKEY%03d".formatted(version) : "REDIS%04d".formatted(version);
     String hex = HexFormat.of().formatHex(header.getBytes(ISO_8859_1)) + records + "ff";
     return bytes(version < 5 ? hex : withChecksum(hex));
   }

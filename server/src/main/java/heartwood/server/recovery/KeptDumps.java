@@ -1,8 +1,8 @@
 package heartwood.server.recovery;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
+import heartwood.rdb.RdbFile;
 import heartwood.storage.Directories;
 import heartwood.storage.DiskAccount;
 import java.io.IOException;
@@ -41,7 +41,7 @@ final class KeptDumps {
 
   private static boolean isDump(Path file) throws IOException {
     try (InputStream in = Files.newInputStream(file)) {
-      return new String(in.readNBytes(5), UTF_8).equals("REDIS");
+      return RdbFile.hasHeader(in.readNBytes(RdbFile.HEADER_BYTES));
     }
   }
 }

@@ -200,7 +200,7 @@ class FileImportTest extends MigrationRig {
 
     assertRefused(file(text.substring(0, 20)), "truncated: the input ends at offset 20");
     assertRefused(file(text.replace("new", "old")), "wrong checksum at offset 20");
-    assertRefused(file(text.replace("0010", "0099")), "unknown RDB version 99");
+    assertRefused(file(text.replace("0010", "0000")), "unknown RDB version 0");
     assertRefused(file("hello, world"), "not an RDB file");
     assertRefused(rdb(writer -> writeList(writer, 16)), "database 16");
     assertRefused(file(commands.substring(0, 40)), "ends inside the command at offset 27");

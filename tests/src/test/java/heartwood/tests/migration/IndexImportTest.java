@@ -49,7 +49,9 @@ class IndexImportTest extends MigrationRig {
     "23, 1024 1024, 1024 16 200 10, ''",
     "24, 1024 1024, 1024 16 200 10, 0",
     "26, '', 16 200 10 0.01, 0",
-    "27, '', 16 200 10 0.01 1, 1"
+    "27, '', 16 200 10 0.01 1, 1",
+    "29, '', 16 200 10 0.01 1 10240 1, 1",
+    "99, '', 16 200 10 0.01 0 0 1, 1"
   })
   void aFileKeepsEveryOption(int encoding, String flat, String graph, String indexAll)
       throws IOException {

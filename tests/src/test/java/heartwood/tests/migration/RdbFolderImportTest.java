@@ -64,7 +64,7 @@ class RdbFolderImportTest extends MigrationRig {
     }
     String refusal = run.expect(1);
     System.out.println(file.getFileName() + ": " + refusal);
-    assertThat(refusal).containsPattern("unknown RDB version \\d+|the module type \\S{9}");
+    assertThat(refusal).containsPattern("unknown (type|opcode) \\d+|the module type \\S{9}");
     assertThat(heartwood.contents()).isEmpty();
     assertNoImportIsRunning();
     if (refusal.contains("module")) {

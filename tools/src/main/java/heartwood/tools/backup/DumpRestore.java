@@ -3,6 +3,7 @@ package heartwood.tools.backup;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import heartwood.raft.log.LogException;
+import heartwood.rdb.RdbFile;
 import heartwood.server.config.ServerConfig;
 import heartwood.server.keyspace.limit.HeapTooSmallException;
 import heartwood.server.recovery.KeptSettings;
@@ -34,7 +35,8 @@ import org.jspecify.annotations.Nullable;
  */
 record DumpRestore(ServerConfig config, @Nullable OldFiles old, boolean skipsUnsupported) {
   static boolean beginsLikeDump(byte[] start) {
-    return new String(start, ISO_8859_1).matches("(?s)(REDIS\\d|VALKEY\\d|\\*\\d+\r|#TS:).*");
+    return RdbFile.hasHeader(start)
+        || new String(start, ISO_8859_1).matches("(?s)(\\*\\d+\r|#TS:).*");
   }
 
   /** Whether a path is the manifest of an append-only file, or its folder. */

@@ -54,9 +54,11 @@ final class LiveSource implements Source {
       Libraries.of(server).forEach(check::function);
       RemoteIndexes.read(server, check, settings);
       long total = RemoteValues.keyCount(server);
+      RemoteValues values = new RemoteValues(server);
       try (Progress progress = Progress.beginKeys("checking", total)) {
-        new RemoteValues(server).readAll(check, progress::add);
+        values.readAll(check, progress::add);
       }
+      values.warnOfUnknownRecords(settings);
     }
   }
 

@@ -32,6 +32,9 @@ final class RemoteIndexes {
           "data_type",
           "TYPE");
 
+  /** They tune an approximate search, and ours is exact. An import of a file drops them too. */
+  private static final List<String> APPROXIMATIONS = List.of("compression", "training_threshold");
+
   private RemoteIndexes() {}
 
   /** Whether a Heartwood cluster has an index. */
@@ -128,8 +131,10 @@ final class RemoteIndexes {
       List<String> pairs = new ArrayList<>();
       // The algorithm is the first pair. At most one flag follows the last.
       for (next += 2; next + 1 < all.size(); next += 2) {
-        Collections.addAll(
-            pairs, OPTIONS.getOrDefault(all.get(next), all.get(next)), all.get(next + 1));
+        if (!APPROXIMATIONS.contains(all.get(next))) {
+          Collections.addAll(
+              pairs, OPTIONS.getOrDefault(all.get(next), all.get(next)), all.get(next + 1));
+        }
       }
       addCounted(words, string(Words.field(attribute, "algorithm")), pairs);
     }

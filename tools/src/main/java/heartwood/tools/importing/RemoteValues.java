@@ -19,6 +19,7 @@ import java.util.function.LongConsumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads keys from a running server into a visitor: small values with DUMP, large ones in pages. The
@@ -33,11 +34,25 @@ final class RemoteValues {
 
   private final RetryingClient server;
   private final boolean hasExpireTime;
+  private NamedCount unknownRecords = NamedCount.NONE;
 
   RemoteValues(RetryingClient server) {
     this.server = server;
     String error = Words.error(server.call("PEXPIRETIME", "k"));
     hasExpireTime = error == null || ServerError.of(error).is("MOVED");
+  }
+
+  /** The keys that ordinary commands could read, but whose records stop the import of a file. */
+  NamedCount unknownRecords() {
+    return unknownRecords;
+  }
+
+  void warnOfUnknownRecords(Settings settings) {
+    if (unknownRecords.count() > 0) {
+      settings.report(
+          "Warning: Heartwood does not understand the DUMP of %s. --scan copies what ordinary commands show, and other imports stop:%s",
+          RdbLoad.count(unknownRecords.count(), "key", "keys"), unknownRecords.lines());
+    }
   }
 
   /** Redis before 7.0 reports only remaining times. */
@@ -135,10 +150,11 @@ final class RemoteValues {
     for (int i = 0; i < keys.size(); i++) {
       Reply payload = replies.get(2 * i);
       long expiry = expiry(replies.get(2 * i + 1));
-      if (expiry >= 0
-          && !(payload instanceof Reply.Null)
-          && !tryDecode(payload, database, keys.get(i), expiry, visitor)) {
-        new ValuePages(server, database, keys.get(i)).read(expiry, visitor);
+      if (expiry >= 0 && !(payload instanceof Reply.Null)) {
+        String unknown = visit(server, payload, database, keys.get(i), expiry, visitor);
+        if (unknown != null) {
+          unknownRecords = unknownRecords.plus(Unsupported.describe(unknown, keys.get(i)));
+        }
       }
     }
   }
@@ -173,28 +189,40 @@ final class RemoteValues {
       for (int i = 0; i < found.size(); i += 2) {
         byte[] key = keys.get(done++);
         long expiry = Words.number(found.get(i));
-        if (expiry >= 0 && !tryDecode(found.get(i + 1), database, key, expiry, visitor)) {
-          new ValuePages(cluster, database, key).read(expiry, visitor);
+        if (expiry >= 0) {
+          visit(cluster, found.get(i + 1), database, key, expiry, visitor);
         }
       }
     }
   }
 
-  /** False if the reply is no payload, or has a version or a type that cannot be read. */
-  private static boolean tryDecode(
-      Reply reply, int database, byte[] key, long expiry, FileVisitor visitor) {
+  /**
+   * Decodes a payload. If the reply is none, or cannot be decoded, the key is read in pages.
+   *
+   * @return why the payload was not understood, if the pages were
+   */
+  private static @Nullable String visit(
+      RetryingClient server,
+      Reply reply,
+      int database,
+      byte[] key,
+      long expiry,
+      FileVisitor visitor) {
     if (!(reply instanceof Reply.BulkString)) {
-      return false;
+      new ValuePages(server, database, key).read(expiry, visitor);
+      return null;
     }
-    byte[] bytes = Words.bytes(reply);
     try {
+      byte[] bytes = DumpPayload.downgrade(Words.bytes(reply));
       DumpPayload payload = DumpPayload.of(bytes, 0, bytes.length);
       payload.type();
       payload.read(MemoryLimit.NONE, visitor.key(database, key, expiry));
-      return true;
+      return null;
     } catch (RdbException e) {
-      if (e.kind() == RdbException.Kind.VERSION || e.kind() == RdbException.Kind.UNSUPPORTED) {
-        return false;
+      if (e.kind() == RdbException.Kind.VERSION
+          || e.kind() == RdbException.Kind.UNSUPPORTED
+          || e.kind() == RdbException.Kind.NEWER) {
+        return new ValuePages(server, database, key).read(expiry, visitor) ? e.getMessage() : null;
       }
       throw Failure.failed("the DUMP of key " + KeyText.quote(key) + ": " + e.getMessage() + ".");
     }

@@ -25,7 +25,10 @@ import org.jspecify.annotations.Nullable;
 final class ReplicatedForms {
   record Step(int database, List<byte[]> command) {}
 
-  /** Commands that change no data that Heartwood keeps. PFDEBUG only changes an encoding. */
+  /**
+   * Commands that change no data that Heartwood keeps. PFDEBUG only changes an encoding, and BLESS
+   * protects a key from eviction.
+   */
   private static final Set<String> IGNORED =
       Set.of(
           "ping",
@@ -34,6 +37,7 @@ final class ReplicatedForms {
           "spublish",
           "pfcount",
           "pfdebug",
+          "bless",
           "xidmprecord",
           "multi",
           "exec");
@@ -82,11 +86,13 @@ final class ReplicatedForms {
   private static @Nullable String unsupportedPayload(List<byte[]> restore) {
     try {
       if (restore.size() > 3) {
-        DumpPayload.of(restore.get(3), 0, restore.get(3).length).type();
+        byte[] payload = DumpPayload.downgrade(restore.get(3));
+        DumpPayload.of(payload, 0, payload.length).type();
       }
       return null;
     } catch (RdbException e) {
-      boolean isUnsupported = e.kind() == RdbException.Kind.UNSUPPORTED;
+      boolean isUnsupported =
+          e.kind() == RdbException.Kind.UNSUPPORTED || e.kind() == RdbException.Kind.NEWER;
       return isUnsupported
           ? Unsupported.describe(String.valueOf(e.getMessage()), restore.get(1))
           : null;
@@ -226,7 +232,7 @@ final class ReplicatedForms {
     if (unsupportedPayload(command) != null) {
       return Words.of("DEL", command.get(1));
     }
-    List<byte[]> replacing = new ArrayList<>(command);
+    List<byte[]> replacing = withDowngradedPayload(command, 3);
     replacing.addAll(command.size() > 3 ? Words.of("REPLACE") : List.of());
     return replacing;
   }
@@ -236,10 +242,25 @@ final class ReplicatedForms {
     if (option(command, 1).equals("load") && command.size() == 3) {
       return Words.of("FUNCTION", "LOAD", "REPLACE", command.get(2));
     }
+    if (!option(command, 1).equals("restore")) {
+      return command;
+    }
+    List<byte[]> restore = withDowngradedPayload(command, 2);
     boolean appends = command.size() == 3 || option(command, 3).equals("append");
-    return option(command, 1).equals("restore") && appends
-        ? Words.of("FUNCTION", "RESTORE", command.get(2), "REPLACE")
-        : command;
+    return appends ? Words.of("FUNCTION", "RESTORE", restore.get(2), "REPLACE") : restore;
+  }
+
+  /** The cluster's commands take no newer RDB version. Returns a new list. */
+  private static List<byte[]> withDowngradedPayload(List<byte[]> command, int position) {
+    List<byte[]> copy = new ArrayList<>(command);
+    try {
+      if (position < copy.size()) {
+        copy.set(position, DumpPayload.downgrade(copy.get(position)));
+      }
+      return copy;
+    } catch (RdbException e) {
+      return copy; // The cluster refuses it.
+    }
   }
 
   /** A word in lower case. Empty if there is none, or if it is too long for an option. */

@@ -63,6 +63,10 @@ final class ReplicationLink implements AutoCloseable {
   private static final long PATIENCE_NANOS = TimeUnit.MINUTES.toNanos(2);
   private static final Pattern FULL_RESYNC = Pattern.compile("\\+FULLRESYNC (\\w+) (\\d{1,18})");
 
+  private static final String NO_SNAPSHOT_ADVICE =
+      ". Valkey sends no snapshot while it has a type that Heartwood lacks. --check names such keys,"
+          + " and --scan needs no snapshot.";
+
   private final ClientOptions options;
   private final Spool spool;
   private final Thread receiver = Daemons.of("import-receiver", this::receiveAll);
@@ -124,7 +128,10 @@ final class ReplicationLink implements AutoCloseable {
         if (System.nanoTime() - heardNanos > PATIENCE_NANOS) {
           failure =
               Failure.failed(
-                  options.address() + " has failed for two minutes: " + FileFault.describe(e));
+                  options.address()
+                      + " has failed for two minutes: "
+                      + FileFault.describe(e)
+                      + (spool.origin().isEmpty() ? NO_SNAPSHOT_ADVICE : ""));
         }
         isStreaming = false;
         LockSupport.parkNanos(RETRY_NANOS);
@@ -137,7 +144,8 @@ final class ReplicationLink implements AutoCloseable {
   }
 
   private void receive(RespConnection server) throws IOException {
-    // Valkey sends expiring fields only to a replica that knows them. Errors do not matter.
+    // Valkey sends expiring fields only to a replica that knows them. A later version would let it
+    // put commands into the snapshot. Errors do not matter.
     server.sendAll(
         List.of(
             Words.of("CLIENT", "SETNAME", "heartwood-import"),

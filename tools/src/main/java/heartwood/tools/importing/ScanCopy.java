@@ -32,14 +32,15 @@ final class ScanCopy {
       if (start.offset() == 0 && start.database() == 0) {
         RemoteIndexes.read(server, load, settings);
       }
-      copyKeys(server, shard, writer, load);
+      copyKeys(server, shard, writer, load, settings);
     }
     writer.setMark(shard, Mark.startOf(ORIGIN, 1));
     writer.flush();
     return load.summary();
   }
 
-  private static void copyKeys(RetryingClient server, int shard, BatchWriter writer, RdbLoad load) {
+  private static void copyKeys(
+      RetryingClient server, int shard, BatchWriter writer, RdbLoad load, Settings settings) {
     RemoteValues values = new RemoteValues(server);
     Mark start = writer.mark(shard);
     Map<Integer, Long> counts = RemoteValues.keyCounts(server);
@@ -57,5 +58,6 @@ final class ScanCopy {
         } while (cursor != 0);
       }
     }
+    values.warnOfUnknownRecords(settings);
   }
 }

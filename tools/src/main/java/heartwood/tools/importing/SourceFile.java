@@ -45,6 +45,11 @@ record SourceFile(Path path, String name, long size) {
 
   private static final int MAX_MANIFEST_BYTES = 1 << 20;
 
+  private static final String NEWER_ADVICE =
+      " The source is unchanged, and still works with its own server. Use a later Heartwood, or"
+          + " stop using that feature. Or copy the keys from the running server into an empty"
+          + " node: heartwood import redis://HOST:PORT --scan -p NODE_PORT";
+
   static SourceFile of(Path path) throws IOException {
     if (!Files.isRegularFile(path)) {
       throw Failure.failed(
@@ -148,7 +153,8 @@ record SourceFile(Path path, String name, long size) {
           isBySlot ? new SortedRecords(file, this::requireFree, Slots.COUNT, Slots::slotOf) : in;
       return RdbFile.read(reporting(records, onRead), size, this::requireFree, visitor);
     } catch (RdbException e) {
-      throw Failure.failed(name + ": " + e.getMessage() + ".");
+      String advice = e.kind() == RdbException.Kind.NEWER ? NEWER_ADVICE : "";
+      throw Failure.failed(name + ": " + e.getMessage() + "." + advice);
     }
   }
 

@@ -42,7 +42,8 @@ final class ValuePages {
     this.key = key;
   }
 
-  void read(long expiry, FileVisitor file) {
+  /** False if the key is absent or unsupported. */
+  boolean read(long expiry, FileVisitor file) {
     String name = Words.text(call("TYPE", key));
     ValueType type =
         switch (name) {
@@ -59,7 +60,11 @@ final class ValuePages {
       if (!name.equals("none")) {
         file.unsupported("a value of the type " + name, key, 0);
       }
-      return;
+      return false;
+    }
+    if (type == ValueType.SET && hasExpiringMembers()) {
+      file.unsupported(FileVisitor.EXPIRING_SET, key, 0);
+      return false;
     }
     ValueVisitor visitor = file.key(database, key, expiry);
     visitor.begin(type);
@@ -75,9 +80,30 @@ final class ValuePages {
       }
     } catch (KeyChanged e) {
       visitor.end(); // The value is incomplete, which the comparison finds.
-      return;
+      return true;
     }
     visitor.end();
+    return true;
+  }
+
+  /** Members can expire since Redis 8.12. SSCAN does not show it, so a copy would keep them. */
+  private boolean hasExpiringMembers() {
+    if (Words.error(server.callIn(database, "SPTTL", key, "MEMBERS", 1, "")) != null) {
+      return false;
+    }
+    boolean[] isFound = {false};
+    try {
+      scan("SSCAN", page -> isFound[0] |= !page.isEmpty() && hasExpiry(page));
+      return isFound[0];
+    } catch (KeyChanged e) {
+      return false;
+    }
+  }
+
+  private boolean hasExpiry(List<Reply> members) {
+    List<byte[]> command = Words.of("SPTTL", key, "MEMBERS", members.size());
+    members.forEach(member -> command.add(take(member)));
+    return Words.list(call(command.toArray())).stream().anyMatch(ttl -> Words.number(ttl) >= 0);
   }
 
   private void readString(ValueVisitor visitor) {

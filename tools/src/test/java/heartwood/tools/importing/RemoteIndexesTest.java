@@ -14,6 +14,20 @@ class RemoteIndexesTest {
     assertThat(RemoteIndexes.arguments("i", info)).containsExactly("i", "SCORE", "0", "SCHEMA");
   }
 
+  @Test
+  void compressionOfVectorsIsDropped() {
+    String vector =
+        "identifier v attribute v type VECTOR algorithm HNSW dim 2 compression SQ8 training_threshold 0";
+    Reply info =
+        array(
+            "index_definition",
+            array(),
+            "attributes",
+            array(array((Object[]) vector.split(" ", -1))));
+
+    assertThat(RemoteIndexes.arguments("i", info)).endsWith("VECTOR", "HNSW", "2", "dim", "2");
+  }
+
   private static Reply array(Object... elements) {
     return new Reply.Array(
         Stream.of(elements)

@@ -73,6 +73,21 @@ class FirstImportTest {
   }
 
   @Test
+  void takesANewerVersionUnlessARecordIsUnknown() throws Exception {
+    String unknown = DUMP.replace("0009\0", "0018\77");
+    write("dump.rdb", unknown);
+    assertThatThrownBy(this::prepare)
+        .hasMessageContainingAll("key \"k\": unknown type 63", "--scan");
+    assertThat(directory.resolve("dump.rdb")).content(ISO_8859_1).isEqualTo(unknown);
+
+    write("dump.rdb", DUMP.replace("0009", "0018"));
+    assertThat(run("GET k")).containsExactly("dump");
+
+    write("LOAD", DUMP.replace("REDIS0009", "VALKEY081").replace("dump", "load"));
+    assertThat(run("GET k")).containsExactly("load");
+  }
+
+  @Test
   void comingBackFromARedisThatWroteNothingKeepsTheNodesData() throws Exception {
     environment.put("HEARTWOOD_REDIS_ENTRYPOINT", "redis");
     run("CONFIG SET save ", "SET k dump", "SAVE", "SET unsaved 1");

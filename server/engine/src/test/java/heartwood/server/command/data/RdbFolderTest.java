@@ -54,7 +54,7 @@ class RdbFolderTest implements FileVisitor {
     try (InputStream in = Files.newInputStream(file)) {
       RdbFile.read(in, Files.size(file), MemoryLimit.NONE, this);
     } catch (RdbException e) {
-      assertThat(e.kind()).as(e.getMessage()).isEqualTo(RdbException.Kind.VERSION);
+      assertThat(e.kind()).as(e.getMessage()).isEqualTo(RdbException.Kind.NEWER);
       skipped.add(String.valueOf(e.getMessage()));
     }
     if (!skipped.isEmpty()) {
