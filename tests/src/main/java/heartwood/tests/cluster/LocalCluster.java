@@ -640,6 +640,12 @@ public final class LocalCluster implements AutoCloseable {
     return Long.parseLong(tryInfo(node, "raft").getOrDefault("raft_" + field, "0"));
   }
 
+  /** The end of a node's log. INFO reports it as of the last tick, so this waits for a new one. */
+  public long lastLogIndex(int node) {
+    awaitTicks(node, 2);
+    return raft(node, "last_log_index");
+  }
+
   /** Ends all nodes, and deletes their files. */
   @Override
   public void close() {

@@ -79,7 +79,7 @@ class DashboardTest {
       browser.enter("#line", "SET key value");
 
       browser.awaitText("#reply", "OK");
-      String last = "" + cluster.raft(leader, "last_log_index");
+      String last = "" + cluster.lastLogIndex(leader);
       String cells = ".lane .cell:not(.open)[data-last=\"" + last + "\"]";
       Await.until(
           () -> "entry " + last + " is committed in three logs: " + browser.text("#lanes"),

@@ -163,7 +163,7 @@ class FeedCopyTest {
 
   /** Writes to a third database until a node can return only by a snapshot. */
   private void outgrowLog(int away, int other) {
-    long last = cluster.raft(cluster.awaitLeader(), "last_log_index");
+    long last = cluster.lastLogIndex(cluster.awaitLeader());
     String write = "SET filler " + "v".repeat(256 << 10);
     Await.until(
         "the logs begin after " + last,

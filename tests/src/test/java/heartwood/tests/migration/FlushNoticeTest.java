@@ -66,7 +66,7 @@ class FlushNoticeTest {
       cluster.awaitVersion();
       cluster.stop(away);
       flush(cluster, leader);
-      long flushIndex = cluster.raft(leader, "commit_index");
+      long flushIndex = cluster.lastLogIndex(leader);
       Await.until(
           "the log has dropped the flush",
           () -> {

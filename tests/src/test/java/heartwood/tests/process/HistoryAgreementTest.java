@@ -113,7 +113,7 @@ class HistoryAgreementTest {
   private void outgrowLog(int away) {
     int leader = cluster.awaitLeader();
     int other = 6 - leader - away;
-    long lastOfAway = cluster.raft(leader, "last_log_index");
+    long lastOfAway = cluster.lastLogIndex(leader);
     write(
         () ->
             cluster.raft(leader, "first_log_index") > lastOfAway

@@ -142,7 +142,7 @@ class PeerCompressionTest extends ClusterPerClass {
     int leader = cluster.awaitLeader();
     int follower = cluster.follower();
     cluster.stop(follower);
-    long lastIndex = field(leader, "raft", "raft_last_log_index");
+    long lastIndex = cluster.lastLogIndex(leader);
     for (int round = 0; field(leader, "raft", "raft_first_log_index") <= lastIndex + 1; round++) {
       assertThat(round).as("rounds until the log is truncated").isLessThan(1000);
       write(200, 30, 50);

@@ -34,7 +34,7 @@ class ScriptTimeTest {
       runScripts(cluster, away);
 
       long term = cluster.term(away);
-      long lastOfAway = cluster.raft(away, "last_log_index");
+      long lastOfAway = cluster.lastLogIndex(away);
       cluster.kill(away);
       int leader = cluster.awaitLeaderAfter(term);
       runScripts(cluster, 6 - away - leader);

@@ -52,7 +52,7 @@ class DamagedLogTest {
     cluster.awaitEqualStates();
 
     cluster.awaitInfo(victim, "raft", "raft_log_damaged_entries", "0");
-    assertThat(cluster.raft(victim, "last_log_index")).isGreaterThanOrEqualTo(lastIndex);
+    assertThat(cluster.lastLogIndex(victim)).isGreaterThanOrEqualTo(lastIndex);
     cluster.kill(victim);
     try (LmdbLogStore mended = LmdbLogStore.open(log, LmdbOptions.forLog())) {
       mended.verify();

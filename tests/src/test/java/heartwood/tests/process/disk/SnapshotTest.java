@@ -144,7 +144,7 @@ class SnapshotTest {
     // Until the leader misses the node, it would stage a snapshot of the small state for it.
     cluster.awaitTicks(leader, 400);
     int other = 6 - leader - away;
-    long lastOfAway = cluster.raft(leader, "last_log_index");
+    long lastOfAway = cluster.lastLogIndex(leader);
     String value = "v".repeat(VALUE_BYTES);
     try (RawConnection connection = cluster.connect(leader)) {
       for (int i = 0; i < keyCount; i++) {
