@@ -35,6 +35,7 @@ VARIABLES = "JAVA_HOME", "HEARTWOOD_OPTS", "HEARTWOOD_MEMORY"
 CHECKS = {
     "upgrade": {
         "upgrade": ("upgrade", "a rolling upgrade from the last release under load, and the way back"),
+        "round-trip": ("round_trip", "three nodes and a drop-in go from the last release to this build and back, under load"),
         "older-upgrade": ("upgrade", "the same from 0.7.0, so that the cluster version and the format rise"),
         "largest": ("largest", "the largest transactions, scripts and waits of earlier releases still run"),
     },

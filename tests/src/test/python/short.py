@@ -7,6 +7,7 @@ from rig.builds import LAST_RELEASE
 
 SHORT = {
     "upgrade": (100, "--keys 200"),
+    "round-trip": (70, "--keys 200"),
     "older-upgrade": (100, "--keys 200"),
     "largest": (40, f"--shapes multi-values blpop-workers --memory 512m --releases {LAST_RELEASE}"),
 

@@ -1,0 +1,69 @@
+"""Goes from the last release to this build and back under load, as docs/upgrading.md says. Both must have one cluster version."""
+from rig import Rig
+from rig.builds import BUILD_HELP, LAST_RELEASE, launcher_of
+from rig.servers import Node
+from rig.writer import Writer
+from upgrade import SHORT_LIVED, TYPES, Data, Rollout
+
+
+def three_nodes(rig: Rig, release: list[str], keys: int) -> None:
+    rollout = Rollout(rig, release)
+    data = Data(rollout.nodes[0], keys, list(TYPES))
+    for node in rollout.nodes:
+        rollout.start_load(node)
+    for program in rollout.new, rollout.old:
+        for node in rollout.nodes:
+            rollout.loads[node].finish()
+            rollout.replace(node, program)
+            rollout.start_load(node)
+        for node in rollout.nodes:
+            node.await_version()
+        print("three nodes run", *(node.info("heartwood_version") for node in rollout.nodes))
+    rollout.end_load()
+    data.require_in(rollout.nodes)
+
+
+def append_to_all_types(node: Node, number: int) -> None:
+    with node.client() as client, client.pipeline() as transaction:
+        transaction.rpush("numbers", number)
+        for name, (make, change, _) in TYPES.items():
+            for command in make, change:
+                transaction.execute_command(*command.format(f"{name}:{number}", number).split())
+        transaction.execute()
+
+
+def digest_after_start(node: Node, program: list[str]) -> str:
+    node.start(program=program)
+    node.await_reply()
+    return str(node.info("raft_state_digest"))
+
+
+def drop_in(rig: Rig, release: list[str]) -> None:
+    """The node ends with a write in flight. Both builds then open its volume in turn, and must reach the same digest."""
+    old, new = ([*SHORT_LIVED, *launcher, "redis-server"] for launcher in (release, rig.heartwood))
+    node = Node(rig, "drop-in", "--appendonly", "yes")
+    node.directory.mkdir(mode=0o700)
+    node.start(program=old)
+    node.await_reply()
+    with Writer(rig, lambda number: append_to_all_types(node, number), 0.002) as writer:
+        for end in "stop", "kill":
+            for former, following in (old, new), (new, old):
+                writer.await_writes(200)
+                getattr(node.process, end)()
+                with writer.paused:
+                    expected = digest_after_start(node, former)
+                    getattr(node.process, end)()
+                    assert digest_after_start(node, following) == expected, "the digests differ"
+                    numbers = [int(number) for number in node.call("LRANGE", "numbers", 0, -1)]
+                    assert numbers == sorted(set(numbers)), "a write was repeated"
+                    assert set(numbers) >= {write.number for write in writer.acknowledged}, "a write was lost"
+                    print(f"after a {end}, the drop-in runs {node.info('heartwood_version')} with all {len(writer.acknowledged)} writes")
+
+
+def round_trip(rig: Rig) -> None:
+    rig.option("--release", LAST_RELEASE, BUILD_HELP)
+    rig.option("--keys", 2000, "of each type, on three nodes")
+    options = rig.parse()
+    release = launcher_of(options.release)
+    drop_in(rig, release)
+    three_nodes(rig, release, options.keys)
