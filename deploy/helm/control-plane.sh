@@ -7,6 +7,7 @@ unset "${!HELM_@}" "${!KUBE@}"
 export HOME=$work KUBECONFIG=$work/kubeconfig
 cd "$work" || exit
 password=a-password-for-this-check
+name=db-heartwood # Of the StatefulSet that the check watches.
 
 start() {
   "$@" >"${1##*/}.log" 2>&1 &
@@ -45,6 +46,26 @@ print(*(each.getsockname()[1] for each in sockets))')
   kubectl create secret generic secrets --from-literal "password=$password" --from-literal admin-token=a-token
 }
 
+# documented NUMBER: that YAML block of the manual's section on parent charts.
+documented() {
+  awk -v wanted="$1" '/^## / { inside = /dependency/ } /^```/ { shown = inside && /yaml/ && ++count == wanted; next } shown' \
+    "$here/../../docs/kubernetes.md"
+}
+
+# Writes the manual's parent chart, with the aliases jobs and sessions, to parent/shop.
+write_parent() {
+  mkdir -p parent/shop
+  cp -r "$here/heartwood" parent
+  documented 1 >parent/shop/Chart.yaml
+  documented 2 >parent/shop/values.yaml
+  helm dependency build parent/shop >/dev/null
+}
+
+# secret_value SECRET KEY
+secret_value() {
+  kubectl get secret "$1" --output "jsonpath={.data.$2}" | base64 --decode
+}
+
 # upgrade OPTION…
 upgrade() {
   helm upgrade db "$chart" --reuse-values "$@" >notes.txt
@@ -57,7 +78,7 @@ has() {
 
 # field ORDINAL PATH: of a pod.
 field() {
-  kubectl get pod "db-heartwood-$1" --output "jsonpath={$2}"
+  kubectl get pod "$name-$1" --output "jsonpath={$2}"
 }
 
 # is_replaced ORDINAL UID

@@ -2,9 +2,9 @@
 
     kubelet.py API BUNDLE IMAGE      API: the URL of kubectl proxy; BUNDLE: the image, as umoci has unpacked it
 
-Works in the current directory, where it writes the pods' logs, their volumes and the file endpoints. A pod with another
-image stays Pending. Each pod has two addresses that were never used, and other pods can resolve only the IPv6 one.
-Unlike a kubelet, it restarts no container: it exits when one fails.
+Works in the current directory, where it writes the pods' logs, their volumes and a file SERVICE.endpoints for each
+Service. A pod with another image stays Pending. Each pod has two addresses that were never used, and other pods can
+resolve only the IPv6 one. Unlike a kubelet, it restarts no container: it exits when one fails.
 """
 import base64
 import collections
@@ -63,13 +63,16 @@ def publish():
         for pod in pods:
             lines = [f"{each.ipv6} {each.host}\n" for each in pods] + [f"{pod.ipv4} {pod.host}\n"]
             (pod.directory / "hosts").write_text("".join(lines))
-        Path("endpoints").write_text("".join(f"{pod.ipv6}\n" for pod in pods if pod.is_ready))
+        for service in call("GET", "services")["items"]:
+            selected = [pod for pod in pods if pod.is_ready and service["spec"]["selector"].items() <= pod.labels.items()]
+            Path(service["metadata"]["name"] + ".endpoints").write_text("".join(f"{pod.ipv6}\n" for pod in selected))
 
 
 class Pod:
     def __init__(self, manifest):
         self.uid, self.name, self.spec = manifest["metadata"]["uid"], manifest["metadata"]["name"], manifest["spec"]
         self.host = f"{self.name}.{self.spec['subdomain']}.data.svc.cluster.local"
+        self.labels = manifest["metadata"]["labels"]
         self.number = next(numbers)
         self.ipv4, self.ipv6 = f"192.0.2.{self.number}", f"2001:db8::{self.number}"
         self.directory = Path("pods", self.uid).absolute()

@@ -3,6 +3,11 @@
 # For a parent chart's `condition: heartwood.enabled`. This chart does not read it.
 enabled: true
 
+# The objects are named RELEASE-heartwood. nameOverride replaces the second part, and fullnameOverride all of it.
+# The volumes have that name too, so choose it before you install. Each alias in a parent chart needs its own.
+nameOverride: ""
+fullnameOverride: ""
+
 # Number of nodes. Three survive the loss of one, five the loss of two.
 replicas: 3
 
@@ -22,11 +27,20 @@ image:
   repository: heartwood
   # Default: the chart's appVersion.
   tag: ""
+  # sha256:…, which pins the image.
+  digest: ""
+  # Replaces the host in repository. If it is set, global.imageRegistry overrides it, and global.imagePullSecrets apply.
+  registry: ""
   pullPolicy: IfNotPresent
+  # Names of Secrets.
   pullSecrets: []
 
+# Either password or existingSecret is required.
 auth:
-  # Required: a Secret in the release's namespace. The chart creates none.
+  # The chart puts these two into the Secret NAME-auth. An empty token is derived from the password.
+  password: ""
+  adminToken: ""
+  # Your own Secret in the release's namespace, which replaces both. It may be a template: "{{ .Release.Name }}-auth".
   existingSecret: ""
   passwordKey: password
   adminTokenKey: admin-token
@@ -88,7 +102,7 @@ antiAffinity:
   topologyKey: kubernetes.io/hostname
 
 networkPolicy:
-  # Lets only this release's pods reach the peer port. Without TLS, nothing else protects it.
+  # Lets only this cluster's pods reach the peer port. Without TLS, nothing else protects it.
   enabled: true
 
 serviceMonitor:

@@ -1,11 +1,21 @@
-{{/* The name of the StatefulSet and of the client Service. It is short enough for the pods' revision label. */}}
+{{/*
+The name of the StatefulSet and of the client Service. It is short enough for the pods' revision label.
+An alias must not change it: releases under an alias have their data under the default name.
+*/}}
 {{- define "heartwood.name" -}}
-{{- $name := ternary .Release.Name (printf "%s-heartwood" .Release.Name) (contains "heartwood" .Release.Name) -}}
-{{- $name | trunc 52 | trimSuffix "-" -}}
+{{- $suffix := .Values.nameOverride | default "heartwood" -}}
+{{- $name := ternary .Release.Name (printf "%s-%s" .Release.Name $suffix) (contains $suffix .Release.Name) -}}
+{{- .Values.fullnameOverride | default $name | trunc 52 | trimSuffix "-" -}}
+{{- end -}}
+
+{{/* The name, unless it is the default. Selectors cannot change, so they depend on this and not on how it was set. */}}
+{{- define "heartwood.customName" -}}
+{{- $name := include "heartwood.name" . -}}
+{{- if ne $name (include "heartwood.name" (dict "Release" .Release "Values" dict)) }}{{ $name }}{{ end -}}
 {{- end -}}
 
 {{- define "heartwood.selector" -}}
-app.kubernetes.io/name: heartwood
+app.kubernetes.io/name: heartwood{{ with include "heartwood.customName" . }}.{{ . }}{{ end }}
 app.kubernetes.io/instance: {{ .Release.Name | quote }}
 {{- end -}}
 
@@ -15,8 +25,32 @@ app.kubernetes.io/version: {{ .Chart.AppVersion | quote }}
 app.kubernetes.io/managed-by: {{ .Release.Service }}
 {{- end -}}
 
+{{- define "heartwood.createsSecret" -}}
+{{- if and .Values.auth.password (not .Values.auth.existingSecret) }}yes{{ end -}}
+{{- end -}}
+
+{{/* The name of the Secret with the password, in quotes. */}}
 {{- define "heartwood.secret" -}}
-{{- required "auth.existingSecret is required: create a Secret with the keys password and admin-token, and set its name" .Values.auth.existingSecret | quote -}}
+{{- if include "heartwood.createsSecret" . -}}
+{{- printf "%s-auth" (include "heartwood.name" .) | quote -}}
+{{- else -}}
+{{- tpl (required "auth.password or auth.existingSecret is required: create a Secret with the keys password and admin-token, and set its name" .Values.auth.existingSecret) . | quote -}}
+{{- end -}}
+{{- end -}}
+
+{{/*
+The default admin token. A random one would change whenever a tool such as Argo CD renders the chart.
+derivePassword is scrypt with a salt, which makes it slow to guess the password from the result.
+*/}}
+{{- define "heartwood.passwordHash" -}}
+{{- derivePassword 1 "maximum" .Values.auth.password (include "heartwood.policyName" .) "heartwood" | sha256sum -}}
+{{- end -}}
+
+{{/* The annotation that restarts a pod when the chart's Secret changes, as YAML. */}}
+{{- define "heartwood.secretChecksum" -}}
+{{- if include "heartwood.createsSecret" . -}}
+heartwood/secret-checksum: {{ cat (include "heartwood.passwordHash" .) (.Values.auth.adminToken | default "") | sha256sum | quote }}
+{{- end -}}
 {{- end -}}
 
 {{- define "heartwood.clusterId" -}}
@@ -169,9 +203,31 @@ envFrom:
 {{- end }}
 {{- end -}}
 
+{{/* The global values need image.registry. Otherwise those meant for other charts would move a running release's image. */}}
+{{- define "heartwood.image" -}}
+{{- with .Values.image -}}
+{{- if .registry -}}
+{{ ($.Values.global).imageRegistry | default .registry | trimSuffix "/" }}/{{ regexReplaceAll "^([^/]*[.:][^/]*|localhost)/" .repository "" }}
+{{- else -}}
+{{ .repository }}
+{{- end -}}
+:{{ .tag | default $.Chart.AppVersion }}{{ with .digest }}@{{ . }}{{ end }}
+{{- end -}}
+{{- end -}}
+
+{{/* A pod's imagePullSecrets, as a YAML list. Empty if there are none. */}}
+{{- define "heartwood.pullSecrets" -}}
+{{- $global := and .Values.image.registry (.Values.global).imagePullSecrets -}}
+{{- $secrets := list -}}
+{{- range concat ($global | default list) (.Values.image.pullSecrets | default list) -}}
+{{- $secrets = append $secrets (kindIs "string" . | ternary (dict "name" .) .) -}}
+{{- end -}}
+{{- with $secrets }}{{ uniq . | toYaml }}{{ end -}}
+{{- end -}}
+
 {{/* What all containers have in common, as YAML. */}}
 {{- define "heartwood.container" -}}
-image: {{ printf "%s:%s" .Values.image.repository (.Values.image.tag | default .Chart.AppVersion) | quote }}
+image: {{ include "heartwood.image" . | quote }}
 imagePullPolicy: {{ .Values.image.pullPolicy }}
 securityContext:
   allowPrivilegeEscalation: false

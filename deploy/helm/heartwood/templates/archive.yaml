@@ -7,6 +7,9 @@
 {{- end }}
 {{- /* Another name than the nodes', so that their Services and policies do not select this pod. */}}
 {{- $selector := dict "app.kubernetes.io/name" "heartwood-archive" "app.kubernetes.io/instance" .Release.Name }}
+{{- with include "heartwood.customName" . }}
+{{- $_ := set $selector "app.kubernetes.io/name" (printf "archive.%s" .) }}
+{{- end }}
 {{- $hasTls := and .Values.tls.existingSecret (ne .Values.tls.clients "off") }}
 {{- $hasKey := eq .Values.tls.authClients "yes" }}
 apiVersion: apps/v1
@@ -28,6 +31,10 @@ spec:
     metadata:
       labels:
         {{- toYaml $selector | nindent 8 }}
+      {{- with include "heartwood.secretChecksum" . }}
+      annotations:
+        {{ . }}
+      {{- end }}
     spec:
       {{- with .Values.archive.serviceAccountName }}
       serviceAccountName: {{ . | quote }}
@@ -41,9 +48,9 @@ spec:
       {{- dict $field $value | toYaml | nindent 6 }}
       {{- end }}
       {{- end }}
-      {{- with .Values.image.pullSecrets }}
+      {{- with include "heartwood.pullSecrets" . }}
       imagePullSecrets:
-        {{- toYaml . | nindent 8 }}
+        {{- . | nindent 8 }}
       {{- end }}
       containers:
         - name: archive

@@ -11,7 +11,7 @@ metadata:
     {{- end }}
 spec:
   # deploy/monitoring/alerts.yml expects the job to be named heartwood.
-  jobLabel: app.kubernetes.io/name
+  jobLabel: {{ if include "heartwood.customName" . }}heartwood/job{{ else }}app.kubernetes.io/name{{ end }}
   selector:
     matchLabels:
       {{- include "heartwood.selector" . | nindent 6 }}

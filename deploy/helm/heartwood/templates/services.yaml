@@ -49,6 +49,9 @@ metadata:
   labels:
     {{- include "heartwood.labels" . | nindent 4 }}
     app.kubernetes.io/component: peers
+    {{- if include "heartwood.customName" . }}
+    heartwood/job: heartwood
+    {{- end }}
 spec:
   clusterIP: None
   publishNotReadyAddresses: true
