@@ -23,7 +23,7 @@ rolloutPolicy:
   create: true
 
 image:
-  # Build the image with `heartwood dist`, push it, and put its name here.
+  # Build the image with `docker build --target server .`, and push it. A released chart names its own image here.
   repository: heartwood
   # Default: the chart's appVersion.
   tag: ""

@@ -122,7 +122,7 @@ CHECKS = {
         "second-year": ("second_year", "the manual's commands for init's cluster, from renewal to a restore; needs root"),
         "drop-in": ("drop_in", "the image in place of Redis and Valkey, with their commands and volumes; needs root"),
         "drop-in-dump": ("drop_in_dump", "the image's files for Redis: the way back, backups, kills and speed; needs root"),
-        "guide": ("guide", "the Compose files and commands of docs/drop-in.md, beside an application that writes; needs root"),
+        "guide": ("guide", "the Compose files and commands for one node and for three, beside an application that writes; needs root"),
         "arm64": ("packages", "the tarball on an emulated ARM64"),
         "release": ("release", "builds, installs and tests all packages, and publishes them to stubs on loopback; needs root"),
         "memory": ("packages", "a node stays within the memory that it is given"),

@@ -18,6 +18,7 @@ from rig import BOUND_SECONDS, HOST, Process, Rig, peer, run
 from rig.cgroup import Cgroup
 
 OUR_IMAGE, REDIS_IMAGE = "heartwood:VERSION-redis", "redis:7"
+NEXT_IMAGE = "heartwood:NEXT-redis"  # The same files under another tag.
 KEYS = {"image", "command", "environment", "hostname", "networks", "ports", "volumes", "mem_limit", "stop_grace_period", "profiles",
         "pull_policy", "restart"}
 
@@ -85,8 +86,8 @@ class Project:
             else:
                 command = self._entry(f"{name}-run", self.file["services"][name], command)
             return subprocess.run(command, input=given, capture_output=True, timeout=BOUND_SECONDS)
-        if verb == "up --detach" and not names:
-            self._up()
+        if verb == ("up --detach --no-deps" if names else "up --detach"):
+            self._up(names)
         elif verb in ("stop", "rm --force", "rm --stop --force"):
             self.stop(names if "stop" in verb else [])
             for name in names if "rm" in verb else []:
@@ -108,10 +109,11 @@ class Project:
             output = b"".join(self.containers[names[0]].process.log.read_bytes().splitlines(True)[-5:])
         return subprocess.CompletedProcess(words, 0, output, b"")
 
-    def _up(self) -> None:
+    def _up(self, names: list[str]) -> None:
         wanted = {name: self._with_mounts(service) for name, service in self.file["services"].items()
                   if name != "app" and "profiles" not in service}
         assert self.expects_slips or self.containers.keys() <= wanted.keys(), "the file leaves orphans"
+        wanted = {name: wanted[name] for name in names or wanted}
         self.stop([name for name, container in self.containers.items() if container.service != wanted.get(name, container.service)])
         self.app = self.file["services"]["app"]
         for name, service in wanted.items():
@@ -167,7 +169,7 @@ class Project:
         if service["image"] == REDIS_IMAGE:
             run("chown", "-R", REDIS_USER, service["mounts"]["/data"])
             return [*self.hosts[name].machine.prefix, "setpriv", "--reuid=999", "--regid=999", "--clear-groups", *service["command"]]
-        assert service["image"] == OUR_IMAGE
+        assert service["image"] in (OUR_IMAGE, NEXT_IMAGE)
         self.limits[name] = Cgroup(self.rig, int(service["mem_limit"]) >> 20, 2000).prefix if "mem_limit" in service else []
         return self._inside(name, service, [*self.image.configs["redis"]["Entrypoint"], *(command or service["command"])])
 

@@ -1,4 +1,4 @@
-"""Follows docs/drop-in.md with its own files and commands, beside an application that counts its acknowledged writes.
+"""Follows docs/drop-in.md and docs/three-nodes.md, beside an application that counts its acknowledged writes.
 
 A command's comment is checked too: "prints: TEXT", or "repeat until: TEXT". The undo logs in to the dashboard, in Chromium.
 """
@@ -13,7 +13,7 @@ from typing import Any
 
 import redis
 
-from compose import Project
+from compose import NEXT_IMAGE, OUR_IMAGE, Project
 from drop_in import Image, value_of, write_keys
 from rig import ROOT, Rig, network, peer, require, require_linux, run
 from rig.browser import Browser
@@ -24,14 +24,16 @@ from slips import Slips
 
 PAGE = "drop-in.md"
 TEXT = (ROOT / "docs" / PAGE).read_text()
-HEADINGS = {heading.lower().replace(" ", "-"): heading for heading in re.findall(r"(?m)^## (.+)", TEXT) if all_blocks(PAGE, heading)}
+STEPS = {heading.lower().replace(" ", "-"): all_blocks(page, heading) for page in (PAGE, "three-nodes.md")
+         for heading in re.findall(r"(?m)^## (.+)", (ROOT / "docs" / page).read_text()) if all_blocks(page, heading)}
+STEPS["the-way-back"] = STEPS.pop("the-way-back")  # After the three nodes have shrunk to one.
 PASSWORDS = {"REDIS_PASSWORD": "the-redis-password", "APP_PASSWORD": "the-app-password"}
 SCREENS = {"desktop": (1366, 768), "phone": (390, 844)}
 
 
 def guide(rig: Rig) -> None:
     rig.option("packages", None, "what heartwood dist --out has written; default: a new image", nargs="?")
-    rig.option("--steps", list(HEADINGS), "the sections to follow", choices=list(HEADINGS), metavar="STEP")
+    rig.option("--steps", list(STEPS), "the sections to follow", choices=list(STEPS), metavar="STEP")
     rig.option("--keep", None, "a folder that keeps the file and the volumes, so that a later run can resume with --steps")
     rig.option("--pictures", str(ROOT / "target/screenshots"), "the folder for the screenshots")
     rig.option("--slips", 0, "runs with one slip each, in place of --steps; --keep then saves each section's volumes", least=0)
@@ -50,7 +52,7 @@ def guide(rig: Rig) -> None:
     network.create_network("10.77.0.1")
     project = Project(rig, Image(rig, Path(options.packages)), Path(options.keep or rig.directory).resolve() / "shop")
     if options.slips:
-        Slips(rig, project, {step: all_blocks(PAGE, heading) for step, heading in HEADINGS.items()}).run(options.seed, options.slips)
+        Slips(rig, project, STEPS).run(options.seed, options.slips)
         return
     kept = project.folder / "compose.yaml"
     project.use(kept.read_text() if kept.exists() else blocks(PAGE, "The way back", "yaml")[0])
@@ -118,6 +120,10 @@ class Reader:
                 browser = self._log_in(screen)
                 self._run_blocks(step)
                 self._undo(screen, browser)
+        elif step.startswith("upgrade"):
+            self.project.use((self.project.folder / "compose.yaml").read_text().replace(OUR_IMAGE, NEXT_IMAGE))
+            self._run_blocks(step)
+            assert all(each.service["image"] == NEXT_IMAGE for each in self.project.containers.values()), "a node has the old image"
         else:
             self._run_blocks(step)
         for name, container in self.project.containers.items():
@@ -132,7 +138,7 @@ class Reader:
             browser.process.kill()
 
     def _run_blocks(self, step: str) -> None:
-        for language, block in all_blocks(PAGE, HEADINGS[step]):
+        for language, block in STEPS[step]:
             if language == "yaml":
                 self.project.use(block)
             else:

@@ -1,4 +1,4 @@
-"""Follows a section of docs/drop-in.md with one slip, and then the printed advice. It is a part of the case guide.
+"""Follows a section of the Compose guides with one slip, and then the printed advice. It is a part of the case guide.
 
 A run without slips saves the project before each section. Each slip begins with such a copy.
 """
@@ -22,6 +22,7 @@ from rig import Rig, run
 
 UP = "docker compose up --detach"
 SPLIT = "Two clusters claim the same nodes"
+WITHOUT_SLIPS = "undo-a-mistake", "upgrade", "upgrade-three-nodes"
 MAX_REMEDIES = 5
 HEALTH_SECONDS = 45
 
@@ -47,7 +48,7 @@ class Slips:
     def __init__(self, rig: Rig, project: Project, blocks: dict[str, list[tuple[str, str]]]) -> None:
         self.rig, self.project = rig, project
         self.sections = {section: [action for kind, text in found for action in ([text] if kind == "yaml" else text.splitlines())]
-                         for section, found in blocks.items() if section != "undo-a-mistake"}
+                         for section, found in blocks.items() if section not in WITHOUT_SLIPS}
         self.recipes = {section: blocks[section][-1][1].splitlines() for section in self.sections}
         project.expects_slips = True
         os.environ["HEARTWOOD_OPTS"] = "-XX:TieredStopAtLevel=1"
