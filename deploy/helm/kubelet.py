@@ -177,6 +177,7 @@ class Pod:
 
     def environment(self, container):
         variables = {"HOSTNAME": self.name, "HEARTWOOD_MEMORY": container["resources"]["limits"]["memory"]}  # No cgroup.
+        variables["HEARTWOOD_OPTS"] = os.environ.get("HEARTWOOD_OPTS", "")
         for source in container.get("envFrom", []):
             variables.update(secret(source["secretRef"]["name"]))
         for variable in container["env"]:

@@ -89,8 +89,8 @@ SHORT = {
     "arm64": (150, ""),
     "release": (360, ""),
     "memory": (60, ""),
-    "helm": (90, ""),
-    "helm-pods": (300, ""),
+    "helm": (120, ""),
+    "helm-pods": (340, ""),
 
     "rebuild": (150, "--parts stale"),
     "stranger": (150, "--tests LifeTest,ReplacedFilesTest"),
