@@ -20,8 +20,8 @@
  *
  * <p>Why not netty-codec-redis? The server must not create an object per argument, or pass on a
  * request before its last byte has arrived. And that codec only knows RESP2 (the type bytes {@code
- * + - : $ *}), while current clients begin with HELLO 3. So here only a test uses it, for comparison:
- * whatever that codec can read, this package must read the same way.
+ * + - : $ *}), while current clients begin with HELLO 3. So here only a test uses it, for
+ * comparison: whatever that codec can read, this package must read the same way.
  *
  * <p>The tests also compare with a real redis-server, if one is installed. Each build runs a fuzzer
  * for a short time. To run it for five minutes: {@code mvn -q -pl :resp-codec test
