@@ -6,13 +6,13 @@ import java.nio.file.Path;
 import java.util.stream.Stream;
 
 /** Runs the programs in {@code src/test/js}, which use real Node.js clients. Stateless. */
-final class NodeScript {
+public final class NodeScript {
   private static final Path DIRECTORY = Path.of("src", "test", "js");
 
   private NodeScript() {}
 
   /** Runs a program to its end, which must be a success, and returns what it printed. */
-  static String run(String file, Object... arguments) {
+  public static String run(String file, Object... arguments) {
     return requireInstalled()
         .run(Stream.concat(Stream.of(DIRECTORY.resolve(file)), Stream.of(arguments)).toArray());
   }

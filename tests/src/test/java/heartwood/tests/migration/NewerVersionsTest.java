@@ -110,6 +110,8 @@ class NewerVersionsTest extends MigrationRig {
                 })) {
       writeAllTypes(redis);
 
+      assertThat(new ToolRun("import", "--check", newer.url()).expect(1))
+          .contains("only --scan imports");
       assertThat(importing(newer.url(), "--scan").expect(0))
           .contains("does not understand the DUMP of 1 key.", "key \"user\": unknown type 63");
 

@@ -177,6 +177,10 @@ final class BatchWriter {
         ServerError.of(error).is("MISCONF") ? new StorageException.Full(error, null) : null);
   }
 
+  RetryingClient cluster() {
+    return cluster;
+  }
+
   int clusterVersion() {
     return clusterVersion;
   }

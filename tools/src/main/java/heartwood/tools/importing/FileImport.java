@@ -53,7 +53,7 @@ public record FileImport(Path file, boolean loadsTruncated, boolean skipsUnsuppo
       throws IOException {
     Settings settings = Settings.ofNewImport(skipsUnsupported, spool, out);
     try (RetryingClient cluster = RetryingClient.connect(List.of(login.withName(Settings.NAME)));
-        FileSource source = new FileSource(file, loadsTruncated, cluster, settings)) {
+        FileSource source = new FileSource(file, loadsTruncated, cluster.toString(), settings)) {
       source.log = onProgress;
       source.ownNode = node;
       SourceCheck check = new SourceCheck(settings, cluster);

@@ -20,7 +20,6 @@ final class FileSource implements Source {
   private final @Nullable UnpackedFile unpacked;
   private final List<SourceFile> files;
   private final boolean loadsTruncated;
-  private final RetryingClient cluster;
   private final Settings settings;
 
   /** Gets the progress in place of standard error. */
@@ -41,18 +40,18 @@ final class FileSource implements Source {
 
   /**
    * @param loadsTruncated whether the last file may end inside a command or a transaction
+   * @param destination names the spool
    */
-  FileSource(Path path, boolean loadsTruncated, RetryingClient cluster, Settings settings)
+  FileSource(Path path, boolean loadsTruncated, String destination, Settings settings)
       throws IOException {
     this.path = path;
     this.loadsTruncated = loadsTruncated;
     this.unpacked =
         UnpackedFile.isNeededFor(path)
-            ? new UnpackedFile(path, new Spool(settings.spool(), "file-for-" + cluster))
+            ? new UnpackedFile(path, new Spool(settings.spool(), "file-for-" + destination))
             : null;
     this.files =
         new ArrayList<>(unpacked == null ? SourceFile.allOf(path) : List.of(unpacked.file()));
-    this.cluster = cluster;
     this.settings = settings;
   }
 
@@ -140,12 +139,12 @@ final class FileSource implements Source {
       writer.flush();
     }
     if (hasCommands) {
-      long keyCount = RemoteValues.keyCount(cluster);
+      long keyCount = RemoteValues.keyCount(writer.cluster());
       settings.report(
           "After these commands, Heartwood has %s.", RdbLoad.count(keyCount, "key", "keys"));
       settings.report("The result of commands cannot be compared with a file.");
     } else if (settings.compares()) {
-      compare();
+      compare(writer.cluster());
     }
   }
 
@@ -176,7 +175,7 @@ final class FileSource implements Source {
     }
   }
 
-  private void compare() throws IOException {
+  private void compare(RetryingClient cluster) throws IOException {
     if (ownNode != null) {
       Comparison quick = new Comparison(cluster, settings);
       StringSum strings = quick.sumStrings();

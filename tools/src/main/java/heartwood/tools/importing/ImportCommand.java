@@ -41,7 +41,10 @@ public final class ImportCommand implements Callable<Integer> {
 
   @Mixin private TargetOptions connect = new TargetOptions.WithDir();
 
-  @Option(names = "--check", description = "Only list what cannot be imported. Write nothing.")
+  @Option(
+      names = "--check",
+      description =
+          "Only list what cannot be imported. Write nothing. Without a cluster, list what would not work after a switch.")
   private boolean onlyChecks;
 
   @Option(
@@ -111,6 +114,9 @@ public final class ImportCommand implements Callable<Integer> {
             batchBytes,
             spool,
             out);
+    if (!connect.isNamed()) {
+      return checkWithoutCluster(file, settings);
+    }
     List<ClientOptions> nodes =
         connect.all().stream().map(each -> each.withName(Settings.NAME)).toList();
     (aborts ? ToolRights.IMPORT_ABORT : onlyChecks ? ToolRights.IMPORT_CHECK : ToolRights.IMPORT)
@@ -122,7 +128,7 @@ public final class ImportCommand implements Callable<Integer> {
       }
       PrintWriter err = Stdio.errWriter();
       try (WayOut wayOut = new WayOut(cluster, connect.arguments(), err)) {
-        try (Source opened = open(file, cluster, settings)) {
+        try (Source opened = open(file, cluster.toString(), settings)) {
           run(opened, cluster, settings, wayOut);
         } catch (IOException | RuntimeException | Error e) {
           throw wayOut.explain(e);
@@ -132,17 +138,27 @@ public final class ImportCommand implements Callable<Integer> {
     return ExitCode.OK;
   }
 
-  private Source open(@Nullable Path file, RetryingClient cluster, Settings settings)
+  private int checkWithoutCluster(@Nullable Path file, Settings settings) {
+    try (Source opened = open(file, "check", settings)) {
+      return SwitchCheck.run(opened, settings);
+    } catch (IOException | RuntimeException | Error e) {
+      throw WayOut.describe(e);
+    }
+  }
+
+  private Source open(@Nullable Path file, String destination, Settings settings)
       throws IOException {
     if (file != null) {
-      return new FileSource(file, false, cluster, settings);
+      return new FileSource(file, false, destination, settings);
     }
     Shards shards = Shards.connect(SourceUrl.parse(source, sourceOptions), sourceOptions);
-    return new LiveSource(shards, cluster, settings);
+    return new LiveSource(shards, settings);
   }
 
   private void requireValidOptions() {
-    connect.requireNamed();
+    if (!onlyChecks) {
+      connect.requireNamed();
+    }
     if (source.isEmpty() != aborts) {
       throw Failure.usage(aborts ? "--abort takes no source" : "name a file or a redis:// URL");
     }

@@ -21,13 +21,11 @@ final class LiveSource implements Source {
   private static final long QUIET_NANOS = TimeUnit.SECONDS.toNanos(2);
 
   private final Shards shards;
-  private final RetryingClient cluster;
   private final Settings settings;
   private final List<Replica> replicas = new ArrayList<>();
 
-  LiveSource(Shards shards, RetryingClient cluster, Settings settings) {
+  LiveSource(Shards shards, Settings settings) {
     this.shards = shards;
-    this.cluster = cluster;
     this.settings = settings;
   }
 
@@ -39,6 +37,11 @@ final class LiveSource implements Source {
   @Override
   public int shardCount() {
     return shards.servers().size();
+  }
+
+  @Override
+  public List<RetryingClient> servers() {
+    return shards.servers();
   }
 
   @Override
@@ -59,6 +62,11 @@ final class LiveSource implements Source {
         values.readAll(check, progress::add);
       }
       values.warnOfUnknownRecords(settings);
+      if (values.hasUnknownRecords()) {
+        check
+            .obstacles()
+            .add(Obstacles.Kind.TYPES, "the keys of the warning above, which only --scan imports");
+      }
     }
   }
 
@@ -105,7 +113,7 @@ final class LiveSource implements Source {
       String summary = ScanCopy.run(server, i, writer, unsupported, settings);
       settings.report("Imported %s from %s.", summary, server);
     }
-    Libraries.settle(shards.servers(), cluster, writer, settings);
+    Libraries.settle(shards.servers(), writer.cluster(), writer, settings);
     compare(writer, List.of());
     requireCurrent();
   }
@@ -169,11 +177,11 @@ final class LiveSource implements Source {
     if (clientWriteCount() > clientWrites) {
       onLateWrites(writer);
     }
-    Libraries.settle(shards.servers(), cluster, writer, settings);
+    Libraries.settle(shards.servers(), writer.cluster(), writer, settings);
   }
 
   private void copySnapshots(BatchWriter writer, Unsupported unsupported) throws IOException {
-    SourceCheck check = new SourceCheck(settings, cluster);
+    SourceCheck check = new SourceCheck(settings, writer.cluster());
     Map<Integer, Integer> streamDatabases = new TreeMap<>();
     for (int i = 0; i < replicas.size(); i++) {
       if (writer.mark(i).part() == Mark.SNAPSHOT) {
@@ -236,7 +244,7 @@ final class LiveSource implements Source {
 
   private void compare(BatchWriter writer, List<ChangedKeys> changes) {
     if (settings.compares()) {
-      new ServerComparison(shards.servers(), changes, cluster, settings).run(writer);
+      new ServerComparison(shards.servers(), changes, writer.cluster(), settings).run(writer);
     }
   }
 

@@ -42,13 +42,13 @@ final class RemoteValues {
     hasExpireTime = error == null || ServerError.of(error).is("MOVED");
   }
 
-  /** The keys that ordinary commands could read, but whose records stop the import of a file. */
-  NamedCount unknownRecords() {
-    return unknownRecords;
+  /** Whether ordinary commands had to read a key, whose record would stop the import of a file. */
+  boolean hasUnknownRecords() {
+    return unknownRecords.count() > 0;
   }
 
   void warnOfUnknownRecords(Settings settings) {
-    if (unknownRecords.count() > 0) {
+    if (hasUnknownRecords()) {
       settings.report(
           "Warning: Heartwood does not understand the DUMP of %s. --scan copies what ordinary commands show, and other imports stop:%s",
           RdbLoad.count(unknownRecords.count(), "key", "keys"), unknownRecords.lines());

@@ -1,6 +1,8 @@
 package heartwood.tools.importing;
 
+import heartwood.tools.client.RetryingClient;
 import java.io.IOException;
+import java.util.List;
 
 /** What an import reads from. Confined to one thread. */
 interface Source extends AutoCloseable {
@@ -8,6 +10,11 @@ interface Source extends AutoCloseable {
   String name();
 
   int shardCount();
+
+  /** The running servers. Empty for files. */
+  default List<RetryingClient> servers() {
+    return List.of();
+  }
 
   /** Reads all of the source, and writes nothing. */
   void check(SourceCheck check) throws IOException;

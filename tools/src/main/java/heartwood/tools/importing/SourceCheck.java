@@ -1,6 +1,7 @@
 package heartwood.tools.importing;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
 
 import heartwood.rdb.EntryId;
 import heartwood.rdb.FileVisitor;
@@ -14,11 +15,13 @@ import heartwood.server.keyspace.limit.MemoryBounds;
 import heartwood.server.types.json.text.JsonParser;
 import heartwood.server.types.json.value.JsonDocument;
 import heartwood.server.types.json.value.JsonMeter;
+import heartwood.server.version.ClusterVersion;
 import heartwood.server.version.Feature;
 import heartwood.tools.client.RetryingClient;
 import heartwood.tools.client.Words;
 import heartwood.tools.console.Failure;
 import heartwood.tools.console.Progress;
+import heartwood.tools.importing.Obstacles.Kind;
 import java.nio.ByteBuffer;
 import java.util.HashSet;
 import java.util.List;
@@ -32,7 +35,12 @@ final class SourceCheck implements FileVisitor {
   private static final int BATCH_RESERVE_BYTES = 1 << 20;
 
   private final Settings settings;
-  private final RetryingClient cluster;
+
+  /** Null for a node that does not exist yet. */
+  private final @Nullable RetryingClient cluster;
+
+  private final Obstacles obstacles = new Obstacles();
+  private final long requestBytes;
   private final long maxElementBytes;
   private final int clusterVersion;
   private final JsonRules jsonRules;
@@ -42,20 +50,41 @@ final class SourceCheck implements FileVisitor {
   private NamedCount problems = NamedCount.NONE;
   private NamedCount skipped = NamedCount.NONE;
   private long keyCount;
+  private long dataBytes;
   private long commandCount;
   private boolean areAllSkippable = true;
   private int streamDatabase;
 
   SourceCheck(Settings settings, RetryingClient cluster) {
+    this(settings, cluster, cluster.info("all"));
+  }
+
+  private SourceCheck(Settings settings, RetryingClient cluster, Map<String, String> info) {
+    this(
+        settings,
+        cluster,
+        clusterVersionIn(info),
+        Long.parseLong(info.getOrDefault("raft_command_budget", "0")));
+  }
+
+  private SourceCheck(
+      Settings settings, @Nullable RetryingClient cluster, int clusterVersion, long budgetBytes) {
     this.settings = settings;
     this.cluster = cluster;
-    Map<String, String> info = cluster.info("all");
-    clusterVersion = clusterVersionIn(info);
+    this.clusterVersion = clusterVersion;
     indexes = new IndexCheck(clusterVersion);
     jsonRules = new JsonRules(settings);
-    long budgetBytes = Long.parseLong(info.getOrDefault("raft_command_budget", "0"));
-    long requestBytes = budgetBytes / MemoryBounds.BUDGET_PER_COMMAND;
+    requestBytes = budgetBytes / MemoryBounds.BUDGET_PER_COMMAND;
     maxElementBytes = Math.max(BATCH_RESERVE_BYTES, requestBytes - BATCH_RESERVE_BYTES);
+  }
+
+  static SourceCheck forNewNode(Settings settings, long budgetBytes) {
+    return new SourceCheck(settings, null, ClusterVersion.LATEST, budgetBytes);
+  }
+
+  /** What stops an import, and what would fail only afterwards. */
+  Obstacles obstacles() {
+    return obstacles;
   }
 
   static int clusterVersionIn(Map<String, String> info) {
@@ -88,7 +117,7 @@ final class SourceCheck implements FileVisitor {
       if (refusal != null) {
         String cause =
             refusal.endsWith("already exists") ? " with other code on another shard" : "";
-        onProblem("the command " + refusal + cause, false);
+        onProblem(Kind.COMMANDS, "the command " + refusal + cause, null, false);
       }
     }
   }
@@ -97,7 +126,7 @@ final class SourceCheck implements FileVisitor {
   public void index(SavedIndex index) {
     String unsupported = indexes.unsupported(index);
     if (unsupported != null) {
-      onProblem(unsupported, true);
+      onProblem(Kind.MODULES, unsupported, null, true);
     }
   }
 
@@ -109,7 +138,28 @@ final class SourceCheck implements FileVisitor {
     }
     keyCount++;
     checkDatabase(database);
+    dataBytes += key.length;
     return new ValueVisitor() {
+      private long stringBytes;
+
+      @Override
+      public void stringPart(byte[] part) {
+        stringBytes += part.length;
+      }
+
+      @Override
+      public void end() {
+        dataBytes += stringBytes;
+        if (stringBytes > requestBytes) {
+          obstacles.add(
+              Kind.SIZE,
+              "a string of "
+                  + Progress.bytesText(stringBytes)
+                  + " can be imported, but is too large for one SET",
+              key);
+        }
+      }
+
       @Override
       public void element(byte[] element) {
         check(element.length);
@@ -127,6 +177,7 @@ final class SourceCheck implements FileVisitor {
 
       @Override
       public void document(byte[] text) {
+        dataBytes += text.length;
         checkDocument(key, text);
       }
 
@@ -143,8 +194,9 @@ final class SourceCheck implements FileVisitor {
       }
 
       private void check(long bytes) {
+        dataBytes += bytes;
         if (bytes > maxElementBytes) {
-          onProblem(Unsupported.describe(tooLarge("an element", bytes), key), false);
+          onProblem(Kind.SIZE, tooLarge("an element", bytes), key, false);
         }
       }
     };
@@ -155,36 +207,41 @@ final class SourceCheck implements FileVisitor {
     String problem = hasDocuments ? null : "a JSON document, which needs cluster version 4";
     try {
       long bytes = JsonDocument.estimatedBytes(JsonParser.literal(text, JsonMeter.NONE));
-      problem = bytes > maxElementBytes ? tooLarge("a JSON document", bytes) : problem;
+      if (bytes > maxElementBytes) {
+        onProblem(Kind.SIZE, tooLarge("a JSON document", bytes), key, false);
+        return;
+      }
     } catch (CommandException e) {
       problem = "a JSON document: " + e.getMessage();
     }
     if (problem != null) {
-      onProblem(Unsupported.describe(problem, key), false);
+      onProblem(Kind.TYPES, problem, key, false);
     }
   }
 
   @Override
   public void unsupported(String what, byte @Nullable [] key, long offset) {
-    onProblem(Unsupported.describe(what, key), true);
+    onProblem(key == null ? Kind.MODULES : Kind.TYPES, what, key, true);
   }
 
   void command(int database, List<byte[]> command) {
     commandCount++;
+    dataBytes += byteCount(command);
     jsonRules.onCommand(command);
     checkDatabase(database);
     String unsupported = ReplicatedForms.unsupported(command, indexes);
     if (unsupported != null) {
-      onProblem(unsupported, true);
+      onProblem(Kind.COMMANDS, unsupported, null, true);
     } else if (byteCount(command) > maxElementBytes) {
-      onProblem(tooLarge(ReplicatedForms.describe(command), byteCount(command)), false);
+      onProblem(
+          Kind.SIZE, tooLarge(ReplicatedForms.describe(command), byteCount(command)), null, false);
     } else if (CommandReplay.isFlush(command) && hasOtherData()) {
-      onProblem(CommandReplay.describeFlush(command), false);
+      onProblem(Kind.COMMANDS, CommandReplay.describeFlush(command), null, false);
     } else {
       for (ReplicatedForms.Step step : ReplicatedForms.steps(database, command, false, false)) {
         String refusal = dryRun.refusalOf(step.command());
         if (refusal != null) {
-          onProblem("the command " + refusal, false);
+          onProblem(Kind.COMMANDS, "the command " + refusal, null, false);
         }
       }
     }
@@ -192,11 +249,16 @@ final class SourceCheck implements FileVisitor {
 
   /** Whether the import will run, or is running, beside data that it has not written. */
   private boolean hasOtherData() {
+    if (cluster == null) {
+      return false;
+    }
     String stored = BatchWriter.storedPosition(cluster);
-    return stored == null ? settings.replaces() && hasData() : !Position.parse(stored).wasEmpty();
+    return stored == null
+        ? settings.replaces() && hasData(cluster)
+        : !Position.parse(stored).wasEmpty();
   }
 
-  private boolean hasData() {
+  private static boolean hasData(RetryingClient cluster) {
     return RemoteValues.keyCount(cluster) > 0
         || RemoteIndexes.hasAny(cluster)
         || (cluster.call("FUNCTION", "LIST") instanceof Reply.Array loaded
@@ -220,23 +282,25 @@ final class SourceCheck implements FileVisitor {
       int last = Keyspace.DEFAULT_DATABASES - 1;
       String problem = "database " + database + ": Heartwood has the databases 0 to " + last;
       if (!problems.names().contains(problem)) {
-        onProblem(problem, false);
+        onProblem(Kind.DATABASES, problem, null, false);
       }
     }
   }
 
-  private void onProblem(String description, boolean isSkippable) {
+  private void onProblem(Kind kind, String what, byte @Nullable [] key, boolean isSkippable) {
+    String description = Unsupported.describe(what, key);
     if (isSkippable && settings.skipsUnsupported()) {
       skipped = skipped.plus(description);
     } else {
       problems = problems.plus(description);
+      obstacles.add(kind, what, key);
       areAllSkippable &= isSkippable;
     }
   }
 
   /** Fails if anything cannot be imported. Warns of what may differ afterwards. */
   void requireImportable() {
-    if (dryRun.hasLoadedFunctions() && hasOtherData()) {
+    if (cluster != null && dryRun.hasLoadedFunctions() && hasOtherData()) {
       Libraries.of(cluster).forEach(this::checkBesideSource);
     }
     if (problems.count() > 0) {
@@ -254,26 +318,47 @@ final class SourceCheck implements FileVisitor {
   private void checkBesideSource(byte[] code) {
     String refusal = dryRun.refusalOf(Words.of("FUNCTION", "LOAD", code));
     if (refusal != null && refusal.contains("ERR Function ")) {
-      onProblem("the command " + refusal + " in another library of the cluster", false);
+      onProblem(
+          Kind.COMMANDS,
+          "the command " + refusal + " in another library of the cluster",
+          null,
+          false);
     }
   }
 
   /** Ends {@code --check}. Fails if the cluster would not take an import from this source. */
   void report(String source) {
+    RetryingClient cluster = requireNonNull(this.cluster);
     String stored = BatchWriter.storedPosition(cluster);
     if (stored != null) {
       BatchWriter.requireResumable(Position.parse(stored), settings, source);
-    } else if (hasData()) {
+    } else if (hasData(cluster)) {
       BatchWriter.requireReplaceable(cluster, settings);
     }
     settings.report(
-        "Checked %s%s. %s can be imported. Nothing was written.",
-        RdbLoad.count(keyCount, "key", "keys"),
-        commandCount == 0 ? "" : " and " + RdbLoad.count(commandCount, "command", "commands"),
-        skipped.count() == 0 ? "They" : "What Heartwood supports");
+        "Checked %s. %s can be imported. Nothing was written.",
+        counts(), skipped.count() == 0 ? "They" : "What Heartwood supports");
     if (commandCount > 0 && hasOtherData()) {
       settings.report("A command can still fail on a key that the cluster has already.");
     }
+    reportSkipped();
+  }
+
+  /** Reports all but the {@link #obstacles}. */
+  void reportForNewNode() {
+    jsonRules.warn(clusterVersion);
+    settings.report(
+        "Checked %s, with %s of data. A node needs more on disk, for its log and history.",
+        counts(), Progress.bytesText(dataBytes));
+    reportSkipped();
+  }
+
+  private String counts() {
+    return RdbLoad.count(keyCount, "key", "keys")
+        + (commandCount == 0 ? "" : " and " + RdbLoad.count(commandCount, "command", "commands"));
+  }
+
+  private void reportSkipped() {
     if (skipped.count() > 0) {
       settings.report(
           "The import will skip %s:%s",

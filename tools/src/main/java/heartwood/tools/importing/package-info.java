@@ -9,7 +9,8 @@
  * </pre>
  *
  * <p>{@code ReplicatedForms} translates the commands of a source. {@code SourceCheck} tries them
- * beforehand in a {@code DryRun}, and {@code Comparison} checks the result.
+ * beforehand in a {@code DryRun}, and {@code Comparison} checks the result. {@code SwitchCheck}
+ * needs no cluster.
  *
  * <p>The tool's memory does not grow with the data: it holds one element, document, command or page
  * at a time. It acknowledges a write to its source once the cluster has committed it, so WAIT there
