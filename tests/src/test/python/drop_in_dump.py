@@ -15,7 +15,7 @@ from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
-from drop_in import Form, Host, new_volume, run_parts, value_of, write_keys
+from drop_in import PASSWORD, Form, Host, new_volume, run_parts, value_of, write_keys
 from rig import Process, Rig, peer, run
 from rig.builds import RELEASE_0_6, launcher_of
 from rig.cgroup import Cgroup
@@ -332,7 +332,29 @@ def check_limits(rig: Rig, host: Host) -> None:
     print("ok: the first log lines and the status name smaller limits, and the startup probe is enough for 100m")
 
 
+def check_ask(rig: Rig, host: Host) -> None:
+    """The image shares the network of a running Redis, and has 512 MB."""
+    volume, socket = new_volume(rig, host, "ask"), rig.directory / "ask.sock"
+    form = Form("redis 8.8", "rdb", "heartwood import --check redis://127.0.0.1:6379", "", {"HEARTWOOD_SOURCE_AUTH": PASSWORD})
+    server = Process(rig, "asked-redis", *host.machine.prefix, peer("redis", "redis-server"), "--bind", "127.0.0.1", "--save", "",
+                     "--dir", rig.directory, "--unixsocket", socket, "--requirepass", PASSWORD, "--databases", 32)
+    rig.until("Redis", lambda: "Ready to accept" in server.log.read_text())
+    for line in ("LOLWUT", "ARSET array 0 x", "VADD vectors VALUES 2 1 0 a", "-n 20 SET far 1",
+                 "CONFIG SET maxmemory 1gb maxmemory-policy allkeys-lru", "SETRANGE string 12000000 x",
+                 """EVAL 'redis.call("RPUSH", "list", redis.call("GET", "string"))' 0"""):
+        run("redis-cli", "-e", "-s", socket, "-a", PASSWORD, "--no-auth-warning", *shlex.split(line))
+    code, output = host.to_end(volume, form)
+    print(output)
+    for obstacle in "commands: LOLWUT", "type array", "type vectorset", "database 20", "eviction:", "size: a string", "size: an element":
+        assert code == 1 and obstacle in output, (code, obstacle)
+    code, output = host.to_end(volume, form._replace(tag="image", environment=form.environment | {"HEARTWOOD_MEMORY": "2g"}))
+    assert code == 1 and "eviction:" in output and "size:" not in output, output
+    assert not any(volume.iterdir()), "the check has written to the volume"
+    server.kill()
+    print("ok: both tags name the obstacles, and sizes follow the node's memory")
+
+
 def drop_in_dump(rig: Rig) -> None:
     run_parts(rig, "drop-in-dump", {
         "way-back": check_way_back, "backups": check_backups, "kills": check_kills, "speed": check_speed,
-        "return": check_return, "limits": check_limits, "large": lambda rig, host: measure(rig, host, 3_000_000)})
+        "ask": check_ask, "return": check_return, "limits": check_limits, "large": lambda rig, host: measure(rig, host, 3_000_000)})

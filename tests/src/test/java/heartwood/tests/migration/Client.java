@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import heartwood.resp.Reply;
 import heartwood.tests.cluster.RawConnection;
 import heartwood.tests.cluster.Replied;
+import heartwood.tools.client.Words;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -84,7 +86,7 @@ final class Client implements AutoCloseable {
   private Object value(String key) {
     return switch (((Reply.SimpleString) call("TYPE", key)).text()) {
       // Only Redis keeps the last count in the value of a HyperLogLog.
-      case "string" -> call(key.equals("visitors") ? "PFCOUNT" : "GET", key);
+      case "string" -> key.equals("visitors") ? call("PFCOUNT", key) : string(key);
       case "list" -> call("LRANGE", key, "0", "-1");
       case "set" -> members(key);
       case "hash" -> fields(key);
@@ -92,6 +94,13 @@ final class Client implements AutoCloseable {
       case "ReJSON-RL" -> Replied.text(call("JSON.GET", key));
       default -> stream(key);
     };
+  }
+
+  /** The text of a reply escapes each byte, which takes seconds for a large string. */
+  private Object string(String key) {
+    Reply reply = call("GET", key);
+    boolean isLarge = reply instanceof Reply.BulkString && Words.bytes(reply).length > 1 << 20;
+    return isLarge ? HexFormat.of().formatHex(Words.bytes(reply)) : reply;
   }
 
   private List<String> members(String key) {

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** {@code import --check} without a cluster. {@code tests/check drop-in} covers sizes. */
+/** {@code import --check} without a cluster. {@code tests/check drop-in-dump} covers sizes. */
 @Tag("slow")
 @Tag("long")
 class SwitchCheckTest {

@@ -273,7 +273,9 @@ final class SourceCheck implements FileVisitor {
     return what
         + " of "
         + Progress.bytesText(bytes)
-        + ", but the cluster's command-budget allows "
+        + (cluster == null
+            ? ", but this memory allows "
+            : ", but the cluster's command-budget allows ")
         + Progress.bytesText(maxElementBytes);
   }
 
