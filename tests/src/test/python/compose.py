@@ -10,6 +10,7 @@ import json
 import re
 import shutil
 import subprocess
+import tempfile
 from pathlib import Path
 from typing import Any, NamedTuple
 
@@ -63,6 +64,7 @@ class Project:
         parts = re.fullmatch(r"docker (.*?)(?: < (\S+)| > (\S+))?(?: &&| +# (?:prints|repeat until): (.*))?", line)
         assert parts, "not a docker command"
         command, source, target, expected = parts.groups("")
+        command = re.sub(r"\$\(docker compose ps -q (\S+)\)", r"\1", command)  # A container's id is its service's name.
         words = run("sh", "-uc", f"printf '%s\\n' {command}").splitlines()
         assert "-T" in words or not source + target, "a terminal would change the bytes"
         refuse_unless((self.folder / source).exists(), f"no such file: {source}")
@@ -74,6 +76,8 @@ class Project:
         return result.returncode == 0 and expected in shown, shown
 
     def docker(self, words: list[str], given: bytes = b"") -> subprocess.CompletedProcess[bytes]:
+        if words[0] == "run":
+            return self._run_beside(words)
         count = next((position for position in range(2, len(words)) if not re.match(r"-|\d", words[position])), len(words))
         verb, names, output = " ".join(words[:count]).removeprefix("compose "), words[count:], b""
         for name in [] if verb == "volume rm" else names[:1] if verb.startswith(("exec", "run")) else names:
@@ -108,6 +112,16 @@ class Project:
             assert verb == "logs --tail 5", f"unknown: {verb}"
             output = b"".join(self.containers[names[0]].process.log.read_bytes().splitlines(True)[-5:])
         return subprocess.CompletedProcess(words, 0, output, b"")
+
+    def _run_beside(self, words: list[str]) -> subprocess.CompletedProcess[bytes]:
+        """Runs the image in the network of a service's container, with a new volume."""
+        parts = re.fullmatch(rf"run --rm --network container:(\S+) --env (\w+)=(\S*) {OUR_IMAGE} (.+)", " ".join(words))
+        assert parts, f"unknown: {words}"
+        name, variable, value, command = parts.groups()
+        refuse_unless(self.is_running(name), f"{name} does not run")
+        with tempfile.TemporaryDirectory(dir=self.folder) as volume:
+            inside = self.hosts[name].inside(Path(volume), Form("", "", "", "", {variable: value}), *self.image.configs["redis"]["Entrypoint"])
+            return subprocess.run([*inside, *command.split()], capture_output=True, timeout=BOUND_SECONDS)
 
     def _up(self, names: list[str]) -> None:
         wanted = {name: self._with_mounts(service) for name, service in self.file["services"].items()
@@ -171,7 +185,8 @@ class Project:
             return [*self.hosts[name].machine.prefix, "setpriv", "--reuid=999", "--regid=999", "--clear-groups", *service["command"]]
         assert service["image"] in (OUR_IMAGE, NEXT_IMAGE)
         self.limits[name] = Cgroup(self.rig, int(service["mem_limit"]) >> 20, 2000).prefix if "mem_limit" in service else []
-        return self._inside(name, service, [*self.image.configs["redis"]["Entrypoint"], *(command or service["command"])])
+        config = self.image.configs["redis"]
+        return self._inside(name, service, [*config["Entrypoint"], *(command or service["command"] or config["Cmd"])])
 
     def _inside(self, name: str, service: dict[str, Any], command: list[str]) -> list[str]:
         prefix = list(self.limits[name])

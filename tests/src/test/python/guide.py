@@ -4,6 +4,7 @@ A command's comment is checked too: "prints: TEXT", or "repeat until: TEXT". The
 """
 from __future__ import annotations
 
+import json
 import os
 import re
 import time
@@ -55,7 +56,11 @@ def guide(rig: Rig) -> None:
         Slips(rig, project, STEPS).run(options.seed, options.slips)
         return
     kept = project.folder / "compose.yaml"
-    project.use(kept.read_text() if kept.exists() else blocks(PAGE, "The way back", "yaml")[0])
+    if kept.exists():
+        project.use(kept.read_text())
+    else:
+        start_as_in_readme(rig, project)
+        project.use(blocks(PAGE, "The way back", "yaml")[0])
     project.docker(["compose", "up", "--detach"])
     app = Application(rig, project)
     reader = Reader(rig, project, app, Path(options.pictures))
@@ -67,6 +72,26 @@ def guide(rig: Rig) -> None:
         print(f"{step}: longest pause {app.writer.longest_gap_seconds(began):.1f} s, {len(app.writer.acknowledged)} writes so far,"
               f" {lost_count} lost")
     app.writer.finish()
+
+
+def start_as_in_readme(rig: Rig, project: Project) -> None:
+    """Runs the README's container as a service. The host must find its write, also in a second container."""
+    lines = re.fullmatch(r"docker build --tag (\S+) \.\n"
+                         r"docker run --rm --name hw -p (\S+) -v hw-data:(\S+) \1 +# serves (\S+)\n"
+                         r"docker (exec hw .*?) +#.*\n"
+                         r"docker stop hw\n", blocks("../README.md", "Quick start")[1])
+    assert lines, "the README has other commands for Docker"
+    _, ports, folder, url, write = lines.groups()
+    service = {"image": OUR_IMAGE, "ports": [ports], "volumes": [f"hw-data:{folder}"]}
+    project.use(json.dumps({"services": {"hw": service, "app": {"image": "my-app"}}, "volumes": {"hw-data": {}}}))
+    for is_first in True, False:
+        project.docker(["compose", "up", "--detach"])
+        with redis.Redis.from_url(url, socket_timeout=5) as client:
+            retry(rig, "the README's node", client.ping)
+            if is_first:
+                assert project.run_line(f"docker compose {write}") == (True, "OK\n")
+            assert client.get("user:1") == b"alice"
+        project.docker(["compose", "down"])
 
 
 class Application:
@@ -142,7 +167,7 @@ class Reader:
             if language == "yaml":
                 self.project.use(block)
             else:
-                for line in block.splitlines():
+                for line in block.replace("\\\n", "").splitlines():
                     self._run(line)
 
     def _run(self, line: str) -> None:

@@ -85,7 +85,7 @@ SHORT = {
     "second-year": (80, "--steps renewal restore"),
     "drop-in": (90, "--parts redis-volume --step 4"),
     "drop-in-dump": (70, "--parts backups"),
-    "guide": (100, "--steps switch undo-a-mistake back-up-and-restore"),
+    "guide": (125, "--steps before-you-switch switch undo-a-mistake back-up-and-restore upgrade"),
     "arm64": (150, ""),
     "release": (360, ""),
     "memory": (60, ""),

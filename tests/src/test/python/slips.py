@@ -22,7 +22,7 @@ from rig import Rig, run
 
 UP = "docker compose up --detach"
 SPLIT = "Two clusters claim the same nodes"
-WITHOUT_SLIPS = "undo-a-mistake", "upgrade", "upgrade-three-nodes"
+WITHOUT_SLIPS = "before-you-switch", "undo-a-mistake", "upgrade", "upgrade-three-nodes"
 MAX_REMEDIES = 5
 HEALTH_SECONDS = 45
 
