@@ -43,6 +43,14 @@ public interface RowKinds {
   }
 
   /**
+   * The first byte, below FF, of a kind of rows whose new keys are mostly above all its older ones.
+   * It is only a hint, which saves lookups.
+   */
+  default byte rising() {
+    return 0;
+  }
+
+  /**
    * The first byte of the keys of floor rows. The rest of such a key is a prefix: the floor applies
    * to all rows whose keys begin with it. Callers must not ask for versions of those rows that died
    * at or before the floor, so the store removes them from disk. No key continues that prefix with

@@ -1,6 +1,7 @@
 package heartwood.storage;
 
 import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Iterates over the rows of one table. Every move returns whether the cursor is now on a row.
@@ -37,6 +38,16 @@ public interface TableCursor extends AutoCloseable {
    */
   default void peek(RowBatch target) {
     target.cut(0, 0);
+  }
+
+  /**
+   * Moves forward by some rows, if that is cheaper than moving to each. Returns their number, which
+   * may be 0 at any time. The cursor must be on a row.
+   *
+   * @param limit a key that the cursor must stay before; null: no limit
+   */
+  default int skip(int maxRows, @Nullable KeySpan limit) {
+    return 0;
   }
 
   ByteBuffer key();

@@ -34,6 +34,11 @@ public final class TestKinds {
         }
 
         @Override
+        public byte rising() {
+          return 'k';
+        }
+
+        @Override
         public byte floors() {
           return 'P';
         }

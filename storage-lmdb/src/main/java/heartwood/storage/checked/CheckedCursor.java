@@ -102,6 +102,16 @@ final class CheckedCursor implements TableCursor {
   }
 
   @Override
+  public int skip(int maxRows, @Nullable KeySpan limit) {
+    int rows = cursor.skip(maxRows, limit);
+    if (rows > 0) {
+      moved();
+      order.onStep(1);
+    }
+    return rows;
+  }
+
+  @Override
   public ByteBuffer key() {
     ByteBuffer key = cursor.key();
     if (!isChecked) {

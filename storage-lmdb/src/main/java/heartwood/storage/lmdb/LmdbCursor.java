@@ -1,11 +1,13 @@
 package heartwood.storage.lmdb;
 
 import com.kenai.jffi.MemoryIO;
+import heartwood.storage.KeySpan;
 import heartwood.storage.RowBatch;
 import heartwood.storage.TableCursor;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.lmdbjava.Cursor;
 import org.lmdbjava.GetOp;
 import org.lmdbjava.LmdbException;
@@ -89,6 +91,25 @@ final class LmdbCursor implements TableCursor {
     MemoryIO.getInstance().getByteArray(key & -pageBytes, page, 0, pageBytes);
     new TreePage(ByteBuffer.wrap(page).order(ByteOrder.nativeOrder()), false)
         .listRowsAfter((int) (key & (pageBytes - 1)), target);
+  }
+
+  /** Seeks a later key of the present leaf. Unless the page is damaged, that finds its row. */
+  @Override
+  public int skip(int maxRows, @Nullable KeySpan limit) {
+    if (pageBytes == 0) {
+      return 0;
+    }
+    long key = ReadAhead.addressOf(cursor.key());
+    MappedLeaf leaf = new MappedLeaf(key & -pageBytes, pageBytes);
+    int from = leaf.rowAt(key);
+    int farthest = from + Math.min(maxRows, leaf.rowCount() - 1 - from);
+    int to = limit == null ? farthest : leaf.lastBefore(limit, from, farthest);
+    if (to > from
+        && (!seek(ByteBuffer.wrap(leaf.key(to)))
+            || ReadAhead.addressOf(cursor.key()) != leaf.keyAddress(to))) {
+      throw MappedLeaf.damaged();
+    }
+    return to - from;
   }
 
   @Override

@@ -1,5 +1,6 @@
 package heartwood.storage.version;
 
+import heartwood.storage.KeySpan;
 import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -61,6 +62,27 @@ abstract class IndexCursor implements RowSource {
    */
   final boolean skipTombstones(byte @Nullable [] limit, boolean isForward) {
     return stand(now -> index.skipTombstones(placeAt(now), limit, revision, isForward));
+  }
+
+  /** Whether the layer has no version above the revision. Then the index knows the live rows. */
+  boolean seesNewestVersions() {
+    return true;
+  }
+
+  @Override
+  public final int skip(int maxRows, @Nullable KeySpan limit) {
+    byte[] limitKey = limit == null ? null : limit.copy();
+    int[] rows = {0};
+    stand(
+        now -> {
+          long from = placeAt(now);
+          long slots = seesNewestVersions() ? index.liveSlotsAfter(from, limitKey) : 0;
+          for (rows[0] = Long.bitCount(slots); rows[0] > maxRows; rows[0]--) {
+            slots ^= Long.highestOneBit(slots);
+          }
+          return OrderedIndex.lastOf(slots, from);
+        });
+    return rows[0];
   }
 
   /** Keys are never removed. If rows have moved, the present key has another place. */

@@ -55,6 +55,9 @@ final class Layers {
   /** Null in a snapshot, where it would cost more to create than it saves. */
   private @Nullable RepeatedRows repeated;
 
+  /** Null in a snapshot too. */
+  private @Nullable UnusedKeys unused;
+
   private long tablesRevision;
 
   /**
@@ -99,8 +102,14 @@ final class Layers {
     }
   }
 
+  /** From now on, does not search the tables after the last row that begins with this byte. */
+  void trackLastRowOf(byte kind) {
+    unused = new UnusedKeys(kind, () -> reader.cursor(current));
+  }
+
   void stopCachingRows() {
     repeated = null;
+    unused = null;
   }
 
   /** From now on, reports the size of each value before its reader gets it. */
@@ -137,6 +146,9 @@ final class Layers {
       if (version != Overlay.NONE) {
         return rowOf(below, version);
       }
+    }
+    if (unused != null && unused.contains(key)) {
+      return null;
     }
     ByteBuffer row = repeated != null ? repeated.get(key, hash) : currentRow(key);
     return row == null ? null : new Row(CurrentRow.born(row), reported(CurrentRow.value(row)));
@@ -194,7 +206,9 @@ final class Layers {
       sources.add(uppermost);
     }
     addOverlays(sources, overlay -> overlay.cursor(revision));
-    sources.add(new TableSource(reader.cursor(current), Long.MAX_VALUE));
+    if (unused == null || !unused.containsRange(from, to)) {
+      sources.add(new TableSource(reader.cursor(current), Long.MAX_VALUE));
+    }
     return merge(sources, from, to, isForward);
   }
 
@@ -366,7 +380,9 @@ final class Layers {
     requireNoCursor();
     runs.close();
     reader.renew();
-
+    if (unused != null) {
+      unused.forget();
+    }
     runs = runTables.reader(reader);
     tablesRevision = MetaRows.applied(reader, meta).revision();
   }

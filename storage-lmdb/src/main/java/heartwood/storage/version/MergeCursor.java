@@ -31,6 +31,12 @@ final class MergeCursor implements Cursor {
   /** Most scans end sooner, and would prefetch in vain. */
   private static final int MOVES_BEFORE_PREFETCH = 4;
 
+  /** Up to so many rows, single steps are cheaper than a skip. */
+  private static final int FEW_ROWS = 16;
+
+  /** A shorter skip has cost more than reading its rows in a batch. */
+  private static final int MIN_SKIPPED_ROWS = 8;
+
   /** The layers that still have rows, from the uppermost down. */
   private final List<Layer> layers = new ArrayList<>(4);
 
@@ -51,6 +57,8 @@ final class MergeCursor implements Cursor {
     final RowSource source;
     final KeySpan key = new KeySpan();
     int movesUntilPrefetch = MOVES_BEFORE_PREFETCH;
+    int movesUntilSkip;
+    int shortSkips;
 
     /** Null until a tombstone of the layer shadows a lower row. */
     @Nullable TombstoneRun run;
@@ -109,6 +117,38 @@ final class MergeCursor implements Cursor {
 
   @Override
   public boolean advance(int rows) {
+    int left = rows;
+    while (isForward && left > FEW_ROWS) {
+      if (!next()) {
+        return false;
+      }
+      left--;
+      left -= maybeSkip(onRow(), left);
+    }
+    return step(left);
+  }
+
+  /** Lets the top layer skip the rows before the next key of any other. Returns their number. */
+  private int maybeSkip(Layer layer, int maxRows) {
+    if (layer.movesUntilSkip-- > 0) {
+      return 0;
+    }
+    KeySpan limit = end;
+    for (Layer other : layers) {
+      if (other != layer && (limit == null || isBefore(other.key, limit))) {
+        limit = other.key;
+      }
+    }
+    int rows = layer.source.skip(maxRows, limit);
+    stand(layers.indexOf(layer), true);
+    // One skip may be short because its page ends. Several mean large rows or interleaved layers.
+    layer.shortSkips = rows < MIN_SKIPPED_ROWS ? layer.shortSkips + 1 : 0;
+    layer.movesUntilSkip = FEW_ROWS * (layer.shortSkips - 1) * layer.shortSkips;
+    layer.movesUntilPrefetch = MOVES_BEFORE_PREFETCH;
+    return rows;
+  }
+
+  private boolean step(int rows) {
     layers.forEach(layer -> layer.movesUntilPrefetch += rows);
     int left = rows;
     for (;

@@ -316,6 +316,23 @@ final class OrderedIndex {
     return isForward ? ceiling(limit) : floor(limit);
   }
 
+  /** A bit for each live row that follows a place in its leaf, and is before a key or null. */
+  long liveSlotsAfter(long place, byte @Nullable [] limit) {
+    int at = directoryPlace(place);
+    long slots = liveSlots[order[at]] & (-2L << slot(place));
+    if (limit == null || keyOrder.compare(limit, row(place(at, countAt(at) - 1))) > 0) {
+      return slots;
+    }
+    return slots & ((1L << slot(ceiling(limit))) - 1);
+  }
+
+  /** The place of the last of these slots, in the leaf of a place. That place if there is none. */
+  static long lastOf(long slots, long place) {
+    return slots == 0
+        ? place
+        : place(directoryPlace(place), LEAF_ROWS - 1 - Long.numberOfLeadingZeros(slots));
+  }
+
   private long nextLive(long place, long revision, boolean isForward) {
     int at = directoryPlace(place);
     long beyond = isForward ? -2L << slot(place) : (1L << slot(place)) - 1;

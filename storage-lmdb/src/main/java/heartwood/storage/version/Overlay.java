@@ -83,7 +83,10 @@ final class Overlay implements HashIndex.KeyCheck, OrderedIndex.KeyOrder {
 
   private int versionCount;
 
-  /** The revision of the newest version. Other threads may read it once the overlay is sealed. */
+  /**
+   * The revision of the newest version. It is set before the ordered index changes, so other
+   * threads may read it under that index's sequence lock, or once the overlay is sealed.
+   */
   private long lastRevision;
 
   private volatile long bytes;
@@ -154,6 +157,7 @@ final class Overlay implements HashIndex.KeyCheck, OrderedIndex.KeyOrder {
         value != null
             ? value.length | (isFormerKept ? 0 : FORGETTING)
             : isFormerKept ? DELETION : FORGETTING_DELETION;
+    lastRevision = born;
     int row = hashIndex.find(key, keyHash, this);
     if (row != 0) {
       long head = heads[row];
@@ -173,7 +177,6 @@ final class Overlay implements HashIndex.KeyCheck, OrderedIndex.KeyOrder {
       hashIndex.add(keyHash, row);
       orderedIndex.insert(key, row, value != null);
     }
-    lastRevision = born;
     versionCount++;
     countBytes();
     return row;
@@ -404,6 +407,10 @@ final class Overlay implements HashIndex.KeyCheck, OrderedIndex.KeyOrder {
    */
   OverlayCursor historyCursor(long revision) {
     return new OverlayCursor(this, orderedIndex, revision, TombstoneRun.NOT_RECORDED);
+  }
+
+  long lastRevision() {
+    return lastRevision;
   }
 
   ShadowedRanges shadowed() {

@@ -38,6 +38,11 @@ final class OverlayCursor extends IndexCursor {
   }
 
   @Override
+  boolean seesNewestVersions() {
+    return overlay.lastRevision() <= revision();
+  }
+
+  @Override
   TombstoneRun newRun() {
     return new TombstoneRun(overlay.shadowed(), revision(), sinceRevision);
   }

@@ -2,6 +2,7 @@ package heartwood.storage.version;
 
 import heartwood.storage.KeySpan;
 import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One of the ordered layers that a scan merges. Every move returns whether the source is on a row.
@@ -21,6 +22,16 @@ interface RowSource extends AutoCloseable {
   boolean next();
 
   boolean previous();
+
+  /**
+   * Moves forward by some live rows without reading them, and ends on a live row. Returns their
+   * number, which may be 0 at any time.
+   *
+   * @param limit a key that the source must stay before; null: no limit
+   */
+  default int skip(int maxRows, @Nullable KeySpan limit) {
+    return 0;
+  }
 
   ByteBuffer key();
 

@@ -5,6 +5,7 @@ import heartwood.storage.RowBatch;
 import heartwood.storage.StorageException;
 import heartwood.storage.TableCursor;
 import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The rows of the table {@code current}. Rows newer than a revision are not visible. Confined to
@@ -63,6 +64,15 @@ final class TableSource implements RowSource {
   public boolean previous() {
     catchUp();
     return cursor.previous();
+  }
+
+  @Override
+  public int skip(int maxRows, @Nullable KeySpan limit) {
+    if (!hasOnlyLiveRows()) {
+      return 0;
+    }
+    catchUp();
+    return cursor.skip(maxRows, limit);
   }
 
   @Override

@@ -144,6 +144,7 @@ public final class VersionedStore implements Store {
     this.layers =
         new Layers(
             current, meta, runTables, tables.read(), Long.MAX_VALUE, active, null, null, null);
+    layers.trackLastRowOf(kinds.rising());
     this.rules = MetaRows.rules(layers.reader(), meta);
     HistoryMark mark = readHistory();
     this.horizon = mark.horizon();

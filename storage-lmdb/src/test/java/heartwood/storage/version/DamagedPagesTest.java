@@ -21,6 +21,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.SplittableRandom;
+import java.util.function.IntFunction;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -110,6 +111,29 @@ class DamagedPagesTest {
 
     try (Tables tables = new CheckedTables(LmdbTables.open(temp, RandomState.OPTIONS))) {
       assertThatThrownBy(() -> rowsOf(tables)).hasMessageContaining("out of order");
+    }
+  }
+
+  @Test
+  void aMisplacedPageDoesNotMakeTheKeysOfOtherPagesUnused() throws IOException {
+    create(4);
+    int[] leaves = leavesOfKeys();
+    ByteBuffer file = ByteBuffer.wrap(sound).order(ByteOrder.nativeOrder());
+    IntFunction<String> firstKey =
+        at -> RowText.text(file.slice(at + file.getShort(at + 16) + 8, 2));
+    int early =
+        IntStream.of(leaves).filter(at -> firstKey.apply(at).equals("k1")).max().orElseThrow();
+    for (int late : pages(at -> sound[at + 10] == 2 && firstKey.apply(at).matches("k[789]"))) {
+      System.arraycopy(sound, early, sound, late, pageBytes);
+    }
+    Files.write(temp.resolve("data.mdb"), sound);
+
+    try (Tables tables = new CheckedTables(LmdbTables.open(temp, RandomState.OPTIONS))) {
+      Table current = tables.open("current");
+      try (TablesReader reader = tables.read()) {
+        UnusedKeys unused = new UnusedKeys((byte) 'k', () -> reader.cursor(current));
+        assertThat(unused.contains(RowText.key("k50"))).isFalse();
+      }
     }
   }
 

@@ -122,6 +122,18 @@ class DamagedRowsTest {
   }
 
   @Test
+  void aDamagedLastRowFailsOnlyItsOwnLookup() {
+    put("current", key("k9"), new byte[20]);
+
+    try (VersionedStore store = open()) {
+      assertThat(RowText.get(store.read(), "k8")).startsWith("value");
+      assertThat(RowText.get(store.read(), "k99")).isNull();
+      assertThatThrownBy(() -> RowText.get(store.read(), "k9")).isInstanceOf(DamagedRow.class);
+    }
+    tables = directory.openTables();
+  }
+
+  @Test
   void oversizedValuesLeaveTheMemoryWithTheirCheckpoint() {
     try (VersionedStore store = open()) {
       checkpointAndDamage(store, "x".repeat(Slabs.SLAB_BYTES));

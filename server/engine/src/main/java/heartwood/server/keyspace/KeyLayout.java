@@ -214,6 +214,11 @@ public final class KeyLayout {
         }
 
         @Override
+        public byte rising() {
+          return ELEMENT; // Object ids only rise.
+        }
+
+        @Override
         public byte floors() {
           return FLOOR;
         }
