@@ -2,6 +2,7 @@ package heartwood.server.keyspace.collection;
 
 import static java.util.Objects.requireNonNull;
 
+import heartwood.server.keyspace.CommandRandom;
 import heartwood.server.keyspace.KeyLayout;
 import heartwood.server.keyspace.KeyScan;
 import heartwood.server.keyspace.Keyspace;
@@ -21,9 +22,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The cursor is the top 53 bits of the hash, with the same guarantees as in {@link KeyScan}.
  *
- * <p>In a small value, random elements are drawn by their number, so all have the same chance. In a
- * large value, each draw starts at a random hash and walks up to 15 rows further. The walk evens
- * out the gaps between hashes, and the cost does not depend on the size.
+ * <p>In a small value, random elements are drawn by their number, so all have the same chance. A
+ * read skips the rows between them a page at a time. In a large value, each draw starts at a random
+ * hash and walks up to 15 rows further. The walk evens out the gaps between hashes, and the cost
+ * does not depend on the size.
  */
 public final class MemberScan {
   private static final int UNUSED_BITS = 11;
@@ -145,6 +147,11 @@ public final class MemberScan {
 
   /** Visits {@code count} different elements out of {@code size}. Invariant: count <= size. */
   public void randomDistinct(long count, long size, Visitor visitor) {
+    if (skipsToDraws(count, size)) {
+      keyspace.budget().willSkip(size);
+      visitAt(samplePositions(count, size), visitor);
+      return;
+    }
     if (size <= SMALL || count > size / 8) {
       keyspace.budget().willVisit(size);
       sample(count, size, visitor);
@@ -176,8 +183,50 @@ public final class MemberScan {
     }
   }
 
+  /** The positions of the rows that {@link #sample} would visit. */
+  private BitSet samplePositions(long count, long size) {
+    CommandRandom random = keyspace.random();
+    BitSet positions = new BitSet((int) size);
+    long wanted = count;
+    for (int at = 0; wanted > 0; at++) {
+      if (random.next(size - at) < wanted) {
+        positions.set(at);
+        wanted--;
+      }
+    }
+    return positions;
+  }
+
+  /** Whether so few elements are drawn by their number that it pays to skip the others. */
+  private boolean skipsToDraws(long count, long size) {
+    return size <= SMALL && count <= size / MAX_WALK && maySkip();
+  }
+
+  /** A write checks each row that it passes, or a misplaced page could make this node differ. */
+  private boolean maySkip() {
+    return filter == EVERY && !keyspace.present().budget().isWrite();
+  }
+
+  private void visitAt(BitSet positions, Visitor visitor) {
+    try (Cursor cursor = keyspace.reads().scan(start, end)) {
+      int former = -1;
+      for (int at = positions.nextSetBit(0); at >= 0; at = positions.nextSetBit(at + 1)) {
+        if (!cursor.advance(at - former)) {
+          throw new IllegalStateException("a value has fewer elements than its size");
+        }
+        visitor.row(cursor.key(), cursor.value());
+        former = at;
+      }
+    }
+  }
+
   /** Visits {@code count} elements, each drawn from all {@code size} elements. */
   public void randomRepeated(long count, long size, Visitor visitor) {
+    if (skipsToDraws(count, size)) {
+      keyspace.budget().willSkip(size + count);
+      skipToRepeated((int) count, size, visitor);
+      return;
+    }
     keyspace.budget().willVisit(size > SMALL ? count * ROWS_A_DRAW : size + count);
     if (size > SMALL) {
       for (long i = 0; i < count; i++) {
@@ -186,12 +235,8 @@ public final class MemberScan {
       return;
     }
     // A few draws come first, so that only their rows are copied.
-    int[] drawn = new int[filter == EVERY && count < size ? (int) count : 0];
     BitSet wanted = new BitSet();
-    for (int i = 0; i < drawn.length; i++) {
-      drawn[i] = (int) keyspace.random().next(size);
-      wanted.set(drawn[i]);
-    }
+    int[] drawn = drawPositions(filter == EVERY && count < size ? (int) count : 0, size, wanted);
     List<@Nullable CopiedRow> rows = new ArrayList<>((int) size);
     all(
         (rawKey, value) -> {
@@ -204,11 +249,35 @@ public final class MemberScan {
     }
   }
 
+  private void skipToRepeated(int count, long size, Visitor visitor) {
+    BitSet wanted = new BitSet();
+    int[] drawn = drawPositions(count, size, wanted);
+    List<CopiedRow> rows = new ArrayList<>(count);
+    visitAt(
+        wanted,
+        (rawKey, value) -> {
+          keyspace.meter().collect(value.remaining());
+          rows.add(copy(rawKey, value));
+        });
+    for (int position : drawn) {
+      rows.get(wanted.get(0, position).cardinality()).visit(visitor);
+    }
+  }
+
+  /** Returns positions that may repeat, and marks them. */
+  private int[] drawPositions(int count, long size, BitSet marks) {
+    int[] drawn = new int[count];
+    for (int i = 0; i < count; i++) {
+      drawn[i] = (int) keyspace.random().next(size);
+      marks.set(drawn[i]);
+    }
+    return drawn;
+  }
+
   private CopiedRow thrown(long size) {
     byte[] from = KeyLayout.numberedKey(objectId, kind, keyspace.random().next());
     long walk = keyspace.random().next(Math.min(size, MAX_WALK));
-    // A write checks each row that it passes, or a misplaced page could make this node differ.
-    if (filter == EVERY && !keyspace.budget().isWrite()) {
+    if (maySkip()) {
       try (Cursor cursor = keyspace.reads().scan(from, end)) {
         if (cursor.advance((int) walk + 1)) {
           return copy(cursor.key(), cursor.value());

@@ -30,15 +30,13 @@ public record CountedReads(ReadTxn txn, ReadBudget budget) implements ReadTxn {
   private record Counted(Cursor cursor, ReadBudget budget) implements Cursor {
     @Override
     public boolean next() {
-      budget.onCursorMove();
+      budget.onCursorMoves(1);
       return cursor.next();
     }
 
     @Override
     public boolean advance(int rows) {
-      for (int i = 0; i < rows; i++) {
-        budget.onCursorMove();
-      }
+      budget.onCursorMoves(rows);
       return cursor.advance(rows);
     }
 

@@ -90,6 +90,12 @@ public final class ReadBudget {
     requireShort(visitedRows); // A transaction may have many short reads.
   }
 
+  /** Announces rows of which a read skips most. They are charged alike, but are quicker. */
+  public void willSkip(long rows) {
+    requireShort(visitedRows + rows / 2);
+    visitedRows += rows;
+  }
+
   /** Ends a read that would visit too many rows, or a write beyond its cap. Counts no rows. */
   public void requireShort(long rows) {
     if (rows > maxRows && !isWrite) {
@@ -158,8 +164,9 @@ public final class ReadBudget {
   }
 
   /** Cursors get twice the limit, so that a read that has announced its rows stays short. */
-  void onCursorMove() {
-    requireShort(++scannedRows / 2);
+  void onCursorMoves(int rows) {
+    scannedRows += rows;
+    requireShort(scannedRows / 2);
   }
 
   /**

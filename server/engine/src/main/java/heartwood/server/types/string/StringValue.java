@@ -11,6 +11,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.function.Consumer;
+import java.util.function.IntUnaryOperator;
 import java.util.function.ObjLongConsumer;
 
 /**
@@ -36,6 +37,9 @@ public final class StringValue implements Value {
 
   /** How many bytes to process at a time in a string that may be large: whole chunks. */
   public static final int PAGE_BYTES = 16 * CHUNK_BYTES;
+
+  /** A scan also checks the row after its range, and rows that newer ones hide. */
+  private static final int MAX_LOOKED_UP_CHUNKS = 4;
 
   /** Redis calls strings up to this length embstr, and longer ones raw. */
   private static final int MAX_EMBSTR_BYTES = 44;
@@ -145,7 +149,7 @@ public final class StringValue implements Value {
   }
 
   /** Fills an array from a position on. Beyond the string's end, it gets zero bytes. */
-  void copyInto(byte[] target, long from) {
+  public void copyInto(byte[] target, long from) {
     int length = (int) Math.max(0, Math.min(target.length, length() - from));
     if (length > 0) {
       willCopy(length);
@@ -162,6 +166,23 @@ public final class StringValue implements Value {
   /** Charges like {@link #copy}, for a caller that has kept the bytes. */
   public void chargeCopy() {
     willCopy(Math.toIntExact(entry.size()));
+  }
+
+  /**
+   * Returns the unsigned byte at each position that is asked for, and reads only those chunks, each
+   * once. For a string of a few chunks. Charges nothing, and is valid until the next write.
+   */
+  public IntUnaryOperator lazyBytes() {
+    ByteBuffer[] chunks = new ByteBuffer[(int) (entry.size() / CHUNK_BYTES) + 1];
+    return position -> {
+      int number = position / CHUNK_BYTES;
+      if (chunks[number] == null) {
+        chunks[number] = chunk(number);
+      }
+      ByteBuffer chunk = chunks[number];
+      int offset = chunk.position() + 1 + position % CHUNK_BYTES;
+      return offset < chunk.limit() ? chunk.get(offset) & 0xff : 0;
+    };
   }
 
   /** Announces how many bytes will be read, piece by piece. */
@@ -200,20 +221,35 @@ public final class StringValue implements Value {
       visitor.accept(payload.slice(payload.position() + (int) from, (int) (to - from)), from);
       return;
     }
-    byte[] start = chunkKey((int) (from / CHUNK_BYTES));
-    byte[] end = chunkKey((int) ((to + CHUNK_BYTES - 1) / CHUNK_BYTES));
-    try (Cursor cursor = keyspace.reads().scan(start, end)) {
+    int first = (int) (from / CHUNK_BYTES);
+    int end = (int) ((to + CHUNK_BYTES - 1) / CHUNK_BYTES);
+    if (end - first <= MAX_LOOKED_UP_CHUNKS) {
+      for (int number = first; number < end; number++) {
+        visitPart(chunk(number), (long) CHUNK_BYTES * number, from, to, visitor);
+      }
+      return;
+    }
+    try (Cursor cursor = keyspace.reads().scan(chunkKey(first), chunkKey(end))) {
       while (cursor.next()) {
-        ByteBuffer chunk = cursor.value();
-        long chunkFrom = firstPositionOf(cursor.key());
-        long partFrom = Math.max(from, chunkFrom);
-        long partTo = Math.min(to, chunkFrom + chunk.remaining() - 1);
-        if (partFrom < partTo) {
-          int offset = (int) (chunk.position() + 1 + partFrom - chunkFrom);
-          visitor.accept(chunk.slice(offset, (int) (partTo - partFrom)), partFrom);
-        }
+        visitPart(cursor.value(), firstPositionOf(cursor.key()), from, to, visitor);
       }
     }
+  }
+
+  private static void visitPart(
+      ByteBuffer chunk, long chunkFrom, long from, long to, ObjLongConsumer<ByteBuffer> visitor) {
+    long partFrom = Math.max(from, chunkFrom);
+    long partTo = Math.min(to, chunkFrom + chunk.remaining() - 1);
+    if (partFrom < partTo) {
+      int offset = (int) (chunk.position() + 1 + partFrom - chunkFrom);
+      visitor.accept(chunk.slice(offset, (int) (partTo - partFrom)), partFrom);
+    }
+  }
+
+  /** A chunk's row; empty if it is missing. */
+  private ByteBuffer chunk(int number) {
+    Row row = keyspace.reads().get(chunkKey(number));
+    return row == null ? ByteBuffer.allocate(0) : row.value();
   }
 
   /** Copies up to {@link #PAGE_BYTES} bytes. The position must be within the string. */

@@ -1,6 +1,8 @@
 package heartwood.server.types.string.hyperloglog;
 
-import java.nio.ByteBuffer;
+import heartwood.server.command.Arguments;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 
 /** MurmurHash64A (Austin Appleby, public domain) with the seed that Redis uses for elements. */
@@ -8,19 +10,23 @@ final class ElementHash {
   private static final long SEED = 0xadc83b19L;
   private static final long FACTOR = 0xc6a4a7935bd1e995L;
   private static final int SHIFT = 47;
+  private static final VarHandle LONG =
+      MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
 
   private ElementHash() {}
 
-  static long of(byte[] element) {
-    ByteBuffer rest = ByteBuffer.wrap(element).order(ByteOrder.LITTLE_ENDIAN);
-    long hash = SEED ^ (element.length * FACTOR);
-    while (rest.remaining() >= Long.BYTES) {
-      hash = (hash ^ (mixed(rest.getLong() * FACTOR) * FACTOR)) * FACTOR;
+  static long of(Arguments args, int element) {
+    byte[] bytes = args.array();
+    int at = args.offset(element);
+    int end = at + args.length(element);
+    long hash = SEED ^ (args.length(element) * FACTOR);
+    for (; at <= end - Long.BYTES; at += Long.BYTES) {
+      hash = (hash ^ (mixed((long) LONG.get(bytes, at) * FACTOR) * FACTOR)) * FACTOR;
     }
-    if (rest.hasRemaining()) {
+    if (at < end) {
       long last = 0;
-      for (int shift = 0; rest.hasRemaining(); shift += Byte.SIZE) {
-        last |= (rest.get() & 0xffL) << shift;
+      for (int shift = 0; at < end; shift += Byte.SIZE) {
+        last |= (bytes[at++] & 0xffL) << shift;
       }
       hash = (hash ^ last) * FACTOR;
     }

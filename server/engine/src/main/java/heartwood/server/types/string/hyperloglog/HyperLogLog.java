@@ -5,6 +5,7 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 import java.util.Arrays;
+import java.util.function.IntUnaryOperator;
 
 /**
  * A HyperLogLog, which estimates how many different elements it was given. It uses the same byte
@@ -41,7 +42,7 @@ final class HyperLogLog {
   /** The number of values that a register can have. */
   static final int VALUES = MAX_REGISTER + 1;
 
-  private static final int DENSE_BYTES = HEADER_BYTES + REGISTERS * REGISTER_BITS / 8;
+  static final int DENSE_BYTES = HEADER_BYTES + REGISTERS * REGISTER_BITS / 8;
 
   /** The largest valid size. The sparse encoding needs at most one two-byte run per register. */
   static final int MAX_BYTES = HEADER_BYTES + 2 * REGISTERS;
@@ -66,6 +67,9 @@ final class HyperLogLog {
   private static final long TWOS = 0x0000_0fff_0000_0fffL;
   private static final long ONES = 0x003f_003f_003f_003fL;
   private static final long HIGH_BITS = 0x8080_8080_8080_8080L;
+
+  /** The highest bit of each of eight packed registers. */
+  private static final long TOP_BITS = 0x8208_2082_0820L;
 
   private byte[] bytes;
 
@@ -99,6 +103,21 @@ final class HyperLogLog {
             || (bytes[ENCODING_AT] == DENSE && bytes.length == DENSE_BYTES));
   }
 
+  /** Whether a string of {@link #DENSE_BYTES} has the header of the dense encoding. */
+  static boolean hasDenseHeader(IntUnaryOperator stored) {
+    for (int i = 0; i < MAGIC.length; i++) {
+      if (stored.applyAsInt(i) != MAGIC[i]) {
+        return false;
+      }
+    }
+    return stored.applyAsInt(ENCODING_AT) == DENSE;
+  }
+
+  /** Whether an element's hash would change a dense HyperLogLog. Reads only its register. */
+  static boolean isChangedBy(long hash, IntUnaryOperator stored) {
+    return dense(registerOf(hash), stored) < valueOf(hash);
+  }
+
   static CommandException corrupted() {
     return new CommandException("INVALIDOBJ Corrupted HLL object detected");
   }
@@ -112,12 +131,18 @@ final class HyperLogLog {
     return bytes[ENCODING_AT] == DENSE;
   }
 
-  /** Adds an element. Returns whether that has changed a register. */
-  boolean add(byte[] element) {
-    long hash = ElementHash.of(element);
-    int register = (int) hash & (REGISTERS - 1);
+  /** Adds an element by its hash. Returns whether that has changed a register. */
+  boolean add(long hash) {
+    return raise(registerOf(hash), valueOf(hash));
+  }
+
+  private static int registerOf(long hash) {
+    return (int) hash & (REGISTERS - 1);
+  }
+
+  private static int valueOf(long hash) {
     long rest = (hash >>> (Long.SIZE - HASH_BITS)) | (1L << HASH_BITS);
-    return raise(register, 1 + Long.numberOfTrailingZeros(rest));
+    return 1 + Long.numberOfTrailingZeros(rest);
   }
 
   /** Raises a register to {@code value} if it is lower. Returns whether the register changed. */
@@ -131,7 +156,7 @@ final class HyperLogLog {
       }
       makeDense(registers());
     }
-    boolean isLower = dense(register) < value;
+    boolean isLower = dense(register, at -> bytes[at] & 0xff) < value;
     if (isLower) {
       setDense(register, value);
     }
@@ -147,11 +172,49 @@ final class HyperLogLog {
       bits = (bits & ONES) | ((bits >>> 8) & ONES) << 6;
       bits = (bits & TWOS) | ((bits >>> 16) & TWOS) << 12;
       bits = (bits & FOURS) | (bits >>> 32) << 24;
-      int at = HEADER_BYTES + REGISTER_BITS * i;
-      INT.set(dense, at, (int) bits);
-      SHORT.set(dense, at + Integer.BYTES, (short) (bits >>> Integer.SIZE));
+      putEight(dense, HEADER_BYTES + REGISTER_BITS * i, bits);
     }
     bytes = dense;
+  }
+
+  private static void putEight(byte[] dense, int at, long packed) {
+    INT.set(dense, at, (int) packed);
+    SHORT.set(dense, at + Integer.BYTES, (short) (packed >>> Integer.SIZE));
+  }
+
+  /** Raises the registers of this dense HyperLogLog to those of another one. */
+  void addAll(HyperLogLog other) {
+    if (other.isDense()) {
+      addDense(bytes, other.bytes);
+      return;
+    }
+    SparseRegisters.forEachRun(
+        other.bytes,
+        (value, from, to) -> {
+          for (int i = from; i < to && value > 0; i++) {
+            raise(i, value);
+          }
+        });
+  }
+
+  private static void addDense(byte[] own, byte[] other) {
+    int last = DENSE_BYTES - REGISTER_BITS;
+    for (int at = HEADER_BYTES; at < last; at += REGISTER_BITS) {
+      raiseEight(own, at, (long) LONG.get(own, at), (long) LONG.get(other, at));
+    }
+    // The last word begins two bytes early, so that it ends with the array.
+    raiseEight(
+        own, last, (long) LONG.get(own, last - 2) >>> 16, (long) LONG.get(other, last - 2) >>> 16);
+  }
+
+  /** Compares eight packed registers at once: by their top bits, or else by their lower five. */
+  private static void raiseEight(byte[] dense, int at, long own, long other) {
+    long lowerFive = (own | TOP_BITS) - (other & ~TOP_BITS);
+    long different = own ^ other;
+    long below = ((different & other) | ~(different | lowerFive)) & TOP_BITS;
+    if (below != 0) {
+      putEight(dense, at, own ^ (different & ((below << 1) - (below >>> (REGISTER_BITS - 1)))));
+    }
   }
 
   /** A copy of the registers, each in one byte. */
@@ -161,11 +224,11 @@ final class HyperLogLog {
     return registers;
   }
 
-  private int dense(int register) {
+  private static int dense(int register, IntUnaryOperator stored) {
     int bit = register * REGISTER_BITS;
     int at = HEADER_BYTES + bit / 8;
-    int next = at + 1 < bytes.length ? bytes[at + 1] & 0xff : 0;
-    return (((next << 8) | (bytes[at] & 0xff)) >>> (bit % 8)) & MAX_REGISTER;
+    int next = at + 1 < DENSE_BYTES ? stored.applyAsInt(at + 1) : 0;
+    return (((next << 8) | stored.applyAsInt(at)) >>> (bit % 8)) & MAX_REGISTER;
   }
 
   private void setDense(int register, int value) {

@@ -8,6 +8,7 @@ import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.event.NotificationClass;
 import heartwood.server.types.string.StringValue;
 import java.util.Arrays;
+import java.util.function.IntUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** Commands that estimate the number of distinct elements. */
@@ -31,16 +32,41 @@ public final class HyperLogLogCommands {
   /** PFADD key [element ...]: replies 1 if the key is new or the estimate may change, else 0. */
   private static void pfadd(Arguments args, Keyspace keyspace, ReplySink reply) {
     StringValue string = StringValue.open(keyspace, args.bytes(1));
+    int known = countKnown(args, string);
+    if (known > 0 && 2 + known == args.count()) {
+      string.chargeCopy(); // Releases copy the string, and charges must not change.
+      reply.integer(0);
+      return;
+    }
     HyperLogLog log = open(string);
+    byte[] stored = log.isDense() ? log.bytes().clone() : log.bytes(); // Runs are copied on write.
 
     boolean isChanged = !string.exists();
-    for (int i = 2; i < args.count(); i++) {
-      isChanged |= log.add(args.bytes(i));
+    for (int i = 2 + known; i < args.count(); i++) {
+      isChanged |= log.add(ElementHash.of(args, i));
     }
     if (isChanged) {
-      save(log, string.exists() ? string.copy() : new byte[0], string, keyspace);
+      if (string.exists()) {
+        string.chargeCopy();
+      }
+      save(log, string.exists() ? stored : new byte[0], string, keyspace);
     }
     reply.integer(isChanged ? 1 : 0);
+  }
+
+  /** How many of the first elements change nothing in a dense HyperLogLog; 0 for other strings. */
+  private static int countKnown(Arguments args, StringValue string) {
+    if (!string.exists() || string.length() != HyperLogLog.DENSE_BYTES) {
+      return 0;
+    }
+    IntUnaryOperator stored = string.lazyBytes();
+    int next = 2;
+    if (HyperLogLog.hasDenseHeader(stored)) {
+      while (next < args.count() && !HyperLogLog.isChangedBy(ElementHash.of(args, next), stored)) {
+        next++;
+      }
+    }
+    return next - 2;
   }
 
   /**
@@ -55,8 +81,9 @@ public final class HyperLogLogCommands {
       return;
     }
     byte[] registers = new byte[HyperLogLog.REGISTERS];
+    byte[] scratch = new byte[HyperLogLog.DENSE_BYTES];
     for (int i = 1; i < args.count(); i++) {
-      open(StringValue.open(keyspace, args.bytes(i))).addTo(registers);
+      open(StringValue.open(keyspace, args.bytes(i)), scratch).addTo(registers);
     }
     reply.integer(CardinalityEstimate.of(registers));
   }
@@ -66,12 +93,19 @@ public final class HyperLogLogCommands {
     keyspace.budget().willVisit((long) ROWS_OF_REGISTERS * args.count());
     HyperLogLog merged = open(StringValue.open(keyspace, args.bytes(1)));
     byte[] stored = merged.bytes().clone();
-    byte[] registers = merged.registers();
-    boolean isDense = merged.isDense();
+    // A sparse result gets its registers at the end, in order, because that decides its runs.
+    byte[] registers = merged.isDense() ? new byte[0] : merged.registers();
+    byte[] scratch = new byte[HyperLogLog.DENSE_BYTES];
     for (int i = 2; i < args.count(); i++) {
-      HyperLogLog source = open(StringValue.open(keyspace, args.bytes(i)));
-      source.addTo(registers);
-      isDense |= source.isDense();
+      HyperLogLog source = open(StringValue.open(keyspace, args.bytes(i)), scratch);
+      if (source.isDense() && !merged.isDense()) {
+        merged.makeDense(registers);
+      }
+      if (merged.isDense()) {
+        merged.addAll(source);
+      } else {
+        source.addTo(registers);
+      }
     }
     StringValue string = StringValue.open(keyspace, args.bytes(1));
     if (string.exists()) {
@@ -79,9 +113,7 @@ public final class HyperLogLogCommands {
       string.chargeCopy();
       string.chargeCopy();
     }
-    if (isDense) {
-      merged.makeDense(registers); // They include the destination's own.
-    } else {
+    if (!merged.isDense()) {
       byte[] own = merged.registers();
       for (int i = 0; i < registers.length; i++) {
         if (registers[i] > own[i]) {
@@ -115,6 +147,15 @@ public final class HyperLogLogCommands {
     }
     HyperLogLog.of(string.range(0, HyperLogLog.HEADER_BYTES)); // Throws if it is something else.
     throw HyperLogLog.corrupted();
+  }
+
+  /** The same, in a reused array if the string has its length. */
+  private static HyperLogLog open(StringValue string, byte[] scratch) {
+    if (!string.exists() || string.length() != scratch.length) {
+      return open(string);
+    }
+    string.copyInto(scratch, 0);
+    return HyperLogLog.of(scratch);
   }
 
   /** Writes only what has changed, because each changed row is also kept for the past. */

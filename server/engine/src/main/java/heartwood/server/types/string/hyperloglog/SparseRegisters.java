@@ -93,11 +93,11 @@ final class SparseRegisters {
     return counts;
   }
 
-  private interface RunVisitor {
+  interface RunVisitor {
     void run(int value, int fromRegister, int toRegister);
   }
 
-  private static void forEachRun(byte[] bytes, RunVisitor visitor) {
+  static void forEachRun(byte[] bytes, RunVisitor visitor) {
     int register = 0;
     for (int at = HyperLogLog.HEADER_BYTES; at < bytes.length; at += runBytes(bytes, at)) {
       int end = register + length(bytes, at);
