@@ -3,17 +3,28 @@ from __future__ import annotations
 
 import hashlib
 import random
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from typing import NamedTuple
+
+
+Commands = Iterable[Sequence[object]]
+
+
+class Numbered(NamedTuple):
+    """Requests that redis-benchmark cannot make. They come from 50 clients."""
+    commands: Callable[[int], Commands]  # Of the request with this number.
+    reply_lines: int
+    wrong_reply: bytes = b"\n-"
 
 
 class Load(NamedTuple):
     requests: int  # In a round.
     clients: int
     pipeline: int
-    command: Sequence[object]
+    command: Sequence[object] | Numbered
     changes_data: bool = False  # Then its checkpoints count too.
     idle_clients: int = 0
+    fill: Callable[[int], Commands] = lambda requests: ()  # Writes what so many requests need.
 
 
 def _function(number: int) -> str:
@@ -25,6 +36,32 @@ def _function(number: int) -> str:
 def _scored(prefix: str, count: int) -> list[object]:
     draw = random.Random(count)
     return [word for number in range(count) for word in (f"{draw.random():.16f}", f"{prefix}{number:06}")]
+
+
+def _in_batches(count: int, call: str) -> Commands:
+    """Makes a call for each i from 1 to the count."""
+    script = f"for i = ARGV[1] + 1, ARGV[1] + 1000 do redis.call({call}) end"
+    return (("EVAL", script, 0, done) for done in range(0, count, 1000))
+
+
+def _pending(count: int) -> Commands:
+    yield "XGROUP", "CREATE", "jobs", "workers", 0, "MKSTREAM"
+    for batch in _in_batches(count, "'XADD', 'jobs', i, 'job', i"):
+        yield batch
+        yield "EVAL", "redis.call('XREADGROUP', 'GROUP', 'workers', 'worker', 'STREAMS', 'jobs', '>')", 0
+
+
+def _scattered(number: int) -> int:
+    return 1 + number * 7919 % 100_000
+
+
+def _transaction(number: int) -> Commands:
+    field = f"account:{_scattered(number)}", "lock"
+    return ["MULTI"], ["HSETNX", *field, "v" * 10], ["HEXISTS", *field], ["HGET", *field], ["HDEL", *field], ["EXEC"]
+
+
+def _new_hash(fields: int, value_bytes: int) -> list[object]:
+    return ["HSET", "new:__rand_int__:__rand_int__", *(word for field in range(fields) for word in (f"f{field}", "v" * value_bytes))]
 
 
 _CLEAN = "local function clean(text) return string.lower(text) end\n"
@@ -59,7 +96,22 @@ LOADS = {
     "GET-50KB": Load(10_000, 10, 1, ["GET", "value:50"]),
     "GET-500KB": Load(1_200, 10, 1, ["GET", "value:500"]),
     "GET-5MB": Load(100, 4, 1, ["GET", "value:5000"]),
+    "PFADD-unchanged": Load(100_000, 50, 10, ["PFADD", "day:0", "0:1"]),
+    "PFADD-4KB": Load(20_000, 50, 10, ["PFADD", "day:3", "e" * 4084 + "__rand_int__"], True),
+    "SRANDMEMBER-one": Load(15_000, 50, 1, ["SRANDMEMBER", "few"]),
+    "HRANDFIELD": Load(15_000, 50, 1, ["HRANDFIELD", "prices"], fill=lambda _: _in_batches(1000, "'HSET', 'prices', 'item:' .. i, i")),
+    "XACK": Load(40_000, 50, 16, Numbered(lambda number: [("XACK", "jobs", "workers", number + 1)], 1, b":0"), True, fill=_pending),
+    "APPEND": Load(50_000, 50, 10, Numbered(lambda number: [("APPEND", f"text:{_scattered(number)}", "a" * (1 + number % 100))], 1), True),
+    "MULTI": Load(20_000, 50, 4, Numbered(_transaction, 11, b":0"), True,
+                  fill=lambda _: _in_batches(100_000, "'HSET', 'account:' .. i, 'a', i, 'b', i, 'c', i")),
+    "ZPOPMIN": Load(25_000, 50, 1, ["ZPOPMIN", "due"], True,
+                    fill=lambda requests: _in_batches(requests + 100_000, "'ZADD', 'due', i, 'job:' .. i")),
+    "HSET-10x100": Load(10_000, 50, 10, _new_hash(10, 100), True),
+    "HSET-5x1000": Load(10_000, 50, 10, _new_hash(5, 1000), True),
 }
+# These follow Redis' benchmark specification. Their target is four times Redis' CPU time.
+BESIDE_REDIS = "SRANDMEMBER", "PFMERGE", "PFADD-4KB", "XACK", "APPEND", "MULTI", "ZPOPMIN", "HSET-5x1000"
+MAX_TIMES_REDIS = 4
 
 
 def preparation() -> Iterator[Sequence[object]]:

@@ -9,11 +9,12 @@ import resource
 import statistics
 import time
 
-from everyday_loads import AGEING, LOADS, preparation
+from everyday_loads import AGEING, BESIDE_REDIS, LOADS, MAX_TIMES_REDIS, Commands, Numbered, preparation
 from footprint import anonymous_mb
 from rig import Rig, peer, require, require_linux
 from rig.builds import BUILD_HELP, LAST_RELEASE, launcher_of
-from rig.servers import Node, start_server
+from rig.costs import Waves
+from rig.servers import Node, encode, start_server
 
 KEYS, VALUE = 100_000, "v" * 100
 # The requests of a round with pipelines, and the command. The cursor of SCAN is random for both products.
@@ -50,9 +51,9 @@ def fill(node: Node) -> None:
 
 def settle(node: Node) -> None:
     def is_idle() -> bool:
-        before = node.cpu_micros()
+        before = node.thread_micros(bool)  # Asking the node would add to its CPU time.
         time.sleep(0.1)
-        return node.cpu_micros() - before <= 20_000 and not node.call("INFO", "persistence").get("aof_rewrite_in_progress")
+        return node.thread_micros(bool) - before <= 20_000 and not node.call("INFO", "persistence").get("aof_rewrite_in_progress")
 
     node.rig.until("the end of background work", is_idle)
 
@@ -70,6 +71,29 @@ def checkpoint(nodes: list[Node]) -> None:
         settle(node)
 
 
+def prepare(nodes: list[Node], commands: Commands) -> None:
+    """Leaves the data only in the file: a node keeps the rows of its last checkpoint in memory."""
+    if commands := list(commands):
+        for node in nodes:
+            client = node.client()
+            for command in commands:
+                client.execute_command(*command)
+        for _ in range(2):
+            checkpoint(nodes[:2])
+
+
+def send_numbered(node: Node, load: Numbered, numbers: range, depth: int) -> float:
+    """Returns the requests a second."""
+    pipelines = [b"".join(encode(command) for number in numbers[at:at + depth] for command in load.commands(number))
+                 for at in range(0, len(numbers), depth)]
+    waves = Waves([node])
+    clients, began = len(waves.clients[0]), time.monotonic()
+    for at in range(0, len(pipelines), clients):
+        waves.send(pipelines[at:at + clients], depth * load.reply_lines, lambda replies: load.wrong_reply not in replies)
+    node.connections.close()
+    return len(numbers) / (time.monotonic() - began)
+
+
 def measure(nodes: list[Node], load: str, clients: str, rounds: int, remark: str = "") -> None:
     if everyday := LOADS.get(load):
         count, words, flags = everyday.requests, everyday.command, f"-c {everyday.clients} -P {everyday.pipeline}"
@@ -78,10 +102,15 @@ def measure(nodes: list[Node], load: str, clients: str, rounds: int, remark: str
         count, words = count // divisor, command.split()
 
     in_turn: dict[str, float] = collections.defaultdict(float)
+    sent: dict[str, int] = collections.defaultdict(int)
 
     def rate(node: Node, requests: int) -> float:
         in_turn[node.name] -= node.cpu_micros_without_jit()
-        result = node.benchmark(f"{flags} -n {requests} -r {KEYS}", *words)["rps"]
+        if isinstance(words, Numbered):
+            result = send_numbered(node, words, range(sent[node.name], sent[node.name] + requests), LOADS[load].pipeline)
+        else:
+            result = node.benchmark(f"{flags} -n {requests} -r {KEYS}", *words)["rps"]
+        sent[node.name] += requests
         settle(node)
         in_turn[node.name] += node.cpu_micros_without_jit()
         return result
@@ -98,19 +127,16 @@ def measure(nodes: list[Node], load: str, clients: str, rounds: int, remark: str
         micros = [in_turn[node.name] / count / rounds for node in nodes]
     costs = "polls | |" if nodes[0].polls() else f"{micros[0]:.1f} | {micros[0] / micros[2]:.1f} | {micros[0] / micros[1]:.2f}"
     print(f"| {load}{remark} | {clients} | {new:,.0f} | {new / redis:.2f} | {new / old:.2f} | {costs} |", flush=True)
+    if load in BESIDE_REDIS and not nodes[0].polls():
+        nodes[0].rig.verdict.target(micros[0] <= MAX_TIMES_REDIS * micros[2], f"{load}: {micros[0] / micros[2]:.1f} times Redis' CPU time")
 
 
 def measure_everyday(nodes: list[Node], names: list[str], rounds: int) -> None:
     resource.setrlimit(resource.RLIMIT_NOFILE, (resource.getrlimit(resource.RLIMIT_NOFILE)[1],) * 2)
-    for node in nodes:
-        pipeline = node.client().pipeline(transaction=False)
-        for command in preparation():
-            pipeline.execute_command(*command)
-        pipeline.execute()
-    for _ in range(2):
-        checkpoint(nodes[:2])
+    prepare(nodes, preparation())
     for name in names:
         load = LOADS[name]
+        prepare(nodes, load.fill((2 + rounds) * load.requests))
         idle = [client for node in nodes for client in node.sockets(load.idle_clients)]
         measure(nodes, name, f"{load.clients}x{load.pipeline}", rounds)
         for client in idle:

@@ -18,7 +18,6 @@ import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Order;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -47,9 +46,14 @@ class OldEntriesTest {
     Replayer.requireSameResults("version", version);
   }
 
-  @Test
-  void tunedCommandsKeepTheResultsAndChargesOfTheirRelease() throws Exception {
-    Replayer.requireSameResults("loads", 8);
+  static IntStream loadVersions() {
+    return IntStream.rangeClosed(Sizes.of("replay.firstLoadVersion", 9, 8), 9);
+  }
+
+  @ParameterizedTest
+  @MethodSource("loadVersions")
+  void tunedCommandsKeepTheResultsAndChargesOfTheirRelease(int version) throws Exception {
+    Replayer.requireSameResults("loads", version);
   }
 
   static IntStream undoVersions() {
