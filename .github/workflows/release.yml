@@ -34,8 +34,21 @@ jobs:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
+      - uses: actions/setup-java@v5
+        id: image-jdk
+        with:
+          distribution: temurin
+          java-version: 25
+      # The last one is the default.
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 17
+      - name: Update the packages that the image copies
+        run: apt-get update && DEBIAN_FRONTEND=noninteractive apt-get upgrade -y
       - run: .ci/release/build "$GITHUB_REF_NAME" ${{ matrix.parts }}
         env:
+          IMAGE_JAVA_HOME: ${{ steps.image-jdk.outputs.path }}
           MAINTAINER: ${{ vars.MAINTAINER }}
       - uses: actions/upload-artifact@v4
         with:
@@ -60,6 +73,15 @@ jobs:
         with:
           path: target/release
           merge-multiple: true
+      - run: .ci/install-packages bzip2 ca-certificates
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          micromamba-binary-path: /usr/local/bin/micromamba
+          init-shell: none
+      - name: Install Helm
+        run: |
+          micromamba create --yes --prefix /opt/helm --channel conda-forge kubernetes-helm=4.2
+          ln -s /opt/helm/bin/helm /usr/local/bin/
       - run: .ci/release/publish "$GITHUB_REF_NAME" target/release
         env:
           GH_TOKEN: ${{ github.token }}

@@ -23,15 +23,25 @@ jobs:
     env:
       LANG: C.UTF-8
     steps:
-      - name: Install Git, Maven and the JDK
+      - name: Install Git and Maven
         run: |
           apt-get update
-          apt-get install -y --no-install-recommends bzip2 ca-certificates curl git maven openjdk-17-jdk-headless procps
+          apt-get install -y --no-install-recommends bzip2 ca-certificates curl git maven procps
           git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
           fetch-depth: 0
+      - uses: actions/setup-java@v5
+        id: image-jdk
+        with:
+          distribution: temurin
+          java-version: 25
+      # The last one is the default.
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 17
       - uses: actions/setup-node@v5
         with:
           node-version: 22
@@ -41,6 +51,8 @@ jobs:
           init-shell: none
       - run: .ci/run check ${{ matrix.check }} 2>&1 | tee check.log
         shell: bash # With pipefail.
+        env:
+          IMAGE_JAVA_HOME: ${{ steps.image-jdk.outputs.path }}
       - name: Keep the output and the nodes' logs
         if: always()
         uses: actions/upload-artifact@v4

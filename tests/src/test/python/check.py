@@ -115,6 +115,7 @@ CHECKS = {
         "show-cost": ("diffs", "TIMELINE SHOW in keys of a thousand and of a million elements"),
         "trickle": ("trickle", "syncs and written bytes of five commands a second, beside the last release and Redis; needs root"),
         "footprint": ("footprint", "the memory of a node under load and at rest"),
+        "first-minute": ("first_minute", "the image's start and first jobs beside 0.8.0, and an AOT cache that does not fit; needs root"),
         "tracing-cost": ("java_programs", "tracing must allocate nothing while it is off"),
     },
     "packages": {
@@ -124,6 +125,7 @@ CHECKS = {
         "drop-in-dump": ("drop_in_dump", "the image's files for Redis: the way back, backups, kills and speed; needs root"),
         "guide": ("guide", "the Compose files and commands for one node and for three, beside an application that writes; needs root"),
         "arm64": ("packages", "the tarball on an emulated ARM64"),
+        "dockerfile": ("dockerfile", "buildah builds both targets on stand-ins for the base images, and drop-in runs; needs root"),
         "release": ("release", "builds, installs and tests all packages, and publishes them to stubs on loopback; needs root"),
         "memory": ("packages", "a node stays within the memory that it is given"),
         "helm": ("packages", "the chart in a Kubernetes control plane"),

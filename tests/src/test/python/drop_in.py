@@ -25,7 +25,7 @@ from typing import Any, NamedTuple
 import redis
 
 from rig import BOUND_SECONDS, HOST, ROOT, Process, Rig, network, peer, require, require_linux, run
-from rig.builds import LAST_RELEASE, RELEASE_0_6, RELEASE_0_7, launcher_of
+from rig.builds import LAST_RELEASE, RELEASE_0_6, RELEASE_0_7, build_image, launcher_of
 from rig.servers import Node
 
 PASSWORD = "a+password"
@@ -157,7 +157,7 @@ class Image:
             manifest = json.loads((layout / "manifest.json").read_text())[0]
             self.configs[tag] = json.loads((layout / manifest["Config"]).read_text())["config"]
         for layer in manifest["Layers"]:
-            run("tar", "-xpzf", layout / layer, "--numeric-owner", "-C", self.root)
+            run("tar", "-xpf", layout / layer, "--numeric-owner", "-C", self.root)
         # A container engine adds or mounts these.
         hosts = "".join(f"10.77.0.1{number} node-{number}\n" for number in (1, 2, 3))
         self.add({"dev/null": "", "dev/random": "", "dev/urandom": "", "proc/.keep": "", "run/secrets/redis": PASSWORD,
@@ -633,7 +633,7 @@ def run_parts(rig: Rig, case: str, checks: Mapping[str, Callable[[Rig, Host], ob
     require("ip", "unshare", "nsenter", "chroot", "/usr/bin/redis-server")
     if not network.is_isolated():
         if not options.packages:
-            run(*rig.heartwood, "dist", "--only", "image", "--out", rig.directory, is_shown=True)
+            build_image(rig)
         for part, release in ("upgrade", RELEASE_0_7), ("upgrade", LAST_RELEASE), ("speed", RELEASE_0_6):
             if part in options.parts:
                 launcher_of(release)  # Its build may need the network.

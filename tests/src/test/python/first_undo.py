@@ -10,8 +10,9 @@ import redis
 
 from compose import OUR_IMAGE, REDIS_IMAGE, Project
 from drop_in import Image, value_of, write_keys
-from rig import ROOT, Rig, network, peer, require, require_linux, run
+from rig import ROOT, Rig, network, peer, require, require_linux
 from rig.browser import Browser
+from rig.builds import build_image
 from rig.servers import retry
 
 FILE = """
@@ -38,7 +39,7 @@ def first_undo(rig: Rig) -> None:
     require("ip", "unshare", "nsenter", "chroot", "setpriv", "socat", "redis-server", "chromium", peer("compose", "docker-compose"))
     if not network.is_isolated():
         if not options.packages:
-            run(*rig.heartwood, "dist", "--only", "image", "--out", rig.directory, is_shown=True)
+            build_image(rig)
         network.run_isolated(rig, "first-undo", *[rig.directory] * (not options.packages), *rig.arguments)
         return
     os.umask(0o022)

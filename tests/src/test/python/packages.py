@@ -1,5 +1,6 @@
 """Runs the shell scripts that check the packages and the Helm chart. Each script says what it checks."""
 from rig import ROOT, Rig, require, require_linux, run
+from rig.builds import build_image
 
 SCRIPTS = ROOT / "tools/dist/checks"
 
@@ -8,7 +9,9 @@ def on_package(rig: Rig, script: object, kind: str, as_root: bool = False) -> No
     rig.option("packages", None, "what heartwood dist --out has written; default: a new package", nargs="?")
     packages = rig.parse(runs_heartwood=False).packages
     require_linux(as_root)
-    if not packages:
+    if not packages and kind == "image":
+        build_image(rig)
+    elif not packages:
         run(*rig.heartwood, "dist", "--only", kind, "--out", rig.directory, is_shown=True)
     run(script, packages or rig.directory, is_shown=True)
 

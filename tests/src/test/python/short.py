@@ -79,6 +79,7 @@ SHORT = {
     "show-cost": (25, "--elements 100000"),
     "trickle": (75, "--seconds 60"),
     "footprint": (95, "--sets 1000000"),
+    "first-minute": (200, "--parts misfits"),
     "tracing-cost": (20, "--writes 500"),
 
     "readme": (35, "--sources tarball"),
@@ -87,6 +88,7 @@ SHORT = {
     "drop-in-dump": (70, "--parts backups"),
     "guide": (125, "--steps before-you-switch switch undo-a-mistake back-up-and-restore upgrade"),
     "arm64": (150, ""),
+    "dockerfile": (420, "-- --parts redis-volume --step 4"),
     "release": (360, ""),
     "memory": (60, ""),
     "helm": (120, ""),

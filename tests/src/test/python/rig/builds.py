@@ -1,14 +1,16 @@
-"""Builds earlier releases, and the Java programs among the tests."""
+"""Builds earlier releases, the image, and the Java programs among the tests."""
 import os
 import shlex
 import shutil
 import subprocess
 import tempfile
 from pathlib import Path
+from typing import Optional
 
-from rig import ROOT, Failed, Skipped, require, run
+from rig import ROOT, Failed, Rig, Skipped, require, run
 
 LAST_RELEASE = "643af762"  # 0.8.0
+RELEASE_0_8 = "643af762"  # Its image has JDK 17, and no AOT cache.
 RELEASE_0_7 = "6bc00cbd"  # It has cluster version 8 and state format 11, and its history leaves no space for an export.
 RELEASE_0_6 = "cd3cf22c"  # Its history ignores the disk, and its drop-in keeps no files for Redis.
 BUILD_HELP = "a commit, or the path of a heartwood command"
@@ -22,6 +24,25 @@ def launcher_of(build: str) -> list[str]:
         command = [str(_sources_of(build) / "heartwood")]
     run(*command, "--version")
     return command
+
+
+def _image_jdk() -> Optional[Path]:
+    if given := os.environ.get("IMAGE_JAVA_HOME"):
+        return Path(given)
+    return next(Path("/usr/lib/jvm").glob("temurin-25-jdk*"), None)
+
+
+def require_image_jdk() -> Path:
+    if not (jdk := _image_jdk()):
+        raise Skipped("it needs Temurin's JDK 25 in IMAGE_JAVA_HOME")
+    return jdk
+
+
+def build_image(rig: Rig) -> None:
+    """Writes the image into the rig's folder. It gets the JDK of a release, if this machine has that."""
+    run(*rig.heartwood, "--version")  # The usual JDK compiles.
+    variables = {"JAVA_HOME": str(jdk)} if (jdk := _image_jdk()) else {}
+    run(*rig.heartwood, "dist", "--only", "image", "--out", rig.directory, is_shown=True, env=os.environ | variables)
 
 
 def _sources_of(commit: str) -> Path:

@@ -29,6 +29,9 @@ final class FileTree {
   static final int READABLE = 0644;
   static final int EXECUTABLE = 0755;
 
+  /** The headers and the padding of an entry with a long name. */
+  private static final int TAR_OVERHEAD_BYTES = 2048;
+
   /**
    * @param type a tar link flag
    * @param content of a link: its target
@@ -156,7 +159,12 @@ final class FileTree {
   }
 
   byte[] tar(Instant time) throws IOException {
-    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    // A growing buffer would need three times the memory.
+    int expectedBytes =
+        entries.values().stream()
+            .mapToInt(entry -> entry.content().length + TAR_OVERHEAD_BYTES)
+            .sum();
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream(expectedBytes);
     try (TarArchiveOutputStream tar = new TarArchiveOutputStream(bytes, UTF_8.name())) {
       tar.setLongFileMode(TarArchiveOutputStream.LONGFILE_GNU); // dpkg does not read PAX headers.
       for (Map.Entry<String, Entry> each : entries.entrySet()) {

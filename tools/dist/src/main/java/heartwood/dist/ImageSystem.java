@@ -7,6 +7,7 @@ import heartwood.tools.console.Failure;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -49,7 +50,7 @@ final class ImageSystem {
   private static final String LIST_PACKAGES =
       """
       dpkg-query --search "$@" 2>/dev/null | sed -n 's/^\\([^ ]*\\): .*/\\1/p' | sort -u |
-        xargs -r dpkg-query --show --showformat '${Package} ${source:Package}=${source:Version}\\n'
+        xargs -r dpkg-query --show --showformat '${binary:Package} ${source:Package}=${source:Version}\\n'
       """;
 
   private ImageSystem() {}
@@ -63,7 +64,7 @@ final class ImageSystem {
     try {
       Path runtime = scratch.resolve("java");
       link(runtime);
-      ClassArchive.addTo(runtime, installation, checkout.time());
+      ClassArchive.addTo(runtime, installation, checkout);
       installation
           .below("lib/native/Linux-" + System.getProperty("os.arch"))
           .writeTo(scratch.resolve("native"));
@@ -91,6 +92,12 @@ final class ImageSystem {
             "--no-header-files",
             "--no-man-pages",
             "--output=" + runtime));
+    // Scanners tell a runtime by these lines, which jlink leaves out.
+    Files.writeString(
+        runtime.resolve("release"),
+        "IMPLEMENTOR=\"%s\"\nJAVA_RUNTIME_VERSION=\"%s\"\n"
+            .formatted(System.getProperty("java.vendor"), Runtime.version()),
+        StandardOpenOption.APPEND);
     // The archive of the JDK's own classes shortens each start.
     run(List.of(runtime.resolve("bin/java").toString(), "-Xshare:dump"));
   }
@@ -119,19 +126,32 @@ final class ImageSystem {
     return libraries;
   }
 
-  /** Names the system from which the files come, and copies their licences if it has Debian's. */
+  /**
+   * Names the system from which the files come. On Debian, it adds the licences of their packages,
+   * and the records in which scanners look for versions.
+   */
   private static void addNotices(FileTree system, List<Path> files) throws IOException {
-    List<Path> notices = new ArrayList<>(List.of(Path.of("/etc/os-release")));
+    List<Path> notices =
+        new ArrayList<>(List.of(Path.of("/etc/os-release"), Path.of("/etc/debian_version")));
     List<String> query = new ArrayList<>(List.of("sh", "-c", LIST_PACKAGES, "sh"));
     for (Path file : files) {
       String path = file.toRealPath().toString().replaceFirst("^/usr/", "/");
       query.addAll(List.of(path, "/usr" + path)); // dpkg knows only one of them.
     }
     String packages = run(query);
-    system.addText(inImage(DOCS.resolve("packages.txt")), packages);
-    packages
-        .lines()
-        .forEach(line -> notices.add(DOCS.resolve(line.split(" ", 2)[0] + "/copyright")));
+    StringBuilder list = new StringBuilder();
+    for (String line : packages.lines().toList()) {
+      String[] words = line.split(" ", 2);
+      String name = words[0].replaceFirst(":.*", ""); // Without the architecture.
+      list.append(name).append(' ').append(words[1]).append('\n');
+      notices.add(DOCS.resolve(name + "/copyright"));
+      system.addText(
+          "var/lib/dpkg/status.d/" + name, run(List.of("dpkg-query", "--status", words[0])));
+    }
+    String vendor = System.getProperty("java.vendor").replace(' ', '-');
+    system.addText(
+        inImage(DOCS.resolve("packages.txt")),
+        list + "openjdk " + vendor + "=" + Runtime.version() + "\n");
     notices.add(Path.of("/usr/share/common-licenses"));
     for (Path notice : notices) {
       if (Files.exists(notice)) {

@@ -8,8 +8,8 @@
  * </pre>
  *
  * <p>The files that are not generated are beside the Java sources, in {@code tree}, {@code deb} and
- * {@code image}. Nothing here uses the network. One thread. Begin with {@link
- * heartwood.dist.DistCommand}.
+ * {@code image}. Only the training of the image's Java uses threads and the network, on loopback.
+ * Begin with {@link heartwood.dist.DistCommand}.
  */
 @NullMarked
 package heartwood.dist;

@@ -7,16 +7,20 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import heartwood.server.ServerNode;
 import heartwood.server.config.ConfigException;
 import heartwood.server.config.ConfigReader;
 import heartwood.server.config.Directives;
 import heartwood.server.config.ServerConfig;
 import heartwood.testsupport.MarkdownLinks;
+import heartwood.testsupport.SingleNode;
 import heartwood.tools.Main;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -193,6 +197,54 @@ class PackagesTest {
     assertThat(process.at("/Env"))
         .map(JsonNode::asText)
         .contains("HEARTWOOD_REDIS_ENTRYPOINT=redis");
+  }
+
+  @Test
+  void theDockerfileHasTheSettingsOfBothTags() throws IOException {
+    OciImage image = new OciImage(checkout, new FileTree(), new FileTree());
+    String[] stages =
+        Files.readString(checkout.root().resolve("Dockerfile"))
+            .split("\nFROM (scratch AS server|server AS redis)\n", -1);
+    ObjectMapper json = new ObjectMapper();
+    ObjectNode settings = json.createObjectNode();
+
+    for (var tag :
+        List.of(
+            Map.entry(OciImage.Tag.SERVER, stages[1]), Map.entry(OciImage.Tag.REDIS, stages[2]))) {
+      for (String line : tag.getValue().lines().toList()) {
+        String value = line.substring(line.indexOf(' ') + 1);
+        List<String> words = List.of(value.split(" ", -1));
+        switch (line.split(" ", 2)[0]) {
+          case "LABEL" ->
+              words.stream()
+                  .map(word -> word.split("=", 2))
+                  .forEach(pair -> settings.withObject("/Labels").put(pair[0], pair[1]));
+          case "ENV" -> words.forEach(settings.withArray("/Env")::add);
+          case "WORKDIR" -> settings.put("WorkingDir", value);
+          case "VOLUME" -> settings.withObject("/Volumes").putObject(value);
+          case "EXPOSE" -> settings.withObject("/ExposedPorts").putObject(value);
+          case "USER" -> settings.put("User", value);
+          case "ENTRYPOINT" -> settings.set("Entrypoint", json.readTree(value));
+          case "CMD" -> settings.set("Cmd", json.readTree(value));
+          default -> assertThat(line).isEqualTo("COPY --from=build /image/ /");
+        }
+      }
+      Map<String, byte[]> layout = untar(image.archive(tag.getKey()));
+      String config = json.readTree(layout.get("manifest.json")).at("/0/Config").asText();
+      assertThat(json.readTree(layout.get(config)).at("/config")).isEqualTo(settings);
+    }
+  }
+
+  @Test
+  void aNodeAcceptsEveryCommandOfTheTraining() throws IOException, ConfigException {
+    Path wrong = write("wrong/commands.txt", "1 1\nSET a VALUE ; INCR a\n").resolveSibling("");
+    ServerConfig config = ConfigReader.read(SingleNode.flags(directory.resolve("data")));
+
+    try (ServerNode node = ServerNode.start(config, null)) {
+      new TrainingLoad(checkout.file("image/training"), Duration.ZERO).run(node.port());
+      assertThatThrownBy(() -> new TrainingLoad(wrong, Duration.ZERO).run(node.port()))
+          .hasMessageContaining("INCR a: ERR");
+    }
   }
 
   @Test

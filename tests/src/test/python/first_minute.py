@@ -1,0 +1,128 @@
+"""Checks the image's AOT cache: what it saves in a node's first minute, and that it does no harm where it does not fit.
+
+The CPU time includes the JIT compiler and the launcher. Busy polling is off, because it would count as work.
+"""
+import os
+import platform
+import re
+import shutil
+import statistics
+from pathlib import Path
+
+from drop_in import NO_COMMAND, Host, Image
+from drop_in_dump import cpu_seconds
+from rig import Process, Rig, bullmq_command, network, require, require_linux, run
+from rig.builds import RELEASE_0_8, build_image, launcher_of, require_image_jdk
+from rig.costs import MIN_ROUNDS
+from rig.servers import start_server
+
+MAX_RATIOS = {"the start": 0.85, "the jobs": 0.75}
+FITTING: list[dict[str, str]] = [
+    {}, {"HEARTWOOD_MEMORY": "384m", "HEARTWOOD_OPTS": "-XX:TieredStopAtLevel=1"}, {"HEARTWOOD_MEMORY": "64g"}]
+OTHER_FLAGS = ["-Xmx40g", "-XX:+UseZGC", "-XX:+UseSerialGC", "-XX:+UseParallelGC", "-XX:+UseShenandoahGC", "-XX:G1HeapRegionSize=32m",
+               "-XX:+UseCompactObjectHeaders", "--add-opens=java.base/java.lang=ALL-UNNAMED", "-Xshare:off"]
+JVM_LINE = re.compile(r"(?m)^(\[[\d.]+s\]|OpenJDK|WARNING:).*")
+
+
+def empty_volume(rig: Rig) -> Path:
+    shutil.rmtree(volume := rig.directory / "volume", ignore_errors=True)
+    volume.mkdir()
+    return volume
+
+
+def measure(host: Host, jobs: int) -> tuple[float, float]:
+    form = NO_COMMAND._replace(environment={"HEARTWOOD_MEMORY": "1g", "HEARTWOOD_BUSY_POLL_US": "0", "HEARTWOOD_OPTS": ""})
+    with host.running(empty_volume(host.rig), form) as node:
+        assert host.clients(form)().set("first", "write")
+        start = cpu_seconds(node)
+        run(*host.machine.prefix, *bullmq_command(), "flow", form.port, jobs)
+        return start, cpu_seconds(node) - start
+
+
+def check_speed(rig: Rig, hosts: dict[str, Host], rounds: int, jobs: int) -> None:
+    seconds: dict[str, list[tuple[float, float]]] = {name: [] for name in hosts}
+    for number in range(rounds):
+        for name in sorted(hosts, reverse=number % 2 == 1):
+            seconds[name].append(taken := measure(hosts[name], jobs))
+            print(f"round {number + 1}, {name}: {taken[0]:.2f} s to the first write, {taken[1]:.2f} s for {jobs:,} jobs", flush=True)
+    rig.verdict.expect_judged(rounds >= MIN_ROUNDS, f"a comparison of CPU time needs {MIN_ROUNDS} rounds")
+    for column, (what, limit) in enumerate(MAX_RATIOS.items()):
+        ratio = statistics.median(new[column] / old[column] for new, old in zip(seconds["new"], seconds["old"]))
+        print(text := f"{what}: {ratio:.2f} of the CPU time of 0.8.0's image (expected: at most {limit})")
+        (rig.verdict.expect if ratio > 1 else rig.verdict.target)(ratio <= limit, text)
+
+
+def uses_cache(node: Process) -> bool:
+    return "heartwood.aot" in Path(f"/proc/{node.pid}/maps").read_text()
+
+
+def serve(host: Host, variables: dict[str, str], command: str = "") -> bool:
+    """Returns whether the node has used the cache."""
+    form, volume = NO_COMMAND._replace(environment={"HEARTWOOD_OPTS": ""} | variables, command=command), empty_volume(host.rig)
+    with host.running(volume, form) as node:
+        assert host.clients(form)().eval("return redis.call('incr', 'n')", 0) == 1
+        tool = host.shell(volume, form, "heartwood cli GET n")
+        assert tool.stdout == "1\n", tool
+        assert not (line := JVM_LINE.search(node.log.read_text() + tool.stderr)), line
+        print(f"ok: {'with' if uses_cache(node) else 'without'} the cache: {command or variables}", flush=True)
+        return uses_cache(node)
+
+
+def check_misfits(host: Host) -> None:
+    for variables in FITTING:
+        assert serve(host, variables), "the cache should fit"
+    serve(host, {}, "sh -c 'cd /etc/redis && redis-server --dir /data'")
+    for flag in OTHER_FLAGS:
+        serve(host, {"HEARTWOOD_OPTS": flag})
+    serve(host, {"JAVA_TOOL_OPTIONS": "-XX:+UseZGC"})
+    (host.image.root / "opt/heartwood/lib/heartwood.jar").touch()  # Some builders set all times.
+    assert not serve(host, {})
+
+
+def check_old_processor(host: Host) -> None:
+    """The emulator has no AVX or SVE. It runs Java through a script, which takes the place of the image's program."""
+    processor = {"x86_64": "Nehalem", "aarch64": "cortex-a53"}[platform.machine()]
+    require(emulator := f"qemu-{platform.machine()}")
+    rig, root = host.rig, host.image.root
+    (java := rig.directory / "emulated/bin/java").parent.mkdir(parents=True)
+    java.write_text(f'#!/bin/sh\nexec {emulator} -cpu {processor} "{root}/opt/java/bin/java" "$@"\n')
+    java.chmod(0o755)
+    (rig.directory / "emulated/lib").symlink_to(root / "opt/java/lib")
+    node = start_server(rig, "emulated-node", program=[
+        "env", "-C", f"{root}/data", f"JAVA_HOME={java.parents[1]}", "HEARTWOOD_MEMORY=512m",
+        "HEARTWOOD_OPTS=-Xlog:aot+codecache+init=debug", f"{root}/opt/heartwood/bin/heartwood", "server"])
+    assert node.client().eval("for i = 1, 100 do redis.call('zadd', 'z', i / 3, i) end return redis.call('zcard', 'z')", 0) == 100
+    assert uses_cache(node.process) and "AOT Code Cache is empty" in node.process.log.read_text()
+    node.process.kill()
+    print(f"ok: the cache has no machine code, and works on an emulated {processor}")
+
+
+def first_minute(rig: Rig) -> None:
+    parts = ["speed", "processor", "misfits"]
+    rig.option("packages", None, "what heartwood dist --out has written on JDK 25; default: a new image", nargs="?")
+    rig.option("--against", None, "the same for 0.8.0 on JDK 17")
+    rig.option("--parts", parts, "what to check", choices=parts)
+    rig.option("--rounds", MIN_ROUNDS, "each with new nodes")
+    rig.option("--jobs", 9000, "of BullMQ, in each round")
+    options = rig.parse(runs_heartwood=False)
+    require_linux(as_root=True)
+    require("ip", "unshare", "nsenter", "chroot")
+    if not network.is_isolated():
+        if not options.packages:
+            require_image_jdk()
+            build_image(rig)
+        if not options.against and "speed" in options.parts:
+            run(*launcher_of(RELEASE_0_8), "dist", "--only", "image", "--out", rig.directory / "old", is_shown=True)
+        network.run_isolated(rig, rig.name, options.packages or rig.directory, "--against", options.against or rig.directory / "old",
+                             *["--targets"] * options.targets, "--rounds", options.rounds, "--jobs", options.jobs, "--parts", *options.parts)
+        return
+    os.umask(0o022)
+    network.create_network("10.77.0.1")
+    host = Host(rig, Image(rig, Path(options.packages)), 1)
+    if "speed" in options.parts:
+        with rig.part("old") as old:
+            check_speed(rig, {"new": host, "old": Host(old, Image(old, Path(options.against)), 2)}, options.rounds, options.jobs)
+    if "processor" in options.parts:
+        check_old_processor(host)
+    if "misfits" in options.parts:
+        check_misfits(host)
