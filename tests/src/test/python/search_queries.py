@@ -107,5 +107,5 @@ def search_fuzz(rig: Rig) -> None:
 def search_model(rig: Rig) -> None:
     rig.option("--seeds", 100, "how many histories")
     options = parse_with_seed(rig)
-    junit(rig, "server", "SearchModelTest",
-          f"-Dsearch.seed={options.seed}", f"-Dsearch.seeds={options.seeds}")
+    junit(rig, "server", "SearchModelTest,VectorModelTest",
+          f"-Dsearch.seed={options.seed}", f"-Dsearch.seeds={options.seeds}", f"-Dvector.seeds={options.seeds}")

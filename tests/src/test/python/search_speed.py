@@ -6,11 +6,11 @@ the page that it returns. It has neither history nor exact vector search, so it 
 The parts after the searches run once, on this build. Growth is judged, and the fixed numbers are targets.
 
 The part "paragraphs" uses a node of its own, with texts of 80 words. It measures at --paragraphs and at ten times as many.
+The parts about vectors have their own nodes too, and compare with FAISS and NumPy.
 """
 import random
 import statistics
 import string
-import struct
 from collections.abc import Callable, Iterable, Sequence
 from itertools import accumulate, islice
 from typing import Any
@@ -18,11 +18,12 @@ from typing import Any
 from rig import Rig, peer
 from rig.costs import Costs
 from rig.servers import Node, start_server
+from vector_speed import VECTOR_PARTS, vector_speed
 
 Command = Sequence[object]
-PARTS = ['searches', 'history', 'vectors', 'growth', 'paragraphs']
+PARTS = ['searches', 'history', 'growth', 'paragraphs', *VECTOR_PARTS]
 SCHEMA = 'SCHEMA team TAG city TAG age NUMERIC price NUMERIC'.split()
-PIPELINE, DIMENSIONS, ROUNDS, MAX_GROWTH = 500, 384, 5, 2
+PIPELINE, ROUNDS, MAX_GROWTH = 500, 5, 2
 
 
 class Measured:
@@ -75,10 +76,6 @@ def insert(prefix: str, number: int) -> str:
 
 def update(field: str) -> Callable[[str, int], str]:
     return lambda prefix, number: f'HSET {prefix}:{number} {field} {random.randrange(10 ** 6)}'
-
-
-def random_vector() -> bytes:
-    return struct.pack(f'<{DIMENSIONS}f', *random.randbytes(DIMENSIONS))
 
 
 class Reference:
@@ -200,19 +197,6 @@ class Comparison:
             micros = self.ours.search(lambda: ('AT', moment, *self.ten_matches()), 10, count)
             self.report(f'AT, after {changed.stop} changes', target, micros)
 
-    def vectors(self) -> None:
-        self.ours.node.call(*f'FT.CREATE vectors PREFIX 1 vec: SCHEMA v VECTOR FLAT 6 TYPE FLOAT32 DIM {DIMENSIONS}'.split(),
-                            'DISTANCE_METRIC', 'COSINE')
-        pipeline = self.ours.client.pipeline(transaction=False)
-        for first in range(0, self.documents, PIPELINE):
-            for number in range(first, first + PIPELINE):
-                pipeline.hset(f'vec:{number}', 'v', random_vector())
-            pipeline.execute()
-        self.ours.await_checkpoint()
-        nearest = 'FT.SEARCH', 'vectors', '*=>[KNN 10 @v $b]', 'DIALECT', 2, 'PARAMS', 2, 'b'
-        micros = self.ours.search(lambda: (*nearest, random_vector()), 10, 2)
-        self.report(f'KNN among {self.documents} x {DIMENSIONS}', 200_000, micros)
-
     def growth(self) -> None:
         self.ours.node.call(*'FT.CREATE notes PREFIX 1 doc: SCHEMA note TEXT'.split())
         self.ours.write(f'HSET doc:{number} note {"cats" if number < 10 else "category"}' for number in range(self.documents))
@@ -244,9 +228,10 @@ def search_speed(rig: Rig) -> None:
     rig.option('--documents', 100_000, 'a multiple of 1,000; the part "growth" makes ten times as many', least=1000)
     rig.option('--parts', PARTS, 'what to measure after the writes', choices=PARTS)
     rig.option('--paragraphs', 20_000, 'a multiple of 1,000', least=1000)
+    rig.option('--minutes', 10, 'how long the vectors change in the part "vector-churn"')
     costs, flags = Costs(rig), ('--checkpoint-idle-seconds', 1, '--busy-poll-us', 0)
     options = costs.options
-    if parts := [part for part in options.parts if part != 'paragraphs']:
+    if parts := [part for part in options.parts if part not in ('paragraphs', *VECTOR_PARTS)]:
         for number, nodes in enumerate(costs.rounds(*flags, peer=[peer('kvrocks', 'kvrocks')])):
             comparison = Comparison(costs, nodes)
             for part in 'writes', *(part for part in parts if part == 'searches' or number == 0):
@@ -255,3 +240,6 @@ def search_speed(rig: Rig) -> None:
     if 'paragraphs' in options.parts:
         comparison = Comparison(costs, [start_server(rig, 'texts', *flags)])
         comparison.paragraphs(Paragraphs(comparison.ours, options.paragraphs))
+    if any(part in VECTOR_PARTS for part in options.parts):
+        rig.kill_all()
+        vector_speed(rig, options, *flags)

@@ -42,6 +42,7 @@ import heartwood.server.net.connection.ClientService;
 import heartwood.server.net.connection.Outboxes;
 import heartwood.server.net.socket.Sockets;
 import heartwood.server.pubsub.SubscriberRegistry;
+import heartwood.server.replication.read.Readers;
 import heartwood.server.report.CommandObserver;
 import heartwood.server.report.LatencyEvents;
 import heartwood.server.report.SlowLog;
@@ -170,6 +171,7 @@ final class NodeCore {
             sockets::group,
             sizing.clientLoops(),
             sizing.batchReaders(),
+            sizing.parallelSearches(),
             this::onStateFailure);
     Executor loop = threads.raftLoop();
     raftLoop =
@@ -238,7 +240,12 @@ final class NodeCore {
         replies,
         observer,
         nodeClock,
-        new EngineThreads(raftLoop, threads.applying(), threads.readers(), threads.batchReaders()),
+        new EngineThreads(
+            raftLoop,
+            threads.applying(),
+            threads.readers(),
+            threads.batchReaders(),
+            new Readers.Pool(threads.searchers(), Sizing.of(config.current()).parallelSearches())),
         NodeSettings.dispatch(config, self, this::leaderWaitMillis),
         this::onStateFailure);
   }

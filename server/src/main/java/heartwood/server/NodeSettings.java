@@ -78,6 +78,9 @@ final class NodeSettings {
               default -> auto;
             },
         () -> config.get(Directives.TRACKING_TABLE_MAX_KEYS),
+        () ->
+            Math.min(
+                config.get(Directives.VECTOR_COPY_MAX_BYTES), MemoryBounds.MAX_VECTOR_COPY_BYTES),
         () -> config.get(Directives.CLUSTER_VERSION_MAX),
         () -> maxBudgetBytes(config.current()),
         FirstValues.toLog(config.current()),

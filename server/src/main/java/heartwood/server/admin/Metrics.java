@@ -13,6 +13,7 @@ import heartwood.server.report.NodeReporter;
 import heartwood.server.report.NodeStatistics;
 import heartwood.server.report.NodeStatistics.CommandStatistics;
 import heartwood.server.report.RaftStatus;
+import heartwood.server.search.vector.VectorCopy;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -344,6 +345,12 @@ final class Metrics {
         "1 if the previous process crashed or was killed",
         statistics.startedAfterCrash() ? 1 : 0);
     text.gauge("revision", "The newest revision", storage.revision());
+    VectorCopy.Usage copy = statistics.vectorCopy();
+    text.gauge("vector_copy_bytes", "The memory of the copy of vectors", copy.bytes());
+    text.gauge(
+        "vector_copy_missing_bytes",
+        "About how much of that copy does not fit",
+        copy.missingBytes());
     text.gauge(
         "overlay_bytes",
         "The size of the writes since the last checkpoint",

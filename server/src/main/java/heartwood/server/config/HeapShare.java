@@ -6,7 +6,10 @@ import heartwood.server.keyspace.limit.MemoryBounds;
 public final class HeapShare {
   private HeapShare() {}
 
-  /** Lowers the command budget and the overlay. The overlay then does not grow with the data. */
+  /**
+   * Lowers the command budget, the copy of vectors and the overlay. The overlay then does not grow
+   * with the data.
+   */
   public static ServerConfig within(ServerConfig config, long heapBytes) {
     long budgetBytes = MemoryBounds.budgetFor(heapBytes);
     ServerConfig budgeted =
@@ -15,6 +18,11 @@ public final class HeapShare {
             : config;
     long overlayBytes =
         Math.min(config.get(Directives.OVERLAY_MAX_BYTES), MemoryBounds.overlayFor(heapBytes));
-    return budgeted.with(Directives.OVERLAY_MAX_BYTES, overlayBytes);
+    long copyBytes =
+        Math.min(
+            config.get(Directives.VECTOR_COPY_MAX_BYTES), MemoryBounds.vectorCopyFor(heapBytes));
+    return budgeted
+        .with(Directives.OVERLAY_MAX_BYTES, overlayBytes)
+        .with(Directives.VECTOR_COPY_MAX_BYTES, copyBytes);
   }
 }

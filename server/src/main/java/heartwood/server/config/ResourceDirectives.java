@@ -38,6 +38,12 @@ public interface ResourceDirectives {
           .live("tracking-table-max-keys", integer(0, Integer.MAX_VALUE), "1000000")
           .help(
               "Maximum number of keys that the node remembers for client-side caching; 0: no limit.");
+  Directive<Long> VECTOR_COPY_MAX_BYTES =
+      RESOURCE_GROUP
+          .live("vector-copy-max-bytes", memory(0, Long.MAX_VALUE), "64gb")
+          .help(
+              "Maximum memory for the copy of vectors that speeds up searches; 0: no copy. The node"
+                  + " uses at most a quarter of its heap.");
   Directive<Integer> IO_THREADS =
       RESOURCE_GROUP
           .atStart("io-threads", integer(0, 128), "0")

@@ -37,6 +37,8 @@ public record Sizing(
   private static final int MIN_PARALLEL_PROCESSORS = 4;
   private static final int MIN_BATCH_READERS = 2;
   private static final int MAX_BATCH_READERS = 8;
+  private static final int MIN_SEARCHES = 2;
+  private static final int MAX_SEARCHES = 64;
   private static final String DIRECT_FLAG = "-XX:MaxDirectMemorySize=";
   private static final Pattern AVAILABLE = Pattern.compile("MemAvailable: +(\\d+) kB");
   private static final Pattern SIZE = Pattern.compile("(\\d{1,18})(?:([kmgt])i?)?b?");
@@ -71,6 +73,11 @@ public record Sizing(
   /** The number of threads for batches of reads. Even one processor can wait for several pages. */
   public int batchReaders() {
     return Math.max(MIN_BATCH_READERS, Math.min(MAX_BATCH_READERS, processors / 2));
+  }
+
+  /** How many searches may run for long at the same time. */
+  public int parallelSearches() {
+    return Math.max(MIN_SEARCHES, Math.min(MAX_SEARCHES, processors - 1));
   }
 
   /** Whether processors are left for readers, beside the event loops and the apply thread. */

@@ -179,6 +179,7 @@ public final class Erasure {
         offerOrphans(search -> search.findObjects(OBJECTS_A_ROUND), progress);
         awaitSweeps(progress);
       }
+      keyspace.vectors().clear(); // It may still have traces of deleted vectors.
       step = "log";
       defrag.checkpoint(progress);
       awaitOthers(

@@ -22,6 +22,7 @@ import java.util.function.Supplier;
  * @param triesScripts whether this node, as the leader, tries a long script before it runs
  * @param parallelReads which batches of reads run on readers
  * @param maxTrackedKeys the most keys that are remembered for CLIENT TRACKING; 0: no limit
+ * @param maxVectorCopyBytes the memory for the local copy of vectors; 0: no copy
  * @param maxClusterVersion the highest cluster version that this node accepts, see {@code
  *     ClusterVersion}
  * @param maxBudgetBytes the largest command budget that this node accepts
@@ -39,6 +40,7 @@ public record DispatchSettings(
     BooleanSupplier triesScripts,
     Supplier<Readers.Policy> parallelReads,
     LongSupplier maxTrackedKeys,
+    LongSupplier maxVectorCopyBytes,
     IntSupplier maxClusterVersion,
     LongSupplier maxBudgetBytes,
     Map<SharedSetting, String> firstValues,

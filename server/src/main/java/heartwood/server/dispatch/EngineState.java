@@ -74,6 +74,7 @@ public final class EngineState {
             this::onTimeWanted,
             new Readers(
                 threads.readers(),
+                threads.searchers(),
                 threads.batchReaders(),
                 threads.apply(),
                 settings.longReadMaxMillis(),
@@ -81,6 +82,7 @@ public final class EngineState {
                 onStateFailure));
     exchange = new MessageExchange(this::leaderTerm, kept, settings.repliesZeroIfUncertain());
     keyspace.attachTo(exchange);
+    keyspace.vectors().limitTo(settings.maxVectorCopyBytes());
     logClock.reached(keyspace.stampMillis());
     keyspace
         .applied()

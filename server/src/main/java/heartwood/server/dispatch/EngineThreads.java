@@ -1,5 +1,6 @@
 package heartwood.server.dispatch;
 
+import heartwood.server.replication.read.Readers;
 import java.util.concurrent.Executor;
 
 /**
@@ -9,6 +10,11 @@ import java.util.concurrent.Executor;
  * @param apply where entries and reads are run, in order
  * @param readers where reads of many rows run, so that they hold up no other command
  * @param batchReaders where batches of short reads run
+ * @param searchers where long searches run
  */
 public record EngineThreads(
-    Executor raftLoop, Executor apply, Executor readers, Executor batchReaders) {}
+    Executor raftLoop,
+    Executor apply,
+    Executor readers,
+    Executor batchReaders,
+    Readers.Pool searchers) {}

@@ -25,6 +25,7 @@ import heartwood.server.report.NodeStatistics.Storage;
 import heartwood.server.report.NodeStatistics.Traffic;
 import heartwood.server.report.OpenFlush;
 import heartwood.server.report.TlsStatus;
+import heartwood.server.search.vector.VectorCopy;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -115,6 +116,10 @@ final class StatisticsSections {
     lines.put("used_memory_dataset_perc", percent(memory.overlay(), memory.used()));
     lines.put("used_memory_overlay", memory.overlay());
     lines.put("used_memory_heap_max", memory.heapMax());
+    VectorCopy.Usage copy = statistics.vectorCopy();
+    lines.put("vector_copy_bytes", copy.bytes());
+    lines.put("vector_copy_max_bytes", copy.maxBytes());
+    lines.put("vector_copy_missing_bytes", copy.missingBytes());
     lines.putBytes("total_system_memory", memory.systemTotal());
     lines.putBytes("used_memory_lua", 0);
     lines.putBytes("used_memory_scripts", 0);

@@ -8,6 +8,7 @@ import heartwood.server.keyspace.RevisionGaps;
 import heartwood.server.keyspace.Rights;
 import heartwood.server.keyspace.limit.MemoryBounds;
 import heartwood.server.search.index.Indexer;
+import heartwood.server.search.vector.VectorCopy;
 import heartwood.server.types.DataTypes;
 import heartwood.storage.Applied;
 import heartwood.storage.Past;
@@ -32,6 +33,7 @@ public final class CurrentState implements ReadableState {
   private final Users users;
   private final RecentScripts recentScripts;
   private final LongAdder internalErrors;
+  private final VectorCopy vectors = new VectorCopy();
   private Keyspace keyspace = new Keyspace(DataTypes.ALL, Indexer::new);
   private CommandExecutor executor;
   private boolean isInitialized;
@@ -50,7 +52,7 @@ public final class CurrentState implements ReadableState {
   /** Loads another store, and returns its applied index and stamp. */
   public Applied load(VersionedStore newStore) {
     store = newStore;
-    keyspace = new Keyspace(DataTypes.ALL, Indexer::new);
+    keyspace = new Keyspace(DataTypes.ALL, loaded -> new Indexer(loaded, vectors));
     keyspace.scripts().attachTo(recentScripts);
     keyspace.budget().limitRows(MAX_SHORT_ROWS);
     keyspace.meter().afford(MemoryBounds.AFFORDABLE_BUDGET_BYTES);
@@ -71,6 +73,11 @@ public final class CurrentState implements ReadableState {
   /** Any thread. */
   public VersionedStore store() {
     return store;
+  }
+
+  /** Any thread. */
+  public VectorCopy vectors() {
+    return vectors;
   }
 
   /** Any thread. */

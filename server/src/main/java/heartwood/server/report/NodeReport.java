@@ -229,8 +229,17 @@ public record NodeReport(
    * @param isDiskLow whether the node would refuse commands that add data, as a leader
    * @param hits the reads of existing keys, since the start or CONFIG RESETSTAT
    * @param misses likewise, the reads of missing keys
+   * @param vectorCopyBytes the memory of the node's copy of vectors
+   * @param vectorCopyMissingBytes about how much of that copy does not fit
    */
-  public record Data(long keys, long freeDiskBytes, boolean isDiskLow, long hits, long misses) {}
+  public record Data(
+      long keys,
+      long freeDiskBytes,
+      boolean isDiskLow,
+      long hits,
+      long misses,
+      long vectorCopyBytes,
+      long vectorCopyMissingBytes) {}
 
   /**
    * What runs out or gets old unless an operator takes care of it.

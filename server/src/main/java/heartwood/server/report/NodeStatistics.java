@@ -4,6 +4,7 @@ import heartwood.server.keyspace.event.BusiestKeys;
 import heartwood.server.keyspace.script.FunctionLibraries;
 import heartwood.server.keyspace.settings.HistorySettings;
 import heartwood.server.keyspace.settings.SharedLimit;
+import heartwood.server.search.vector.VectorCopy;
 import java.util.List;
 import java.util.Map;
 
@@ -12,6 +13,8 @@ public interface NodeStatistics {
   Traffic traffic();
 
   LongReadCounts longReads();
+
+  VectorCopy.Usage vectorCopy();
 
   Memory memory();
 

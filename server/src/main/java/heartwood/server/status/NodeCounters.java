@@ -18,6 +18,7 @@ import heartwood.server.report.NodeStatistics;
 import heartwood.server.report.OpenFlush;
 import heartwood.server.report.Repairs;
 import heartwood.server.report.TlsStatus;
+import heartwood.server.search.vector.VectorCopy;
 import heartwood.server.tracking.TrackingTable;
 import heartwood.storage.history.HistoryStats;
 import heartwood.storage.version.VersionedStore;
@@ -207,6 +208,11 @@ public final class NodeCounters implements NodeStatistics {
   @Override
   public LongReadCounts longReads() {
     return engine.state().reads().longReadCounts();
+  }
+
+  @Override
+  public VectorCopy.Usage vectorCopy() {
+    return state.vectors().usage();
   }
 
   @Override

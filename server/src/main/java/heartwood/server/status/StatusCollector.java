@@ -33,6 +33,7 @@ import heartwood.server.report.ReplicationProgress;
 import heartwood.server.report.ReplicationProgress.Position;
 import heartwood.server.report.StandingWarnings;
 import heartwood.server.report.TlsStatus;
+import heartwood.server.search.vector.VectorCopy;
 import heartwood.server.threads.Daemons;
 import heartwood.server.threads.IdleRounds;
 import java.lang.management.ManagementFactory;
@@ -580,8 +581,15 @@ public final class StatusCollector implements NodeReporter {
     long keys =
         statistics.databases().stream().mapToLong(NodeStatistics.DatabaseStatistics::keys).sum();
     NodeStatistics.Traffic traffic = statistics.traffic();
+    VectorCopy.Usage copy = statistics.vectorCopy();
     return new NodeReport.Data(
-        keys, disk.freeBytes(), disk.isLow(), traffic.keyspaceHits(), traffic.keyspaceMisses());
+        keys,
+        disk.freeBytes(),
+        disk.isLow(),
+        traffic.keyspaceHits(),
+        traffic.keyspaceMisses(),
+        copy.bytes(),
+        copy.missingBytes());
   }
 
   private NodeReport.Upkeep upkeep() {

@@ -155,6 +155,7 @@ final class Warnings {
     checkLinks(facts.brokenLinks());
     checkTimeouts(report, facts.leaderWaitMillis());
     checkCertificate(report, upkeep, facts);
+    checkVectorCopy(report.node(), report.data());
     if (facts.hasRescuePassword()) {
       warn(
           "RescuePassword",
@@ -475,6 +476,26 @@ final class Warnings {
           node,
           node + " cannot use its changed TLS files, and may not start again.",
           "Read tls_reload_error in INFO tls, and repair the files.");
+    }
+  }
+
+  private void checkVectorCopy(String node, NodeReport.Data data) {
+    if (data.vectorCopyMissingBytes() > 0) {
+      long neededBytes = data.vectorCopyBytes() + data.vectorCopyMissingBytes();
+      long advisedMb = (neededBytes >> 20) * 9 / 8 + 4; // A new block needs free space.
+      warn(
+          "VectorCopyFull",
+          WARNING,
+          node,
+          "The copy of vectors on "
+              + node
+              + " is full at "
+              + (data.vectorCopyBytes() >> 20)
+              + " MB. Vector searches stay exact, but are slower.",
+          "It needs about "
+              + advisedMb
+              + " MB. Give the node a heap of four times that, and"
+              + " do not set vector-copy-max-bytes lower.");
     }
   }
 

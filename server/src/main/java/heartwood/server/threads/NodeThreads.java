@@ -26,6 +26,7 @@ import java.util.function.Consumer;
  * @param logReads reads old entries for followers that are behind
  * @param readers run reads that would block the apply thread for too long
  * @param batchReaders run batches of short reads
+ * @param searchers run long searches
  */
 public record NodeThreads(
     EventLoopGroup raft,
@@ -35,7 +36,8 @@ public record NodeThreads(
     ExecutorService snapshot,
     ExecutorService logReads,
     ExecutorService readers,
-    ExecutorService batchReaders)
+    ExecutorService batchReaders,
+    ExecutorService searchers)
     implements AutoCloseable {
   private static final int STOP_SECONDS = 10;
 
@@ -49,6 +51,7 @@ public record NodeThreads(
    * @param loops makes a named group of so many event loops
    * @param clientLoops the number of event loops for clients; with 0, the raft loop serves them
    * @param batchReaders the number of threads for batches of reads; each starts when it is needed
+   * @param parallelSearches gets one more thread, on which shorter searches pass the longest
    * @param onApplyFailure called with a failure of the apply thread, which must stop the node
    */
   public static NodeThreads start(
@@ -56,6 +59,7 @@ public record NodeThreads(
       BiFunction<String, Integer, EventLoopGroup> loops,
       int clientLoops,
       int batchReaders,
+      int parallelSearches,
       Consumer<Throwable> onApplyFailure) {
     EventLoopGroup raft = loops.apply(name + "-raft", 1);
     return new NodeThreads(
@@ -66,7 +70,9 @@ public record NodeThreads(
         single(name + "-snapshot"),
         single(name + "-log-reads"),
         Executors.newFixedThreadPool(READERS, task -> forScripts(task, name + "-reader")),
-        Executors.newFixedThreadPool(batchReaders, task -> forScripts(task, name + "-batch")));
+        Executors.newFixedThreadPool(batchReaders, task -> forScripts(task, name + "-batch")),
+        Executors.newFixedThreadPool(
+            parallelSearches + 1, task -> forScripts(task, name + "-reader-ft")));
   }
 
   private static ExecutorService single(String name) {
@@ -135,8 +141,10 @@ public record NodeThreads(
   public void closeReaders() {
     readers.shutdown();
     batchReaders.shutdown();
+    searchers.shutdown();
     awaitEnd(readers);
     awaitEnd(batchReaders);
+    awaitEnd(searchers);
   }
 
   private static void awaitEnd(ExecutorService executor) {

@@ -29,7 +29,7 @@ final class FakeReporter implements NodeReporter {
         members(),
         new NodeReport.Load(0, 0, Percentiles.NONE, Percentiles.NONE, 0, 0, 0, 0, 0, 0, 0, -1, 0),
         new NodeReport.History(1, 0, 0, 0, 0, "disk"),
-        new NodeReport.Data(0, 0, false, 0, 0),
+        new NodeReport.Data(0, 0, false, 0, 0, 0, 0),
         null,
         null,
         List.of(),

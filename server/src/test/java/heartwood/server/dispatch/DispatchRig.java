@@ -44,6 +44,7 @@ import heartwood.server.replication.CommandBatch;
 import heartwood.server.replication.EntryProposal;
 import heartwood.server.replication.apply.ReplicatedKeyspace;
 import heartwood.server.replication.apply.StateSpace;
+import heartwood.server.replication.read.Readers;
 import heartwood.server.replication.read.Readers.Policy;
 import heartwood.server.report.CommandObserver;
 import heartwood.server.report.NodeStatistics.LongReadCounts;
@@ -246,7 +247,11 @@ final class DispatchRig implements NodeListener {
             observer,
             clock,
             new EngineThreads(
-                raftLoop::addLast, apply::addLast, readers::addLast, batchReaders::addLast),
+                raftLoop::addLast,
+                apply::addLast,
+                readers::addLast,
+                batchReaders::addLast,
+                new Readers.Pool(readers::addLast, 2)),
             new DispatchSettings(
                 () -> allowsCrossSlot,
                 () -> readsAtFollower,
@@ -257,6 +262,7 @@ final class DispatchRig implements NodeListener {
                 () -> triesScripts,
                 () -> parallelReads,
                 () -> maxTrackedKeys,
+                () -> Long.MAX_VALUE,
                 () -> ClusterVersion.LATEST,
                 () -> budgetBytes,
                 Map.of(),

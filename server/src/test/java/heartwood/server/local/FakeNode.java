@@ -42,6 +42,7 @@ import heartwood.server.report.SentinelView;
 import heartwood.server.report.SlowLog;
 import heartwood.server.report.TlsStatus;
 import heartwood.server.report.Topology;
+import heartwood.server.search.vector.VectorCopy;
 import heartwood.server.tracking.TrackingTable;
 import heartwood.server.types.DataCommands;
 import heartwood.server.users.PasswordChange;
@@ -348,6 +349,11 @@ public final class FakeNode
   @Override
   public LongReadCounts longReads() {
     return new LongReadCounts(2, 7, 45);
+  }
+
+  @Override
+  public VectorCopy.Usage vectorCopy() {
+    return new VectorCopy.Usage(1 << 19, 1 << 28, 0);
   }
 
   @Override

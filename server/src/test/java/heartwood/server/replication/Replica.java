@@ -98,6 +98,7 @@ final class Replica {
                   longRead.run();
                   assertThat(failures).isEmpty();
                 },
+                new Readers.Pool(Runnable::run, 1),
                 readers::add,
                 Runnable::run,
                 () -> Long.MAX_VALUE,

@@ -55,6 +55,7 @@ class WarningsTest {
     boolean isLimitedByCa;
     boolean hasRescuePassword;
     boolean isFeedHidden;
+    long missingCopyBytes;
     long dataBytes = 90;
     boolean isHistoryFull;
     HistorySpace history = HistorySpace.UNKNOWN;
@@ -91,7 +92,7 @@ class WarningsTest {
               new NodeReport.Load(
                   0, 0, Percentiles.NONE, Percentiles.NONE, 0, applyQueue, 0, 0, 800, 0, 0, -1, 0),
               new NodeReport.History(9, 5, NOW - HOUR, DAY, NOW - HOUR, null),
-              new NodeReport.Data(0, 200, isDiskLow, 0, 0),
+              new NodeReport.Data(0, 200, isDiskLow, 0, 0, 0, missingCopyBytes),
               new NodeReport.Upkeep(
                   headroomBytes, forecast, backupMillis, archiveMillis, expiresMillis),
               null,
@@ -196,6 +197,7 @@ class WarningsTest {
     assertWarns("CertificateExpiring WARNING n1", node -> node.expiresMillis--);
     assertWarns("CertificateExpiring CRITICAL n1", node -> node.expiresMillis = NOW - 1);
     assertWarns("RescuePassword WARNING n1", node -> node.hasRescuePassword = true);
+    assertWarns("VectorCopyFull WARNING n1", node -> node.missingCopyBytes = 1);
     assertWarns("FeedHidden WARNING null", node -> node.isFeedHidden = true);
     assertWarns("TlsReloadFailed WARNING n1", node -> node.hasTlsReloadFailed = true);
     assertWarns("BackupOld WARNING null", node -> node.backupMillis--);

@@ -43,6 +43,7 @@ import heartwood.server.replication.CommandBatch;
 import heartwood.server.replication.StepBudget;
 import heartwood.server.replication.apply.ReplicatedKeyspace;
 import heartwood.server.replication.apply.StateSpace;
+import heartwood.server.replication.read.Readers;
 import heartwood.server.replication.read.Readers.Policy;
 import heartwood.server.report.CommandObserver;
 import heartwood.server.report.HistorySpace;
@@ -166,7 +167,8 @@ final class KeyspaceProcess {
                 threads.loop(),
                 task -> threads.apply().execute(() -> runOrCrash(task)),
                 this::runOnSlowReader,
-                threads.readers()),
+                threads.readers(),
+                new Readers.Pool(this::runOnSlowReader, 2)),
             new DispatchSettings(
                 () -> true,
                 () -> readsAtFollowers,
@@ -177,6 +179,7 @@ final class KeyspaceProcess {
                 () -> Math.floorMod(seed, 11) != 0,
                 () -> simulation.random().chance(readerChance) ? Policy.ALWAYS : Policy.NEVER,
                 () -> 0,
+                () -> Long.MAX_VALUE,
                 () -> maxClusterVersion,
                 () -> maxBudgetBytes,
                 firstValues,

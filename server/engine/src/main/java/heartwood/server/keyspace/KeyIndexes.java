@@ -64,6 +64,11 @@ public interface KeyIndexes {
   /** Drops the indexes and aliases of the selected database that differ from those of a moment. */
   default void dropChangedSince(Keyspace then) {}
 
+  /** The indexes for the keyspace of a snapshot, which only reads. Called between revisions. */
+  default KeyIndexes forSnapshot() {
+    return NONE;
+  }
+
   /** Called after a commit. */
   default void keep() {}
 

@@ -195,6 +195,7 @@ public final class Keyspace {
     changes.followSnapshotOf(other.changes);
     scripts.followSnapshotOf(other.scripts);
     scriptClock.followSnapshotOf(other.scriptClock);
+    indexes = other.indexes.forSnapshot();
     loaded = snapshot;
     past = pastOfSnapshot;
   }

@@ -37,7 +37,13 @@ public final class Replay {
             new KeyspaceCounters(),
             millis -> {},
             new Readers(
-                inline, inline, inline, () -> 0, () -> Readers.Policy.NEVER, failure -> {}));
+                inline,
+                new Readers.Pool(inline, 1),
+                inline,
+                inline,
+                () -> 0,
+                () -> Readers.Policy.NEVER,
+                failure -> {}));
   }
 
   /**

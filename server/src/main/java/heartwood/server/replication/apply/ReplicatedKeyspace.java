@@ -52,6 +52,7 @@ import heartwood.server.replication.read.Readers;
 import heartwood.server.replication.read.Reads;
 import heartwood.server.report.CommandObserver;
 import heartwood.server.report.Incidents;
+import heartwood.server.search.vector.VectorCopy;
 import heartwood.server.version.Feature;
 import heartwood.storage.Applied;
 import heartwood.storage.StorageException;
@@ -256,6 +257,11 @@ public final class ReplicatedKeyspace implements StateMachine {
   /** Caches the stored scripts that forwarded reads have named. */
   public void cacheWantedScripts() {
     recentScripts.takeLookups().forEach(new ScriptBodies(state.keyspace())::cache);
+  }
+
+  /** Any thread. */
+  public VectorCopy vectors() {
+    return state.vectors();
   }
 
   public Reads reads() {

@@ -46,6 +46,7 @@ final class LongRead {
   private final BooleanSupplier isFull;
 
   private boolean isLarge;
+  private long largeBytes = MemoryBounds.LARGE_READ_BYTES;
   private BooleanSupplier takeSlot = () -> false;
   private boolean hasSlot;
   private long beginCpuNanos;
@@ -85,6 +86,10 @@ final class LongRead {
     return batch.client(operation);
   }
 
+  boolean isSearch() {
+    return batch.spec(operation).name().startsWith("ft.");
+  }
+
   boolean isSilent() {
     return batch.isSilent(operation);
   }
@@ -110,8 +115,9 @@ final class LongRead {
    * Runs the read on a reader thread, writes the reply and closes the snapshot. Returns false
    * instead if it must wait for a slot.
    */
-  boolean tryRun(KeyspaceCounters counters, BooleanSupplier tryTakeSlot) {
-    takeSlot = tryTakeSlot;
+  boolean tryRun(KeyspaceCounters counters, ReadSlots slots) {
+    takeSlot = slots::tryTake;
+    largeBytes = slots.largeReadBytes();
     boolean isOver = true;
     try {
       run(counters);
@@ -165,8 +171,11 @@ final class LongRead {
       if (!hasSlot && THREADS.getCurrentThreadCpuTime() - beginCpuNanos > NANOS_WITHOUT_SLOT) {
         requireSlot();
       }
+      if (snapshot.keyspace().meter().collectedBytes() > largeBytes) {
+        becomeLarge();
+      }
     }
-    if (reply.length() > MemoryBounds.LARGE_READ_BYTES) {
+    if (reply.length() > largeBytes) {
       becomeLarge();
     }
   }

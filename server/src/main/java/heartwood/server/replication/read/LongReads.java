@@ -4,17 +4,14 @@ import heartwood.server.keyspace.statistics.KeyspaceCounters;
 import heartwood.server.replication.Client;
 import heartwood.server.replication.Replies;
 import heartwood.server.report.NodeStatistics.LongReadCounts;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Runs reads of very many rows on other threads, because on the apply thread they would delay every
@@ -40,15 +37,15 @@ final class LongReads {
   private final AtomicInteger running = new AtomicInteger();
   private final LongAdder begun = new LongAdder();
 
-  /** Invariant: it is empty while a slot is free. Both are guarded by this object. */
-  private final Queue<LongRead> awaitingSlot = new ArrayDeque<>();
-
-  private int freeSlots = Readers.LONG_READ_SLOTS;
+  private final ReadSlots forSearches;
+  private final ReadSlots forOthers;
 
   LongReads(Readers readers, Replies replies, KeyspaceCounters counters) {
     this.readers = readers;
     this.replies = replies;
     this.counters = counters;
+    forSearches = new ReadSlots(readers.forSearches());
+    forOthers = new ReadSlots(new Readers.Pool(readers.forLongReads(), Readers.LONG_READ_SLOTS));
   }
 
   /**
@@ -78,25 +75,26 @@ final class LongReads {
     unanswered.add(read);
     counts.merge(read.client(), 1, Integer::sum);
     waiting.incrementAndGet();
-    readers.forLongReads().execute(() -> run(read));
+    ReadSlots slots = read.isSearch() ? forSearches : forOthers;
+    slots.threads().execute(() -> run(read, slots));
   }
 
   /** Called on a reader thread. */
-  private void run(LongRead read) {
+  private void run(LongRead read, ReadSlots slots) {
     if (!read.tryBegin()) {
       return;
     }
     begun.increment();
     for (LongRead next = read; next != null; ) {
-      next = tryFinish(next) ? passSlotOf(next) : awaitSlot(next);
+      next = tryFinish(next, slots) ? slots.passOn(next) : slots.await(next);
     }
   }
 
-  private boolean tryFinish(LongRead read) {
+  private boolean tryFinish(LongRead read, ReadSlots slots) {
     waiting.decrementAndGet();
     running.incrementAndGet();
     try {
-      if (!read.tryRun(counters, this::tryTakeSlot)) {
+      if (!read.tryRun(counters, slots)) {
         waiting.incrementAndGet();
         return false;
       }
@@ -108,36 +106,6 @@ final class LongReads {
     }
     readers.apply().execute(() -> answer(read));
     return true;
-  }
-
-  private synchronized boolean tryTakeSlot() {
-    boolean isFree = freeSlots > 0;
-    freeSlots -= isFree ? 1 : 0;
-    return isFree;
-  }
-
-  private synchronized @Nullable LongRead awaitSlot(LongRead read) {
-    awaitingSlot.add(read);
-    return nextWithSlot();
-  }
-
-  private synchronized @Nullable LongRead passSlotOf(LongRead read) {
-    freeSlots += read.hasSlot() ? 1 : 0;
-    return nextWithSlot();
-  }
-
-  /** A waiting read that the calling thread must now run, or null. */
-  private @Nullable LongRead nextWithSlot() {
-    if (awaitingSlot.isEmpty() || !tryTakeSlot()) {
-      // A read whose client has left needs no slot to end.
-      LongRead abandoned =
-          awaitingSlot.stream().filter(LongRead::isAbandoned).findAny().orElse(null);
-      awaitingSlot.remove(abandoned);
-      return abandoned;
-    }
-    LongRead next = awaitingSlot.remove();
-    next.giveSlot();
-    return next;
   }
 
   private void answer(LongRead read) {

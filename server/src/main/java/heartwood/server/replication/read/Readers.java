@@ -9,12 +9,14 @@ import java.util.function.Supplier;
  * The threads that read beside the apply thread, and their limits. Immutable.
  *
  * @param forLongReads needs {@link #LONG_READ_SLOTS} threads, one for a trial, and one more
+ * @param forSearches runs the long reads that are searches, so that they delay no other read
  * @param forBatches must run no long reads, because all later batches would wait for those
  * @param longReadMaxMillis the longest time that a long read may take, including its wait
  * @param onFailure called on a reader after a failure that must stop the node; no reply follows
  */
 public record Readers(
     Executor forLongReads,
+    Pool forSearches,
     Executor forBatches,
     Executor apply,
     LongSupplier longReadMaxMillis,
@@ -29,7 +31,9 @@ public record Readers(
   /** Reads stay with the readers until so many lookups in a row have not waited for the disk. */
   public static final int WARM_LOOKUPS = 1000;
 
-  /** How many long reads may run for more than a moment, or take much memory. */
+  /**
+   * How many long reads other than searches may run for more than a moment, or take much memory.
+   */
   static final int LONG_READ_SLOTS = 2;
 
   /** Each waiting read holds memory and one of LMDB's reader slots. */
@@ -37,6 +41,14 @@ public record Readers(
 
   /** Bounds the snapshots for the keys of blocking reads. The apply thread runs further checks. */
   static final int MAX_CHECKS = 64;
+
+  /**
+   * Threads for long reads.
+   *
+   * @param threads must be more than the slots, so that shorter reads pass the longest ones
+   * @param slots how many reads may run for more than a moment
+   */
+  public record Pool(Executor threads, int slots) {}
 
   /** Which batches go to the readers. A batch is cold if recent reads have waited for the disk. */
   public enum Policy {

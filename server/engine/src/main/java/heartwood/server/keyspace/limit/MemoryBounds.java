@@ -19,6 +19,7 @@ public final class MemoryBounds {
   private static final int BACKLOG_SHARE = 8;
   private static final int REPLIES_SHARE = 8;
   private static final int REPLY_SHARE = 4;
+  private static final int VECTOR_COPY_SHARE = 4;
   private static final int OVERLAY_SHARE = 3;
   private static final int MIN_OVERLAY_SHARE = 8;
   private static final int CLIENT_REPLY_SHARE = 128;
@@ -89,11 +90,19 @@ public final class MemoryBounds {
    */
   public static final long MAX_OVERLAY_BYTES = overlayFor(Runtime.getRuntime().maxMemory());
 
+  /** The limit for the copy of vectors. It gives way when anything else needs the memory. */
+  public static final long MAX_VECTOR_COPY_BYTES = vectorCopyFor(Runtime.getRuntime().maxMemory());
+
   private MemoryBounds() {}
 
   /** The largest command budget that a heap of this size can afford. */
   public static long budgetFor(long heapBytes) {
     return Math.min(MAX_BUDGET_BYTES, heapBytes / HEAP_PER_BUDGET) & -(1L << 20);
+  }
+
+  /** The largest copy of vectors for a heap of this size. */
+  public static long vectorCopyFor(long heapBytes) {
+    return heapBytes / VECTOR_COPY_SHARE;
   }
 
   /** The largest overlay for a heap of this size. */

@@ -1,5 +1,6 @@
 package heartwood.server.search.find;
 
+import heartwood.server.search.vector.VectorBlock;
 import java.util.Arrays;
 
 /**
@@ -17,6 +18,23 @@ record Candidates(long[] numbers, boolean isComplement, boolean isExact) {
 
   boolean contains(long number) {
     return (Arrays.binarySearch(numbers, number) >= 0) != isComplement;
+  }
+
+  /** The positions of the members in ascending documents, from one number until before another. */
+  int[] positionsIn(long[] documents, long from, long to) {
+    int first = VectorBlock.firstFrom(documents, from);
+    int[] positions = new int[VectorBlock.firstFrom(documents, to) - first];
+    int count = 0;
+    int next = VectorBlock.firstFrom(numbers, from);
+    for (int i = first; i < first + positions.length; i++) {
+      while (next < numbers.length && numbers[next] < documents[i]) {
+        next++;
+      }
+      if ((next < numbers.length && numbers[next] == documents[i]) != isComplement) {
+        positions[count++] = i;
+      }
+    }
+    return count == positions.length ? positions : Arrays.copyOf(positions, count);
   }
 
   long size(long documentCount) {

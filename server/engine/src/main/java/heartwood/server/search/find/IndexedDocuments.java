@@ -16,6 +16,7 @@ import java.util.SortedSet;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /** The documents in an index's rows, without stale and hidden keys. Confined to one command. */
 final class IndexedDocuments {
@@ -24,6 +25,7 @@ final class IndexedDocuments {
   private final IndexRows rows;
   private final IndexSummary head;
   private final Planner planner;
+  private final VectorScan.@Nullable Source copy;
   private final SortedSet<byte[]> staleKeys;
 
   /** The complement of the stale keys' numbers. */
@@ -36,7 +38,8 @@ final class IndexedDocuments {
     meter = keys.meter();
     ReadTxn latest = keys.keyspace().present().latest();
     rows = new IndexRows(latest, index, meter::steps);
-    planner = new Planner(latest, index, meter);
+    copy = VectorScan.Source.of(keys.keyspace(), index, head);
+    planner = new Planner(latest, index, meter, copy);
     fresh = numbersOf(staleKeys).complement();
   }
 
@@ -75,29 +78,38 @@ final class IndexedDocuments {
     return isCounted ? candidates.size(head.documents()) : count[0];
   }
 
-  /** Visits the matches with their distances. Those without a vector may be left out. */
-  void visitDistances(Filter filter, VectorTarget target, Consumer<Ranked> visitor) {
+  /** Offers at least the nearest matches. Those without a vector may be left out. */
+  void offerNearest(Filter filter, VectorTarget target, TopMatches top) {
     Candidates candidates = candidates(filter);
-    if (candidates.size(head.documents()) < head.documents() / IndexRows.ROWS_A_SEEK) {
+    IndexRows.VectorVisitor visitor =
+        (number, vectors) -> {
+          Match match = new Match(keys, rows, number);
+          if (isMatch(match, candidates, filter)) {
+            meter.steps(vectors.remaining());
+            top.offer(Ranked.by(match, target.distanceTo(vectors)));
+          }
+        };
+    if (copy != null) {
+      VectorScan.Request request = new VectorScan.Request(target, candidates, top::limit, visitor);
+      new VectorScan(copy, rows, meter::steps, request).run();
+    } else if (candidates.size(head.documents()) < head.documents() / IndexRows.ROWS_A_SEEK) {
       visitWhile(
           candidates,
           match -> {
             if (isMatch(match, candidates, filter)) {
-              visitor.accept(Ranked.by(match, match.distanceTo(target)));
+              top.offer(Ranked.by(match, match.distanceTo(target)));
             }
             return true;
           });
-      return;
+    } else {
+      rows.forEachVector(
+          target.field(),
+          (number, vectors) -> {
+            if (candidates.contains(number)) {
+              visitor.vectors(number, vectors);
+            }
+          });
     }
-    rows.forEachVector(
-        target.field(),
-        (number, vectors) -> {
-          Match match = new Match(keys, rows, number);
-          if (candidates.contains(number) && isMatch(match, candidates, filter)) {
-            meter.steps(vectors.remaining());
-            visitor.accept(Ranked.by(match, target.distanceTo(vectors)));
-          }
-        });
   }
 
   private Candidates candidates(Filter filter) {

@@ -39,6 +39,7 @@ final class Planner {
 
   private final IndexRows rows;
   private final SearchMeter meter;
+  private final VectorScan.@Nullable Source copy;
 
   /** Scoring asks for each word again. */
   private final IdentityHashMap<Query, Candidates> words = new IdentityHashMap<>();
@@ -46,7 +47,8 @@ final class Planner {
   private long spentSteps;
   private long maxSteps = Long.MAX_VALUE;
 
-  Planner(ReadTxn txn, Index index, SearchMeter meter) {
+  Planner(ReadTxn txn, Index index, SearchMeter meter, VectorScan.@Nullable Source copy) {
+    this.copy = copy;
     this.meter = meter;
     rows = new IndexRows(txn, index, this::onSteps);
   }
@@ -56,7 +58,7 @@ final class Planner {
     if (query instanceof Query.All || query instanceof Query.Maybe) {
       return Candidates.ALL;
     } else if (query instanceof Query.And and) {
-      return intersection(and.parts());
+      return copy == null ? intersection(and.parts()) : withVectorsLast(and.parts());
     } else if (query instanceof Query.Or or) {
       return union(or.parts());
     } else if (query instanceof Query.Not not) {
@@ -68,6 +70,20 @@ final class Planner {
       return candidates(phrase.words()).inexact(); // Postings have no positions.
     }
     return query instanceof Query.Text ? words.computeIfAbsent(query, this::scan) : scan(query);
+  }
+
+  /** With the copy, a range of vectors costs only as much as the other parts leave of it. */
+  private Candidates withVectorsLast(List<Query> parts) {
+    Candidates found =
+        intersection(parts.stream().filter(part -> !(part instanceof Query.VectorRange)).toList());
+    for (Query part : parts) {
+      if (part instanceof Query.VectorRange range) {
+        Candidates.Builder near = new Candidates.Builder(meter);
+        scanVectors(range, found, near);
+        found = found.intersect(near.build(), meter);
+      }
+    }
+    return found;
   }
 
   private Candidates intersection(List<Query> parts) {
@@ -143,7 +159,7 @@ final class Planner {
     } else if (leaf instanceof Query.Circle circle) {
       scanPoints(circle, found);
     } else if (leaf instanceof Query.VectorRange range) {
-      scanVectors(range, found);
+      scanVectors(range, Candidates.ALL, found);
     } else if (leaf instanceof Query.Missing missing) {
       rows.forEachMissing(missing.field(), found::add);
     } else {
@@ -175,14 +191,21 @@ final class Planner {
         });
   }
 
-  private void scanVectors(Query.VectorRange range, Candidates.Builder found) {
-    rows.forEachVector(
-        range.target().field(),
+  /** Finds at least the matches among some documents. */
+  private void scanVectors(Query.VectorRange range, Candidates among, Candidates.Builder found) {
+    IndexRows.VectorVisitor visitor =
         (number, vectors) -> {
           onSteps(vectors.remaining());
           if (range.target().distanceTo(vectors) <= range.radius()) {
             found.add(number);
           }
-        });
+        };
+    if (copy == null) {
+      rows.forEachVector(range.target().field(), visitor);
+    } else {
+      VectorScan.Request request =
+          new VectorScan.Request(range.target(), among, range::radius, visitor);
+      new VectorScan(copy, rows, this::onSteps, request).run();
+    }
   }
 }

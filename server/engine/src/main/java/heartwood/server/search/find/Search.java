@@ -161,7 +161,7 @@ public final class Search {
   private List<Ranked> nearest(Filter filter, ParsedQuery.Nearest nearest) {
     TopMatches top = new TopMatches(nearest.count(), false, meter);
     if (indexed != null) {
-      indexed.visitDistances(filter, nearest.target(), top::offer);
+      indexed.offerNearest(filter, nearest.target(), top);
     }
     visitStale(filter, match -> top.offer(Ranked.by(match, match.distanceTo(nearest.target()))));
     return top.sorted().stream().filter(each -> !each.isMissing()).toList();

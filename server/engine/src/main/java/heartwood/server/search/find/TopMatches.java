@@ -41,6 +41,14 @@ final class TopMatches {
     return (long) BYTES_A_MATCH + kept.match().shrink() + (text == null ? 0 : text.length());
   }
 
+  /** In an ascending order of numbers, the greatest one that can still be kept. */
+  double limit() {
+    if (lastFirst.size() < capacity) {
+      return Double.POSITIVE_INFINITY;
+    }
+    return capacity == 0 ? Double.NEGATIVE_INFINITY : lastFirst.element().number();
+  }
+
   List<Ranked> sorted() {
     return lastFirst.stream().sorted(order).toList();
   }

@@ -13,7 +13,8 @@
  * <p>An index has no history, so that it keeps no purged value.
  *
  * <p>All nodes run a search that is part of a write. So plans, orders and costs depend only on the
- * state. Nothing here writes, or checks rights.
+ * state. Only a long read also uses the node's copy of vectors, through {@code VectorScan}. Nothing
+ * here writes, or checks rights.
  */
 @NullMarked
 package heartwood.server.search.find;

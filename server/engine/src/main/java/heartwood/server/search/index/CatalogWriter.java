@@ -135,6 +135,7 @@ public final class CatalogWriter {
 
   private void dropRows(Index index) {
     indexer.edit().removeIf(each -> each.id() == index.id());
+    indexer.vectors().drop(index.id());
     GarbageQueue.addIndex(keyspace.writes(), index.id());
   }
 

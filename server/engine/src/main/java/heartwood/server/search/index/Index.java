@@ -1,6 +1,8 @@
 package heartwood.server.search.index;
 
+import heartwood.server.search.schema.Field;
 import heartwood.server.search.schema.IndexDefinition;
+import heartwood.server.search.vector.VectorCopy;
 
 /**
  * A stored index. Immutable.
@@ -11,6 +13,10 @@ import heartwood.server.search.schema.IndexDefinition;
 public record Index(long id, int namespace, IndexDefinition definition) {
   public String name() {
     return definition.name();
+  }
+
+  public VectorCopy.FieldId idOf(Field field) {
+    return new VectorCopy.FieldId(id, field.position());
   }
 
   boolean covers(int namespaceOfKey, byte[] key) {

@@ -63,6 +63,12 @@ public final class IndexRows {
     void vectors(long number, ByteBuffer vectors);
   }
 
+  /** The same, but returns false to end the walk. */
+  @FunctionalInterface
+  public interface VectorPredicate {
+    boolean test(long number, ByteBuffer vectors);
+  }
+
   private final ReadTxn txn;
   private final Index index;
   private final LongConsumer steps;
@@ -145,6 +151,20 @@ public final class IndexRows {
     scan(
         IndexLayout.of(index, IndexLayout.BULK, field),
         row -> visitor.vectors(numberOf(row), row.value()));
+  }
+
+  /** Visits the documents from one number until before another. Returns where it has stopped. */
+  public long visitVectorsWhile(Field field, long from, long to, VectorPredicate visitor) {
+    byte[] all = IndexLayout.of(index, IndexLayout.BULK, field);
+    long[] stop = {to};
+    visitWhile(
+        txn.scan(IndexLayout.numbered(all, from), IndexLayout.numbered(all, to)),
+        row -> {
+          long number = numberOf(row);
+          stop[0] = visitor.test(number, row.value()) ? to : number;
+          return stop[0] == to;
+        });
+    return stop[0];
   }
 
   /** Visits the tags or tokens that match a pattern. They are not sorted. */

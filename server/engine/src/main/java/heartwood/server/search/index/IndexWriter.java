@@ -107,11 +107,19 @@ final class IndexWriter {
     }
     for (Field field : index.definition().fields()) {
       if (field.type() == FieldType.VECTOR) {
-        List<byte[]> vectors = document == null ? List.of() : document.vectors(field);
-        replace(
-            IndexLayout.numbered(IndexLayout.of(index, IndexLayout.BULK, field), number),
-            vectors.isEmpty() ? null : IndexLayout.join(vectors));
+        writeVectors(field, number, document == null ? List.of() : document.vectors(field));
       }
+    }
+  }
+
+  private void writeVectors(Field field, long number, List<byte[]> vectors) {
+    byte[] rawKey = IndexLayout.numbered(IndexLayout.of(index, IndexLayout.BULK, field), number);
+    byte[] row = vectors.isEmpty() ? null : IndexLayout.join(vectors);
+    if (!isSame(rows.get(rawKey), row)) {
+      if (number < stored.nextNumber()) {
+        Indexer.of(keyspace).vectors().onChange(index.idOf(field), number);
+      }
+      write(rawKey, row);
     }
   }
 

@@ -10,6 +10,7 @@ import heartwood.server.search.schema.Document;
 import heartwood.server.search.schema.DocumentCodec;
 import heartwood.server.search.schema.Documents;
 import heartwood.server.search.schema.Field;
+import heartwood.server.search.vector.VectorCopy;
 import heartwood.server.version.Feature;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -28,6 +29,7 @@ public final class Indexer implements KeyIndexes {
   private record Change(byte[] key, @Nullable List<byte[]> editedParts) {}
 
   private final Keyspace keyspace;
+  private final VectorCopy vectors;
 
   /** The changed keys that an index covers, by their raw keys, in the order of their writes. */
   private Map<ByteBuffer, Change> noted = new LinkedHashMap<>();
@@ -45,7 +47,22 @@ public final class Indexer implements KeyIndexes {
   private long steps;
 
   public Indexer(Keyspace keyspace) {
+    this(keyspace, new VectorCopy());
+  }
+
+  /** For the keyspace whose snapshots search with this copy. */
+  public Indexer(Keyspace keyspace, VectorCopy vectors) {
     this.keyspace = keyspace;
+    this.vectors = vectors;
+  }
+
+  VectorCopy vectors() {
+    return vectors;
+  }
+
+  @Override
+  public KeyIndexes forSnapshot() {
+    return vectors.snapshot();
   }
 
   static Indexer of(Keyspace keyspace) {
@@ -231,6 +248,7 @@ public final class Indexer implements KeyIndexes {
 
   @Override
   public void reload() {
+    vectors.clear();
     coverage = null;
     indexes = null;
   }

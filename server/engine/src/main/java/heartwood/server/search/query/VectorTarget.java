@@ -1,24 +1,26 @@
 package heartwood.server.search.query;
 
+import static heartwood.server.search.vector.Points.product;
+
 import heartwood.server.command.Errors;
 import heartwood.server.search.schema.Document;
 import heartwood.server.search.schema.Field;
 import heartwood.server.search.schema.VectorOptions;
 import heartwood.server.search.schema.VectorOptions.ElementType;
 import heartwood.server.search.schema.VectorOptions.Metric;
+import heartwood.server.search.vector.Points;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The vector of a query, which measures its distance to the vectors of a field. Confined to one
  * thread.
- *
- * <p>Four running sums let the CPU overlap the additions. Their order is fixed, so every node
- * computes the same bits.
  */
 public final class VectorTarget {
   private final Field field;
+  private final byte[] vector;
   private final VectorOptions options;
   private final double squaredLength;
   private final float[] floats;
@@ -27,8 +29,9 @@ public final class VectorTarget {
   private final double[] target;
   private final double[] other;
 
-  VectorTarget(Field field, byte[] vector) {
+  public VectorTarget(Field field, byte[] vector) {
     this.field = field;
+    this.vector = vector;
     options = field.vector();
     Errors.require(
         vector.length == options.vectorBytes(),
@@ -51,10 +54,15 @@ public final class VectorTarget {
     return field;
   }
 
+  /** See {@link Points#decode}. */
+  public double @Nullable [] point() {
+    return new Points(options).decode(ByteBuffer.wrap(vector), 0);
+  }
+
   /** The distance to the document's nearest vector, or NaN if it has none. */
   public double distanceTo(Document document) {
     return document.vectors(field).stream()
-        .mapToDouble(vector -> distanceTo(ByteBuffer.wrap(vector)))
+        .mapToDouble(each -> distanceTo(ByteBuffer.wrap(each)))
         .min()
         .orElse(Double.NaN);
   }
@@ -77,7 +85,7 @@ public final class VectorTarget {
   }
 
   /** A distance in the precision of the field's numbers. */
-  double rounded(double distance) {
+  public double rounded(double distance) {
     return options.elementType() == ElementType.FLOAT32 ? (float) distance : distance;
   }
 
@@ -105,19 +113,5 @@ public final class VectorTarget {
       other[i] -= target[i];
     }
     return product(other, other);
-  }
-
-  private static double product(double[] left, double[] right) {
-    double a = 0;
-    double b = 0;
-    double c = 0;
-    double d = 0;
-    for (int i = 0; i < left.length - 3; i += 4) {
-      a += left[i] * right[i];
-      b += left[i + 1] * right[i + 1];
-      c += left[i + 2] * right[i + 2];
-      d += left[i + 3] * right[i + 3];
-    }
-    return (a + b) + (c + d);
   }
 }
