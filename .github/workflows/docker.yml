@@ -23,6 +23,10 @@ jobs:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
+      - name: Build from the git URL
+        run: docker build --secret id=GIT_AUTH_TOKEN "$GITHUB_SERVER_URL/$GITHUB_REPOSITORY.git#$GITHUB_SHA"
+        env:
+          GIT_AUTH_TOKEN: ${{ github.token }}
       - run: docker build .
       - run: tools/dist/checks/docker redis:latest valkey/valkey:latest
       - name: Keep the containers' logs

@@ -15,7 +15,8 @@ from rig import ROOT, Rig, checkout, require, require_linux, run
 from rig.builds import require_image_jdk
 
 TARGETS: dict[str, list[str]] = {"image": ["--target", "server"], "redis": []}
-LEFTOVERS = ["tools/target/classes/heartwood/Stale.class", "docs/examples/node_modules/stale.js", "cluster/node.key"]
+LEFTOVERS = ["tools/target/classes/heartwood/Stale.class", "docs/examples/node_modules/stale.js", "cluster/archive-password",
+             "deploy/proxy/node.key", "docs/examples/.env", "deploy/helm/heartwood/my-values.yaml"]
 
 
 class Buildah:
@@ -105,6 +106,9 @@ def check_windows(rig: Rig, buildah: Buildah, clone: Path) -> None:
     copy_as_on_windows(clone, windows := rig.directory / "windows")
     expected, found = (files_of(buildah.take(each, "sources", "/sources", each.with_suffix(".seen"))) for each in (clone, windows))
     print(f"{len(found)} sources from Windows, and {len(expected ^ found)} differences from those of the clone")
+    shipped = [name for name in run("git", "ls-files", cwd=clone).splitlines() if name.startswith(("docs/", "deploy/")) or "/src/main/" in name]
+    lacking = [name for name in shipped if not (clone.with_suffix(".seen") / name).exists()]
+    rig.verdict.expect(not lacking, f".dockerignore leaves out {lacking}")
     rig.verdict.expect(expected == found, f"these sources differ on Windows: {sorted(map(str, expected ^ found))[:10]}")
 
 

@@ -18,6 +18,7 @@ from compose import NEXT_IMAGE, OUR_IMAGE, Project
 from drop_in import Image, value_of, write_keys
 from rig import ROOT, Rig, network, peer, require, require_linux, run
 from rig.browser import Browser
+from rig.builds import build_image
 from rig.manual import all_blocks, blocks
 from rig.servers import retry
 from rig.writer import Writer
@@ -44,7 +45,7 @@ def guide(rig: Rig) -> None:
     require("ip", "unshare", "nsenter", "chroot", "setpriv", "socat", "redis-server", "chromium", peer("compose", "docker-compose"))
     if not network.is_isolated():
         if not options.packages:
-            run(*rig.heartwood, "dist", "--only", "image", "--out", rig.directory, is_shown=True)
+            build_image(rig)
         network.run_isolated(rig, "guide", *[rig.directory] * (not options.packages), *rig.arguments)
         return
     assert f"undo a `FLUSHALL`](docs/{PAGE})" in (ROOT / "README.md").read_text(), "the README does not lead to the guide"

@@ -170,7 +170,7 @@ def start_servers(rig: Rig) -> tuple[GitHub, dict[str, str]]:
     # Nothing of the caller's own logins may reach the script.
     return github, {"PATH": os.environ["PATH"], "HOME": str(rig.directory), "CI": "true", "SSL_CERT_FILE": str(certificate),
                     "REGISTRY": address, "GH_TOKEN": TOKEN, "GITHUB_SERVER_URL": github.url, "GITHUB_REPOSITORY": REPOSITORY,
-                    "GITHUB_ACTOR": "actor"}
+                    "GITHUB_ACTOR": "actor", "TEMURIN_SERVER": github.url}
 
 
 def require_refusal(message: str, command: list[Any], environment: dict[str, str]) -> None:
