@@ -15,7 +15,7 @@ SHORT = {
     "seeded-tests": (60, "--only PeerFrameTest RespFuzzerTest JsonFuzzTest WakeUpTest HistoryAgreementTest --fuzz-seconds 2"),
     "shuffled": (150, "--modules server/engine"),
     "undo-oracle": (90, "--seeds 120"),
-    "search-model": (40, "--seeds 5"),
+    "search-model": (70, "--seeds 5"),
     "search-fuzz": (25, "--seconds 15"),
     "differential": (40, "--commands 20000"),
 

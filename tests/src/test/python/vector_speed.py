@@ -101,7 +101,7 @@ class Vectors:
         return ours, theirs
 
     def warm_up(self, count: int) -> None:
-        first = [self.turn(self.nearest, 1) for _ in range(7)]
+        first = [self.turn(self.nearest, 1) for _ in range(10)]
         print(f'{self.shape}, the first searches, ms:', ', '.join(f'{ours:.0f} beside {theirs:.0f}' for ours, theirs in first))
         self.timed(0, [self.nearest() for _ in range(count)])
 
@@ -157,9 +157,15 @@ def beside_searchers(index: Vectors) -> None:
 
 def writes(index: Vectors) -> None:
     """The searches keep the copy in use. The first turn warms up."""
+    def collecting() -> list[float]:
+        return [node.thread_micros(lambda name: name.startswith(('G1 ', 'GC ', 'VM '))) for node in index.nodes]
+
     turns = []
     for _ in range(1 + TURNS):
+        before = collecting()
         turns.append(index.write(index.changes(index.count // 50)))
+        print('ms for the writes:', ' beside '.join(f'{micros / 1000:.0f} (GC {(end - start) / 1000:.0f})'
+                                                    for micros, start, end in zip(turns[-1], before, collecting())))
         index.turn(index.nearest, 2)
     ours, theirs = (statistics.median(micros) / 1000 for micros in zip(*turns[1:]))
     index.report('changing 2 % of the vectors', ours, theirs, 1.1)
@@ -167,6 +173,7 @@ def writes(index: Vectors) -> None:
 
 def churn(index: Vectors, minutes: int) -> None:
     """Searches are rare, so each pays for many changes."""
+    writes(index)
     print('1 % of the vectors change each minute', flush=True)
     began, millis, micros = time.monotonic(), [], []
     for turn in range(10 * minutes):
@@ -215,14 +222,14 @@ def vector_speed(rig: Rig, options: argparse.Namespace, *flags: object) -> None:
     if 'vector-shapes' in options.parts:
         for shape in 'uniform', 'close', 'few-large', 'equal':
             index = Vectors(rig, nodes, shape, options.documents // 10)
-            index.warm_up(10 if shape == 'equal' else 100)
+            index.warm_up(0 if shape == 'equal' else 60)
             index.compare('KNN 10', index.nearest, NO_WORSE, 4)
             index.compare('a narrow range', index.narrow_range, NO_WORSE, 4)
             index.write([('FT.DROPINDEX', shape)])
     if {'vectors', 'vector-churn', 'vector-memory'}.isdisjoint(options.parts):
         return
     index = Vectors(rig, nodes, 'clusters', options.documents)
-    index.warm_up(300)
+    index.warm_up(150)
     if 'vectors' in options.parts:
         searches(index)
         beside_searchers(index)

@@ -39,6 +39,7 @@ public record Sizing(
   private static final int MAX_BATCH_READERS = 8;
   private static final int MIN_SEARCHES = 2;
   private static final int MAX_SEARCHES = 64;
+  private static final long HEAP_BYTES_A_SEARCH = 128 << 20;
   private static final String DIRECT_FLAG = "-XX:MaxDirectMemorySize=";
   private static final Pattern AVAILABLE = Pattern.compile("MemAvailable: +(\\d+) kB");
   private static final Pattern SIZE = Pattern.compile("(\\d{1,18})(?:([kmgt])i?)?b?");
@@ -77,7 +78,8 @@ public record Sizing(
 
   /** How many searches may run for long at the same time. */
   public int parallelSearches() {
-    return Math.max(MIN_SEARCHES, Math.min(MAX_SEARCHES, processors - 1));
+    long affordable = Math.min(MAX_SEARCHES, heapBytes / HEAP_BYTES_A_SEARCH);
+    return (int) Math.max(MIN_SEARCHES, Math.min(affordable, processors - 1));
   }
 
   /** Whether processors are left for readers, beside the event loops and the apply thread. */

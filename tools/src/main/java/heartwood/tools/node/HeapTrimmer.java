@@ -9,6 +9,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
 /**
@@ -40,6 +41,9 @@ final class HeapTrimmer {
   /** From this size a marking costs so much that it is worth memory to mark less often. */
   private static final long LARGE_HEAP_BYTES = 384 << 20;
 
+  /** A larger copy of vectors would keep the heap at the share at which G1 marks. */
+  private static final long LARGE_COPY_BYTES = 16 << 20;
+
   /** Four fifths of it are the minimum, which leaves room before the next marking begins. */
   private static final int LARGE_HEAP_FREE_PERCENT = 45;
 
@@ -62,7 +66,7 @@ final class HeapTrimmer {
    * Trims until the process ends, unless it has another collector or the user has set one of the
    * flags.
    */
-  static void start(BooleanSupplier isIdle) {
+  static void start(BooleanSupplier isIdle, LongSupplier vectorCopyBytes) {
     if (!mayTrim(name -> hotSpot().getVMOption(name))) {
       return;
     }
@@ -71,7 +75,12 @@ final class HeapTrimmer {
     Runtime heap = Runtime.getRuntime();
     Executors.newSingleThreadScheduledExecutor(Daemons.named("heap-trimmer"))
         .scheduleWithFixedDelay(
-            () -> trimmer.tick(isIdle.getAsBoolean(), heap.totalMemory(), heap.freeMemory()),
+            () ->
+                trimmer.tick(
+                    isIdle.getAsBoolean(),
+                    heap.totalMemory(),
+                    heap.freeMemory(),
+                    vectorCopyBytes.getAsLong()),
             1,
             1,
             TimeUnit.SECONDS);
@@ -92,7 +101,7 @@ final class HeapTrimmer {
   }
 
   /** Called once a second. */
-  void tick(boolean isIdle, long heapBytes, long freeBytes) {
+  void tick(boolean isIdle, long heapBytes, long freeBytes, long vectorCopyBytes) {
     trimmedHeapBytes = Math.min(trimmedHeapBytes, heapBytes);
     smallestHeapBytes = trimSecondsLeft == 0 ? heapBytes : Math.min(smallestHeapBytes, heapBytes);
     if (!isIdle) {
@@ -105,9 +114,10 @@ final class HeapTrimmer {
     setFlag.accept(INTERVAL, trimSecondsLeft > 0 ? TRIM_INTERVAL_MILLIS : 0);
     long usedBytes = Math.max(1, heapBytes - freeBytes);
     int wantedPercent = isIdle ? 0 : (int) (100 * FREE_BYTES / (usedBytes + FREE_BYTES));
-    boolean isLargeAndBusy = !isIdle && usedBytes > LARGE_HEAP_BYTES;
+    boolean isLargeAndBusy =
+        !isIdle && (usedBytes > LARGE_HEAP_BYTES || vectorCopyBytes > LARGE_COPY_BYTES);
     setFreePercent(
-        isLargeAndBusy ? LARGE_HEAP_FREE_PERCENT : Math.max(LEAST_FREE_PERCENT, wantedPercent));
+        Math.max(isLargeAndBusy ? LARGE_HEAP_FREE_PERCENT : LEAST_FREE_PERCENT, wantedPercent));
   }
 
   private void setFreePercent(int most) {

@@ -151,7 +151,7 @@ public sealed class ServerCommand implements Callable<Integer> permits RedisServ
     onSignal.complete(() -> stop(node, pidFile, systemd, endTracing));
     systemd.ready();
     NodeControl.OF_PROCESS.set(new NodeControl(node));
-    HeapTrimmer.start(node::isAtRest);
+    HeapTrimmer.start(node::isAtRest, node::vectorCopyBytes);
     node.awaitEnd();
     return node.hasFailed() || new NodeControl(node).hasShutdownSaveFailed()
         ? ExitCode.FAILED

@@ -75,6 +75,15 @@ class HeapTrimmerTest {
   }
 
   @Test
+  void aBusyNodeKeepsMoreFreeSpaceBesideACopyOfVectors() {
+    trimmer.tick(false, 150 << 20, 0, 0);
+    assertThat(flags).containsEntry(MAX_FREE, 30);
+
+    trimmer.tick(false, 150 << 20, 0, 80 << 20);
+    assertThat(flags).containsEntry(MAX_FREE, 45);
+  }
+
+  @Test
   void aJvmWithoutHotSpotsFlagsIsLeftAlone() {
     assertThat(
             HeapTrimmer.mayTrim(
@@ -95,7 +104,7 @@ class HeapTrimmerTest {
   private int collectingSeconds(int seconds, boolean isIdle, long heapMb) {
     int count = 0;
     for (int i = 0; i < seconds; i++) {
-      trimmer.tick(isIdle, heapMb << 20, 0);
+      trimmer.tick(isIdle, heapMb << 20, 0, 0);
       count += Integer.signum(flags.getOrDefault(INTERVAL, 0));
     }
     return count;

@@ -24,7 +24,7 @@ final class ReadSlots {
     return pool.threads();
   }
 
-  /** Larger reads run one at a time. So a pool with more threads needs no more memory. */
+  /** Larger reads run one at a time. The memory of a pool does not grow with its slots. */
   long largeReadBytes() {
     return (long) MemoryBounds.LARGE_READ_BYTES
         * Readers.LONG_READ_SLOTS

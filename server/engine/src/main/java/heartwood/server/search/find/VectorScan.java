@@ -35,10 +35,13 @@ final class VectorScan {
   private static final int NARROW_SHARE = 24;
 
   /**
-   * A search may copy one in so many of its candidates, and one for every two rows that the copy
-   * has saved it. So no search takes much longer than without a copy, however often that is lost.
+   * A search may copy one in so many of its candidates, and more for the time that the copy has
+   * saved it. So no search takes much longer than without a copy, however often that is lost.
    */
-  private static final int BUILD_SHARE = 16;
+  private static final int BUILD_SHARE = 32;
+
+  /** Copying a vector, with its work for the collector, costs about as much as so many rows. */
+  private static final int ROWS_A_COPY = 4;
 
   /** So many rows of a segment are always looked up, because the limit of KNN must first fall. */
   private static final int FREE_LOOKUPS = 64;
@@ -80,7 +83,7 @@ final class VectorScan {
   private final long documents;
   private final long end;
 
-  /** How many more vectors this search may copy. */
+  /** How many more vectors this search may copy. It always finishes a block. */
   private long credit;
 
   private boolean isCopyFull;
@@ -108,7 +111,8 @@ final class VectorScan {
       readRows(1, end);
       return;
     }
-    long uncopied = documents;
+    long copiedDocuments = 0;
+    long copiedVectors = 0;
     for (long from = 1, to; from < end; from = to) {
       Segment old = copy.find(from);
       boolean isNew = tryBuild(from, old == null ? from : old.to());
@@ -119,10 +123,12 @@ final class VectorScan {
       } else {
         to = Math.min(end, segment.to());
         long savedRows = readSegment(segment, from, to, point);
-        credit += isNew ? 0 : savedRows / 2;
-        uncopied -= Math.min(to - from, segment.numbers().length);
+        credit += isNew ? 0 : savedRows / ROWS_A_COPY;
+        copiedVectors += segment.numbers().length;
+        copiedDocuments += Math.min(to - from, segment.numbers().length);
       }
     }
+    long uncopied = (documents - copiedDocuments) * (1 + copiedVectors) / (1 + copiedDocuments);
     copy.reportMissing(isCopyFull ? VectorBlock.bytes(options, Math.max(1, uncopied)) : 0);
   }
 
@@ -185,7 +191,7 @@ final class VectorScan {
           misses++;
           return 0;
         }
-        readRow(number);
+        visit(number, rows.checkedVectors(field, number));
         last = number;
         limit = request.limit.getAsDouble();
       }
@@ -204,7 +210,9 @@ final class VectorScan {
   private void readOutdated(Segment segment, Segment.Bounds bounds, long from, long to) {
     for (int position : candidates.positionsIn(bounds.outdated(), from, to)) {
       long number = bounds.outdated()[position];
-      copy.refresh(segment, number, readRow(number));
+      ByteBuffer row = rows.checkedVectors(field, number);
+      copy.refresh(segment, number, row);
+      visit(number, row);
     }
   }
 
@@ -217,7 +225,7 @@ final class VectorScan {
     if (isNarrow()) {
       long[] all = candidates.numbers();
       for (int i = VectorBlock.firstFrom(all, from); i < all.length && all[i] < to; i++) {
-        readRow(all[i]);
+        visit(all[i], rows.vectors(field, all[i]));
       }
       return;
     }
@@ -233,11 +241,9 @@ final class VectorScan {
         });
   }
 
-  private @Nullable ByteBuffer readRow(long number) {
-    ByteBuffer row = rows.vectors(field, number);
+  private void visit(long number, @Nullable ByteBuffer row) {
     if (row != null) {
       request.visitor.vectors(number, row);
     }
-    return row;
   }
 }

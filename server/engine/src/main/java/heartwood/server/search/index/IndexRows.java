@@ -121,6 +121,21 @@ public final class IndexRows {
     return get(IndexLayout.numbered(IndexLayout.of(index, IndexLayout.BULK, field), number));
   }
 
+  /**
+   * Like {@link #vectors}, in place of a scan. A damaged key makes a lookup miss without an error,
+   * next to that key. So after a miss, cursors check the rows on both sides.
+   */
+  public @Nullable ByteBuffer checkedVectors(Field field, long number) {
+    ByteBuffer row = vectors(field, number);
+    if (row == null) {
+      byte[] all = IndexLayout.of(index, IndexLayout.BULK, field);
+      byte[] key = IndexLayout.numbered(all, number);
+      visitWhile(txn.scan(key, IndexLayout.numbered(all, number + 1)), next -> false);
+      visitWhile(txn.scanReverse(IndexLayout.numbered(all, number - 1), key), next -> false);
+    }
+    return row;
+  }
+
   /** Visits the documents by ascending number, while the visitor returns true. */
   public void forEachDocument(Predicate<Stored> visitor) {
     byte[] all = IndexLayout.of(index, IndexLayout.DOCUMENT);

@@ -60,6 +60,9 @@ public final class VectorCopy {
     long lastSearch;
     long missingBytes;
 
+    /** The limit at which those were missing. */
+    long fullAtBytes;
+
     @Nullable Held covering(long number) {
       Map.Entry<Long, Held> floor = segments.floorEntry(number);
       return floor != null && number < floor.getValue().to ? floor.getValue() : null;
@@ -119,8 +122,11 @@ public final class VectorCopy {
   /** Also frees what exceeds a lowered limit. */
   public synchronized Usage usage() {
     recount();
-    long missing = fields.values().stream().mapToLong(field -> field.missingBytes).sum();
     long limit = maxBytes.getAsLong();
+    long missing =
+        fields.values().stream()
+            .mapToLong(field -> limit > field.fullAtBytes ? 0 : field.missingBytes)
+            .sum();
     return new Usage(bytes, limit, limit == 0 ? 0 : missing);
   }
 
@@ -150,6 +156,7 @@ public final class VectorCopy {
     if (segment == null || segment.isWorn()) {
       field.segments.remove(held.from);
       bytes -= held.bytes;
+      field.missingBytes = 0; // The field may have shrunk. The next search reports again.
       return null;
     }
     return segment;
@@ -301,6 +308,7 @@ public final class VectorCopy {
     public void reportMissing(long missingBytes) {
       synchronized (VectorCopy.this) {
         field.missingBytes = missingBytes;
+        field.fullAtBytes = maxBytes.getAsLong();
       }
     }
   }

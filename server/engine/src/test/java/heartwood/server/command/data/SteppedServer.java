@@ -19,7 +19,7 @@ import org.junit.jupiter.api.AfterEach;
 
 /** For tests of what is left of the past, in answers and on disk: commands over a stepped store. */
 public abstract class SteppedServer {
-  private Tables tables;
+  protected Tables tables;
   public VersionedStore store;
   public DataServer server;
 

@@ -2,6 +2,7 @@ package heartwood.server.search.find;
 
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandExecutor;
@@ -9,11 +10,20 @@ import heartwood.server.command.CommandLine;
 import heartwood.server.command.KeyspaceCommand;
 import heartwood.server.command.TreeSink;
 import heartwood.server.keyspace.CommandContext;
+import heartwood.server.keyspace.KeyLayout;
 import heartwood.server.keyspace.Keyspace;
+import heartwood.server.search.index.Catalog;
 import heartwood.server.search.vector.VectorCopy;
+import heartwood.storage.StorageException;
+import heartwood.storage.Table;
+import heartwood.storage.TablesWriter;
 import heartwood.storage.version.StoreSnapshot;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Searches with the copy of vectors. Each must reply as the rows did when it took its snapshot. */
 class VectorScanTest extends SearchServer {
@@ -47,7 +57,7 @@ class VectorScanTest extends SearchServer {
     for (int i = 0; i < 20; i++) {
       run("DEL p:" + i, "HSET p:" + (100 + i) + " v " + vector(-i));
     }
-    assertThat(new Read().rows()).isBetween((long) FEW_ROWS, 40L + FEW_ROWS);
+    assertThat(new Read().rows()).isBetween((long) FEW_ROWS, 80L + FEW_ROWS);
     assertThat(new Read().rows()).isLessThan(FEW_ROWS);
 
     put(COUNT, COUNT + 50);
@@ -117,8 +127,42 @@ class VectorScanTest extends SearchServer {
     assertThat(copy.usage()).isEqualTo(new VectorCopy.Usage(0, bytes - 1, bytes));
 
     copy.limitTo(() -> 1 << 20);
+    assertThat(copy.usage().missingBytes()).isZero();
     new Read().rows();
     assertThat(copy.usage()).isEqualTo(new VectorCopy.Usage(bytes, 1 << 20, 0));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void damagedKeyOfAVectorFailsTheSearch(boolean isLower) {
+    new Read().rows();
+    quiet();
+    long index =
+        requireNonNull(
+                new Catalog(store.read(), server.keyspace.databases().counts().namespace)
+                    .find("idx"))
+            .id();
+    int kindAndField = 0x04_0004_00; // See IndexLayout.
+    byte[] key =
+        ByteBuffer.allocate(20).put(KeyLayout.INDEX).putLong(index).putInt(kindAndField).array();
+    key[19] = 1;
+    byte[] damaged = Arrays.copyOf(key, isLower ? 19 : 21);
+    Table current = tables.open("current");
+    try (TablesWriter writer = tables.write()) {
+      writer.put(
+          current,
+          damaged,
+          KeyLayout.bytes(requireNonNull(writer.get(current, ByteBuffer.wrap(key)))));
+      writer.delete(current, ByteBuffer.wrap(key));
+      writer.commit();
+    }
+
+    assertThatThrownBy(new Read(commandOf(NEAREST), "an error")::rows)
+        .isInstanceOf(StorageException.Corrupt.class);
+  }
+
+  private static byte[][] commandOf(String query) {
+    return CommandLine.parse(keys(query) + " PARAMS 2 b " + vector(0));
   }
 
   private void put(int from, int to) {
@@ -140,9 +184,12 @@ class VectorScanTest extends SearchServer {
     }
 
     Read(String query) {
-      byte[][] command = CommandLine.parse(keys(query) + " PARAMS 2 b " + vector(0));
+      this(commandOf(query), server.call(commandOf(query)));
+    }
+
+    Read(byte[][] command, Object expected) {
       args = Arguments.of(command);
-      expected = server.call(command);
+      this.expected = expected;
       view.loadSnapshot(server.keyspace, snapshot, snapshot.past());
     }
 
