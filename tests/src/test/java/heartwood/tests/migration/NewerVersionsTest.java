@@ -133,6 +133,22 @@ class NewerVersionsTest extends MigrationRig {
     }
   }
 
+  @Test
+  void aScanStopsIfItMayNotReadTheExpiriesOfMembers() throws IOException {
+    try (Redis redis = start(RealServer.REDIS_8_8);
+        NewerServer newer =
+            new NewerServer(
+                redis,
+                (command, reply) ->
+                    command.contains("SPTTL")
+                        ? new Reply.SimpleError("NOPERM no")
+                        : withExpiringMember(command, reply))) {
+      redis.client.run("SADD sessions a");
+
+      assertThat(importing(newer.url(), "--scan").expect(1)).contains("+spttl");
+    }
+  }
+
   /** All keys look large, so they are read in pages. */
   private static Reply withExpiringMember(List<String> command, Reply reply) {
     return switch (command.get(0)) {

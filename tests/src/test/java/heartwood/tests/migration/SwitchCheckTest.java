@@ -8,6 +8,7 @@ import heartwood.testsupport.RealServer;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -92,6 +93,22 @@ class SwitchCheckTest {
       check(redis.url(), 0);
 
       assertThat(check(redis.url(), 0)).contains("Checked 13 keys", "Found no obstacle. ");
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"slave, 0, is a replica", "master, 2, has replicas"})
+  void namesReplication(String role, int replicas, String obstacle) throws IOException {
+    Reply info = Reply.BulkString.utf8("role:" + role + "\r\nconnected_slaves:" + replicas);
+    AtomicBoolean isFirst =
+        new AtomicBoolean(true); // Later, the importer would wait for the master.
+    try (Redis redis = new Redis(directory);
+        NewerServer server =
+            new NewerServer(
+                redis,
+                (command, reply) ->
+                    command.contains("replication") && isFirst.getAndSet(false) ? info : reply)) {
+      assertThat(check(server.url(), 1)).contains("Found 1 obstacle", obstacle);
     }
   }
 

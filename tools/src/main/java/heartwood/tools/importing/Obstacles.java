@@ -20,6 +20,7 @@ final class Obstacles {
     MODULES,
     DATABASES,
     EVICTION,
+    REPLICATION,
     SIZE
   }
 

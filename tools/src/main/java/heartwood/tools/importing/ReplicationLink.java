@@ -64,7 +64,7 @@ final class ReplicationLink implements AutoCloseable {
   private static final Pattern FULL_RESYNC = Pattern.compile("\\+FULLRESYNC (\\w+) (\\d{1,18})");
 
   private static final String NO_SNAPSHOT_ADVICE =
-      ". Valkey sends no snapshot while it has a type that Heartwood lacks. --check names such keys,"
+      ". If it is a running Valkey, it may have a type that Heartwood lacks. --check names such keys,"
           + " and --scan needs no snapshot.";
 
   private final ClientOptions options;

@@ -56,6 +56,7 @@ final class ServerUsage {
       checkModules(server);
       checkDatabases(server);
       checkEviction(server);
+      checkReplication(server);
     }
     missingCalls.forEach(
         (name, calls) ->
@@ -92,9 +93,6 @@ final class ServerUsage {
     settings.report(
         "Checked the names of %s that %s has run since its start or CONFIG RESETSTAT.",
         RdbLoad.count(commands.size(), "command", "commands"), server);
-    if (section(server, "replication").contains("role:slave")) {
-      unchecked.add("the master of " + server);
-    }
   }
 
   private void checkModules(RetryingClient server) {
@@ -142,6 +140,21 @@ final class ServerUsage {
           Kind.EVICTION,
           "maxmemory-policy is %s, and evicted_keys is %s. Heartwood evicts nothing, so give the keys of a cache an expiry"
               .formatted(policy, evicted));
+    }
+  }
+
+  private void checkReplication(RetryingClient server) {
+    Map<String, String> fields = Words.infoFields(server.call("INFO", "replication"));
+    if (!fields.containsKey("role")) {
+      unchecked.add("replication");
+    } else if ("slave".equals(fields.get("role"))) {
+      obstacles.add(
+          Kind.REPLICATION, server + " is a replica, which a node cannot be. Check its master too");
+    } else if (!fields.getOrDefault("connected_slaves", "0").equals("0")) {
+      obstacles.add(
+          Kind.REPLICATION,
+          server
+              + " has replicas, which cannot follow a node. Import into a cluster that replaces them all");
     }
   }
 

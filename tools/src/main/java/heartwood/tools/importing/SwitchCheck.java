@@ -32,6 +32,8 @@ final class SwitchCheck {
     source.check(data);
     data.reportForNewNode();
 
+    settings.report(
+        "This does not check redis.conf. A node's start names the settings that it refuses.");
     if (!unchecked.isEmpty()) {
       settings.report("Could not check: %s.", String.join("; ", unchecked));
     }

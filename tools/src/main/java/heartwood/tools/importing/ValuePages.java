@@ -8,6 +8,7 @@ import heartwood.resp.Reply;
 import heartwood.tools.client.RetryingClient;
 import heartwood.tools.client.ServerError;
 import heartwood.tools.client.Words;
+import heartwood.tools.console.Failure;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -88,7 +89,11 @@ final class ValuePages {
 
   /** Members can expire since Redis 8.12. SSCAN does not show it, so a copy would keep them. */
   private boolean hasExpiringMembers() {
-    if (Words.error(server.callIn(database, "SPTTL", key, "MEMBERS", 1, "")) != null) {
+    String error = Words.error(server.callIn(database, "SPTTL", key, "MEMBERS", 1, ""));
+    if (error != null && ServerError.of(error).is("NOPERM")) { // So the server has the command.
+      throw Failure.failed(
+          "cannot see whether members of sets expire. Give the user +spttl: " + error);
+    } else if (error != null) {
       return false;
     }
     boolean[] isFound = {false};
