@@ -5,6 +5,7 @@ mean of all rounds, without the JIT compiler. For writes it includes the checkpo
 Busy polling is off, because it would count as the cost of a command.
 """
 import collections
+import itertools
 import resource
 import statistics
 import time
@@ -73,13 +74,12 @@ def checkpoint(nodes: list[Node]) -> None:
 
 def prepare(nodes: list[Node], commands: Commands) -> None:
     """Leaves the data only in the file: a node keeps the rows of its last checkpoint in memory."""
-    if commands := list(commands):
-        for node in nodes:
-            client = node.client()
-            for command in commands:
-                client.execute_command(*command)
-        for _ in range(2):
-            checkpoint(nodes[:2])
+    clients = [node.client() for node in nodes]
+    for command in commands:
+        for client in clients:
+            client.execute_command(*command)
+    for _ in range(2):
+        checkpoint(nodes[:2])
 
 
 def send_numbered(node: Node, load: Numbered, numbers: range, depth: int) -> float:
@@ -133,10 +133,10 @@ def measure(nodes: list[Node], load: str, clients: str, rounds: int, remark: str
 
 def measure_everyday(nodes: list[Node], names: list[str], rounds: int) -> None:
     resource.setrlimit(resource.RLIMIT_NOFILE, (resource.getrlimit(resource.RLIMIT_NOFILE)[1],) * 2)
-    prepare(nodes, preparation())
+    fills = (LOADS[name].fill((2 + rounds) * LOADS[name].requests) for name in names)
+    prepare(nodes, itertools.chain(preparation(), *fills))
     for name in names:
         load = LOADS[name]
-        prepare(nodes, load.fill((2 + rounds) * load.requests))
         idle = [client for node in nodes for client in node.sockets(load.idle_clients)]
         measure(nodes, name, f"{load.clients}x{load.pipeline}", rounds)
         for client in idle:

@@ -137,6 +137,31 @@ class DamagedPagesTest {
     }
   }
 
+  @Test
+  void aSkipDoesNotFollowADamagedKey() throws IOException {
+    create(4);
+    ByteBuffer file = ByteBuffer.wrap(sound).order(ByteOrder.nativeOrder());
+    for (int leaf : leavesOfKeys()) {
+      int lastPointer = leaf + file.getShort(leaf + 12) - 2;
+      sound[leaf + file.getShort(lastPointer) + 8] = 'N';
+    }
+    Files.write(temp.resolve("data.mdb"), sound);
+
+    try (Tables tables = LmdbTables.open(temp, RandomState.OPTIONS)) {
+      Table current = tables.open("current");
+      try (TablesReader reader = tables.read();
+          TableCursor rows = reader.cursor(current)) {
+        assertThatThrownBy(
+                () -> {
+                  for (int i = 0; i < 100 && (i == 0 ? rows.first() : rows.next()); i++) {
+                    rows.skip(1000, null);
+                  }
+                })
+            .isInstanceOf(StorageException.Corrupt.class);
+      }
+    }
+  }
+
   /** The leaves that have at least ten rows, and begin with a key that has a history. */
   private int[] leavesOfKeys() {
     ByteBuffer file = ByteBuffer.wrap(sound).order(ByteOrder.nativeOrder());

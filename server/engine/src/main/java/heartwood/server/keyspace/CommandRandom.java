@@ -13,8 +13,8 @@ public final class CommandRandom {
   private static final int FIRST_RECIPROCAL = 3;
 
   /**
-   * 2^64 divided by each small bound, rounded down. Sampling takes a number for each element, and
-   * on many CPUs a division costs ten times as much as the rest of that.
+   * 2^64 - 1 divided by each small bound, rounded down. Sampling takes a number for each element,
+   * and on many CPUs a division costs ten times as much as the rest of that.
    */
   private static final long[] RECIPROCALS =
       LongStream.rangeClosed(0, 1024).map(n -> Long.divideUnsigned(-1, Math.max(1, n))).toArray();

@@ -170,7 +170,7 @@ public final class StringValue implements Value {
 
   /**
    * Returns the unsigned byte at each position that is asked for, and reads only those chunks, each
-   * once. For a string of a few chunks. Charges nothing, and is valid until the next write.
+   * once. The string must be in a few chunks. Charges nothing, and is valid until the next write.
    */
   public IntUnaryOperator lazyBytes() {
     ByteBuffer[] chunks = new ByteBuffer[(int) (entry.size() / CHUNK_BYTES) + 1];

@@ -95,10 +95,7 @@ final class ScoreNode {
       if (counts != null && children != null) {
         children.add(new Child(Varint.get(in), counts[children.size()]));
       }
-      double score = in.getDouble();
-      byte[] bytes = new byte[(int) Varint.get(in)];
-      in.get(bytes);
-      entries.add(new ScoredMember(bytes, score));
+      entries.add(get(in));
     }
     return new ScoreNode(id, entries, children);
   }
@@ -121,6 +118,13 @@ final class ScoreNode {
 
   static int encodedBytes(ScoredMember entry) {
     return Double.BYTES + Varint.length(entry.member().length) + entry.member().length;
+  }
+
+  static ScoredMember get(ByteBuffer in) {
+    double score = in.getDouble();
+    byte[] bytes = new byte[(int) Varint.get(in)];
+    in.get(bytes);
+    return new ScoredMember(bytes, score);
   }
 
   static void put(ByteBuffer out, ScoredMember entry) {

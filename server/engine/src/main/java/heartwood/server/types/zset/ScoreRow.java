@@ -3,7 +3,10 @@ package heartwood.server.types.zset;
 import heartwood.server.keyspace.KeyLayout;
 import heartwood.server.keyspace.Varint;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Searches and edits a row of a {@link ScoreTree} as bytes, without an object for each entry.
@@ -13,6 +16,9 @@ import java.util.Arrays;
 final class ScoreRow {
   /** A step from an inner node to one of its children. */
   record Step(int at, long child, boolean isLast) {}
+
+  /** A child's position, and the number of members before it. */
+  record Share(int at, long before) {}
 
   /** A longer row has few and long entries, so a search takes few steps in it. */
   private static final int MAX_COPIED_BYTES = 4096;
@@ -69,7 +75,39 @@ final class ScoreRow {
     return Arrays.copyOf(ids, count);
   }
 
+  long childId(int at) {
+    offset = begin + 1;
+    for (int i = 0; i < at; i++) {
+      varint();
+      skipEntry();
+    }
+    return varint();
+  }
+
   // A leaf.
+
+  /** Decodes the members with the ranks {@code from <= rank < to}. */
+  List<ScoredMember> members(long from, long to) {
+    List<ScoredMember> members = new ArrayList<>();
+    ByteBuffer in = row.duplicate().position(offsetOf(from));
+    for (long rank = from; rank < to && in.hasRemaining(); rank++) {
+      members.add(ScoreNode.get(in));
+    }
+    return members;
+  }
+
+  /** The leaf without those members. */
+  byte[] withoutRanks(long from, long to) {
+    return copyWithGap(offsetOf(from), offsetOf(to), 0);
+  }
+
+  private int offsetOf(long rank) {
+    offset = begin + 1;
+    for (long i = 0; i < rank && offset < end; i++) {
+      skipEntry();
+    }
+    return offset;
+  }
 
   /** The number of members before a point. Leaves the offset at the next member. */
   int membersBefore(ScorePoint point) {
@@ -100,6 +138,20 @@ final class ScoreRow {
   }
 
   // The counts of an inner node.
+
+  /** The child that has all ranks {@code from <= rank < to} and some more, or null. */
+  @Nullable Share shareOf(long from, long to) {
+    offset = begin + 1;
+    long before = 0;
+    for (int at = 0; offset < end && before <= from; at++) {
+      long count = varint();
+      if (to <= before + count) {
+        return to - from < count ? new Share(at, before) : null;
+      }
+      before += count;
+    }
+    return null;
+  }
 
   /** The number of members below the children before one. */
   long countBefore(int child) {

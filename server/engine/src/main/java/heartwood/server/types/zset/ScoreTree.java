@@ -200,14 +200,7 @@ final class ScoreTree {
   private boolean remove(long id, ScoredMember member) {
     ScoreRow row = node(id);
     if (!row.isInner()) {
-      byte[] rest = row.without(member);
-      boolean isEmpty = rest.length == 1; // Only the format is left.
-      if (isEmpty) {
-        keyspace.writer().deleteElement(entry, nodeKey(id));
-      } else {
-        putNode(id, rest);
-      }
-      return isEmpty;
+      return putOrDeleteLeaf(id, row.without(member));
     }
     ScoreRow.Step step = row.stepBefore(after(member));
     if (!remove(step.child(), member)) {
@@ -233,14 +226,21 @@ final class ScoreTree {
   private boolean removeRanks(long id, long from, long to, Consumer<ScoredMember> visitor) {
     ScoreRow row = node(id);
     if (!row.isInner()) {
-      ScoreNode leaf = ScoreNode.decode(id, row.bytes(), null);
-      List<ScoredMember> removed = leaf.entries.subList((int) from, (int) to);
-      removed.forEach(visitor);
-      removed.clear();
-      return writeOrDelete(leaf);
+      byte[] rest = row.withoutRanks(from, to);
+      row.members(from, to).forEach(visitor);
+      return putOrDeleteLeaf(id, rest);
+    }
+    byte[] countBytes = KeyLayout.bytes(row(countsKey(id)));
+    ScoreRow.Share share = new ScoreRow(ByteBuffer.wrap(countBytes)).shareOf(from, to);
+    if (share != null) {
+      // Only one child shrinks, as in most pops, so nothing else is decoded.
+      removeRanks(row.childId(share.at()), from - share.before(), to - share.before(), visitor);
+      byte[] fewer = ScoreRow.withMore(countBytes, share.at(), from - to);
+      keyspace.writer().putElement(entry, countsKey(id), fewer);
+      return false;
     }
     long[] children = row.childIds();
-    long[] counts = counts(id);
+    long[] counts = ScoreNode.decodeCounts(ByteBuffer.wrap(countBytes));
     List<Integer> emptied = new ArrayList<>();
     long begin = 0;
     for (int i = 0; i < counts.length && begin < to; i++) {
@@ -263,6 +263,17 @@ final class ScoreTree {
     requireNonNull(node.children).subList(at, at + emptied.size()).clear();
     node.entries.subList(at, at + emptied.size()).clear();
     return writeOrDelete(node);
+  }
+
+  /** Returns whether the leaf was deleted. */
+  private boolean putOrDeleteLeaf(long id, byte[] rest) {
+    boolean isEmpty = rest.length == 1; // Only the format is left.
+    if (isEmpty) {
+      keyspace.writer().deleteElement(entry, nodeKey(id));
+    } else {
+      putNode(id, rest);
+    }
+    return isEmpty;
   }
 
   /**
@@ -469,15 +480,26 @@ final class ScoreTree {
     void visit(long id) {
       ScoreRow row = node(id);
       if (row.isInner()) {
-        visitChildren(row.childIds(), counts(id));
+        visitInner(row, countsRow(id));
         return;
       }
-      List<ScoredMember> members = ScoreNode.decode(id, row.bytes(), null).entries;
-      for (int i = (int) passing; i < members.size() && left > 0; i++) {
+      List<ScoredMember> members =
+          isReverse ? row.members(0, Long.MAX_VALUE) : row.members(passing, passing + left);
+      for (int i = isReverse ? (int) passing : 0; i < members.size() && left > 0; i++) {
         visitor.accept(members.get(isReverse ? members.size() - 1 - i : i));
         left--;
       }
       passing = 0;
+    }
+
+    private void visitInner(ScoreRow row, ScoreRow counts) {
+      ScoreRow.Share share = isReverse ? null : counts.shareOf(passing, passing + left);
+      if (share == null) {
+        visitChildren(row.childIds(), ScoreNode.decodeCounts(counts.bytes()));
+      } else {
+        passing -= share.before();
+        visit(row.childId(share.at()));
+      }
     }
 
     private void visitChildren(long[] ids, long[] counts) {
