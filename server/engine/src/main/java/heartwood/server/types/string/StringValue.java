@@ -170,7 +170,8 @@ public final class StringValue implements Value {
 
   /**
    * Returns the unsigned byte at each position that is asked for, and reads only those chunks, each
-   * once. The string must be in a few chunks. Charges nothing, and is valid until the next write.
+   * once. The string must be in a few chunks. A chunk with a damaged key reads as zeros, so a byte
+   * is only a lower bound. Charges nothing, and is valid until the next write.
    */
   public IntUnaryOperator lazyBytes() {
     ByteBuffer[] chunks = new ByteBuffer[(int) (entry.size() / CHUNK_BYTES) + 1];
@@ -223,15 +224,21 @@ public final class StringValue implements Value {
     }
     int first = (int) (from / CHUNK_BYTES);
     int end = (int) ((to + CHUNK_BYTES - 1) / CHUNK_BYTES);
-    if (end - first <= MAX_LOOKED_UP_CHUNKS) {
-      for (int number = first; number < end; number++) {
-        visitPart(chunk(number), (long) CHUNK_BYTES * number, from, to, visitor);
+    int number = first;
+    for (; number < end && end - first <= MAX_LOOKED_UP_CHUNKS; number++) {
+      ByteBuffer chunk = chunk(number);
+      if (!chunk.hasRemaining()) {
+        break; // Zeros, or a damaged key. Only a scan of the whole range can tell.
       }
+      visitPart(chunk, (long) CHUNK_BYTES * number, from, to, visitor);
+    }
+    if (number == end) {
       return;
     }
+    long unvisited = Math.max(from, (long) CHUNK_BYTES * number);
     try (Cursor cursor = keyspace.reads().scan(chunkKey(first), chunkKey(end))) {
       while (cursor.next()) {
-        visitPart(cursor.value(), firstPositionOf(cursor.key()), from, to, visitor);
+        visitPart(cursor.value(), firstPositionOf(cursor.key()), unvisited, to, visitor);
       }
     }
   }
