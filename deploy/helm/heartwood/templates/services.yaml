@@ -52,6 +52,10 @@ metadata:
     {{- if include "heartwood.customName" . }}
     heartwood/job: heartwood
     {{- end }}
+  {{- if or (include "heartwood.customName" .) (gt (len .Release.heartwoodAliases) 1) }}
+  annotations:
+    heartwood/alias: {{ .Chart.Name | quote }}
+  {{- end }}
 spec:
   clusterIP: None
   publishNotReadyAddresses: true

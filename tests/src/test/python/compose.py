@@ -115,12 +115,13 @@ class Project:
 
     def _run_beside(self, words: list[str]) -> subprocess.CompletedProcess[bytes]:
         """Runs the image in the network of a service's container, with a new volume."""
-        parts = re.fullmatch(rf"run --rm --network container:(\S+) --env (\w+)=(\S*) {OUR_IMAGE} (.+)", " ".join(words))
+        parts = re.fullmatch(rf"run --rm --network container:(\S+) ((?:--env \S+ )*){OUR_IMAGE} (.+)", " ".join(words))
         assert parts, f"unknown: {words}"
-        name, variable, value, command = parts.groups()
+        name, options, command = parts.groups()
+        variables = dict(re.findall(r"--env (\w+)=(\S*)", options))
         refuse_unless(self.is_running(name), f"{name} does not run")
         with tempfile.TemporaryDirectory(dir=self.folder) as volume:
-            inside = self.hosts[name].inside(Path(volume), Form("", "", "", "", {variable: value}), *self.image.configs["redis"]["Entrypoint"])
+            inside = self.hosts[name].inside(Path(volume), Form("", "", "", "", variables), *self.image.configs["redis"]["Entrypoint"])
             return subprocess.run([*inside, *command.split()], capture_output=True, timeout=BOUND_SECONDS)
 
     def _up(self, names: list[str]) -> None:
