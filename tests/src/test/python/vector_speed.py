@@ -103,10 +103,11 @@ class Vectors:
     def warm_up(self, count: int) -> None:
         first = [self.turn(self.nearest, 1) for _ in range(10)]
         print(f'{self.shape}, the first searches, ms:', ', '.join(f'{ours:.0f} beside {theirs:.0f}' for ours, theirs in first))
-        self.timed(0, [self.nearest() for _ in range(count)])
+        for _ in range(count):
+            self.clients[0].execute_command(*self.nearest())
 
     def compare(self, name: str, command: Callable[[], Command], max_ratio: float, repeats: int = 8) -> tuple[float, float]:
-        ours, theirs = map(statistics.median, zip(*(self.turn(command, repeats) for _ in range(TURNS))))
+        ours, theirs = (statistics.median(millis) for millis in zip(*(self.turn(command, repeats) for _ in range(TURNS))))
         self.report(name, ours, theirs, max_ratio)
         return ours, theirs
 
@@ -198,7 +199,7 @@ def small_node(index: Vectors) -> None:
     index.rig.verdict.expect_judged(index.count * DIMENSIONS > limit, 'the copy fits: give more --documents')
     expect(0 < used <= limit, f'the copy takes {used} bytes (expected: 1..{limit})')
     if index.count * DIMENSIONS > limit:
-        index.rig.until('the warning', lambda: 'The copy of vectors' in str(node.call('INFO', 'server')), 0.5)
+        index.rig.until('the warning', lambda: b'The copy of vectors' in node.send('INFO', 'server').recv(1 << 16), 0.5)
     hoard = "local t = {} for i = 1, 330 do t[i] = string.rep('x', 100000) .. i end redis.call('SET', 'hoard', #t) return #t"
     for each in index.nodes:
         holders: list[Any] = [each.client(single_connection_client=True) for _ in range(4)]
@@ -229,7 +230,7 @@ def vector_speed(rig: Rig, options: argparse.Namespace, *flags: object) -> None:
     if {'vectors', 'vector-churn', 'vector-memory'}.isdisjoint(options.parts):
         return
     index = Vectors(rig, nodes, 'clusters', options.documents)
-    index.warm_up(150)
+    index.warm_up(0 if options.parts == ['vector-memory'] else 150)
     if 'vectors' in options.parts:
         searches(index)
         beside_searchers(index)
