@@ -16,7 +16,7 @@ import redis
 
 from compose import NEXT_IMAGE, OUR_IMAGE, Project
 from drop_in import Image, value_of, write_keys
-from rig import ROOT, Rig, network, peer, require, require_linux, run
+from rig import ROOT, Rig, network, peer, require, require_linux
 from rig.browser import Browser
 from rig.builds import build_image
 from rig.manual import all_blocks, blocks
