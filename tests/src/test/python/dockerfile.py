@@ -114,7 +114,9 @@ def check_windows(rig: Rig, buildah: Buildah, clone: Path) -> None:
 
 def dockerfile(rig: Rig) -> None:
     rig.option("--out", None, "a folder that keeps the images, for other cases")
-    options = rig.parse("options of drop-in", runs_heartwood=False)
+    rig.option("--parts", [], "of drop-in; default: all")
+    rig.option("--step", 1, "as in drop-in", choices=[1, 2, 3, 4])
+    options = rig.parse(runs_heartwood=False)
     require_linux(as_root=True)
     require("buildah", "debootstrap", "git", "unshare")
     os.umask(0o022)
@@ -125,4 +127,5 @@ def dockerfile(rig: Rig) -> None:
     check_build(rig, buildah, clone, out)
     check_windows(rig, buildah, clone)
     shutil.rmtree(rig.directory / "storage")  # The rig would read the logs of dpkg in it.
-    run(ROOT / "tests/check", "drop-in", out, *options.rest, is_shown=True, env=os.environ | {"CI": "true"})  # A skip fails.
+    run(ROOT / "tests/check", "drop-in", out, "--step", options.step, *["--parts"] * bool(options.parts), *options.parts,
+        is_shown=True, env=os.environ | {"CI": "true"})  # A skip fails.

@@ -88,7 +88,7 @@ SHORT = {
     "drop-in-dump": (70, "--parts backups"),
     "guide": (125, "--steps before-you-switch switch undo-a-mistake back-up-and-restore upgrade"),
     "arm64": (150, ""),
-    "dockerfile": (420, "-- --parts redis-volume --step 4"),
+    "dockerfile": (420, "--parts redis-volume --step 4"),
     "release": (360, ""),
     "memory": (60, ""),
     "helm": (120, ""),
