@@ -55,6 +55,7 @@ final class Replica {
   Readers.Policy policy = Readers.Policy.NEVER;
   long clockMillis;
   int timeRequests;
+  @Nullable RuntimeException loopFailure;
   private long index;
 
   Replica() {
@@ -116,6 +117,9 @@ final class Replica {
     int before = answers.size();
     delivery.run();
     largestFlush = Math.max(largestFlush, answers.size() - before);
+    if (loopFailure != null) {
+      throw loopFailure;
+    }
   }
 
   TestClient client(String name) {

@@ -64,6 +64,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
@@ -314,7 +315,10 @@ public final class ReplicatedKeyspace implements StateMachine {
     return forwardOutcomes;
   }
 
-  /** The entry that could not be applied, unless the disk was the cause. Any thread. */
+  /**
+   * The entry that could not be applied, unless the disk or the node's stop was the cause. Any
+   * thread.
+   */
   public @Nullable FailedEntry failedEntry() {
     return failedEntry;
   }
@@ -325,7 +329,7 @@ public final class ReplicatedKeyspace implements StateMachine {
     try {
       applyEntry(entry, proposal instanceof EntryProposal own ? own : null);
     } catch (RuntimeException | Error e) {
-      if (!(e instanceof StorageException)) {
+      if (!(e instanceof StorageException || e instanceof RejectedExecutionException)) {
         failedEntry = FailedEntry.of(entry.index(), running, e);
       }
       throw e;
