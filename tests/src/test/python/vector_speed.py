@@ -174,7 +174,6 @@ def writes(index: Vectors) -> None:
 
 def churn(index: Vectors, minutes: int) -> None:
     """Searches are rare, so each pays for many changes."""
-    writes(index)
     print('1 % of the vectors change each minute', flush=True)
     began, millis, micros = time.monotonic(), [], []
     for turn in range(10 * minutes):
