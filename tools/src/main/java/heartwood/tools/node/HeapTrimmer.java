@@ -54,6 +54,10 @@ final class HeapTrimmer {
   private long trimmedHeapBytes;
   private int trimSecondsLeft;
   private int freePercent;
+  private long restSeconds;
+
+  /** The last rest that was too short for its trim. The next trim waits for a longer one. */
+  private long shortRestSeconds;
 
   /** The smallest heap during this trim. A few large reads may grow it again before the end. */
   private long smallestHeapBytes;
@@ -105,12 +109,19 @@ final class HeapTrimmer {
     trimmedHeapBytes = Math.min(trimmedHeapBytes, heapBytes);
     smallestHeapBytes = trimSecondsLeft == 0 ? heapBytes : Math.min(smallestHeapBytes, heapBytes);
     if (!isIdle) {
+      // A long rest may end during a trim by chance, and must not delay the next one for long.
+      if (trimSecondsLeft > 0) {
+        shortRestSeconds = Math.min(restSeconds, shortRestSeconds + TRIM_SECONDS);
+      }
       trimSecondsLeft = 0;
     } else if (trimSecondsLeft == 0) {
-      trimSecondsLeft = heapBytes - trimmedHeapBytes > MIN_GROWTH_BYTES ? TRIM_SECONDS : 0;
+      boolean hasGrown = heapBytes - trimmedHeapBytes > MIN_GROWTH_BYTES;
+      trimSecondsLeft = hasGrown && restSeconds >= shortRestSeconds ? TRIM_SECONDS : 0;
     } else if (--trimSecondsLeft == 0) {
       trimmedHeapBytes = smallestHeapBytes;
+      shortRestSeconds = 0;
     }
+    restSeconds = isIdle ? restSeconds + 1 : 0;
     setFlag.accept(INTERVAL, trimSecondsLeft > 0 ? TRIM_INTERVAL_MILLIS : 0);
     long usedBytes = Math.max(1, heapBytes - freeBytes);
     int wantedPercent = isIdle ? 0 : (int) (100 * FREE_BYTES / (usedBytes + FREE_BYTES));

@@ -40,6 +40,17 @@ class HeapTrimmerTest {
   }
 
   @Test
+  void shortRestsDoNotCollectForever() {
+    int seconds = 0;
+    for (int burst = 0; burst < 100; burst++) {
+      seconds += collectingSeconds(5, true, 300) + collectingSeconds(1, false, 300);
+    }
+
+    assertThat(seconds).isEqualTo(5);
+    assertThat(collectingSeconds(100, true, 300)).isEqualTo(TRIM_SECONDS);
+  }
+
+  @Test
   void aHeapThatGrowsAtTheEndOfTheCollectionsIsTrimmedAgain() {
     collectingSeconds(1, true, 300);
     collectingSeconds(TRIM_SECONDS - 1, true, 60);
