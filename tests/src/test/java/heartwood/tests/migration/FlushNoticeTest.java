@@ -18,18 +18,17 @@ class FlushNoticeTest {
   void statusPrintsTheUndoAcrossRestartsUntilItHasRun() {
     try (LocalCluster cluster = LocalCluster.of(1)) {
       flush(cluster, 1);
-      assertThat(status(cluster)).contains("A flush deleted 2 keys in database 0");
-      cluster.restart(1);
-      cluster.awaitLeader();
+      awaitStatus(cluster, "A flush deleted 2 keys in database 0");
+      restart(cluster);
 
-      String status = status(cluster);
+      String status = awaitStatus(cluster, "A flush");
       assertThat(status).containsOnlyOnce("A flush deleted 2 keys in database 0");
       String command = status.substring(status.indexOf("rewind -p")).lines().toList().get(0);
       new ToolRun((Object[]) (command + " --yes").split(" ", -1)).expect(0);
 
       assertThat(cluster.integer(1, "EXISTS", "a", "b")).isEqualTo(2);
-      assertThat(status(cluster)).doesNotContain("flush");
-      cluster.restart(1);
+      assertThat(awaitStatus(cluster, "healthy")).doesNotContain("flush");
+      restart(cluster);
       assertThat(hasFlush(cluster, 1)).isFalse();
     }
   }
@@ -46,8 +45,7 @@ class FlushNoticeTest {
       assertThat(hasFlush(cluster, 1)).isFalse();
 
       flush(cluster, 1);
-      cluster.kill(1);
-      cluster.start(1);
+      restart(cluster);
       Await.until("the flush", () -> hasFlush(cluster, 1));
       assertThat(cluster.info(1, "history")).doesNotContainKey("history_flush1");
       cluster.clock(1).advance(Duration.ofHours(25));
@@ -93,7 +91,20 @@ class FlushNoticeTest {
     return cluster.info(node, "history").containsKey("history_flush0");
   }
 
-  private static String status(LocalCluster cluster) {
-    return new ToolRun("status", "-p", cluster.address(1).proxyPort()).expect(0);
+  /** The write waits until the node has replayed its whole log. */
+  private static void restart(LocalCluster cluster) {
+    cluster.restart(1);
+    cluster.call(1, "SET", "replayed", "1");
+  }
+
+  /** The tool gives a node only a second to answer. */
+  private static String awaitStatus(LocalCluster cluster, String text) {
+    return Await.value(
+        text,
+        () -> {
+          ToolRun run = new ToolRun("status", "-p", cluster.address(1).proxyPort());
+          return run.awaitExitCode() == 0 ? run.expect(0) : "exit code " + run.awaitExitCode();
+        },
+        status -> status.contains(text));
   }
 }

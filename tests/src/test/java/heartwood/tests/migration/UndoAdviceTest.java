@@ -36,7 +36,7 @@ class UndoAdviceTest extends MigrationRig {
   /** Each write adds its number to a key. In the counter, it sets the bit with that number. */
   private record Write(String key, int number, String client, long revision) {}
 
-  @AutoClose private static final LocalCluster cluster = LocalCluster.of(1);
+  @AutoClose private final LocalCluster cluster = LocalCluster.of(1);
 
   /** The writes that the operator has not called bad. */
   private final List<Write> good = new ArrayList<>();

@@ -177,6 +177,7 @@ class RestoreInPlaceTest {
         nodes -> {
           assertThat(ask(nodes.get(1), "SET k last", "ACL SETUSER app on >secret ~* +@all"))
               .contains("OK");
+          awaitOnAll(nodes, "last");
           nodes.get(1).close();
           assertThat(heartwood(1, restore)).contains("other nodes are running", "--from-peers");
           assertThat(heartwood(1, "restore", file, "--replace", "--dir", root.resolve("n1")))
