@@ -190,6 +190,27 @@ class EraseTest {
   }
 
   @Test
+  void copyOfVectorsIsDropped() {
+    try (LocalCluster cluster = LocalCluster.of(1)) {
+      cluster.awaitVersion();
+      String create = "FT.CREATE idx SCHEMA v VECTOR FLAT 6 TYPE FLOAT32 DIM 1 DISTANCE_METRIC L2";
+      cluster.call(1, create.split(" ", -1));
+      cluster.call(1, "EVAL", "for i = 1000, 6000 do redis.call('HSET', i, 'v', i) end", "0");
+      Await.until(
+          "a copy",
+          () -> {
+            cluster.call(
+                1, "FT.SEARCH,idx,*=>[KNN 1 @v $b],PARAMS,2,b,1000,DIALECT,2".split(",", -1));
+            return !"0".equals(cluster.info(1, "memory").get("vector_copy_bytes"));
+          });
+
+      assertThat(run(cluster, "erase", "--delete", "1000", "--yes")).isZero();
+
+      assertThat(cluster.info(1, "memory")).containsEntry("vector_copy_bytes", "0");
+    }
+  }
+
+  @Test
   void purgingOrphansNeedsAllKeys() throws IOException {
     try (LocalCluster cluster = LocalCluster.of(1);
         var connection = cluster.connect(1)) {
