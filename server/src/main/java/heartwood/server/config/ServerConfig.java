@@ -1,6 +1,5 @@
 package heartwood.server.config;
 
-import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -52,31 +51,6 @@ public final class ServerConfig {
     Map<Directive<?>, Object> changed = new HashMap<>(given);
     group.stream().forEach(changed::remove);
     return new ServerConfig(changed, isDropIn, container);
-  }
-
-  /**
-   * The configuration of a private node that creates this node's data in another directory. It
-   * listens on a free port of loopback, and has neither users nor limits for clients.
-   */
-  public ServerConfig forImport(Path directory, String password) {
-    return withDropIn(false)
-        .withContainer(Container.NONE)
-        .without(Directives.CLIENT_GROUP)
-        .without(Directives.ADMIN_GROUP)
-        .without(Directives.ACCESS_GROUP)
-        .without(Directives.LIMIT_GROUP)
-        .without(TlsDirectives.GROUP)
-        .with(Directives.DIR, directory.toString())
-        .with(Directives.PORT, 0)
-        .with(Directives.BIND, List.of("127.0.0.1"))
-        .with(Directives.CLUSTER_ENABLED, false)
-        .with(Directives.REQUIREPASS, password);
-  }
-
-  /** This configuration for a node without a cluster. It keeps the limit on the version. */
-  public ServerConfig withoutCluster() {
-    return without(Directives.CLUSTER_GROUP)
-        .with(Directives.CLUSTER_VERSION_MAX, get(Directives.CLUSTER_VERSION_MAX));
   }
 
   /** Whether the node replaces one Redis, as {@code heartwood redis-server} does. */

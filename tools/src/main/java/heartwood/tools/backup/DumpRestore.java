@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import heartwood.raft.log.LogException;
 import heartwood.rdb.RdbFile;
+import heartwood.server.config.ImportConfig;
 import heartwood.server.config.ServerConfig;
 import heartwood.server.keyspace.limit.HeapTooSmallException;
 import heartwood.server.recovery.KeptSettings;
@@ -58,7 +59,7 @@ record DumpRestore(ServerConfig config, @Nullable OldFiles old, boolean skipsUns
         Files.copy(in, file);
       }
       ServerConfig importer =
-          config.withoutCluster().forImport(scratch, UUID.randomUUID().toString());
+          ImportConfig.withoutCluster(config, scratch, UUID.randomUUID().toString());
       if (old != null && old.exist()) {
         KeptSettings.writeAlone(config, importer);
       }

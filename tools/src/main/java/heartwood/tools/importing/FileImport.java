@@ -2,6 +2,7 @@ package heartwood.tools.importing;
 
 import heartwood.server.ServerNode;
 import heartwood.server.config.Directives;
+import heartwood.server.config.ImportConfig;
 import heartwood.server.config.ServerConfig;
 import heartwood.server.directory.NodeData;
 import heartwood.tools.client.ClientOptions;
@@ -23,7 +24,7 @@ public record FileImport(Path file, boolean loadsTruncated, boolean skipsUnsuppo
   /**
    * Starts a node, imports, and stops it.
    *
-   * @param config from {@link ServerConfig#forImport}. Its directory may have users and settings
+   * @param config from {@link ImportConfig}. Its directory may have users and settings
    * @param onProgress null for standard error
    */
   public void runInPrivateNode(

@@ -3,6 +3,7 @@ package heartwood.tools.node;
 import heartwood.server.ServerNode;
 import heartwood.server.StartException;
 import heartwood.server.config.ConfigFile;
+import heartwood.server.config.ImportConfig;
 import heartwood.server.config.ListenAddress;
 import heartwood.server.config.RedisCommandLine;
 import heartwood.server.config.ServerConfig;
@@ -229,7 +230,7 @@ final class FirstImport {
 
   /** Stands in for old data that the operator has moved away. It has the configured settings. */
   private ServerConfig emptyNode(Path folder) {
-    ServerConfig config = redis.config().forImport(folder, UUID.randomUUID().toString());
+    ServerConfig config = ImportConfig.of(redis.config(), folder, UUID.randomUUID().toString());
     ServerNode.start(config, null).close();
     return config;
   }
@@ -254,7 +255,7 @@ final class FirstImport {
       boolean mayBeTruncated = redis.dumpSettings().isAppendOnly() && redis.loadsTruncated();
       new FileImport(source, mayBeTruncated, redis.skipsUnsupported())
           .runInPrivateNode(
-              redis.config().forImport(staging, UUID.randomUUID().toString()),
+              ImportConfig.of(redis.config(), staging, UUID.randomUUID().toString()),
               new PrintWriter(report),
               line -> logger.info("import in progress text=\"{}\"", line));
     } finally {

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the rows of the vectors that may be near a target, and skips the others with the help of
- * the {@link VectorCopy}. It builds and refreshes that copy on its way. Confined to one command.
+ * the {@link VectorCopy}. It also builds and refreshes that copy. Confined to one command.
  */
 final class VectorScan {
   /** Fewer documents are not worth a new block. */
