@@ -35,10 +35,8 @@ def send(client: Any, command: Command, draw: random.Random, count: int) -> None
 
 def at_rest(node: Node) -> dict[str, Any]:
     """INFO history, once the node has written everything and has sampled its sizes again."""
-    def is_written() -> bool:
-        return bool(node.info("raft_durable_index") == node.info("raft_applied_index"))
-
-    node.rig.until("a checkpoint", is_written, 0.5)
+    applied = node.info("raft_applied_index")
+    node.rig.until("a checkpoint", lambda: node.info("raft_snapshot_index") >= applied, 0.5)
     time.sleep(2)
     return dict(node.call("INFO", "history"))
 

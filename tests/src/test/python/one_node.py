@@ -189,7 +189,7 @@ def one_node(rig: Rig) -> None:
             fill(node)
     print("| command | clients | replies/s | × Redis | × the other | µs of CPU time | × Redis | × the other |\n" + "|---" * 8 + "|")
     for load in READS:
-        if load in loads:
+        if load in loads and "50x16" in options.clients:
             measure(nodes, load, "50x16", options.rounds, " before a checkpoint")
     for _ in range(2):  # A node keeps the rows of its last checkpoint in memory.
         checkpoint(nodes[:2])

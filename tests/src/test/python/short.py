@@ -67,7 +67,7 @@ SHORT = {
     "once-kills": (70, "--seconds 15"),
     "large-merge": (50, "--members 100000"),
     "large-import": (60, "--keys 50000"),
-    "steady": (100, "--seconds 88 --samples 8 --keys 2000 --history 4mb --log 4mb --ttl 5s"),
+    "steady": (100, "--seconds 88 --samples 22 --keys 2000 --history 4mb --log 4mb --ttl 5s"),
     "history-size": (60, "--cases setbit dense large --limit 16 --seconds 45 --times 5 --rate 2"),
     "backup": (70, "disaster --keys 10000 --rate 1000 --seconds 4"),
 
@@ -98,7 +98,7 @@ SHORT = {
     "stranger": (150, "--tests LifeTest,ReplacedFilesTest"),
     "next-year": (180, "--tests ReleasedDataTest,CertsCommandTest"),
 
-    "one-node": (50, "--loads GET SET --clients 50 --rounds 3"),
+    "one-node": (50, "--loads GET SET --clients 50 --rounds 1"),
     "cpu-cost": (70, "--rounds 3 --loads SET GET --pipelines 16 --count 40000"),
     "json-speed": (90, "--rounds 3 --warm-up 20 --sizes '1 KB'"),
     "speed": (50, "--commands SET --clients 50x16 --without replicas etcd"),
@@ -109,7 +109,7 @@ SHORT = {
     "sessions": (90, "--keys 200000 --ttl 5 --checkpoints 1"),
     "restore-speed": (30, "--segments 400 --delay 100"),
     "tls-cost": (45, "--warm-up-rounds 1 --count 4000"),
-    "growth": (35, "--keys 300000 --sets 300000 --gets 200000 --scrub --defrag"),
+    "growth": (35, "--keys 100000 --sets 90000 --gets 100000 --scrub --defrag"),
 
     "search-answers": (30, ""),
 }

@@ -1,4 +1,5 @@
 """Builds earlier releases, the image, and the Java programs among the tests."""
+import atexit
 import os
 import shlex
 import shutil
@@ -7,7 +8,7 @@ import tempfile
 from pathlib import Path
 from typing import Optional
 
-from rig import ROOT, Failed, Rig, Skipped, require, run
+from rig import ROOT, Failed, Rig, Skipped, checkout, require, run
 
 LAST_RELEASE = "643af762"  # 0.8.0
 RELEASE_0_8 = "643af762"  # Its image has JDK 17, and no AOT cache.
@@ -15,6 +16,8 @@ RELEASE_0_7 = "6bc00cbd"  # It has cluster version 8 and state format 11, and it
 RELEASE_0_6 = "cd3cf22c"  # Its history ignores the disk, and its drop-in keeps no files for Redis.
 BUILD_HELP = "a commit, or the path of a heartwood command"
 JAVA = os.path.join(os.environ["JAVA_HOME"], "bin/java") if os.environ.get("JAVA_HOME") else "java"
+
+_images: dict[tuple[str, ...], Path] = {}
 
 
 def launcher_of(build: str) -> list[str]:
@@ -39,10 +42,19 @@ def require_image_jdk() -> Path:
 
 
 def build_image(rig: Rig) -> None:
-    """Writes the image into the rig's folder. It gets the JDK of a release, if this machine has that."""
+    """Writes the image into the rig's folder. It gets the JDK of a release, if this machine has that.
+
+    Training the AOT cache takes minutes, so the cases of one run share the image until a source changes.
+    """
     run(*rig.heartwood, "--version")  # The usual JDK compiles.
-    variables = {"JAVA_HOME": str(jdk)} if (jdk := _image_jdk()) else {}
-    run(*rig.heartwood, "dist", "--only", "image", "--out", rig.directory, is_shown=True, env=os.environ | variables)
+    inputs = checkout.describe(ROOT), *map(str, rig.heartwood)
+    if inputs not in _images:
+        folder = tempfile.mkdtemp(prefix="heartwood-image-")
+        atexit.register(shutil.rmtree, folder)
+        variables = {"JAVA_HOME": str(jdk)} if (jdk := _image_jdk()) else {}
+        run(*rig.heartwood, "dist", "--only", "image", "--out", folder, is_shown=True, env=os.environ | variables)
+        _images[inputs] = Path(folder)
+    run("cp", "-Rp", *_images[inputs].iterdir(), rig.directory)
 
 
 def _sources_of(commit: str) -> Path:
