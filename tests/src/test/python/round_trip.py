@@ -1,7 +1,7 @@
 """Goes from the last release to this build and back under load, as docs/upgrading.md says. Both must have one cluster version."""
-from rig import Rig
+from rig import Rig, run
 from rig.builds import BUILD_HELP, LAST_RELEASE, launcher_of
-from rig.servers import Node
+from rig.servers import Node, start_server
 from rig.writer import Writer
 from upgrade import SHORT_LIVED, TYPES, Data, Rollout
 
@@ -60,10 +60,26 @@ def drop_in(rig: Rig, release: list[str]) -> None:
                     print(f"after a {end}, the drop-in runs {node.info('heartwood_version')} with all {len(writer.acknowledged)} writes")
 
 
+def backup(rig: Rig, release: list[str]) -> None:
+    """After the way back, the user still has this build's backups."""
+    node, file = start_server(rig, "saved", program=[*SHORT_LIVED, *rig.heartwood, "server"]), rig.directory / "backup"
+    for number in range(20):
+        append_to_all_types(node, number)
+    run(*rig.heartwood, "backup", "--to", file, "-p", node.port)
+    run(*release, "restore", file, "--dir", rig.directory / "restored")
+    restored = start_server(rig, "restored", program=[*SHORT_LIVED, *release, "server"])
+    reads = [read.format(f"{name}:7", 7).split() for name, (_, _, read) in TYPES.items()]
+    for command in ["DBSIZE"], ["HISTORY", "numbers"], *reads:
+        assert restored.call(*command) == node.call(*command), f"{command} differs after the restore"
+    print(f"{restored.info('heartwood_version')} has restored a backup of {node.info('heartwood_version')}")
+    rig.kill_all()
+
+
 def round_trip(rig: Rig) -> None:
     rig.option("--release", LAST_RELEASE, BUILD_HELP)
     rig.option("--keys", 2000, "of each type, on three nodes")
     options = rig.parse()
     release = launcher_of(options.release)
+    backup(rig, release)
     drop_in(rig, release)
     three_nodes(rig, release, options.keys)
