@@ -23,6 +23,9 @@ final class PrefixGroups {
   /** Where names go on with so many different bytes, an id begins. */
   private static final int ID_BRANCHES = 8;
 
+  /** So long a number is an id too. With a fixed width, its first digits have few values. */
+  private static final int ID_DIGITS = 3;
+
   private final List<Usage> keys = new ArrayList<>();
   private final List<Usage> groups = new ArrayList<>();
   private final Usage total = new Usage(new byte[0]);
@@ -59,11 +62,11 @@ final class PrefixGroups {
     int mismatch = Arrays.mismatch(name, branch.get(branch.size() - 1).name);
     int shared = mismatch < 0 ? name.length : mismatch;
     List<List<Usage>> children = mismatch < 0 ? List.of() : split(branch, shared);
-    boolean beginsId = children.size() >= ID_BRANCHES;
     int stem = shared;
-    while (stem > from && name[stem - 1] >= '0' && name[stem - 1] <= '9') {
+    while (stem > from && isDigit(name[stem - 1])) {
       stem--;
     }
+    boolean beginsId = children.size() >= ID_BRANCHES || differInNumber(children, stem, shared);
     Usage group = above;
     int depth = depthAbove;
     for (int length = from + 1; length <= shared && depth < MAX_DEPTH; length++) {
@@ -82,6 +85,21 @@ final class PrefixGroups {
     for (List<Usage> child : children) {
       divide(child, shared, beginsId || continuesId, group, depth);
     }
+  }
+
+  private static boolean differInNumber(List<List<Usage>> children, int stem, int shared) {
+    for (List<Usage> child : children) {
+      for (int offset = shared; offset < Math.max(shared + 1, stem + ID_DIGITS); offset++) {
+        if (!isDigit(byteAt(child.get(0), offset))) {
+          return false;
+        }
+      }
+    }
+    return !children.isEmpty();
+  }
+
+  private static boolean isDigit(int character) {
+    return character >= '0' && character <= '9';
   }
 
   private static List<List<Usage>> split(List<Usage> sorted, int offset) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import heartwood.server.command.data.SteppedServer;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
 import java.util.Random;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
@@ -40,6 +41,16 @@ class TimelineUsageTest extends SteppedServer {
 
     assertThat(List.of(sums[0], sums[1] / LARGE, sums[2], sums[3] / LARGE))
         .containsExactly(keys, values, deleted, old);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"%d, 0, 200", "%03d, 0, 200", "%07d, 0, 20", "%07d, 0, 100", "%d, 1799999950, 100"})
+  void aPrefixEndsWhereANumberBegins(String format, int first, int count) {
+    for (int number = first; number < first + count; number++) {
+      run("SET tmp" + String.format(Locale.ROOT, format, number) + " v");
+    }
+
+    assertThat(call("TIMELINE USAGE *")).contains("[\"tmp\", ");
   }
 
   @Test
