@@ -51,6 +51,9 @@ def false_alarm(rig: Rig) -> None:
     for _ in range(options.seconds):
         time.sleep(1)
         checkpoints.add(nodes[0].call("INFO", "raft")["raft_snapshot_index"])
+    # On a slow machine, a short load has not filled the overlay yet.
+    rig.until("a checkpoint", lambda: nodes[0].info("raft_snapshot_index") > min(checkpoints), 1)
+    checkpoints.add(nodes[0].info("raft_snapshot_index"))
     for load in loads:
         load.finish()
         assert load.acknowledged, f"a load never succeeded: {load.errors[:1]}"
@@ -62,7 +65,6 @@ def false_alarm(rig: Rig) -> None:
     print(f"{sum(len(load.acknowledged) for load in loads)} pipelines, {sum(len(load.errors) for load in loads)} errors,",
           f"at least {len(checkpoints) - 1} checkpoints, {nodes[0].info('raft_term') - first_term} new terms,",
           f"{len(alarms)} nodes found limping", *(f"\n{line}" for line in alarms))
-    assert len(checkpoints) > 1, "the load caused no checkpoint"
     assert not any("limping leader transfers" in line for line in lines), "the watchdog replaced a leader"
 
 
