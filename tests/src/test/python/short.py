@@ -73,7 +73,7 @@ SHORT = {
 
     "at-rest": (90, "--loads alone --seconds 15"),
     "search-speed": (120, "--rounds 3 --documents 5000 --parts history"),
-    "waiting": (120, "--rounds 3 --turns 3 --seconds 3 --jobs queues --idle '1,000 clients in BLPOP' '1,000 clients with CLAIM'"),
+    "waiting": (120, "--rounds 3 --turns 3 --jobs queues --idle '1,000 clients in BLPOP' '1,000 clients with CLAIM'"),
     "pipelines": (60, ""),
     "collections": (100, "--parts growth --types hash sorted-set --sizes 40000 400000 --commands '^(HGET|HSET|HDEL|ZADD|ZRANK|ZREM) '"),
     "show-cost": (25, "--elements 100000"),
