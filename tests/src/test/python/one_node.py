@@ -174,7 +174,7 @@ def one_node(rig: Rig) -> None:
     rig.option("--rounds", 5, "of each load")
     rig.option("--polling", False, "leave busy polling on, as users do; the table then has no CPU time")
     options = rig.parse()
-    if "50x16" not in options.clients and set(options.loads) <= set(WRITES) - set(UNPIPELINED):
+    if "50x16" not in options.clients and set(options.loads) <= {*READS, *WRITES} - set(UNPIPELINED):
         rig.parser.error("these loads would judge nothing without --clients 50x16")
     require_linux()
     require("redis-benchmark")

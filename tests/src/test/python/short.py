@@ -1,7 +1,7 @@
 """What tests/check --short runs: for each case, its expected seconds on two cores, and its options.
 
 A row chooses fewer parts or smaller sizes, and keeps every limit. Without options, the case runs whole.
-The seconds leave out the first build of this checkout and of earlier releases. Their sum aims at 90 minutes.
+The seconds leave out the first build of this checkout, of its image and of earlier releases. They are estimates.
 """
 from rig.builds import LAST_RELEASE
 
