@@ -12,6 +12,7 @@ import heartwood.server.report.NodeReport.Warning;
 import heartwood.server.report.NodeReporter;
 import heartwood.server.report.NodeStatistics;
 import heartwood.server.report.NodeStatistics.CommandStatistics;
+import heartwood.server.report.NodeStatistics.PushCounts;
 import heartwood.server.report.RaftStatus;
 import heartwood.server.search.vector.VectorCopy;
 import java.util.List;
@@ -246,8 +247,33 @@ final class Metrics {
         statistics.limitCounts().loginDisconnections());
     text.counter(
         "evicted_clients_total",
-        "Clients that were disconnected to free the memory of their requests",
+        "Clients that were disconnected to free the memory of their requests or replies",
         statistics.limitCounts().evictedClients());
+    text.counter(
+        "output_limit_disconnections_total",
+        "Clients that exceeded client-output-buffer-limit",
+        traffic.disconnectionsByOutputLimit());
+    PushCounts pushes = statistics.pushCounts();
+    text.gauge(
+        "push_pending_bytes",
+        "Memory of the messages and invalidations that clients have not received",
+        pushes.pendingBytes());
+    text.counter(
+        "push_limit_disconnections_total",
+        "Clients that were disconnected at one of the node's own limits for pushes",
+        pushes.disconnections());
+    text.counter(
+        "delayed_publishes_total",
+        "Times that a publisher waited because a node was behind",
+        pushes.delayedPublishers());
+    text.counter(
+        "missed_messages_total",
+        "Published messages that this node has dropped or has never got",
+        pushes.missedMessages());
+    text.counter(
+        "unsent_messages_total",
+        "Published messages that this node, as leader, has not sent to a slow peer",
+        pushes.unsentMessages());
     text.counter(
         "rate_limited_commands_total",
         "Commands that waited because of user-rate-limit",

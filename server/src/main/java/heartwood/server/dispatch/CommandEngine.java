@@ -51,6 +51,7 @@ import heartwood.storage.Applied;
 import heartwood.storage.version.VersionedStore;
 import java.util.List;
 import java.util.concurrent.Executor;
+import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -244,10 +245,14 @@ public final class CommandEngine {
 
   /** Makes the dispatcher for an event loop. */
   public LoopDispatcher dispatcher(
-      Executor loop, Forwarding forwarding, ReplyScratch scratch, PendingBytes pendingBytes) {
+      Executor loop,
+      ObjLongConsumer<Runnable> timer,
+      Forwarding forwarding,
+      ReplyScratch scratch,
+      PendingBytes pendingBytes) {
     return new LoopDispatcher(
         this,
-        new LoopThreads(loop, threads.raftLoop(), threads.apply()),
+        new LoopThreads(loop, timer, threads.raftLoop(), threads.apply()),
         forwarding,
         scratch,
         pendingBytes);

@@ -80,7 +80,9 @@ public final class EngineState {
                 settings.longReadMaxMillis(),
                 settings.parallelReads(),
                 onStateFailure));
-    exchange = new MessageExchange(this::leaderTerm, kept, settings.repliesZeroIfUncertain());
+    exchange =
+        new MessageExchange(
+            this::leaderTerm, kept, settings.repliesZeroIfUncertain(), clock::monotonicNanos);
     keyspace.attachTo(exchange);
     keyspace.vectors().limitTo(settings.maxVectorCopyBytes());
     logClock.reached(keyspace.stampMillis());

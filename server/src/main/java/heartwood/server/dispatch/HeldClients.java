@@ -68,6 +68,7 @@ final class HeldClients {
   Outcome register(DispatchedClient client, Outcome outcome, AppliedView.Point reached) {
     switch (outcome) {
       case TAKEN, AWAITS_CLOSE -> {}
+      case AWAITS_PUSHES -> {} // PublisherQueue has the client.
       case AWAITS_REPLIES ->
           client.ensure(client.unansweredCount() > 0, "a reply will wake the held command");
       case AWAITS_LEADER -> withoutLeader.add(client);

@@ -71,6 +71,7 @@ public final class LoopDispatcher implements Dispatcher {
 
   private final BatchAccumulator accumulator;
   private final HeldClients held;
+  private final PublisherQueue publishers;
   private final SlotRules slots;
   private final LocalReplies localReplies;
   private final HistoryReadPath historyReads;
@@ -115,6 +116,7 @@ public final class LoopDispatcher implements Dispatcher {
     DispatchSettings settings = engine.settings();
     accumulator = new BatchAccumulator(threads, routes);
     held = new HeldClients(threads.loop(), leadership, applied, leaderWait);
+    publishers = new PublisherQueue(threads, engine.exchange());
     slots = new SlotRules(settings);
     localReplies = new LocalReplies(scratch, pendingBytes, observer);
     HistoryReadRouting routing =
@@ -390,9 +392,14 @@ public final class LoopDispatcher implements Dispatcher {
     if ((mayReadHere(client, spec) && !needsLeader) || tracking.mustReadHere(client, spec)) {
       return read(client, spec, request);
     }
+    Outcome ofPace = publishers.hold(client, spec, request);
+    if (ofPace != null) {
+      return ofPace;
+    }
     if (forwarding.mustHold(client, spec) || !enterPaced(client, Lane.FORWARD, spec, request)) {
       return Outcome.AWAITS_REPLIES;
     }
+    publishers.onSent(client, spec, request);
     if (spec.action() instanceof AwaitNodes) {
       client.blocked().begin();
       client.blocked().forwardedKeys = new long[0];
@@ -504,6 +511,10 @@ public final class LoopDispatcher implements Dispatcher {
     if (held.mustAwaitFirstEntry()) {
       return Outcome.AWAITS_PROGRESS;
     }
+    Outcome ofPace = publishers.hold(client, spec, request);
+    if (ofPace != null) {
+      return ofPace;
+    }
     boolean needsEntry = needsEntry(spec) && leadership.present().isSelf();
     if (client.lane() == Lane.LOG || needsEntry) {
       if ((client.inFlight().isLeavingLog() && !needsEntry)
@@ -525,6 +536,7 @@ public final class LoopDispatcher implements Dispatcher {
     } else {
       return Outcome.AWAITS_REPLIES;
     }
+    publishers.onSent(client, spec, request);
     return Outcome.TAKEN;
   }
 

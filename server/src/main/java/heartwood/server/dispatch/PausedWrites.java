@@ -4,7 +4,6 @@ import heartwood.resp.Request;
 import heartwood.server.command.Arguments;
 import heartwood.server.command.BlockedRetry;
 import heartwood.server.command.CarriedCommands;
-import heartwood.server.command.CommandAction.AskNodes;
 import heartwood.server.command.CommandSpec;
 import heartwood.server.command.acl.UserWrites;
 import heartwood.server.command.spec.CommandTrait;
@@ -51,7 +50,7 @@ final class PausedWrites {
         || spec.name().equals("config|set")) {
       return false;
     }
-    return spec.isWrite() || (spec.action() instanceof AskNodes asking && !asking.isRepeatable());
+    return spec.isWrite() || spec.publishes();
   }
 
   /** Whether a command other than a script is held. */

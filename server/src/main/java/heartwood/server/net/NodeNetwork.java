@@ -24,6 +24,7 @@ import heartwood.server.net.connection.ClientService;
 import heartwood.server.net.connection.Connections;
 import heartwood.server.net.connection.LoopContext;
 import heartwood.server.net.connection.Outboxes;
+import heartwood.server.net.connection.PushMemory;
 import heartwood.server.net.connection.ReplyMemory;
 import heartwood.server.net.connection.TrafficCounters;
 import heartwood.server.net.peer.FrameCompressor;
@@ -81,6 +82,7 @@ public final class NodeNetwork {
   private final EventLoop raftLoop;
   private final LiveConfig config;
   private final FrameCompressor compressor;
+  private final PushMemory pushMemory = new PushMemory(MemoryBounds.MAX_PUSH_BYTES);
   private final TrafficCounters traffic = new TrafficCounters();
   private final PeerFaults faults;
   private final IdentityHashMap<EventExecutor, LoopContext> contexts = new IdentityHashMap<>();
@@ -148,6 +150,7 @@ public final class NodeNetwork {
         new LoopContext.Shared(
             engine,
             memory,
+            pushMemory,
             MemoryBounds.MAX_BACKLOG_BYTES / loops.size(),
             tracer,
             fault -> traffic.connectionFaults.increment());
@@ -205,6 +208,10 @@ public final class NodeNetwork {
         channel -> contextOf(channel.eventLoop()),
         config,
         connections);
+  }
+
+  public PushMemory pushMemory() {
+    return pushMemory;
   }
 
   /** The links to the peers. */

@@ -41,6 +41,8 @@ public interface NodeStatistics {
 
   LimitCounts limitCounts();
 
+  PushCounts pushCounts();
+
   ReplicationBytes replicationBytes();
 
   Scrub scrub();
@@ -214,6 +216,22 @@ public interface NodeStatistics {
       long evictedClients,
       long delayedCommands,
       long cuts) {}
+
+  /**
+   * What became of messages, notifications and invalidations on this node.
+   *
+   * @param pendingBytes the memory of those that clients have not received
+   * @param disconnections clients that were disconnected at one of the node's own limits
+   * @param delayedPublishers how often a publisher has waited for the subscribers' nodes
+   * @param missedMessages messages that this node has dropped, or has never got
+   * @param unsentMessages messages that this node, as leader, has not sent to a slow peer
+   */
+  record PushCounts(
+      long pendingBytes,
+      long disconnections,
+      long delayedPublishers,
+      long missedMessages,
+      long unsentMessages) {}
 
   /** The entries and snapshots that this node has sent to peers, before and after compression. */
   record ReplicationBytes(long plain, long sent) {}

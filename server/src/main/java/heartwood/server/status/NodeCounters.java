@@ -179,6 +179,16 @@ public final class NodeCounters implements NodeStatistics {
   }
 
   @Override
+  public PushCounts pushCounts() {
+    return new PushCounts(
+        network.pushMemory().bytes(),
+        traffic.disconnectionsByPushLimit.sum(),
+        engine.exchange().pace().delayedCount(),
+        engine.exchange().missedCount(),
+        network.transport().pubSub().unsentCount());
+  }
+
+  @Override
   public long missedWakeUps() {
     return keyspace.missedWakeUps.sum();
   }

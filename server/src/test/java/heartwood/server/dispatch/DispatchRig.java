@@ -35,11 +35,11 @@ import heartwood.server.net.connection.ClientService;
 import heartwood.server.net.connection.Connections;
 import heartwood.server.net.connection.LoopContext;
 import heartwood.server.net.connection.Outboxes;
+import heartwood.server.net.connection.PushMemory;
 import heartwood.server.net.connection.Recipient;
 import heartwood.server.net.connection.ReplyAccount;
 import heartwood.server.net.connection.SteppedLoop;
 import heartwood.server.net.connection.TrafficCounters;
-import heartwood.server.pubsub.SubscriberRegistry;
 import heartwood.server.replication.CommandBatch;
 import heartwood.server.replication.EntryProposal;
 import heartwood.server.replication.apply.ReplicatedKeyspace;
@@ -83,6 +83,11 @@ final class DispatchRig implements NodeListener {
   static final String CROSS_SLOT =
       "-CROSSSLOT Keys in request don't hash to the same slot. This port is for cluster clients; others use port 7101";
 
+  /** The limit for pushes, as with a heap of 64 MB. */
+  static final int PUSH_BYTES = 16 << 20;
+
+  private static final int MAX_PAUSES = 100_000;
+
   private static final NodeId SELF = new NodeId(1);
   static final NodeId PEER = new NodeId(2);
   static final NodeId RIVAL = new NodeId(3);
@@ -109,6 +114,7 @@ final class DispatchRig implements NodeListener {
       new CommandObserver(
           new SlowLog(new LiveConfig(ServerConfig.defaults(), null), Clock.systemUTC()));
   final PlayedLeader leader = new PlayedLeader(this);
+  final PushMemory pushMemory = new PushMemory(PUSH_BYTES);
   final Outboxes replies;
   final LiveConfig config;
   final LoopContext context;
@@ -227,7 +233,6 @@ final class DispatchRig implements NodeListener {
     Configuration configuration = Configuration.of(members);
     CommandTable table = new CommandTable();
     DataCommands.register(table);
-    PubSubCommands.register(table, new SubscriberRegistry());
     table.connection(
         "time",
         (args, connection, reply) -> {
@@ -272,6 +277,7 @@ final class DispatchRig implements NodeListener {
               throw new AssertionError("the state has failed", failure);
             });
     state = local.keyspace();
+    PubSubCommands.register(table, local.exchange.registry());
     node =
         new RaftNode(
             SELF,
@@ -302,6 +308,7 @@ final class DispatchRig implements NodeListener {
         new LoopContext.Shared(
             engine,
             replies.replyMemory(),
+            pushMemory,
             backlogBytes,
             new Tracer(config),
             fault -> onFault.accept(fault));
@@ -418,6 +425,21 @@ final class DispatchRig implements NodeListener {
     clientLoop.fireTimers();
     context.tick();
     connections.check(monotonicNanos);
+    settle();
+  }
+
+  /** Ends the pauses of the event loop, until it has none left. */
+  void drainLoop() {
+    settle();
+    for (int i = 0; i < MAX_PAUSES && clientLoop.hasTimers(); i++) {
+      endPause();
+    }
+  }
+
+  /** Lets a millisecond pass on the event loop, without a tick. */
+  void endPause() {
+    monotonicNanos += 1_000_000;
+    clientLoop.fireTimers();
     settle();
   }
 

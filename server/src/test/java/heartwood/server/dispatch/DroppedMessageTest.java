@@ -22,7 +22,7 @@ class DroppedMessageTest {
 
   private final DispatchRig rig = new DispatchRig().lead();
   private final MessageExchange follower =
-      new MessageExchange(() -> 0, new KeptMemory(Long.MAX_VALUE), () -> false);
+      new MessageExchange(() -> 0, new KeptMemory(Long.MAX_VALUE), () -> false, () -> 0);
   private final long term = rig.node.core().currentTerm();
 
   DroppedMessageTest() {
@@ -92,6 +92,7 @@ class DroppedMessageTest {
     }
 
     assertThat(rig.ask(rig.client(), "PUBLISH news more")).isEqualTo(":0");
+    assertThat(follower.missedCount()).isPositive();
   }
 
   private static PubSubRequest message(Place place, byte[] payload) {

@@ -403,6 +403,11 @@ public final class FakeNode
   }
 
   @Override
+  public PushCounts pushCounts() {
+    return new PushCounts(0, 0, 0, 0, 0);
+  }
+
+  @Override
   public LimitCounts limitCounts() {
     return new LimitCounts(1 << 19, 3, 0, 4, 2);
   }

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 /** One command can cause more keyspace notifications than fit into memory. */
 class LostNotificationsTest {
   private final MessageExchange exchange =
-      new MessageExchange(() -> 1, new KeptMemory(Long.MAX_VALUE), () -> false);
+      new MessageExchange(() -> 1, new KeptMemory(Long.MAX_VALUE), () -> false, () -> 0);
   private final List<String> disconnected = new ArrayList<>();
 
   @Test

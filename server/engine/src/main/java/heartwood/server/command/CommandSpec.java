@@ -92,6 +92,11 @@ public final class CommandSpec {
     return action instanceof Write;
   }
 
+  /** Whether it is PUBLISH or SPUBLISH. */
+  public boolean publishes() {
+    return action instanceof CommandAction.AskNodes asking && !asking.isRepeatable();
+  }
+
   /** Reads what a request of a blocking command waits for; null for all other commands. */
   public BlockingRequest.@Nullable Reader blocking() {
     if (action instanceof Write write) {

@@ -9,14 +9,13 @@ import java.util.function.LongSupplier;
 
 /**
  * Brings messages to the subscribers of all nodes, and counts them. Confined to the apply thread,
- * except {@link #registry}, {@link #uncertain} and {@link #answer}.
+ * except for the methods that say "any thread".
+ *
+ * <p>A node answers each message at once, and adds to its answer whether it is behind. Publishers
+ * then wait, and the leader polls until no node is behind. A delayed answer would slow them too.
+ * But the leader could not tell that from a frozen peer, which it must not wait for.
  */
 public final class MessageExchange {
-  /**
-   * Messages that wait for this node to apply the log may use the heap size divided by this number.
-   */
-  private static final int WAITING_SHARE = 32;
-
   private static final int MANY_NAMES = 1000;
 
   /** The other nodes of the cluster. */
@@ -41,21 +40,27 @@ public final class MessageExchange {
   private final SubscriberRegistry registry;
   private final MessageInbox inbox;
   private final UncertainMessages uncertain;
-  private final long maxWaitingBytes = Runtime.getRuntime().maxMemory() / WAITING_SHARE;
+  private final MessagePace pace;
   private final LongSupplier leaderTerm;
   private OtherNodes others = NONE;
   private long term;
   private long lastNumber;
+  private boolean isPolling;
 
   /**
    * @param leaderTerm the term in which this node leads, or 0 if it does not
    * @param kept counts all that this node's clients keep
    * @param repliesZero whether {@code publish-uncertain} is {@code zero}
    */
-  public MessageExchange(LongSupplier leaderTerm, KeptMemory kept, BooleanSupplier repliesZero) {
+  public MessageExchange(
+      LongSupplier leaderTerm,
+      KeptMemory kept,
+      BooleanSupplier repliesZero,
+      LongSupplier clockNanos) {
     this.uncertain = new UncertainMessages(repliesZero);
     this.registry = SubscriberRegistry.within(kept);
-    this.inbox = new MessageInbox(registry);
+    this.inbox = new MessageInbox(registry, clockNanos);
+    this.pace = new MessagePace(clockNanos);
     this.leaderTerm = leaderTerm;
   }
 
@@ -72,6 +77,16 @@ public final class MessageExchange {
   /** Any thread. */
   public UncertainMessages uncertain() {
     return uncertain;
+  }
+
+  /** Any thread. */
+  public MessagePace pace() {
+    return pace;
+  }
+
+  /** How many published messages this node has dropped, or has never got. Any thread. */
+  public long missedCount() {
+    return inbox.missedCount();
   }
 
   /** Whether this node leads, and so may give messages their order. */
@@ -93,8 +108,30 @@ public final class MessageExchange {
         asked,
         answers -> {
           sum.addAll(answers);
+          if (asked.isMessage()) {
+            pace.onCounted(sum.receiverCount());
+            pace.setOthersBehind(answers.isBehind());
+          }
           onAnswers.accept(sum);
         });
+  }
+
+  /** Whether only a {@link #poll} can end the wait of publishers. Any thread. */
+  public boolean needsPoll() {
+    return pace.areOthersBehind();
+  }
+
+  /** Asks the other nodes whether they are still behind, unless that question is in flight. */
+  public void poll() {
+    if (!isPolling) {
+      isPolling = true;
+      others.ask(
+          PubSubRequest.POLL,
+          answers -> {
+            isPolling = false;
+            pace.setOthersBehind(answers.isBehind());
+          });
+    }
   }
 
   /** Whether there is no other node to ask. */
@@ -107,6 +144,9 @@ public final class MessageExchange {
     SubscriberCounts counts =
         answer(question.isMessage() ? question.at(nextPlace(revision)) : question);
     inbox.advanceTo(revision);
+    if (question.isMessage()) {
+      pace.onCounted(counts.receiverCount());
+    }
     return counts;
   }
 
@@ -149,14 +189,20 @@ public final class MessageExchange {
       return SubscriberCounts.givenUp();
     }
     Place place = question.place();
-    if (place == null) {
-      return counts;
+    if (place != null) {
+      counts =
+          switch (inbox.offer(place, question.message())) {
+            case QUEUED -> counts;
+            case OUT_OF_ORDER -> counts.asMissed();
+            case FULL -> new SubscriberCounts();
+          };
     }
-    return switch (inbox.offer(place, question.message(), maxWaitingBytes)) {
-      case QUEUED -> counts;
-      case OUT_OF_ORDER -> counts.asMissed();
-      case FULL -> new SubscriberCounts();
-    };
+    // In other answers, the mark could be taken for a channel.
+    boolean mayMark = place != null || question.equals(PubSubRequest.POLL);
+    if (mayMark && (pace.isBehind() || inbox.isBehind())) {
+      counts.markBehind();
+    }
+    return counts;
   }
 
   /** Delivers the queued messages whose revisions this node has reached. */

@@ -13,6 +13,9 @@ import org.jspecify.annotations.Nullable;
  * @param words for a message its channel and payload; for the others see {@link Kind}
  */
 public record PubSubRequest(Kind kind, @Nullable Place place, List<byte[]> words) {
+  /** Asks only whether a node is still behind. Nodes of any release can answer it. */
+  static final PubSubRequest POLL = new PubSubRequest(Kind.NUMSUB, null, List.of());
+
   /** The kinds of questions. Their order is part of the peer protocol. */
   public enum Kind {
     PUBLISH,

@@ -15,8 +15,16 @@ public final class SubscriberCounts {
    */
   private static final byte[] MISSED = {'!'};
 
+  /**
+   * In the answer to a message or to a poll, the name with which a node asks publishers to wait.
+   * Leaders before release 0.10.0 ignore it.
+   */
+  private static final byte[] BEHIND = {'~'};
+
   /** In a list of names, no real count is this high: each node adds 1. */
   private static final long GIVEN_UP = 1L << 40;
+
+  private static final ByteBuffer NO_NAME = ByteBuffer.allocate(0);
 
   private final Map<ByteBuffer, Long> counts = new LinkedHashMap<>();
 
@@ -42,6 +50,20 @@ public final class SubscriberCounts {
   /** Whether a node with subscribers has dropped the message. */
   public boolean hasMissed() {
     return of(MISSED) > 0;
+  }
+
+  void markBehind() {
+    add(ByteBuffer.wrap(BEHIND), 1);
+  }
+
+  /** Whether a node has asked publishers to wait. */
+  boolean isBehind() {
+    return of(BEHIND) > 0;
+  }
+
+  /** In the answer to a message, the number of subscribers that get it. */
+  long receiverCount() {
+    return counts.getOrDefault(NO_NAME, 0L);
   }
 
   /** The answer of a node that would need too many steps to match its names. */

@@ -16,7 +16,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The subscribers of this node, by channel. Clients subscribe on their event loops, and the apply
@@ -43,18 +42,7 @@ public final class SubscriberRegistry implements Subscribers {
   /** A short channel leaves a pattern few steps, because a client can send many such messages. */
   private static final int MAX_STEPS_A_CHANNEL_BYTE = 64;
 
-  /** The subscribers of one name. Invariant: not empty while it is in the map. */
-  private static final class Audience {
-    /** Each client, with the number of the last message that was queued before it subscribed. */
-    final Map<Subscriptions, Long> clients = new ConcurrentHashMap<>();
-
-    final @Nullable GlobPattern pattern;
-
-    Audience(ChannelKind kind, byte[] name) {
-      pattern = kind == ChannelKind.PATTERN ? new GlobPattern(name) : null;
-    }
-  }
-
+  /** Invariant: no audience is empty. */
   private final Map<ChannelKind, ConcurrentHashMap<ByteBuffer, Audience>> audiences =
       new EnumMap<>(ChannelKind.class);
 
@@ -119,7 +107,7 @@ public final class SubscriberRegistry implements Subscribers {
               key,
               (same, present) -> {
                 Audience audience = present == null ? new Audience(kind, name) : present;
-                audience.clients.put(client, lastMessageNumber.get());
+                audience.add(client, lastMessageNumber.get());
                 return audience;
               });
       onChange.accept(kind, key);
@@ -134,8 +122,8 @@ public final class SubscriberRegistry implements Subscribers {
           .computeIfPresent(
               name,
               (same, audience) -> {
-                audience.clients.remove(client);
-                return audience.clients.isEmpty() ? null : audience;
+                audience.remove(client);
+                return audience.size() == 0 ? null : audience;
               });
       onChange.accept(kind, name);
     }
@@ -162,23 +150,24 @@ public final class SubscriberRegistry implements Subscribers {
 
   /** Gives a message to all clients of this node that want it. */
   public void deliver(Message message) {
-    deliver(message, Long.MAX_VALUE);
+    deliver(message, Audience.NOT_QUEUED);
   }
 
   /** Gives a queued message to the clients that subscribed before it got its number. */
   void deliver(Message message, long number) {
     ByteBuffer channel = ByteBuffer.wrap(message.channel());
     ChannelKind kind = kindOf(message);
+    boolean isPaced = number != Audience.NOT_QUEUED;
     Audience audience = of(kind).get(channel);
     if (audience != null) {
-      push(audience, new Push.Delivery(kind, channel, message), number);
+      audience.push(new Delivery(kind, channel, message, isPaced), number);
     }
     if (!message.isSharded()) {
       forEachMatch(
           message.channel(),
           (name, listening) ->
-              push(listening, new Push.Delivery(ChannelKind.PATTERN, name, message), number),
-          undecided -> undecided.clients.keySet().forEach(Subscriptions::onMessagesLost));
+              listening.push(new Delivery(ChannelKind.PATTERN, name, message, isPaced), number),
+          Audience::onMessagesLost);
     }
   }
 
@@ -232,20 +221,11 @@ public final class SubscriberRegistry implements Subscribers {
         return;
       }
     }
-    audience.clients.keySet().forEach(Subscriptions::onMessagesLost);
+    audience.onMessagesLost();
   }
 
   private static ChannelKind kindOf(Message message) {
     return message.isSharded() ? ChannelKind.SHARD : ChannelKind.CHANNEL;
-  }
-
-  private static void push(Audience audience, Push push, long number) {
-    audience.clients.forEach(
-        (client, lastBefore) -> {
-          if (number > lastBefore) {
-            client.push(push);
-          }
-        });
   }
 
   @Override
@@ -254,7 +234,7 @@ public final class SubscriberRegistry implements Subscribers {
     if (!message.isSharded()) {
       forEachMatch(
           message.channel(),
-          (name, listening) -> receivers[0] += listening.clients.size(),
+          (name, listening) -> receivers[0] += listening.size(),
           undecided -> {});
     }
     return receivers[0];
@@ -263,7 +243,7 @@ public final class SubscriberRegistry implements Subscribers {
   @Override
   public long subscribers(ChannelKind kind, ByteBuffer name) {
     Audience audience = of(kind).get(name);
-    return audience == null ? 0 : audience.clients.size();
+    return audience == null ? 0 : audience.size();
   }
 
   /**

@@ -1,5 +1,6 @@
 package heartwood.server.pubsub;
 
+import heartwood.server.push.Receiver;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -7,11 +8,10 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Consumer;
 
 /**
  * What one client has subscribed to. Confined to the thread that runs the client's commands, except
- * for the counts and {@link #push}. Only {@link SubscriberRegistry} changes it.
+ * for the counts and the receiver. Only {@link SubscriberRegistry} changes it.
  */
 public final class Subscriptions {
   private final Map<ChannelKind, Set<ByteBuffer>> names = new EnumMap<>(ChannelKind.class);
@@ -22,13 +22,11 @@ public final class Subscriptions {
   private volatile int channelCount;
   private volatile int patternCount;
   private volatile int shardCount;
-  private volatile Consumer<Push> receiver = push -> {};
+  private volatile Receiver<? super Delivery> receiver = push -> {};
   private volatile Runnable lossListener = () -> {};
 
-  /**
-   * @param newReceiver gets what the client is sent, on any thread. It must not block
-   */
-  public void receiver(Consumer<Push> newReceiver) {
+  /** Sets where the client's messages go, before it subscribes. */
+  public void receiver(Receiver<? super Delivery> newReceiver) {
     receiver = newReceiver;
   }
 
@@ -43,9 +41,8 @@ public final class Subscriptions {
     lossListener.run();
   }
 
-  /** Sends something to the client. Any thread. */
-  void push(Push push) {
-    receiver.accept(push);
+  Receiver<? super Delivery> receiver() {
+    return receiver;
   }
 
   boolean add(ChannelKind kind, ByteBuffer name) {

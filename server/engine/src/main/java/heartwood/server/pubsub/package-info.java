@@ -5,15 +5,18 @@
  *   PUBLISH on any node
  *      │ like a linearizable read
  *      ▼
- *   leader, apply thread: Exchange ──question──► all other nodes: Inbox, once they have applied
- *      │ Inbox                     ◄──tally────  what the leader had applied
- *      ▼                                            │
- *     Hub ──Push──► clients                        Hub ──Push──► clients
+ *   leader: MessageExchange ───question───► other nodes: MessageExchange
+ *      │                    ◄──count────       │
+ *   MessageInbox                            MessageInbox, until the node has applied
+ *      │                                       │          what the leader had applied
+ *   Audience ──Delivery──► event loops      Audience ──Delivery──► event loops
  * </pre>
  *
  * <p>The leader numbers each message, so all nodes deliver in one order. Messages are not written
  * to the Raft log: a message that a node misses is lost there, as in Redis. Each node knows only
  * its own subscribers. To count them, the leader asks all nodes, with each message and for PUBSUB.
+ *
+ * <p>{@link heartwood.server.pubsub.MessagePace} makes publishers wait while any node is behind.
  *
  * <p>Matching of patterns cannot move to a reader thread, because messages must keep their order.
  * So it is limited in steps. A message waits for the replies to its subscriber's earlier commands,

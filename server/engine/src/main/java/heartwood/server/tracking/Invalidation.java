@@ -1,6 +1,8 @@
 package heartwood.server.tracking;
 
 import heartwood.resp.ReplySink;
+import heartwood.resp.RespVersion;
+import heartwood.server.push.Push;
 import java.nio.ByteBuffer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -10,14 +12,14 @@ import org.jspecify.annotations.Nullable;
  *
  * @param keys the stale keys, or null for all keys
  */
-public record Invalidation(@Nullable List<ByteBuffer> keys) {
+public record Invalidation(@Nullable List<ByteBuffer> keys) implements Push {
   /** Invalidates all keys. */
   public static final Invalidation ALL = new Invalidation(null);
 
   /** The channel on which a RESP2 client receives invalidations redirected from another client. */
   private static final String CHANNEL = "__redis__:invalidate";
 
-  /** How much memory it uses, roughly. */
+  @Override
   public int bytes() {
     int bytes = 64;
     if (keys != null) {
@@ -28,22 +30,17 @@ public record Invalidation(@Nullable List<ByteBuffer> keys) {
     return bytes;
   }
 
-  /** Writes the invalidation as a RESP3 push. */
+  /** RESP2 has no such push, so a subscriber gets it as a published message there. */
+  @Override
   public void writeTo(ReplySink sink) {
-    sink.push(2);
-    sink.bulk("invalidate");
-    writeKeys(sink);
-  }
-
-  /** Writes it as a published message, for a subscriber in RESP2. */
-  public void writeMessageTo(ReplySink sink) {
-    sink.push(3);
-    sink.bulk("message");
-    sink.bulk(CHANNEL);
-    writeKeys(sink);
-  }
-
-  private void writeKeys(ReplySink sink) {
+    if (sink.version() == RespVersion.RESP3) {
+      sink.push(2);
+      sink.bulk("invalidate");
+    } else {
+      sink.push(3);
+      sink.bulk("message");
+      sink.bulk(CHANNEL);
+    }
     if (keys == null) {
       sink.nullBulk();
     } else {

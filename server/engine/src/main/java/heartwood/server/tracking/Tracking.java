@@ -1,9 +1,9 @@
 package heartwood.server.tracking;
 
 import heartwood.server.keyspace.event.KeyspaceChanges;
+import heartwood.server.push.Receiver;
 import heartwood.server.tracking.TrackingOptions.Mode;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,22 +13,20 @@ import org.jspecify.annotations.Nullable;
 public final class Tracking {
   private volatile @Nullable TrackingOptions options;
   private volatile boolean isRedirectBroken;
-  private volatile Consumer<Invalidation> receiver = invalidation -> {};
+  private volatile Receiver<? super Invalidation> receiver = invalidation -> {};
   private long author = KeyspaceChanges.NO_AUTHOR;
 
   /** The number of commands to which CLIENT CACHING still applies, including the current one. */
   private int choiceCommands;
 
-  /**
-   * @param newReceiver sends a message to the client. Called on any thread. It must not block
-   */
-  public void receiver(Consumer<Invalidation> newReceiver) {
+  /** Sets where the client's invalidations go, before it turns tracking on. */
+  public void receiver(Receiver<? super Invalidation> newReceiver) {
     receiver = newReceiver;
   }
 
   /** Any thread. */
-  void send(Invalidation invalidation) {
-    receiver.accept(invalidation);
+  Receiver<? super Invalidation> receiver() {
+    return receiver;
   }
 
   void options(@Nullable TrackingOptions newOptions) {

@@ -81,8 +81,7 @@ public final class TrackingTable implements KeyspaceChanges.Listener {
 
   private final ConcurrentHashMap<ByteBuffer, Readers> readers = new ConcurrentHashMap<>();
 
-  /** The clients of each prefix. A list never changes, so a client's prefixes can share one. */
-  private final ConcurrentHashMap<ByteBuffer, List<Tracking>> prefixes = new ConcurrentHashMap<>();
+  private final ConcurrentHashMap<ByteBuffer, Listening> prefixes = new ConcurrentHashMap<>();
 
   /**
    * For each length, how many clients have such a prefix. A changed key needs one lookup for each.
@@ -128,15 +127,8 @@ public final class TrackingTable implements KeyspaceChanges.Listener {
     countLengths(client.options(), -1);
     client.options(options);
     clients.put(client.author(), client);
-    List<Tracking> alone = List.of(client);
-    options.prefixes().forEach(prefix -> prefixes.merge(prefix, alone, TrackingTable::union));
-  }
-
-  private static List<Tracking> union(List<Tracking> listening, List<Tracking> added) {
-    List<Tracking> all = new ArrayList<>(listening);
-    all.removeAll(added);
-    all.addAll(added);
-    return all;
+    Listening alone = new Listening(List.of(client));
+    options.prefixes().forEach(prefix -> prefixes.merge(prefix, alone, Listening::with));
   }
 
   private void countLengths(@Nullable TrackingOptions options, int change) {
@@ -162,13 +154,7 @@ public final class TrackingTable implements KeyspaceChanges.Listener {
     client.options(null);
     clients.remove(client.author());
     for (ByteBuffer prefix : options.prefixes()) {
-      prefixes.computeIfPresent(
-          prefix,
-          (same, listening) -> {
-            List<Tracking> others = new ArrayList<>(listening);
-            others.remove(client);
-            return others.isEmpty() ? null : others;
-          });
+      prefixes.computeIfPresent(prefix, (same, listening) -> listening.without(client));
     }
   }
 
@@ -252,7 +238,7 @@ public final class TrackingTable implements KeyspaceChanges.Listener {
       return; // The client is connected to another node, or has left.
     }
     if (isOfSnapshot) {
-      client.send(new Invalidation(List.of(ByteBuffer.wrap(key))));
+      client.receiver().push(new Invalidation(List.of(ByteBuffer.wrap(key))));
     } else {
       remember(client, key, false);
     }
@@ -302,7 +288,7 @@ public final class TrackingTable implements KeyspaceChanges.Listener {
     if (told == null) {
       return;
     }
-    Invalidation invalidation = new Invalidation(List.of(key));
+    List<Tracking> notified = new ArrayList<>(told.clients().size());
     boolean mayBeNewer = !isForGood && told.mayBeNewer(clockNanos);
     for (Tracking client : told.clients()) {
       boolean isIgnored = client.ignores(author);
@@ -311,9 +297,10 @@ public final class TrackingTable implements KeyspaceChanges.Listener {
         add(client, key, told.newerUntilNanos());
       }
       if (!isIgnored && client.hearsOfReads()) {
-        client.send(invalidation);
+        notified.add(client);
       }
     }
+    new Listening(notified).send(new Invalidation(List.of(key)), null);
   }
 
   private @Nullable Readers forget(ByteBuffer key) {
@@ -328,11 +315,12 @@ public final class TrackingTable implements KeyspaceChanges.Listener {
   /** One message for all keys of a revision, in order, as Redis sends it. */
   private void tellListening(ByteBuffer prefix, List<ByteBuffer> matching, long author) {
     matching.sort(KeyOrder.BY_BYTES);
-    Invalidation invalidation = new Invalidation(List.copyOf(matching));
-    for (Tracking client : prefixes.getOrDefault(prefix, List.of())) {
-      if (!client.ignores(author)) {
-        client.send(invalidation);
-      }
+    Listening listening = prefixes.get(prefix);
+    Tracking writer = clients.get(author);
+    if (listening != null) {
+      listening.send(
+          new Invalidation(List.copyOf(matching)),
+          writer != null && writer.ignores(author) ? writer : null);
     }
   }
 
@@ -348,7 +336,7 @@ public final class TrackingTable implements KeyspaceChanges.Listener {
    * now. Their keys stay tracked, since Lettuce ignores this message. Any thread.
    */
   public void onOutOfTouch() {
-    clients.values().forEach(client -> client.send(Invalidation.ALL));
+    new Listening(clients.values()).send(Invalidation.ALL, null);
   }
 
   // ---- Counts, on any thread ----

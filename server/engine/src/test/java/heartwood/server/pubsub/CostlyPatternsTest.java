@@ -15,7 +15,7 @@ class CostlyPatternsTest {
   private static final String SUFFIX = "*" + "a".repeat(30_000) + "b";
 
   private final MessageExchange exchange =
-      new MessageExchange(() -> 1, new KeptMemory(Long.MAX_VALUE), () -> false);
+      new MessageExchange(() -> 1, new KeptMemory(Long.MAX_VALUE), () -> false, () -> 0);
   private final List<String> events = new ArrayList<>();
 
   @Test

@@ -14,7 +14,7 @@ class LateSubscriberTest {
   private static final byte[] NAME = "news".getBytes(UTF_8);
 
   private final MessageExchange follower =
-      new MessageExchange(() -> 0, new KeptMemory(Long.MAX_VALUE), () -> false);
+      new MessageExchange(() -> 0, new KeptMemory(Long.MAX_VALUE), () -> false, () -> 0);
 
   @ParameterizedTest
   @EnumSource(ChannelKind.class)
@@ -34,8 +34,7 @@ class LateSubscriberTest {
   private List<String> subscribe(ChannelKind kind) {
     List<String> messages = new ArrayList<>();
     Subscriptions client = new Subscriptions();
-    client.receiver(
-        push -> messages.add(new String(((Push.Delivery) push).message().payload(), UTF_8)));
+    client.receiver(push -> messages.add(new String(push.message().payload(), UTF_8)));
     follower.registry().subscribe(client, kind, NAME);
     return messages;
   }

@@ -4,7 +4,6 @@ import heartwood.server.tracking.Invalidation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
-import java.util.function.Consumer;
 
 /**
  * Delays pushes until the client has the replies that must come first. Confined to the client's
@@ -26,40 +25,45 @@ public final class HeldPushes {
   private static final int MAX_HELD_BYTES = 1 << 20;
 
   private final DispatchedClient client;
-  private final Consumer<Invalidation> invalidating;
+  private final Runnable invalidatingAll;
   private final Queue invalidations = new Queue();
   private final Queue messages = new Queue();
 
   private record Held(int bytes, Runnable sending) {}
 
   /**
-   * @param invalidating sends an invalidation once it is released
+   * @param invalidatingAll sends an invalidation of all keys
    */
-  public HeldPushes(DispatchedClient client, Consumer<Invalidation> invalidating) {
+  public HeldPushes(DispatchedClient client, Runnable invalidatingAll) {
     this.client = client;
-    this.invalidating = invalidating;
+    this.invalidatingAll = invalidatingAll;
   }
 
-  public void take(Invalidation invalidation) {
+  public void take(Invalidation invalidation, int bytes, Runnable sending) {
+    if (invalidations.isEmpty() && client.unansweredCount() == 0 && !client.hasBegunCommand()) {
+      sending.run();
+      return;
+    }
     if (invalidations.isFull()) {
       invalidations.clear();
-      take(Invalidation.ALL);
+      take(Invalidation.ALL, Invalidation.ALL.bytes(), invalidatingAll);
       return;
     }
     long mark = client.inFlight().keys().lastMarkOf(invalidation);
     if (client.isWaitingForElements() && !client.inFlight().isAnsweredUpTo(mark)) {
-      invalidating.accept(invalidation);
+      sending.run();
     }
-    invalidations.add(mark, invalidation.bytes(), () -> invalidating.accept(invalidation));
+    invalidations.add(mark, bytes, sending);
     release();
   }
 
-  /** Takes a published message. */
+  /** Whether a published message may be sent at once. */
+  public boolean passesMessages() {
+    return messages.isEmpty() && client.unansweredCount() == 0 && !awaitsExec();
+  }
+
+  /** Takes a published message that may have to wait. */
   public void take(int bytes, Runnable sending) {
-    if (messages.isEmpty() && client.unansweredCount() == 0 && !awaitsExec()) {
-      sending.run();
-      return;
-    }
     messages.add(client.inFlight().takenMark(), bytes, sending);
     release();
   }

@@ -2,6 +2,7 @@ package heartwood.server.dispatch.client;
 
 import static java.util.Objects.requireNonNull;
 
+import heartwood.server.pubsub.MessagePace;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -65,6 +66,9 @@ public final class InFlightCommands {
 
   /** Null unless the client has tracking on, and commands in flight. */
   private @Nullable KeysInFlight keys;
+
+  /** Null unless the client has published since its lane was last empty. */
+  private @Nullable MessagesInFlight messages;
 
   /** Null until the client uses a script. */
   private @Nullable ScriptsInFlight scripts;
@@ -169,6 +173,19 @@ public final class InFlightCommands {
     lastMessage = enteredCount;
   }
 
+  /** Counts the message that has just entered the lane in the node's window, until its answer. */
+  public void countMessage(MessagePace pace, long messageBytes) {
+    if (messages == null) {
+      messages = new MessagesInFlight(pace);
+    }
+    messages.onSent(enteredCount, messageBytes);
+  }
+
+  /** Whether all commands in flight are counted messages, or there are none. */
+  public boolean hasOnlyMessages() {
+    return count == (messages == null ? 0 : messages.count());
+  }
+
   /**
    * Whether the lane goes through the log, but its writes are answered. It then takes only writes.
    * Otherwise a steady stream of reads would keep the client there, and cause entries for ever.
@@ -242,6 +259,9 @@ public final class InFlightCommands {
   void onAnswered(int answered, int replyBytes) {
     client.ensure(answered <= count, "each reply answers a command in flight");
     count -= answered;
+    if (messages != null) {
+      messages.onAnswered(enteredCount - count);
+    }
     if (backpressure != null) {
       backpressure.onAnswered(enteredCount - count, replyBytes);
     }
@@ -306,6 +326,10 @@ public final class InFlightCommands {
     }
     bytes = 0;
     markedBytes = 0;
+    if (messages != null) {
+      messages.onAnswered(enteredCount);
+      messages = null;
+    }
   }
 
   public String describe() {

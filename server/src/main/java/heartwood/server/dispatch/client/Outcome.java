@@ -18,6 +18,8 @@ public enum Outcome {
   AWAITS_TICK,
   /** The apply thread looks up the flags of its script. The result wakes it. */
   AWAITS_SCRIPT_FLAGS,
+  /** The subscribers' nodes must take earlier messages first. A timer of the loop wakes it. */
+  AWAITS_PUSHES,
   /** Its user has reached {@code user-rate-limit}. A timer of the connection wakes it. */
   AWAITS_RATE,
   /** The client must read its replies first. The socket wakes it when it is writable. */

@@ -97,6 +97,7 @@ abstract class LoopClient extends DispatchedClient implements Recipient, ReplyRe
   public final void deliver(byte[] bytes, int[] ends, int from, int to) {
     int start = from == 0 ? 0 : ends[from - 1];
     try {
+      beforeReply();
       for (int next = from; next < to; ) {
         int count = replies().countBeforeLocal(to - next);
         next += count;
@@ -130,6 +131,7 @@ abstract class LoopClient extends DispatchedClient implements Recipient, ReplyRe
   @Override
   public final void deliver(CompositeByteBuf large) {
     try {
+      beforeReply();
       onAnswered(1, large.readableBytes());
     } catch (RuntimeException | Error fault) {
       account.onTaken(large.readableBytes());
@@ -256,6 +258,9 @@ abstract class LoopClient extends DispatchedClient implements Recipient, ReplyRe
 
   /** The same for one large reply, without a copy. It retains what it still needs. */
   abstract void send(CompositeByteBuf large);
+
+  /** A reply of another thread or node is about to be sent. */
+  void beforeReply() {}
 
   /** A command was answered, so held commands may be dispatched again. */
   abstract void onDelivered();

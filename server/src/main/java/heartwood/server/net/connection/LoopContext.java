@@ -35,8 +35,7 @@ public final class LoopContext {
   private final Tracer tracer;
   private final Consumer<Throwable> onFault;
   private final List<SocketClient> unflushed = new ArrayList<>();
-  private final PushQueue pushes = new PushQueue(this);
-  private final ReplyBuffer pushScratch = new ReplyBuffer();
+  private final PushQueue pushes;
   private long tickCount;
   private long lastTickNanos;
 
@@ -52,6 +51,7 @@ public final class LoopContext {
   public record Shared(
       CommandEngine engine,
       ReplyMemory replyMemory,
+      PushMemory pushMemory,
       long backlogBytes,
       Tracer tracer,
       Consumer<Throwable> onFault) {}
@@ -69,12 +69,23 @@ public final class LoopContext {
     onFault = node.onFault();
     lastTickNanos = loop.nowNanos();
     engine = node.engine();
+    pushes = new PushQueue(this, node.pushMemory(), engine.exchange().pace());
     Origin origin =
         engine.state().forwardOutcomes().newOrigin(originSeed, new BoundedCapture(replyMemory));
     forwarder = new Forwarder(engine, loop, origin, links, this::flushAll);
     dispatcher =
         engine.dispatcher(
-            loop, forwarder, new ReplyBuffer(replyMemory), new PendingBytes(node.backlogBytes()));
+            loop,
+            this::schedule,
+            forwarder,
+            new ReplyBuffer(replyMemory),
+            new PendingBytes(node.backlogBytes()));
+  }
+
+  private void schedule(Runnable task, long delayNanos) {
+    if (!loop.isStopping()) {
+      loop.schedule(task, delayNanos);
+    }
   }
 
   public Loop loop() {
@@ -115,11 +126,6 @@ public final class LoopContext {
   /** Brings messages to this loop's subscribers. Any thread. */
   PushQueue pushes() {
     return pushes;
-  }
-
-  /** A buffer to write one message at a time. */
-  ReplyBuffer pushScratch() {
-    return pushScratch;
   }
 
   /**

@@ -1,78 +1,111 @@
 package heartwood.server.net.connection;
 
+import heartwood.server.pubsub.MessagePace;
+import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Brings messages to the clients of an event loop, in order. Other threads wake the loop once,
- * however many messages they add. Thread-safe.
+ * Brings pushes to the clients of an event loop. Other threads add each push once, and wake the
+ * loop once for many. Confined to the loop, except where a method says any thread.
+ *
+ * <p>The loop serves the clients that have pushes round robin, with one write for each. Whatever
+ * arrives during a round shares the client's next write. So the further the loop falls behind, the
+ * less a message costs.
+ *
+ * <p>It works in time slices, because other clients need the loop too, and Raft may share it.
  */
 final class PushQueue {
-  /**
-   * Above this size the loop is too far behind, so a client is disconnected instead of having its
-   * message queued.
-   */
-  private static final long MAX_BYTES = Runtime.getRuntime().maxMemory() / 32;
-
-  /** One message has an overhead of about this many bytes for each client. */
-  private static final int ITEM_BYTES = 64;
-
-  /** How many messages leave before the loop serves its other sockets. */
-  private static final int MAX_TURN = 1000;
+  private static final long MIN_SLICE_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
+  private static final long MAX_SLICE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
   private final LoopContext context;
-  private final Queue<Item> items = new ConcurrentLinkedQueue<>();
-  private final AtomicLong bytes = new AtomicLong();
+  private final PushMemory memory;
+  private final MessagePace pace;
+  private final PushEncoder encoder = new PushEncoder();
+  private final Queue<PushFeed.Item> arriving = new ConcurrentLinkedQueue<>();
+
+  /** The clients that have something to take or to send. Each is here at most once. */
+  private final ArrayDeque<ClientPushes> due = new ArrayDeque<>();
+
+  /** Whether a slice runs, or is among the loop's tasks or timers. */
   private final AtomicBoolean isWoken = new AtomicBoolean();
 
-  private record Item(int bytes, Runnable sending) {}
+  private long lastNumber;
 
-  PushQueue(LoopContext context) {
+  PushQueue(LoopContext context, PushMemory memory, MessagePace pace) {
     this.context = context;
+    this.memory = memory;
+    this.pace = pace;
   }
 
-  /**
-   * Adds a message for a client. Returns false if the queue is full.
-   *
-   * @param sending sends it, on the event loop
-   */
-  boolean tryAdd(int messageBytes, Runnable sending) {
-    if (bytes.get() > MAX_BYTES) {
-      return false;
-    }
-    bytes.addAndGet(ITEM_BYTES + messageBytes);
-    items.add(new Item(messageBytes, sending));
+  /** Any thread. */
+  PushMemory memory() {
+    return memory;
+  }
+
+  /** Any thread. */
+  MessagePace pace() {
+    return pace;
+  }
+
+  PushEncoder encoder() {
+    return encoder;
+  }
+
+  /** Any thread. */
+  void add(PushFeed.Item item) {
+    arriving.add(item);
     wake();
-    return true;
   }
 
-  /** Whether half of the queue is in use. The other half is kept from the lines of MONITOR. */
-  boolean isHalfFull() {
-    return bytes.get() > MAX_BYTES / 2;
+  /** Gives a client a place in the round. */
+  void serveLater(ClientPushes client) {
+    due.addLast(client);
+    wake();
+  }
+
+  /** Links the pushes that other threads have added to their feeds. */
+  void receive() {
+    for (PushFeed.Item item = arriving.poll(); item != null; item = arriving.poll()) {
+      item.onArrived(++lastNumber);
+    }
   }
 
   private void wake() {
-    if (isWoken.compareAndSet(false, true)) {
-      context.loop().execute(this::send);
+    if (!isWoken.get() && isWoken.compareAndSet(false, true) && !context.loop().isStopping()) {
+      context.loop().execute(() -> runSlice(MIN_SLICE_NANOS));
     }
   }
 
-  /** On the event loop. */
-  private void send() {
-    isWoken.set(false);
-    for (int i = 0; i < MAX_TURN; i++) {
-      Item next = items.poll();
-      if (next == null) {
-        break;
+  private void runSlice(long sliceNanos) {
+    Loop loop = context.loop();
+    long endNanos = loop.nowNanos() + (memory.isHalfFull() ? MAX_SLICE_NANOS : sliceNanos);
+    receive();
+    while (!due.isEmpty()) {
+      due.removeFirst().serve();
+      if (!due.isEmpty() && loop.nowNanos() - endNanos >= 0 && !loop.isStopping()) {
+        pause(loop);
+        return;
       }
-      bytes.addAndGet(-ITEM_BYTES - next.bytes());
-      next.sending().run();
     }
-    context.flushAll();
-    if (!items.isEmpty()) {
+    isWoken.set(false);
+    if (!arriving.isEmpty()) {
       wake();
     }
+  }
+
+  /** The next slice is as long as the pause, so that pushes get half of a busy loop's time. */
+  private void pause(Loop loop) {
+    long pausedNanos = loop.nowNanos();
+    // execute() would not let the loop look at its sockets and timers in between.
+    loop.schedule(
+        () -> {
+          long pauseNanos = loop.nowNanos() - pausedNanos;
+          runSlice(Math.max(MIN_SLICE_NANOS, Math.min(pauseNanos, MAX_SLICE_NANOS)));
+        },
+        1);
   }
 }

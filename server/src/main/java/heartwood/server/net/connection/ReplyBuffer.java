@@ -21,12 +21,7 @@ final class ReplyBuffer implements ReplyScratch {
   /** A finished reply that was too large for {@link #bytes}, until the loop's current task ends. */
   private byte @Nullable [] large;
 
-  /** A buffer whose caller bounds the memory of all its replies. */
-  ReplyBuffer() {
-    this(null);
-  }
-
-  ReplyBuffer(@Nullable ReplyMemory memory) {
+  ReplyBuffer(ReplyMemory memory) {
     sink = new ClientSink(bytes, memory);
   }
 
@@ -34,7 +29,7 @@ final class ReplyBuffer implements ReplyScratch {
   private static final class ClientSink extends BoundedReplySink {
     private @Nullable DispatchedClient client;
 
-    ClientSink(ByteBuf bytes, @Nullable ReplyMemory memory) {
+    ClientSink(ByteBuf bytes, ReplyMemory memory) {
       super(bytes, memory);
     }
 

@@ -114,7 +114,7 @@ final class RequestReader implements ClientSocket.Listener {
 
   @Override
   public void onWritabilityChanged() {
-    if (socket.isWritable()) {
+    if (client.output().isWritable()) {
       client.guard(this::resume);
     }
     adjustReading();
@@ -250,7 +250,7 @@ final class RequestReader implements ClientSocket.Listener {
 
   private boolean isOverdue() {
     return socket.isOpen()
-        && ((hold == Outcome.AWAITS_SOCKET && socket.isWritable())
+        && ((hold == Outcome.AWAITS_SOCKET && client.output().isWritable())
             || (hold == Outcome.AWAITS_REPLIES && client.unansweredCount() == 0));
   }
 
@@ -277,7 +277,8 @@ final class RequestReader implements ClientSocket.Listener {
     }
     isDecoding = true;
     try {
-      while (!hold.isHeld() && !client.isClosing() && socket.isWritable()) {
+      client.pushes().takeAll();
+      while (!hold.isHeld() && !client.isClosing() && client.output().isWritable()) {
         int mark = in.readerIndex();
         decoder.authenticated(client.state().isAuthenticated());
         if (!decoder.decode(in)) {
@@ -306,7 +307,7 @@ final class RequestReader implements ClientSocket.Listener {
     } finally {
       isDecoding = false;
     }
-    if (!socket.isWritable()) {
+    if (!client.output().isWritable()) {
       hold = Outcome.AWAITS_SOCKET;
     }
     client.onRequest(server.nowMillis(), in.readableBytes());

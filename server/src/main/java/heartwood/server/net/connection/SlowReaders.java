@@ -36,8 +36,8 @@ final class SlowReaders {
       int checks = before.takenBytes() == taken ? before.checks() + 1 : 0;
       seen.put(client, new Seen(taken, checks));
       if (checks >= MAX_CHECKS
-          && client.replyBytes() > 0
-          && (slowest == null || client.replyBytes() > slowest.replyBytes())) {
+          && client.unreadReplyBytes() > 0
+          && (slowest == null || client.unreadReplyBytes() > slowest.unreadReplyBytes())) {
         slowest = client;
       }
     }

@@ -44,6 +44,7 @@ final class SocketClient extends LoopClient implements Connection {
   private final ClientState state = new ClientState(false);
   private final long createdMillis;
   private final RequestReader reader;
+  private final ClientOutput output;
   private final ClientPushes pushes;
   private final ClientDeadlines deadlines;
   private final ClientTally.Share tallied;
@@ -70,6 +71,7 @@ final class SocketClient extends LoopClient implements Connection {
     this.createdMillis = server.nowMillis();
     this.lastRequestMillis = createdMillis;
     tallied = server.tally().new Share(this);
+    output = new ClientOutput(socket, context.pushes().memory(), this::onDrained);
     reader = new RequestReader(this, socket, server);
     pushes = new ClientPushes(this, server);
     deadlines = new ClientDeadlines(this, server);
@@ -77,6 +79,10 @@ final class SocketClient extends LoopClient implements Connection {
 
   RequestReader reader() {
     return reader;
+  }
+
+  ClientOutput output() {
+    return output;
   }
 
   ClientPushes pushes() {
@@ -92,8 +98,7 @@ final class SocketClient extends LoopClient implements Connection {
     tallied.close();
     releasePendingReply();
     stopMonitoringAndTracking();
-    state.subscriptions().receiver(late -> {});
-    state.subscriptions().lossListener(() -> {});
+    pushes.discard();
     unsubscribeInSlices();
     state.tracking().receiver(late -> {}); // Its tracked keys may long outlive it.
     server.forget(this);
@@ -141,7 +146,7 @@ final class SocketClient extends LoopClient implements Connection {
   public void onCommandEnded() {
     tallied.onChanged();
     releasePendingReply();
-    pushes.release();
+    pushes.rules().release();
   }
 
   @Override
@@ -161,21 +166,49 @@ final class SocketClient extends LoopClient implements Connection {
   }
 
   @Override
+  void beforeReply() {
+    pushes.takeAll();
+  }
+
+  @Override
   void onDelivered() {
-    pushes.release();
+    pushes.rules().release();
     reader.onDelivered();
     tallied.onChanged();
     maybeClose();
   }
 
   private void onSending(int length, int count) {
-    server.statistics().writtenBytes.add(length);
     server.statistics().commands.add(count);
+    countBytes(length);
+    flushLater();
+  }
+
+  private void countBytes(int length) {
+    server.statistics().writtenBytes.add(length);
     state.totals().onWritten(length);
     reader.pace().onSent(state, length);
+  }
+
+  /** Lists the client for the loop's next flush. */
+  void flushLater() {
     if (!isFlushListed) {
       isFlushListed = true;
       context().flushLater(this);
+    }
+  }
+
+  /** Sends a push after everything sent before, beginning with the next flush. */
+  void send(SharedPush push) {
+    if (pushes.isOpen() && !isTakenOver) {
+      output.write(push.encoded(state.version(), context().pushes().encoder()));
+      flushLater();
+    }
+  }
+
+  private void onDrained() {
+    if (output.canSend()) {
+      pushes.serveLater();
     }
   }
 
@@ -184,7 +217,7 @@ final class SocketClient extends LoopClient implements Connection {
     onSending(large.readableBytes(), 1);
     for (ByteBuf part : large.decompose(0, large.readableBytes())) {
       int length = part.readableBytes();
-      socket.write(part.retain(), () -> account().onTaken(length));
+      output.write(part.retain(), () -> account().onTaken(length));
     }
   }
 
@@ -197,7 +230,7 @@ final class SocketClient extends LoopClient implements Connection {
     }
     try {
       if (length > 0) {
-        socket.write(copy(bytes, offset, length));
+        output.write(copy(bytes, offset, length), null);
       }
     } finally {
       account().onTaken(length);
@@ -212,7 +245,7 @@ final class SocketClient extends LoopClient implements Connection {
         int part = Math.min(MAX_PART_BYTES, length - sent);
         ByteBuf copy = copy(bytes, offset + sent, part);
         sent += part;
-        socket.write(copy, () -> account().onTaken(part));
+        output.write(copy, () -> account().onTaken(part));
       }
     } finally {
       account().onTaken(length - sent); // 0, unless memory ran out.
@@ -230,12 +263,22 @@ final class SocketClient extends LoopClient implements Connection {
 
   void flush() {
     isFlushListed = false;
-    socket.flush();
+    boolean wasFull = output.isFullOfReplies();
+    int pushedBytes = output.flush();
+    if (pushedBytes > 0) {
+      countBytes(pushedBytes);
+      onDrained();
+    }
+    if (wasFull && !output.isFullOfReplies()) {
+      loop().execute(reader::onWritabilityChanged);
+    }
     tallied.onChanged();
     long waiting = replyBytes(); // Usually 0, which saves looking up the limit.
     if (waiting > 0 && server.outputLimit(this).isOverHard(waiting)) {
       cutAtOutputLimit("unread replies exceed the hard client-output-buffer-limit");
-    } else if (waiting > ReplyMemory.SMALL_BYTES && context().replyMemory().isOverflowing()) {
+    } else if (waiting > 0
+        && unreadReplyBytes() > ReplyMemory.SMALL_BYTES
+        && context().replyMemory().isOverflowing()) {
       cutForRoom();
     } else if (waiting > 0) {
       deadlines.limitBeforeLogin(waiting);
@@ -258,7 +301,9 @@ final class SocketClient extends LoopClient implements Connection {
 
   /** Disconnects the client because its unread replies use memory that other clients need. */
   void cutForRoom() {
-    reportDrop(Refusal.CLIENT_MEMORY);
+    if (reportDrop(Refusal.CLIENT_MEMORY)) {
+      server.statistics().evictedClients.increment();
+    }
     logger.warn(
         "client disconnected, its unread replies use too much memory client={} waitingBytes={}",
         address(),
@@ -281,17 +326,24 @@ final class SocketClient extends LoopClient implements Connection {
   }
 
   void cutAtOutputLimit(String reason) {
-    server.statistics().disconnectionsByOutputLimit.increment();
-    reportDrop(isSubscriber() ? Refusal.SLOW_SUBSCRIBER : Refusal.SLOW_CLIENT);
+    if (reportDrop(isSubscriber() ? Refusal.SLOW_SUBSCRIBER : Refusal.SLOW_CLIENT)) {
+      server.statistics().disconnectionsByOutputLimit.increment();
+    }
     cut(reason);
+    pushes.discard(); // With TLS, closing a full socket takes seconds.
   }
 
-  /** Counts this client once, although more messages may arrive before it closes. Any thread. */
-  void reportDrop(Refusal kind) {
-    if (!isDropReported) {
-      isDropReported = true;
-      server.refusals().add(kind, this);
+  /**
+   * Counts this client once, although more messages may arrive before it closes. Returns false if
+   * it was counted before. Any thread.
+   */
+  boolean reportDrop(Refusal kind) {
+    if (isDropReported) {
+      return false;
     }
+    isDropReported = true;
+    server.refusals().add(kind, this);
+    return true;
   }
 
   void cut(String reason) {
@@ -313,6 +365,7 @@ final class SocketClient extends LoopClient implements Connection {
   @Override
   public RawOutput takeOver() {
     isTakenOver = true;
+    output.handOver();
     return socket.blockingOutput();
   }
 
@@ -322,7 +375,7 @@ final class SocketClient extends LoopClient implements Connection {
 
   private void maybeClose() {
     if (isClosing && unansweredCount() == 0) {
-      socket.write(Unpooled.EMPTY_BUFFER, socket::close);
+      output.write(Unpooled.EMPTY_BUFFER, socket::close);
       socket.flush();
     }
   }
@@ -396,7 +449,12 @@ final class SocketClient extends LoopClient implements Connection {
 
   @Override
   public long replyBytes() {
-    return socket.pendingBytes();
+    return output.pendingBytes();
+  }
+
+  /** The part of {@link #replyBytes} that is not pushes. Any thread. */
+  long unreadReplyBytes() {
+    return output.pendingBytes() - output.pendingPushBytes();
   }
 
   @Override
@@ -407,7 +465,7 @@ final class SocketClient extends LoopClient implements Connection {
   @Override
   public void beginMonitoring() {
     state.monitoring(true);
-    context().dispatcher().observer().monitors().add(pushes);
+    context().dispatcher().observer().monitors().add(pushes.rules());
   }
 
   @Override
@@ -418,7 +476,7 @@ final class SocketClient extends LoopClient implements Connection {
 
   private void stopMonitoringAndTracking() {
     state.monitoring(false);
-    context().dispatcher().observer().monitors().remove(pushes);
+    context().dispatcher().observer().monitors().remove(pushes.rules());
     server.trackingTable().stop(state.tracking());
   }
 

@@ -10,10 +10,13 @@ public final class TrafficCounters {
   /** Clients that took their replies too slowly. */
   public final LongAdder disconnectionsByOutputLimit = new LongAdder();
 
+  /** Clients that were disconnected at one of the node's own limits for pushes. */
+  public final LongAdder disconnectionsByPushLimit = new LongAdder();
+
   /** Clients that exceeded the limits for those that have not logged in. */
   public final LongAdder disconnectionsBeforeLogin = new LongAdder();
 
-  /** Clients that were disconnected to free the memory of their requests. */
+  /** Clients that were disconnected to free the memory of their requests or replies. */
   public final LongAdder evictedClients = new LongAdder();
 
   /** Connections that were closed because of a bug. CONFIG RESETSTAT does not hide them. */
@@ -32,6 +35,7 @@ public final class TrafficCounters {
     connections.reset();
     rejectedConnections.reset();
     disconnectionsByOutputLimit.reset();
+    disconnectionsByPushLimit.reset();
     disconnectionsBeforeLogin.reset();
     evictedClients.reset();
     delayedCommands.reset();

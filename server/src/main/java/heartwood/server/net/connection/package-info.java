@@ -31,6 +31,17 @@
  *   ReadScheduler        (replication) reads that wait until ReplyMemory has capacity
  * </pre>
  *
+ * <p>A push is stored once, and each client takes it at its own pace:
+ *
+ * <pre>
+ *   any thread ─► PushQueue ─► PushFeed ─► ClientPushes ─► PushRules ─► ClientOutput
+ *                 one a loop   one for a   one a client    its order    until the socket
+ *                              channel and                 with replies has free space
+ *                              loop
+ * </pre>
+ *
+ * <p>{@code PushMemory} bounds all of these.
+ *
  * <p>Begin with {@code RequestReader}.
  */
 @NullMarked

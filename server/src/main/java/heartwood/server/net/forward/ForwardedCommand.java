@@ -5,7 +5,6 @@ import heartwood.resp.Request;
 import heartwood.resp.RespVersion;
 import heartwood.server.command.Arguments;
 import heartwood.server.command.CarriedCommands;
-import heartwood.server.command.CommandAction.AskNodes;
 import heartwood.server.command.CommandAction.AwaitNodes;
 import heartwood.server.command.CommandAction.ChangeMembers;
 import heartwood.server.command.CommandSpec;
@@ -103,7 +102,7 @@ final class ForwardedCommand {
   }
 
   boolean isMessage() {
-    return spec.action() instanceof AskNodes asking && !asking.isRepeatable();
+    return spec.publishes();
   }
 
   /** Whether the command may write and then return any error. Only scripts have a bare carrier. */

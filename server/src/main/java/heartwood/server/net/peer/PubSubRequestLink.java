@@ -46,6 +46,9 @@ final class PubSubRequestLink extends PeerLink {
   interface Waiting {
     /** The peer's answer, or an empty one if it gives none. Called once for each peer. */
     void answered(SubscriberCounts answer);
+
+    /** The peer is connected, but the question is dropped. An empty answer follows. */
+    void onDropped();
   }
 
   private static final class Sent {
@@ -86,6 +89,9 @@ final class PubSubRequestLink extends PeerLink {
       return;
     }
     if (isRenewing() || !tryPost(PeerFrames.QUESTION, PeerFrames.QUESTION_PROTOCOL, question)) {
+      if (isReady()) {
+        waiting.onDropped();
+      }
       if (isReady() && !isLosing) {
         isLosing = true;
         logger.warn("peer is too slow, dropping published messages peer={}", peer().id());

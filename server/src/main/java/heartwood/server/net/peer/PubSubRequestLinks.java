@@ -9,6 +9,7 @@ import java.nio.ByteBuffer;
 import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
 /**
@@ -19,6 +20,7 @@ public final class PubSubRequestLinks implements MessageExchange.OtherNodes {
   private final EventLoop raftLoop;
   private final Executor apply;
   private volatile List<PubSubRequestLink> links = List.of();
+  private final AtomicLong unsentCount = new AtomicLong();
   private long lastId;
 
   public PubSubRequestLinks(EventLoop raftLoop, Executor apply) {
@@ -50,7 +52,7 @@ public final class PubSubRequestLinks implements MessageExchange.OtherNodes {
     List<PubSubRequestLink> asked = links;
     long id = ++lastId;
     ByteBuffer body = PubSubRequestFormat.encode(id, question);
-    Sum sum = new Sum(asked.size() + 1, onAnswers);
+    Sum sum = new Sum(question.isMessage(), asked.size() + 1, onAnswers);
     asked.forEach(link -> link.ask(id, body.duplicate(), sum));
     sum.answered(new SubscriberCounts()); // Completes the sum even if there are no peers to ask.
   }
@@ -64,19 +66,33 @@ public final class PubSubRequestLinks implements MessageExchange.OtherNodes {
     }
   }
 
+  /** How often a message was dropped because its peer was too slow. Any thread. */
+  public long unsentCount() {
+    return unsentCount.get();
+  }
+
   public void tick() {
     long now = System.nanoTime();
     links.forEach(link -> link.tick(now));
   }
 
-  private static final class Sum implements PubSubRequestLink.Waiting {
+  private final class Sum implements PubSubRequestLink.Waiting {
+    private final boolean isMessage;
     private final Consumer<SubscriberCounts> onAnswers;
     private final SubscriberCounts total = new SubscriberCounts();
     private int missing;
 
-    Sum(int missing, Consumer<SubscriberCounts> onAnswers) {
+    Sum(boolean isMessage, int missing, Consumer<SubscriberCounts> onAnswers) {
+      this.isMessage = isMessage;
       this.missing = missing;
       this.onAnswers = onAnswers;
+    }
+
+    @Override
+    public void onDropped() {
+      if (isMessage) {
+        unsentCount.incrementAndGet();
+      }
     }
 
     @Override

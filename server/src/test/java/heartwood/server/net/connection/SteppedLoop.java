@@ -18,6 +18,10 @@ public final class SteppedLoop implements Loop {
     this.clockNanos = clockNanos;
   }
 
+  public boolean hasTimers() {
+    return !timers.isEmpty();
+  }
+
   /** Submits the scheduled tasks whose time has come. */
   public void fireTimers() {
     List<Timer> due = timers.stream().filter(each -> each.dueNanos() <= nowNanos()).toList();

@@ -64,6 +64,9 @@ public final class MemoryBounds {
   public static final long MAX_CLIENT_REPLY_BYTES =
       Math.max(MIN_CLIENT_REPLY_BYTES, Runtime.getRuntime().maxMemory() / CLIENT_REPLY_SHARE);
 
+  /** The limit for the pushes that clients have not received: a quarter of the heap. */
+  public static final long MAX_PUSH_BYTES = 2 * MAX_REPLIES_BYTES;
+
   /** The limit for the texts in a node's own cache of scripts: 1/32 of the heap. */
   public static final long MAX_RECENT_SCRIPTS_BYTES = Runtime.getRuntime().maxMemory() / 32;
 

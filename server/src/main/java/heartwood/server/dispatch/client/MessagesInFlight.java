@@ -1,0 +1,36 @@
+package heartwood.server.dispatch.client;
+
+import heartwood.server.pubsub.MessagePace;
+import java.util.ArrayDeque;
+
+/**
+ * A client's unanswered messages, which count in the node's window. Confined to the client's event
+ * loop. A command is identified by how many had entered a lane with it.
+ */
+final class MessagesInFlight {
+  private record Sent(long number, long weight) {}
+
+  private final MessagePace pace;
+  private final ArrayDeque<Sent> sent = new ArrayDeque<>(1);
+
+  MessagesInFlight(MessagePace pace) {
+    this.pace = pace;
+  }
+
+  int count() {
+    return sent.size();
+  }
+
+  void onSent(long number, long bytes) {
+    sent.addLast(new Sent(number, pace.onSent(bytes)));
+  }
+
+  /** All commands up to this one are answered, or will never be. */
+  void onAnswered(long number) {
+    long weight = 0;
+    while (!sent.isEmpty() && sent.getFirst().number() <= number) {
+      weight += sent.removeFirst().weight();
+    }
+    pace.onAnswered(weight);
+  }
+}

@@ -1,0 +1,99 @@
+package heartwood.server.dispatch;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.util.Objects.requireNonNull;
+
+import heartwood.server.command.Arguments;
+import heartwood.server.command.Login;
+import heartwood.server.command.PortKind;
+import heartwood.server.dispatch.client.DispatchedClient;
+import heartwood.server.keyspace.KeyEventFlags;
+import heartwood.server.net.connection.ClientSocket;
+import heartwood.server.net.connection.MemorySocket;
+import heartwood.server.pubsub.NotificationPublisher;
+import heartwood.server.tracking.TrackingOptions;
+import java.nio.ByteBuffer;
+import java.util.List;
+
+/** A client that keeps the raw bytes that it gets. Each write to it takes time. Confined. */
+final class Listener implements MemorySocket.Peer {
+  final MemorySocket socket;
+  final StringBuilder heard = new StringBuilder();
+
+  /** How long a write to this client keeps the event loop busy. */
+  long writeNanos;
+
+  int writeCount;
+
+  private final DispatchRig rig;
+  private final DispatchedClient atNode;
+
+  Listener(DispatchRig rig) {
+    this.rig = rig;
+    ClientSocket.Addresses addresses =
+        new ClientSocket.Addresses("127.0.0.1:50000", "127.0.0.1:7001", false);
+    socket = new MemorySocket(rig.context.loop(), addresses, 1 << 20, this);
+    atNode = socket.connect(rig.connections, rig.context, PortKind.PROXY);
+    atNode.state().logIn(Login.DEFAULT);
+  }
+
+  /** Runs a command, and forgets all that the client has heard. */
+  Listener after(String... words) {
+    send(words);
+    rig.settle();
+    heard.setLength(0);
+    writeCount = 0;
+    return this;
+  }
+
+  long id() {
+    return atNode.id();
+  }
+
+  /**
+   * Turns tracking on for all keys.
+   *
+   * @param redirect the id of the client that gets the invalidations; 0 for this one
+   */
+  Listener track(long redirect) {
+    List<ByteBuffer> prefixes = List.of(ByteBuffer.allocate(0));
+    TrackingOptions options =
+        new TrackingOptions(TrackingOptions.Mode.BROADCAST, false, redirect, prefixes);
+    rig.engine.trackingTable().start(atNode.state().tracking(), options);
+    return this;
+  }
+
+  void send(String... words) {
+    socket.receive(MemorySocket.packetOf(List.of(Arguments.of(words))));
+  }
+
+  /** Makes a leader that publishes the messages of transactions and keyspace notifications. */
+  static DispatchRig leader() {
+    DispatchRig rig = new DispatchRig().lead();
+    KeyEventFlags flags = requireNonNull(KeyEventFlags.parse("K$"));
+    rig.state.listeners().onNotificationFlags(flags, same -> {});
+    rig.state
+        .listeners()
+        .onEvents(new NotificationPublisher(rig.engine.exchange(), rig.state::revision, flags));
+    return rig;
+  }
+
+  /** An array or a push of strings. */
+  static String encode(char type, String... words) {
+    StringBuilder text = new StringBuilder().append(type).append(words.length).append("\r\n");
+    for (String word : words) {
+      text.append('$').append(word.length()).append("\r\n").append(word).append("\r\n");
+    }
+    return text.toString();
+  }
+
+  @Override
+  public void onBytes(byte[] bytes) {
+    heard.append(new String(bytes, ISO_8859_1));
+    writeCount++;
+    rig.monotonicNanos += writeNanos;
+  }
+
+  @Override
+  public void onClosed() {}
+}
