@@ -84,6 +84,7 @@ public final class Coverage {
           "slow reader: held",
           "user: denied",
           "user: permitted",
+          "publishers wait for another node",
           "read answered by a reader",
           "read: by a lease",
           "script returns the error of a node",

@@ -28,6 +28,7 @@ import heartwood.server.dispatch.client.InFlightCommands.Lane;
 import heartwood.server.keyspace.GarbageSize;
 import heartwood.server.keyspace.KeyEventFlags;
 import heartwood.server.keyspace.job.Jobs;
+import heartwood.server.keyspace.limit.MemoryBounds;
 import heartwood.server.keyspace.settings.SharedLimit;
 import heartwood.server.local.NodeCommands;
 import heartwood.server.net.connection.ClientQuota;
@@ -36,6 +37,7 @@ import heartwood.server.net.connection.Connections;
 import heartwood.server.net.connection.LoopContext;
 import heartwood.server.net.connection.MemorySocket;
 import heartwood.server.net.connection.Outboxes;
+import heartwood.server.net.connection.PushMemory;
 import heartwood.server.net.connection.ReplyMemory;
 import heartwood.server.net.connection.TrafficCounters;
 import heartwood.server.pubsub.NotificationPublisher;
@@ -280,6 +282,7 @@ final class KeyspaceProcess {
         new LoopContext.Shared(
             engine,
             replyMemory,
+            new PushMemory(MemoryBounds.MAX_PUSH_BYTES),
             simulation.plan().hasFaults() ? BACKLOG_BYTES : Long.MAX_VALUE,
             new Tracer(config),
             this::onConnectionFault);

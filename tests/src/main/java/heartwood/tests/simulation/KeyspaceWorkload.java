@@ -100,6 +100,9 @@ final class KeyspaceWorkload implements Workload {
   /** Whether subscribers come and go. They do with 5 seeds in 11. */
   private final boolean hasMovingSubscribers;
 
+  /** Whether a single message makes publishers wait. It does with 4 seeds in 13. */
+  private final boolean hasSlowFanOut;
+
   /** Null unless clients read the change feed. They do with two seeds in five. */
   private final @Nullable FeedChecker feed;
 
@@ -129,7 +132,8 @@ final class KeyspaceWorkload implements Workload {
     this.random = random;
     this.wrongDate = new WrongDate(simulation);
     this.sharedRequests = new SharedRequests(random);
-    this.messages = new MessageChecker(simulation.events(), sharedHistory);
+    this.hasSlowFanOut = Math.floorMod(simulation.seed(), 13) >= 9;
+    this.messages = new MessageChecker(simulation, sharedHistory, hasSlowFanOut);
     this.queues = new QueueRequests(random, this::newValue);
     this.rewinds = new RewindRequests(random, this::newValue);
     this.hasRewinds = (simulation.seed() & 1) == 1;
@@ -175,6 +179,9 @@ final class KeyspaceWorkload implements Workload {
     process.engine().subscribers().attachTo(links::send);
     if (hasMovingSubscribers) {
       SubscriberChecker.keepMoving(simulation, process, new Subscriptions());
+    }
+    if (hasSlowFanOut) {
+      process.engine().exchange().pace().limitTo(1);
     }
     messages.subscribeAt(process);
   }

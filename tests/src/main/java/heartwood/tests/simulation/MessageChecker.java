@@ -6,9 +6,8 @@ import static java.util.Objects.requireNonNull;
 import heartwood.server.command.RedisText;
 import heartwood.server.pubsub.ChannelKind;
 import heartwood.server.pubsub.PubSubRequest;
-import heartwood.server.pubsub.Push;
 import heartwood.server.pubsub.Subscriptions;
-import heartwood.simulation.EventQueue;
+import heartwood.simulation.Simulation;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -45,7 +44,9 @@ final class MessageChecker {
     /** A node delivers it after this revision. */
     long revision;
 
+    /** The number of processes whose subscribers PUBLISH has counted. */
     long count;
+
     boolean isRefused;
     boolean isAcknowledged;
     boolean isOvertaken;
@@ -69,13 +70,19 @@ final class MessageChecker {
     }
   }
 
-  private final EventQueue events;
+  private final Simulation simulation;
   private final SharedHistory history;
+
+  /** Whether each process has a second subscriber, on a connection. */
+  private final boolean hasSockets;
+
+  private final List<SocketSubscriber> sockets = new ArrayList<>();
   private final List<KeyspaceProcess> subscribers = new ArrayList<>();
   private final Map<String, Published> byToken = new TreeMap<>();
 
-  MessageChecker(EventQueue events, SharedHistory history) {
-    this.events = events;
+  MessageChecker(Simulation simulation, SharedHistory history, boolean hasSockets) {
+    this.hasSockets = hasSockets;
+    this.simulation = simulation;
     this.history = history;
   }
 
@@ -83,20 +90,36 @@ final class MessageChecker {
     subscribers.add(process);
     Map<Long, String> lastTokens = new HashMap<>();
     Subscriptions client = new Subscriptions();
+    SocketSubscriber socket = new SocketSubscriber(simulation, process);
     client.receiver(
-        push ->
-            onDelivered(process, tokenOf(((Push.Delivery) push).message().payload()), lastTokens));
+        push -> {
+          String token = tokenOf(push.message().payload());
+          onDelivered(process, token, lastTokens);
+          if (hasSockets) {
+            socket.expect(token);
+            // The leader's own backlog would hold the message that finds a follower behind.
+            if (!process.engine().exchange().mayPublish()) {
+              socket.keepNodeBehind();
+            }
+          }
+        });
     process
         .engine()
         .exchange()
         .registry()
         .subscribe(client, ChannelKind.CHANNEL, RedisText.ascii(CHANNEL));
+    if (hasSockets) {
+      socket.subscribe();
+      sockets.add(socket);
+    }
   }
 
   private void onDelivered(KeyspaceProcess process, String token, Map<Long, String> lastTokens) {
     Published message = published(token);
     // The history learns of the current entry only when it is applied.
-    events.schedule(0, () -> message.position = Math.min(message.position, history.lastPosition()));
+    simulation
+        .events()
+        .schedule(0, () -> message.position = Math.min(message.position, history.lastPosition()));
     require(message.delivered.add(process), () -> process.id() + " delivers " + token + " twice");
     if (message.subscribers.contains(process)) {
       String last =
@@ -114,6 +137,9 @@ final class MessageChecker {
 
   /** A process has got a message from its leader, or is that leader. */
   void onAsked(KeyspaceProcess process, PubSubRequest question) {
+    if (!question.isMessage()) {
+      return;
+    }
     Published message = published(tokenOf(question.words().get(1)));
     message.asked.add(process);
     message.revision = requireNonNull(question.place()).revision();
@@ -128,7 +154,7 @@ final class MessageChecker {
    */
   void onCounted(SharedRequest request, long count, int position) {
     Published message = published(request.token());
-    message.count = count;
+    message.count = hasSockets ? (count + 1) / 2 : count;
     message.isAcknowledged = true;
     require(
         position <= message.position,
@@ -140,11 +166,15 @@ final class MessageChecker {
    * reply to PUBLISH may leave before that node's apply thread delivers it.
    */
   boolean owesDelivery() {
-    return byToken.values().stream().anyMatch(message -> message.count > message.reachedCount());
+    return sockets.stream().anyMatch(SocketSubscriber::isWaiting)
+        || byToken.values().stream().anyMatch(message -> message.count > message.reachedCount());
   }
 
   /** At the end, only a process that has died or lags may still owe a message. */
   void requireDelivered() {
+    require(
+        sockets.stream().noneMatch(SocketSubscriber::isWaiting),
+        () -> "lost message: it does not leave the event loop");
     byToken.forEach(
         (token, message) -> {
           require(

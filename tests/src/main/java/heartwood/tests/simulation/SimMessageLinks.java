@@ -32,6 +32,9 @@ final class SimMessageLinks implements MessageExchange.OtherNodes {
 
   @Override
   public void ask(PubSubRequest question, Consumer<SubscriberCounts> onAnswers) {
+    if (!question.isMessage()) {
+      simulation.coverage().hit("publishers wait for another node");
+    }
     workload.messages().onAsked(process, question);
     afterDelay(new Round(question, onAnswers)::arrive);
   }

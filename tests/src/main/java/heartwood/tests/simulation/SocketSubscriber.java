@@ -1,0 +1,81 @@
+package heartwood.tests.simulation;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
+import heartwood.server.command.PortKind;
+import heartwood.server.net.connection.ClientSocket;
+import heartwood.server.net.connection.MemorySocket;
+import heartwood.server.pubsub.ChannelKind;
+import heartwood.server.pubsub.MessagePace;
+import heartwood.simulation.Simulation;
+import heartwood.simulation.SimulationFailure;
+
+/**
+ * A subscriber on a connection. Its messages pass through the queue of an event loop, so its node
+ * can fall behind and make publishers wait. It must get exactly the messages that its node
+ * delivers. Confined to the simulation.
+ */
+final class SocketSubscriber implements MemorySocket.Peer {
+  private static final int MAX_FAN_OUT_MICROS = 400_000;
+
+  private final Simulation simulation;
+  private final KeyspaceProcess process;
+
+  /** The bytes that the node has delivered, and that have not arrived yet. */
+  private final StringBuilder owed = new StringBuilder();
+
+  SocketSubscriber(Simulation simulation, KeyspaceProcess process) {
+    this.simulation = simulation;
+    this.process = process;
+  }
+
+  void subscribe() {
+    ClientSocket.Addresses addresses =
+        new ClientSocket.Addresses("subscriber:0", process.name() + ":6379", false);
+    MemorySocket socket = new MemorySocket(process.clientLoop(), addresses, Long.MAX_VALUE, this);
+    process
+        .engine()
+        .exchange()
+        .registry()
+        .subscribe(
+            process.connect(socket, PortKind.REDIRECT).state().subscriptions(),
+            ChannelKind.CHANNEL,
+            MessageChecker.CHANNEL.getBytes(US_ASCII));
+  }
+
+  void expect(String payload) {
+    owed.append("*3\r\n");
+    for (String word : new String[] {"message", MessageChecker.CHANNEL, payload}) {
+      owed.append('$').append(word.length()).append("\r\n").append(word).append("\r\n");
+    }
+  }
+
+  /** Simulated writes take no time. This stands for the writes to many more subscribers. */
+  void keepNodeBehind() {
+    MessagePace pace = process.engine().exchange().pace();
+    pace.onQueued(1);
+    simulation
+        .events()
+        .schedule(simulation.random().below(MAX_FAN_OUT_MICROS), () -> pace.onTaken(1));
+  }
+
+  boolean isWaiting() {
+    return process.isAlive() && !owed.isEmpty();
+  }
+
+  @Override
+  public void onBytes(byte[] bytes) {
+    String arrived = new String(bytes, US_ASCII);
+    if (!owed.toString().startsWith(arrived)) {
+      throw new SimulationFailure("a subscriber gets " + arrived + " (expected: " + owed + ")");
+    }
+    owed.delete(0, arrived.length());
+  }
+
+  @Override
+  public void onClosed() {
+    if (process.isAlive()) {
+      throw new SimulationFailure(process.id() + " disconnects a subscriber that reads");
+    }
+  }
+}
