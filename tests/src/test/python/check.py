@@ -5,7 +5,7 @@ Runs long checks, or single cases of them. Each case gets the options, which tes
 If a check and its case have one name, that name means the case when options follow. CHECK/CASE always does.
 A case whose tool is missing is skipped. With CI=true it fails instead.
 
---short runs the named cases, or all checks, at the sizes in short.py. It goes on where it stopped: a case that has passed
+--short runs the named cases, or all checks, in their short forms. It goes on where it stopped: a case that has passed
 with the same sources and sizes does not run again. --fresh forgets those verdicts.
 
 Exit codes: 0 passed, 1 failed, 2 wrong usage, 3 unjudged. Inconclusive and skipped are 3 with --short, otherwise 0.
@@ -24,136 +24,191 @@ from collections.abc import Callable
 from typing import NamedTuple, Optional
 
 from rig import ROOT, Failed, Rig, Skipped, checkout, network
+from rig.builds import LAST_RELEASE
 from rig.verdict import PASSES
-from short import SHORT
 
 KEPT_VERDICTS = ROOT / "target/check-verdicts"
 # These change what a case runs, so a verdict names them.
 VARIABLES = "JAVA_HOME", "HEARTWOOD_OPTS", "HEARTWOOD_MEMORY"
 
-# Each case has a module, and in it a function with the case's name. It also has a row in short.py. weekly.yml runs each check.
+
+class Case(NamedTuple):
+    module: str  # It has a function with the case's name.
+    summary: str
+    short: str  # The options of --short. They choose fewer parts or smaller sizes, and keep every limit. Without any, it runs whole.
+
+
+# weekly.yml runs each check.
 CHECKS = {
     "upgrade": {
-        "upgrade": ("upgrade", "a rolling upgrade from the last release under load, and the way back"),
-        "round-trip": ("round_trip", "three nodes and a drop-in go from the last release to this build and back, under load"),
-        "older-upgrade": ("upgrade", "the same from 0.7.0, so that the cluster version and the format rise"),
-        "largest": ("largest", "the largest transactions, scripts and waits of earlier releases still run"),
+        "upgrade": Case("upgrade", "a rolling upgrade from the last release under load, and the way back", "--keys 200"),
+        "round-trip": Case("round_trip", "three nodes and a drop-in go from the last release to this build and back, under load",
+                           "--keys 200"),
+        "older-upgrade": Case("upgrade", "the same from 0.7.0, so that the cluster version and the format rise", "--keys 200"),
+        "largest": Case("largest", "the largest transactions, scripts and waits of earlier releases still run",
+                        f"--shapes multi-values blpop-workers --memory 512m --releases {LAST_RELEASE}"),
     },
     "seeds": {
-        "new-seeds": ("new_seeds", "every mode of the simulation, from a seed that the commit gives"),
-        "seeded-tests": ("new_seeds", "the randomized tests with real nodes and the fuzzers, with such a seed"),
-        "shuffled": ("new_seeds", "the tests of mvn verify, in an order that such a seed draws"),
-        "undo-oracle": ("java_programs", "an undo by writer must equal the replay without that writer, or name the key"),
-        "search-model": ("search_queries", "each search must equal a plain scan, now and at past moments"),
-        "search-fuzz": ("search_queries", "damaged queries for ten minutes, under a small heap"),
-        "differential": ("java_clients", "random commands, whose replies must equal those of redis-server"),
+        "new-seeds": Case("new_seeds", "every mode of the simulation, from a seed that the commit gives", "--seconds 10"),
+        "seeded-tests": Case("new_seeds", "the randomized tests with real nodes and the fuzzers, with such a seed",
+                             "--only PeerFrameTest RespFuzzerTest JsonFuzzTest WakeUpTest HistoryAgreementTest --fuzz-seconds 2"),
+        "shuffled": Case("new_seeds", "the tests of mvn verify, in an order that such a seed draws", "--modules server/engine"),
+        "undo-oracle": Case("java_programs", "an undo by writer must equal the replay without that writer, or name the key", "--seeds 120"),
+        "search-model": Case("search_queries", "each search must equal a plain scan, now and at past moments", "--seeds 5"),
+        "search-fuzz": Case("search_queries", "damaged queries for ten minutes, under a small heap", "--seconds 15"),
+        "differential": Case("java_clients", "random commands, whose replies must equal those of redis-server", "--commands 20000"),
     },
     "mutants": {
-        "mutants": ("java_programs", "planted bugs, which the simulation must find"),
+        "mutants": Case("java_programs", "planted bugs, which the simulation must find",
+                        "--only 'commits without a majority' 'founds in one phase' 'expires by the local clock'"),
     },
     "disks": {
-        "power-loss": ("power_loss", "nodes and tools lose all that they have not synced; needs root"),
-        "damage": ("damage", "seeded faults in the files of one node, which the cluster must repair"),
-        "damage-alone": ("damage", "such faults in a node without peers, and copies of a running one"),
-        "rivals": ("rivals", "two clusters under one name, in each order of starts and behind a partition"),
-        "replaced-files": ("java_programs", "each tool that replaces files, on FUSE, and with the last release after each step"),
-        "life": ("java_programs", "seeded lives of a drop-in, with crashes, copies, tools and upgrades in any order; needs root"),
-        "full-disk": ("full_disk", "snapshots and a backup under load, on disks that are three quarters full; needs root"),
-        "small-disk": ("small_disk", "history gives way to writes on a disk of 1 GB, but not to another program; needs root"),
-        "aged-disk": ("aged_disk", "a drop-in saves, erases, loads and salvages on a disk that history has filled; needs root"),
-        "first-undo": ("first_undo", "a user who changed only the image, and has no password, undoes a flush in Chromium; needs root"),
-        "last-night": ("java_programs", "the dashboard shows a stall, a setting, a full disk, a bad deploy, a crash, failed logins and a downtime"),
-        "prefixes": ("usage", "heartwood usage names the largest prefixes among a million keys"),
-        "reclaim": ("usage", "heartwood erase --delete empties a full disk, also after an interruption; needs root"),
-        "shared-faults": ("shared_faults", "slow disks and passing faults on all nodes at once, and restored volumes; needs root"),
+        "power-loss": Case("power_loss", "nodes and tools lose all that they have not synced; needs root", "--cuts 9"),
+        "damage": Case("damage", "seeded faults in the files of one node, which the cluster must repair", "--clusters 1 --rounds 3"),
+        "damage-alone": Case("damage", "such faults in a node without peers, and copies of a running one", "--faults 20 --copies 5"),
+        "rivals": Case("rivals", "two clusters under one name, in each order of starts and behind a partition",
+                       "--parts processes --rounds 1"),
+        "replaced-files": Case("java_programs", "each tool that replaces files, on FUSE, and with the last release after each step",
+                               "--only worksOnFuse"),
+        "life": Case("java_programs", "seeded lives of a drop-in, with crashes, copies, tools and upgrades in any order; needs root",
+                     "--lives 4 --steps 12"),
+        "full-disk": Case("full_disk", "snapshots and a backup under load, on disks that are three quarters full; needs root",
+                          "--cases full --megabytes 640"),
+        "small-disk": Case("small_disk", "history gives way to writes on a disk of 1 GB, but not to another program; needs root",
+                           "--cases alone --megabytes 512 --traffic 500 --rate 15 --seconds 6"),
+        "aged-disk": Case("aged_disk", "a drop-in saves, erases, loads and salvages on a disk that history has filled; needs root",
+                          "--cases aged --megabytes 512 --traffic 600"),
+        "first-undo": Case("first_undo", "a user who changed only the image, and has no password, undoes a flush in Chromium; needs root",
+                           ""),
+        "last-night": Case("java_programs", "the dashboard shows a stall, a setting, a full disk, a bad deploy, a crash, failed logins and a downtime",
+                           ""),
+        "prefixes": Case("usage", "heartwood usage names the largest prefixes among a million keys", "--keys 200000"),
+        "reclaim": Case("usage", "heartwood erase --delete empties a full disk, also after an interruption; needs root", "--megabytes 512"),
+        "shared-faults": Case("shared_faults", "slow disks and passing faults on all nodes at once, and restored volumes; needs root",
+                              "--cases fsync-500-kill read-error-kill"),
     },
     "network": {
-        "false-alarm": ("health", "full load and a CPU hog must not make the watchdog replace a leader"),
-        "rollout": ("health", "a rolling restart that trusts /readyz, while a follower needs a slow snapshot"),
-        "moved-peers": ("links", "a rollout with new addresses and resolvers that are 30 seconds behind; needs root"),
-        "lossy-links": ("links", "waiting workers while 1 % and 5 % of the packets between nodes are lost; needs root"),
-        "standby": ("standby", "a learner behind a slow link, and its promotion"),
-        "lettuce": ("java_programs", "32 threads on one Lettuce connection must be linearizable through pauses and partitions"),
-        "diff-copy": ("diffs", "a copy of all types from the diffs of the change feed, while leaders are killed"),
+        "false-alarm": Case("health", "full load and a CPU hog must not make the watchdog replace a leader", "--seconds 30"),
+        "rollout": Case("health", "a rolling restart that trusts /readyz, while a follower needs a slow snapshot", "--megabytes 10"),
+        "moved-peers": Case("links", "a rollout with new addresses and resolvers that are 30 seconds behind; needs root", "--lag 15"),
+        "lossy-links": Case("links", "waiting workers while 1 % and 5 % of the packets between nodes are lost; needs root", "--seconds 15"),
+        "standby": Case("standby", "a learner behind a slow link, and its promotion", "--rounds 3 --requests 3000"),
+        "lettuce": Case("java_programs", "32 threads on one Lettuce connection must be linearizable through pauses and partitions",
+                        "--seconds 20"),
+        "diff-copy": Case("diffs", "a copy of all types from the diffs of the change feed, while leaders are killed",
+                          "--kills 2 --writes 2000"),
     },
     "limits": {
-        "hosts": ("hosts", "a node without IPv6, locks, mapped files or enough address space serves, or names the remedy"),
-        "no-unsafe": ("hosts", "a node writes, restarts and reads on JDK 25 with sun.misc.Unsafe denied"),
-        "uploads": ("crowds", "thousands of half-sent requests at a node of 512 MB"),
-        "hoarders": ("crowds", "idle clients fill all their shares of a heap of 512 MB, and the largest write still fits"),
-        "large-replies": ("large_replies", "16 clients each ask for 120 MB from nodes of 512 MB"),
-        "reconnects": ("crowds", "10,000 clients connect at once, beside Redis and with TLS"),
-        "runaway": ("runaway", "endless scripts must not stop other clients, and can be killed"),
-        "sweep": ("sweep", "no variant of a command or of a Lua function may stall a node, or fill its heap"),
-        "hot-undo": ("hot_undo", "a preview and a rewind beside a hot key must not delay other clients"),
-        "cleanup": ("cleanup", "a small node erases a million keys; large trims and a destroyed group delay no other client"),
+        "hosts": Case("hosts", "a node without IPv6, locks, mapped files or enough address space serves, or names the remedy",
+                      "--only 'export HOST_LACKS=ipv6' 'export HOST_LACKS=locks' 'ulimit -n 80'"),
+        "no-unsafe": Case("hosts", "a node writes, restarts and reads on JDK 25 with sun.misc.Unsafe denied", ""),
+        "uploads": Case("crowds", "thousands of half-sent requests at a node of 512 MB", ""),
+        "hoarders": Case("crowds", "idle clients fill all their shares of a heap of 512 MB, and the largest write still fits",
+                         "--parts short-keys"),
+        "large-replies": Case("large_replies", "16 clients each ask for 120 MB from nodes of 512 MB", "--cases mget write --clients 8"),
+        "reconnects": Case("crowds", "10,000 clients connect at once, beside Redis and with TLS", "--clients 2000"),
+        "runaway": Case("runaway", "endless scripts must not stop other clients, and can be killed",
+                        "--cases kills crowd routine same-calls rewrites times"),
+        "sweep": Case("sweep", "no variant of a command or of a Lua function may stall a node, or fill its heap", "--every 40 --slowest 2"),
+        "hot-undo": Case("hot_undo", "a preview and a rewind beside a hot key must not delay other clients", "--increments 200000"),
+        "cleanup": Case("cleanup", "a small node erases a million keys; large trims and a destroyed group delay no other client",
+                        "--parts erase stream --erased 100000 --pending 200000 --trimmed 80000"),
     },
     "clients": {
-        "frameworks": ("frameworks", "libraries from Celery to Socket.IO: a second start, kills of the leader, and cluster mode"),
-        "applications": ("applications", "SeaweedFS, Nchan and Redisson's expiry listener beside Redis, while leaders are killed"),
-        "init-sentinel": ("applications", "a Sentinel client of init's cluster, with TLS, while each node dies in turn"),
-        "connect": ("connect", "the programs of docs/connect.md, while one leader is killed and another one hangs"),
-        "shards": ("shards", "the manual's recipe for two clusters behind nutcracker, while a leader is killed"),
-        "search-clients": ("search_clients", "Redis OM, LangGraph, LangChain and Spring AI, with each kind of query"),
-        "redisson": ("java_clients", "Redisson's Bloom filter and bit set"),
+        "frameworks": Case("frameworks", "libraries from Celery to Socket.IO: a second start, kills of the leader, and cluster mode",
+                           "--kills 2 --only celery rq sidekiq socket.io redisvl merged-replies"),
+        "applications": Case("applications", "SeaweedFS, Nchan and Redisson's expiry listener beside Redis, while leaders are killed",
+                             "--only nchan redisson"),
+        "init-sentinel": Case("applications", "a Sentinel client of init's cluster, with TLS, while each node dies in turn", ""),
+        "connect": Case("connect", "the programs of docs/connect.md, while one leader is killed and another one hangs", "--only Python Go"),
+        "shards": Case("shards", "the manual's recipe for two clusters behind nutcracker, while a leader is killed", ""),
+        "search-clients": Case("search_clients", "Redis OM, LangGraph, LangChain and Spring AI, with each kind of query",
+                               "--only redis-py redis-om langchain"),
+        "redisson": Case("java_clients", "Redisson's Bloom filter and bit set", ""),
     },
     "soak": {
-        "heavy-commands": ("java_programs", "commands that need much memory or time, on three nodes with small heaps"),
-        "once-kills": ("java_programs", "clients that count with ONCE and WATCH must count exactly while nodes are killed"),
-        "large-merge": ("java_programs", "an undo merges a set of two million members while a client writes it"),
-        "large-import": ("java_programs", "a busy Redis arrives whole, although the importer and the leader are killed"),
-        "steady": ("steady", "an hour of mixed load with full history: memory and files must level off"),
-        "history-size": ("history_size", "history lasts as long as history-max-bytes allows, stays near it, and reports its size"),
-        "backup": ("backup", "backup and restore under load"),
+        "heavy-commands": Case("java_programs", "commands that need much memory or time, on three nodes with small heaps",
+                               "--only aTransactionOfCopies aScriptConcatenates"),
+        "once-kills": Case("java_programs", "clients that count with ONCE and WATCH must count exactly while nodes are killed",
+                           "--seconds 15"),
+        "large-merge": Case("java_programs", "an undo merges a set of two million members while a client writes it", "--members 100000"),
+        "large-import": Case("java_programs", "a busy Redis arrives whole, although the importer and the leader are killed",
+                             "--keys 50000"),
+        "steady": Case("steady", "an hour of mixed load with full history: memory and files must level off",
+                       "--seconds 88 --samples 22 --keys 2000 --history 4mb --log 4mb --ttl 5s"),
+        "history-size": Case("history_size", "history lasts as long as history-max-bytes allows, stays near it, and reports its size",
+                             "--cases setbit dense large --limit 16 --seconds 45 --times 5 --rate 2"),
+        "backup": Case("backup", "backup and restore under load", "disaster --keys 10000 --rate 1000 --seconds 4"),
     },
     "cost": {
-        "at-rest": ("at_rest", "CPU time and wake-ups of idle nodes, beside the last release and Redis"),
-        "search-speed": ("search_speed", "CPU time of indexed writes and searches beside the last release and Kvrocks"),
-        "waiting": ("waiting", "CPU time of blocked clients, while idle and for each job, beside the last release and Redis"),
-        "pipelines": ("pipelines", "log entries and read rounds of a pipeline, for each pair of command classes"),
-        "collections": ("java_programs", "how the cost of each command grows with its collection, beside Redis"),
-        "show-cost": ("diffs", "TIMELINE SHOW in keys of a thousand and of a million elements"),
-        "trickle": ("trickle", "syncs and written bytes of five commands a second, beside the last release and Redis; needs root"),
-        "footprint": ("footprint", "the memory of a node under load and at rest"),
-        "first-minute": ("first_minute", "the image's start and first jobs beside 0.8.0, and an AOT cache that does not fit; needs root"),
-        "tracing-cost": ("java_programs", "tracing must allocate nothing while it is off"),
+        "at-rest": Case("at_rest", "CPU time and wake-ups of idle nodes, beside the last release and Redis", "--loads alone --seconds 15"),
+        "search-speed": Case("search_speed", "CPU time of indexed writes and searches beside the last release and Kvrocks",
+                             "--rounds 3 --documents 5000 --parts history"),
+        "waiting": Case("waiting", "CPU time of blocked clients, while idle and for each job, beside the last release and Redis",
+                        "--rounds 3 --turns 3 --jobs queues --idle '1,000 clients in BLPOP' '1,000 clients with CLAIM'"),
+        "pipelines": Case("pipelines", "log entries and read rounds of a pipeline, for each pair of command classes", ""),
+        "collections": Case("java_programs", "how the cost of each command grows with its collection, beside Redis",
+                            "--parts growth --types hash sorted-set --sizes 40000 400000 --commands '^(HGET|HSET|HDEL|ZADD|ZRANK|ZREM) '"),
+        "show-cost": Case("diffs", "TIMELINE SHOW in keys of a thousand and of a million elements", "--elements 100000"),
+        "trickle": Case("trickle", "syncs and written bytes of five commands a second, beside the last release and Redis; needs root",
+                        "--seconds 60"),
+        "footprint": Case("footprint", "the memory of a node under load and at rest", "--sets 1000000"),
+        "first-minute": Case("first_minute", "the image's start and first jobs beside 0.8.0, and an AOT cache that does not fit; needs root",
+                             "--parts misfits"),
+        "tracing-cost": Case("java_programs", "tracing must allocate nothing while it is off", "--writes 500"),
     },
     "packages": {
-        "readme": ("readme", "the README's failover and undo, from the tarball and from a fresh clone"),
-        "second-year": ("second_year", "the manual's commands for init's cluster, from renewal to a restore; needs root"),
-        "drop-in": ("drop_in", "the image in place of Redis and Valkey, with their commands and volumes; needs root"),
-        "drop-in-dump": ("drop_in_dump", "the image's files for Redis: the way back, backups, kills and speed; needs root"),
-        "guide": ("guide", "the Compose files and commands for one node and for three, beside an application that writes; needs root"),
-        "arm64": ("packages", "the tarball on an emulated ARM64"),
-        "dockerfile": ("dockerfile", "buildah builds both targets on stand-ins for the base images, and drop-in runs; needs root"),
-        "release": ("release", "builds, installs and tests all packages, and publishes them to stubs on loopback; needs root"),
-        "memory": ("packages", "a node stays within the memory that it is given"),
-        "helm": ("packages", "the chart in a Kubernetes control plane"),
-        "helm-pods": ("packages", "the chart's pods under load; needs root"),
+        "readme": Case("readme", "the README's failover and undo, from the tarball and from a fresh clone", "--sources tarball"),
+        "second-year": Case("second_year", "the manual's commands for init's cluster, from renewal to a restore; needs root",
+                            "--steps renewal restore"),
+        "drop-in": Case("drop_in", "the image in place of Redis and Valkey, with their commands and volumes; needs root",
+                        "--parts redis-volume --step 4"),
+        "drop-in-dump": Case("drop_in_dump", "the image's files for Redis: the way back, backups, kills and speed; needs root",
+                             "--parts backups"),
+        "guide": Case("guide", "the Compose files and commands for one node and for three, beside an application that writes; needs root",
+                      "--steps before-you-switch switch undo-a-mistake back-up-and-restore upgrade"),
+        "arm64": Case("packages", "the tarball on an emulated ARM64", ""),
+        "dockerfile": Case("dockerfile", "buildah builds both targets on stand-ins for the base images, and drop-in runs; needs root",
+                           "--parts redis-volume --step 4"),
+        "release": Case("release", "builds, installs and tests all packages, and publishes them to stubs on loopback; needs root", ""),
+        "memory": Case("packages", "a node stays within the memory that it is given", ""),
+        "helm": Case("packages", "the chart in a Kubernetes control plane", ""),
+        "helm-pods": Case("packages", "the chart's pods under load; needs root", ""),
     },
     "builds": {
-        "rebuild": ("rebuild", "after an edit, ./heartwood keeps the lower modules and nothing stale; its time beside the last release"),
-        "stranger": ("stranger", "mvn verify on JDK 25, without root, Redis or GNU's options"),
-        "next-year": ("stranger", "mvn verify with the clock a year ahead"),
+        "rebuild": Case("rebuild", "after an edit, ./heartwood keeps the lower modules and nothing stale; its time beside the last release",
+                        "--parts stale"),
+        "stranger": Case("stranger", "mvn verify on JDK 25, without root, Redis or GNU's options", "--tests LifeTest,ReplacedFilesTest"),
+        "next-year": Case("stranger", "mvn verify with the clock a year ahead", "--tests ReleasedDataTest,CertsCommandTest"),
     },
     "reports": {
-        "one-node": ("one_node", "rate and CPU time of common commands on one node, beside Redis and the last release"),
-        "cpu-cost": ("cpu_cost", "CPU time of SET, GET, HSET, LPUSH, ZADD, XADD and EVAL beside the last release"),
-        "json-speed": ("json_speed", "CPU time of JSON commands beside the last release and Kvrocks"),
-        "speed": ("speed", "throughput of three nodes beside Redis and etcd"),
-        "failover": ("failover", "the pause and the lost writes after kill -9 of the leader, beside etcd and Sentinel"),
-        "zones": ("zones", "latency in round trips between distant nodes, beside etcd"),
-        "client-speed": ("client_speed", "throughput with BullMQ or redis-benchmark beside Redis"),
-        "cold-start": ("cold_start", "the first SETs of a new cluster, against its warm rate"),
-        "sessions": ("sessions", "CPU time of expiring sessions among 5 million keys, beside Kvrocks"),
-        "restore-speed": ("restore_speed", "a restore of 1,000 segments from a slow mock of S3, beside the last release"),
-        "tls-cost": ("tls_cost", "throughput with and without TLS"),
-        "growth": ("growth", "GET, SET, memory, files, a restart and a defrag with millions of keys"),
+        "one-node": Case("one_node", "rate and CPU time of common commands on one node, beside Redis and the last release",
+                         "--loads GET SET --clients 50 --rounds 1"),
+        "cpu-cost": Case("cpu_cost", "CPU time of SET, GET, HSET, LPUSH, ZADD, XADD and EVAL beside the last release",
+                         "--rounds 3 --loads SET GET --pipelines 16 --count 40000"),
+        "json-speed": Case("json_speed", "CPU time of JSON commands beside the last release and Kvrocks",
+                           "--rounds 3 --warm-up 20 --sizes '1 KB'"),
+        "speed": Case("speed", "throughput of three nodes beside Redis and etcd", "--commands SET --clients 50x16 --without replicas etcd"),
+        "failover": Case("failover", "the pause and the lost writes after kill -9 of the leader, beside etcd and Sentinel",
+                         "--kills 3 --etcd-kills 0 --sentinel-kills 0"),
+        "zones": Case("zones", "latency in round trips between distant nodes, beside etcd",
+                      "--round-trip-ms 8 --no-etcd --load-ms 400 --warm-up-ms 600"),
+        "client-speed": Case("client_speed", "throughput with BullMQ or redis-benchmark beside Redis",
+                             "--count 2000 --rounds 3 --warm-up-rounds 1"),
+        "cold-start": Case("cold_start", "the first SETs of a new cluster, against its warm rate",
+                           "--rounds 1 --sets 20000 --idle-seconds 5"),
+        "sessions": Case("sessions", "CPU time of expiring sessions among 5 million keys, beside Kvrocks",
+                         "--keys 200000 --ttl 5 --checkpoints 1"),
+        "restore-speed": Case("restore_speed", "a restore of 1,000 segments from a slow mock of S3, beside the last release",
+                              "--segments 400 --delay 100"),
+        "tls-cost": Case("tls_cost", "throughput with and without TLS", "--warm-up-rounds 1 --count 4000"),
+        "growth": Case("growth", "GET, SET, memory, files, a restart and a defrag with millions of keys",
+                       "--keys 100000 --sets 90000 --gets 100000 --scrub --defrag"),
     },
 }
 # These need a file from outside, so no workflow runs them.
 TOOLS = {
-    "search-answers": ("search_queries", "replays a file of RediSearch's recorded answers"),
+    "search-answers": Case("search_queries", "replays a file of RediSearch's recorded answers", ""),
 }
 CASES = {name: case for cases in CHECKS.values() for name, case in cases.items()} | TOOLS
 
@@ -167,7 +222,7 @@ def cases_of(word: str, has_options: bool = False) -> list[str]:
 
 def function_of(name: str) -> Callable[[Rig], None]:
     try:
-        function: Callable[[Rig], None] = getattr(importlib.import_module(CASES[name][0]), name.replace("-", "_"))
+        function: Callable[[Rig], None] = getattr(importlib.import_module(CASES[name].module), name.replace("-", "_"))
         return function
     except ModuleNotFoundError as error:
         if error.name != "redis":
@@ -213,7 +268,7 @@ def variables(case: str) -> str:
 
 def run_case(case: str, arguments: list[str]) -> Result:
     began, commit, given = time.monotonic(), checkout.describe(ROOT), variables(case)
-    rig = Rig(case, CASES[case][1], arguments)
+    rig = Rig(case, CASES[case].summary, arguments)
     word, reasons = run(rig, lambda rig: function_of(case)(rig))
     if checkout.describe(ROOT) != commit:
         commit += ", changed during the run"  # No checkout has this name, so the verdict is never reused.
@@ -229,7 +284,7 @@ def earlier_pass(case: str, commit: str) -> Optional[Result]:
         kept = Result(**json.loads((KEPT_VERDICTS / f"{case}.json").read_text()))
     except (FileNotFoundError, ValueError, TypeError):  # Also a torn file, or that of another version.
         return None
-    is_same = (kept.arguments, kept.commit, kept.variables) == (shlex.split(SHORT[case][1]), commit, variables(case))
+    is_same = (kept.arguments, kept.commit, kept.variables) == (shlex.split(CASES[case].short), commit, variables(case))
     return kept._replace(reasons=[*kept.reasons, "reused from an earlier run"]) if is_same and kept.word in PASSES else None
 
 
@@ -242,11 +297,9 @@ def run_short(cases: list[str], is_fresh: bool) -> list[Result]:
     pending = [case for case in cases if case not in results]
     for case in pending:  # After an interruption, these must run again.
         (KEPT_VERDICTS / f"{case}.json").unlink(missing_ok=True)
-    for position, case in enumerate(pending):
-        seconds, options = SHORT[case]
-        minutes = sum(SHORT[each][0] for each in pending[position:]) / 60
-        print(f"\n[{len(results) + 1}/{len(cases)}] {case}: about {seconds} s, of {minutes:.1f} minutes left", file=sys.stderr)
-        results[case] = run_case(case, shlex.split(options))
+    for case in pending:
+        print(f"\n[{len(results) + 1}/{len(cases)}] {case}", file=sys.stderr)
+        results[case] = run_case(case, shlex.split(CASES[case].short))
         KEPT_VERDICTS.mkdir(parents=True, exist_ok=True)
         (KEPT_VERDICTS / f"{case}.json").write_text(json.dumps(results[case]._asdict()))
     return [results[case] for case in cases]
@@ -267,7 +320,7 @@ def main(words: list[str]) -> int:
     if words in (["-h"], ["--help"]) or not words and not is_short:
         print(__doc__, end="")
         for title, listed in (CHECKS | {"In no check": TOOLS}).items():
-            print(f"\n{title}:", *(f"  {name:16}{summary}" for name, (_, summary) in listed.items()), sep="\n")
+            print(f"\n{title}:", *(f"  {name:16}{case.summary}" for name, case in listed.items()), sep="\n")
         return 0
     names = list(itertools.takewhile(cases_of, words))
     arguments = words[len(names):]

@@ -21,7 +21,6 @@ from rig.costs import Costs, compare
 from rig.servers import start_server
 from rig.surefire import junit
 from rig.writer import Writer
-from short import SHORT
 from sweep.cases import Size, data_variants, large_variants, read_cases
 from sweep.target import Target
 
@@ -175,11 +174,8 @@ class OptionsTest(unittest.TestCase):
     def refuse(self, message: str) -> None:
         raise ValueError(message)
 
-    def test_each_case_has_a_short_form(self) -> None:
-        self.assertEqual(list(SHORT), list(check.CASES))
-
-    def test_each_case_knows_the_options_of_its_row_and_of_its_verdict(self) -> None:
-        for case, (_, options) in SHORT.items():
+    def test_each_case_knows_the_options_of_its_short_form_and_of_its_verdict(self) -> None:
+        for case, (_, _, options) in check.CASES.items():
             with self.subTest(case):
                 self.assertNotIn("--", shlex.split(options), "no parser checks the words after --, so give the case an option")
                 rig = self.parsed(case, options)
@@ -191,7 +187,7 @@ class OptionsTest(unittest.TestCase):
         given = {name for file in Path(__file__).parent.glob("*.py")
                  for name in re.findall(r"-D(?!java\.|jdk\.|junit\.|mdep\.|surefire\.)([\w.]+)=", file.read_text("utf-8"))}
         mutants = "".join(file.read_text("utf-8") for file in files if file.stem.endswith("Mutants"))
-        self.assertEqual([name for name in shlex.split(SHORT["mutants"][1])[1:] if f'"{name}"' not in mutants], [])
+        self.assertEqual([name for name in shlex.split(check.CASES["mutants"].short)[1:] if f'"{name}"' not in mutants], [])
         self.assertEqual(given - known, set())
 
     def test_sizes_that_would_judge_nothing_are_refused(self) -> None:
@@ -208,12 +204,11 @@ class ShortRunTest(unittest.TestCase):
         stack = contextlib.ExitStack()
         self.addCleanup(stack.close)
         self.root = Path(stack.enter_context(tempfile.TemporaryDirectory()))
-        self.source, self.rows = self.root / "source", {"damage": (60, "--keys 5"), "life": (60, "")}
+        self.source, self.rows = self.root / "source", {"damage": check.Case("", "", "--keys 5"), "life": check.Case("", "", "")}
         self.source.write_text("first")
         (self.root / ".gitignore").write_text("target/\n")
         stack.enter_context(mock.patch.dict(os.environ, CI="", GITHUB_ACTIONS=""))
-        stack.enter_context(mock.patch.multiple(check, ROOT=self.root, KEPT_VERDICTS=self.root / "target", SHORT=self.rows,
-                                                CASES={case: check.CASES[case] for case in self.rows}))
+        stack.enter_context(mock.patch.multiple(check, ROOT=self.root, KEPT_VERDICTS=self.root / "target", CASES=self.rows))
 
     def commit(self) -> None:
         for line in "init -q", "add .", "-c user.name=test -c user.email=test@test -c commit.gpgsign=false commit -q --allow-empty -m test":
@@ -250,7 +245,7 @@ class ShortRunTest(unittest.TestCase):
             list, lambda: self.source.write_text("without git"), self.commit, self.commit,
             lambda: self.source.write_text("dirty"), lambda: self.source.write_text("other"), self.source.unlink,
             (self.root / "new").touch, lambda: (self.root / "new").write_text("untracked"),
-            lambda: self.rows.update(life=(60, "--keys 6")), lambda: os.environ.update(HEARTWOOD_OPTS="-Xint"),
+            lambda: self.rows.update(life=check.Case("", "", "--keys 6")), lambda: os.environ.update(HEARTWOOD_OPTS="-Xint"),
             lambda: (self.root / "target/life.json").write_text("{")]
         for number, change in enumerate(changes):
             change()
